@@ -1,23 +1,24 @@
 import { spawn } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rm, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rm, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { ROOT } from './run.ts';
 
 const LEFT_OUT: ReadonlySet<string> = new Set(['.git', '.cache', 'node_modules']);
-const COPIES = 2;
 const GRACE_MS = 2000;
+const LOOK_INTERVAL_MS = 50;
 /** What the report in TAP says of a test that has failed. */
 const FAILURE = /^ *not ok \d+ - (.*)$/m;
 
 export interface Result {
   readonly isGood: boolean;
   readonly output: string;
+  /** Without the time in which it has waited for a processor. */
   readonly durationMs: number;
 }
 
 /**
- * Copies of the project with its build, in which tests run with planted faults: `copies/0` and `copies/1` of a temporary
+ * Copies of the project with its build, in which tests run with planted faults: `copies/0` and so on in a temporary
  * folder. Its folder `temporary` has the temporary files of the tests. Everything is deleted when this process ends.
  */
 export class Copies {
@@ -26,7 +27,7 @@ export class Copies {
   readonly #temporary = join(this.folder, 'temporary');
   readonly #running = new Set<number>();
 
-  constructor() {
+  constructor(count = 2) {
     mkdirSync(this.#temporary);
     process.on('exit', () => {
       this.#running.forEach(killGroup);
@@ -35,7 +36,7 @@ export class Copies {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) {
       process.on(signal, () => process.exit(1));
     }
-    this.paths = Array.from({ length: COPIES }, (_, i) => {
+    this.paths = Array.from({ length: count }, (_, i) => {
       const copy = join(this.folder, 'copies', String(i));
       cpSync(ROOT, copy, { recursive: true, filter: (path) => !LEFT_OUT.has(basename(path)) });
       symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
@@ -86,10 +87,17 @@ export class Copies {
       child.kill('SIGTERM');
       kill ??= setTimeout(killGroup, GRACE_MS, pid);
     };
-    const limit = setTimeout(() => {
-      output += `\nnot ok 0 - it had not ended after ${Math.round(limitMs / 1000)} s\n`;
-      stop();
-    }, limitMs);
+    let waitedMs = 0;
+    const durationMs = () => performance.now() - startMs - waitedMs;
+    const limit = setInterval(() => {
+      const { isRunnable, ranMs, totalWaitMs } = scheduleOf(pid);
+      waitedMs = Math.max(waitedMs, totalWaitMs);
+      // The system counts a wait only when it is over.
+      if ((isRunnable ? ranMs : durationMs()) >= limitMs && kill === undefined) {
+        output += `\nnot ok 0 - it had not ended after ${Math.round(limitMs / 1000)} s\n`;
+        stop();
+      }
+    }, LOOK_INTERVAL_MS);
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (text: string) => {
         output += text;
@@ -101,12 +109,12 @@ export class Copies {
     child.on('exit', () => killGroup(pid));
     return new Promise((resolve) => {
       child.on('close', (code) => {
-        clearTimeout(limit);
+        clearInterval(limit);
         clearTimeout(kill);
         this.#running.delete(pid);
         // What is still in use goes with the whole folder.
         rm(temporary, { recursive: true, force: true }, () => {});
-        resolve({ isGood: code === 0, output, durationMs: performance.now() - startMs });
+        resolve({ isGood: code === 0, output, durationMs: durationMs() });
       });
     });
   }
@@ -115,6 +123,17 @@ export class Copies {
 /** The title of the first test that failed. */
 export function firstFailure(output: string): string {
   return FAILURE.exec(output)?.[1] ?? 'it crashed';
+}
+
+/** What Linux has counted for the main thread of a process. Elsewhere, and after its end, it has never waited. */
+function scheduleOf(pid: number): { isRunnable: boolean; ranMs: number; totalWaitMs: number } {
+  try {
+    const [ranNs, waitedNs] = readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ').map(Number);
+    const isRunnable = readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') R ');
+    return { isRunnable, ranMs: ranNs! / 1e6, totalWaitMs: waitedNs! / 1e6 };
+  } catch {
+    return { isRunnable: false, ranMs: 0, totalWaitMs: 0 };
+  }
 }
 
 function killGroup(pid: number): void {

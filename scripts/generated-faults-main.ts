@@ -12,6 +12,7 @@ import { type RecordedTest, readBuilt, TestRecords } from './test-records.ts';
  *     npm run mutants -- --draw 200 --seed 7                    plants 200 small slips in the code, one at a time, and runs tests that execute it
  *     npm run mutants -- --draw 50 --seed 7 kit/state archive   in folders of src
  *     npm run mutants -- --again missed.txt                     plants those that an earlier run has printed
+ *     npm run mutants -- --tests kit/host --jobs 1 kit/host     only with the tests in a folder of test, one process at a time
  *
  * Prints those that no test has found, first of all those in code that no test executes, then the share that was found, by
  * folder. The same seed draws the same slips at the same commit.
@@ -40,17 +41,20 @@ const { values: options, positionals: folders } = parseArgs({
     draw: { type: 'string', default: '20' },
     seed: { type: 'string', default: '1' },
     again: { type: 'string' },
+    tests: { type: 'string', multiple: true, default: [] },
+    jobs: { type: 'string', default: '2' },
     record: { type: 'boolean', default: false },
   },
 });
 const faults = choose();
-const copies = new Copies();
-const records = new TestRecords();
+const copies = new Copies(Number(options.jobs));
+const records = new TestRecords(options.tests);
 const counts = new Map<string, { found: number; all: number }>();
 const survivors: string[] = [];
 
 // Also when it is interrupted.
 process.on('exit', () => {
+  records.save();
   const shares = [...counts].map(
     ([folder, { found, all }]) => `${folder}: ${found} of ${all}, ${Math.round((100 * found) / all)} %`,
   );
@@ -64,12 +68,12 @@ await copies.each(faults, async (fault, copy) => {
   if (!isFound) {
     const reason = tests.length > 0 ? 'NOT FOUND' : records.has(fault.file) ? 'NO TEST RUNS THIS' : 'NOT RECORDED';
     survivors.push(`${reason}  ${sourceOf(fault)}:${lineOf(fault)}\n${changeOf(fault)}`);
+    console.error(survivors.at(-1));
   }
   const folder = folders.find((name) => fault.file.startsWith(`src/${name}`)) ?? fault.file.split('/')[1]!;
   const { found, all } = counts.get(folder) ?? { found: 0, all: 0 };
   counts.set(folder, { found: found + Number(isFound), all: all + 1 });
 });
-records.save();
 
 function allFaults(): Fault[] {
   return builtFiles('src')
@@ -108,6 +112,7 @@ async function search({ file, start, end, text }: Fault, tests: readonly Recorde
       const hangs = durationMs >= limitMs;
       const second = await copies.runTest(hangs ? ROOT : copy, test.file, limitMs);
       if (second.isGood === hangs) {
+        test.finds[file] = (test.finds[file] ?? 0) + 1;
         return true;
       }
     }

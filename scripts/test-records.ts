@@ -16,6 +16,8 @@ export interface RecordedTest {
   readonly isSound: boolean;
   /** The shortest time that it has taken. */
   durationMs: number;
+  /** The number of faults that it has found, by built file. */
+  readonly finds: Record<string, number>;
   /** Hashes of the files below `test` that it has loaded. */
   readonly hashes: Readonly<Record<string, string>>;
 }
@@ -43,7 +45,11 @@ export class TestRecords {
   /** How many characters of code each test file executes. */
   readonly #lengths = new Map<string, number>();
 
-  constructor() {
+  readonly #folders: readonly string[];
+
+  /** @param folders of `test`, or beginnings of names of files there: only these tests are used. All, if it is empty. */
+  constructor(folders: readonly string[]) {
+    this.#folders = folders;
     if (existsSync(FILE)) {
       const { tests, versions } = JSON.parse(gunzipSync(readFileSync(FILE)).toString());
       this.#tests = tests;
@@ -56,8 +62,11 @@ export class TestRecords {
    * execute are looked up by the text of their lines.
    */
   async update(copies: Copies, all: boolean): Promise<void> {
-    const tests = builtTests('test', ['interop', 'bench', 'browser']).map((path) => relative(BUILD, path));
-    for (const test of Object.keys(this.#tests)) {
+    const tests = builtTests('test', ['interop', 'bench', 'browser'])
+      .map((path) => relative(BUILD, path))
+      .filter((test) => this.#isUsed(test));
+    const before = { ...this.#tests };
+    for (const test of Object.keys(before).filter((each) => this.#isUsed(each))) {
       if (all || !tests.includes(test) || !isCurrent(this.#tests[test]!)) {
         this.#forget(test);
       }
@@ -66,6 +75,7 @@ export class TestRecords {
     let count = 0;
     await copies.each(missing, async (test, copy) => {
       await this.#record(test, copies, copy);
+      Object.assign(this.#tests[test]!.finds, before[test]?.finds);
       count++;
       if (count % 20 === 0 || count === missing.length) {
         console.error(`recorded what ${count} of ${missing.length} test files execute`);
@@ -91,19 +101,20 @@ export class TestRecords {
   }
 
   /**
-   * Returns some tests that execute the code at an offset of a built file: its own first, then those that are fast and execute
-   * little else. Together they take no longer than the budget, unless there are only slower ones.
+   * Returns some tests that execute the code at an offset of a built file: its own first, then those that are fast, execute little
+   * else, and have found faults in this file before. Together they take no longer than the budget, unless there are only slower ones.
    */
   choose(file: string, offset: number, count: number, budgetMs: number): RecordedTest[] {
     const own = file.replace(/^src\//, 'test/').replace(/\.js$/, '.test.js');
-    const rank = (test: RecordedTest) => (test.file === own ? 0 : test.durationMs * this.#lengths.get(test.file)!);
+    const rank = (test: RecordedTest) =>
+      test.file === own ? 0 : (test.durationMs * this.#lengths.get(test.file)!) / (1 + 4 * (test.finds[file] ?? 0));
     const tests = (this.#versions[file] ?? [])
       .flatMap((version) => {
         const place = offsetIn(version.text, readBuilt(file), offset);
         return Object.entries(version.executed).filter(([, changes]) => isWithin(changes, place));
       })
       .map(([test]) => this.#tests[test]!)
-      .filter(({ isSound }) => isSound)
+      .filter((test) => test.isSound && this.#isUsed(test.file))
       .sort((a, b) => rank(a) - rank(b));
     let restMs = budgetMs;
     const chosen = tests.filter(({ durationMs }) => {
@@ -112,6 +123,10 @@ export class TestRecords {
       return fits;
     });
     return chosen.length > 0 ? chosen.slice(0, count) : tests.sort((a, b) => a.durationMs - b.durationMs).slice(0, 1);
+  }
+
+  #isUsed(test: string): boolean {
+    return this.#folders.length === 0 || this.#folders.some((name) => test.startsWith(`test/${name}`));
   }
 
   async #record(test: string, copies: Copies, copy: string): Promise<void> {
@@ -138,7 +153,7 @@ export class TestRecords {
       }
     }
     rmSync(folder, { recursive: true });
-    this.#tests[test] = { file: test, isSound: isGood, durationMs, hashes };
+    this.#tests[test] = { file: test, isSound: isGood, durationMs, finds: {}, hashes };
     for (const [file, values] of executed) {
       this.#versionOf(file).executed[test] = changesIn(values);
     }
