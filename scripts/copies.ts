@@ -13,7 +13,7 @@ const FAILURE = /^ *not ok \d+ - (.*)$/m;
 export interface Result {
   readonly isGood: boolean;
   readonly output: string;
-  /** Without the time in which it has waited for a processor. */
+  /** The duration leaves out the time in which the process has waited for a processor. */
   readonly durationMs: number;
 }
 

@@ -14,6 +14,7 @@
  *     recovery-state.ts      the counter from which services learn how to start
  *     snapshot-marks.ts      the markers at the beginning and at the end of a snapshot
  *     later-snapshots.ts     how a service answers when a copy of it takes the snapshot
+ *     timer-origin.ts        where in the log a service has scheduled a timer
  *     snapshot-duration.ts   counters for the duration of snapshots
  *     discard-recording.ts   deletes the recording of a failed snapshot
  *     no-room.ts             the message for clients while the disks are full
@@ -58,4 +59,5 @@ export {
   SnapshotType,
   timeUnitOf,
 } from './snapshot-marks.ts';
+export { getTimerOrigin, putTimerOrigin, TIMER_ORIGIN_LENGTH, type TimerOrigin } from './timer-origin.ts';
 export { CLIENT_PROTOCOL_MAJOR_VERSION, CONSENSUS_PROTOCOL_VERSION, PROTOCOL_SEMANTIC_VERSION } from './versions.ts';

@@ -43,8 +43,8 @@ export class LogHandler implements LogListener, SnapshotListener {
     this.#p.replicated.onReplayServiceMessage(clusterSessionId);
   }
 
-  onReplayTimerEvent(correlationId: bigint, timestamp: bigint): void {
-    this.#p.replicated.onReplayTimer(correlationId, timestamp);
+  onReplayTimerEvent(correlationId: bigint, timestamp: bigint, logPosition: number): void {
+    this.#p.replicated.timers.onExpiry(correlationId, timestamp, logPosition);
   }
 
   onReplaySessionOpen(event: {
@@ -151,7 +151,7 @@ export class LogHandler implements LogListener, SnapshotListener {
   }
 
   onLoadTimer(correlationId: bigint, deadline: bigint): void {
-    this.#p.replicated.scheduleTimer(correlationId, deadline);
+    this.#p.replicated.timers.load(correlationId, deadline);
   }
 
   onLoadPendingMessageTracker(tracker: {

@@ -1,6 +1,6 @@
 import type { AtomicBuffer, ErrorHandler } from '../../../agrona/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
-import { ConsensusModuleState, LATER_ACK_ID } from '../../protocol/mod.ts';
+import { ConsensusModuleState, LATER_ACK_ID, type TimerOrigin } from '../../protocol/mod.ts';
 import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
@@ -46,12 +46,12 @@ export class ServiceHandler implements ServiceListener {
     sessions.onServiceClose(clusterSessionId, view.leadershipTermId, isActiveLeader);
   }
 
-  onScheduleTimer(correlationId: bigint, deadline: bigint): void {
-    this.#p.replicated.scheduleTimer(correlationId, deadline);
+  onScheduleTimer(correlationId: bigint, deadline: bigint, origin?: TimerOrigin): void {
+    this.#p.replicated.timers.schedule(correlationId, deadline, origin);
   }
 
   onCancelTimer(correlationId: bigint): void {
-    this.#p.replicated.cancelTimer(correlationId);
+    this.#p.replicated.timers.cancel(correlationId);
   }
 
   onServiceAck(ack: {

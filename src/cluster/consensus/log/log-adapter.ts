@@ -34,7 +34,7 @@ const TIMESTAMP_OFFSET_OF_OPEN = 24;
 export interface LogListener {
   /** Called for a message of a service. Messages of clients are only for the services, and are not reported here. */
   onReplayServiceMessage(clusterSessionId: bigint): void;
-  onReplayTimerEvent(correlationId: bigint, timestamp: bigint): void;
+  onReplayTimerEvent(correlationId: bigint, timestamp: bigint, logPosition: number): void;
   onReplaySessionOpen(event: {
     readonly logPosition: number;
     readonly correlationId: bigint;
@@ -175,7 +175,7 @@ export class LogAdapter {
       }
       case TimerEventDecoder.TEMPLATE_ID: {
         const event = this.#timer.wrap(buffer, bodyOffset, blockLength, version);
-        this.#listener.onReplayTimerEvent(event.correlationId(), event.timestamp());
+        this.#listener.onReplayTimerEvent(event.correlationId(), event.timestamp(), header.position);
         return CONTINUE;
       }
       default:

@@ -10,7 +10,7 @@ import {
   PendingServiceMessages,
   serviceIdOfLogMessage,
 } from './pending-service-messages.ts';
-import { ScheduledTimers } from './scheduled-timers.ts';
+import { ReplicatedTimers } from './replicated-timers.ts';
 import { Uncommitted } from './uncommitted.ts';
 
 /** The content of the replicated state in a snapshot, in this order. */
@@ -25,25 +25,13 @@ export interface ConsensusModuleContent {
  * The state that is the same on all members at the same position of the log: sessions, timers, and messages of
  * services. The leader changes it, and appends each change to the log; the other members apply the log. A snapshot
  * contains it.
- *
- *     timer   scheduled by the services of every member; expired only by the leader, through the log
- *
- * The services of a member may have applied more or less of the log than its consensus module. So a timer can expire in
- * the log before this member's services have scheduled it: that is remembered, and the timer is dropped when they do.
- * Or they have already cancelled it, or scheduled it again. The deadlines distinguish these cases: a timer only expires
- * when it is due.
  */
 export class ReplicatedState {
   /** The sessions in the log. `ClientSessions` has what each member does for their clients. */
   readonly sessions: SessionTable;
-  readonly #timers = new ScheduledTimers();
+  readonly timers = new ReplicatedTimers();
   readonly #pendingMessages: readonly PendingServiceMessages[];
-  /**
-   * Timers that expired in the log although they were not due here, by correlation id: the number of times, and the
-   * last time.
-   */
-  readonly #expiredEarly = new Map<bigint, { count: number; time: bigint }>();
-  readonly #uncommitted = new Uncommitted((correlationId) => this.#timers.has(correlationId));
+  readonly #uncommitted = new Uncommitted();
   #leading: { log: LogPublisher; leadershipTermId: number; now: bigint } | undefined;
 
   constructor(sessions: SessionTable, serviceCount: number) {
@@ -59,7 +47,7 @@ export class ReplicatedState {
     return {
       nextSessionId: this.sessions.nextCommittedSessionId,
       sessions: this.sessions.sessions,
-      forEachTimer: (consumer) => this.#timers.forEach(consumer),
+      forEachTimer: (consumer) => this.timers.pending.forEach(consumer),
       pendingMessages: this.#pendingMessages,
     };
   }
@@ -76,35 +64,6 @@ export class ReplicatedState {
     return messages;
   }
 
-  /**
-   * Called when a service schedules a timer. After a timer has expired early, upstream drops the next one with its id,
-   * whatever its deadline. If the service had cancelled the early one, or scheduled it again, a new leader never lets
-   * the next one expire.
-   */
-  scheduleTimer(correlationId: bigint, deadline: bigint): void {
-    const expired = this.#expiredEarly.get(correlationId);
-    if (expired === undefined || deadline > expired.time) {
-      this.#timers.schedule(correlationId, deadline);
-      return;
-    }
-    this.#timers.cancel(correlationId);
-    if (--expired.count === 0) {
-      this.#expiredEarly.delete(correlationId);
-    }
-  }
-
-  cancelTimer(correlationId: bigint): void {
-    this.#timers.cancel(correlationId);
-  }
-
-  /** Called when a timer has expired in the log. @param time the cluster time at which it expired */
-  onReplayTimer(correlationId: bigint, time: bigint): void {
-    if (!this.#timers.expire(correlationId, time)) {
-      const count = (this.#expiredEarly.get(correlationId)?.count ?? 0) + 1;
-      this.#expiredEarly.set(correlationId, { count, time });
-    }
-  }
-
   /** Called when a message of a service is in the log. */
   onReplayServiceMessage(clusterSessionId: bigint): void {
     this.pendingMessages(serviceIdOfLogMessage(clusterSessionId)).onReplayed(clusterSessionId);
@@ -118,9 +77,9 @@ export class ReplicatedState {
   /** Appends timers that are due, and messages of services, on the leader. Returns their number. */
   lead(log: LogPublisher, leadershipTermId: number, clock: ClusterClock): number {
     let workCount = 0;
-    if (this.#timers.size > 0) {
+    if (this.timers.pending.size > 0) {
       this.#leading = { log, leadershipTermId, now: clock.time() };
-      workCount += this.#timers.poll(this.#leading.now, this.#appendTimer);
+      workCount += this.timers.pending.poll(this.#leading.now, this.#appendTimer);
     }
     for (const messages of this.#pendingMessages) {
       if (!messages.isEmpty) {
@@ -133,7 +92,7 @@ export class ReplicatedState {
 
   /** The nanoseconds until the next timer expires; Infinity when there is none. */
   nsToNextTimer(clock: ClusterClock): number {
-    const { nextDeadline } = this.#timers;
+    const { nextDeadline } = this.timers.pending;
     return nextDeadline === undefined ? Number.POSITIVE_INFINITY : nsUntil(clock, nextDeadline);
   }
 
@@ -156,10 +115,7 @@ export class ReplicatedState {
    * uncommitted action has ended; undefined when there was no such action.
    */
   restoreUncommitted(commitPosition: number): ConsensusModuleState | undefined {
-    const { timers, state } = this.#uncommitted.restore(commitPosition);
-    for (const correlationId of timers) {
-      this.#timers.schedule(correlationId, 0n);
-    }
+    const state = this.#uncommitted.restore(commitPosition);
     for (const messages of this.#pendingMessages) {
       messages.restoreUncommitted(commitPosition);
     }
@@ -178,7 +134,7 @@ export class ReplicatedState {
     const { log, leadershipTermId, now } = this.#leading!;
     const position = log.appendTimer(correlationId, leadershipTermId, now);
     if (position > 0) {
-      this.#uncommitted.onTimer(position, correlationId);
+      this.#uncommitted.onTimer(position, this.timers.onExpiry(correlationId, now, position));
     }
     return position > 0;
   };

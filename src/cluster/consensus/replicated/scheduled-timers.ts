@@ -1,12 +1,19 @@
+import type { TimerOrigin } from '../../protocol/mod.ts';
+
 /**
  * The maximum number of timers that expire in one duty cycle, so that a large number of them does not delay everything
  * else.
  */
 const POLL_LIMIT = 20;
 
-interface Timer {
-  readonly correlationId: bigint;
+/** What a service has asked for. */
+export interface TimerRequest {
   deadline: bigint;
+  origin: TimerOrigin | undefined;
+}
+
+interface Timer extends TimerRequest {
+  readonly correlationId: bigint;
   index: number;
 }
 
@@ -23,8 +30,8 @@ export class ScheduledTimers {
     return this.#heap.length;
   }
 
-  has(correlationId: bigint): boolean {
-    return this.#byCorrelationId.has(correlationId);
+  get(correlationId: bigint): Readonly<TimerRequest> | undefined {
+    return this.#byCorrelationId.get(correlationId);
   }
 
   /** The earliest deadline; undefined when there is no timer. */
@@ -43,31 +50,26 @@ export class ScheduledTimers {
       if (timer === undefined || timer.deadline > now || !expire(timer.correlationId)) {
         break;
       }
-      this.#remove(timer);
+      this.cancel(timer.correlationId);
       expired++;
     }
     return expired;
   }
 
   /** Schedules a timer, or moves the one that has this correlation id. */
-  schedule(correlationId: bigint, deadline: bigint): void {
+  schedule(correlationId: bigint, deadline: bigint, origin?: TimerOrigin): void {
     const existing = this.#byCorrelationId.get(correlationId);
     if (existing !== undefined) {
       existing.deadline = deadline;
+      existing.origin = origin;
       this.#up(existing.index, existing);
       this.#down(existing.index, existing);
       return;
     }
-    const timer = { correlationId, deadline, index: this.#heap.length };
+    const timer = { correlationId, deadline, origin, index: this.#heap.length };
     this.#heap.push(timer);
     this.#byCorrelationId.set(correlationId, timer);
     this.#up(timer.index, timer);
-  }
-
-  /** Removes a timer that was due at this time. Returns whether there was one. */
-  expire(correlationId: bigint, time: bigint): boolean {
-    const timer = this.#byCorrelationId.get(correlationId);
-    return timer !== undefined && timer.deadline <= time && this.cancel(correlationId);
   }
 
   /** Cancels a timer. Returns whether there was one. */

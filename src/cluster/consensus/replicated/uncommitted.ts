@@ -35,17 +35,12 @@ class AppendedQueue<T> {
  * timers, and states of the module that cluster actions have ended.
  */
 export class Uncommitted {
-  readonly #timers = new AppendedQueue<bigint>();
+  readonly #timers = new AppendedQueue<() => void>();
   readonly #previousStates = new AppendedQueue<ConsensusModuleState>();
-  readonly #isSetAgain: (correlationId: bigint) => boolean;
 
-  /** @param isSetAgain returns whether a service has scheduled a timer again since it expired */
-  constructor(isSetAgain: (correlationId: bigint) => boolean) {
-    this.#isSetAgain = isSetAgain;
-  }
-
-  onTimer(logPosition: number, correlationId: bigint): void {
-    this.#timers.add(logPosition, correlationId);
+  /** Called when a timer has expired by an entry that ends at this position of the log. */
+  onTimer(logPosition: number, revert: () => void): void {
+    this.#timers.add(logPosition, revert);
   }
 
   /** Called when a cluster action, which ends at this position of the log, has ended `previousState`. */
@@ -58,14 +53,11 @@ export class Uncommitted {
     this.#previousStates.dropTo(commitPosition);
   }
 
-  /**
-   * Called when this member no longer leads. Returns the timers to schedule again, and the state to restore, if there
-   * is one.
-   */
-  restore(commitPosition: number): { timers: readonly bigint[]; state: ConsensusModuleState | undefined } {
-    return {
-      timers: this.#timers.takeBeyond(commitPosition).filter((correlationId) => !this.#isSetAgain(correlationId)),
-      state: this.#previousStates.takeBeyond(commitPosition)[0],
-    };
+  /** Called when this member no longer leads. Reverts the timers, and returns the state to restore, if there is one. */
+  restore(commitPosition: number): ConsensusModuleState | undefined {
+    for (const revert of this.#timers.takeBeyond(commitPosition).reverse()) {
+      revert();
+    }
+    return this.#previousStates.takeBeyond(commitPosition)[0];
   }
 }

@@ -10,7 +10,7 @@ import {
   ServiceAckDecoder,
   SessionMessageHeaderDecoder,
 } from '../../codecs/mod.ts';
-import { ClusterError, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
+import { ClusterError, getTimerOrigin, SESSION_HEADER_LENGTH, type TimerOrigin } from '../../protocol/mod.ts';
 
 const { BREAK, CONTINUE } = ControlledFragmentAction;
 const FRAGMENT_LIMIT = 25;
@@ -32,7 +32,7 @@ export interface ServiceListener {
   /** Called when a service offers a message to its own cluster. */
   onServiceMessage(serviceId: number, buffer: AtomicBuffer, offset: number, length: number): void;
   onServiceCloseSession(clusterSessionId: number): void;
-  onScheduleTimer(correlationId: bigint, deadline: bigint): void;
+  onScheduleTimer(correlationId: bigint, deadline: bigint, origin: TimerOrigin | undefined): void;
   onCancelTimer(correlationId: bigint): void;
   onServiceAck(ack: {
     readonly logPosition: number;
@@ -102,7 +102,8 @@ export class ConsensusModuleAdapter {
         return CONTINUE;
       case ScheduleTimerDecoder.TEMPLATE_ID: {
         const timer = new ScheduleTimerDecoder().wrap(buffer, bodyOffset, blockLength, version);
-        this.#listener.onScheduleTimer(timer.correlationId(), timer.deadline());
+        const origin = getTimerOrigin(buffer, bodyOffset + blockLength, length - HEADER_LENGTH - blockLength);
+        this.#listener.onScheduleTimer(timer.correlationId(), timer.deadline(), origin);
         return CONTINUE;
       }
       case CancelTimerDecoder.TEMPLATE_ID:

@@ -7,7 +7,7 @@ import {
   ScheduleTimerEncoder,
   ServiceAckEncoder,
 } from '../../codecs/mod.ts';
-import { claimLengthOf, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
+import { claimLengthOf, putTimerOrigin, SESSION_HEADER_LENGTH, TIMER_ORIGIN_LENGTH } from '../../protocol/mod.ts';
 
 const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
 
@@ -35,8 +35,9 @@ export class ConsensusModuleProxy {
   }
 
   /** @throws AeronError CONSENSUS_MODULE_NOT_CONNECTED, like all methods below */
-  scheduleTimer(correlationId: bigint, deadline: bigint): boolean {
-    if (!this.claim(ScheduleTimerEncoder.BLOCK_LENGTH)) {
+  scheduleTimer(correlationId: bigint, deadline: bigint, logPosition: number, serviceId: number): boolean {
+    const { BLOCK_LENGTH } = ScheduleTimerEncoder;
+    if (!this.claim(BLOCK_LENGTH + TIMER_ORIGIN_LENGTH)) {
       return false;
     }
     const { bufferClaim } = this;
@@ -44,6 +45,7 @@ export class ConsensusModuleProxy {
       .wrapAndApplyHeader(bufferClaim.buffer, bufferClaim.offset, this.messageHeader)
       .correlationId(correlationId)
       .deadline(deadline);
+    putTimerOrigin(bufferClaim.buffer, bufferClaim.offset + HEADER_LENGTH + BLOCK_LENGTH, logPosition, serviceId);
     bufferClaim.commit();
     return true;
   }

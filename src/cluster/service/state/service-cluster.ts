@@ -100,7 +100,7 @@ export class ServiceCluster implements Cluster {
 
   scheduleTimer(correlationId: bigint, deadline: bigint): boolean {
     this.checkForValidInvocation();
-    return this.consensusModuleProxy.scheduleTimer(correlationId, deadline);
+    return this.consensusModuleProxy.scheduleTimer(correlationId, deadline, this.logPosition, this.context.serviceId);
   }
 
   cancelTimer(correlationId: bigint): boolean {

@@ -316,7 +316,7 @@ export class ElectionRun {
         break;
       case 'later': {
         const deadline = BigInt(this.world.nowNs + this.#requests.magnitude(1, LONGEST_TIMER_NS));
-        leader.offer(`later ${number}`, (state) => state.scheduleTimer(BigInt(number), deadline));
+        leader.offer(`later ${number}`, (state) => state.timers.schedule(BigInt(number), deadline));
         break;
       }
       case 'tell': {

@@ -111,7 +111,7 @@ function logOf(published: () => LogEntry[]): Log {
     appendTimer: (correlationId, leadershipTermId, time) =>
       append({
         id: `timer ${correlationId} of term ${leadershipTermId}`,
-        replay: (state) => state.onReplayTimer(correlationId, time),
+        replay: (state, _sessions, logPosition) => state.timers.onExpiry(correlationId, time, logPosition),
       }),
     appendMessage: (leadershipTermId, clusterSessionId, _timestamp, buffer, offset, length) =>
       append({

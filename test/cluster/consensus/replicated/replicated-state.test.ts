@@ -22,8 +22,8 @@ function lead(state: ReplicatedState, now = 100n): string[] {
 
 it('a new leader appends timers and service messages again that were not committed', () => {
   const state = new ReplicatedState(new SessionsUnderTest().sessions.table, 1);
-  state.scheduleTimer(7n, 50n);
-  state.scheduleTimer(8n, 60n);
+  state.timers.schedule(7n, 50n);
+  state.timers.schedule(8n, 60n);
   for (const text of ['one', 'two']) {
     state.enqueueMessage(0, AtomicBuffer.ofString(text), 0, text.length);
   }
@@ -60,13 +60,13 @@ it('a follower drops a service message when the log has it', () => {
 
 it('a timer that expires in the log before the services here have set it is dropped as often as that, and no more', () => {
   const state = new ReplicatedState(new SessionsUnderTest().sessions.table, 1);
-  state.onReplayTimer(7n, 50n);
-  state.onReplayTimer(7n, 60n);
-  state.scheduleTimer(7n, 50n);
-  state.scheduleTimer(7n, 60n);
+  state.timers.onExpiry(7n, 50n, 1);
+  state.timers.onExpiry(7n, 60n, 2);
+  state.timers.schedule(7n, 50n);
+  state.timers.schedule(7n, 60n);
   assert.deepEqual(lead(state), []);
   // The service wants it at once, with a time that has passed.
-  state.scheduleTimer(7n, 0n);
+  state.timers.schedule(7n, 0n);
   assert.deepEqual(lead(state), ['timer 7']);
 });
 
@@ -74,10 +74,10 @@ it('a leader knows how long it has nothing to do before the next timer', () => {
   const state = new ReplicatedState(new SessionsUnderTest().sessions.table, 1);
   const clock = new MillisecondClusterClock({ epochTimeMs: () => 100 } as Clock);
   assert.equal(state.nsToNextTimer(clock), Number.POSITIVE_INFINITY);
-  state.scheduleTimer(7n, 150n);
-  state.scheduleTimer(8n, 103n);
+  state.timers.schedule(7n, 150n);
+  state.timers.schedule(8n, 103n);
   assert.equal(state.nsToNextTimer(clock), 3_000_000);
-  state.cancelTimer(8n);
+  state.timers.cancel(8n);
   assert.equal(state.nsToNextTimer(clock), 50_000_000);
 });
 
@@ -94,9 +94,9 @@ it('the state of the module that an uncommitted action has ended comes back, and
 
 it('a rescheduled timer keeps its new deadline when its earlier expiry was not committed', () => {
   const state = new ReplicatedState(new SessionsUnderTest().sessions.table, 1);
-  state.scheduleTimer(7n, 50n);
+  state.timers.schedule(7n, 50n);
   assert.deepEqual(lead(state), ['timer 7']);
-  state.scheduleTimer(7n, 200n);
+  state.timers.schedule(7n, 200n);
   state.restoreUncommitted(0);
   assert.deepEqual(lead(state), []);
   assert.deepEqual(lead(state, 200n), ['timer 7']);

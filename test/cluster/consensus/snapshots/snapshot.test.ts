@@ -52,7 +52,7 @@ function listenerOf(state: ReplicatedState, { sessions } = new SessionsUnderTest
       state.pendingMessages(0).loadState(nextServiceSessionId, logServiceSessionId);
     },
     onLoadClusterSession: (session) => sessions.onLoad(session),
-    onLoadTimer: (correlationId, deadline) => state.scheduleTimer(correlationId, deadline),
+    onLoadTimer: (correlationId, deadline) => state.timers.schedule(correlationId, deadline),
     onLoadPendingMessageTracker: ({ serviceId, nextServiceSessionId, logServiceSessionId }) =>
       state.pendingMessages(serviceId).loadState(nextServiceSessionId, logServiceSessionId),
     onLoadPendingMessage: (serviceId, buffer, offset, length) =>
@@ -81,7 +81,7 @@ describe('a snapshot of a consensus module', () => {
     for (let i = 0; i < 20; i++) {
       test.open();
       test.sessions.table.onCommitted(test.log.length);
-      state.scheduleTimer(BigInt(i) - 7n, BigInt(1000 - i));
+      state.timers.schedule(BigInt(i) - 7n, BigInt(1000 - i));
       state.enqueueMessage(i % 2, AtomicBuffer.ofString('x'.repeat(i * 300)), 0, i * 300);
     }
     test.sessions.onServiceClose(3, 5, false);
@@ -106,7 +106,7 @@ describe('a snapshot of a consensus module', () => {
 
   it('is refused when any bit has flipped, and loads without a checksum, as upstream writes it', () => {
     const state = new ReplicatedState(new SessionsUnderTest().sessions.table, 2);
-    state.scheduleTimer(5n, 1000n);
+    state.timers.schedule(5n, 1000n);
     state.enqueueMessage(1, AtomicBuffer.ofString('x'.repeat(50)), 0, 50);
     const messages = messagesOf(state);
     const checksumsBegin = messages.ends.at(-3)!;
@@ -126,7 +126,7 @@ describe('a snapshot of a consensus module', () => {
     test.open();
     test.sessions.table.onCommitted(test.log.length);
     const state = new ReplicatedState(test.sessions.table, 1);
-    state.scheduleTimer(5n, 1000n);
+    state.timers.schedule(5n, 1000n);
     // Only newer releases write these two.
     const messages = without(PendingMessageTrackerDecoder.TEMPLATE_ID, without(CHECKSUMS, messagesOf(state)));
     for (const version of SCHEMA_VERSIONS) {
