@@ -8,6 +8,7 @@ import { AERON_OPTIONS } from '../src/client/mod.ts';
 import { AERON_CLUSTER_OPTIONS } from '../src/cluster/client/mod.ts';
 import { CONSENSUS_MODULE_OPTIONS } from '../src/cluster/consensus/mod.ts';
 import { SERVICE_OPTIONS } from '../src/cluster/service/mod.ts';
+import { STANDBY_OPTIONS } from '../src/cluster/standby/mod.ts';
 import { CLUSTER_TOOL_OPTIONS } from '../src/cluster/tool/mod.ts';
 import { DRIVER_OPTIONS } from '../src/driver/mod.ts';
 import { EVENT_OPTIONS } from '../src/events/mod.ts';
@@ -36,6 +37,7 @@ export const COMPONENTS: ReadonlyArray<readonly [title: string, table: OptionTab
   ['Cluster client: `AeronCluster.connect`, `ClusterClient.connect`', AERON_CLUSTER_OPTIONS],
   ['Consensus module: `ConsensusModule.launch`', CONSENSUS_MODULE_OPTIONS],
   ['Clustered service container: `ClusteredServiceContainer.launch`', SERVICE_OPTIONS],
+  ['Standby: `ClusterStandby.launch`, `aeron standby`', STANDBY_OPTIONS],
   ['Cluster tool: `aeron cluster-tool`', CLUSTER_TOOL_OPTIONS],
   ['Inspectors: `aeron log-inspector`, `aeron segment-inspector`', LOG_INSPECTOR_OPTIONS],
   ['Replicator: `aeron recording-replicator`', RECORDING_REPLICATOR_OPTIONS],

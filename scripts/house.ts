@@ -54,7 +54,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   launch: ['loop', 'thread', 'replay', 'copy', 'backup'],
   observe: ['explain'],
   protocol: ['status', 'frames', 'commands'],
-  simulation: ['transport', 'archive', 'cluster'],
+  simulation: ['transport', 'archive', 'cluster', 'standby'],
 };
 
 /** A rule about imports within a module, or about names and words. `places` lists what breaks it. */

@@ -47,6 +47,7 @@ const ALLOWED: Record<string, readonly string[]> = {
   'cluster/client': [...BASE, 'client', 'cluster/codecs', 'cluster/protocol'],
   'cluster/service': [...CLUSTER, 'platform/guard'],
   'cluster/consensus': CLUSTER,
+  'cluster/standby': [...CLUSTER, 'cluster/consensus'],
   'cluster/tool': CLUSTER,
   observe: ['platform', 'agrona', 'protocol', 'archive/client', 'archive/server', 'cluster/files', 'cluster/protocol'],
   'console/view': ['observe'],

@@ -26,6 +26,7 @@ const SUITES: readonly (readonly [folder: string, suite: string])[] = [
   ['src/cluster/consensus/core/', 'election'],
   ['src/cluster/consensus/clients/client-sessions', 'election'],
   ['src/cluster/consensus/replicated/', 'election'],
+  ['src/cluster/standby/', 'standby'],
   ['src/cluster/', 'cluster'],
 ];
 

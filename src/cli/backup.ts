@@ -153,7 +153,7 @@ function parseRetention(text: string | undefined): Retention {
  * Returns the consensus endpoints of the members, which are given as for `serve`, or by the option `clusterMembers` of
  * their consensus modules: '0,a:20110,a:20220,a:20330,a:20440,a:8010|1,...'.
  */
-function consensusEndpoints(members: string): string[] {
+export function consensusEndpoints(members: string): string[] {
   if (/^\d+,/.test(members)) {
     return members.split('|').map((member) => member.split(',')[2] ?? '');
   }

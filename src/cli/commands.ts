@@ -266,8 +266,21 @@ export const COMMANDS: readonly Command[] = [
     example: 'restore backups --to data/bank-0',
     details:
       'Of a folder with several backups, it takes the last one, or the one that reaches up to --until. The directory of a ' +
-      'stopped member can be used in place of a backup. See docs/operate.md.',
+      'stopped member or standby can be used in place of a backup. See docs/operate.md.',
     run: async (line) => (await import('./restore.ts')).restore(line),
+  },
+  {
+    names: ['standby'],
+    words: '<members> [-Dname=value ...] [properties file ...]',
+    flags: {
+      '--dir <directory>': 'gets the log and the snapshots; `aeron restore` makes members out of it',
+      '--service <module.js>': 'runs this service on the log, and takes its snapshots',
+      '--address <host:port>': 'with --service: hands snapshots to the members, which copy them from here',
+    },
+    summary: 'follows the log of a running cluster, without a vote, until Ctrl-C',
+    example: 'standby a:9000,b:9000,c:9000 --dir standby',
+    details: 'The members are listed as for `aeron backup`. See docs/standby.md.',
+    run: async (line) => (await import('./standby.ts')).standby(line),
   },
   {
     names: ['verify-determinism'],

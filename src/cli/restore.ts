@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, renameSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { readFollowedMembers } from '../cluster/standby/mod.ts';
 import { readMemberCount, writeMemberCount } from '../kit/host/mod.ts';
 import { readState, replayInThread, type SavedState, writeMember } from '../launch/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
@@ -43,6 +44,13 @@ export async function restore({ flags, words }: CommandLine): Promise<number> {
       `${directory} has ${service === undefined ? 'the state' : `the state of the service '${service}'`} up to position ` +
         `${position} of the log, an entry of ${new Date(timeMs).toISOString()}`,
     );
+    const followed = readFollowedMembers(platform.files, state.files.clusterDir);
+    if (followed !== undefined) {
+      console.log(
+        'It is a standby: the cluster may have answered calls after that entry, and those are missing. If a member has survived, ' +
+          'compare with `aeron restore <its directory> --check`',
+      );
+    }
     if (to === undefined) {
       const module = flags.get('--service');
       if (module !== undefined) {
@@ -50,7 +58,7 @@ export async function restore({ flags, words }: CommandLine): Promise<number> {
       }
       return 0;
     }
-    const members = parseMemberCount(flags.get('--members')) ?? memberCountOf(directory);
+    const members = parseMemberCount(flags.get('--members')) ?? followed?.split('|').length ?? memberCountOf(directory);
     await fillFolder(
       to,
       async (incomplete) => {

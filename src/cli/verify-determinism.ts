@@ -55,13 +55,17 @@ export async function verifyDeterminism(line: CommandLine): Promise<number> {
 /** Loads the service that a module exports, which may be one of `defineService`. */
 export async function serviceOf(path: string): Promise<ServiceModule> {
   const url = moduleUrl(path);
-  const exports: Readonly<Record<string, Partial<Service> | undefined>> = await import(url).catch((error: Error) => {
+  const definition = await definitionIn(path);
+  return definition === undefined ? { serviceModule: url } : serviceModuleOf(url, definition.name);
+}
+
+/** Returns the service of aeron-ts/kit that a module without a default export has; undefined if there is none. */
+export async function definitionIn(path: string): Promise<Service | undefined> {
+  const exports: Readonly<Record<string, Service | undefined>> = await import(moduleUrl(path)).catch((error: Error) => {
     throw new UsageError(`--service ${path} cannot be loaded: ${error.message}`);
   });
   const defined = Object.values(exports).find((each) => each?.commands !== undefined && each.name !== undefined);
-  return exports['default'] === undefined && defined !== undefined
-    ? serviceModuleOf(url, defined.name!)
-    : { serviceModule: url };
+  return exports['default'] === undefined ? defined : undefined;
 }
 
 /** Prints the result of a replay. Returns whether the member's snapshots match those that the service writes in the replay. */

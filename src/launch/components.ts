@@ -9,6 +9,7 @@ import {
 import type { GivenArchiveOptions } from '../archive/server/mod.ts';
 import type { ConsensusModuleOptions } from '../cluster/consensus/mod.ts';
 import type { GivenServiceOptions } from '../cluster/service/mod.ts';
+import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
 import { installGuard } from '../platform/guard/mod.ts';
 import type { Platform } from '../platform/mod.ts';
@@ -22,9 +23,9 @@ export interface ComponentWorld {
   readonly errorHandler: ErrorHandler;
 }
 
-/** An archive, a consensus module or a service container, whose code has been loaded. */
+/** An archive, a consensus module, a standby or a service container, whose code has been loaded. */
 export interface ClientComponent {
-  /** The name for log messages: 'archive', 'consensus module' or 'service 0'. */
+  /** The name for log messages: 'archive', 'consensus module', 'standby' or 'service 0'. */
   readonly name: string;
   /** Whether the whole node ends when this component ends. */
   readonly isVital: boolean;
@@ -45,7 +46,7 @@ export type Components = Awaited<ReturnType<typeof loadComponents>>;
  * @throws AeronError CONFIGURATION when a module has no service
  */
 export async function loadComponents(
-  { driver, archive, consensusModule, services = [] }: NodeParts,
+  { driver, archive, consensusModule, standby, services = [] }: NodeParts,
   platform: Platform,
 ) {
   // Sequential, because Jest's module loader fails when two concurrent imports share modules.
@@ -56,6 +57,9 @@ export async function loadComponents(
   }
   if (consensusModule !== undefined) {
     clients.push(await loadConsensusModule(consensusModule));
+  }
+  if (standby !== undefined) {
+    clients.push(await loadStandby(standby));
   }
   for (const service of services) {
     clients.push(await loadServiceContainer(service, platform));
@@ -95,6 +99,17 @@ async function loadConsensusModule(options: ConsensusModuleOptions): Promise<Cli
     options,
     idleStrategy: (platform) => idleStrategyOf(CONSENSUS_MODULE_OPTIONS, options, platform),
     launch: (world) => ({ invoker: ConsensusModuleEngine.launch({ ...options, ...world }).invoker }),
+  };
+}
+
+async function loadStandby(options: StandbyOptions): Promise<ClientComponent> {
+  const { StandbyEngine } = await import('../cluster/standby/mod.ts');
+  return {
+    name: 'standby',
+    isVital: false,
+    options,
+    idleStrategy: () => options.idleStrategy,
+    launch: (world) => StandbyEngine.launch({ ...options, ...world }),
   };
 }
 

@@ -10,6 +10,7 @@ export { readRecording } from './backup/read-log.ts';
 export { readState, type SavedState } from './backup/saved-state.ts';
 export { writeMember } from './backup/write-member.ts';
 export { ClusterNode, type ClusterNodeOptions } from './cluster-node.ts';
+export { ClusterStandby, type ClusterStandbyOptions } from './cluster-standby.ts';
 export { ClusteredMediaDriver } from './clustered-media-driver.ts';
 export { ClusteredServiceContainer } from './clustered-service-container.ts';
 export { ConsensusModule } from './consensus-module.ts';
@@ -27,5 +28,6 @@ export { replayInThread } from './replay/replay-in-thread.ts';
 export type { ReplayReport } from './replay/replay-member.ts';
 export { moduleUrl, type ServiceModule } from './service-module.ts';
 export { ShutdownSignalBarrier } from './shutdown-signal-barrier.ts';
+export { launchStandbyIn } from './standby-directory.ts';
 
 setDefaultPlatform(nativePlatform);

@@ -4,8 +4,8 @@
  * Launches components in threads. The components themselves depend neither on each other nor on Node.js. Every launch
  * creates a node, which consists of one or more components:
  *
- *     MediaDriver · Archive · ConsensusModule · ClusteredServiceContainer      one component
- *     ArchivingMediaDriver · ClusteredMediaDriver · ClusterNode                several
+ *     MediaDriver · Archive · ConsensusModule · ClusteredServiceContainer          one component
+ *     ArchivingMediaDriver · ClusteredMediaDriver · ClusterNode · ClusterStandby   several
  *
  *     your thread ── options ──────────────────▶ worker thread: [ driver ▸ archive ▸ consensus module ▸ services ]
  *                 ◀── ready, warnings, errors ──
@@ -33,6 +33,8 @@ export {
   ClusteredServiceContainer,
   ClusterNode,
   type ClusterNodeOptions,
+  ClusterStandby,
+  type ClusterStandbyOptions,
   ConsensusModule,
   LaunchedNode,
   type LaunchSettings,

@@ -3,6 +3,7 @@ import type { AeronArchiveOptions } from '../archive/client/mod.ts';
 import type { GivenArchiveOptions } from '../archive/server/mod.ts';
 import type { ConsensusModuleOptions } from '../cluster/consensus/mod.ts';
 import type { GivenServiceOptions } from '../cluster/service/mod.ts';
+import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
 import type { Platform } from '../platform/mod.ts';
 import { CommonContext } from '../protocol/internal.ts';
@@ -13,11 +14,14 @@ export interface NodeParts {
   readonly driver?: GivenDriverOptions;
   readonly archive?: GivenArchiveOptions;
   readonly consensusModule?: ConsensusModuleOptions;
+  readonly standby?: StandbyOptions;
   readonly services?: ReadonlyArray<ServiceModule | GivenServiceOptions>;
 }
 
 /** The parts in startup order: each one uses those before it. */
-const PARTS = ['driver', 'archive', 'consensusModule', 'services'] as const satisfies ReadonlyArray<keyof NodeParts>;
+const PARTS = ['driver', 'archive', 'consensusModule', 'standby', 'services'] as const satisfies ReadonlyArray<
+  keyof NodeParts
+>;
 
 /**
  * Which parts of a node have their own threads: none, each of them, or those in the list. The others share a thread. If
@@ -26,13 +30,16 @@ const PARTS = ['driver', 'archive', 'consensusModule', 'services'] as const sati
 export type NodeThreads = 'one' | 'each' | ReadonlyArray<keyof NodeParts>;
 
 /** Adds the options by which the components find each other. */
-export function connected({ driver, archive, consensusModule, services }: NodeParts, platform: Platform): NodeParts {
+export function connected(
+  { driver, archive, consensusModule, standby, services }: NodeParts,
+  platform: Platform,
+): NodeParts {
   const aeron = driver && { aeronDirectoryName: aeronDirectoryOf(driver, platform) };
   // If the node has all components, no other clients will need the driver's directory after the shutdown.
   const isWhole = driver && services && !platform.environment.get('AERON_DIR_DELETE_ON_SHUTDOWN');
   // Record hashes cost a standalone archive more than a tenth of its CPU time, but only a small share of that of a member.
-  const isHashed = consensusModule && !platform.environment.get('AERON_ARCHIVE_RECORD_HASHES');
-  const clusterDir = consensusModule?.clusterDir;
+  const isHashed = (consensusModule ?? standby) && !platform.environment.get('AERON_ARCHIVE_RECORD_HASHES');
+  const clusterDir = (consensusModule ?? standby)?.clusterDir;
   const archiveContext = (given: AeronArchiveOptions | undefined) => ({
     controlRequestChannel: archive?.localControlChannel,
     controlResponseChannel: archive?.localControlChannel,
@@ -45,6 +52,7 @@ export function connected({ driver, archive, consensusModule, services }: NodePa
     ...(consensusModule && {
       consensusModule: { ...consensusModule, ...aeron, archiveContext: archiveContext(consensusModule.archiveContext) },
     }),
+    ...(standby && { standby: { ...standby, ...aeron, archiveContext: archiveContext(standby.archiveContext) } }),
     ...(services && {
       services: services.map((service) => ({
         clusterDir,

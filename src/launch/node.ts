@@ -131,8 +131,8 @@ function hearFailure(
   }
 }
 
-function isOfCluster({ consensusModule, services }: NodeParts): boolean {
-  return consensusModule !== undefined || services !== undefined;
+function isOfCluster({ consensusModule, standby, services }: NodeParts): boolean {
+  return consensusModule !== undefined || standby !== undefined || services !== undefined;
 }
 
 /**

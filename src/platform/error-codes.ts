@@ -86,8 +86,8 @@ export const ERROR_CODES = {
     'Fix the authorisation service: its error is the cause of this one.',
   ],
   BACKUP_FAILED: [
-    '`aeron backup` could not copy a running cluster. There is no new backup, and the earlier ones are as they were.',
-    'The message has the reason. Run it again.',
+    '`aeron backup` or a standby could not copy from a running cluster. What was copied earlier is as it was.',
+    'The message has the reason. Run the backup again; a standby tries again by itself.',
   ],
   BACKUP_REFUSED: [
     'A new member has asked the leader for a copy of its log and snapshots, and the leader refused.',
@@ -660,6 +660,14 @@ export const ERROR_CODES = {
   STALE_STATE: [
     'A handler has used a part of the state that it got in an earlier call, or after it had ended.',
     'Read the state from the first parameter in each call. Handlers are not async, and keep nothing in variables.',
+  ],
+  STANDBY_BEHIND: [
+    'The members have purged the part of the log that a standby with services needs next.',
+    'Start the standby again, as `aeron standby` does by itself. It then begins with the latest snapshot of the members.',
+  ],
+  STANDBY_REFUSED: [
+    'A majority of the members lacks the end of the log that a standby has: they are another cluster, or were restored.',
+    'The directory of the standby is unchanged, and may have what the cluster has lost. Keep it, and give the standby an empty one.',
   ],
   START_FAILED: [
     'A component or service could not start.',

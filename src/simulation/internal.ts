@@ -23,6 +23,8 @@
  *   middle of its code, its machine loses power, or its disk is full or fails. Acknowledged data is kept; replays
  *   return what was sent; the catalog has every recording with its stop position; and clients get an error when a
  *   recording ends early.
+ * - `standby`: a cluster with a standby, which is killed, crashes or is cut off, as are its sources. It has only committed
+ *   entries, and in the end all of them; members start from its snapshots; and its files become a cluster.
  */
 
 export {

@@ -9,10 +9,10 @@ export const AERON_DIRECTORY = '/dev/shm/aeron';
 export const ARCHIVE_DIRECTORY = '/archive';
 export const CLUSTER_DIRECTORY = '/cluster';
 const INGRESS_PORT = 9002;
-const CONSENSUS_PORT = 9003;
+export const CONSENSUS_PORT = 9003;
 const LOG_PORT = 9004;
 const CATCHUP_PORT = 9005;
-const ARCHIVE_PORT = 9001;
+export const ARCHIVE_PORT = 9001;
 
 /** The settings that all members of a cluster share. */
 export interface ClusterSettings {

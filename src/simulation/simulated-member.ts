@@ -276,7 +276,7 @@ export class SimulatedMember {
   }
 
   /** Sends a request to the cluster through the control toggle of its leader. Returns whether the toggle was free. */
-  request(what: 'SNAPSHOT' | 'SUSPEND' | 'SHUTDOWN' | 'ABORT'): boolean {
+  request(what: 'SNAPSHOT' | 'STANDBY_SNAPSHOT' | 'SUSPEND' | 'SHUTDOWN' | 'ABORT'): boolean {
     const toggle = this.#counters?.find(AeronCounters.CLUSTER_CONTROL_TOGGLE_TYPE_ID);
     return toggle?.compareAndSet(ClusterControlToggle.NEUTRAL, ClusterControlToggle[what]) === true;
   }

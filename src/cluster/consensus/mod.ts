@@ -60,17 +60,36 @@ export {
   consensusModuleStateName,
   NodeControlToggle,
 } from '../protocol/mod.ts';
+export { ClusterSession } from './clients/cluster-session.ts';
+export type { SessionResponse } from './clients/session-response.ts';
+export { SessionTable } from './clients/session-table.ts';
 export { ConsensusModuleEngine } from './consensus-module-engine.ts';
 export { type ConsensusModuleContext, createContext as createConsensusModuleContext } from './context.ts';
 export { ConsensusModule } from './deprecated.ts';
+export { LogAdapter, type LogListener } from './log/log-adapter.ts';
+export { awaitStopPosition, stopLeftRecording, withinMessageTimeout } from './log/log-recording.ts';
+export { LocalReplay } from './log/log-replay.ts';
 export type { ClusterClock } from './member/cluster-clock.ts';
+export { ProcedureQueue } from './member/procedure-queue.ts';
 export {
   type ClusterTimeConsumerSupplier,
   CONSENSUS_MODULE_OPTIONS,
   type ConsensusModuleOptions,
   type VersionValidator,
 } from './options.ts';
-export { SnapshotLoader } from './snapshots/snapshot-loader.ts';
+export { ReplicatedState } from './replicated/replicated-state.ts';
+export { ConsensusModuleAdapter, type ServiceListener } from './services/consensus-module-adapter.ts';
+export { ServiceProxy } from './services/service-proxy.ts';
+export { Services } from './services/services.ts';
+export { encodeSnapshot, type OpenSnapshot } from './snapshots/snapshot-encoder.ts';
+export { type SnapshotListener, SnapshotLoader } from './snapshots/snapshot-loader.ts';
+export { SnapshotRecording } from './snapshots/snapshot-recording.ts';
 export { IGNORING_SNAPSHOT } from './start/find-damage.ts';
-export { type BackupOffer, queryBackup } from './start/query-backup.ts';
+export {
+  answerTo,
+  type BackupOffer,
+  type BackupQueryOptions,
+  queryBackup,
+  readResponse,
+} from './start/query-backup.ts';
 export { TermCollector } from './start/read-terms.ts';

@@ -423,7 +423,8 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
   acceptStandbySnapshots: Option.boolean({
     property: 'aeron.cluster.accept.standby.snapshots',
     default: false,
-    description: 'Add snapshots that standbys report to the recording log, and copy them when the member starts.',
+    description:
+      'Add snapshots that standbys report to the recording log, and copy them: at once, or else when the member starts.',
   }),
   standbySnapshotNotificationProcessingDelayNs: Option.duration({
     property: 'aeron.cluster.standby.snapshot.notification.processing.delay',

@@ -79,6 +79,11 @@ const COMMANDS: readonly Command[] = [
     run: (context) => applyClusterToggle(context, 'SNAPSHOT'),
   },
   {
+    name: 'standby-snapshot',
+    description: 'requests a snapshot from the standbys, while the members continue.',
+    run: (context) => applyClusterToggle(context, 'STANDBY_SNAPSHOT'),
+  },
+  {
     name: 'invalidate-latest-snapshot',
     description: 'marks the latest snapshot as a invalid so the previous is loaded.',
     run: invalidateLatestSnapshot,

@@ -27,11 +27,15 @@ interface Toggle {
   readonly successCountTypeId?: number;
 }
 
-type ClusterToggle = 'SUSPEND' | 'RESUME' | 'SNAPSHOT' | 'SHUTDOWN' | 'ABORT';
+type ClusterToggle = 'SUSPEND' | 'RESUME' | 'SNAPSHOT' | 'STANDBY_SNAPSHOT' | 'SHUTDOWN' | 'ABORT';
 
 /** A copy of a service that takes its first snapshot reads the whole log before. */
 const SNAPSHOT_TIMEOUT_MS = 300_000;
-const COMPLETION_TIMEOUTS_MS: Partial<Record<ClusterToggle, number>> = { SNAPSHOT: SNAPSHOT_TIMEOUT_MS, RESUME: 1_000 };
+const COMPLETION_TIMEOUTS_MS: Partial<Record<ClusterToggle, number>> = {
+  SNAPSHOT: SNAPSHOT_TIMEOUT_MS,
+  STANDBY_SNAPSHOT: SNAPSHOT_TIMEOUT_MS,
+  RESUME: 1_000,
+};
 
 /** Sends the request of a toggle to the leader. */
 export function applyClusterToggle(context: ToolContext, name: ClusterToggle): number {

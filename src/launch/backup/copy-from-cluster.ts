@@ -1,18 +1,24 @@
-import { AeronError, formatDuration, SECOND_NS } from '../../agrona/internal.ts';
-import { AeronArchive, type RecordingDescriptor, sessionIdOfReplay } from '../../archive/client/mod.ts';
-import { Aeron, type BlockHandler, type Subscription, Wait } from '../../client/internal.ts';
+import { type Procedure, rethrowingErrorHandler, SECOND_NS } from '../../agrona/internal.ts';
+import { Aeron, type BlockHandler, Wait } from '../../client/internal.ts';
 import type { BackupOffer } from '../../cluster/consensus/mod.ts';
-import { CONSENSUS_MODULE_SERVICE_ID, type EntryFields, EntryType, type Snapshot } from '../../cluster/files/mod.ts';
+import { CONSENSUS_MODULE_SERVICE_ID, type EntryFields, EntryType } from '../../cluster/files/mod.ts';
+import {
+  type Asking,
+  createStandbyContext,
+  describeRecording,
+  findSource,
+  MemberArchive,
+  positionOf,
+} from '../../cluster/standby/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
+import { complete } from '../complete.ts';
 import { MediaDriver } from '../media-driver.ts';
 import { ArchiveCopy } from './archive-copy.ts';
 import { checkSnapshots } from './check-snapshots.ts';
-import { findSource } from './find-source.ts';
 import { type LogContent, readLog } from './read-log.ts';
 import { writeRecordingLog } from './saved-state.ts';
 
-/** The index of the archive's endpoint in 'id,ingress,consensus,log,catchup,archive'. */
-const ARCHIVE_ENDPOINT = 5;
+/** Longer than an election with upstream's timeouts. */
 const PATIENCE_NS = 30 * SECOND_NS;
 const BLOCK_LENGTH = 1024 * 1024;
 
@@ -48,47 +54,50 @@ export interface ClusterCopy {
  * @throws AeronError BACKUP_FAILED; ClusterError BACKUP_REFUSED, INVALID_SNAPSHOT, DAMAGED_LOG; ArchiveError; the reason
  *   of the signal
  */
-export async function copyFromCluster({
-  platform,
-  endpoints,
-  directory,
-  since,
-  signal,
-}: CopyOptions): Promise<ClusterCopy> {
-  await using driver = await MediaDriver.launchEmbedded({}, { platform });
-  await using aeron = await Aeron.connect({ platform, aeronDirectoryName: driver.aeronDirectoryName });
-  const wait = new Wait(platform, signal);
-  const { endpoint: source, offer, responseChannel } = await findSource(aeron, endpoints, wait);
-  const members = offer.clusterMembers.split('|').map((member) => member.split(','));
-  const endpoint = members.find(([id]) => Number(id) === offer.memberId)?.[ARCHIVE_ENDPOINT];
-  await using archive = await AeronArchive.connect({
-    aeron,
-    controlRequestChannel: `aeron:udp?endpoint=${endpoint}`,
-    controlResponseChannel: responseChannel,
+export async function copyFromCluster(options: CopyOptions): Promise<ClusterCopy> {
+  const { endpoints, platform, signal } = options;
+  const context = createStandbyContext({
+    platform,
+    clusterConsensusEndpoints: endpoints.join(),
+    clusterBackupResponseTimeoutNs: PATIENCE_NS,
+    clusterBackupProgressTimeoutNs: PATIENCE_NS,
   });
+  await using driver = await MediaDriver.launchEmbedded({}, { platform });
+  const { aeronDirectoryName } = driver;
+  await using aeron = await Aeron.connect({
+    platform,
+    aeronDirectoryName,
+    subscriberErrorHandler: rethrowingErrorHandler,
+  });
+  return await complete(copyAll({ aeron, context }, options), new Wait(platform, signal));
+}
+
+function* copyAll(asking: Asking, { platform, directory, since }: CopyOptions): Procedure<ClusterCopy> {
+  using member = yield* MemberArchive.connect(asking, yield* findSource(asking));
+  const { archive, offer } = member;
   const copy = new ArchiveCopy(platform, `${directory}/archive`);
   try {
-    const copying = { aeron, archive, copy, responseChannel, wait };
     const { commitPositionCounterId, logRecordingId } = offer;
     const sets = [offer.snapshots];
     let startPosition = positionOf(offer.snapshots);
     if (since !== undefined && startPosition > since) {
-      const { snapshots } = (await findSource(aeron, [source], wait, since)).offer;
-      if (positionOf(snapshots) > since && (await archive.getStartPosition(logRecordingId)) === 0) {
+      yield* member.query(since);
+      const { snapshots } = member.offer;
+      if (positionOf(snapshots) > since && (yield* archive.getStartPosition(logRecordingId)) === 0) {
         startPosition = 0;
       } else if (positionOf(snapshots) < startPosition) {
         startPosition = positionOf(snapshots);
         sets.unshift(snapshots);
       }
     }
-    const to = Math.max(positionOf(offer.snapshots), await archive.getMaxRecordedPosition(logRecordingId));
-    const logId = await copyRecording(copying, logRecordingId, startPosition, to, commitPositionCounterId);
+    const to = Math.max(positionOf(offer.snapshots), yield* archive.getMaxRecordedPosition(logRecordingId));
+    const logId = yield* copyRecording(member, copy, logRecordingId, [startPosition, to], commitPositionCounterId);
     const copies: EntryFields[] = [];
     for (const set of sets) {
       const first = copies.length;
       for (const snapshot of set) {
-        const end = await archive.getStopPosition(snapshot.recordingId);
-        const recordingId = await copyRecording(copying, snapshot.recordingId, 0, end);
+        const end = yield* archive.getStopPosition(snapshot.recordingId);
+        const recordingId = yield* copyRecording(member, copy, snapshot.recordingId, [0, end]);
         copies.push({ ...snapshot, recordingId, type: EntryType.SNAPSHOT, archiveEndpoint: undefined });
       }
       checkSnapshots(copy, copies.slice(first));
@@ -103,86 +112,30 @@ export async function copyFromCluster({
   }
 }
 
-/** The log position of a set of snapshots; 0 when there are none. */
-function positionOf(snapshots: readonly Snapshot[]): number {
-  return snapshots.at(-1)?.logPosition ?? 0;
-}
-
-interface Copying {
-  readonly aeron: Aeron;
-  readonly archive: AeronArchive;
-  readonly copy: ArchiveCopy;
-  readonly responseChannel: string;
-  readonly wait: Wait;
-}
-
 /**
  * Copies a part of a recording by a replay. Returns the id of the copy.
  * @param limitCounterId the counter of the member's driver beyond whose value the replay does not go
  */
-async function copyRecording(
-  { aeron, archive, copy, responseChannel, wait }: Copying,
+function* copyRecording(
+  member: MemberArchive,
+  copy: ArchiveCopy,
   recordingId: number,
-  from: number,
-  to: number,
+  [from, to]: readonly [number, number],
   limitCounterId?: number,
-): Promise<number> {
-  let recording: RecordingDescriptor | undefined;
-  await archive.listRecording(recordingId, (descriptor) => {
-    recording = { ...descriptor, startPosition: from };
-  });
-  if (recording === undefined) {
-    throw new AeronError('BACKUP_FAILED', `the archive of the member has deleted recording ${recordingId} meanwhile`);
-  }
-  const { streamId } = recording;
-  const { clock } = aeron.context.platform;
-  const writer = copy.begin(recording);
-  await using subscription = await aeron.addSubscription(responseChannel, streamId);
+): Procedure<number> {
+  const recording = yield* describeRecording(member.archive, recordingId);
+  const writer = copy.begin({ ...recording, startPosition: from });
   try {
-    const channel = await resolved(subscription, wait);
-    const limit = limitCounterId === undefined ? {} : { boundingLimitCounterId: limitCounterId };
-    const params = { position: from, length: to - from, ...limit };
-    const replayId = from < to ? await archive.startReplay(recordingId, channel, streamId, params) : 0n;
-    let failure: unknown;
-    const onBlock: BlockHandler = (buffer, offset, length) => {
-      try {
-        writer.onBlock(buffer, offset, length);
-      } catch (error) {
-        failure = error;
-      }
-    };
-    for (let progressNs = clock.nanoTime(); writer.position < to; ) {
-      const image = subscription.imageBySessionId(sessionIdOfReplay(replayId));
-      if (image !== undefined && image.blockPoll(onBlock, BLOCK_LENGTH) > 0) {
-        progressNs = clock.nanoTime();
-        await wait.afterProgress();
-      } else if (clock.nanoTime() - progressNs < PATIENCE_NS) {
-        await wait.next();
-      } else {
-        throw new AeronError(
-          'BACKUP_FAILED',
-          `the copy of recording ${recordingId} has made no progress for ${formatDuration(PATIENCE_NS)}, at position ${writer.position} ` +
-            `of ${to}: the member may have stopped, or lost the others; run the backup again`,
-        );
-      }
-      if (failure !== undefined) {
-        throw failure;
-      }
+    if (from < to) {
+      const limit = limitCounterId === undefined ? {} : { boundingLimitCounterId: limitCounterId };
+      const onBlock: BlockHandler = (buffer, offset, length) => writer.onBlock(buffer, offset, length);
+      yield* member.replay(recording, { position: from, length: to - from, ...limit }, (image) =>
+        member.read(image, to, () => image.blockPoll(onBlock, BLOCK_LENGTH)),
+      );
     }
     copy.end(writer);
     return writer.recordingId;
   } finally {
     writer.close();
-  }
-}
-
-/** Waits for the port of a subscription. Returns its channel, with the port. */
-async function resolved(subscription: Subscription, wait: Wait): Promise<string> {
-  for (;;) {
-    const channel = subscription.tryResolveChannelEndpointPort();
-    if (channel !== undefined) {
-      return channel;
-    }
-    await wait.next();
   }
 }

@@ -1,3 +1,4 @@
+import { NodeControlToggle } from '../../protocol/mod.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
 import { ConsensusHandler } from '../handlers/consensus-handler.ts';
 import type { Compatibility } from '../member/compatibility.ts';
@@ -71,7 +72,14 @@ export class PeerSide {
       standbySnapshotNotificationProcessingDelayNs: context.standbySnapshotNotificationProcessingDelayNs,
       publisher,
       recordingLog,
-      onStandbySnapshot: () => counters.standbySnapshotCount?.incrementRelease(),
+      onStandbySnapshot: () => {
+        counters.standbySnapshotCount?.incrementRelease();
+        // With snapshots in the background, this member has taken its own at that position.
+        if (!context.snapshotsInBackground) {
+          const { NEUTRAL, REPLICATE_STANDBY_SNAPSHOT } = NodeControlToggle;
+          counters.nodeControlToggle.compareAndSet(NEUTRAL, REPLICATE_STANDBY_SNAPSHOT);
+        }
+      },
     });
     this.consensus = new ConsensusAdapter(
       connections.consensusSubscription,

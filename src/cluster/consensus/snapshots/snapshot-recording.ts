@@ -21,13 +21,18 @@ const BATCH = 50;
 /** The maximum number of fragments that are read back in one duty cycle. */
 const READ_BACK_BATCH = 1000;
 
+type Channels = Pick<
+  ConsensusModuleContext,
+  'snapshotChannel' | 'snapshotStreamId' | 'replayChannel' | 'replayStreamId'
+>;
+
 /** Writes and reads snapshots as recordings in this node's archive. */
 export class SnapshotRecording {
   readonly #aeron: Aeron;
   readonly #archive: AeronArchive;
-  readonly #context: ConsensusModuleContext;
+  readonly #context: Channels;
 
-  constructor(aeron: Aeron, archive: AeronArchive, context: ConsensusModuleContext) {
+  constructor(aeron: Aeron, archive: AeronArchive, context: Channels) {
     this.#aeron = aeron;
     this.#archive = archive;
     this.#context = context;

@@ -104,7 +104,8 @@ export function* queryBackup(aeron: Aeron, options: BackupQueryOptions): Procedu
   }
 }
 
-function answerTo(challenge: ReceivedChallenge, credentialsSupplier: CredentialsSupplier): AtomicBuffer {
+/** Encodes the answer to the challenge of a member. */
+export function answerTo(challenge: ReceivedChallenge, credentialsSupplier: CredentialsSupplier): AtomicBuffer {
   const credentials = credentialsSupplier.onChallenge(challenge.encodedChallenge);
   const answer = AtomicBuffer.allocate(MAX_REQUEST_LENGTH + credentials.length);
   const encoder = new ChallengeResponseEncoder()
@@ -119,7 +120,7 @@ function answerTo(challenge: ReceivedChallenge, credentialsSupplier: Credentials
  * Decodes the answer of a member to a backup query; undefined for any other message.
  * @throws ClusterError BACKUP_REFUSED
  */
-function readResponse(bytes: Uint8Array): BackupOffer | ReceivedChallenge | undefined {
+export function readResponse(bytes: Uint8Array): BackupOffer | ReceivedChallenge | undefined {
   const buffer = sbeBuffer(bytes);
   const header = new MessageHeaderDecoder().wrap(buffer, 0);
   if (header.schemaId() !== BackupResponseDecoder.SCHEMA_ID) {

@@ -1,0 +1,49 @@
+import { AeronError, formatDuration, type Procedure, SECOND_NS } from '../../agrona/internal.ts';
+import { type Asking, askMember, type MemberAnswer } from './ask-member.ts';
+import { Questions } from './questions.ts';
+
+/** How long to wait for a better source when a member has answered. */
+const GRACE_NS = SECOND_NS;
+
+/**
+ * Asks all members what a backup needs, and chooses the one to copy from: among those of `sourceType`, the one that has
+ * failed least often, and a follower rather than the leader.
+ * @param failures how often copying has failed, by the consensus endpoint of the member
+ * @throws AeronError BACKUP_FAILED when no such member answers within `clusterBackupResponseTimeoutNs`
+ */
+export function* findSource(
+  asking: Asking,
+  failures: ReadonlyMap<string, number> = new Map(),
+): Procedure<MemberAnswer> {
+  const { clusterBackupResponseTimeoutNs: timeoutNs, endpoints, platform, sourceType } = asking.context;
+  const startNs = platform.clock.nanoTime();
+  const rankOf = (answer: MemberAnswer) => 2 * (failures.get(answer.endpoint) ?? 0) + (isLeader(answer) ? 1 : 0);
+  const questions = new Questions(endpoints, (endpoint) => askMember(asking, endpoint));
+  const best = () =>
+    questions.answers.filter((answer) => isOfType(answer, sourceType)).sort((a, b) => rankOf(a) - rankOf(b))[0];
+  yield* questions.run(() => {
+    const source = best();
+    const patienceNs = source === undefined ? timeoutNs : Math.min(rankOf(source), 1) * GRACE_NS;
+    return platform.clock.nanoTime() - startNs >= patienceNs;
+  });
+  const source = best();
+  if (source === undefined) {
+    const reasons = questions.failures.join('; ') || `silent for ${formatDuration(timeoutNs)}`;
+    throw new AeronError(
+      'BACKUP_FAILED',
+      questions.answers.length > 0
+        ? `only members that are not of sourceType=${sourceType} answer at ${endpoints.join(', ')}: start the others, or choose ANY`
+        : `no member answers at ${endpoints.join(', ')} (${reasons}): check that a majority of the members is running, that these are ` +
+            'their consensus endpoints, and that they can reach this machine over UDP',
+    );
+  }
+  return source;
+}
+
+export function isOfType(answer: MemberAnswer, sourceType: Asking['context']['sourceType']): boolean {
+  return sourceType === 'ANY' || isLeader(answer) === (sourceType === 'LEADER');
+}
+
+function isLeader({ offer }: MemberAnswer): boolean {
+  return offer.memberId === offer.leaderMemberId;
+}

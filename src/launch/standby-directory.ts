@@ -1,0 +1,57 @@
+import { createHash } from 'node:crypto';
+import { resolve } from 'node:path';
+import { Option } from '../agrona/internal.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
+import { CommonContext } from '../protocol/internal.ts';
+import { ClusterStandby, type ClusterStandbyOptions } from './cluster-standby.ts';
+import { ownDirectory } from './directory-owner.ts';
+import type { LaunchSettings } from './launch-settings.ts';
+
+/** Upstream's defaults are those of a backup that may pause for a minute, and whose operator frees its disk. */
+const PRESET = {
+  'aeron.cluster.backup.interval': '10s',
+  'aeron.cluster.backup.progress.timeout': '2s',
+  'aeron.cluster.backup.cool.down.interval': '1s',
+  'aeron.cluster.backup.snapshots.kept': '2',
+  'cluster.backup.initial.replay.start': 'LATEST_SNAPSHOT',
+  'aeron.archive.file.sync.level': '1',
+  'aeron.archive.catalog.file.sync.level': '1',
+  'aeron.low.file.store.warning.threshold': '0',
+};
+
+/**
+ * Launches a standby that looks after itself, in a directory like that of a member. Properties and variables override
+ * its settings. This process owns the directory until the standby has ended.
+ * @throws AeronError ACTIVE_MARK_FILE; as `ClusterStandby.launch`
+ */
+export async function launchStandbyIn(
+  directory: string,
+  options: Omit<ClusterStandbyOptions, 'archive'>,
+  settings: LaunchSettings,
+): Promise<ClusterStandby> {
+  const { environment } = nativePlatform();
+  const path = resolve(directory);
+  const name = createHash('sha256').update(path).digest('hex').slice(0, 12);
+  const preset = Object.entries({
+    ...PRESET,
+    'aeron.dir': `${CommonContext.defaultAeronDirectoryName(environment)}-standby-${name}`,
+  })
+    .filter(([property]) => environment.get(Option.variableOf(property)) === undefined)
+    .map(([property, value]) => [property, { value, origin: 'the defaults of a standby' }] as const);
+  const leaveDirectory = ownDirectory(path, []);
+  try {
+    const standby = await ClusterStandby.launch(
+      {
+        ...options,
+        archive: { archiveDir: `${path}/archive` },
+        standby: { ...options.standby, clusterDir: `${path}/cluster` },
+      },
+      { ...settings, properties: new Map([...preset, ...(settings.properties ?? [])]) },
+    );
+    standby.ended.then(leaveDirectory, leaveDirectory);
+    return standby;
+  } catch (error) {
+    leaveDirectory();
+    throw error;
+  }
+}

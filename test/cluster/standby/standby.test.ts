@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { AeronError, SECOND_NS } from '../../../src/agrona/mod.ts';
+import { RegisterService } from '../../../src/simulation/cluster/register-service.ts';
+import { Draw } from '../../../src/simulation/draw.ts';
+import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { onHost, SimulatedStandby, snapshotsOn } from '../../../src/simulation/standby/simulated-standby.ts';
+import { Writer } from '../../../src/simulation/standby/writer.ts';
+
+const ignore = () => {};
+const newService = () =>
+  new RegisterService({ onStart: ignore, onTerm: ignore, onApplied: ignore, onBroken: assert.fail }, 1);
+
+/** A cluster with a client that writes, and a standby that has not started. */
+function setUp(memberCount: number) {
+  const world = new SimulatedWorld({ seed: 1, cycleNs: 200_000, idleNs: 5_000_000 });
+  const variables = { AERON_TIMEOUTS: 'local-network' };
+  const cluster = SimulatedCluster.launch(world, { memberCount, newService, variables });
+  const writer = new Writer(world, cluster.ingressEndpoints, Draw.seeded(1, 'writer'));
+  const standby = new SimulatedStandby(world);
+  const members = cluster.members.map(({ id }) => `10.0.0.${id + 1}`);
+  const until = (condition: () => boolean) =>
+    assert(
+      world.runUntil(condition, 30 * SECOND_NS),
+      `${condition}: ${standby.errors.map(({ message }) => message).join('\n')}`,
+    );
+  /** Waits until the standby has ended. Returns the cause. */
+  const ending = (): AeronError => {
+    until(() => !standby.isRunning);
+    const cause = standby.errors.findLast(({ code }) => code === 'AGENT_TERMINATION')?.cause;
+    assert(AeronError.is(cause));
+    return cause;
+  };
+  const restart = (id: number) => {
+    cluster.members[id]!.removeMarkFiles();
+    cluster.start(id);
+  };
+  return { world, cluster, writer, standby, members, until, ending, restart };
+}
+
+describe('a standby', () => {
+  it('refuses members that have lost its log, also when theirs has become longer, and keeps its own', () => {
+    const { cluster, standby, members, until, ending, restart } = setUp(1);
+    const member = cluster.members[0]!;
+    standby.start(members, []);
+    until(() => standby.position > 10_000);
+    standby.kill();
+    const { position } = standby;
+    member.wipe();
+    restart(0);
+    standby.start(members, []);
+    assert.match(ending().message, /member 0 has the log only up to position \d+, and the standby up to \d+/);
+    until(() => (member.recordedLogPosition ?? 0) > 2 * position);
+    standby.start(members, []);
+    const error = ending();
+    assert.equal(error.code, 'STANDBY_REFUSED');
+    assert.match(error.message, /member 0 has another entry at position \d+ of the log/);
+    assert.equal(standby.position, position);
+  });
+
+  it('continues with another member when a follower lags behind it', () => {
+    const { world, cluster, standby, members, until } = setUp(3);
+    until(() => cluster.leader !== undefined);
+    const leader = cluster.leader!;
+    const [slow, other] = cluster.members.filter((member) => member !== leader);
+    standby.start(members, [], { sourceType: 'LEADER' });
+    until(() => standby.position > 0);
+    world.partition(['standby'], [other!.host.name]);
+    // The log does not get through, but heartbeats do.
+    world.link(leader.host.name, slow!.host.name).set({ bandwidth: 20_000, queueLength: 2000 });
+    until(() => standby.position > slow!.recordedLogPosition! + 10_000);
+    standby.start(members, []);
+    until(() => standby.errors.some(({ message }) => message.includes(`member ${slow!.id} has the log only up to`)));
+    const { position } = standby;
+    until(() => standby.position > position);
+    assert(standby.isRunning);
+  });
+
+  it('says when the members do not accept its snapshot, and keeps only the last ones', () => {
+    const { cluster, standby, members, until } = setUp(1);
+    standby.start(members, [newService()], { snapshotsKept: 1 });
+    for (const position of [1000, 140_000]) {
+      until(() => standby.position > position);
+      assert(cluster.leader!.request('STANDBY_SNAPSHOT'));
+    }
+    const has = (name: string) => onHost(standby.host, ({ files }) => files.exists(`/archive/${name}`));
+    assert(has('0-0.rec'));
+    until(() => standby.errors.length === 2 && standby.position > 150_000);
+    assert.match(
+      standby.errors[0]!.message,
+      /Not configured to accept StandbySnapshot.*start them with acceptStandbySnapshots/,
+    );
+    assert.deepEqual([has('0-0.rec'), has('0-131072.rec'), has('1-0.rec')], [false, true, false]);
+    assert.equal(snapshotsOn(standby.host).length, 1);
+    assert.deepEqual(snapshotsOn(cluster.leader!.host), []);
+  });
+
+  it('refuses the directory of a member, and a list of members that is none', () => {
+    const { standby, members } = setUp(1);
+    assert.throws(() => standby.start(['a|b'], []), /clusterConsensusEndpoints = 'a\|b:9003' must list/);
+    standby.kill();
+    standby.asMember.removeMarkFiles();
+    standby.asMember.start([newService()]);
+    standby.asMember.kill();
+    assert.throws(() => standby.start(members, []), /has the data of a member/);
+  });
+});
