@@ -101,7 +101,7 @@
     <field name="oldest" id="2" type="number_t" description="Number of the oldest message in the history"/>
     <field name="newest" id="3" type="number_t"
            description="Number of the newest message in the history. If these messages end before it, ask for the next ones with Follow"/>
-    <data name="payload" id="4" type="varDataEncoding" description="[topic, [message, ...]]"/>
+    <data name="payload" id="4" type="varDataEncoding" description="[topic, [message, ...]]. If the message before firstNumber is too long for the client: [topic, [], the true oldest]"/>
   </sbe:message>
 
   <sbe:message name="Digest" id="10"

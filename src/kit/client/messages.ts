@@ -130,10 +130,7 @@ export function receive(bytes: Uint8Array, to: ServiceMessages): boolean {
       return true;
     }
     case TopicMessagesDecoder.TEMPLATE_ID: {
-      const decoder = read(new TopicMessagesDecoder());
-      const { topic, messages } = topicIn(payloadOf(decoder));
-      const [firstNumber, oldest, newest] = [decoder.firstNumber(), decoder.oldest(), decoder.newest()];
-      to.onTopicMessages({ topic, firstNumber, oldest, newest, messages });
+      to.onTopicMessages(pageOf(read(new TopicMessagesDecoder())));
       return true;
     }
     case ResumeFromDecoder.TEMPLATE_ID: {
@@ -169,9 +166,13 @@ function payloadOf(message: {
   return message.buffer.u8.subarray(start, start + message.payloadLength());
 }
 
-function topicIn(payload: Uint8Array): Pick<TopicMessages, 'topic' | 'messages'> {
-  const [topic, messages] = decodeList(payload, (_, each) => decodeList(each, () => UNREADABLE)) as [string, unknown[]];
-  return { topic, messages };
+function pageOf(decoder: TopicMessagesDecoder): TopicMessages {
+  const parts = decodeList(payloadOf(decoder), (_, each) => decodeList(each, () => UNREADABLE));
+  const [topic, messages, trueOldest] = parts as [string, unknown[], number?];
+  const [firstNumber, oldest, newest] = [decoder.firstNumber(), decoder.oldest(), decoder.newest()];
+  return trueOldest === undefined
+    ? { topic, firstNumber, oldest, newest, messages }
+    : { topic, firstNumber: firstNumber - 1, oldest: trueOldest, newest, messages: [UNREADABLE] };
 }
 
 function outcomesIn(payload: Uint8Array): Outcome[] {

@@ -48,7 +48,7 @@ export class TopicMessagesEncoder {
     return this;
   }
 
-  /** [topic, [message, ...]] */
+  /** [topic, [message, ...]]. If the message before firstNumber is too long for the client: [topic, [], the true oldest] */
   putPayload(source: Uint8Array, sourceOffset = 0, length = source.length - sourceOffset): TopicMessagesEncoder {
     checkCount('length of payload', length, 1073741824);
     const start = this.limit;

@@ -35,6 +35,12 @@ const LONG_NS = 10_000_000;
 /** The number of calls between two checks of the clock. */
 const CALLS_PER_LOOK = 32;
 
+/**
+ * In place of a message that is too long, a client gets an empty page that begins after it. For clients of earlier releases, its
+ * `oldest` says that the history begins there too.
+ */
+type PageToSend = TopicPage & { readonly trueOldest?: number };
+
 const header = new MessageHeaderEncoder();
 const results = new ResultsEncoder();
 const resume = new ResumeFromEncoder();
@@ -116,9 +122,10 @@ export class Egress implements Answers<ClientSession> {
   }
 
   /** Sends a page of a topic to each of the sessions. */
-  sendTopicMessages(page: TopicPage, sessions: Iterable<ClientSession>): void {
-    const { topic, firstNumber, oldest, newest, messages } = page;
-    const payload = encodeList([encode(topic), encodeList(messages)]);
+  sendTopicMessages(page: PageToSend, sessions: Iterable<ClientSession>): void {
+    const { topic, firstNumber, oldest, newest, messages, trueOldest } = page;
+    const rest = trueOldest === undefined ? [] : [encode(trueOldest)];
+    const payload = encodeList([encode(topic), encodeList(messages), ...rest]);
     this.#reserve(payload.length);
     topicMessages
       .wrapAndApplyHeader(this.#buffer, 0, header)
@@ -208,11 +215,11 @@ export class Egress implements Answers<ClientSession> {
 }
 
 /** Halves a page. A single message that is too long is omitted, and the client is notified of the gap. */
-function partsOf(page: TopicPage): readonly TopicPage[] {
+function partsOf(page: TopicPage): readonly PageToSend[] {
   const { firstNumber, messages } = page;
   const half = messages.length >> 1;
   return half === 0
-    ? [{ ...page, firstNumber: firstNumber + 1, oldest: firstNumber + 1, messages: [] }]
+    ? [{ ...page, firstNumber: firstNumber + 1, oldest: firstNumber + 1, trueOldest: page.oldest, messages: [] }]
     : [
         { ...page, messages: messages.slice(0, half) },
         { ...page, firstNumber: firstNumber + half, messages: messages.slice(half) },

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import { type ClientSession, type Cluster, ClusterRole } from '../../../src/cluster/mod.ts';
-import { MessageHeaderDecoder, ResultsDecoder, TopicMessagesDecoder } from '../../../src/kit/codecs/mod.ts';
+import type { TopicMessages } from '../../../src/kit/client/followed-topics.ts';
+import { receive, type ServiceMessages } from '../../../src/kit/client/messages.ts';
+import { MessageHeaderDecoder, ResultsDecoder } from '../../../src/kit/codecs/mod.ts';
 import { decode, encode } from '../../../src/kit/encoding/mod.ts';
 import { Egress } from '../../../src/kit/host/egress.ts';
 import { failureOf, rejectionOf, resultOf } from '../../../src/kit/host/outcome-encoding.ts';
@@ -48,12 +50,10 @@ function described(buffer: AtomicBuffer): string {
     );
     return `${results.firstSequence()}: ${outcomes}`;
   }
-  const topic = new TopicMessagesDecoder();
-  assert(topic.wrapAndApplyHeader(buffer, 0, header));
-  const payload = new Uint8Array(topic.payloadLength());
-  topic.getPayload(payload);
-  const [, messages] = decode(payload) as [string, string[]];
-  return `${topic.firstNumber()} of ${topic.oldest()}..${topic.newest()}: ${messages.map((message) => message[0])}`;
+  let page!: TopicMessages;
+  receive(buffer.u8, { onTopicMessages: (received) => void (page = received) } as ServiceMessages);
+  const letters = page.messages.map((message) => (typeof message === 'string' ? message[0] : '?'));
+  return `${page.firstNumber} of ${page.oldest}..${page.newest}: ${letters}`;
 }
 
 const text = (letter: string, length: number) => letter.repeat(length);
@@ -63,6 +63,12 @@ describe('answers of a service', () => {
     const { answer, received } = connected();
     answer(...[...'abcd'].map((letter) => resultOf(text(letter, 400))));
     assert.deepEqual(received, ['1: 0a,0b', '3: 0c,0d']);
+  });
+
+  it('share messages of up to 64 KiB, whatever the client would take', () => {
+    const { answer, received } = connected({ maxLength: 1_000_000 });
+    answer(...[...'abcde'].map((letter) => resultOf(text(letter, letter === 'e' ? 100_000 : 20_000))));
+    assert.deepEqual(received, ['1: 0a,0b,0c', '4: 0d', '5: 0e']);
   });
 
   it('have an unknown outcome when a single result is too long for the client', () => {
@@ -109,13 +115,22 @@ describe('many calls in one message', () => {
 });
 
 describe('topic messages to clients', () => {
-  it('are split for clients with short term buffers, and left out if a single one is too long', () => {
+  it('may be longer than all that was sent before', () => {
+    const { egress, session, received } = connected({ maxLength: 1_000_000 });
+    egress.sendTopicMessages(
+      { topic: 'news', firstNumber: 1, oldest: 1, newest: 1, messages: [encode(text('a', 50_000))] },
+      [session],
+    );
+    assert.deepEqual(received, ['1 of 1..1: a']);
+  });
+
+  it('are split for clients with short term buffers, and only one that is too long by itself is left out', () => {
     const short = connected();
     const long = connected({ maxLength: 100_000 });
     const messages = [encode(text('a', 400)), encode(text('b', 2000)), encode(text('c', 400))];
     const page = { topic: 'news', firstNumber: 5, oldest: 2, newest: 7, messages };
     short.egress.sendTopicMessages(page, [short.session, long.session]);
     assert.deepEqual(long.received, ['5 of 2..7: a,b,c']);
-    assert.deepEqual(short.received, ['5 of 2..7: a', '7 of 7..7: ', '7 of 2..7: c']);
+    assert.deepEqual(short.received, ['5 of 2..7: a', '6 of 2..7: ?', '7 of 2..7: c']);
   });
 });
