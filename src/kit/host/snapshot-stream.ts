@@ -40,8 +40,9 @@ export function* writeSnapshot(
   );
   const chunk = new SnapshotChunkEncoder();
   let checksum = 0;
-  for (let start = 0; start < bytes.length; start += CHUNK_LENGTH) {
-    const length = Math.min(CHUNK_LENGTH, bytes.length - start);
+  const chunkLength = Math.min(CHUNK_LENGTH, publication.maxMessageLength - MAX_OVERHEAD);
+  for (let start = 0; start < bytes.length; start += chunkLength) {
+    const length = Math.min(chunkLength, bytes.length - start);
     chunk.wrapAndApplyHeader(buffer, 0, header).putPayload(bytes, start, length);
     checksum = crc32c().compute(buffer, chunk.limit - length, length, checksum);
     yield* offer(chunk);

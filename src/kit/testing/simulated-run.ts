@@ -56,6 +56,8 @@ export interface RunOutcome {
 /** The virtual time limit of a run. After the faults have ended, a cluster answers within seconds. */
 const PATIENCE_NS = 600 * SECOND_NS;
 const POLL_NS = 10 * MILLISECOND_NS;
+/** As many as the members of `serve` accept. */
+const MAX_SESSIONS = 4000;
 const MAX_THINK_MS = 100;
 const MIN_CALM_MS = 50;
 const MAX_CALM_MS = 800;
@@ -96,6 +98,7 @@ class SimulatedRun implements Inspection {
     this.#cluster = SimulatedCluster.launch(this.#world, {
       memberCount: members,
       newService: (id) => new CheckedService(this.#define(), id, this, slowQueries),
+      consensusModule: { maxConcurrentSessions: MAX_SESSIONS },
       variables: {
         AERON_TIMEOUTS: 'local-network',
         AERON_CLUSTER_SERVICE_DETERMINISM_GUARD: 'true',
