@@ -1,10 +1,13 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { findSuite, formatStoryLine, type SeedOutcome, SUITES, type Suite } from '../src/simulation/internal.ts';
+import { formatStoryLine, type SeedOutcome, SUITES } from '../src/simulation/internal.ts';
 import { electionSuite } from '../test/cluster/consensus/core/election-suite.ts';
+import { kitSuite } from '../test/kit/simulation/kit-suite.ts';
 
-const ALL_SUITES: readonly Suite[] = [...SUITES, electionSuite];
+type Suite = (typeof ALL_SUITES)[number];
+
+const ALL_SUITES = [...SUITES, electionSuite, kitSuite];
 
 const USAGE = `usage: npm run simulate -- [--suite <name>] [--first <seed>] [--seeds <count> | --minutes <minutes>] [--until-failure] [--jobs <threads>] [--simplify]
        npm run simulate -- [--suite <name>] --seed <seed> [--trace] [--simplify]
@@ -36,8 +39,8 @@ type Player = (seed: number) => Promise<SeedOutcome>;
 if (isMainThread) {
   process.exit(await main(process.argv.slice(2)));
 } else {
-  const suite = findSuite(workerData, ALL_SUITES);
-  parentPort!.on('message', (seed: number) => parentPort!.postMessage(suite.run(seed)));
+  const suite = suiteOf(workerData);
+  parentPort!.on('message', async (seed: number) => parentPort!.postMessage(await suite.run(seed)));
 }
 
 async function main(args: readonly string[]): Promise<number> {
@@ -74,7 +77,7 @@ async function simulate(args: Arguments): Promise<number> {
     }
     if (isSimplified && outcome.failure !== undefined) {
       console.log(`--- the simplest scenario with which seed ${outcome.seed} fails`);
-      report(suite, suite.simplify(outcome.seed), isSingle, '--simplify');
+      report(suite, await suite.simplify(outcome.seed), isSingle, '--simplify');
     }
     if (isUntilFailure && failed > 0) {
       break;
@@ -187,7 +190,7 @@ function parse(args: readonly string[]): Arguments {
   const isUnlimited = options.has('--minutes') || options.has('--until-failure');
   const isTraced = options.has('--trace');
   return {
-    suite: findSuite(options.get('--suite') ?? 'transport', ALL_SUITES),
+    suite: suiteOf(options.get('--suite') ?? 'transport'),
     first: integer(options, isSingle ? '--seed' : '--first', 1),
     count: isSingle ? 1 : integer(options, '--seeds', isUnlimited ? Number.POSITIVE_INFINITY : USUAL_SEEDS),
     minutes: integer(options, '--minutes', Number.POSITIVE_INFINITY),
@@ -209,4 +212,12 @@ function integer(options: ReadonlyMap<string, string>, name: string, byDefault: 
     throw new Error(`${name} takes a whole number from 0 to 999999999, not '${text}'\n${USAGE}`);
   }
   return Number(text);
+}
+
+function suiteOf(name: string): Suite {
+  const suite = ALL_SUITES.find((each) => each.name === name);
+  if (suite === undefined) {
+    throw new Error(`there is no suite '${name}'; the suites are: ${ALL_SUITES.map((each) => each.name).join(', ')}`);
+  }
+  return suite;
 }

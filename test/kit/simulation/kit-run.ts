@@ -1,0 +1,265 @@
+import assert from 'node:assert/strict';
+import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../../src/agrona/internal.ts';
+import type { Cluster } from '../../../src/cluster/mod.ts';
+import type { AnyService } from '../../../src/kit/definition/mod.ts';
+import { HandlerContext, KitService } from '../../../src/kit/host/mod.ts';
+import { disturb } from '../../../src/kit/testing/disturb.ts';
+import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
+import { Draw, SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../../src/simulation/internal.ts';
+import { Story } from '../../../src/simulation/story.ts';
+import type { SuiteOptions } from '../../../src/simulation/suite.ts';
+import { Model } from './model.ts';
+import { defineNotebook, type Observer, type Release, summaryOf } from './notebook.ts';
+import { CLEAR, type Stage, User } from './user.ts';
+
+// `connect` loads it when it is called. In a simulated world no real time passes for that.
+await import('../../../src/kit/open-client.ts');
+
+export const FAULTS = [
+  ...(['kill', 'pause', 'cut off', 'separate', 'kill all', 'busy', 'snapshot'] as const),
+  ...(['clients cut off', 'answers lost', 'upgrade'] as const),
+];
+/** The virtual time within which users must be done, and within which all must be well after the last fault. */
+const PATIENCE_NS = 300 * SECOND_NS;
+const RECOVERY_MS = 30_000;
+/** The time without faults after which no timer may be late any more. The longest chain of timers takes a second. */
+const TIMERS_MS = 5000;
+
+export interface KitScenario {
+  readonly seed: number;
+  readonly members: number;
+  readonly users: number;
+  /** How often each user acts. */
+  readonly acts: number;
+  readonly loss: number;
+  /** Whether copies of the service answer some queries, and take the snapshots. */
+  readonly hasCopies: boolean;
+  readonly faults: readonly (typeof FAULTS)[number][];
+  /** The first version of the service, and those that upgrades bring. */
+  readonly releases: readonly Release[];
+}
+
+/** A service in a whole cluster, its users, and faults. A model checks every run of a handler, and all that users get. */
+export class KitRun implements Stage {
+  readonly world: SimulatedWorld;
+  readonly story: Story;
+  readonly model = new Model((what) => this.visit(what));
+  readonly members: readonly string[];
+  seenVersion = 0;
+  readonly #scenario: KitScenario;
+  readonly #draw: Draw;
+  readonly #cluster: SimulatedCluster;
+  readonly #checks: Array<() => void> = [];
+  readonly #releases: Release[];
+  #failure: unknown;
+
+  constructor(scenario: KitScenario, options: SuiteOptions) {
+    const { seed, members, loss, releases, hasCopies } = scenario;
+    this.#scenario = scenario;
+    this.#releases = releases.slice(0, 1);
+    this.#draw = Draw.seeded(seed, 'faults');
+    this.world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss }, ...options });
+    this.story = new Story(() => this.world.now);
+    this.members = Array.from({ length: members }, (_, id) => `10.0.0.${id + 1}:9002`);
+    this.#cluster = SimulatedCluster.launch(this.world, {
+      memberCount: members,
+      consensusModule: { maxConcurrentSessions: 4000 },
+      newService: () => this.#newService(),
+      variables: { AERON_TIMEOUTS: 'local-network', AERON_CLUSTER_SNAPSHOTS_IN_BACKGROUND: String(hasCopies) },
+      onError: (id, component, error) => this.#onError(id, component, error),
+    });
+  }
+
+  get history(): number {
+    return Math.min(...this.#releases.map(({ history }) => history));
+  }
+
+  get isForgetful(): boolean {
+    return this.#releases.some(({ limits }) => limits.maxClients < 100 || limits.clientTimeoutMs < 100_000);
+  }
+
+  /** @throws the first violated invariant or unexpected error */
+  async play(): Promise<void> {
+    let isOver = false;
+    this.#run().then(
+      () => (isOver = true),
+      (error) => this.fail(error),
+    );
+    await this.world.settleUntil(() => isOver || this.#failure !== undefined, PATIENCE_NS);
+    if (this.#failure !== undefined) {
+      throw this.#failure;
+    }
+    assert(isOver, `calls have no answer: ${this.#cluster.members.map((member) => member.describe()).join('; ')}`);
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.world.after(ms * MILLISECOND_NS, resolve));
+  }
+
+  tell(text: string): void {
+    this.story.tell(text);
+  }
+
+  visit(what: string): void {
+    this.story.visit(what);
+  }
+
+  fail(error: unknown): void {
+    this.#failure ??= error;
+  }
+
+  checkLater(check: () => void): void {
+    this.#checks.push(check);
+  }
+
+  async #run(): Promise<void> {
+    const { seed, users: count, acts } = this.#scenario;
+    const driver = SimulatedMediaDriver.launch(this.world.host('clients', { addresses: ['10.0.1.1'] }));
+    const newUser = (name: string) => new User(name, this, Draw.seeded(seed, name), driver);
+    const users = Array.from({ length: count }, (_, i) => newUser(`user-${i}`));
+    let isOver = false;
+    const work = async (user: User) => {
+      await user.connect();
+      for (let act = 0; act < acts; act++) {
+        await user.act();
+      }
+    };
+    await Promise.all([Promise.all(users.map(work)).then(() => (isOver = true)), this.#disturb(() => isOver)]);
+
+    const [last] = users as [User];
+    // A timer can set one that repeats.
+    const hasRepeating = () => this.model.data.timers.some(({ intervalMs }) => intervalMs !== undefined);
+    for (let calmMs = 0; calmMs === 0 || this.model.data.timers.length > 0; calmMs += 100) {
+      assert(calmMs < TIMERS_MS, `timers do not expire: ${this.model.data.timers.map(({ job }) => job.id)}`);
+      while (!(await last.work(hasRepeating() ? CLEAR : []))) {}
+      await this.sleep(100);
+    }
+    while (!(await last.work([]))) {}
+    await this.#until('all followers have read all messages', () => users.every(({ hasReadAll }) => hasReadAll));
+    for (const check of this.#checks) {
+      check();
+    }
+  }
+
+  async #disturb(isOver: () => boolean): Promise<void> {
+    const { faults } = this.#scenario;
+    while (faults.length > 0 && !isOver()) {
+      await this.sleep(this.#draw.magnitude(20, 2000));
+      const fault = this.#draw.pick(faults);
+      await this.#until('a member leads', () => this.#cluster.leader !== undefined);
+      this.visit(`fault: ${fault}`);
+      const restore = await this.#cause(fault);
+      await this.sleep(this.#draw.magnitude(10, 4000));
+      this.tell('the fault is over');
+      restore();
+      await this.#until('all members run', () => this.#cluster.members.every(({ isRunning }) => isRunning));
+    }
+  }
+
+  /** Returns a function that ends the fault. */
+  async #cause(fault: (typeof FAULTS)[number]): Promise<() => void> {
+    const { world } = this;
+    const cluster = this.#cluster;
+    const leader = cluster.leader!;
+    const member = this.#draw.chance(0.7) ? leader : this.#draw.pick(cluster.members);
+    const hosts = cluster.members.map(({ host }) => host.name);
+    this.tell(`${fault}: member ${member.id}, while ${leader.id} leads`);
+    const killAll = () => {
+      const restores = cluster.members.map((each) => disturb(world, cluster, each, 'kill'));
+      return () => restores.forEach((restore) => void restore());
+    };
+    switch (fault) {
+      case 'kill all':
+        return killAll();
+      case 'busy':
+        member.beBusy(this.#draw.magnitude(1, 2000) * MILLISECOND_NS);
+        return () => {};
+      case 'snapshot':
+        leader.takeSnapshot();
+        return () => {};
+      case 'clients cut off':
+        world.partition(['clients'], hosts);
+        return () => world.heal();
+      case 'answers lost':
+        world.partitionOneWay(hosts, ['clients']);
+        return () => world.heal();
+      case 'upgrade':
+        return (await this.#shutDown()) ? killAll() : () => {};
+      default:
+        return disturb(world, cluster, member, fault);
+    }
+  }
+
+  /** Ends the cluster with a snapshot, as an operator does who has looked that all is well. The next release is installed then. */
+  async #shutDown(): Promise<boolean> {
+    const cluster = this.#cluster;
+    const next = this.#scenario.releases[this.#releases.length];
+    if (next === undefined) {
+      return false;
+    }
+    const isWell = () =>
+      cluster.members.every(
+        (member) => member.isActive && member.leadershipTermId === cluster.leader?.leadershipTermId,
+      );
+    await this.#until('all members are active', isWell);
+    await this.sleep(3000);
+    await this.#until('the leader takes a request', () => cluster.leader?.request('SHUTDOWN') === true);
+    await this.#until('all members have ended', () => cluster.members.every(({ isRunning }) => !isRunning));
+    this.tell(`all members have ended, and get version ${next.version}`);
+    this.#releases.push(next);
+    return true;
+  }
+
+  #newService(): KitService {
+    const release = this.#releases.at(-1)!;
+    const observe: Observer = (kind, state, job, context) => {
+      try {
+        const place = HandlerContext.placeOf(context as HandlerContext);
+        const { version } = state;
+        this.model.onRun({
+          place,
+          kind,
+          job: structuredClone(job),
+          nowMs: context.now,
+          release,
+          version,
+          summary: summaryOf(state),
+        });
+      } catch (error) {
+        this.fail(error);
+      }
+    };
+    let cluster: Cluster;
+    const nowNs = () => cluster.aeron.context.platform.clock.nanoTime();
+    const thread = this.#scenario.hasCopies
+      ? new SimulatedThread(this.#draw.fork('copies'), nowNs, () => service)
+      : undefined;
+    const service: KitService = new (class extends KitService {
+      override onStart(...parameters: Parameters<KitService['onStart']>): void {
+        [cluster] = parameters;
+        super.onStart(...parameters);
+      }
+    })(defineNotebook(release, observe) as unknown as AnyService, this.members, thread);
+    return service;
+  }
+
+  #onError(id: number, component: string, error: unknown): void {
+    const code = AeronError.is(error) ? error.code : undefined;
+    if (code !== 'HANDLER_FAILED') {
+      this.tell(`${component} of member ${id}: ${String(error).slice(0, 200)}`);
+      if (code !== 'CLUSTER_EVENT') {
+        this.fail(error);
+      }
+    }
+  }
+
+  async #until(what: string, condition: () => boolean): Promise<void> {
+    for (let ms = 0; !condition(); ms += 10) {
+      assert(
+        ms < RECOVERY_MS,
+        `not within ${RECOVERY_MS} ms: ${what}; ${this.#cluster.members.map((member) => member.describe()).join('; ')}`,
+      );
+      await this.sleep(10);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+import { Draw, type SeedOutcome } from '../../../src/simulation/internal.ts';
+import { type SuiteOptions, withoutOne } from '../../../src/simulation/suite.ts';
+import { FAULTS, KitRun, type KitScenario } from './kit-run.ts';
+import type { Release } from './notebook.ts';
+
+const FAILURES = ['HANDLER_FAILED', 'RESULT_TOO_LONG', 'STATE_TOO_LARGE', 'TOO_MANY_TIMERS', 'TOO_MANY_TOPICS'];
+
+/** Services of the kit in whole clusters. Its users wait for promises, so a run is asynchronous, unlike those of other suites. */
+export const kitSuite = {
+  name: 'kit',
+  description: 'a defined service against a model: calls, timers, topics, limits and upgrades',
+  visitable: [
+    ...FAULTS.map((fault) => `fault: ${fault}`),
+    ...['command', 'timer', 'NO', ...FAILURES].map((outcome) => `outcome: ${outcome}`),
+    ...['CANCELLED', 'CLOSED', 'CLIENT_FORGOTTEN', 'RESULT_FORGOTTEN'].map((code) => `call: ${code} unknown`),
+    ...['topic: message', 'topic: gap'],
+  ],
+  run: (seed: number, options: SuiteOptions = {}) => play(drawScenario(seed), options),
+  async simplify(seed: number): Promise<SeedOutcome> {
+    let scenario = drawScenario(seed);
+    let outcome = await play(scenario, {});
+    for (let way = 0; way < simpler(scenario).length; way++) {
+      const next = await play(simpler(scenario)[way]!, {});
+      if (next.failure !== undefined) {
+        [scenario, outcome, way] = [simpler(scenario)[way]!, next, -1];
+      }
+    }
+    return outcome;
+  },
+};
+
+async function play(scenario: KitScenario, options: SuiteOptions): Promise<SeedOutcome> {
+  const { releases, ...rest } = scenario;
+  const run = new KitRun(scenario, options);
+  const failure = await run.play().catch((error: Error) => error);
+  return {
+    seed: scenario.seed,
+    scenario: [rest, ...releases].map((part) => JSON.stringify(part)),
+    story: run.story.lines,
+    visits: run.story.visits,
+    traceHash: run.world.traceHash,
+    durationNs: run.world.now,
+    deliveredMessages: run.model.outcomes.size,
+    failure: failure ?? undefined,
+  };
+}
+
+function simpler(scenario: KitScenario): KitScenario[] {
+  const { users, acts, faults } = scenario;
+  return [
+    ...withoutOne(faults).map((fewer) => ({ ...scenario, faults: fewer })),
+    ...(users > 1 ? [{ ...scenario, users: users >> 1 }] : []),
+    ...(acts > 1 ? [{ ...scenario, acts: acts >> 1 }] : []),
+  ];
+}
+
+function drawScenario(seed: number): KitScenario {
+  const draw = Draw.seeded(seed, 'kit');
+  const users = draw.magnitude(1, 12);
+  return {
+    seed,
+    members: draw.pick([1, 3, 3]),
+    users,
+    acts: Math.ceil(draw.between(30, 80) / Math.sqrt(users) / 2),
+    loss: draw.pick([0, 0.01, 0.05]),
+    hasCopies: draw.chance(0.5),
+    faults: draw.some(FAULTS, draw.between(0, FAULTS.length)),
+    releases: [1, 2, 3].map((version) => drawRelease(draw, version)),
+  };
+}
+
+function drawRelease(draw: Draw, version: number): Release {
+  const limit = (tight: number, wide: number) => (draw.chance(0.3) ? tight : wide);
+  return {
+    version,
+    history: draw.pick([1, 5, 1000]),
+    limits: {
+      maxClients: limit(draw.between(2, 5), 10_000),
+      clientTimeoutMs: limit(2000, 86_400_000),
+      maxInFlight: limit(draw.between(1, 9), 4096),
+      maxResultLength: limit(5000, 120_000),
+      maxTimers: limit(draw.between(1, 6), 1_000_000),
+      maxTopics: limit(1, 1000),
+      maxStateLength: limit(20_000, 1e9),
+    },
+  };
+}
