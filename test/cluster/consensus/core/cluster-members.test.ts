@@ -71,7 +71,7 @@ describe('the list of cluster members', () => {
       ['0,a:1,b:1,c:1,d:1', /'0,a:1,b:1,c:1,d:1' has no archive endpoint/],
       ['0,a:1,,c:1,d:1,e:1', /the consensus endpoint '' .* is invalid/],
       ['0,a:1,b:1,c:1,d:1,e:1,f:1,g:1,h:1', /has 8 endpoints/],
-      ['0,a:1,b:1,c:70000,d:1,e:1', /port '70000' of the log endpoint 'c:70000' .* must be from 0 to 65535/],
+      ['0,a:0,b:65535,c:65536,d:1,e:1', /port '65536' of the log endpoint 'c:65536' .* must be from 0 to 65535/],
       ['0,a:1,b:x,c:1,d:1,e:1', /port 'x' of the consensus endpoint 'b:x'/],
       ['0,a:1,b:1,::1:9003,d:1,e:1', /the IPv6 log endpoint '::1:9003' in .* needs brackets: \[::1\]:9003/],
       ['0,a:1,b:1,c:1,d:1,e:1|0,a:2,b:2,c:2,d:2,e:2', /member id 0 is listed twice/],

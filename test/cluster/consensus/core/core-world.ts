@@ -10,7 +10,7 @@ const MILLISECOND = 1_000_000;
 export const ROUND_NS = 10 * MILLISECOND;
 
 /** The timeouts and intervals that upstream has by default. */
-const TIMES = {
+export const TIMES = {
   startupCanvassTimeoutNs: 60_000 * MILLISECOND,
   electionTimeoutNs: 1_000 * MILLISECOND,
   electionStatusIntervalNs: 100 * MILLISECOND,

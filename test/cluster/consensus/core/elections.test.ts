@@ -3,7 +3,8 @@ import { describe, it } from 'node:test';
 import { formatStoryLine } from '../../../../src/simulation/internal.ts';
 import { electionSuite } from './election-suite.ts';
 
-const SEEDS = 200;
+/** These find each fault of `test/mutants` that this simulation finds. */
+const SEEDS = 64;
 
 describe('Simulated elections with crashes, partitions and lost messages', () => {
   it('keep logs equal, lose no committed entry, and end with a leader', () => {
