@@ -417,6 +417,122 @@ describe('Catalog', () => {
     assert.equal(openIn(platform).entryCount, 3);
   });
 
+  it('grows only as far as an entry needs, and tells the event log', () => {
+    const events: unknown[] = [];
+    const eventLog = { log: (...event: unknown[]) => events.push(event) } as never;
+    const catalog = openIn(place().platform, { catalogCapacity: 192, eventLog });
+    catalog.addNewRecording(ended(50));
+    assert.equal(catalog.endOffset, 288);
+    assert.deepEqual(events, [['CATALOG_RESIZE', { oldCatalogLength: 192, newCatalogLength: 288 }]]);
+    const full = openIn(place().platform, { catalogCapacity: 288 });
+    full.addNewRecording(ended(50));
+    assert.equal(full.capacity, 288);
+  });
+
+  it('never gives an id twice, whatever its header says, and only an archive corrects the header', () => {
+    const nextIds = (stored: number) => {
+      const { platform } = place();
+      const catalog = openIn(platform);
+      [1, 2, 3].forEach(() => void catalog.addNewRecording(ended(10)));
+      catalog.close();
+      const path = `${DIR}/archive.catalog`;
+      platform.files.open(path, 'r+').write(Uint8Array.of(stored), 0, 1, 8);
+      const after = (opened: Catalog) => {
+        opened.close();
+        return `${opened.nextRecordingId}, stored ${platform.files.readWhole(path)[8]}`;
+      };
+      return [after(Catalog.openForTool({ platform, archiveDir: DIR, isWritable: true })), after(openIn(platform))];
+    };
+    assert.deepEqual(nextIds(9), ['9, stored 9', '9, stored 9']);
+    assert.deepEqual(nextIds(2), ['3, stored 2', '3, stored 3']);
+    assert.deepEqual(nextIds(0), ['3, stored 0', '3, stored 0']);
+  });
+
+  it('keeps what a tool changes, and is made longer only by one that may write', () => {
+    const { platform } = place();
+    const own = openIn(platform);
+    own.addNewRecording(ended(10));
+    own.close();
+    const options = { platform, archiveDir: DIR, catalogCapacity: 2 * CAPACITY, checksum: crc32() };
+    assert.equal(Catalog.openForTool(options).capacity, CAPACITY);
+    const tool = Catalog.openForTool({ ...options, isWritable: true });
+    tool.putVersion(0x0003_0007);
+    tool.putStop(32, 640, 5000);
+    tool.updateChecksum(32);
+    tool.close();
+    tool.close();
+    assert.equal(tool.isClosed, true);
+    const again = openIn(platform);
+    assert.deepEqual([again.version, again.capacity, contentOf(again).size], [0x0003_0007, 2 * CAPACITY, 1]);
+    assert.deepEqual(detailsOf(again, 0), { ...detailsOf(again, 0), stopPosition: 640, stopTimestamp: 5000 });
+  });
+
+  it('has nothing of a change that has failed, even if its writes have reached the file', () => {
+    const changes = [
+      (to: Catalog) => to.addNewRecording(ended(20)),
+      (to: Catalog) => to.replaceRecording(0, ended(9, 64)),
+    ];
+    for (const change of changes) {
+      for (const isClosed of [true, false]) {
+        for (let failing = 1, hasFailed = true; hasFailed; failing++) {
+          const { platform } = place();
+          let writes = Number.NEGATIVE_INFINITY;
+          const open = platform.files.open.bind(platform.files);
+          platform.files.open = (...parameters) => {
+            const file = open(...parameters);
+            const write = file.write.bind(file);
+            file.write = (...range) => {
+              write(...range);
+              assert.notEqual(++writes, failing);
+            };
+            return file;
+          };
+          const catalog = openIn(platform, { recordHashes: true });
+          catalog.addNewRecording(ended(10));
+          const before = contentOf(catalog);
+          writes = 0;
+          try {
+            change(catalog);
+            hasFailed = false;
+          } catch {
+            assert.deepEqual(contentOf(catalog), before);
+            isClosed && catalog.close();
+            const again = openIn(platform);
+            assert.deepEqual(
+              [contentOf(again), again.isAsLeft],
+              [before, true],
+              `write ${failing}, closed: ${isClosed}`,
+            );
+          }
+        }
+      }
+    }
+  });
+
+  it('keeps its journal in the space that it has allocated, across restarts and long entries', () => {
+    const { host } = place();
+    for (let start = 0; start < 6; start++) {
+      const { platform } = host.process(`archive ${start}`);
+      const catalog = openIn(platform);
+      assert.equal(catalog.entryCount, (start * (start + 1)) / 2);
+      for (let i = 0; i <= start; i++) {
+        catalog.addNewRecording(ended(5000 * i));
+      }
+      assert.equal(platform.files.stat(`${DIR}/archive.catalog.journal`)?.length, 128 * 1024);
+      host.crash({ unsynced: 'lost' });
+    }
+  });
+
+  it('refuses a capacity that it cannot have', () => {
+    for (const catalogCapacity of [31, 2 ** 31, 100.5]) {
+      throwsCode(() => openIn(place().platform, { catalogCapacity }), 'CONFIGURATION');
+      throwsCode(
+        () => Catalog.openForTool({ platform: place().platform, archiveDir: DIR, catalogCapacity }),
+        'CONFIGURATION',
+      );
+    }
+  });
+
   it('finds the last recording of a stream', () => {
     const { platform } = place();
     const catalog = openIn(platform);

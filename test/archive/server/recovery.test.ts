@@ -466,6 +466,41 @@ describe('the recovery of recordings after an archive was killed', () => {
     }
   });
 
+  it('names the last file when it cuts a recording, and refuses one whose last file is gone although the machine has run on', () => {
+    const lengths = Array.from({ length: 20 }, () => 8000);
+    const errorsOf = (platform: Platform, isAsWritten: boolean) => {
+      const errors: unknown[] = [];
+      const errorHandler = (error: unknown) => errors.push(error);
+      Catalog.open({
+        platform,
+        archiveDir: DIR,
+        catalogFileSyncLevel: 1,
+        recordHashes: true,
+        isAsWritten,
+        errorHandler,
+      });
+      return errors.join();
+    };
+    const torn = abandoned(lengths, { isForeign: true });
+    overwrite(torn.platform, '0-131072.rec', torn.end - SEGMENT_LENGTH, new Uint8Array(32).fill(0x55));
+    assert.match(errorsOf(torn.platform, false), new RegExp(`cut at position ${torn.end}, in 0-131072.rec`));
+
+    for (const isAsWritten of [true, false]) {
+      const { platform, files } = place();
+      const options = {
+        platform,
+        archiveDir: DIR,
+        catalogFileSyncLevel: 1,
+        recordHashes: true,
+        errorHandler: assert.ifError,
+      };
+      Catalog.open(options).addNewRecording(newRecording());
+      record(new Stream(), writerOf(platform, DIR, 0, { recordHashes: true }), lengths);
+      files.remove(`${DIR}/0-131072.rec`);
+      assert.equal(/has lost its end: 0-131072.rec/.test(errorsOf(platform, isAsWritten)), isAsWritten);
+    }
+  });
+
   it('ignores what the disk has of messages after those that it has acknowledged', () => {
     const it = abandoned([1000, 1000], { level: 1 });
     overwrite(it.platform, '0-0.rec', it.end, new Uint8Array(100).fill(0x55));
