@@ -11,11 +11,16 @@ const store = defineService({
       state.values.set(key, value);
     },
     delete: (state, key: string) => state.values.delete(key),
+    echo: (_state, length: number) => 'x'.repeat(length),
+    remind(_state, text: string, context) {
+      context.after(1000, 'remind', text);
+    },
     publish(_state, message: string, context) {
       context.publish('news', message);
     },
   },
   queries: { keys: (state) => [...state.values.keys()].join('') },
+  timers: { remind() {} },
   limits: { maxStateLength: 10_000 },
 });
 
@@ -36,6 +41,23 @@ function filled() {
 }
 
 describe('a service whose state has reached maxStateLength', () => {
+  it('counts results that are not confirmed, timers and topics, until they are gone', () => {
+    const takers = { echo: 7000, remind: 'x'.repeat(7000), publish: 'x'.repeat(7000) };
+    for (const [name, input] of Object.entries(takers)) {
+      const service = new ScriptedService(store);
+      const [other, id] = [service.open(), service.open()];
+      const fits = (sequence: number) =>
+        JSON.stringify(service.call(id, sequence, [['set', ['a', TEXT]]])).endsWith('0,null]]');
+      service.call(other, 1, [[name, input]]);
+      assert.equal(fits(1), false, name);
+      service.restart();
+      assert.equal(fits(2), false, name);
+      service.call(other, 2, [], 1);
+      service.advance(1000);
+      assert.equal(fits(3), name !== 'publish', name);
+    }
+  });
+
   it('refuses calls that add data, and accepts calls that delete', () => {
     const { service, call } = filled();
     assert.match(call('set', ['c', TEXT]), /^\[2,\["STATE_TOO_LARGE",".*raise limits\.maxStateLength"\]\]$/);
@@ -65,4 +87,12 @@ describe('a service whose state has reached maxStateLength', () => {
       assert.deepEqual(restarted.service.snapshot(), steady.service.snapshot());
     }
   });
+});
+
+it('a call that an operator has listed is skipped, and those beside it in the same message are not', () => {
+  const service = new ScriptedService(store);
+  const id = service.open();
+  service.core.skipped = new Set(['128.1']);
+  const answers = service.call(id, 1, [['set', ['a', 1]], ['set', ['b', 1]], ['set', ['c', 1]], ['keys']]);
+  assert.match(JSON.stringify(answers), /^\[\[1,0,null\],\[2,2,\["CALL_SKIPPED".*\[3,0,null\],\[4,0,"ac"\]\]$/);
 });
