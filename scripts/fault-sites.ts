@@ -56,7 +56,10 @@ function sitesAt(node: Node, source: string): FaultSite[] {
     case 'BinaryExpression':
     case 'LogicalExpression':
     case 'AssignmentExpression':
-      return operatorAt(source, node, (node['left'] as Node).end);
+      // The compiler refuses a minus between texts.
+      return node['operator'] === '+' && /^['"`]/.test(textOf(node['right'] as Node))
+        ? []
+        : operatorAt(source, node, (node['left'] as Node).end);
     case 'UpdateExpression':
       return operatorAt(source, node, node['prefix'] === true ? start : (node['argument'] as Node).end);
     case 'IfStatement':

@@ -23,8 +23,7 @@ import { type RecordedTest, readBuilt, TestRecords } from './test-records.ts';
 
 /** Generated files, those that only pass names on, and the one that sends signals: a fault there could end any program. */
 const LEFT_OUT = /codecs\/|deprecated|native-processes|\/(?:mod|internal)\.js$|^src\/simulation\/|^src\/.*-main\.js$/;
-/** The maximum number of test files that look for a fault, and the time that they take together without one. More seldom find it. */
-const TESTS = 8;
+/** The time that the tests which look for a fault take together without one. More seldom find it. */
 const BUDGET_MS = 15_000;
 /** A test that takes this many times as long as usual, and at least the shortest limit, hangs. */
 const PATIENCE = 5;
@@ -63,7 +62,7 @@ process.on('exit', () => {
 });
 await records.update(copies, options.record);
 await copies.each(faults, async (fault, copy) => {
-  const tests = records.choose(fault.file, fault.start, TESTS, BUDGET_MS);
+  const tests = records.choose(fault.file, fault.start, BUDGET_MS);
   const isFound = await search(fault, tests, copy);
   if (!isFound) {
     const reason = tests.length > 0 ? 'NOT FOUND' : records.has(fault.file) ? 'NO TEST RUNS THIS' : 'NOT RECORDED';

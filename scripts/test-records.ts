@@ -104,7 +104,7 @@ export class TestRecords {
    * Returns some tests that execute the code at an offset of a built file: its own first, then those that are fast, execute little
    * else, and have found faults in this file before. Together they take no longer than the budget, unless there are only slower ones.
    */
-  choose(file: string, offset: number, count: number, budgetMs: number): RecordedTest[] {
+  choose(file: string, offset: number, budgetMs: number): RecordedTest[] {
     const own = file.replace(/^src\//, 'test/').replace(/\.js$/, '.test.js');
     const rank = (test: RecordedTest) =>
       test.file === own ? 0 : (test.durationMs * this.#lengths.get(test.file)!) / (1 + 4 * (test.finds[file] ?? 0));
@@ -122,7 +122,7 @@ export class TestRecords {
       restMs -= fits ? durationMs : 0;
       return fits;
     });
-    return chosen.length > 0 ? chosen.slice(0, count) : tests.sort((a, b) => a.durationMs - b.durationMs).slice(0, 1);
+    return chosen.length > 0 ? chosen : tests.sort((a, b) => a.durationMs - b.durationMs).slice(0, 1);
   }
 
   #isUsed(test: string): boolean {
