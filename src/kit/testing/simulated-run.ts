@@ -56,7 +56,7 @@ export interface RunOutcome {
 /** The virtual time limit of a run. After the faults have ended, a cluster answers within seconds. */
 const PATIENCE_NS = 600 * SECOND_NS;
 const POLL_NS = 10 * MILLISECOND_NS;
-/** As many as the members of `serve` accept. */
+/** The number of sessions that the members of `serve` accept. */
 const MAX_SESSIONS = 4000;
 const MAX_THINK_MS = 100;
 const MIN_CALM_MS = 50;

@@ -278,7 +278,7 @@ describe('a client', () => {
     assert.equal(await unconnected.call(), 'STORAGE_SPACE, not applied');
   });
 
-  it('begins anew when the service has asked three times in a row for calls that do not fit', async () => {
+  it('takes a new id when the service has asked three times in a row for calls that do not fit', async () => {
     const stage = await Stage.opened();
     const calls = [stage.call(), stage.call()];
     await stage.sent();
@@ -357,7 +357,7 @@ describe('a client that follows a topic', () => {
 });
 
 describe('a client without a session', () => {
-  it('tries ten times a second, and tells the program why and for how long', async () => {
+  it('tries every 100 ms, and tells the program why and for how long', async () => {
     const stage = new Stage({}, error('CLUSTER_CONNECT_TIMEOUT'));
     const events: string[] = [];
     const stop = stage.caller.on('waiting', ({ forMs, reason }) =>

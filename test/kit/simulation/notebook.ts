@@ -98,7 +98,7 @@ export interface Release {
   readonly history: number;
 }
 
-/** Is told of each run of a command or timer, before it has changed anything. */
+/** A function that each run of a command or timer calls, before it has changed anything. */
 export type Observer = (kind: 'command' | 'timer', state: Notebook, job: Job, context: Context) => void;
 
 export function defineNotebook({ version, limits, history }: Release, observe: Observer) {

@@ -47,7 +47,7 @@ export class User {
   #connections = 0;
   #number = 0;
   #timers = 0;
-  /** For each topic that it follows: returns whether it has read all that it has to. */
+  /** A function for each topic that it follows, which returns whether it has read all that it has to. */
   #followers: Array<() => boolean> = [];
 
   constructor(name: string, stage: Stage, draw: Draw, driver: SimulatedMediaDriver) {

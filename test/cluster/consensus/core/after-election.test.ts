@@ -160,7 +160,7 @@ describe('a leader', () => {
     assert.deepEqual(replays(member, append(1, 2 * END, { isCatchup: true })), ['stopCatchup']);
   });
 
-  it('replays again after the replay has failed, or the member has begun anew, and ends all replays in an election', () => {
+  it('replays again after the replay has failed, or the member has begun another election, and ends all replays in an election', () => {
     const member = leading();
     const failed = { type: 'catchupReplayFailed', memberId: 1 } as const;
     assert.deepEqual(
