@@ -36,5 +36,7 @@ export {
 } from './definition/mod.ts';
 export type { ServedMember, ServeOptions } from './launch-member.ts';
 export type { ConnectOptions } from './open-client.ts';
+export type { ServiceStandby, StandbyOptions } from './open-standby.ts';
 export { serve } from './serve.ts';
 export { serviceModuleOf } from './service-module.ts';
+export { standby } from './standby.ts';

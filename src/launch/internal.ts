@@ -28,6 +28,6 @@ export { replayInThread } from './replay/replay-in-thread.ts';
 export type { ReplayReport } from './replay/replay-member.ts';
 export { moduleUrl, type ServiceModule } from './service-module.ts';
 export { ShutdownSignalBarrier } from './shutdown-signal-barrier.ts';
-export { launchStandbyIn } from './standby-directory.ts';
+export { launchStandbyIn, watchStandby } from './standby-directory.ts';
 
 setDefaultPlatform(nativePlatform);

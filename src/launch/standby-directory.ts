@@ -1,11 +1,13 @@
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { Option } from '../agrona/internal.ts';
+import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { CommonContext } from '../protocol/internal.ts';
 import { ClusterStandby, type ClusterStandbyOptions } from './cluster-standby.ts';
 import { ownDirectory } from './directory-owner.ts';
 import type { LaunchSettings } from './launch-settings.ts';
+import type { StandbyWatch } from './standby-watch.ts';
 
 /** Upstream's defaults are those of a backup that may pause for a minute, and whose operator frees its disk. */
 const PRESET = {
@@ -54,4 +56,11 @@ export async function launchStandbyIn(
     leaveDirectory();
     throw error;
   }
+}
+
+/** Connects a watch to a running standby. Its code is loaded only now, so that other programs do not load that of a cluster. */
+export async function watchStandby(options: StandbyOptions): Promise<StandbyWatch> {
+  const watch = new (await import('./standby-watch.ts')).StandbyWatch(options);
+  await watch.connect();
+  return watch;
 }

@@ -665,6 +665,10 @@ export const ERROR_CODES = {
     'The members have purged the part of the log that a standby with services needs next.',
     'Start the standby again, as `aeron standby` does by itself. It then begins with the latest snapshot of the members.',
   ],
+  STANDBY_LATE: [
+    'A standby could not show that its state is as recent as `maxLag` requires, so a query was not answered.',
+    'Check its link to the members, and that a majority of them is running. Or raise `maxLag` or `giveUpAfter`.',
+  ],
   STANDBY_REFUSED: [
     'A majority of the members lacks the end of the log that a standby has: they are another cluster, or were restored.',
     'The directory of the standby is unchanged, and may have what the cluster has lost. Keep it, and give the standby an empty one.',

@@ -13,7 +13,8 @@
  * parts with which a consensus module does so. docs/standby.md is the guide.
  */
 export type { Asking } from './ask-member.ts';
-export { createStandbyContext } from './context.ts';
+export { CommitBound } from './commit-bound.ts';
+export { createStandbyContext, type StandbyContext } from './context.ts';
 export { findSource } from './find-source.ts';
 export { readFollowedMembers } from './followed-members.ts';
 export { describeRecording, MemberArchive } from './member-archive.ts';

@@ -25,6 +25,7 @@ export type {
   ClientMembers,
   Following,
   FollowOptions,
+  QueriesOf,
   ServiceClient,
   TopicGap,
 } from './service-client.ts';

@@ -12,6 +12,18 @@ export type ServiceClient<Defined> =
     ? Calls<Commands> & Calls<Queries> & ClientMembers<Topics>
     : never;
 
+/** The queries of a service, as methods without options. */
+export type QueriesOf<Defined> =
+  Defined extends Service<infer _State, infer _Commands, infer Queries, infer _Timers, infer _Topics>
+    ? { readonly [Name in keyof Queries]: WithoutOptions<Call<Queries[Name]>> }
+    : never;
+
+type WithoutOptions<Method> = Method extends (input: infer Input) => infer Result
+  ? undefined extends Input
+    ? (input?: Input) => Result
+    : (input: Input) => Result
+  : never;
+
 type Calls<Handlers> = { readonly [Name in keyof Handlers]: Call<Handlers[Name]> };
 
 type Call<Handler> = Handler extends {

@@ -1,0 +1,139 @@
+import { AeronError, absolutePath, MILLISECOND_NS } from '../agrona/internal.ts';
+import { Wait } from '../client/internal.ts';
+import { launchStandbyIn, moduleUrl, ServiceCopy, watchStandby } from '../launch/internal.ts';
+import { defaultPlatform } from '../platform/mod.ts';
+import { CopyQueries } from './copy-queries.ts';
+import {
+  type AnyService,
+  CallError,
+  checkNames,
+  type Duration,
+  durationMs,
+  type QueriesOf,
+  type Service,
+} from './definition/mod.ts';
+import { decode, encode } from './encoding/mod.ts';
+import { appVersionOf } from './host/mod.ts';
+import { endpointsOf, parseMembers } from './members.ts';
+import { serviceModuleOf } from './service-module.ts';
+
+/** The interval at which the copy of the service learns of new entries, when there are no queries. */
+const FOLLOW_INTERVAL_MS = 100;
+
+export interface StandbyOptions {
+  /** The addresses of all members, as for `serve`. */
+  readonly members: readonly string[];
+  /** The directory for the log and the snapshots, as `--dir` of `aeron standby`. */
+  readonly dir: string;
+  /** The module that exports the definition, as for `serve`. The queries run in a worker thread. */
+  readonly module: string | URL;
+  /**
+   * How old the state of an answer may be. With 0, the default, a query sees every call that was answered before it, and
+   * waits for a round trip to a majority of the members. With '5s', one query in five seconds waits for that.
+   */
+  readonly maxLag?: Duration;
+  /** The time after which a query fails with STANDBY_LATE if the standby cannot show that it is recent enough; '30s' by default. */
+  readonly giveUpAfter?: Duration;
+}
+
+const OPTIONS: Readonly<Record<keyof StandbyOptions, true>> = {
+  members: true,
+  dir: true,
+  module: true,
+  maxLag: true,
+  giveUpAfter: true,
+};
+
+/** A standby of a service, with a method for each query. */
+export type ServiceStandby<Defined> = QueriesOf<Defined> &
+  AsyncDisposable & {
+    /** Ends the standby. Queries that have not been answered are rejected. */
+    close(): Promise<void>;
+    /** Resolves when the standby has ended: with undefined after `close()`, otherwise with the reason. Never rejects. */
+    readonly closed: Promise<unknown>;
+  };
+
+/** Starts a standby; see `standby`. */
+export async function openStandby(service: Service, options: StandbyOptions): Promise<object> {
+  checkNames('standby', options, OPTIONS);
+  const { dir, module, maxLag = 0, giveUpAfter = '30s' } = options;
+  if (typeof service.state !== 'function' || typeof dir !== 'string' || module === undefined) {
+    throw new AeronError(
+      'CONFIGURATION',
+      'standby needs a service of defineService, and the options members, dir and module',
+    );
+  }
+  const { limits, name, queries: handlers, version } = service as AnyService;
+  const maxLagNs = durationMs(maxLag) * MILLISECOND_NS;
+  const patienceNs = durationMs(giveUpAfter) * MILLISECOND_NS;
+  const clusterConsensusEndpoints = parseMembers(options.members)
+    .map((address) => endpointsOf(address)[1])
+    .join();
+  const platform = defaultPlatform();
+  const { clock, scheduler } = platform;
+  const directory = absolutePath(platform, dir);
+  const clusterDir = `${directory}/cluster`;
+  const copied = {
+    service: {
+      ...serviceModuleOf(moduleUrl(module), name),
+      determinismGuard: true,
+      appVersion: appVersionOf(version),
+      clusterDir,
+    },
+    archiveDir: `${directory}/archive`,
+    clusterDir,
+  };
+  const node = await launchStandbyIn(directory, { standby: { clusterConsensusEndpoints } }, {});
+  const watch = await watchStandby({ clusterConsensusEndpoints, aeronDirectoryName: node.aeronDirectoryName });
+  const queries = new CopyQueries(() => new ServiceCopy(copied), clock, limits.queryTimeoutMs);
+  const ending = new AbortController();
+  const wait = new Wait(platform, ending.signal);
+  const follow = () => {
+    const { position = 0 } = watch;
+    if (position > 0) {
+      queries.follow(position);
+    }
+    timer = scheduler.after(FOLLOW_INTERVAL_MS, follow);
+  };
+  let timer = scheduler.after(FOLLOW_INTERVAL_MS, follow);
+  /** Settles when the queries so far have been answered. */
+  let turn: Promise<unknown> = Promise.resolve();
+
+  const query = async (query: string, given: unknown): Promise<unknown> => {
+    const nowNs = clock.nanoTime();
+    const input = decode(encode(given, 'input'));
+    const result = turn.then(async () => {
+      ending.signal.throwIfAborted();
+      const position = await watch.catchUp(nowNs - maxLagNs, nowNs + patienceNs, wait).catch((cause) => {
+        throw AeronError.hasCode(cause, 'STANDBY_LATE') ? late(options, cause) : cause;
+      });
+      return queries.run(query, input, position, wait);
+    });
+    turn = result.catch(() => {});
+    return result;
+  };
+  const release = async (reason: unknown) => {
+    ending.abort(reason);
+    timer.cancel();
+    await turn;
+    queries.close();
+    watch.close();
+  };
+  const closed = node.ended.catch((error: unknown) => release(error).then(() => error));
+  const close = async () => {
+    await release(new CallError('CLOSED', 'the standby was closed', { outcome: 'not applied' }));
+    await node.close();
+    await closed;
+  };
+  const methods = Object.keys(handlers).map((each) => [each, (input: unknown) => query(each, input)]);
+  return { ...Object.fromEntries(methods), close, closed, [Symbol.asyncDispose]: close };
+}
+
+function late({ giveUpAfter = '30s', maxLag = 0 }: StandbyOptions, cause: Error): CallError {
+  return new CallError(
+    'STANDBY_LATE',
+    `the standby could not show within giveUpAfter = ${giveUpAfter} that its state is no older than maxLag = ${maxLag}: ` +
+      `${cause.message}. Check the link to the members, or raise one of these options`,
+    { outcome: 'not applied' },
+  );
+}
