@@ -3,6 +3,7 @@ import {
   existsSync,
   fsyncSync,
   mkdirSync,
+  mkdtempSync,
   openSync,
   readdirSync,
   readFileSync,
@@ -10,6 +11,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../agrona/internal.ts';
 import { UsageError } from './arguments.ts';
@@ -86,6 +88,16 @@ export async function fillFolder<T>(
   }
 }
 
+/** Runs a function with a new directory in TMPDIR, and deletes the directory afterwards. */
+export async function withTemporaryDirectory<T>(use: (directory: string) => Promise<T>): Promise<T> {
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-backup-'));
+  try {
+    return await use(directory);
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
 export function describeBackup(directory: string, info: BackupInfo): void {
   writeFileSync(join(directory, FILE_NAME), `${JSON.stringify(info, undefined, 2)}\n`);
 }
@@ -97,7 +109,8 @@ export function deleteBackup(folder: string, { directory }: Backup): void {
   rmSync(remains, { recursive: true, force: true });
 }
 
-function sync(path: string): void {
+/** Waits until the device has a file, or the names in a directory. */
+export function sync(path: string): void {
   const descriptor = openSync(path, 'r');
   try {
     fsyncSync(descriptor);

@@ -1,12 +1,22 @@
-import { existsSync, readdirSync, renameSync } from 'node:fs';
-import { join } from 'node:path';
+import { createWriteStream, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { messageOf } from '../agrona/internal.ts';
 import { type Duration, durationMs } from '../kit/definition/mod.ts';
 import { copyFromCluster, ownDirectory, ShutdownSignalBarrier } from '../launch/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
-import { type BackupInfo, backupAt, backupsIn, deleteBackup, describeBackup, fillFolder } from './backup-folder.ts';
+import { pack } from './backup-file.ts';
+import {
+  type BackupInfo,
+  backupAt,
+  backupsIn,
+  deleteBackup,
+  describeBackup,
+  fillFolder,
+  sync,
+  withTemporaryDirectory,
+} from './backup-folder.ts';
 
 /** When to try again after a backup has failed, unless the next one is due earlier. */
 const RETRY_MS = 600_000;
@@ -18,6 +28,13 @@ type Retention = (newer: number, ageMs: number) => boolean;
 export async function backup({ flags, words }: CommandLine): Promise<number> {
   const [members] = words;
   const folder = flags.get('--to');
+  const file = flags.get('--file');
+  if (members !== undefined && file !== undefined) {
+    if (flags.size > 1 || words.length > 1) {
+      throw new UsageError('--file makes one backup, and takes neither --to, --every nor --keep');
+    }
+    return backUpToFile(consensusEndpoints(members), file);
+  }
   if (members === undefined || folder === undefined || words.length > 1) {
     throw new UsageError('needs the members of the cluster and --to, as in: aeron backup a:9000,b:9000 --to backups');
   }
@@ -66,30 +83,84 @@ async function backUp(endpoints: readonly string[], folder: string, signal: Abor
   const result = await fillFolder(
     folder,
     async (directory): Promise<string> => {
-      const copy = await copyFromCluster({ platform: nativePlatform(), endpoints, directory, since, signal });
-      const { log, offer, startPosition } = copy;
-      const { position, timeMs, terms } = log;
-      const info = {
-        taken,
-        members: offer.clusterMembers,
-        leadershipTermId: terms.at(-1)!.leadershipTermId,
-        position,
-        time: new Date(timeMs).toISOString(),
-      };
+      const { info, startPosition, text } = await copyInto(directory, { endpoints, since, signal, taken });
       refuseOtherCluster(folder, info);
-      describeBackup(directory, info);
       if (since !== undefined && startPosition > since) {
         console.error(
           `WARNING: the members no longer have the log from position ${since} to ${startPosition}, so nothing can be restored up to a ` +
             'position in between. Make backups more often',
         );
       }
-      const source = `member ${offer.memberId}${offer.memberId === offer.leaderMemberId ? ', the leader' : ''}`;
-      return `reaches up to position ${position}, an entry of ${info.time}; copied from ${source}`;
+      return text;
     },
     (directory) => renameSync(directory, target),
   );
   console.log(`${target} ${result}`);
+}
+
+/** @param file '-' for the standard output */
+async function backUpToFile(endpoints: readonly string[], file: string): Promise<number> {
+  if (file === '-' ? process.stdout.isTTY : existsSync(file)) {
+    throw new UsageError(
+      file === '-'
+        ? '--file - writes binary data: redirect the output'
+        : `${file} exists: nothing is written over data. Choose another name`,
+    );
+  }
+  const barrier = new ShutdownSignalBarrier();
+  const { abortSignal: signal } = barrier;
+  const incomplete = file === '-' ? undefined : `${file}.incomplete`;
+  try {
+    await withTemporaryDirectory(async (directory) => {
+      const { text } = await copyInto(directory, {
+        endpoints,
+        since: undefined,
+        signal,
+        taken: new Date().toISOString(),
+      });
+      await pack(directory, incomplete === undefined ? process.stdout : createWriteStream(incomplete), signal);
+      if (incomplete === undefined) {
+        console.error(`The backup ${text}`);
+        return;
+      }
+      sync(incomplete);
+      renameSync(incomplete, file);
+      sync(dirname(file));
+      console.log(`${file} ${text}`);
+    });
+    return 0;
+  } finally {
+    if (incomplete !== undefined) {
+      rmSync(incomplete, { force: true });
+    }
+    barrier.release();
+  }
+}
+
+/** Copies the cluster into an empty directory, and describes the backup: in a file there, and in words. */
+async function copyInto(
+  directory: string,
+  {
+    taken,
+    ...options
+  }: Omit<Parameters<typeof copyFromCluster>[0], 'platform' | 'directory'> & { readonly taken: string },
+) {
+  const { log, offer, startPosition } = await copyFromCluster({ ...options, platform: nativePlatform(), directory });
+  const { position, timeMs, terms } = log;
+  const info: BackupInfo = {
+    taken,
+    members: offer.clusterMembers,
+    leadershipTermId: terms.at(-1)!.leadershipTermId,
+    position,
+    time: new Date(timeMs).toISOString(),
+  };
+  describeBackup(directory, info);
+  const source = `member ${offer.memberId}${offer.memberId === offer.leaderMemberId ? ', the leader' : ''}`;
+  return {
+    info,
+    startPosition,
+    text: `reaches up to position ${position}, an entry of ${info.time}; copied from ${source}`,
+  };
 }
 
 /** @throws UsageError when the folder has data that could be confused with backups */

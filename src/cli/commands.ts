@@ -241,6 +241,7 @@ export const COMMANDS: readonly Command[] = [
     words: '<members>',
     flags: {
       '--to <folder>': 'gets a subdirectory for each backup',
+      '--file <file>': 'in place of --to: gets one backup as a .tar.gz; - is the standard output',
       '--every <time>': 'continues until Ctrl-C, with a backup every 12h, for example',
       '--keep <number or time>':
         'deletes old backups: 7 keeps the last seven, 30d those of the last 30 days; all by default',
@@ -266,7 +267,7 @@ export const COMMANDS: readonly Command[] = [
     example: 'restore backups --to data/bank-0',
     details:
       'Of a folder with several backups, it takes the last one, or the one that reaches up to --until. The directory of a ' +
-      'stopped member or standby can be used in place of a backup. See docs/operate.md.',
+      'stopped member or standby can be used in place of a backup, and so can a file of `backup --file`; - is the standard input. See docs/operate.md.',
     run: async (line) => (await import('./restore.ts')).restore(line),
   },
   {

@@ -1,11 +1,12 @@
-import { existsSync, readdirSync, renameSync } from 'node:fs';
+import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { readFollowedMembers } from '../cluster/standby/mod.ts';
 import { readMemberCount, writeMemberCount } from '../kit/host/mod.ts';
 import { readState, replayInThread, type SavedState, writeMember } from '../launch/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
-import { backupAt, backupsIn, fillFolder } from './backup-folder.ts';
+import { unpack } from './backup-file.ts';
+import { backupAt, backupsIn, fillFolder, withTemporaryDirectory } from './backup-folder.ts';
 import { serviceIn } from './describe-kit.ts';
 import { serviceOf } from './verify-determinism.ts';
 
@@ -30,7 +31,25 @@ export async function restore({ flags, words }: CommandLine): Promise<number> {
     refuseData(to);
   }
   const until = parseUntil(flags.get('--until'));
-  const directory = chooseBackup(from, until);
+  if (from !== '-' && statSync(from, { throwIfNoEntry: false })?.isDirectory() !== false) {
+    const directory = chooseBackup(from, until);
+    return restoreFrom(directory, directory, until, flags);
+  }
+  return withTemporaryDirectory(async (directory) => {
+    const name = from === '-' ? 'The input' : from;
+    await unpack(from === '-' ? process.stdin : createReadStream(from), name, directory);
+    return restoreFrom(chooseBackup(directory, until, name), name, until, flags);
+  });
+}
+
+/** @param name what the user calls the directory */
+async function restoreFrom(
+  directory: string,
+  name: string,
+  until: Until,
+  flags: CommandLine['flags'],
+): Promise<number> {
+  const to = flags.get('--to');
   const platform = nativePlatform();
   const state = readState(
     platform,
@@ -41,7 +60,7 @@ export async function restore({ flags, words }: CommandLine): Promise<number> {
     const { position, timeMs } = state.log;
     const service = serviceIn(state);
     console.log(
-      `${directory} has ${service === undefined ? 'the state' : `the state of the service '${service}'`} up to position ` +
+      `${name} has ${service === undefined ? 'the state' : `the state of the service '${service}'`} up to position ` +
         `${position} of the log, an entry of ${new Date(timeMs).toISOString()}`,
     );
     const followed = readFollowedMembers(platform.files, state.files.clusterDir);
@@ -104,7 +123,7 @@ function adviceFor(to: string, members: number, service: string | undefined): st
  * Returns the directory of the backup that reaches up to `until`, the last one by default.
  * @param from a backup, a folder of backups, or the directory of a member
  */
-function chooseBackup(from: string, until: Until): string {
+function chooseBackup(from: string, until: Until, name = from): string {
   if (!existsSync(from)) {
     throw new UsageError(`there is no directory ${from}`);
   }
@@ -116,10 +135,10 @@ function chooseBackup(from: string, until: Until): string {
   );
   const last = backups.at(-1);
   if (last === undefined && !existsSync(join(from, 'archive'))) {
-    throw new UsageError(`there is no backup in ${from}`);
+    throw new UsageError(`there is no backup in ${name}`);
   }
   if (last !== undefined && position !== undefined && last.position < position) {
-    throw new UsageError(`the last backup in ${from} reaches only up to position ${last.position}, not ${position}`);
+    throw new UsageError(`the last backup in ${name} reaches only up to position ${last.position}, not ${position}`);
   }
   return (found ?? last)?.directory ?? from;
 }

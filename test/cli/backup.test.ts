@@ -1,8 +1,21 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { exec } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it, mock } from 'node:test';
+import { promisify } from 'node:util';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { ROOT } from '../../scripts/run.ts';
 import { parseArguments } from '../../src/cli/arguments.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
 import { EntryType, RecordingLog } from '../../src/cluster/files/mod.ts';
@@ -93,6 +106,33 @@ describe('aeron backup, aeron restore', () => {
     await fails([...check, '0'], /begins at position \d+, a snapshot of 2.*: use an earlier backup/);
     await fails([...check, '999999999'], /reaches only up to position \d+, not 999999999/);
     await fails([...check, 'noon'], /--until noon is neither a position of the log, such as 4096, nor a time/);
+  });
+
+  it('streams a backup through a pipe, and refuses one that is incomplete, damaged or none', async () => {
+    const file = join(directory, 'piped.tar.gz');
+    const main = `'${process.execPath}' '${join(ROOT, 'build/src/cli/main.js')}'`;
+    const pipe = `${main} backup ${MEMBERS} --file - | tee '${file}' | ${main} restore - --check && tar -tzf '${file}'`;
+    const { stdout } = await promisify(exec)(pipe);
+    assert.match(stdout, /^The input has the state of the service 'ledger' up to position/);
+    assert.match(stdout, /^cluster\/recording\.log$/m);
+    await fails(['backup', MEMBERS.join(), '--file', file], /piped\.tar\.gz exists: nothing is written over data/);
+    await fails(['backup', MEMBERS.join(), '--file', file, '--keep', '2'], /takes neither --to, --every nor --keep/);
+    const whole = readFileSync(file);
+    const target = join(directory, 'not-restored');
+    for (const [content, why] of [
+      [whole.subarray(0, -4), /unexpected end of file/],
+      [whole.map((byte, i) => (i === whole.length - 6 ? byte ^ 1 : byte)), /incorrect data check/],
+      [gzipSync('backup.json'), /it ends in the middle/],
+      [
+        gzipSync(Buffer.concat([Buffer.from('../out'), gunzipSync(whole).subarray(6, 512)])),
+        /it has an entry "\.\.\/out/,
+      ],
+      [Buffer.from('a text'), /is not a whole backup of `aeron backup --file` \(incorrect header check\)/],
+    ] as const) {
+      writeFileSync(file, content);
+      await fails(['restore', file, '--to', target], why);
+    }
+    assert(!existsSync(target));
   });
 
   it('finds what is missing or damaged', async () => {

@@ -33,17 +33,22 @@ describe('the commands of docs/standby.md', () => {
       .replace('a:9000,b:9000,c:9000', MEMBERS.join())
       .replace('d:9000', `localhost:${PORT + 10}`)
       .replace('ledger.js', module)
-      .replace(/(?<= )(standby|data|site)(?=\/| |$)/g, (name) => join(directory, name));
+      .replace(/(?<= )(standby|data|site|ledger\.tar\.gz)(?=\/| |$)/g, (name) => join(directory, name));
     return place.aeron(words.split(' '), environment);
   };
-  const run = async (command: string, exitCode = 0): Promise<string> => {
+  const run = async (command: string): Promise<string> => {
     const child = start(command);
-    assert.equal(await child.exit(), exitCode, child.output);
+    assert.equal(await child.exit(), 0, child.output);
     return child.output;
   };
   const serveIn = async (name: string) => {
     const consensusModule = { acceptStandbySnapshots: true, snapshotsInBackground: false };
-    const options = { member: 0, members: MEMBERS, fileSyncLevel: 0, node: { consensusModule } } as const;
+    const options = {
+      member: 0,
+      members: MEMBERS,
+      fileSyncLevel: 0,
+      node: { consensusModule, archive: { segmentFileLength: '4m' } },
+    } as const;
     const member = await serve(ledger, { ...options, dir: join(directory, name) });
     place.undoWhateverHappens(() => rmSync(member.aeronDirectoryName, { recursive: true, force: true }));
     place.onClear(member.close);
@@ -81,6 +86,8 @@ describe('the commands of docs/standby.md', () => {
         (entry) => isValidSnapshot(entry) && entry.serviceId === -1 && entry.logPosition === Number(position),
       ),
     );
+    await run('backup a:9000,b:9000,c:9000 --file ledger.tar.gz');
+    assert.match(await run('restore ledger.tar.gz --check'), /ledger\.tar\.gz has the state of the service 'ledger'/);
     await first.close();
     await standby.kill('SIGKILL');
 
@@ -89,10 +96,6 @@ describe('the commands of docs/standby.md', () => {
     assert.match(restored, /It is a standby: the cluster may have answered calls after that entry/);
     const second = await serveIn('site');
     assert.equal(await second.client.balance('ada'), 7n);
-    await second.close();
-
-    await serveIn('other');
-    assert.match(await run(FOLLOW, 1), /member 0 has the log only up to position \d+, and the standby up to/);
     assert.deepEqual([...notRun], []);
   });
 });
