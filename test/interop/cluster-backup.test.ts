@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { EntryType, RecordingLog } from '../../src/cluster/files/mod.ts';
+import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
+import { freePort } from '../ports.ts';
 import { until } from '../robustness/place.ts';
 import type { Child } from './child.ts';
 import { JavaCluster, javaClusterBackup, javaClusterClient } from './java-cluster.ts';
@@ -114,6 +118,42 @@ describe("our backup of Java's cluster", () => {
   afterEach(async () => {
     await stage.clear();
     stage = new Stage();
+  });
+
+  it('as a standby, takes a snapshot from which the member of Java starts', { timeout: 300_000 }, async () => {
+    const cluster = new JavaCluster(stage, { properties: { 'aeron.cluster.accept.standby.snapshots': 'true' } });
+    const member = cluster.members[0]!;
+    member.start();
+    const service = member.service('text');
+    await service.line(/^ROLE LEADER/);
+    const standby = stage.aeron(
+      [
+        ...['standby', cluster.clusterMembers, '--dir', stage.directory(), '--address', `localhost:${freePort()}`],
+        ...['--service', fileURLToPath(new URL('./text-service-worker.js', import.meta.url))],
+      ],
+      { AERON_DIR: join(stage.directory(), 'aeron') },
+    );
+    const client = javaClusterClient(stage, cluster.ingressEndpoints);
+    await client.line(/^CONNECTED/);
+    client.type('timer 7 600000\nadd 5\n');
+    await client.line(/^MESSAGE sum 5/);
+    await standby.line(/The standby follows member 0/, PATIENCE_MS);
+    await member.ourTool('standby-snapshot');
+    const entries = () => RecordingLog.read(nativePlatform(), member.clusterDirectory);
+    const count = (type: EntryType) => entries().filter((entry) => entry.type === type).length;
+    await until('the entries of the standby', () => count(EntryType.STANDBY_SNAPSHOT) === 2, PATIENCE_MS);
+    assert.equal(count(EntryType.SNAPSHOT), 0);
+    client.type('add 3\n');
+    await client.line(/^MESSAGE sum 8/);
+
+    await Promise.all([member.kill(), service.kill()]);
+    member.forgetOwners();
+    member.start();
+    const restarted = member.service('text');
+    await restarted.line(/^START from sum=5 .* sessions \d+$/, PATIENCE_MS);
+    await restarted.line(/^ROLE LEADER/, PATIENCE_MS);
+    assert.match(await member.ourTool('describe-latest-cm-snapshot'), /Timer: correlationId=7 /);
+    await standby.line(/The standby follows member 0 from position [1-9]/, PATIENCE_MS);
   });
 
   it('becomes a member of a new cluster of Java', { timeout: 400_000 }, async () => {

@@ -66,9 +66,7 @@ export class LogFollower {
         }
         counters.sourceMemberId.setRelease(NULL_VALUE);
         this.#become('RESET_BACKUP', messageOf(cause));
-        report(
-          new ClusterEvent(`the standby is not following the log, and tries again: ${messageOf(cause)}`, { cause }),
-        );
+        report(new ClusterEvent(`the standby is not following the log, and tries again: ${messageOf(cause)}`));
         context.eventsListener?.onPossibleFailure?.(cause);
       }
       const endNs = clock.nanoTime() + context.clusterBackupCoolDownIntervalNs;

@@ -10,6 +10,7 @@ import { Story } from '../story.ts';
 import { InvariantError, type SuiteOptions } from '../suite.ts';
 import { onHost, SimulatedStandby, snapshotsOn } from './simulated-standby.ts';
 import type { StandbyScenario, Step } from './standby-scenario.ts';
+import { stepUntil } from './step-until.ts';
 import { Writer } from './writer.ts';
 
 const PATIENCE_NS = 60 * SECOND_NS;
@@ -81,7 +82,7 @@ export class StandbyRun {
     const victim = kind.endsWith('source') ? members[standby.sourceId ?? leader.id]! : leader;
     const meanwhile = () => {
       for (let i = 0; i <= snapshots; i++) {
-        this.world.run(Math.round(forNs / (snapshots + 1)));
+        stepUntil(this.world, () => false, forNs / (snapshots + 1));
         i < snapshots && members.findLast((member) => member.isLeader)?.takeSnapshot();
       }
     };
@@ -90,7 +91,7 @@ export class StandbyRun {
     } else if (kind === 'kill standby' || kind === 'crash standby') {
       leader.takeSnapshot();
       standby.killAfter(operations);
-      this.world.runUntil(() => !standby.isRunning, 5 * SECOND_NS);
+      stepUntil(this.world, () => !standby.isRunning, 5 * SECOND_NS);
       standby.kill();
       kind === 'crash standby' && standby.host.crash();
       meanwhile();
@@ -177,7 +178,7 @@ export class StandbyRun {
     const member = this.#standby.asMember;
     member.removeMarkFiles();
     member.start([successor]);
-    this.world.runUntil(() => member.isLeader && successor.logPosition > end, PATIENCE_NS);
+    stepUntil(this.world, () => member.isLeader && successor.logPosition > end, PATIENCE_NS);
     if (this.#failure !== undefined || successor.logPosition <= end) {
       throw new InvariantError(this.#failure ?? `the files of the standby start no cluster: ${member.describe()}`);
     }
@@ -217,7 +218,11 @@ export class StandbyRun {
 
   /** Runs the world until there is a result. Meanwhile, restarts whatever has ended in order to copy a snapshot. */
   #until<T>(what: string, result: () => T | undefined | false): T {
-    for (const endNs = this.world.now + PATIENCE_NS; this.world.now < endNs; this.world.run(SECOND_NS / 20)) {
+    for (
+      const endNs = this.world.now + PATIENCE_NS;
+      this.world.now < endNs;
+      stepUntil(this.world, () => false, SECOND_NS / 20)
+    ) {
       this.#supervise();
       const found = result();
       if (found !== undefined && found !== false) {

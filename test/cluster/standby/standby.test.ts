@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError, SECOND_NS } from '../../../src/agrona/mod.ts';
+import { connectAeron } from '../../../src/cluster/protocol/mod.ts';
+import { CommitBound, createStandbyContext } from '../../../src/cluster/standby/mod.ts';
 import { RegisterService } from '../../../src/simulation/cluster/register-service.ts';
 import { Draw } from '../../../src/simulation/draw.ts';
-import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../../src/simulation/mod.ts';
 import { onHost, SimulatedStandby, snapshotsOn } from '../../../src/simulation/standby/simulated-standby.ts';
+import { stepUntil } from '../../../src/simulation/standby/step-until.ts';
 import { Writer } from '../../../src/simulation/standby/writer.ts';
 
 const ignore = () => {};
@@ -21,7 +24,7 @@ function setUp(memberCount: number) {
   const members = cluster.members.map(({ id }) => `10.0.0.${id + 1}`);
   const until = (condition: () => boolean) =>
     assert(
-      world.runUntil(condition, 30 * SECOND_NS),
+      stepUntil(world, condition, 30 * SECOND_NS),
       `${condition}: ${standby.errors.map(({ message }) => message).join('\n')}`,
     );
   /** Waits until the standby has ended. Returns the cause. */
@@ -40,16 +43,18 @@ function setUp(memberCount: number) {
 
 describe('a standby', () => {
   it('refuses members that have lost its log, also when theirs has become longer, and keeps its own', () => {
-    const { cluster, standby, members, until, ending, restart } = setUp(1);
+    const { cluster, writer, standby, members, until, ending, restart } = setUp(1);
     const member = cluster.members[0]!;
     standby.start(members, []);
     until(() => standby.position > 10_000);
     standby.kill();
     const { position } = standby;
+    writer.isWriting = false;
     member.wipe();
     restart(0);
     standby.start(members, []);
     assert.match(ending().message, /member 0 has the log only up to position \d+, and the standby up to \d+/);
+    writer.isWriting = true;
     until(() => (member.recordedLogPosition ?? 0) > 2 * position);
     standby.start(members, []);
     const error = ending();
@@ -74,6 +79,58 @@ describe('a standby', () => {
     const { position } = standby;
     until(() => standby.position > position);
     assert(standby.isRunning);
+  });
+
+  it('learns how far the log is committed from a majority, not from the first member that answers', () => {
+    const { world, cluster, members, until } = setUp(3);
+    until(() => (cluster.leader?.recordedLogPosition ?? 0) > 1000);
+    const leader = cluster.leader!;
+    const [slow, other] = cluster.members.filter((member) => member !== leader);
+    const { host, aeronDirectoryName } = SimulatedMediaDriver.launch(world.host('reader', { addresses: ['10.0.2.1'] }));
+    const { platform } = host.process('reader');
+    const aeron = connectAeron({ platform, aeronDirectoryName, clientName: 'reader', errorHandler: assert.ifError });
+    const clusterConsensusEndpoints = members.map((address) => `${address}:9003`).join();
+    const context = createStandbyContext({
+      platform,
+      clusterConsensusEndpoints,
+      clusterBackupResponseTimeoutNs: '500ms',
+    });
+    const bound = new CommitBound({ aeron, context });
+    const read = (): number => {
+      const reading = bound.read();
+      for (;;) {
+        const step = reading.next();
+        if (step.done === true) {
+          return step.value;
+        }
+        aeron.conductorAgentInvoker!.invoke();
+        world.run(1_000_000);
+      }
+    };
+    world.partition(['reader'], [other!.host.name]);
+    world.link(leader.host.name, 'reader').set({ latencyNs: 10_000_000 });
+    world.link(leader.host.name, slow!.host.name).set({ bandwidth: 20_000, queueLength: 2000 });
+    until(() => other!.recordedLogPosition! > slow!.recordedLogPosition! + 10_000);
+    const committed = other!.recordedLogPosition!;
+    assert(read() >= committed);
+    assert(slow!.recordedLogPosition! < committed);
+    world.partition(['reader'], [leader.host.name]);
+    assert.throws(read, /only 1 of the members at .* answer, which is no majority/);
+  });
+
+  it('copies nothing that a leader has recorded but could not commit', () => {
+    const { world, cluster, standby, members, until } = setUp(3);
+    standby.start(members, [], { sourceType: 'LEADER' });
+    until(() => standby.position > 1000);
+    const leader = cluster.leader!;
+    const others = cluster.members.filter((member) => member !== leader);
+    world.partition(
+      [leader.host.name],
+      others.map(({ host }) => host.name),
+    );
+    until(() => leader.recordedLogPosition! > others[0]!.recordedLogPosition! + 5000);
+    stepUntil(world, () => false, SECOND_NS / 10);
+    assert(standby.position <= Math.max(...others.map((member) => member.recordedLogPosition!)));
   });
 
   it('says when the members do not accept its snapshot, and keeps only the last ones', () => {

@@ -1,0 +1,10 @@
+import type { SimulatedWorld } from '../../platform/simulated/mod.ts';
+
+/** Like `runUntil` of the world, but several times as fast, because processes sleep until they have work. */
+export function stepUntil(world: SimulatedWorld, condition: () => boolean, withinNs: number): boolean {
+  const endNs = world.now + withinNs;
+  while (!condition() && world.now < endNs) {
+    world.step();
+  }
+  return condition();
+}

@@ -1,0 +1,1 @@
+export { TextService as default } from '../cluster/text-service.ts';
