@@ -615,4 +615,12 @@
     <field name="memberId" id="1" type="int32" description="Member id of the sender"/>
     <field name="epochMs" id="2" type="epochMs_t"/>
   </sbe:message>
+
+  <sbe:message name="LogPurged" id="30002" description="The leader no longer has the log that a member needs: it has to copy a snapshot">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t" description="Term of the leader"/>
+    <field name="logPosition" id="2" type="logPosition_t" description="End of the log of the leader"/>
+    <field name="logStartPosition" id="3" type="logPosition_t" description="Start of the log of the leader"/>
+    <field name="followerLogPosition" id="4" type="logPosition_t" description="End of the log that the receiver has reported"/>
+    <field name="leaderMemberId" id="5" type="int32"/>
+  </sbe:message>
 </sbe:messageSchema>

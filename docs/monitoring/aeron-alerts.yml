@@ -111,7 +111,7 @@ groups:
           summary: The disk of {{ $labels.archive }} is almost full, or will be in six hours
           description: >-
             Make room first: remove what other programs have left, or give the disk more. A snapshot needs room itself, and fails with
-            less than 128 MiB. Then purge the segments of the log before the latest snapshot that all members have.
+            less than 128 MiB. Then run `aeron cluster-tool <cluster dir> purge`, unless the member purges by itself.
 
       - alert: AeronErrors
         expr: >-

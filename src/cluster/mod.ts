@@ -7,6 +7,7 @@
  *     consensus/  agrees with the other members on the log
  *     service/    feeds the log to a service, and takes its snapshots
  *     files/      the files of a member: recording log, mark files, node state
+ *     purge/      deletes the snapshots and the log that a member no longer needs
  *     tool/       inspects a member from outside, and controls it
  *     protocol/   the definitions that these parts share
  *

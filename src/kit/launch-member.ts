@@ -6,6 +6,7 @@ import {
   type ClusterNodeOptions,
   moduleUrl,
   ownDirectory,
+  readLagNote,
   ShutdownSignalBarrier,
 } from '../launch/internal.ts';
 import { defaultPlatform, type Platform, PlatformError, type SocketAddress, type UdpSocket } from '../platform/mod.ts';
@@ -140,14 +141,19 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
   const leaveDirectory = await enterDirectory(directory, address, member, platform);
   try {
     checkMemberCount(directory, addresses.length, platform);
-    // Left by a process that was killed. No running process uses this directory, as it would also hold the ports.
-    platform.files.removeTree(aeronDirectoryName);
-    checkMemory(aeronDirectoryName, platform);
     const place = { addresses, address, directory, aeronDirectoryName };
     const running = newRunningHandler();
-    const node = await ClusterNode.launch(nodeOptions(service, options, place, running), { timeouts });
+    const launch = () => {
+      // Left by a process that was killed. No running process uses this directory, as it would also hold the ports.
+      platform.files.removeTree(aeronDirectoryName);
+      checkMemory(aeronDirectoryName, platform);
+      return ClusterNode.launch(nodeOptions(service, options, place, running), { timeouts });
+    };
+    const clusterDir = options.node?.consensusModule?.clusterDir ?? `${directory}/cluster`;
+    const relaunch = () => (readLagNote(platform.files, clusterDir) === undefined ? undefined : launch());
+    const node = await launch();
     const endWatch = watchHandlers(service as AnyService, running, platform, directory);
-    return endedBySignals(node, () => {
+    return endedBySignals(node, relaunch, () => {
       endWatch();
       leaveDirectory();
     });
@@ -255,6 +261,8 @@ function nodeOptions(
       snapshotsInBackground: true,
       snapshotLogLength: SNAPSHOT_LOG_LENGTH,
       snapshotIntervalNs: SNAPSHOT_INTERVAL_NS,
+      purgeLog: true,
+      purgeUnlistedRecordings: true,
       ...node.consensusModule,
     },
     services: [{ ...serviceOf(service, module, ingressEndpoints, thread), ...cluster, ...containerOptions }],
@@ -311,13 +319,31 @@ function checkMemory(aeronDirectoryName: string, { files }: Platform): void {
   }
 }
 
-/** Shuts the node down gracefully when the process receives SIGINT or SIGTERM. */
-function endedBySignals(node: ClusterNode, leaveDirectory: () => void): ServedMember {
+/**
+ * Shuts the node down gracefully when the process receives SIGINT or SIGTERM.
+ * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot
+ */
+function endedBySignals(
+  first: ClusterNode,
+  relaunch: () => Promise<ClusterNode> | undefined,
+  leaveDirectory: () => void,
+): ServedMember {
   const barrier = new ShutdownSignalBarrier();
-  const closed = (async () => {
+  const run = async (node: ClusterNode) => {
     try {
       await barrier.await(node);
+    } catch (error) {
       await node.close();
+      return relaunch() ?? Promise.reject(error);
+    }
+    await node.close();
+    return undefined;
+  };
+  const closed = (async () => {
+    try {
+      for (let node: ClusterNode | undefined = first; node !== undefined; ) {
+        node = await run(node);
+      }
     } finally {
       leaveDirectory();
       barrier.release();
@@ -327,7 +353,7 @@ function endedBySignals(node: ClusterNode, leaveDirectory: () => void): ServedMe
     barrier.signal();
     await closed.catch(() => {});
   };
-  return { aeronDirectoryName: node.aeronDirectoryName, closed, close, [Symbol.asyncDispose]: close };
+  return { aeronDirectoryName: first.aeronDirectoryName, closed, close, [Symbol.asyncDispose]: close };
 }
 
 /**

@@ -34,7 +34,7 @@ import {
 } from './archive-options.ts';
 import { Catalog } from './catalog/catalog.ts';
 import { RecordingEventsProxy } from './recording/recording-events-proxy.ts';
-import { deleteSegment, listPendingDeletions } from './segments/segment-files.ts';
+import { deleteSegment, indexSegments, listPendingDeletions, segmentFileName } from './segments/segment-files.ts';
 
 /** Longer than a driver takes to notice that a client is dead. */
 const ARCHIVE_ID_TIMEOUT_NS = 15_000_000_000;
@@ -283,7 +283,22 @@ class Launch {
       isAsWritten,
     });
     this.undos.push(() => catalog.close());
+    this.finishPurges(archiveDir, catalog);
     return catalog;
+  }
+
+  /** Deletes the files of purged recordings. An archive leaves them when it is killed just after it has changed its catalog. */
+  private finishPurges(archiveDir: string, catalog: Catalog): void {
+    const { files } = this.platform;
+    const segments = indexSegments(files, archiveDir);
+    if ([...segments.keys()].every((recordingId) => catalog.hasRecording(recordingId))) {
+      return;
+    }
+    catalog.forEach(({ recordingId, isDeleted }) => {
+      for (const position of isDeleted ? (segments.get(recordingId) ?? []) : []) {
+        deleteSegment(files, archiveDir, segmentFileName(recordingId, position));
+      }
+    });
   }
 
   private newConductor(

@@ -56,3 +56,4 @@ export * from './cluster-members.ts';
 export * from './pending-message-tracker.ts';
 export * from './snapshot-checksums.ts';
 export * from './member-clock.ts';
+export * from './log-purged.ts';

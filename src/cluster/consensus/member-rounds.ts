@@ -18,6 +18,7 @@ import type { ProcedureQueue } from './member/procedure-queue.ts';
 import type { ClientSide } from './sides/client-side.ts';
 import type { LogSide } from './sides/log-side.ts';
 import type { PeerSide } from './sides/peer-side.ts';
+import type { Purger } from './snapshots/purger.ts';
 
 const SLOW_TICK_INTERVAL_NS = 10 * MILLISECOND_NS;
 /**
@@ -30,6 +31,7 @@ export interface MemberRoundsParts extends MemberBase {
   readonly core: MemberCore;
   readonly liveness: Liveness;
   readonly disk: DiskRoom;
+  readonly purger: Purger;
   readonly archive: AeronArchive;
   readonly clients: ClientSide;
   readonly logSide: LogSide;
@@ -58,6 +60,8 @@ export class MemberRounds {
     publicationPosition: NULL_VALUE,
     isLeaderListening: true,
     hasRoom: true,
+    logStartPosition: 0,
+    earlySnapshotLength: 0,
   };
   #slowTickDeadlineNs = Number.NEGATIVE_INFINITY;
   #timeOfLastElectionNs = 0;
@@ -95,7 +99,7 @@ export class MemberRounds {
   nextDeadlineNs(): number {
     const { background, clients, context, core, logSide, procedures, state } = this.#p;
     const { nowNs } = core;
-    if (core.isAwaitingRoom) {
+    if (core.isAwaitingRoom && background.isEmpty) {
       return nowNs + SLOW_TICK_INTERVAL_NS;
     }
     const isWaiting =
@@ -242,11 +246,13 @@ export class MemberRounds {
   }
 
   #slowTick(nowNs: number): number {
-    const { clients, core, disk, logSide, peers, state, toggles } = this.#p;
+    const { clients, core, disk, logSide, peers, purger, state, toggles } = this.#p;
     if (state.is(ConsensusModuleState.CLOSED)) {
       logSide.failures.terminate(state.reason);
     }
     this.#tick.hasRoom = disk.look();
+    this.#tick.earlySnapshotLength = disk.earlySnapshotLength;
+    purger.poll(nowNs);
     let workCount = this.pollArchive() + peers.slowTick(nowNs);
     if (core.isLeader && !core.isInElection) {
       workCount += toggles.checkCluster();
@@ -291,6 +297,9 @@ export class MemberRounds {
     try {
       return background.step();
     } catch (error) {
+      if (error instanceof AgentTerminationError) {
+        throw error;
+      }
       logSide.failures.report(error);
       return 1;
     }
@@ -301,6 +310,7 @@ export class MemberRounds {
     const { log } = logSide;
     this.#tick.moduleState = state.value;
     this.#tick.appendPosition = log.recording.position;
+    this.#tick.logStartPosition = log.recording.startPosition;
     this.#tick.logPosition = log.appliedPosition;
     this.#tick.publicationPosition = log.publishedPosition;
     this.#tick.isLeaderListening = peers.links.isListening(core.followedMemberId);

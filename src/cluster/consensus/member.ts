@@ -20,6 +20,7 @@ import type { Resources } from './resources.ts';
 import { ClientSide } from './sides/client-side.ts';
 import { LogSide } from './sides/log-side.ts';
 import { PeerSide } from './sides/peer-side.ts';
+import { Purger } from './snapshots/purger.ts';
 import { replicateStandbySnapshots } from './snapshots/standby-snapshots.ts';
 import { findDamage } from './start/find-damage.ts';
 import type { MemberConnections } from './start/member-connections.ts';
@@ -98,7 +99,7 @@ export class Member {
       snapshots,
       background,
       replicateStandbySnapshots: copyStandbySnapshots,
-      validateRecordingLog: () => validateRecordingLog({ ...base, archive, recordingLog }),
+      validateRecordingLog: () => validateRecordingLog({ ...base, archive, recordingLog, planner }),
     });
     const executor = new ActionPerformer({
       ...base,
@@ -127,6 +128,7 @@ export class Member {
         failures,
       }),
       procedures,
+      failures,
     });
     const files = { ...base, aeron, archive, recordingLog, nodeState, planner, recording, snapshotRecording };
     this.starting = startMember({
@@ -147,11 +149,13 @@ export class Member {
       replicateStandbySnapshots: copyStandbySnapshots,
       recover: () => recover({ ...files, snapshotListener: logSide.handler, replicated, services, counters }),
     });
+    const disk = new DiskRoom(context, report);
     this.rounds = new MemberRounds({
       ...base,
       core,
       liveness,
-      disk: new DiskRoom(context, report),
+      disk,
+      purger: new Purger({ ...files, snapshotCount: counters.snapshotCount, disk, background, failures }),
       archive,
       clients,
       logSide,

@@ -28,7 +28,7 @@
  *     log/          the log: published, received, replayed, recorded and replicated
  *     clients/      ingress, egress, and the sessions of clients
  *     replicated/   the state that is the same on all members: sessions, timers, messages of services
- *     snapshots/    snapshots of that state: taken, recorded, loaded, copied from standbys
+ *     snapshots/    snapshots of that state: taken, recorded, loaded, copied from standbys, purged with the log
  *     peers/        the other members, and backups: the consensus channel, catch-up, requests of backups
  *     handlers/     handle the messages of clients, members, services, operators and the log
  *     actions/      perform the actions of the core

@@ -403,6 +403,27 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
       'The leader takes a snapshot when the last one is this old, at least `1s`, and something was logged since; 0 for ' +
       'never. Upstream has no such option. Give the same to all members.',
   }),
+  purgeLog: Option.boolean({
+    property: 'aeron.cluster.purge.log',
+    default: false,
+    description:
+      'Keep the two latest snapshots and the log since the earlier one, and delete the rest, unless a replay is reading it. A member ' +
+      "that was away for longer then copies the latest snapshot, which Java's members cannot do. Upstream has no such option.",
+  }),
+  purgeUnlistedRecordings: Option.boolean({
+    property: 'aeron.cluster.purge.unlisted.recordings',
+    default: false,
+    description:
+      'With `purgeLog`, also delete old recordings with the stream ids of log and snapshots that the recording log does not list. ' +
+      'A member leaves them when it is killed during a snapshot or a copy. Only for an archive that no other cluster uses.',
+  }),
+  purgeStorageSpaceThreshold: Option.size({
+    property: 'aeron.cluster.purge.storage.space.threshold',
+    default: 512 * MIB,
+    description:
+      'With `purgeLog` and less free space, this member keeps only its latest snapshot, and as the leader takes one whenever the log ' +
+      'has grown by an eighth of this. It warns at twice as much, and stops replays that keep old data at half. 0 for none of that.',
+  }),
   totalSnapshotDurationThresholdNs: Option.duration({
     property: 'aeron.cluster.total.snapshot.threshold',
     default: SECOND_NS,

@@ -9,6 +9,8 @@
  *     cluster-mark-service-0.dat   ClusterMarkFile   the same of a service container
  *     cluster-mark.lnk, ...        where the mark files are, if they have a directory of their own
  *
+ * This project adds `copy-from-leader.json`, the `LagNote` of a member that has fallen behind the log.
+ *
  * In use:
  *
  *     const log = new RecordingLog(platform, clusterDir, true);
@@ -26,6 +28,7 @@ export {
   type ClusterMarkFileOptions,
 } from './cluster-mark-file.ts';
 export { NULL_VALUE } from './deprecated.ts';
+export { type LagNote, readLagNote, removeLagNote, writeLagNote } from './lag-note.ts';
 export { NodeStateFile } from './node-state-file.ts';
 export { RecordingLog } from './recording-log.ts';
 export {

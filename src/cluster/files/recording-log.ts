@@ -118,16 +118,14 @@ export class RecordingLog {
 
   /** Replaces all entries. After a crash, the file has either the old ones or the new ones. @throws PlatformError */
   replaceAll(entries: readonly EntryFields[]): void {
-    const { clusterDir, platform } = this;
-    this.file.close();
-    try {
-      const valid = entries.map((fields) => ({ ...fields, isValid: true }));
-      RecordingLog.rewrite(platform, clusterDir, valid);
-    } finally {
-      this.file = new RecordingLogFile(platform, clusterDir, RecordingLog.FILE_NAME, 'create');
+    this.replaceFile(entries.map((fields) => ({ ...fields, isValid: true })));
+  }
+
+  /** Removes entries. After a crash, the file has either all of them or none. @throws PlatformError */
+  remove(isRemoved: (entry: Entry) => boolean): void {
+    if (this.sorted.some(isRemoved)) {
+      this.replaceFile(this.sorted.filter((entry) => !isRemoved(entry)));
     }
-    this.termRecordingId = NULL_VALUE;
-    this.reload();
   }
 
   /** Syncs the file to the device. Level 0 does nothing, 1 syncs the data, 2 also the metadata of the file. */
@@ -311,6 +309,19 @@ export class RecordingLog {
     this.file.writeInvalid(entry);
     this.sorted[index] = { ...entry, isValid: false };
     this.indexTerms();
+  }
+
+  private replaceFile(entries: readonly Omit<Entry, 'filePosition' | 'entryIndex'>[]): void {
+    const { clusterDir, platform } = this;
+    this.file.close();
+    try {
+      RecordingLog.rewrite(platform, clusterDir, entries);
+    } finally {
+      // Also after a failure: a file that was not read would be appended to at its beginning.
+      this.file = new RecordingLogFile(platform, clusterDir, RecordingLog.FILE_NAME, 'create');
+      this.termRecordingId = NULL_VALUE;
+      this.reload();
+    }
   }
 
   /** Invalidates the snapshot of the consensus module at the index, and those of the services before it. */

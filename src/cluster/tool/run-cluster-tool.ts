@@ -5,6 +5,7 @@ import { describeLatestSnapshot } from './describe-latest-snapshot.ts';
 import { describe, errors, pid } from './mark-file-commands.ts';
 import { isLeader, listMembers } from './members.ts';
 import { CLUSTER_TOOL_OPTIONS, type ClusterToolOptions } from './options.ts';
+import { DRY_RUN, purgeCommand } from './purge-command.ts';
 import {
   invalidateLatestSnapshot,
   recordingLog,
@@ -22,7 +23,7 @@ interface Command {
   readonly run: (context: ToolContext) => number | undefined;
 }
 
-/** The commands, in upstream's order. */
+/** The commands, in upstream's order, and then those of this project. */
 const COMMANDS: readonly Command[] = [
   {
     name: 'validate-recording-log',
@@ -95,6 +96,7 @@ const COMMANDS: readonly Command[] = [
   },
   { name: 'backup-query', description: '[delay] get, or set, time of next backup query.', run: backupQuery },
   { name: 'errors', description: 'prints Aeron and cluster component error logs.', run: errors },
+  { name: 'purge', description: '[--dry-run] deletes what came before the two latest snapshots.', run: purgeCommand },
 ];
 const COMMAND_NAMES = COMMANDS.map(({ name }) => name);
 const NAME_WIDTH = Math.max(...COMMAND_NAMES.map(({ length }) => length)) + 1;
@@ -137,7 +139,7 @@ export function runClusterTool(platform: Platform, words: readonly string[], opt
     });
     return SUCCESS;
   }
-  const flag = words.find((word) => word.startsWith('-'));
+  const flag = words.find((word) => word.startsWith('-') && !(name === 'purge' && word === DRY_RUN));
   if (flag !== undefined) {
     return refuse(`ERR: there is no flag '${flag}'; properties are given as -Dname=value`);
   }

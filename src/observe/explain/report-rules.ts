@@ -37,8 +37,15 @@ const KINDS: readonly Kind[] = [
     pattern: /no space\b|ENOSPC|No space left on device|low storage threshold=/,
     explain: (_, who) => `${who} has no space left on its disk`,
     advice:
-      'Free space or make the disk larger: the member then continues. If it has stopped, restart it. After a snapshot, you can purge the log ' +
-      'before it.',
+      'Free space or make the disk larger: the member then continues. If it has stopped, restart it. `aeron cluster-tool <cluster dir> purge` ' +
+      'deletes old log and snapshots.',
+  },
+  {
+    cause: 'filling disk',
+    pattern: /little space: the disk of \S+ has less than (\d+) bytes left/,
+    explain: ([, bytes], who) => `${who} has had less than ${bytes} bytes left on its disk`,
+    advice:
+      'Free space or make the disk larger. The member deletes old log by itself, and refuses new work when the disk is full.',
   },
   {
     cause: 'broken disk',
@@ -53,7 +60,15 @@ const KINDS: readonly Kind[] = [
       `a member cannot catch up: it needs the log from position ${wanted}, which was purged up to ${first}`,
     advice:
       'Delete the archive and cluster directories of the lagging member, and restart it: it then copies the ' +
-      'latest snapshot. Purge only data that is covered by a snapshot of every member.',
+      'latest snapshot. Members do that by themselves if the log is purged by the option purgeLog, or by `aeron cluster-tool`.',
+  },
+  {
+    cause: 'fallen behind',
+    isObstacle: true,
+    pattern: /has fallen behind the log: its own ends at position (\d+), and that of the leader is purged up to (\d+)/,
+    explain: ([, own, first], who) =>
+      `${who} has ended, because it needs the log from position ${own}, which was purged up to ${first}`,
+    advice: 'Start it again: it then copies the latest snapshot. A member of `serve` does that by itself.',
   },
   {
     cause: 'wrong members string',

@@ -11,7 +11,7 @@ import { describeLastWork, describeLeftOut } from './describe-cluster-scenario.t
 import { DiskComparison } from './disk-comparison.ts';
 import { LogJournal } from './log-journal.ts';
 import { onMemberEvent } from './member-events.ts';
-import { OperatedMember } from './operated-member.ts';
+import { OperatedMember, USUAL_CAPACITY } from './operated-member.ts';
 import { checkRegisterHistory } from './register-model.ts';
 import type { ClusterScenario, Edge } from './scenario.ts';
 
@@ -22,6 +22,12 @@ const RECOVERY_NS = 90 * SECOND_NS;
 const AFTER_WORK_NS = 5 * SECOND_NS;
 /** The number of answers that each client must get before the cluster counts as recovered. */
 const PROGRESS_ANSWERS = 3;
+const PURGING = { purgeLog: true, purgeUnlistedRecordings: true };
+const PURGE_OPTIONS = {
+  never: {},
+  always: PURGING,
+  'with little space': { ...PURGING, purgeStorageSpaceThreshold: 4 * USUAL_CAPACITY },
+};
 
 /**
  * Runs one scenario:
@@ -59,7 +65,12 @@ export class ClusterRun implements ClusterStage {
     );
     this.ingressEndpoints = ingressEndpointsOf(addresses);
     const { fileSyncLevel, ownSnapshots, serviceCount, timeouts } = scenario;
-    const consensusModule = { ...timeouts, ...ownSnapshots, authorisationServiceName: 'ALLOW_ALL' } as const;
+    const consensusModule = {
+      ...timeouts,
+      ...ownSnapshots,
+      ...PURGE_OPTIONS[scenario.purge],
+      authorisationServiceName: 'ALLOW_ALL',
+    } as const;
     const settings: ClusterSettings = { addresses, fileSyncLevel, serviceCount, consensusModule };
     this.members = scenario.members.map((member, id) => new OperatedMember(this, id, member, settings));
     this.clients = scenario.clients.map(

@@ -6,6 +6,7 @@ import { describeClusterScenario } from './describe-cluster-scenario.ts';
 import { KINDS } from './draw-cluster-faults.ts';
 import { drawClusterScenario } from './draw-cluster-scenario.ts';
 import { VISITED_EVENTS } from './member-events.ts';
+import { COPIED_SNAPSHOT } from './operated-member.ts';
 import { type ClusterFault, type ClusterScenario, REQUEST_KINDS } from './scenario.ts';
 
 /** All kinds of faults, including named variants. */
@@ -24,6 +25,7 @@ export const clusterSuite: Suite = newSuite({
     ...['COMMIT', ...STATES].map((edge) => `edge: ${edge}`),
     ...STATES.map((state) => `election: ${state}`),
     ...VISITED_EVENTS.map((event) => `event: ${event}`),
+    COPIED_SNAPSHOT,
   ],
   draw: drawClusterScenario,
   describe: describeClusterScenario,
@@ -54,6 +56,7 @@ function simpler(scenario: ClusterScenario): ClusterScenario[] {
       ...scenario,
       requests: { ...requests, [kind]: 0 },
     })),
+    ...(scenario.purge === 'never' ? [] : [{ ...scenario, purge: 'never' as const }]),
     ...(serviceCount === 1 ? [] : [{ ...scenario, serviceCount: 1 }]),
     ...(Number.isFinite(snapshotIntervalNs) ? [{ ...scenario, snapshotIntervalNs: Number.POSITIVE_INFINITY }] : []),
   ];

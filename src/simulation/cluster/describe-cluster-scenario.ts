@@ -21,7 +21,7 @@ export function describeClusterScenario(scenario: ClusterScenario): string[] {
       ? 'no snapshots by themselves'
       : `snapshots by themselves after ${ownSnapshots.snapshotLogLength} bytes and ${time(ownSnapshots.snapshotIntervalNs)}`;
   return [
-    `${scenario.members.length} members with ${scenario.serviceCount} service(s) each, with a state of ${scenario.stateLength} bytes, faults for ${time(scenario.faultsNs)}, ${snapshots}, ${own}, file sync level ${scenario.fileSyncLevel}, mark files ${scenario.removesMarkFiles ? 'removed' : 'kept'}`,
+    `${scenario.members.length} members with ${scenario.serviceCount} service(s) each, with a state of ${scenario.stateLength} bytes, faults for ${time(scenario.faultsNs)}, ${snapshots}, ${own}, purges ${scenario.purge}, file sync level ${scenario.fileSyncLevel}, mark files ${scenario.removesMarkFiles ? 'removed' : 'kept'}`,
     `of all questions are long ${percent(scenario.longQuestions)}, ${REQUEST_KINDS.map((kind) => `'${kind}' ${percent(scenario.requests[kind])}`).join(', ')}; a session ends after ${percent(scenario.goodbyes)} of all answers`,
     `a busy duty cycle takes ${time(scenario.cycleNs)}, an idle one up to ${time(scenario.idleNs)}; links ${links(scenario.links)}`,
     timeouts === undefined

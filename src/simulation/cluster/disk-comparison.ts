@@ -64,7 +64,16 @@ export class DiskComparison {
         this.#compare(host.name, `the log at ${position}`, `${flags}:${summaryOf(buffer, offset, length)}`);
       }
     });
-    for (const entry of entries.filter(isValidSnapshot)) {
+    const snapshots = entries.filter(isValidSnapshot);
+    const latest = snapshots.findLast(({ serviceId }) => serviceId === CONSENSUS_MODULE_SERVICE_ID)?.logPosition ?? 0;
+    const startPosition = catalog.startPosition(entries.findLast(isValidTerm)!.recordingId);
+    if (startPosition > latest) {
+      this.#fail(`${host.name} has purged its log up to ${startPosition}, beyond its latest snapshot at ${latest}`);
+    }
+    // A member that is killed during a purge still lists earlier snapshots that it has deleted.
+    for (const entry of snapshots.filter(
+      (each) => each.logPosition >= latest || catalog.hasRecording(each.recordingId),
+    )) {
       this.#compare(
         host.name,
         `the snapshot of service ${entry.serviceId} at ${entry.logPosition}`,

@@ -29,7 +29,7 @@ export function drawClusterScenario(seed: number): ClusterScenario {
   const faults = drawClusterFaults(draw.fork('faults'), range);
   const hasCrash = faults.some((fault) => fault.kind === 'crash' || (fault.kind === 'kill-all' && fault.isCrash));
   const isWiped = faults.some(({ kind }) => kind === 'wipe');
-  return {
+  const scenario: ClusterScenario = {
     seed,
     cycleNs: draw.magnitude(20_000, 200_000),
     idleNs: draw.magnitude(MILLISECOND_NS, 4 * MILLISECOND_NS),
@@ -42,6 +42,7 @@ export function drawClusterScenario(seed: number): ClusterScenario {
     timeouts,
     snapshotIntervalNs: draw.chance(0.7) ? draw.magnitude(SECOND_NS, 12 * SECOND_NS) : Number.POSITIVE_INFINITY,
     ownSnapshots: drawOwnSnapshots(draw.fork('own snapshots')),
+    purge: draw.fork('purge').pick(['never', 'always', 'always', 'with little space']),
     fileSyncLevel: draw.pick(hasCrash ? [1, 2] : [0, 0, 1, 2]),
     removesMarkFiles: draw.chance(0.6),
     keys: ['a', 'b', 'c'].slice(0, draw.between(1, 3)),
@@ -52,6 +53,20 @@ export function drawClusterScenario(seed: number): ClusterScenario {
     goodbyes: draw.chance(0.3) ? draw.real(0.05) : 0,
     silenceNs: draw.chance(0.3) ? (timeouts?.sessionTimeoutNs ?? USUAL_SILENCE_NS) + SECOND_NS : 0,
     lastWork: drawLastWork(draw.fork('last work'), timeouts?.leaderHeartbeatTimeoutNs ?? SECOND_NS),
+  };
+  const busyLog = draw.fork('busy log');
+  return scenario.purge !== 'never' && busyLog.chance(0.5) ? withShortLog(busyLog, scenario) : scenario;
+}
+
+/** Makes the log grow so fast, and snapshots so frequent, that a member falls behind the purged log within a few seconds. */
+function withShortLog(draw: Draw, scenario: ClusterScenario): ClusterScenario {
+  const thinkNs = draw.magnitude(10 * MILLISECOND_NS, 40 * MILLISECOND_NS);
+  return {
+    ...scenario,
+    clients: scenario.clients.map((client, i) => (i === 0 ? { ...client, thinkNs } : client)),
+    longQuestions: 0.9,
+    stateLength: Math.min(scenario.stateLength, 20_000),
+    ownSnapshots: { snapshotLogLength: draw.magnitude(64 * KIB, 256 * KIB), snapshotIntervalNs: 0 },
   };
 }
 

@@ -7,7 +7,8 @@ import { MEMBER_EVENTS } from './member-events.ts';
 import { RegisterService } from './register-service.ts';
 import type { MemberScenario } from './scenario.ts';
 
-const USUAL_CAPACITY = 64 * 1024 ** 3;
+export const COPIED_SNAPSHOT = 'purge: a member has copied a snapshot';
+export const USUAL_CAPACITY = 64 * 1024 ** 3;
 /** How long to wait before trying again to start a member that could not start. */
 const RETRY_NS = SECOND_NS;
 /** Errors that keep a successor from starting until its predecessor has timed out. */
@@ -37,7 +38,13 @@ export class OperatedMember {
     this.#stage = stage;
     this.scenario = scenario;
     const host = stage.world.host(name, { addresses: [address], clockDriftPpm, clockOffsetMs });
-    const onError = (component: string, error: unknown) => stage.story.tell(`${name} ${component}: ${inALine(error)}`);
+    const onError = (component: string, error: unknown) => {
+      const line = inALine(error);
+      stage.story.tell(`${name} ${component}: ${line}`);
+      if (line.includes('has copied the latest snapshot')) {
+        stage.story.visit(COPIED_SNAPSHOT);
+      }
+    };
     const variables = {
       AERON_TIMEOUTS: stage.scenario.timeouts === undefined ? 'local-network' : 'upstream',
       AERON_EVENT_CLUSTER_LOG: MEMBER_EVENTS,

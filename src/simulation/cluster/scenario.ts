@@ -23,6 +23,8 @@ export interface ClusterScenario {
   readonly snapshotIntervalNs: number;
   /** When the members take snapshots by themselves; undefined for never. */
   readonly ownSnapshots: { readonly snapshotLogLength: number; readonly snapshotIntervalNs: number } | undefined;
+  /** Whether the members delete old snapshots and old log, and whether their disks are so small that they keep only one snapshot. */
+  readonly purge: 'never' | 'always' | 'with little space';
   /** At least 1 if machines crash, since acknowledged data must then be on disk. */
   readonly fileSyncLevel: number;
   /** Whether the operator removes the mark files of dead processes, so that their successors need not wait for 10 s. */

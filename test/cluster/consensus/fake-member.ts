@@ -29,6 +29,7 @@ export class FakeView implements MemberView {
   readonly ingressEndpoints = '';
   readonly intake = 'take';
   readonly isSnapshotDue = false;
+  readonly offersCopies = true;
   readonly time = 0n;
   readonly #state: ModuleState | undefined;
   #nowNs = 0;

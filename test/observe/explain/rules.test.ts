@@ -31,6 +31,14 @@ const SAMPLES: Readonly<Record<string, readonly [log: string, sentence: string]>
     `[7.1] CLUSTER: START version="1"\nWARN - command 'rebuild' of service 'reports' took 3.1 s for an input of 9 bytes, and all others waited for it. Make it smaller`,
     "A member was blocked for 3.1 s by command 'rebuild' of service 'reports'.",
   ],
+  'filling disk': [
+    'WARN - little space: the disk of /data/cluster has less than 536870912 bytes left, so this member keeps only its latest snapshot',
+    'A member has had less than 536870912 bytes left on its disk.',
+  ],
+  'fallen behind': [
+    'this member has fallen behind the log: its own ends at position 512, and that of the leader is purged up to 131072; it copies',
+    'A member has ended, because it needs the log from position 512, which was purged up to 131072.',
+  ],
   'damaged snapshot': [
     'START_FAILED snapshot at logPosition=512 (recordingId=1) cannot be loaded: it is damaged',
     'A member does not start, because its snapshot at position 512 cannot be loaded.',

@@ -64,6 +64,11 @@ export class CatalogEntry {
     return this.header.state() === RecordingState.VALID;
   }
 
+  /** Whether the recording was purged. */
+  get isDeleted(): boolean {
+    return this.header.state() === RecordingState.DELETED;
+  }
+
   /** Length of the descriptor with its padding, in bytes, as stored in the header. */
   get descriptorLength(): number {
     return this.header.length();

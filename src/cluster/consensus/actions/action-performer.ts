@@ -1,10 +1,11 @@
 import { AgentTerminationError, type ErrorHandler } from '../../../agrona/internal.ts';
-import type { NodeStateFile, RecordingLog } from '../../files/mod.ts';
+import { type NodeStateFile, type RecordingLog, writeLagNote } from '../../files/mod.ts';
 import { ClusterEvent, ConsensusModuleState, ElectionState } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionExecutor } from '../core/action-queue.ts';
 import type { ActionOf, ConsensusAction } from '../core/actions.ts';
 import type { MemberLog } from '../log/member-log.ts';
+import type { Failures } from '../member/failures.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { ModuleState } from '../member/module-state.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
@@ -37,6 +38,7 @@ export interface ActionPerformerParts {
   /** undefined when actions are not logged. */
   readonly events: ConsensusEvents | undefined;
   readonly report: ErrorHandler;
+  readonly failures: Failures;
 }
 
 /**
@@ -91,6 +93,8 @@ export class ActionPerformer implements ActionExecutor {
       case 'terminate':
         parts.state.set(ConsensusModuleState.CLOSED, 'expected termination');
         throw new AgentTerminationError('the cluster was shut down', { isExpected: true });
+      case 'restartFromSnapshot':
+        return this.#restartFromSnapshot(action);
       case 'electionStarted':
       case 'electionStateChanged':
         this.#onElection(action);
@@ -106,6 +110,15 @@ export class ActionPerformer implements ActionExecutor {
         parts.logActions.execute(action);
         return true;
     }
+  }
+
+  #restartFromSnapshot({ message }: ActionOf<'restartFromSnapshot'>): never {
+    const { context, failures } = this.#p;
+    writeLagNote(context.platform.files, context.clusterDir, message);
+    return failures.terminate(
+      `this member has fallen behind the log: its own ends at position ${message.followerLogPosition}, and that of the leader is ` +
+        `purged up to ${message.logStartPosition}; it copies the latest snapshot at its next start`,
+    );
   }
 
   #onElection(action: ActionOf<'electionStarted' | 'electionStateChanged'>): void {

@@ -1,5 +1,5 @@
 import type { ClusterRole, ElectionState } from '../../protocol/mod.ts';
-import type { ConsensusMessage } from './messages.ts';
+import type { ConsensusMessage, LogPurged } from './messages.ts';
 
 /**
  * The actions of the core, which are performed in the order given. The answer to an action is an event, which may come
@@ -249,7 +249,14 @@ interface Terminate {
   readonly type: 'terminate';
 }
 
+/** Terminate this member, which copies the latest snapshot of the leader at its next start. */
+interface RestartFromSnapshot {
+  readonly type: 'restartFromSnapshot';
+  readonly message: LogPurged;
+}
+
 export type ConsensusAction =
+  | RestartFromSnapshot
   | Send
   | SetCommitPosition
   | SetLeadershipTermId

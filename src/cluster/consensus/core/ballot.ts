@@ -113,7 +113,7 @@ export class Ballot {
       if (core.isLeader) {
         // The member has not joined the live log yet, even if it has already entered the term.
         follower.logTermId = Math.min(follower.logTermId, record.electedLogTermId);
-        this.#asLeader.sendNewLeadershipTerm(follower, message.logLeadershipTermId);
+        this.#asLeader.answerCanvass(follower, message);
       }
       return undefined;
     }

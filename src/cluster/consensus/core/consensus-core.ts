@@ -156,6 +156,14 @@ export class ConsensusCore {
     return this.#snapshots.isDue;
   }
 
+  /**
+   * Whether backups and other members may copy from this one. In an election, they may only when a member has to: the
+   * election may need that member to end.
+   */
+  get offersCopies(): boolean {
+    return this.#election === undefined || this.#leadership.hasReferred;
+  }
+
   /** The position at which the cluster terminates; -1 when no termination was requested. */
   get terminationPosition(): number {
     return this.#termination.position;
@@ -208,6 +216,7 @@ export class ConsensusCore {
       case 'requestVote':
       case 'vote':
       case 'newLeadershipTerm':
+      case 'logPurged':
       case 'appendPosition':
       case 'commitPosition':
       case 'catchupPosition':
@@ -268,6 +277,9 @@ export class ConsensusCore {
         return;
       case 'newLeadershipTerm':
         this.#onNewLeadershipTerm(event);
+        return;
+      case 'logPurged':
+        this.#election?.onLogPurged(event);
         return;
       case 'appendPosition':
         this.#onAppendPosition(event);

@@ -81,6 +81,9 @@ export class CoreState {
   recordedPosition = NULL_VALUE;
   /** The position at which the recording ended when it last stopped. */
   recordingStopPosition: number;
+  /** See `Tick`. */
+  logStartPosition = 0;
+  earlySnapshotLength = 0;
   moduleState: ConsensusModuleState = ConsensusModuleState.INIT;
   /** The time of the last message from a leader of this term or a newer one. */
   timeOfLastLeaderUpdateNs = LONG_AGO_NS;
@@ -142,6 +145,8 @@ export class CoreState {
     this.recordedPosition = tick.appendPosition;
     this.publicationPosition = tick.publicationPosition;
     this.thisMember.hasRoom = tick.hasRoom;
+    this.logStartPosition = tick.logStartPosition;
+    this.earlySnapshotLength = tick.earlySnapshotLength;
   }
 
   send(to: ClusterMember, message: ConsensusMessage): void {

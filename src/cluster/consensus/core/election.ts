@@ -10,7 +10,7 @@ import type { Followership } from './followership.ts';
 import type { Invariants } from './invariants.ts';
 import { LeaderElection } from './leader-election.ts';
 import { type Leadership, OTHER_HISTORY } from './leadership.ts';
-import type { CanvassPosition, CommitPosition, NewLeadershipTerm, RequestVote, Vote } from './messages.ts';
+import type { CanvassPosition, CommitPosition, LogPurged, NewLeadershipTerm, RequestVote, Vote } from './messages.ts';
 
 export interface ElectionParts {
   readonly core: CoreState;
@@ -227,6 +227,19 @@ export class Election {
     core.actions.push({ type: 'forceRecordingLog' });
     core.recordingStopPosition = newPosition;
     record.appendPosition = newPosition;
+  }
+
+  /**
+   * Called when a leader cannot continue the log of this member. The message may be the answer to an earlier log, which this
+   * member has replaced since then.
+   */
+  onLogPurged(message: LogPurged): void {
+    const { appendPosition, core, isUndecided, logTermId } = this.#record;
+    const isAboutOwnLog = message.followerLogPosition === appendPosition && message.leadershipTermId >= logTermId;
+    const isOfOther = ![undefined, core.thisMember].includes(core.member(message.leaderMemberId));
+    if (this.state !== ElectionState.INIT && isUndecided && isAboutOwnLog && isOfOther) {
+      core.actions.push({ type: 'restartFromSnapshot', message });
+    }
   }
 
   onCommitPosition(message: CommitPosition): void {

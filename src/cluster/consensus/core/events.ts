@@ -18,6 +18,10 @@ export interface Tick {
   isLeaderListening: boolean;
   /** Whether the disk of this member has space for more of the log. */
   hasRoom: boolean;
+  /** The position at which the recording of the log begins: 0, unless it was purged. */
+  logStartPosition: number;
+  /** The length of the log after which a snapshot is due early, because the disk is filling; 0 while it is not. */
+  earlySnapshotLength: number;
 }
 
 /** The member has loaded its snapshot and its recording log, and the first election begins. Passed once. */

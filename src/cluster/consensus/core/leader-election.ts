@@ -5,6 +5,7 @@ import { LONG_AGO_NS } from './core-state.ts';
 import { type ElectionRecord, enter, type Transition } from './election-record.ts';
 import type { LocalEvent } from './events.ts';
 import type { Leadership } from './leadership.ts';
+import type { CanvassPosition } from './messages.ts';
 import { hasQuorumAtPosition } from './quorum.ts';
 
 /** The second half of an election for the winner of the ballot, up to the first entry of its term in the log. */
@@ -228,7 +229,7 @@ export class LeaderElection {
     }
     record.timeOfLastUpdateNs = core.nowNs;
     for (const member of core.members) {
-      this.sendNewLeadershipTerm(member, record.electedLogTermId);
+      this.#sendNewLeadershipTerm(member, record.electedLogTermId);
       this.#letReplicate(member);
     }
   }
@@ -246,10 +247,18 @@ export class LeaderElection {
     }
   }
 
+  /** Tells a member how to get the log of this leader. */
+  answerCanvass(member: ClusterMember, canvass: CanvassPosition): void {
+    const { appendPosition, electionTermId } = this.#record;
+    if (!this.#leadership.refersToSnapshot(member, canvass, electionTermId, appendPosition)) {
+      this.#sendNewLeadershipTerm(member, canvass.logLeadershipTermId);
+    }
+  }
+
   /**
    * Announces this leader to a member whose log ends in the term `logLeadershipTermId`, with the next term of the log.
    */
-  sendNewLeadershipTerm(member: ClusterMember, logLeadershipTermId: number): void {
+  #sendNewLeadershipTerm(member: ClusterMember, logLeadershipTermId: number): void {
     const record = this.#record;
     const { core, electionTermId, appendPosition, logSessionId } = record;
     if (member === core.thisMember || logSessionId === undefined) {

@@ -17,6 +17,8 @@ export class Leadership {
   readonly #state: CoreState;
   readonly #commitPosition: Mutable<CommitPosition>;
   readonly #sends: readonly Send[];
+  /** The members that were told to copy a snapshot. */
+  readonly #referred = new Set<ClusterMember>();
   #timeOfLastCommitPositionNs = LONG_AGO_NS;
   #backtrackedPosition = NULL_VALUE;
   /**
@@ -50,6 +52,7 @@ export class Leadership {
   }
 
   onElectionComplete(): void {
+    this.#referred.clear();
     this.#timeOfLastCommitPositionNs = LONG_AGO_NS;
   }
 
@@ -130,6 +133,10 @@ export class Leadership {
     follower.isLogReplayed = false;
 
     const { appliedTermId } = state;
+    const logPosition = Math.max(state.publicationPosition, state.commitPosition);
+    if (this.refersToSnapshot(follower, message, appliedTermId, logPosition)) {
+      return;
+    }
     const termBaseLogPosition = this.#termBaseLogPosition();
     const isBehind = message.logLeadershipTermId < appliedTermId;
     const next = isBehind ? state.terms.after(message.logLeadershipTermId) : undefined;
@@ -141,13 +148,51 @@ export class Leadership {
       nextLogPosition: next?.logPosition ?? NULL_VALUE,
       leadershipTermId: appliedTermId,
       termBaseLogPosition,
-      logPosition: Math.max(state.publicationPosition, state.commitPosition),
+      logPosition,
       commitPosition: state.commitPosition,
       leaderRecordingId: state.logRecordingId,
       leaderMemberId: state.thisMember.id,
       logSessionId,
       isStartup: false,
     });
+  }
+
+  /**
+   * Tells a member to copy a snapshot if the log that it needs is purged. Returns whether it is.
+   * @param leadershipTermId the term of this leader, whose log ends at `logPosition`
+   */
+  refersToSnapshot(
+    follower: ClusterMember,
+    canvass: CanvassPosition,
+    leadershipTermId: number,
+    logPosition: number,
+  ): boolean {
+    const state = this.#state;
+    const { logStartPosition, terms, thisMember } = state;
+    if (terms.canContinue(logStartPosition, canvass.logLeadershipTermId, canvass.logPosition)) {
+      return false;
+    }
+    if (!this.#referred.has(follower) && canvass.logPosition > 0) {
+      state.report(
+        `member ${follower.id} has to copy the latest snapshot: its log ends at position ${canvass.logPosition} of term ` +
+          `${canvass.logLeadershipTermId}, and that of the leader is purged up to ${logStartPosition}`,
+      );
+    }
+    this.#referred.add(follower);
+    state.send(follower, {
+      type: 'logPurged',
+      leadershipTermId,
+      logPosition,
+      logStartPosition,
+      followerLogPosition: canvass.logPosition,
+      leaderMemberId: thisMember.id,
+    });
+    return true;
+  }
+
+  /** Whether a member was told to copy a snapshot from this one since the last election was completed. */
+  get hasReferred(): boolean {
+    return this.#referred.size > 0;
   }
 
   /**

@@ -63,6 +63,21 @@ export interface NewLeadershipTerm {
   readonly isStartup: boolean;
 }
 
+/**
+ * A leader's answer to a member whose log it cannot continue, because that part of its own is purged. Upstream has no such
+ * message, and ignores it.
+ */
+export interface LogPurged {
+  readonly type: 'logPurged';
+  /** The term of the leader. Its log reaches from `logStartPosition` to `logPosition`. */
+  readonly leadershipTermId: number;
+  readonly logPosition: number;
+  readonly logStartPosition: number;
+  /** The end of the log that the receiver has reported. */
+  readonly followerLogPosition: number;
+  readonly leaderMemberId: number;
+}
+
 /** Reports the position up to which a follower has recorded the log. */
 export interface AppendPosition {
   readonly type: 'appendPosition';
@@ -119,6 +134,7 @@ export type ConsensusMessage =
   | RequestVote
   | Vote
   | NewLeadershipTerm
+  | LogPurged
   | AppendPosition
   | CommitPosition
   | CatchupPosition
@@ -153,6 +169,7 @@ export function senderOf(message: ConsensusMessage): number | undefined {
     case 'requestVote':
       return message.candidateMemberId;
     case 'newLeadershipTerm':
+    case 'logPurged':
     case 'commitPosition':
       return message.leaderMemberId;
     case 'terminationAck':

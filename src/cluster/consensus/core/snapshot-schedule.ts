@@ -9,6 +9,7 @@ interface ScheduleState {
   readonly config: Pick<ConsensusConfig, 'snapshotLogLength' | 'snapshotIntervalNs'>;
   readonly nowNs: number;
   readonly publicationPosition: number;
+  readonly earlySnapshotLength: number;
 }
 
 /**
@@ -51,11 +52,12 @@ export class SnapshotSchedule {
 
   /** Whether the leader has to take a snapshot now. Never when nothing was logged since the last one. */
   get isDue(): boolean {
-    const { config, nowNs, publicationPosition } = this.#state;
+    const { config, earlySnapshotLength, nowNs, publicationPosition } = this.#state;
     const { snapshotIntervalNs, snapshotLogLength } = config;
     const length = publicationPosition - this.#position;
     const isLong = snapshotLogLength > 0 && length >= snapshotLogLength;
+    const isEarly = earlySnapshotLength > 0 && length >= earlySnapshotLength;
     const isOld = snapshotIntervalNs > 0 && nowNs - this.#timeOfSnapshotNs >= snapshotIntervalNs;
-    return length > 0 && nowNs >= this.#notBeforeNs && (isLong || isOld);
+    return length > 0 && nowNs >= this.#notBeforeNs && (isLong || isEarly || isOld);
   }
 }

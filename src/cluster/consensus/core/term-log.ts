@@ -49,6 +49,20 @@ export class TermLog {
     return this.after(leadershipTermId)?.termBaseLogPosition ?? NULL_VALUE;
   }
 
+  /**
+   * Whether this log, purged up to `startPosition`, can continue another one that ends at `logPosition` in the given term.
+   *
+   * The other log loses what it has after the end of that term, so that end counts as well. A member that has copied a
+   * purged log does not know where the terms before it have ended: it has entered them as empty ones at the start. The other
+   * log may differ long before that position.
+   */
+  canContinue(startPosition: number, leadershipTermId: number, logPosition: number): boolean {
+    const end = this.endOf(leadershipTermId);
+    const isEndKnown = (this.find(leadershipTermId)?.termBaseLogPosition ?? startPosition) < startPosition;
+    const isTermKept = end === NULL_VALUE || end > startPosition || (end === startPosition && isEndKnown);
+    return startPosition === 0 || (logPosition >= startPosition && isTermKept);
+  }
+
   /** Sets the position at which a term ends. Does nothing when the term is unknown. */
   commit(leadershipTermId: number, logPosition: number): void {
     const index = this.#entries.findIndex((entry) => entry.leadershipTermId === leadershipTermId);

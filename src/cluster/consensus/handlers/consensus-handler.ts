@@ -103,9 +103,9 @@ export class ConsensusHandler implements ConsensusListener {
   }
 
   #canAnswer(): boolean {
-    const { isInElection, state } = this.#p.view;
+    const { offersCopies, state } = this.#p.view;
     const { ACTIVE, SUSPENDED, SNAPSHOT } = ConsensusModuleState;
-    return !isInElection && (state === ACTIVE || state === SUSPENDED || state === SNAPSHOT);
+    return offersCopies && (state === ACTIVE || state === SUSPENDED || state === SNAPSHOT);
   }
 
   /**

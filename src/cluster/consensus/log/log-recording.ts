@@ -31,6 +31,8 @@ export class LogRecording {
   readonly #recordingLog: RecordingLog;
   /** The id of the recording; -1 while there is none. */
   recordingId = NULL_VALUE;
+  /** The position at which the recording begins, as far as is known: 0, unless it was purged. */
+  startPosition = 0;
   /** The position at which the recording ended when it last stopped. */
   stopPosition = 0;
   /**

@@ -29,6 +29,7 @@ export class RecoveryPlanner {
         extent = { ...descriptor, termBufferLength: descriptor.termBufferLength };
       });
     }
+    this.#recording.startPosition = extent?.startPosition ?? 0;
     this.plan = this.#recordingLog.createRecoveryPlan(() => extent, this.#serviceCount, this.#recording.recordingId);
     return this.plan;
   }

@@ -3,11 +3,13 @@ import { type AeronArchive, ArchiveError, ArchiveErrorCode } from '../../../arch
 import type { ClusterEventLog } from '../../../events/mod.ts';
 import { EntryType, type RecordingLog } from '../../files/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
+import type { RecoveryPlanner } from './recovery-planner.ts';
 
 interface ValidationParts {
   readonly archive: AeronArchive;
   readonly context: ConsensusModuleContext;
   readonly recordingLog: RecordingLog;
+  readonly planner: RecoveryPlanner;
   /** undefined when events are not logged. */
   readonly events: ClusterEventLog | undefined;
 }
@@ -19,7 +21,7 @@ interface ValidationParts {
  * @throws ArchiveError
  */
 export function* validateRecordingLog(parts: ValidationParts): Procedure<void> {
-  const { archive, context, recordingLog } = parts;
+  const { archive, context, planner, recordingLog } = parts;
   const recordingIds = recordingLog.entries
     .filter(({ type, isValid }) => type === EntryType.SNAPSHOT && isValid)
     .map(({ recordingId }) => recordingId);
@@ -29,6 +31,8 @@ export function* validateRecordingLog(parts: ValidationParts): Procedure<void> {
     }
   }
   recordingLog.force(context.fileSyncLevel);
+  // A tool may have purged the log as well.
+  yield* planner.refresh();
 }
 
 function* hasRecording(archive: AeronArchive, recordingId: number): Procedure<boolean> {

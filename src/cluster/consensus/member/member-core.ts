@@ -98,6 +98,10 @@ export class MemberCore implements MemberView {
     return this.#core?.isSnapshotDue === true;
   }
 
+  get offersCopies(): boolean {
+    return this.#core?.offersCopies === true;
+  }
+
   get state(): ConsensusModuleState {
     return this.#state.value;
   }

@@ -18,6 +18,8 @@ export interface MemberView {
   readonly intake: Intake;
   /** Whether this member has to take a snapshot by itself when it is the leader. */
   readonly isSnapshotDue: boolean;
+  /** Whether backups and other members may copy from this one now. */
+  readonly offersCopies: boolean;
   /** The state of the consensus module. */
   readonly state: ConsensusModuleState;
   /** The monotonic clock, in nanoseconds. */

@@ -10,6 +10,7 @@ import {
   ChallengeResponseDecoder,
   CommitPositionDecoder,
   HeartbeatRequestDecoder,
+  LogPurgedDecoder,
   MemberClockDecoder,
   MessageHeaderDecoder,
   NewLeadershipTermDecoder,
@@ -203,6 +204,17 @@ export class ConsensusAdapter {
           new NewLeadershipTermDecoder().wrap(buffer, offset, blockLength, version),
           header,
         );
+      case LogPurgedDecoder.TEMPLATE_ID: {
+        const message = new LogPurgedDecoder().wrap(buffer, offset, blockLength, version);
+        return messageOf({
+          type: 'logPurged',
+          leadershipTermId: message.leadershipTermId(),
+          logPosition: message.logPosition(),
+          logStartPosition: message.logStartPosition(),
+          followerLogPosition: message.followerLogPosition(),
+          leaderMemberId: message.leaderMemberId(),
+        });
+      }
       case CatchupPositionDecoder.TEMPLATE_ID: {
         const message = new CatchupPositionDecoder().wrap(buffer, offset, blockLength, version);
         return messageOf({

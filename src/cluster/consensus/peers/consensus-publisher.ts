@@ -9,6 +9,7 @@ import {
   CatchupPositionEncoder,
   CommitPositionEncoder,
   HeartbeatResponseEncoder,
+  LogPurgedEncoder,
   MessageHeaderEncoder,
   NewLeadershipTermEncoder,
   RequestVoteEncoder,
@@ -170,6 +171,15 @@ export class ConsensusPublisher {
           .encodedLength();
       case 'newLeadershipTerm':
         return this.#encodeNewLeadershipTerm(message);
+      case 'logPurged':
+        return new LogPurgedEncoder()
+          .wrapAndApplyHeader(this.#buffer, 0, this.#header)
+          .leadershipTermId(message.leadershipTermId)
+          .logPosition(message.logPosition)
+          .logStartPosition(message.logStartPosition)
+          .followerLogPosition(message.followerLogPosition)
+          .leaderMemberId(message.leaderMemberId)
+          .encodedLength();
       case 'appendPosition':
         return this.#appendPosition
           .wrapAndApplyHeader(this.#buffer, 0, this.#header)

@@ -69,6 +69,11 @@ export class MemberLinks {
     return true;
   }
 
+  /** Whether a message to a member can be sent now. */
+  isConnected(memberId: number): boolean {
+    return this.#publicationTo(memberId)?.isConnected === true;
+  }
+
   /** Offers an encoded message to a member, once. A caller that needs an answer must retry. */
   offer(memberId: number, buffer: AtomicBuffer, length: number): void {
     this.#publicationTo(memberId)?.offer(buffer, 0, length);

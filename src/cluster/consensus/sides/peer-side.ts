@@ -100,7 +100,7 @@ export class PeerSide {
     this.#addresses.poll(nowNs);
     let workCount = this.links.poll(nowNs) + this.catchups.poll();
     workCount += this.#backups.processStandbySnapshots(commitPosition.getPlain(), nowNs);
-    if (!view.isInElection) {
+    if (view.offersCopies) {
       workCount += this.#backups.process(nowNs, view.leadershipTermId, view.leaderMemberId);
     }
     return workCount;

@@ -45,6 +45,7 @@ function* readFiles(parts: DamageParts): Procedure<Error | undefined> {
     const { log, snapshots } = yield* parts.planner.refresh();
     yield* verifySnapshots(parts.snapshotRecording, snapshots);
     if (log !== undefined) {
+      yield* checkStart(parts, log, snapshots[0]);
       yield* readLog(parts, log);
     }
     return undefined;
@@ -82,6 +83,18 @@ function* verifySnapshots(recording: SnapshotRecording, [snapshot, ...ofServices
   }
   for (const expected of checksums ?? []) {
     yield* verifyServiceSnapshot(recording, ofServices, expected);
+  }
+}
+
+/** Checks that the log reaches back to the snapshot. It does not when all snapshots that a purge has kept were invalidated. */
+function* checkStart({ archive }: DamageParts, log: RecoveryLog, snapshot: Snapshot | undefined): Procedure<void> {
+  const startPosition = yield* archive.getStartPosition(log.recordingId);
+  if (startPosition > (snapshot?.logPosition ?? 0)) {
+    throw new ClusterError(
+      'INVALID_SNAPSHOT',
+      `the log is purged up to position ${startPosition}, and there is no valid snapshot at or after it; start this member while the ` +
+        'others have a leader, or restore it from a backup',
+    );
   }
 }
 

@@ -7,6 +7,9 @@ import type { MemberCore } from '../member/member-core.ts';
 import type { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 
+/** A leader, with its term and the end of its log. */
+export type FoundLeader = Pick<NewLeadershipTerm, 'leaderMemberId' | 'leadershipTermId' | 'logPosition'>;
+
 /**
  * Finds the leader: reports an empty log to the other members until a leader answers. Returns undefined when there is
  * no leader: none has answered within `joinTimeoutNs`, or a quorum has an empty log, so nothing was ever committed.
@@ -20,7 +23,7 @@ export function* findLeader(parts: {
   readonly links: Pick<MemberLinks, 'poll' | 'send'>;
   readonly consensus: Pick<ConsensusAdapter, 'poll'>;
   readonly recordingLog: Pick<RecordingLog, 'findLastTerm'>;
-}): Procedure<NewLeadershipTerm | undefined> {
+}): Procedure<FoundLeader | undefined> {
   const { consensus, context, core, links, recordingLog } = parts;
   const lastTermId = recordingLog.findLastTerm()?.leadershipTermId ?? NULL_VALUE;
   const { memberId } = core;
@@ -33,9 +36,9 @@ export function* findLeader(parts: {
     leadershipTermId: NULL_VALUE,
     followerMemberId: memberId,
   };
-  let leader: NewLeadershipTerm | undefined;
+  let leader: FoundLeader | undefined;
   core.onEarlyEvent = (event) => {
-    if (event.type === 'newLeadershipTerm') {
+    if (event.type === 'newLeadershipTerm' || event.type === 'logPurged') {
       // This member would write the term to its files, and never vote in an earlier one, so the term must be possible.
       const isPossible = event.leadershipTermId >= lastTermId && newestTermOf(event) < MAX_MISSED_TERMS;
       leader = isPossible ? event : leader;

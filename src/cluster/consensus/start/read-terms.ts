@@ -55,7 +55,9 @@ export class TermCollector {
 
   /** Adds a term of which the log may lack the beginning, such as that of a snapshot. */
   enter(term: Pick<EntryFields, 'leadershipTermId' | 'termBaseLogPosition' | 'timestamp'>): void {
-    const initial = { leadershipTermId: NULL_VALUE, termBaseLogPosition: this.#startPosition };
+    // Earlier terms are entered as empty ones. They must not begin after this one.
+    const termBaseLogPosition = Math.min(this.#startPosition, term.termBaseLogPosition);
+    const initial = { leadershipTermId: NULL_VALUE, termBaseLogPosition };
     this.#timestamp = term.timestamp;
     this.#terms.ensureCoherent(initial, term.leadershipTermId, term.termBaseLogPosition, NULL_VALUE);
   }

@@ -9,13 +9,15 @@ import {
   RecordingLog,
 } from '../../files/mod.ts';
 import { ClusterError, ClusterEvent, SnapshotType } from '../../protocol/mod.ts';
+import { listRecordings } from '../../purge/mod.ts';
 import { stopLeftRecording } from '../log/log-recording.ts';
 import { type ReadingParts, readRecording } from '../log/log-replay.ts';
 import type { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
 import { IGNORING_SNAPSHOT, isDamage } from './find-damage.ts';
 import { messageReader, readTerms } from './read-terms.ts';
 
-const PAGE_LENGTH = 100;
+/** Services record their snapshots on this stream, unless the property of the consensus module's stream is set. */
+const SERVICE_SNAPSHOT_STREAM_ID = 106;
 
 export interface RestoreParts extends ReadingParts {
   readonly recordingLog: RecordingLog;
@@ -66,14 +68,14 @@ export function* restoreRecordingLog(parts: RestoreParts): Procedure<void> {
 
 function* findEntries(parts: RestoreParts): Procedure<readonly EntryFields[]> {
   const { clusterDir, logStreamId, snapshotStreamId } = parts.context;
-  const recordings = yield* listRecordings(parts);
-  const ofStream = (id: number) => recordings.filter(({ streamId }) => streamId === id);
+  const recordings = yield* listRecordings(parts.archive);
+  const ofStream = (...ids: number[]) => recordings.filter(({ streamId }) => ids.includes(streamId));
   try {
     const log = yield* findLog(parts, ofStream(logStreamId));
     if (log === undefined) {
       return [];
     }
-    const snapshots = ofStream(snapshotStreamId).reverse();
+    const snapshots = ofStream(snapshotStreamId, SERVICE_SNAPSHOT_STREAM_ID).reverse();
     const snapshot = yield* findSnapshot(parts, log, snapshots);
     if (snapshot.length === 0 && !isFromTheBeginning(log, snapshots.length > 0)) {
       throw new ClusterError('INVALID_SNAPSHOT', 'its log does not begin with the first message, and needs a snapshot');
@@ -91,15 +93,6 @@ function* findEntries(parts: RestoreParts): Procedure<readonly EntryFields[]> {
       { cause },
     );
   }
-}
-
-function* listRecordings({ archive }: RestoreParts): Procedure<RecordingDescriptor[]> {
-  const recordings: RecordingDescriptor[] = [];
-  for (let count = PAGE_LENGTH; count === PAGE_LENGTH; ) {
-    const next = (recordings.at(-1)?.recordingId ?? NULL_VALUE) + 1;
-    count = yield* archive.listRecordings(next, PAGE_LENGTH, (descriptor) => recordings.push({ ...descriptor }));
-  }
-  return recordings;
 }
 
 /**
@@ -196,7 +189,9 @@ function* findSnapshot(
 function* readLastMark(parts: RestoreParts, recordingId: number, stopPosition: number) {
   let last: { readonly typeId: bigint; readonly logPosition: number } | undefined;
   const onFragment = messageReader(SnapshotMarkerDecoder, (marker, position) => {
-    const isEnd = marker.mark() === SnapshotMark.END && position === stopPosition;
+    // The state of a service follows after its markers. Its checksum shows later whether it is complete.
+    const isLast = position === stopPosition || marker.typeId() === SnapshotType.SERVICE;
+    const isEnd = marker.mark() === SnapshotMark.END && isLast;
     last = isEnd ? { typeId: marker.typeId(), logPosition: marker.logPosition() } : undefined;
   });
   try {
@@ -218,7 +213,7 @@ function* inOrder(
   moduleRecordingId: number,
   recordingIds: readonly number[],
 ): Procedure<readonly number[] | undefined> {
-  if (recordingIds.length !== serviceCount || serviceCount === 1) {
+  if (recordingIds.length < serviceCount || (recordingIds.length === 1 && serviceCount === 1)) {
     return recordingIds.length === serviceCount ? recordingIds : undefined;
   }
   const expected = (yield* snapshotRecording.load(moduleRecordingId, IGNORING_SNAPSHOT)) ?? [];

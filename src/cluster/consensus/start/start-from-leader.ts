@@ -10,17 +10,17 @@ import {
 } from '../../../agrona/internal.ts';
 import type { AeronArchive } from '../../../archive/client/mod.ts';
 import type { Aeron } from '../../../client/internal.ts';
-import { EntryType, type NodeStateFile, type RecordingLog } from '../../files/mod.ts';
+import { EntryType, type NodeStateFile, type RecordingLog, readLagNote, removeLagNote } from '../../files/mod.ts';
 import { ClusterError, ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
-import type { NewLeadershipTerm } from '../core/messages.ts';
 import { awaitStopPosition } from '../log/log-recording.ts';
 import type { RecordingCopier } from '../log/recording-copier.ts';
+import type { RecoveryPlanner } from '../log/recovery-planner.ts';
 import type { MemberCore } from '../member/member-core.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import type { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
-import { findLeader } from './find-leader.ts';
+import { type FoundLeader, findLeader } from './find-leader.ts';
 import { type BackupOffer, queryBackup } from './query-backup.ts';
 import { readTerms } from './read-terms.ts';
 
@@ -33,6 +33,7 @@ export interface StartFromLeaderParts {
   readonly archive: AeronArchive;
   readonly recordingLog: RecordingLog;
   readonly nodeState: NodeStateFile;
+  readonly planner: RecoveryPlanner;
   readonly links: MemberLinks;
   readonly consensus: ConsensusAdapter;
   readonly copier: RecordingCopier;
@@ -44,7 +45,7 @@ export interface StartFromLeaderParts {
 }
 
 /**
- * Starts a member that has no files, or cannot read them, while the other members have a leader. It copies the log and
+ * Starts a member that has no files, cannot read them, or has fallen behind the purged log of the leader. It copies the log and
  * the snapshots that the leader offers to backups:
  *
  *     CanvassPosition ──▶ others     NewLeadershipTerm ◀── leader    there is a cluster: it can do without this member
@@ -55,7 +56,7 @@ export interface StartFromLeaderParts {
  * From then on it is like a member that was disconnected for a while. The copy has everything that was committed when
  * the leader answered, so this member never votes with fewer entries than it had acknowledged. This works with leaders
  * of any implementation, because it only uses upstream's protocol; and the member can lead others of any
- * implementation, because it has the whole log.
+ * implementation, because it has as much of the log as the leader.
  *
  * When a quorum has no files, the cluster is new. In that case, and when no leader answers, the member starts with its
  * own files.
@@ -68,9 +69,11 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   const isEmpty = recordingLog.entries.length === 0;
   const damage = isEmpty ? undefined : yield* parts.findDamage();
   const isAlone = context.members.length === 1;
-  if (isEmpty && !isAlone) {
-    yield* tryToCopy(parts);
+  const isCopied = isEmpty && !isAlone && (yield* tryToCopy(parts, yield* findLeader(parts)));
+  if (!isCopied && damage === undefined) {
+    yield* copyAsNoted(parts);
   }
+  removeLagNote(context.platform.files, context.clusterDir);
   if (damage === undefined) {
     return;
   }
@@ -79,7 +82,7 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
     // The others may start at the same time as this member, and need this time to elect a leader.
     const deadlineNs = core.nowNs + context.startupCanvassTimeoutNs + context.joinTimeoutNs;
     while (core.nowNs < deadlineNs) {
-      if (yield* tryToCopy(parts)) {
+      if (yield* tryToCopy(parts, yield* findLeader(parts))) {
         report(new ClusterEvent('this member has copied log and snapshots from the leader, and continues'));
         return;
       }
@@ -92,10 +95,31 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   }
 }
 
+/**
+ * Copies from the member that has told this one to. That member need not lead any more: without this one, it may have no
+ * quorum. Its snapshot is committed and comes after all that is committed here, so the copy loses nothing. If it fails,
+ * this member starts with its own files, and the next leader tells it again.
+ */
+function* copyAsNoted(parts: StartFromLeaderParts): Procedure<void> {
+  const { context, planner, report } = parts;
+  const note = readLagNote(context.platform.files, context.clusterDir);
+  const isOfMember = context.members.some(({ id }) => id === note?.leaderMemberId);
+  if (
+    isOfMember &&
+    note?.followerLogPosition === (yield* planner.refresh()).appendedLogPosition &&
+    (yield* tryToCopy(parts, note))
+  ) {
+    report(
+      new ClusterEvent(
+        `this member had fallen behind the log, and has copied the latest snapshot from member ${note.leaderMemberId}`,
+      ),
+    );
+  }
+}
+
 /** Returns whether there was a leader, and this member has copied everything that it offers. */
-function* tryToCopy(parts: StartFromLeaderParts): Procedure<boolean> {
+function* tryToCopy(parts: StartFromLeaderParts, leader: FoundLeader | undefined): Procedure<boolean> {
   const { context, nodeState, report } = parts;
-  const leader = yield* findLeader(parts);
   if (leader === undefined) {
     return false;
   }
@@ -112,7 +136,7 @@ function* tryToCopy(parts: StartFromLeaderParts): Procedure<boolean> {
   }
 }
 
-function* copyFromLeader(parts: StartFromLeaderParts, leader: NewLeadershipTerm): Procedure<void> {
+function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Procedure<void> {
   const { archive, background, context, copier, recordingLog } = parts;
   const { snapshots, logRecordingId } = yield* askLeader(parts, leader.leaderMemberId);
   if (snapshots.length > 0 && snapshots.length !== context.serviceCount + 1) {
@@ -128,6 +152,12 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: NewLeadershipTerm)
   const recordingId = yield* copier.copyRecording(endpoint, log, 'LEADER_SNAPSHOT');
   try {
     yield* awaitStopPosition(archive, recordingId);
+    if ((yield* archive.getStartPosition(recordingId)) > (snapshots[0]?.logPosition ?? 0)) {
+      throw new ClusterError(
+        'INVALID_SNAPSHOT',
+        'the leader has no snapshot at which its log begins, or has purged it meanwhile',
+      );
+    }
     const terms = yield* readTerms(parts, recordingId, snapshots[0], stopPosition);
     const copies = yield* copier.copySnapshots(endpoint, snapshots, 'LEADER_SNAPSHOT');
     const entries = copies.map((copy) => ({ ...copy, type: EntryType.SNAPSHOT, archiveEndpoint: undefined }));
@@ -156,8 +186,16 @@ function* askLeader(parts: StartFromLeaderParts, leaderMemberId: number): Proced
     nowNs: () => core.nowNs,
     send: (message, length) => links.offer(leaderMemberId, message, length),
   });
+  function* connected(): Procedure<BackupOffer> {
+    // A member that knows the leader from its note has sent nothing yet.
+    while (!links.isConnected(leaderMemberId)) {
+      links.poll(core.nowNs);
+      yield;
+    }
+    return yield* query;
+  }
   return yield* within(
-    query,
+    connected(),
     () => core.nowNs >= deadlineNs,
     () =>
       new ClusterError(

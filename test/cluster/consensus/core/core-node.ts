@@ -82,6 +82,8 @@ export class Node implements ActionExecutor {
     publicationPosition: -1,
     isLeaderListening: true,
     hasRoom: true,
+    logStartPosition: 0,
+    earlySnapshotLength: 0,
   };
   readonly applied: LogEntry[];
   readonly state: MemberState;

@@ -89,6 +89,8 @@ export class LoneMember {
     publicationPosition: -1,
     isLeaderListening: true,
     hasRoom: true,
+    logStartPosition: 0,
+    earlySnapshotLength: 0,
   };
   nowMs = 0;
   /** Actions that match are back-pressured. */
