@@ -11,7 +11,8 @@ import { Place, until } from '../robustness/place.ts';
 import { CONSENSUS_MODULE, recordedSnapshot } from './snapshot-recording.ts';
 
 const SIZE = 3;
-const KILLS = 10;
+/** Each member is likely to lead, to be killed, and to return. Simulations try many more moments. */
+const KILLS = 4;
 const PATIENCE_MS = 120_000;
 const SAID_LENGTH = 4_000;
 const LEADS = / oldState=LEADER_READY newState=CLOSED .* leadershipTermId=(\d+)/g;

@@ -14,12 +14,11 @@ function passes(seed: number): SeedOutcome {
 }
 
 describe('simulated archives', () => {
-  it('keep all acknowledged data (a few seeds)', () => {
-    let messages = 0;
-    for (let seed = 1001; seed <= 1004; seed++) {
-      messages += passes(seed).deliveredMessages;
-    }
+  it('keep all acknowledged data (a few seeds), and behave identically in two runs with the same seed', () => {
+    const outcomes = [1001, 1002, 1003, 1004].map(passes);
+    const messages = outcomes.reduce((sum, { deliveredMessages }) => sum + deliveredMessages, 0);
     assert(messages > 100, `${messages} messages`);
+    assert.deepEqual(passes(1003), outcomes[2]);
   });
 
   it('detect a flipped bit in the last block before the archive was killed', () => {
@@ -34,12 +33,5 @@ describe('simulated archives', () => {
 
   it('end without an error when the machine loses power during an operation', () => {
     passes(10300008);
-  });
-
-  it('behave identically in two runs with the same seed', () => {
-    const first = passes(1003);
-    const second = passes(1003);
-    assert.equal(second.traceHash, first.traceHash);
-    assert.deepEqual(second.story, first.story);
   });
 });

@@ -4,8 +4,12 @@ import { findSuite, formatStoryLine, type SeedOutcome } from '../../src/simulati
 
 const suite = findSuite('transport');
 
+const outcomes = new Map<number, SeedOutcome>();
+
+/** Runs a seed, unless an earlier test has. */
 function passes(seed: number): SeedOutcome {
-  const outcome = suite.run(seed);
+  const outcome = outcomes.get(seed) ?? suite.run(seed);
+  outcomes.set(seed, outcome);
   if (outcome.failure !== undefined) {
     const story = outcome.story.slice(-30).map(formatStoryLine);
     assert.fail([`seed ${seed}: ${outcome.failure.message}`, ...outcome.scenario, ...story].join('\n'));
@@ -40,7 +44,7 @@ describe('simulated publications and subscriptions', () => {
 
   it('behave identically in two runs with the same seed, and differently with another', () => {
     const first = passes(1003);
-    const second = passes(1003);
+    const second = suite.run(1003);
     assert.equal(second.traceHash, first.traceHash);
     assert.deepEqual(second.story, first.story);
     assert.notEqual(passes(1004).traceHash, first.traceHash);

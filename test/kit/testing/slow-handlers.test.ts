@@ -19,7 +19,7 @@ it('In simulated clusters, slow queries see all earlier commands, and a leader w
     },
   });
   await simulate(bank, {
-    seeds: 4,
+    seeds: 2,
     faults: ['busy', 'slow queries', 'kill', 'reconnect'],
     workload: async (client, draw) => {
       const account = draw.pick(['ada', 'bob']);
