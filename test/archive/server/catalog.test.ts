@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { AeronError, AtomicBuffer } from '../../../src/agrona/mod.ts';
 import { RecordingState } from '../../../src/archive/codecs/mod.ts';
+import { CatalogJournal } from '../../../src/archive/server/catalog/catalog-journal.ts';
 import { Catalog, type CatalogOptions, crc32, type RecordingSummary } from '../../../src/archive/server/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
@@ -451,7 +452,8 @@ describe('Catalog', () => {
   it('keeps what a tool changes, and is made longer only by one that may write', () => {
     const { platform } = place();
     const own = openIn(platform);
-    own.addNewRecording(ended(10));
+    own.addNewRecording({ ...ended(10), startPosition: 32, stopPosition: 32 });
+    const before = detailsOf(own, 0);
     own.close();
     const options = { platform, archiveDir: DIR, catalogCapacity: 2 * CAPACITY, checksum: crc32() };
     assert.equal(Catalog.openForTool(options).capacity, CAPACITY);
@@ -464,7 +466,7 @@ describe('Catalog', () => {
     assert.equal(tool.isClosed, true);
     const again = openIn(platform);
     assert.deepEqual([again.version, again.capacity, contentOf(again).size], [0x0003_0007, 2 * CAPACITY, 1]);
-    assert.deepEqual(detailsOf(again, 0), { ...detailsOf(again, 0), stopPosition: 640, stopTimestamp: 5000 });
+    assert.deepEqual(detailsOf(again, 0), { ...before, stopPosition: 640, stopTimestamp: 5000 });
   });
 
   it('has nothing of a change that has failed, even if its writes have reached the file', () => {
@@ -521,6 +523,85 @@ describe('Catalog', () => {
       assert.equal(platform.files.stat(`${DIR}/archive.catalog.journal`)?.length, 128 * 1024);
       host.crash({ unsynced: 'lost' });
     }
+  });
+
+  it('leaves no file open, whether it is closed or cannot be opened', () => {
+    const { platform } = place();
+    const open = platform.files.open.bind(platform.files);
+    const opened = new Set<unknown>();
+    let readsLeft = Infinity;
+    platform.files.open = (...parameters) => {
+      const file = open(...parameters);
+      const [read, close] = [file.read.bind(file), file.close.bind(file)];
+      opened.add(file);
+      file.read = (...range) => (readsLeft-- > 0 ? read(...range) : assert.fail('the disk fails'));
+      file.close = () => void (opened.delete(file) && close());
+      return file;
+    };
+    const catalog = openIn(platform);
+    catalog.addNewRecording(ended(10));
+    catalog.replaceRecording(0, ended(300));
+    catalog.close();
+    assert.equal(opened.size, 0);
+    for (const reads of [0, 1]) {
+      readsLeft = reads;
+      assert.throws(() => openIn(platform), /the disk fails/);
+      assert.equal(opened.size, 0);
+    }
+    readsLeft = Infinity;
+    platform.files.writeWhole(`${DIR}/archive.catalog`, new Uint8Array(CAPACITY).fill(9));
+    throwsCode(() => openIn(platform), 'CATALOG_VERSION');
+    assert.equal(opened.size, 0);
+  });
+
+  it('can be opened when it is full to its last byte, and grows only for a descriptor that needs the room', () => {
+    const { platform } = place();
+    const options = { catalogCapacity: 288 };
+    const catalog = openIn(platform, options);
+    catalog.addNewRecording(ended(50));
+    catalog.close();
+    const full = openIn(platform, options);
+    assert.deepEqual([full.entryCount, full.capacity], [1, 288]);
+    const capacities = [60, 120, 180, 500].map((length) => {
+      full.replaceRecording(0, ended(length));
+      return platform.files.stat(`${DIR}/archive.catalog`)?.length;
+    });
+    assert.deepEqual(capacities, [288, 432, 432, 972]);
+    const content = contentOf(full);
+    full.close();
+    assert.deepEqual(contentOf(openIn(platform, options)), content);
+    platform.files.open(`${DIR}/archive.catalog`, 'r+').truncate(full.endOffset + 16);
+    assert.deepEqual(contentOf(Catalog.openForTool({ platform, archiveDir: DIR, checksum: crc32() })), content);
+  });
+
+  it('has no change left to repeat after a crash, once it was rewritten for a longer descriptor', () => {
+    const { platform } = place();
+    const catalog = openIn(platform, { checksum: undefined });
+    catalog.addNewRecording(ended(10));
+    catalog.addNewRecording(ended(10, 64));
+    catalog.setStopPosition(0, 128);
+    catalog.replaceRecording(1, ended(300));
+    assert.deepEqual(CatalogJournal.open(platform.files, DIR, false).changes, []);
+  });
+
+  it('reads and extends a file with the entries of 1024 bytes that old archives have', () => {
+    const { platform } = place();
+    const bytes = AtomicBuffer.allocate(4096);
+    bytes.putInt32(0, 0x0003_0100);
+    platform.files.writeWhole(`${DIR}/archive.catalog`, bytes.u8);
+    for (const id of [0, 1]) {
+      const catalog = openIn(platform);
+      assert.deepEqual([catalog.addNewRecording(ended(10)), catalog.endOffset], [id, 1024 * (id + 2)]);
+      catalog.close();
+    }
+  });
+
+  it('reports that it was lost when there are files of recordings', () => {
+    const { platform } = place();
+    platform.files.writeWhole(`${DIR}/3-0.rec`, new Uint8Array(32));
+    const errors: unknown[] = [];
+    openIn(platform, { errorHandler: (error) => errors.push(error) });
+    assert.match(errors.join(), /archive.catalog is missing or empty, although there are files of 1 recordings/);
   });
 
   it('refuses a capacity that it cannot have', () => {

@@ -340,12 +340,12 @@ export function replaceCatalog(files: FileSystem, archiveDir: string, content: U
   if (hasSum) {
     putSum(content);
   }
-  replace({ files, archiveDir, mode: 'repair', syncLevel: 0 }, content, content.length);
+  replace({ files, archiveDir }, content, content.length);
   files.remove(`${archiveDir}/${CATALOG_JOURNAL_NAME}`);
 }
 
 /** Writes a whole catalog to a file beside the old one and renames it. */
-function replace(options: CatalogFileOptions, content: Uint8Array, length: number): void {
+function replace(options: Pick<CatalogFileOptions, 'files' | 'archiveDir'>, content: Uint8Array, length: number): void {
   const { files, archiveDir } = options;
   const path = pathOf(options, CATALOG_UPDATE_NAME);
   const file = files.open(path, 'w+');
@@ -360,6 +360,6 @@ function replace(options: CatalogFileOptions, content: Uint8Array, length: numbe
   files.syncDirectory(archiveDir);
 }
 
-function pathOf(options: CatalogFileOptions, name: string): string {
+function pathOf(options: Pick<CatalogFileOptions, 'archiveDir'>, name: string): string {
   return `${options.archiveDir}/${name}`;
 }
