@@ -154,6 +154,14 @@ export class ClusterFaultScript {
         });
         break;
       }
+      case 'fill':
+        for (const each of fault.member === 'all' ? this.#members : [this.#member(fault.member, atEdge)]) {
+          this.#for(fault.forNs, each.fillDisk(fault.restLength));
+        }
+        break;
+      case 'restore':
+        this.#restore(fault.restartAfterNs);
+        break;
       case 'pause': {
         const member = this.#member(fault.member, atEdge);
         member.pause();
@@ -201,6 +209,21 @@ export class ClusterFaultScript {
         const resume = this.#clients[fault.client]!.pause();
         this.#for(fault.forNs, resume);
       }
+    }
+  }
+
+  /** Does nothing without a leader that has all that was committed, or while a disk cannot take a copy. */
+  #restore(restartAfterNs: number): void {
+    const source = this.#leader;
+    const isNewest = this.#members.every(
+      (member) => member === source || (member.isFollower && member.leadershipTermId === source?.leadershipTermId),
+    );
+    if (source === undefined || !isNewest || this.#members.some(({ hasDiskTrouble }) => hasDiskTrouble)) {
+      return;
+    }
+    source.kill(restartAfterNs);
+    for (const member of this.#members.filter((each) => each !== source)) {
+      member.restoreFrom(source, restartAfterNs);
     }
   }
 

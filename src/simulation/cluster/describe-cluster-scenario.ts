@@ -66,6 +66,10 @@ export function describeClusterFault(fault: ClusterFault): string {
       return `the cluster is suspended for ${time(fault.forNs)}`;
     case 'disk':
       return `the disk of ${whom(fault.member)} ${fault.isFull ? 'is full' : `has ${links(fault.faults)}`} for ${time(fault.forNs)}`;
+    case 'fill':
+      return `the disks of ${fault.member === 'all' ? 'all members' : whom(fault.member)} have ${fault.restLength} bytes left for ${time(fault.forNs)}`;
+    case 'restore':
+      return `all members are killed, and get the directories of the leader, back after ${time(fault.restartAfterNs)}`;
     case 'pause':
       return `${whom(fault.member)} is paused for ${time(fault.forNs)}`;
     case 'pause-component':

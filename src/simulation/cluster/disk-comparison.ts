@@ -56,17 +56,19 @@ export class DiskComparison {
       }
       frames.close();
     };
-    for (const entry of entries.filter(isValidTerm)) {
+    const terms = entries.filter(isValidTerm);
+    const startPosition = catalog.startPosition(terms.at(-1)!.recordingId);
+    // A member that has copied a purged log does not know where the terms before it began.
+    for (const entry of terms.filter((term) => startPosition === 0 || term.termBaseLogPosition > startPosition)) {
       this.#compare(host.name, `the beginning of term ${entry.leadershipTermId}`, String(entry.termBaseLogPosition));
     }
-    read(entries.findLast(isValidTerm)!.recordingId, (buffer, offset, length, flags, position) => {
+    read(terms.at(-1)!.recordingId, (buffer, offset, length, flags, position) => {
       if (position < endPosition) {
         this.#compare(host.name, `the log at ${position}`, `${flags}:${summaryOf(buffer, offset, length)}`);
       }
     });
     const snapshots = entries.filter(isValidSnapshot);
     const latest = snapshots.findLast(({ serviceId }) => serviceId === CONSENSUS_MODULE_SERVICE_ID)?.logPosition ?? 0;
-    const startPosition = catalog.startPosition(entries.findLast(isValidTerm)!.recordingId);
     if (startPosition > latest) {
       this.#fail(`${host.name} has purged its log up to ${startPosition}, beyond its latest snapshot at ${latest}`);
     }

@@ -1,4 +1,4 @@
-import { MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
+import { KIB, MIB, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import type { DiskFaults } from '../../platform/simulated/mod.ts';
 import type { Draw } from '../draw.ts';
 import { drawLinks } from '../transport/draw-links.ts';
@@ -112,6 +112,22 @@ export function drawBusyServices(draw: Draw, range: FaultRange): ClusterFault[] 
     member: draw.chance(0.3) ? 'all' : drawWhom(draw, range),
     forNs: workNs(draw),
   }));
+}
+
+/** Draws disks that fill, and members that are restored. */
+export function drawDiskTrouble(draw: Draw, range: FaultRange): ClusterFault[] {
+  const at = () => draw.between(2 * SECOND_NS, range.faultsNs);
+  const fills = Array.from(
+    { length: draw.chance(0.2) ? draw.between(1, 2) : 0 },
+    (): ClusterFault => ({
+      kind: 'fill',
+      atNs: at(),
+      member: draw.chance(0.4) ? 'all' : drawWhom(draw, range),
+      forNs: outageNs(draw),
+      restLength: draw.pick([0, 64 * KIB, MIB]),
+    }),
+  );
+  return draw.chance(0.15) ? [...fills, { kind: 'restore', atNs: at(), restartAfterNs: outageNs(draw) }] : fills;
 }
 
 /**

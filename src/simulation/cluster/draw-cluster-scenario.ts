@@ -1,6 +1,12 @@
 import { KIB, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import { Draw } from '../draw.ts';
-import { drawBusyServices, drawClusterFaults, drawLastWork, drawLeftOut } from './draw-cluster-faults.ts';
+import {
+  drawBusyServices,
+  drawClusterFaults,
+  drawDiskTrouble,
+  drawLastWork,
+  drawLeftOut,
+} from './draw-cluster-faults.ts';
 import {
   type ClusterClientScenario,
   type ClusterScenario,
@@ -37,7 +43,13 @@ export function drawClusterScenario(seed: number): ClusterScenario {
     clients,
     links: { latencyNs, ...(draw.chance(0.3) && { loss: draw.real(0.01) }) },
     faultsNs,
-    faults: isWiped ? faults : [...faults, ...drawBusyServices(draw.fork('busy'), range)],
+    faults: isWiped
+      ? faults
+      : [
+          ...faults,
+          ...drawBusyServices(draw.fork('busy'), range),
+          ...drawDiskTrouble(draw.fork('disk trouble'), range),
+        ],
     leftOut: isWiped ? undefined : drawLeftOut(draw.fork('left out'), memberCount),
     timeouts,
     snapshotIntervalNs: draw.chance(0.7) ? draw.magnitude(SECOND_NS, 12 * SECOND_NS) : Number.POSITIVE_INFINITY,

@@ -3,6 +3,7 @@ import type { DiskFaults, SimulatedHost } from '../../platform/simulated/mod.ts'
 import type { ClusterSettings } from '../member-components.ts';
 import { SimulatedMember } from '../simulated-member.ts';
 import type { ClusterStage } from './cluster-stage.ts';
+import { copyMember } from './copy-member.ts';
 import { MEMBER_EVENTS } from './member-events.ts';
 import { RegisterService } from './register-service.ts';
 import type { MemberScenario } from './scenario.ts';
@@ -30,6 +31,8 @@ export class OperatedMember {
   /** Whether the machine crashes when the member dies. */
   #isCrashing = false;
   #isDiskBroken = false;
+  /** Number of faults that keep its disk nearly full. */
+  #fills = 0;
   /** The position up to which it had recorded the log when it lost its files. */
   #lostPosition = 0;
 
@@ -63,6 +66,15 @@ export class OperatedMember {
 
   get isLeader(): boolean {
     return this.#member.isLeader;
+  }
+
+  /** Whether it runs, and records the log of another member. */
+  get isFollower(): boolean {
+    return this.isRunning && !this.isLeader && this.#member.recordedLogPosition !== undefined;
+  }
+
+  get hasDiskTrouble(): boolean {
+    return this.#isDiskBroken || this.#fills > 0;
   }
 
   get leadershipTermId(): number | undefined {
@@ -191,6 +203,26 @@ export class OperatedMember {
     this.#end(() => this.#member.wipe(), restartAfterNs);
   }
 
+  /** Replaces its files by copies of those of a member that is not running. */
+  restoreFrom(source: OperatedMember, restartAfterNs: number): void {
+    this.#end(() => this.#member.wipe(), restartAfterNs);
+    copyMember(source.host, this.host);
+    this.#stage.story.tell(`${this.scenario.name} is restored from ${source.scenario.name}`);
+  }
+
+  /** Leaves only so much free space on its disk. Returns a function that makes room again. */
+  fillDisk(restLength: number): () => void {
+    const { disk } = this.#member;
+    this.#fills++;
+    disk.setCapacity(Math.min(disk.totalLength, disk.totalLength - disk.usableLength + restLength));
+    return () => {
+      this.#fills--;
+      if (!this.hasDiskTrouble) {
+        disk.setCapacity(USUAL_CAPACITY);
+      }
+    };
+  }
+
   pause(): void {
     this.#pauses++;
     this.#member.pause();
@@ -261,7 +293,7 @@ export class OperatedMember {
 
   #onStartFailed(error: unknown): void {
     const isNotYet = AeronError.is(error) && NOT_YET.includes(error.code);
-    if (!isNotYet && !this.#isDiskBroken) {
+    if (!isNotYet && !this.hasDiskTrouble) {
       throw error;
     }
     if (!isNotYet) {

@@ -147,6 +147,10 @@ type What =
       readonly faults: Partial<DiskFaults>;
       readonly isFull: boolean;
     }
+  /** Other programs fill the disk of one member, or of all, up to the last bytes. Nobody restarts a member for that. */
+  | { readonly kind: 'fill'; readonly member: Whom | 'all'; readonly forNs: number; readonly restLength: number }
+  /** All members are killed, and all but the leader lose their disks. They are restored from copies of its directories. */
+  | { readonly kind: 'restore'; readonly restartAfterNs: number }
   | { readonly kind: 'pause'; readonly member: Whom; readonly forNs: number }
   /** One process of a member is paused, or the whole member when it is a single loop. */
   | {
