@@ -1,4 +1,11 @@
-import { AgentTerminationError, MILLISECOND_NS, messageOf, NULL_VALUE, SECOND_NS } from '../../agrona/internal.ts';
+import {
+  AgentTerminationError,
+  MILLISECOND_NS,
+  messageOf,
+  NULL_VALUE,
+  type Procedure,
+  SECOND_NS,
+} from '../../agrona/internal.ts';
 import {
   type AeronArchive,
   ArchiveClientState,
@@ -44,6 +51,7 @@ export interface MemberRoundsParts extends MemberBase {
   readonly procedures: ProcedureQueue;
   /** Long procedures that do not delay others. */
   readonly background: ProcedureQueue;
+  readonly terminateIfDamaged: () => Procedure<void>;
 }
 
 /**
@@ -322,7 +330,7 @@ export class MemberRounds {
    * @throws AgentTerminationError when the member has to terminate
    */
   #onError(error: unknown): void {
-    const { archive, core, logSide, procedures } = this.#p;
+    const { archive, context, core, logSide, procedures, terminateIfDamaged } = this.#p;
     const { failures, log } = logSide;
     if (error instanceof AgentTerminationError) {
       throw error;
@@ -334,6 +342,9 @@ export class MemberRounds {
     }
     if (core.isInElection) {
       procedures.clear();
+      if (log.isReplaying && context.members.length === 1) {
+        procedures.addCleanUp(terminateIfDamaged());
+      }
       log.stopAwaiting();
       core.step({ type: 'failed', reason: messageOf(error) });
     }

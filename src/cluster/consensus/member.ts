@@ -22,7 +22,7 @@ import { LogSide } from './sides/log-side.ts';
 import { PeerSide } from './sides/peer-side.ts';
 import { Purger } from './snapshots/purger.ts';
 import { replicateStandbySnapshots } from './snapshots/standby-snapshots.ts';
-import { findDamage } from './start/find-damage.ts';
+import { findDamage, terminateIfDamaged } from './start/find-damage.ts';
 import type { MemberConnections } from './start/member-connections.ts';
 import { startMember } from './start/member-start.ts';
 import { recover } from './start/recovery.ts';
@@ -165,6 +165,7 @@ export class Member {
       toggles,
       procedures,
       background,
+      terminateIfDamaged: () => terminateIfDamaged(files, failures),
     });
   }
 }

@@ -261,6 +261,21 @@ describe('a consensus module with damaged files', () => {
       (files) => change(files, 1, flipLastBit),
       /START_FAILED .*snapshot of service=0 .*\(recordingId=1\) cannot be loaded: it is damaged: .*invalidate-latest-snapshot/,
     ],
+    [
+      'the log after its snapshot is cut short',
+      (files) => change(files, 0, (bytes) => bytes.subarray(0, Buffer.from(bytes).indexOf('add 2') - 64)),
+      /the log after logPosition=448 \(recordingId=0\) cannot be read: .*restore its files/,
+    ],
+    [
+      'a frame of the log after its snapshot is garbage',
+      (files) => change(files, 0, (bytes) => bytes.fill(0xee, 544, 576)),
+      /the log after logPosition=448 \(recordingId=0\) cannot be read: .*restore its files/,
+    ],
+    [
+      'its log is missing',
+      (files) => files.remove('/archive/0-0.rec'),
+      /the log after logPosition=448 \(recordingId=0\) cannot be read: .*segment file is missing.*restore its files/,
+    ],
   ];
   for (const [name, damage, error] of refusals) {
     it(`does not start when ${name}`, () => {
@@ -269,11 +284,6 @@ describe('a consensus module with damaged files', () => {
       node.until(() => !node.isRunning('module'));
     });
   }
-
-  it('names the recording when its log is missing', () => {
-    const node = damaged((files) => files.remove('/archive/0-0.rec'));
-    node.untilError(/recording segment file is missing, recordingId=0, .*segmentFile=0-0\.rec/);
-  });
 
   it('does not start when its log ends before its snapshot', () => {
     const node = damaged((files) => change(files, 0, (bytes) => bytes.subarray(0, 128)));
@@ -287,7 +297,8 @@ describe('a consensus module with damaged files', () => {
       sound = files.readWhole('/archive/0-0.rec').slice();
       change(files, 0, (bytes) => bytes.fill(0, Buffer.from(bytes.buffer).indexOf('add 2') - 64));
     });
-    node.untilError(/cannot be read: unexpected end of recording.*restore its files in the archive from a backup/);
+    node.untilError(/unexpected end of recording/);
+    node.untilError(/cannot be read: .*restore its files in the archive from a backup/);
     node.until(() => !node.isRunning('module'));
     node.stopAll();
     change(node.host.process('healer').platform.files, 0, () => sound);

@@ -4,6 +4,7 @@ import type { RecoveryLog, Snapshot } from '../../files/mod.ts';
 import { ClusterError } from '../../protocol/mod.ts';
 import { type ReadingParts, readRecording } from '../log/log-replay.ts';
 import type { RecoveryPlanner } from '../log/recovery-planner.ts';
+import type { Failures } from '../member/failures.ts';
 import type { ServiceChecksum } from '../snapshots/snapshot-encoder.ts';
 import type { SnapshotListener } from '../snapshots/snapshot-loader.ts';
 import type { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
@@ -34,19 +35,35 @@ export interface DamageParts extends ReadingParts {
 /**
  * Reads all data that the start of a member needs, before any service loads its state: the latest snapshots, and the
  * log after them. Returns the error of a damaged file; undefined when all files are intact.
+ *
+ * The only member of a cluster has nobody to copy from, so it saves the time for reading what it is about to replay, and
+ * calls `terminateIfDamaged` when the replay fails.
  */
-export function* findDamage(parts: DamageParts): Procedure<Error | undefined> {
+export function* findDamage(
+  parts: DamageParts,
+  skipsReplay = parts.context.members.length === 1,
+): Procedure<Error | undefined> {
   // A replay may also end because this process was paused. Damaged files are still damaged when they are read again.
-  return (yield* readFiles(parts)) && (yield* readFiles(parts));
+  return (yield* readFiles(parts, skipsReplay)) && (yield* readFiles(parts, skipsReplay));
 }
 
-function* readFiles(parts: DamageParts): Procedure<Error | undefined> {
+/** @throws AgentTerminationError when the snapshots or the log after them are damaged */
+export function* terminateIfDamaged(parts: DamageParts, failures: Failures): Procedure<void> {
+  const damage = yield* findDamage(parts, false);
+  if (damage !== undefined) {
+    failures.terminate(damage.message);
+  }
+}
+
+function* readFiles(parts: DamageParts, skipsReplay: boolean): Procedure<Error | undefined> {
   try {
     const { log, snapshots } = yield* parts.planner.refresh();
     yield* verifySnapshots(parts.snapshotRecording, snapshots);
     if (log !== undefined) {
       yield* checkStart(parts, log, snapshots[0]);
-      yield* readLog(parts, log);
+      if (!skipsReplay || log.startPosition === log.stopPosition) {
+        yield* readLog(parts, log);
+      }
     }
     return undefined;
   } catch (error) {
