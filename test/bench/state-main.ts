@@ -136,7 +136,7 @@ function measure({ state, handle, isQuery }: Row, side: Side): number {
       tracked.commit();
     },
     query: () => {
-      handle(tracked.readable);
+      tracked.query(handle);
       tracked.rollback();
     },
   };

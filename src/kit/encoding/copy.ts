@@ -60,13 +60,10 @@ export function fillCopy(target: object, source: object, depth: number, take?: T
 
 /** @throws NotPlain if a primitive value is a symbol or too large a bigint, or if the value is a function */
 export function checkPrimitive(value: unknown): void {
-  switch (typeof value) {
-    case 'bigint':
-      checkBigint(value);
-      return;
-    case 'function':
-    case 'symbol':
-      throw notPlain(value);
+  if (typeof value === 'bigint') {
+    checkBigint(value);
+  } else if (typeof value === 'function' || typeof value === 'symbol') {
+    throw notPlain(value);
   }
 }
 

@@ -1,3 +1,4 @@
+import { isOwn } from './keys.ts';
 import { kindOf } from './kinds.ts';
 
 const FACTOR = 0x9e37_79b1;
@@ -137,8 +138,10 @@ function hashOfEntries(map: ReadonlyMap<unknown, unknown>, hash: number): number
 
 function hashOfProperties(object: Readonly<Record<string, unknown>>, hash: number): number {
   let result = hash;
-  for (const key of Object.keys(object)) {
-    result = hashOf(object[key], hashOfText(key, result));
+  for (const key in object) {
+    if (isOwn(object, key)) {
+      result = hashOf(object[key], hashOfText(key, result));
+    }
   }
   return mix(result, TAG.END);
 }

@@ -21,7 +21,7 @@ export { checkEncoded, decode } from './decode.ts';
 export { decodeList } from './decode-list.ts';
 export { type BytesTarget, encode, encodeJoined, encodeList, encodePair, encodePairInto } from './encode.ts';
 export { hashOf, hashOfBytes } from './hash.ts';
-export { arrayIndexIn, setProperty } from './keys.ts';
+export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
 export { KIND, kindOf, PROPERTIES } from './kinds.ts';
 export { type LogFormat, NEWEST_FORMAT } from './log-format.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';

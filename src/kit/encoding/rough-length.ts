@@ -1,25 +1,27 @@
+import { isOwn } from './keys.ts';
+
 const SCALAR_LENGTH = 9;
 const TEXT_OVERHEAD = 3;
 
 /** Estimates the encoded length of a value of plain data. It is fast, and gives the same result on all members. */
 export function roughLength(value: unknown): number {
-  switch (typeof value) {
-    case 'string':
-      return value.length + TEXT_OVERHEAD;
-    case 'bigint':
-      return BigInt.asIntN(64, value) === value ? SCALAR_LENGTH : value.toString(16).length / 2 + SCALAR_LENGTH;
-    case 'object':
-      return value === null ? 1 : lengthOfObject(value);
-    default:
-      return SCALAR_LENGTH;
+  if (typeof value === 'string') {
+    return value.length + TEXT_OVERHEAD;
   }
+  if (typeof value === 'object') {
+    return value === null ? 1 : lengthOfObject(value);
+  }
+  const isLong = typeof value === 'bigint' && BigInt.asIntN(64, value) !== value;
+  return isLong ? value.toString(16).length / 2 + SCALAR_LENGTH : SCALAR_LENGTH;
 }
 
 function lengthOfObject(value: object): number {
   let length = SCALAR_LENGTH;
   if (Object.getPrototypeOf(value) === Object.prototype) {
-    for (const key of Object.keys(value)) {
-      length += key.length + TEXT_OVERHEAD + roughLength((value as Record<string, unknown>)[key]);
+    for (const key in value) {
+      if (isOwn(value, key)) {
+        length += key.length + TEXT_OVERHEAD + roughLength((value as Record<string, unknown>)[key]);
+      }
     }
     return length;
   }

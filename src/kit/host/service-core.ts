@@ -320,7 +320,8 @@ export class ServiceCore implements Effects {
     const inherited = countInheritedKeys();
     const answer = () => {
       this.onRun?.(run.title, input);
-      addOutcomeOf(run(this.state.readable, input, context), this.service.limits.maxResultLength, outcomes);
+      const result = this.state.query((state) => run(state, input, context));
+      addOutcomeOf(result, this.service.limits.maxResultLength, outcomes);
     };
     try {
       if (answers?.query === undefined || sender === undefined) {

@@ -57,7 +57,15 @@ export abstract class EntriesNode extends TrackedNode {
   }
 
   read(key: unknown): unknown {
-    return this.transaction.show(this.holder(key).get(key), this, key);
+    return this.show(this.holder(key).get(key), key);
+  }
+
+  protected show(stored: unknown, key: unknown): unknown {
+    if (typeof stored !== 'object' || stored === null) {
+      return stored;
+    }
+    this.isLeaf = false;
+    return this.transaction.show(stored, this, key);
   }
 
   *keys(): Generator<unknown> {

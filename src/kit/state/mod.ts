@@ -15,7 +15,8 @@
  *   places becomes two objects, and later changes to the original do not affect the state. The state cannot contain
  *   functions, class instances, circular references, sparse arrays or symbol keys; writing or committing them throws
  *   NOT_PLAIN_DATA with the path.
- * - **Views end with the call.** Using a view later throws STALE_STATE, also if the later call has read the same object.
+ * - **Views end with the call.** Using a view later throws STALE_STATE. Only a pass over more than a hundred objects
+ *   can get views of earlier calls again, for objects that have not changed, and a query frozen copies.
  * - `structuredClone` refuses views. `{ ...view }`, `[...view]` and `new Map(view)` copy them.
  * - Views cannot be frozen, and arrays cannot have other properties than their elements.
  * - Reading a property of a view takes 30 ns, the overhead of a proxy. To look up one object among thousands, use a Map.

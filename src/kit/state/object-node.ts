@@ -1,10 +1,13 @@
 import { AeronError } from '../../platform/mod.ts';
-import { arrayIndexIn, PROPERTIES, propertyStep, setProperty } from '../encoding/mod.ts';
+import { arrayIndexIn, fillCopy, PROPERTIES, propertyStep, setProperty } from '../encoding/mod.ts';
 import { type Entries, EntriesNode } from './entries-node.ts';
 import { NODE } from './transaction.ts';
 import { CALL, proxyTargets, REFUSED, type Target } from './view-target.ts';
 
 type Plain = Record<string, unknown>;
+
+/** Queries read larger objects through views, because they may need only a small part of them. */
+const MAX_COPIED_PROPERTIES = 64;
 
 const targetOf = proxyTargets<object>(
   () => ({}),
@@ -16,10 +19,32 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
   view: object = this.newView();
   declare readonly source: Plain;
 
+  protected override isLeaf = true;
   private entries: Entries | undefined;
+  private frozen: object | undefined;
+  /** The call that has made `frozen`; Infinity if the object has too many properties to be copied. */
+  private frozenIn = -1;
 
   protected newView(): object {
     return new Proxy(targetOf(this.transaction.call), this);
+  }
+
+  override frozenCopy(): object | undefined {
+    if (this.frozenIn <= this.changedIn) {
+      this.freeze();
+    }
+    return this.frozen;
+  }
+
+  private freeze(): void {
+    const values = Object.values(this.source);
+    const isSmall = values.length <= MAX_COPIED_PROPERTIES;
+    const copy = isSmall && values.every((value) => typeof value !== 'object' || value === null) ? {} : undefined;
+    if (copy !== undefined) {
+      fillCopy(copy, this.source, 1);
+    }
+    this.frozen = Object.freeze(copy);
+    this.frozenIn = isSmall ? this.transaction.call : Infinity;
   }
 
   protected get stored(): Entries {
@@ -58,9 +83,7 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
     }
     const value = this.source[key as string];
     // The only inherited object is the prototype itself.
-    return typeof value !== 'object' || value === null || (key === '__proto__' && !this.holds(key))
-      ? value
-      : this.transaction.show(value, this, key);
+    return key === '__proto__' && !this.holds(key) ? value : this.show(value, key);
   }
 
   private properties(target: Target): Plain {

@@ -43,6 +43,25 @@ export class TrackedState<S> {
   }
 
   /**
+   * Runs a query, as with `readable`, but passes over many objects are faster: they get frozen copies in place of views.
+   * Call `rollback` when the result has been used.
+   */
+  query<Result>(query: (state: S) => Result): Result {
+    const state = this.readable;
+    this.#transaction.showsCopies = true;
+    try {
+      return query(state);
+    } catch (error) {
+      if (!(error instanceof TypeError && this.#transaction.hasShownCopies)) {
+        throw error;
+      }
+      // It may have written to a copy. A view refuses that with READ_ONLY_STATE, and names the place.
+      this.rollback();
+      return query(this.readable);
+    }
+  }
+
+  /**
    * Commits the changes, and returns the growth of the state in bytes, by the estimate of `roughLength`. In format 1 it may be
    * too high if data was removed.
    *

@@ -5,6 +5,7 @@ import {
   explained,
   fillCopy,
   hashOf,
+  isOwn,
   type LogFormat,
   roughLength,
 } from '../encoding/mod.ts';
@@ -26,6 +27,8 @@ export abstract class TrackedNode {
   readonly transaction: Transaction;
   /** The number of the call that last read the object, and that can use the view. */
   call: number;
+  /** The number of the call that created the view. */
+  viewCall: number;
   /** The stored object. */
   readonly source: object;
   parent: TrackedNode | undefined;
@@ -34,6 +37,8 @@ export abstract class TrackedNode {
   readonly before: TrackedNode | undefined;
   /** Whether a later call can use the same node. False if the node contains data of the current call. */
   protected isReusable = true;
+  /** Whether handlers have read nothing but primitive values of a plain object, so that its view leads to no other one. */
+  protected isLeaf = false;
   /** The last call that changed the object, or anything in it. */
   changedIn = -1;
   /** The last call after which the object had a new position. */
@@ -42,6 +47,7 @@ export abstract class TrackedNode {
   constructor(transaction: Transaction, source: object, parent: TrackedNode | undefined, key: unknown) {
     this.transaction = transaction;
     this.call = transaction.call;
+    this.viewCall = transaction.call;
     this.source = source;
     this.parent = parent;
     this.key = key;
@@ -50,15 +56,19 @@ export abstract class TrackedNode {
 
   /**
    * Assigns the node to the current call, which has found the object at this position. Returns false if a new node is needed.
-   * The view is always a new one: functions that remember their results by the identity of their arguments would otherwise
-   * return those of an earlier content, and not on all members.
+   *
+   * Functions may remember their results by the identity of their arguments. So only an unchanged leaf can keep its view:
+   * they would otherwise return results for an earlier content, or stale views, and not on all members.
    */
-  reuse(parent: TrackedNode | undefined, key: unknown): boolean {
+  reuse(parent: TrackedNode | undefined, key: unknown, mayKeepView: boolean): boolean {
     if (!this.isReusable) {
       return false;
     }
     this.call = this.transaction.call;
-    this.view = this.newView();
+    if (!(mayKeepView && this.isLeaf && this.changedIn < this.viewCall)) {
+      this.viewCall = this.call;
+      this.view = this.newView();
+    }
     // Writing to an old object is expensive for the garbage collector.
     if (this.parent !== parent) {
       this.parent = parent;
@@ -67,6 +77,11 @@ export abstract class TrackedNode {
       this.key = key;
     }
     return true;
+  }
+
+  /** Returns a frozen copy of the object, which a query can read in place of a view; undefined if it needs a view. */
+  frozenCopy(): object | undefined {
+    return undefined;
   }
 
   get depth(): number {
@@ -122,6 +137,12 @@ export abstract class TrackedNode {
  */
 const MAX_WITHOUT_KEEPING = 8;
 
+/**
+ * A call gets new views for this number of objects, so that stale ones are always refused unless it passes over a large
+ * state. Creating views would take most of the time of such a pass.
+ */
+const MAX_WITH_NEW_VIEWS = 100;
+
 /** The key under which a view returns its node, also after the call. */
 export const NODE = Symbol('node');
 
@@ -164,6 +185,8 @@ export class Transaction {
   /** The number of the current or next call. */
   call = 0;
   isWritable = false;
+  /** Whether the current call, a query, may get frozen copies in place of views. */
+  showsCopies = false;
   /** The format of the log entry that the call belongs to. It can only change between calls. */
   format: LogFormat;
   readonly createNode: (stored: object, transaction: Transaction, parent?: TrackedNode, key?: unknown) => TrackedNode;
@@ -171,7 +194,9 @@ export class Transaction {
    * The last created node, as the head of a linked list. An array would use more memory than everything else in a small call.
    */
   last: TrackedNode | undefined;
+  /** The numbers of objects that the call has read without and with a cached node. */
   private nodeCount = 0;
+  private reusedCount = 0;
   private readonly kept = new KeptNodes();
   /** The nodes of this call that did not fit into the list. */
   private index: Map<object, TrackedNode> | undefined;
@@ -194,6 +219,11 @@ export class Transaction {
     return this.written !== undefined;
   }
 
+  /** Whether the call may have got frozen copies. */
+  get hasShownCopies(): boolean {
+    return this.showsCopies && this.reusedCount > MAX_WITH_NEW_VIEWS;
+  }
+
   /** Returns the view of a stored value that a handler reads at a key of a node. */
   show(stored: unknown, parent?: TrackedNode, key?: unknown): unknown {
     if (typeof stored !== 'object' || stored === null) {
@@ -205,13 +235,23 @@ export class Transaction {
       }
     }
     const kept = keptNodeOf(stored) as TrackedNode | undefined;
-    if (kept !== undefined && (kept.call === this.call || kept.reuse(parent, key))) {
+    if (kept === undefined) {
+      return this.written?.get(stored)?.given ?? (this.index?.get(stored) ?? this.addNode(stored, parent, key)).view;
+    }
+    if (kept.call === this.call) {
       return kept.view;
     }
-    return (
-      this.written?.get(stored)?.given ??
-      (this.index?.get(stored) ?? this.addNode(stored, kept !== undefined, parent, key)).view
-    );
+    const isPass = ++this.reusedCount > MAX_WITH_NEW_VIEWS;
+    const copy = isPass && this.showsCopies ? kept.frozenCopy() : undefined;
+    if (copy !== undefined) {
+      return copy;
+    }
+    if (kept.reuse(parent, key, isPass && this.format > 1)) {
+      return kept.view;
+    }
+    const node = this.createNode(stored, this, parent, key);
+    this.kept.add(node);
+    return node.view;
   }
 
   /** Whether this value is what a handler gets for the stored one. */
@@ -250,11 +290,11 @@ export class Transaction {
   /**
    * Must be called before each use of a view, and of its methods and iterators.
    *
-   * @param call the call that got the view. The node does not know: a later call may have reused it, on some members only.
+   * @param call the call that created the view, which may be an earlier one than that of the node
    * @throws AeronError STALE_STATE
    */
   check(node: TrackedNode, call: number): void {
-    if (call !== this.call) {
+    if (call !== node.viewCall || node.call !== this.call) {
       throw new AeronError(
         'STALE_STATE',
         `${node.path()} was used after the call that read it had ended; read it from the state again in each call`,
@@ -407,6 +447,8 @@ export class Transaction {
     this.call++;
     this.last = undefined;
     this.nodeCount = 0;
+    this.reusedCount = 0;
+    this.showsCopies = false;
     this.index = undefined;
     this.written = undefined;
     this.lastNote = undefined;
@@ -425,29 +467,26 @@ export class Transaction {
     return kept?.call === this.call ? kept : this.index?.get(stored);
   }
 
-  /** @param isKept whether the object has a cached node of an earlier call, which is replaced */
-  private addNode(stored: object, isKept: boolean, parent: TrackedNode | undefined, key: unknown): TrackedNode {
+  private addNode(stored: object, parent: TrackedNode | undefined, key: unknown): TrackedNode {
     const node = this.createNode(stored, this, parent, key);
-    if (!isKept && ++this.nodeCount <= MAX_WITHOUT_KEEPING) {
+    if (++this.nodeCount <= MAX_WITHOUT_KEEPING) {
       this.last = node;
       return node;
     }
-    if (!isKept && this.kept.isFull) {
+    if (this.kept.isFull) {
       this.index ??= new Map();
       this.index.set(stored, node);
       return node;
     }
     this.kept.add(node);
-    if (this.nodeCount > MAX_WITHOUT_KEEPING) {
-      for (let each = this.last; each !== undefined; each = each.before) {
-        this.kept.add(each);
-      }
-      this.last = undefined;
+    for (let each = this.last; each !== undefined; each = each.before) {
+      this.kept.add(each);
     }
+    this.last = undefined;
     return node;
   }
 
-  private markChanged(node: TrackedNode): void {
+  private markChanged(node: TrackedNode | undefined): void {
     for (
       let each: TrackedNode | undefined = node;
       each !== undefined && each.changedIn !== this.call;
@@ -495,7 +534,7 @@ export class Transaction {
         }
         node.movedIn = this.call;
         // Objects that contain it must be copied without it.
-        this.markChanged(node);
+        this.markChanged(node.parent);
         return node.source;
       }
     }
@@ -522,13 +561,18 @@ export class Transaction {
  * Whether a stored object contains only primitive values, plain objects and arrays. Dates and byte arrays are hashed by
  * the call that copies them.
  */
-function isSimple(stored: object): boolean {
-  const isArray = Array.isArray(stored);
-  if (!isArray && Object.getPrototypeOf(stored) !== Object.prototype) {
+function isSimple(stored: unknown): boolean {
+  if (typeof stored !== 'object' || stored === null) {
+    return true;
+  }
+  if (Array.isArray(stored)) {
+    return stored.every(isSimple);
+  }
+  if (Object.getPrototypeOf(stored) !== Object.prototype) {
     return false;
   }
-  for (const value of isArray ? stored : Object.values(stored)) {
-    if (typeof value === 'object' && value !== null && !isSimple(value)) {
+  for (const key in stored) {
+    if (isOwn(stored, key) && !isSimple((stored as Record<string, unknown>)[key])) {
       return false;
     }
   }
