@@ -15,6 +15,7 @@ import type { ClusterSession } from '../clients/cluster-session.ts';
 import type { EgressPublisher } from '../clients/egress-publisher.ts';
 import type { IngressListener } from '../clients/ingress-adapter.ts';
 import type { ConsensusModuleContext } from '../context.ts';
+import type { Intake } from '../core/consensus-core.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
 import { refineResponseChannel } from '../member/channels.ts';
 import type { MemberView } from '../member/member-view.ts';
@@ -38,6 +39,7 @@ export class IngressHandler implements IngressListener {
   /** The cluster time for all messages of a poll, because reading the clocks costs as much as appending a message. */
   #time: bigint | undefined;
   #nowNs = 0;
+  #intake: Intake = 'take';
 
   constructor(parts: IngressHandlerParts) {
     this.#p = parts;
@@ -73,17 +75,18 @@ export class IngressHandler implements IngressListener {
     if (session === undefined) {
       return CONTINUE;
     }
-    if (view.intake === 'hold') {
-      return ABORT;
-    }
-    if (view.intake === 'refuse') {
-      session.timeOfLastActivityNs = view.nowNs;
-      this.#p.egress.refusal(session, header.position, NO_ROOM, buffer, offset, length);
-      return CONTINUE;
-    }
     if (this.#time === undefined) {
       this.#time = view.time;
       this.#nowNs = view.nowNs;
+      this.#intake = view.intake;
+    }
+    if (this.#intake === 'hold') {
+      return ABORT;
+    }
+    if (this.#intake === 'refuse') {
+      session.timeOfLastActivityNs = this.#nowNs;
+      this.#p.egress.refusal(session, header.position, NO_ROOM, buffer, offset, length);
+      return CONTINUE;
     }
     let position: number;
     try {
