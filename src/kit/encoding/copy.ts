@@ -1,5 +1,5 @@
 import { setProperty } from './keys.ts';
-import { checkBigint, checkDepth, checkElement, kindOf, notPlain, propertiesOf } from './kinds.ts';
+import { checkBigint, checkDepth, elementAt, kindOf, notPlain, propertiesOf } from './kinds.ts';
 import { keyStep, propertyStep, valueStep, within } from './not-plain.ts';
 
 /**
@@ -99,8 +99,7 @@ function fillObject(
 function fillArray(target: unknown[], source: readonly unknown[], depth: number, take: Take | undefined): void {
   for (let i = 0; i < source.length; i++) {
     try {
-      checkElement(source, i);
-      target.push(copyOf(source[i], depth, take));
+      target.push(copyOf(elementAt(source, i), depth, take));
     } catch (error) {
       throw within(error, `[${i}]`);
     }

@@ -26,8 +26,10 @@ import { arrayIndexIn, setProperty } from './keys.ts';
 import { NEWEST_FORMAT } from './log-format.ts';
 import { decodeWtf8, encodeWtf8, isWellFormed } from './wtf8.ts';
 
-/** Up to this length, building a string from character codes is faster than a TextDecoder. */
+/** The maximum length of the strings that are cached. */
 const SHORT = 12;
+/** An array for the character codes of each length up to which building a string from them is faster than a TextDecoder. */
+const CODES = Array.from({ length: 49 }, (_, length) => Array.from({ length }, () => 0));
 
 /**
  * Arrays up to this length are preallocated. When an empty array grows, V8 allocates space for 17 elements, which
@@ -49,7 +51,6 @@ const FACTOR = 0x9e37_79b1;
 const MASKS = Int32Array.from({ length: 21 }, (_, index) =>
   index <= 8 ? 0 : index >= 12 ? -1 : (1 << (8 * (index - 8))) - 1,
 );
-const NOT_ASCII = 0x8080_8080;
 
 // The state of the decoder. Module variables are faster than the fields of an object.
 let bytes = new Uint8Array(0);
@@ -201,6 +202,18 @@ function readArray(head: number, depth: number): unknown[] {
   const array = new Array<unknown>(Math.min(count, MAX_PREPARED));
   for (let i = 0; i < count; i++) {
     array[i] = read(depth);
+  }
+  return typeof array[0] === 'number' && array.every((element) => typeof element === 'number') ? unboxed(array) : array;
+}
+
+/**
+ * Copies numbers into an array that needs a third of the memory. V8 chooses the layout of an array by what others from the
+ * same place in the code have contained.
+ */
+function unboxed(numbers: readonly number[]): number[] {
+  const array = new Array<number>(numbers.length);
+  for (let i = 0; i < numbers.length; i++) {
+    array[i] = numbers[i]!;
   }
   return array;
 }
@@ -399,8 +412,10 @@ function readText(head: number): string {
     // For validation, only the order of integer keys matters.
     return '';
   }
+  const isCached = length <= SHORT && start + SHORT <= bytes.length;
   return (
-    (length <= SHORT ? shortAscii(start, length) : undefined) ?? textDecoder.decode(bytes.subarray(start, position))
+    (isCached ? cachedAscii(start, length) : ascii(start, length)) ??
+    textDecoder.decode(bytes.subarray(start, position))
   );
 }
 
@@ -408,14 +423,12 @@ function isDigit(byte: number | undefined): boolean {
   return byte !== undefined && byte >= 0x30 && byte <= 0x39;
 }
 
-/** Decodes the text if it is ASCII; otherwise returns undefined. */
-function shortAscii(start: number, length: number): string | undefined {
-  if (start + SHORT > bytes.length) {
-    return isAscii(start, length) ? textOf(start, length) : undefined;
-  }
-  const first = wordAt(start) & MASKS[length + 8]!;
-  const second = wordAt(start + 4) & MASKS[length + 4]!;
-  const third = wordAt(start + 8) & MASKS[length]!;
+/** Like `ascii`, with the cache. It reads up to `SHORT` bytes. */
+function cachedAscii(start: number, length: number): string | undefined {
+  const data = bytes;
+  const first = wordAt(data, start) & MASKS[length + 8]!;
+  const second = length > 4 ? wordAt(data, start + 4) & MASKS[length + 4]! : 0;
+  const third = length > 8 ? wordAt(data, start + 8) & MASKS[length]! : 0;
   const slot = Math.imul(first ^ Math.imul(second ^ Math.imul(third ^ length, FACTOR), FACTOR), FACTOR) >>> 18;
   const known = knownTexts[slot]!;
   const place = 3 * slot;
@@ -427,40 +440,34 @@ function shortAscii(start: number, length: number): string | undefined {
   ) {
     return known;
   }
-  if (((first | second | third) & NOT_ASCII) !== 0) {
-    return undefined;
-  }
-  knownWords[place] = first;
-  knownWords[place + 1] = second;
-  knownWords[place + 2] = third;
-  knownTexts[slot] = textOf(start, length);
-  return knownTexts[slot];
-}
-
-function wordAt(index: number): number {
-  return bytes[index]! | (bytes[index + 1]! << 8) | (bytes[index + 2]! << 16) | (bytes[index + 3]! << 24);
-}
-
-function isAscii(start: number, length: number): boolean {
-  for (let i = 0; i < length; i++) {
-    if (bytes[start + i]! >= 0x80) {
-      return false;
-    }
-  }
-  return true;
-}
-
-function textOf(start: number, length: number): string {
-  const end = start + length;
-  let text = '';
-  let i = start;
-  for (; i + 4 <= end; i += 4) {
-    text += String.fromCharCode(bytes[i]!, bytes[i + 1]!, bytes[i + 2]!, bytes[i + 3]!);
-  }
-  for (; i < end; i++) {
-    text += String.fromCharCode(bytes[i]!);
+  const text = ascii(start, length);
+  if (text !== undefined) {
+    knownWords[place] = first;
+    knownWords[place + 1] = second;
+    knownWords[place + 2] = third;
+    knownTexts[slot] = text;
   }
   return text;
+}
+
+function wordAt(data: Uint8Array, index: number): number {
+  return data[index]! | (data[index + 1]! << 8) | (data[index + 2]! << 16) | (data[index + 3]! << 24);
+}
+
+/** Decodes a text that is short and ASCII; otherwise returns undefined. */
+function ascii(start: number, length: number): string | undefined {
+  if (length >= CODES.length) {
+    return undefined;
+  }
+  const data = bytes;
+  const codes = CODES[length]!;
+  let all = 0;
+  for (let i = 0; i < length; i++) {
+    const code = data[start + i]!;
+    codes[i] = code;
+    all |= code;
+  }
+  return all < 0x80 ? String.fromCharCode.apply(undefined, codes) : undefined;
 }
 
 function readSimple(head: number): unknown {

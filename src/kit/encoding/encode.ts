@@ -5,6 +5,7 @@ import {
   FLOAT64,
   MAP,
   MAX_LENGTH,
+  MAX_STATE_LENGTH,
   NEGATIVE,
   NULL,
   TAG,
@@ -19,7 +20,7 @@ import {
   UINT,
   UNDEFINED,
 } from './format.ts';
-import { checkBigint, checkDepth, checkElement, kindOf, notPlain, propertiesOf } from './kinds.ts';
+import { checkBigint, checkDepth, elementAt, kindOf, notPlain, propertiesOf } from './kinds.ts';
 import { explained, keyStep, NotPlain, propertyStep, valueStep, within } from './not-plain.ts';
 import { encodeWtf8, isWellFormed } from './wtf8.ts';
 
@@ -39,6 +40,7 @@ const octets = new Uint8Array(word.buffer);
 let bytes = new Uint8Array(INITIAL_LENGTH);
 let view = new DataView(bytes.buffer);
 let position = 0;
+let maxLength = MAX_LENGTH;
 
 /**
  * Encodes plain data. Equal values have equal encodings, on every member and every release of Node.js. The order of
@@ -51,6 +53,16 @@ let position = 0;
  */
 export function encode(value: unknown, name = 'value', from = ''): Uint8Array {
   return encoded(undefined, value, name, from, COPY);
+}
+
+/** Encodes the whole state of a service as `encode` does. It may be longer than other values. */
+export function encodeState(value: unknown): Uint8Array {
+  maxLength = MAX_STATE_LENGTH;
+  try {
+    return encoded(undefined, value, 'value', '', COPY_UNLESS_RELEASED);
+  } finally {
+    maxLength = MAX_LENGTH;
+  }
 }
 
 /** Encodes `[first, value]` as `encode` does. Error messages contain the path in `value`. */
@@ -69,6 +81,9 @@ export interface BytesTarget<Result = void> {
 }
 
 const COPY: BytesTarget<Uint8Array> = { add: (source, start, end) => source.slice(start, end) };
+const COPY_UNLESS_RELEASED: BytesTarget<Uint8Array> = {
+  add: (source, start, end) => (start === 0 && end > KEPT_LENGTH ? source.subarray(0, end) : source.slice(start, end)),
+};
 
 function encoded<Result>(
   first: string | number | undefined,
@@ -207,8 +222,7 @@ function writeArray(array: readonly unknown[], depth: number): void {
   let i = 0;
   try {
     for (; i < length; i++) {
-      checkElement(array, i);
-      write(array[i], depth);
+      write(elementAt(array, i), depth);
     }
   } catch (error) {
     throw within(error, `[${i}]`);
@@ -376,10 +390,10 @@ function reserve(length: number): void {
 }
 
 function grow(length: number): void {
-  if (length > MAX_LENGTH) {
-    throw new NotPlain(`makes the data larger than ${MAX_LENGTH} bytes; keep less, or fewer copies of the same object`);
+  if (length > maxLength) {
+    throw new NotPlain(`makes the data larger than ${maxLength} bytes; keep less, or fewer copies of the same object`);
   }
-  const larger = new Uint8Array(Math.min(MAX_LENGTH, Math.max(length, bytes.length * 2)));
+  const larger = new Uint8Array(Math.min(maxLength, Math.max(length, bytes.length * 2)));
   larger.set(bytes.subarray(0, position));
   bytes = larger;
   view = new DataView(larger.buffer);

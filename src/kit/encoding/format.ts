@@ -41,3 +41,5 @@ export const MAX_DEPTH = 256;
 export const MAX_BIGINT_BYTES = 8192;
 /** The maximum length of encoded data, 1 GiB. */
 export const MAX_LENGTH = 2 ** 30;
+/** The maximum length of the encoded state of a service, 4 GiB: that of a byte array in Node.js 20. */
+export const MAX_STATE_LENGTH = 2 ** 32;

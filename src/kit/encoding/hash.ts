@@ -102,7 +102,7 @@ function hashOfObject(value: object, hash: number): number {
     case 'date':
       return hashOfNumber((value as Date).getTime(), mix(hash, TAG.DATE));
     case 'array':
-      return hashOfArray(value as unknown[], mix(hash, TAG.ARRAY));
+      return hashOfElements(value as unknown[], mix(hash, TAG.ARRAY));
     case 'set':
       return hashOfElements(value as Set<unknown>, mix(hash, TAG.SET));
     case 'map':
@@ -112,15 +112,8 @@ function hashOfObject(value: object, hash: number): number {
   }
 }
 
-function hashOfArray(elements: readonly unknown[], hash: number): number {
-  let result = hash;
-  for (let i = 0; i < elements.length; i++) {
-    result = hashOf(elements[i], result);
-  }
-  return mix(result, TAG.END);
-}
-
-function hashOfElements(elements: ReadonlySet<unknown>, hash: number): number {
+/** Does not index arrays, for the reason that `elementAt` gives. */
+function hashOfElements(elements: Iterable<unknown>, hash: number): number {
   let result = hash;
   for (const element of elements) {
     result = hashOf(element, result);

@@ -98,9 +98,18 @@ export function checkBigint(value: bigint): void {
   }
 }
 
-/** @throws NotPlain if the array has no element at an index below its length */
-export function checkElement(array: readonly unknown[], index: number): void {
-  if (array[index] === undefined && !(index in array)) {
+/**
+ * Returns an element of any array. In code that sees arrays of all kinds, `array[index]` would make V8 convert each array of
+ * numbers to the general layout, which needs three times the memory.
+ *
+ * @throws NotPlain if the array has no element at an index below its length
+ */
+export function elementAt(array: readonly unknown[], index: number): unknown {
+  const element = at.call(array, index);
+  if (element === undefined && !(index in array)) {
     throw new NotPlain('is a hole in an array; use null or undefined, or a Map');
   }
+  return element;
 }
+
+const { at } = Array.prototype;

@@ -19,7 +19,15 @@ export { type CallBatch, OutcomeCode } from './call-batch.ts';
 export { checkPrimitive, emptyCopy, fillCopy } from './copy.ts';
 export { checkEncoded, decode } from './decode.ts';
 export { decodeList } from './decode-list.ts';
-export { type BytesTarget, encode, encodeJoined, encodeList, encodePair, encodePairInto } from './encode.ts';
+export {
+  type BytesTarget,
+  encode,
+  encodeJoined,
+  encodeList,
+  encodePair,
+  encodePairInto,
+  encodeState,
+} from './encode.ts';
 export { hashOf, hashOfBytes } from './hash.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
 export { KIND, kindOf, PROPERTIES } from './kinds.ts';

@@ -83,18 +83,20 @@ export class ServiceCore implements Effects {
   /**
    * @param report receives the errors of handlers
    * @param format the format of the log
+   * @param decodedLength the estimated length of a state that was decoded from a snapshot, and not migrated
    */
   constructor(
     service: AnyService,
     state: unknown,
     report: (error: AeronError) => void,
     format: LogFormat = NEWEST_FORMAT,
+    decodedLength?: number,
   ) {
     this.service = service;
     this.clients = new Clients(service.limits);
     this.topics = new Topics(service.topics);
-    this.state = new TrackedState(state, format);
-    this.stateLength = roughLength(state);
+    this.state = new TrackedState(state, format, decodedLength !== undefined);
+    this.stateLength = decodedLength ?? roughLength(state);
     this.#report = report;
     this.#commands = runsOf('command', service.commands);
     this.#queries = runsOf('query', service.queries);

@@ -1,7 +1,7 @@
 import { messageOf } from '../../agrona/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
-import { decode, encode, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
+import { decode, encode, encodeState, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
 import type { Client } from './clients.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
 import { ServiceCore } from './service-core.ts';
@@ -34,7 +34,7 @@ interface Snapshot {
 }
 
 export function encodeSnapshot(core: ServiceCore): Uint8Array {
-  return encode({
+  return encodeState({
     state: core.state.raw,
     initialFields: fieldsOf(core.service.state()),
     clients: [...core.clients].map((client) => ({ ...client, outcomes: new Map(client.outcomes) })),
@@ -66,7 +66,8 @@ export function decodeSnapshot(
     service.state(),
     snapshot.initialFields,
   );
-  const core = new ServiceCore(service, state, report, header.format as LogFormat);
+  const length = header.serviceVersion === service.version ? snapshot.stateLength : undefined;
+  const core = new ServiceCore(service, state, report, header.format as LogFormat, length);
   for (const client of snapshot.clients) {
     core.clients.add({ ...client, outcomes: new KeptOutcomes(client.outcomes) });
   }
@@ -77,9 +78,6 @@ export function decodeSnapshot(
   core.measuredMs = snapshot.measuredMs;
   core.isGrowthLimited = snapshot.isGrowthLimited === true;
   core.state.hash = snapshot.hash;
-  if (header.serviceVersion === service.version) {
-    core.stateLength = snapshot.stateLength;
-  }
   for (const [name, newest, messages] of snapshot.topics) {
     core.topics.restore(name, new History(newest, messages));
   }
@@ -147,8 +145,9 @@ function migrated({ name, version, migrate }: AnyService, from: number, state: u
 /** Adds fields that are new in the definition since the snapshot was taken. Other missing fields were deleted by a handler. */
 function completed(state: unknown, initial: unknown, known: readonly string[] = []): unknown {
   const added = fieldsOf(initial).filter((field) => !known.includes(field) && !fieldsOf(state).includes(field));
-  const fields = added.map((field) => [field, (initial as Record<string, unknown>)[field]]);
-  return added.length === 0 ? state : { ...(state as object), ...Object.fromEntries(fields) };
+  const fields = Object.fromEntries(added.map((field) => [field, (initial as Record<string, unknown>)[field]]));
+  // The definition may share its initial values with others, so the state gets copies.
+  return added.length === 0 ? state : { ...(state as object), ...(decode(encode(fields, 'state')) as object) };
 }
 
 function fieldsOf(state: unknown): string[] {

@@ -20,16 +20,14 @@ export class TrackedState<S> {
   readonly #transaction: Transaction;
   #isOpen = false;
 
-  /** @throws AeronError NOT_PLAIN_DATA */
-  constructor(state: S, format: LogFormat = NEWEST_FORMAT) {
+  /**
+   * @param isDecoded whether the state comes from `decode`, and nothing else refers to it. It then needs no copy, for which a large one has no memory.
+   * @throws AeronError NOT_PLAIN_DATA
+   */
+  constructor(state: S, format: LogFormat = NEWEST_FORMAT, isDecoded = false) {
     this.format = format;
     this.#transaction = new Transaction(createNode, format);
-    try {
-      this.raw = emptyCopy(state as object) as S;
-      fillCopy(this.raw as object, state as object, 1);
-    } catch (error) {
-      throw explained(error, 'state');
-    }
+    this.raw = isDecoded ? state : (copyOf(state as object) as S);
   }
 
   /** The state for a command, which can read and change it like ordinary objects. */
@@ -104,6 +102,17 @@ export class TrackedState<S> {
       this.#isOpen = true;
     }
     return this.#transaction.show(this.raw) as S;
+  }
+}
+
+/** @throws AeronError NOT_PLAIN_DATA */
+function copyOf(state: object): object {
+  try {
+    const copy = emptyCopy(state);
+    fillCopy(copy, state, 1);
+    return copy;
+  } catch (error) {
+    throw explained(error, 'state');
   }
 }
 

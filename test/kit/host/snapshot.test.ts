@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { decode, encode } from '../../../src/kit/encoding/mod.ts';
+import { checkEncoded, decode, encode, encodeState } from '../../../src/kit/encoding/mod.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { ledger } from '../ledger.ts';
 import { ScriptedService } from './core-script.ts';
@@ -33,6 +33,13 @@ describe('a snapshot of a service', () => {
       restarted.restart();
       assert.deepEqual(restarted.snapshot(), steady.snapshot());
     }
+  });
+
+  it('may be longer than the 1 GiB of any other value', () => {
+    const files = new Array(17).fill(new Uint8Array(64 * 1024 * 1024));
+    const bytes = encodeState(files);
+    checkEncoded(bytes);
+    assert.ok(bytes.length > 2 ** 30);
   });
 
   it('of an older version is migrated step by step', () => {
