@@ -46,7 +46,7 @@ const ALLOWED: Record<string, readonly string[]> = {
   'cluster/protocol': CLUSTER_PROTOCOL,
   'cluster/client': [...BASE, 'client', 'cluster/codecs', 'cluster/protocol'],
   'cluster/service': [...CLUSTER, 'platform/guard'],
-  'cluster/standby': [...CLUSTER, 'cluster/consensus'],
+  'cluster/standby': [...CLUSTER, 'cluster/consensus', 'cluster/purge'],
   'cluster/purge': CLUSTER,
   'cluster/consensus': [...CLUSTER, 'cluster/purge'],
   'cluster/tool': [...CLUSTER, 'cluster/purge'],

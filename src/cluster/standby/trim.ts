@@ -1,46 +1,25 @@
-import { NULL_VALUE, type Procedure } from '../../agrona/internal.ts';
-import type { RecordingDescriptor } from '../../archive/client/mod.ts';
-import { CONSENSUS_MODULE_SERVICE_ID, isValidSnapshot, isValidTerm } from '../files/mod.ts';
+import { NULL_POSITION, type Procedure } from '../../agrona/internal.ts';
+import { EntryType } from '../files/mod.ts';
+import { listRecordings, planPurge, purge } from '../purge/mod.ts';
 import type { StandbyLog } from './standby-log.ts';
 
-const PAGE_LENGTH = 100;
-
 /**
- * Deletes the snapshots before the last `snapshotsKept`, the log before those, and copies that a failure has left
- * unfinished. No snapshot may be in progress meanwhile.
+ * Deletes the snapshots before the last `snapshotsKept`, the log before those, and the recordings that the recording log
+ * does not list: unfinished copies, and a log that was replaced. No snapshot may be in progress meanwhile.
  * @param snapshotsKept 0 for all
  * @throws ArchiveError; PlatformError
  */
-export function* trim({ archive, copy, recordingLog }: StandbyLog, snapshotsKept: number): Procedure {
-  const sets = recordingLog.entries.filter(
-    (entry) => isValidSnapshot(entry) && entry.serviceId === CONSENSUS_MODULE_SERVICE_ID,
+export function* trim({ archive, recordingLog }: StandbyLog, snapshotsKept: number): Procedure {
+  const recordings = yield* listRecordings(archive);
+  const listed = new Set(recordingLog.entries.map(({ recordingId }) => recordingId));
+  const streamIds = new Set(
+    recordings.filter(({ recordingId }) => listed.has(recordingId)).map(({ streamId }) => streamId),
   );
-  const from = snapshotsKept === 0 ? 0 : (sets.at(-snapshotsKept)?.logPosition ?? 0);
-  const kept = recordingLog.entries.filter(
-    (entry) => isValidTerm(entry) || (isValidSnapshot(entry) && entry.logPosition >= from),
-  );
-  if (kept.length < recordingLog.entries.length) {
-    recordingLog.replaceAll(kept);
-  }
-  const recordings: RecordingDescriptor[] = [];
-  for (let count = PAGE_LENGTH; count === PAGE_LENGTH; ) {
-    const next = (recordings.at(-1)?.recordingId ?? NULL_VALUE) + 1;
-    count = yield* archive.listRecordings(next, PAGE_LENGTH, (recording) => recordings.push({ ...recording }));
-  }
-  const used = recordings.filter(({ recordingId }) => kept.some((entry) => entry.recordingId === recordingId));
-  for (const recording of recordings) {
-    const { recordingId, startPosition, stopPosition, streamId, segmentFileLength, termBufferLength } = recording;
-    if (recordingId === copy?.recordingId) {
-      const base = startPosition - (startPosition % termBufferLength);
-      const newStart = from - ((from - base) % segmentFileLength);
-      if (from > startPosition && newStart > startPosition) {
-        yield* archive.purgeSegments(recordingId, newStart);
-      }
-    } else if (
-      !used.includes(recording) &&
-      stopPosition !== NULL_VALUE &&
-      used.some((each) => each.streamId === streamId)
-    ) {
+  const plan = planPurge(recordingLog.entries, recordings, snapshotsKept || Number.POSITIVE_INFINITY);
+  recordingLog.remove(({ logPosition, type }) => type !== EntryType.TERM && logPosition < plan.neededPosition);
+  yield* purge(archive, plan);
+  for (const { recordingId, stopPosition, streamId } of recordings) {
+    if (!listed.has(recordingId) && streamIds.has(streamId) && stopPosition !== NULL_POSITION) {
       yield* archive.purgeRecording(recordingId);
     }
   }

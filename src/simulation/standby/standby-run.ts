@@ -52,7 +52,7 @@ export class StandbyRun {
       newService: (id) => this.#newService(HOSTS[id]!),
       fileSyncLevel: 1,
       variables: { AERON_TIMEOUTS: 'local-network' },
-      consensusModule: { acceptStandbySnapshots: true },
+      consensusModule: { acceptStandbySnapshots: true, purgeLog: true, purgeStorageSpaceThreshold: 0 },
     });
     for (const host of HOSTS) {
       this.world.link(host, 'standby').set({ latencyNs });
@@ -122,7 +122,7 @@ export class StandbyRun {
   #checkLastSnapshot(): void {
     const { members } = this.#cluster;
     this.#awaitStandby();
-    this.#run(5 * SECOND_NS);
+    this.#run(2 * SECOND_NS);
     const before = this.#journal.endPosition;
     const request = this.#scenario.hasService ? 'STANDBY_SNAPSHOT' : 'SNAPSHOT';
     this.#until('the request for a snapshot', () => this.#cluster.leader?.request(request));
@@ -139,7 +139,6 @@ export class StandbyRun {
       this.story.visit('event: members load its snapshot');
       this.#until('a leader', () => this.#cluster.leader);
     }
-    this.#run(2 * SECOND_NS);
   }
 
   #awaitStandby(): void {

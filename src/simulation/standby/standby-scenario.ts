@@ -49,8 +49,8 @@ export function drawStandbyScenario(seed: number): StandbyScenario {
     steps: Array.from({ length: draw.between(3, 6) }, () => ({
       kind: draw.pick(STEP_KINDS),
       afterNs: draw.magnitude(50, 3000) * MILLISECOND_NS,
-      forNs: draw.magnitude(500, 12_000) * MILLISECOND_NS,
-      snapshots: draw.pick([0, 0, 1, 3]),
+      forNs: draw.magnitude(1000, 8000) * MILLISECOND_NS,
+      snapshots: draw.pick([0, 1, 3]),
       operations: draw.magnitude(1, 300),
     })),
   };

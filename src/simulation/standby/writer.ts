@@ -60,8 +60,8 @@ export class Writer {
 
   #write(cluster: AeronCluster): void {
     const draw = this.#draw;
-    const padding = 'x'.repeat(draw.magnitude(1, 7000));
-    const request = draw.pick([`put a ${this.sent} ${padding}`, `later ${draw.between(0, 4000)}`, `tell ${padding}`]);
+    const padding = 'x'.repeat(draw.between(1, 7000));
+    const request = draw.pick([`put a ${this.sent} ${padding}`, `later ${draw.between(0, 2000)}`, `tell ${padding}`]);
     if (cluster.offer(AtomicBuffer.ofString(`writer#${this.sent} ${request}`)) > 0) {
       this.sent++;
     }

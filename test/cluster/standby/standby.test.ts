@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError, SECOND_NS } from '../../../src/agrona/mod.ts';
 import { connectAeron } from '../../../src/cluster/protocol/mod.ts';
+import { readFollowedMembers, writeFollowedMembers } from '../../../src/cluster/standby/followed-members.ts';
 import { CommitBound, createStandbyContext } from '../../../src/cluster/standby/mod.ts';
 import { RegisterService } from '../../../src/simulation/cluster/register-service.ts';
 import { Draw } from '../../../src/simulation/draw.ts';
@@ -18,7 +19,8 @@ const newService = () =>
 function setUp(memberCount: number) {
   const world = new SimulatedWorld({ seed: 1, cycleNs: 200_000, idleNs: 5_000_000 });
   const variables = { AERON_TIMEOUTS: 'local-network' };
-  const cluster = SimulatedCluster.launch(world, { memberCount, newService, variables });
+  const consensusModule = { purgeLog: true, purgeStorageSpaceThreshold: 0 };
+  const cluster = SimulatedCluster.launch(world, { memberCount, newService, variables, consensusModule });
   const writer = new Writer(world, cluster.ingressEndpoints, Draw.seeded(1, 'writer'));
   const standby = new SimulatedStandby(world);
   const members = cluster.members.map(({ id }) => `10.0.0.${id + 1}`);
@@ -61,6 +63,34 @@ describe('a standby', () => {
     assert.equal(error.code, 'STANDBY_REFUSED');
     assert.match(error.message, /member 0 has another entry at position \d+ of the log/);
     assert.equal(standby.position, position);
+  });
+
+  it('begins again with a snapshot when the members have purged its next entry, unless they are others', () => {
+    const { world, cluster, standby, members, until, ending } = setUp(1);
+    const member = cluster.members[0]!;
+    standby.start(members, [newService()]);
+    until(() => standby.position > 10_000);
+    world.partition(['standby'], [member.host.name]);
+    until(() => member.recordedLogPosition! > 140_000 && member.takeSnapshot());
+    until(() => snapshotsOn(member.host).length === 1 && member.takeSnapshot());
+    until(() => !onHost(member.host, ({ files }) => files.exists('/archive/0-0.rec')));
+    world.heal();
+    assert.equal(ending().code, 'STANDBY_BEHIND');
+
+    const followed = onHost(standby.host, ({ files }) => readFollowedMembers(files, '/cluster')!);
+    const follow = (text: string) => onHost(standby.host, ({ files }) => writeFollowedMembers(files, '/cluster', text));
+    follow(followed.replaceAll('10.0.0.1', '10.9.9.9'));
+    standby.start(members, []);
+    assert.match(ending().message, /belongs to the cluster 0,10\.0\.0\.1:.* has followed 0,10\.9\.9\.9:/);
+    assert.deepEqual(snapshotsOn(standby.host), []);
+
+    follow(followed);
+    const service = newService();
+    standby.start(members, [service]);
+    const latest = snapshotsOn(member.host).at(-1)!;
+    until(() => service.logPosition > latest);
+    assert.deepEqual(snapshotsOn(standby.host), [latest]);
+    assert(!onHost(standby.host, ({ files }) => files.exists('/archive/0-0.rec')), 'its old log is deleted');
   });
 
   it('continues with another member when a follower lags behind it', () => {
