@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { connect, serve } from 'aeron-ts/kit';
 import { ROOT } from '../../scripts/run.ts';
 import { isValidSnapshot, RecordingLog } from '../../src/cluster/files/mod.ts';
-import { connect, serve } from '../../src/kit/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { ledger } from '../kit/ledger.ts';
 import { ownPorts } from '../ports.ts';
@@ -34,7 +34,8 @@ describe('the commands of docs/standby.md', () => {
       .replace('d:9000', `localhost:${PORT + 10}`)
       .replace('ledger.js', module)
       .replace(/(?<= )(standby|data|site|ledger\.tar\.gz)(?=\/| |$)/g, (name) => join(directory, name));
-    return place.aeron(words.split(' '), environment);
+    // The bundle starts in a fraction of the time.
+    return place.node('dist/aeron.js', words.split(' '), environment);
   };
   const run = async (command: string): Promise<string> => {
     const child = start(command);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { connect, type StandbyOptions, serve, standby } from '../../src/kit/mod.ts';
+import { connect, type StandbyOptions, serve, standby } from 'aeron-ts/kit';
 import { ownPorts } from '../ports.ts';
 import { Place } from '../robustness/place.ts';
 import { tally } from './tally.ts';

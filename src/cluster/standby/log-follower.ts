@@ -11,7 +11,7 @@ import type { Image } from '../../client/internal.ts';
 import { openClusterEventLog } from '../../events/mod.ts';
 import { awaitStopPosition } from '../consensus/mod.ts';
 import type { Snapshot } from '../files/mod.ts';
-import { ClusterError, ClusterEvent } from '../protocol/mod.ts';
+import { ClusterError, ClusterEvent, discardRecording } from '../protocol/mod.ts';
 import type { Asking } from './ask-member.ts';
 import { compareLogs } from './compare-logs.ts';
 import { findSource, isOfType } from './find-source.ts';
@@ -46,6 +46,8 @@ export class LogFollower {
   readonly #failures = new Map<string, number>();
   /** The ids of the members that were seen without the end of the standby's log. */
   readonly #lacking = new Set<number>();
+  /** The recordings of snapshots that were begun, and are not in the recording log yet. */
+  #unentered: number[] = [];
   #progressNs = 0;
 
   constructor(parts: LogFollowerParts) {
@@ -141,6 +143,7 @@ export class LogFollower {
     }
     const copies = yield* this.#copySnapshots(member, snapshots);
     this.#become('LIVE_LOG_RECORD');
+    this.#unentered = [];
     yield* log.begin(theirs, copies);
     this.#onEntered(copies);
   }
@@ -177,9 +180,11 @@ export class LogFollower {
           const copies = yield* this.#copySnapshots(member, snapshots);
           yield* untilTrue(() => log.position >= positionOf(snapshots));
           this.#become('UPDATE_RECORDING_LOG');
+          this.#unentered = [];
           log.enter(copies);
           this.#onEntered(copies);
         }
+        this.#unentered = [];
         yield* trim(log, context.snapshotsKept);
       }
       this.isSettled = true;
@@ -207,12 +212,17 @@ export class LogFollower {
   /** Returns the copies, in the same order. */
   *#copySnapshots(member: MemberArchive, snapshots: readonly Snapshot[]): Procedure<Snapshot[]> {
     const { archive } = this.#p.log;
+    // On a link that keeps failing, they would fill the disk.
+    for (const recordingId of this.#unentered.splice(0)) {
+      yield* discardRecording(archive, recordingId);
+    }
     const copies: Snapshot[] = [];
     for (const snapshot of snapshots) {
       this.#become('SNAPSHOT_RETRIEVE');
       const length = yield* awaitStopPosition(member.archive, snapshot.recordingId);
       const theirs = yield* describeRecording(member.archive, snapshot.recordingId);
       const copy = yield* RecordedCopy.start(archive, theirs, 0);
+      this.#unentered.push(copy.recordingId);
       try {
         yield* member.replay(theirs, { position: 0, length }, (image) =>
           member.read(image, length, () => copy.take(image)),

@@ -38,7 +38,8 @@ export class ArchiveCopy {
   readonly #platform: Platform;
   readonly #markFile: ArchiveMarkFile;
 
-  constructor(platform: Platform, archiveDir: string) {
+  /** @throws AeronError ACTIVE_MARK_FILE when an archive is running there */
+  constructor(platform: Platform, archiveDir: string, catalogFileSyncLevel = 0) {
     this.#platform = platform;
     this.files = platform.files;
     this.archiveDir = archiveDir;
@@ -54,7 +55,7 @@ export class ArchiveCopy {
     this.catalog = Catalog.open({
       platform,
       archiveDir,
-      catalogFileSyncLevel: 0,
+      catalogFileSyncLevel,
       recordHashes: true,
       errorHandler: rethrowingErrorHandler,
     });

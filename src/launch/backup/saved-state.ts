@@ -1,12 +1,14 @@
 import { AeronError, NULL_POSITION } from '../../agrona/internal.ts';
 import { SegmentFiles, SegmentSumsReader } from '../../archive/server/mod.ts';
 import { type EntryFields, isValidSnapshot, RecordingLog, timestampMs } from '../../cluster/files/mod.ts';
+import { readFollowedMembers } from '../../cluster/standby/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { MemberFiles } from '../replay/member-files.ts';
+import { ArchiveCopy } from './archive-copy.ts';
 import { checkSnapshots } from './check-snapshots.ts';
 import { type ArchiveFiles, type EntryFilter, type LogContent, readLog } from './read-log.ts';
 
-/** The latest state in the directory of a backup, or of a stopped member. All of it was read, and found intact. */
+/** The latest state in the directory of a backup, or of a stopped member or standby. All of it was read, and found intact. */
 export interface SavedState {
   readonly files: MemberFiles;
   /** The snapshots of the services, followed by that of the consensus module; empty when there are none. */
@@ -18,10 +20,10 @@ export interface SavedState {
 /**
  * Reads the latest state in a directory, up to the first entry of the log that is not wanted. Close its `files`.
  * @throws ClusterError INVALID_SNAPSHOT, DAMAGED_LOG; AeronError DAMAGED_RECORDING, INVALID_POSITION when it has nothing that
- *   is wanted; as `MemberFiles`
+ *   is wanted, ACTIVE_MARK_FILE for a standby that is running; as `MemberFiles`
  */
 export function readState(platform: Platform, directory: string, isWanted: EntryFilter = () => true): SavedState {
-  const files = new MemberFiles(platform, directory);
+  const files = openFiles(platform, directory);
   try {
     const valid = files.entries.filter(isValidSnapshot);
     const last = valid.findLast(({ logPosition, timestamp }) => isWanted(logPosition, timestampMs(timestamp)));
@@ -43,6 +45,20 @@ export function readState(platform: Platform, directory: string, isWanted: Entry
     files.close();
     throw error;
   }
+}
+
+/**
+ * The files of a standby are recovered first, as its archive would at the next start. After a power failure, the catalog may
+ * be out of date, and the last frames incomplete.
+ */
+function openFiles(platform: Platform, directory: string): MemberFiles {
+  const files = new MemberFiles(platform, directory);
+  if (readFollowedMembers(platform.files, files.clusterDir) === undefined) {
+    return files;
+  }
+  files.close();
+  new ArchiveCopy(platform, files.archiveDir, 1).close();
+  return new MemberFiles(platform, directory);
 }
 
 /** Writes the recording log of a state into the directory of a consensus module. */

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError, SECOND_NS } from '../../../src/agrona/mod.ts';
+import type { ConsensusModuleOptions } from '../../../src/cluster/mod.ts';
 import { connectAeron } from '../../../src/cluster/protocol/mod.ts';
 import { readFollowedMembers, writeFollowedMembers } from '../../../src/cluster/standby/followed-members.ts';
 import { CommitBound, createStandbyContext } from '../../../src/cluster/standby/mod.ts';
+import { readState } from '../../../src/launch/backup/saved-state.ts';
 import { RegisterService } from '../../../src/simulation/cluster/register-service.ts';
 import { Draw } from '../../../src/simulation/draw.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../../src/simulation/mod.ts';
@@ -16,10 +18,10 @@ const newService = () =>
   new RegisterService({ onStart: ignore, onTerm: ignore, onApplied: ignore, onBroken: assert.fail }, 1);
 
 /** A cluster with a client that writes, and a standby that has not started. */
-function setUp(memberCount: number) {
+function setUp(memberCount: number, options: ConsensusModuleOptions = {}) {
   const world = new SimulatedWorld({ seed: 1, cycleNs: 200_000, idleNs: 5_000_000 });
   const variables = { AERON_TIMEOUTS: 'local-network' };
-  const consensusModule = { purgeLog: true, purgeStorageSpaceThreshold: 0 };
+  const consensusModule = { purgeLog: true, purgeStorageSpaceThreshold: 0, ...options };
   const cluster = SimulatedCluster.launch(world, { memberCount, newService, variables, consensusModule });
   const writer = new Writer(world, cluster.ingressEndpoints, Draw.seeded(1, 'writer'));
   const standby = new SimulatedStandby(world);
@@ -180,6 +182,55 @@ describe('a standby', () => {
     assert.deepEqual([has('0-0.rec'), has('0-131072.rec'), has('1-0.rec')], [false, true, false]);
     assert.equal(snapshotsOn(standby.host).length, 1);
     assert.deepEqual(snapshotsOn(cluster.leader!.host), []);
+  });
+
+  it('can be restored with all that it has reported, after a power failure or a full disk', () => {
+    const { standby, members, until } = setUp(1);
+    const restoredPosition = () =>
+      onHost(standby.host, (platform) => {
+        const { files, log } = readState(platform, '/');
+        const { stopPosition } = files.catalog.recordingSummary(files.logRecordingId);
+        files.close();
+        assert(log.position > stopPosition - 8192, 'only the first fragments of a message are left out');
+        return stopPosition;
+      });
+    for (const operations of [1, 4, 13, Number.POSITIVE_INFINITY]) {
+      const before = standby.position;
+      standby.start(members, []);
+      until(() => standby.position > before + 5000);
+      assert.throws(restoredPosition, { code: 'ACTIVE_MARK_FILE' });
+      Number.isFinite(operations) ? standby.killAfter(operations) : standby.host.disk('/').setCapacity(0);
+      until(() => !standby.isRunning);
+      standby.kill();
+      standby.host.crash();
+      standby.host.disk('/').setCapacity(2 ** 30);
+      standby.asMember.removeMarkFiles();
+      assert(restoredPosition() >= standby.position);
+    }
+    assert.match(standby.errors.findLast(({ code }) => code === 'AGENT_TERMINATION')!.message, /space|disk/);
+  });
+
+  it('answers the challenges of members, for its queries and for its snapshots', () => {
+    let answer = 0;
+    const authenticatorSupplier: ConsensusModuleOptions['authenticatorSupplier'] = () => ({
+      onConnectRequest: ignore,
+      onChallengeResponse: (_id, credentials) => {
+        answer = credentials[0]!;
+      },
+      onConnectedSession: (session) => void session.challenge(Uint8Array.of(41)),
+      onChallengedSession: (session) => (answer === 42 ? session.authenticate(Uint8Array.of(1)) : session.reject()),
+    });
+    const { cluster, writer, standby, members, until } = setUp(1, {
+      acceptStandbySnapshots: true,
+      authenticatorSupplier,
+    });
+    writer.isWriting = false;
+    const onChallenge = ([number]: Uint8Array) => Uint8Array.of(number! + 1);
+    standby.start(members, [newService()], {
+      credentialsSupplier: { encodedCredentials: () => new Uint8Array(), onChallenge },
+    });
+    until(() => standby.position > 0 && cluster.leader!.request('STANDBY_SNAPSHOT'));
+    until(() => snapshotsOn(cluster.leader!.host).length === 1);
   });
 
   it('refuses the directory of a member, and a list of members that is none', () => {
