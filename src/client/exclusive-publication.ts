@@ -7,8 +7,7 @@ import {
   positionVolatile,
 } from '../protocol/internal.ts';
 import type { ReservedValueSupplier } from './fragment-handler.ts';
-import { publish } from './frame-writer.ts';
-import { checkRange } from './message-parts.ts';
+import { checkRange, publish } from './frame-writer.ts';
 import { Publication, type PublicationParameters } from './publication.ts';
 
 const HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;

@@ -1,4 +1,4 @@
-import { type AtomicBuffer, releaseFence } from '../agrona/internal.ts';
+import { AeronError, AtomicBuffer, releaseFence } from '../agrona/internal.ts';
 import { DataHeaderFlyweight, HeaderFlyweight, LogBufferDescriptor } from '../protocol/internal.ts';
 
 const { LOG_DEFAULT_FRAME_HEADER_OFFSET } = LogBufferDescriptor;
@@ -49,4 +49,25 @@ export class FrameWriter {
 export function publish(termBuffer: AtomicBuffer, termOffset: number, frameLength: number): void {
   releaseFence();
   termBuffer.i32[termOffset >>> 2] = frameLength;
+}
+
+/** Checks the range of a message before space in the log is claimed: an error after that would leave a gap. */
+export function checkRange(buffer: AtomicBuffer, offset: number, length: number): void {
+  if (!(offset >= 0 && length >= 0 && offset + length <= buffer.capacity && (length | 0) === length)) {
+    throw outOfRange(buffer, offset, length);
+  }
+}
+
+function outOfRange(buffer: unknown, offset: number, length: number): AeronError {
+  if (!(buffer instanceof AtomicBuffer)) {
+    return new AeronError(
+      'OUT_OF_BOUNDS',
+      `a message must be an AtomicBuffer, not ${Object.prototype.toString.call(buffer)}: offer AtomicBuffer.ofString(text) ` +
+        'or AtomicBuffer.copyOf(bytes), or use send(publication, message), which takes text and bytes',
+    );
+  }
+  return new AeronError(
+    'OUT_OF_BOUNDS',
+    `a message of ${length} bytes from offset ${offset} exceeds its buffer of ${buffer.capacity} bytes`,
+  );
 }

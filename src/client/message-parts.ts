@@ -1,4 +1,5 @@
-import { AeronError, AtomicBuffer } from '../agrona/internal.ts';
+import type { AtomicBuffer } from '../agrona/internal.ts';
+import { checkRange } from './frame-writer.ts';
 
 /** One part of a message for `offerVector`. */
 export interface DirectBufferVector {
@@ -56,25 +57,4 @@ export class MessageParts {
       remaining -= step;
     }
   }
-}
-
-/** Checks the range of a message before space in the log is claimed: an error after that would leave a gap. */
-export function checkRange(buffer: AtomicBuffer, offset: number, length: number): void {
-  if (!(offset >= 0 && length >= 0 && offset + length <= buffer.capacity && (length | 0) === length)) {
-    throw outOfRange(buffer, offset, length);
-  }
-}
-
-function outOfRange(buffer: unknown, offset: number, length: number): AeronError {
-  if (!(buffer instanceof AtomicBuffer)) {
-    return new AeronError(
-      'OUT_OF_BOUNDS',
-      `a message must be an AtomicBuffer, not ${Object.prototype.toString.call(buffer)}: offer AtomicBuffer.ofString(text) ` +
-        'or AtomicBuffer.copyOf(bytes), or use send(publication, message), which takes text and bytes',
-    );
-  }
-  return new AeronError(
-    'OUT_OF_BOUNDS',
-    `a message of ${length} bytes from offset ${offset} exceeds its buffer of ${buffer.capacity} bytes`,
-  );
 }

@@ -12,8 +12,8 @@ import {
 } from '../protocol/internal.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import type { ReservedValueSupplier } from './fragment-handler.ts';
-import { FrameWriter, publish } from './frame-writer.ts';
-import { checkRange, type DirectBufferVector, MessageParts } from './message-parts.ts';
+import { checkRange, FrameWriter, publish } from './frame-writer.ts';
+import { type DirectBufferVector, MessageParts } from './message-parts.ts';
 import type { ResourceClient } from './resource-client.ts';
 
 const HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
@@ -253,11 +253,26 @@ export abstract class Publication {
     lengthTwo: number,
     reservedValueSupplier?: ReservedValueSupplier,
   ): number {
-    const parts = this.parts;
-    parts.reset();
-    parts.add(bufferOne, offsetOne, lengthOne);
-    parts.add(bufferTwo, offsetTwo, lengthTwo);
-    return this.offerParts(reservedValueSupplier);
+    const length = lengthOne + lengthTwo;
+    if (length > this.maxPayloadLength || reservedValueSupplier !== undefined) {
+      this.parts.reset();
+      this.parts.add(bufferOne, offsetOne, lengthOne);
+      this.parts.add(bufferTwo, offsetTwo, lengthTwo);
+      return this.offerParts(reservedValueSupplier);
+    }
+    checkRange(bufferOne, offsetOne, lengthOne);
+    checkRange(bufferTwo, offsetTwo, lengthTwo);
+    const frameLength = length + HEADER_LENGTH;
+    const termOffset = this.claimFrames(alignFrameLength(frameLength), length);
+    if (termOffset < 0) {
+      return termOffset;
+    }
+    const termBuffer = this.claimedTermBuffer;
+    this.frames.begin(termBuffer, termOffset, frameLength, this.claimedTermId);
+    termBuffer.putBytesUnchecked(termOffset + HEADER_LENGTH, bufferOne, offsetOne, lengthOne);
+    termBuffer.putBytesUnchecked(termOffset + HEADER_LENGTH + lengthOne, bufferTwo, offsetTwo, lengthTwo);
+    publish(termBuffer, termOffset, frameLength);
+    return this.claimedEndPosition;
   }
 
   /** Offers a message that consists of any number of parts. Otherwise like `offer`. */

@@ -93,7 +93,9 @@ export class ServiceLogHandler {
       }
       throw error;
     }
-    cluster.promisedCallbacks.check('onSessionMessage', result);
+    if (result !== undefined) {
+      cluster.promisedCallbacks.check('onSessionMessage', result);
+    }
   }
 
   /** Reports this advice only once, unlike the error itself. */
