@@ -52,6 +52,10 @@ export class KeptNodes {
   /** The number of objects that were removed from the state and may still be referenced from here. */
   removed = 0;
 
+  get isEmpty(): boolean {
+    return this.sources.length === 0;
+  }
+
   get isFull(): boolean {
     return this.sources.length >= MAX_KEPT;
   }

@@ -234,7 +234,7 @@ export class Transaction {
         return node.view;
       }
     }
-    const kept = keptNodeOf(stored) as TrackedNode | undefined;
+    const kept = this.kept.isEmpty ? undefined : (keptNodeOf(stored) as TrackedNode | undefined);
     if (kept === undefined) {
       return this.written?.get(stored)?.given ?? (this.index?.get(stored) ?? this.addNode(stored, parent, key)).view;
     }
