@@ -6,6 +6,7 @@
  *     client/     sends messages to the cluster and receives the answers
  *     consensus/  agrees with the other members on the log
  *     service/    feeds the log to a service, and takes its snapshots
+ *     standby/    follows the committed log from outside; `ClusterStandby` of aeron-ts/launch starts it
  *     files/      the files of a member: recording log, mark files, node state
  *     purge/      deletes the snapshots and the log that a member no longer needs
  *     tool/       inspects a member from outside, and controls it
