@@ -338,6 +338,40 @@ describe('a client that follows a topic', () => {
     assert.deepEqual(await stage.sent(20_000), ['unfollow news']);
   });
 
+  it('asks only once for what it has missed, while newer messages keep coming', async () => {
+    const stage = await Stage.opened();
+    stage.caller.follow('news', { after: 1 });
+    assert.deepEqual(await stage.sent(), ['follow news 1']);
+    stage.publish(5, 'e');
+    assert.deepEqual(await stage.sent(), []);
+    stage.publish(2, 'b');
+    stage.publish(6, 'f');
+    assert.deepEqual(await stage.sent(), ['follow news 2']);
+  });
+
+  it('misses no message of the history because a later one is too long for it', async () => {
+    const stage = await Stage.opened();
+    const gaps: string[] = [];
+    const reader = stage.caller.follow('news', { after: 1, onGap: ({ from, to }) => gaps.push(`${from} to ${to}`) });
+    await stage.sent();
+    const messages = ['c', 'x'.repeat(9000), 'e'].map((message) => encode(message));
+    const offer = (buffer: AtomicBuffer, offset: number, length: number) => {
+      if (length > 8192) {
+        throw error('MESSAGE_TOO_LONG');
+      }
+      return stage.to.offer(buffer, offset, length);
+    };
+    for (const firstNumber of [4, 3]) {
+      const page = { topic: 'news', firstNumber, oldest: 3, newest: 5, messages: messages.slice(firstNumber - 3) };
+      stage.egress.sendTopicMessages(page, [{ offer } as ClientSession]);
+    }
+    const iterator = reader[Symbol.asyncIterator]();
+    assert.deepEqual(
+      [(await iterator.next()).value, (await iterator.next()).value, gaps],
+      ['c', 'e', ['2 to 2', '4 to 4']],
+    );
+  });
+
   it('asks for the rest when its program has read half of a full queue, and stops at its signal', async () => {
     const stage = await Stage.opened();
     const controller = new AbortController();

@@ -71,6 +71,13 @@ describe('answers of a service', () => {
     assert.deepEqual(received, ['1: 0a,0b,0c', '4: 0d', '5: 0e']);
   });
 
+  it('are not shortened for any other error of the session', () => {
+    const isSlow = () => {
+      throw new AeronError('CLOSED', 'the session is closed');
+    };
+    assert.throws(() => connected({ isSlow }).answer(resultOf('a')), { code: 'CLOSED' });
+  });
+
   it('have an unknown outcome when a single result is too long for the client', () => {
     const { answer, received } = connected();
     answer(resultOf(text('a', 100)), resultOf(text('b', 2000)), resultOf(text('c', 100)));
@@ -110,6 +117,7 @@ describe('many calls in one message', () => {
       return (waited.ns - 1000 * callNs) / (MILLISECOND_NS / 10);
     };
     assert.equal(pausesOf(MILLISECOND_NS / 200), 0);
+    assert.equal(pausesOf(MILLISECOND_NS / 10), 7);
     assert.equal(pausesOf(MILLISECOND_NS / 2), 31);
   });
 });

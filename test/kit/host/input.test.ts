@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
+import { openClient } from '../../../src/kit/client/messages.ts';
 import { CallsEncoder, FollowEncoder, MessageHeaderEncoder, UnfollowEncoder } from '../../../src/kit/codecs/mod.ts';
 import { encode } from '../../../src/kit/encoding/mod.ts';
 import { decodeMessage } from '../../../src/kit/host/client-messages.ts';
@@ -110,4 +111,15 @@ describe('messages of service clients', () => {
       { numRuns: 2000 },
     );
   });
+});
+
+it('a message of another schema, or whose header claims fewer fields than it needs, or more bytes than it has, is not of a client', () => {
+  const bytes = openClient(7);
+  const kindWith = (blockLength: number) => {
+    const changed = new Uint8Array(64);
+    changed.set(bytes.with(0, blockLength));
+    return decodeMessage(sbeBuffer(changed), 0, bytes.length)?.kind;
+  };
+  assert.equal(decodeMessage(sbeBuffer(bytes.with(4, 0)), 0, bytes.length), undefined);
+  assert.deepEqual([0, bytes[0]!, bytes[0]! + 1].map(kindWith), [undefined, 'openClient', undefined]);
 });

@@ -22,6 +22,8 @@ class Watched {
   /** Why no session can be opened. */
   failure: Error | undefined;
   session = { isClosed: false, state: 'CONNECTED' };
+  /** Whether the cluster has ended the session, which that learns when it is polled. */
+  isSessionEnded = false;
   connectOptions: unknown;
   counter = 0;
   nowMs = 0;
@@ -32,8 +34,9 @@ class Watched {
       tell('connect');
       this.connectOptions = options;
       let polls = 0;
-      const session = Object.assign((this.session = { isClosed: false, state: 'CONNECTED' }), {
-        pollEgress() {},
+      this.isSessionEnded = false;
+      const session: { isClosed: boolean } = Object.assign((this.session = { isClosed: false, state: 'CONNECTED' }), {
+        pollEgress: () => (session.isClosed = this.isSessionEnded),
         sendKeepAlive: () => tell('keep alive'),
         offer: (buffer: AtomicBuffer, _offset: number, length: number) => this.sent.push(digestOf(buffer, length)),
         close: () => tell('close'),
@@ -126,7 +129,7 @@ describe('a member that compares its state with the others', () => {
     assert.deepEqual(member.run(1500), ['connect 0', 'cancel 0', 'connect 1000', 'cancel 1000']);
     member.failure = undefined;
     assert.deepEqual(member.run(1000), ['connect 2000', 'keep alive 2003']);
-    member.session.isClosed = true;
+    member.isSessionEnded = true;
     assert.deepEqual(member.run(1002), ['close 2500', 'connect 3500']);
     member.session.state = 'AWAIT_NEW_LEADER';
     member.run(2000);
