@@ -1,12 +1,20 @@
-import { AeronError, AtomicBuffer, absolutePath, MIB, MILLISECOND_NS, SECOND_NS } from '../agrona/internal.ts';
+import {
+  AeronError,
+  AtomicBuffer,
+  absolutePath,
+  MIB,
+  MILLISECOND_NS,
+  messageOf,
+  SECOND_NS,
+} from '../agrona/internal.ts';
 import { Wait } from '../client/internal.ts';
 import { ClusterMarkFile } from '../cluster/mod.ts';
 import {
   ClusterNode,
   type ClusterNodeOptions,
+  FALLEN_BEHIND,
   moduleUrl,
   ownDirectory,
-  readLagNote,
   ShutdownSignalBarrier,
 } from '../launch/internal.ts';
 import { defaultPlatform, type Platform, PlatformError, type SocketAddress, type UdpSocket } from '../platform/mod.ts';
@@ -149,11 +157,9 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
       checkMemory(aeronDirectoryName, platform);
       return ClusterNode.launch(nodeOptions(service, options, place, running), { timeouts });
     };
-    const clusterDir = options.node?.consensusModule?.clusterDir ?? `${directory}/cluster`;
-    const relaunch = () => (readLagNote(platform.files, clusterDir) === undefined ? undefined : launch());
     const node = await launch();
     const endWatch = watchHandlers(service as AnyService, running, platform, directory);
-    return endedBySignals(node, relaunch, () => {
+    return endedBySignals(node, launch, () => {
       endWatch();
       leaveDirectory();
     });
@@ -325,7 +331,7 @@ function checkMemory(aeronDirectoryName: string, { files }: Platform): void {
  */
 function endedBySignals(
   first: ClusterNode,
-  relaunch: () => Promise<ClusterNode> | undefined,
+  relaunch: () => Promise<ClusterNode>,
   leaveDirectory: () => void,
 ): ServedMember {
   const barrier = new ShutdownSignalBarrier();
@@ -333,8 +339,11 @@ function endedBySignals(
     try {
       await barrier.await(node);
     } catch (error) {
+      if (!messageOf(error).includes(FALLEN_BEHIND)) {
+        throw error;
+      }
       await node.close();
-      return relaunch() ?? Promise.reject(error);
+      return relaunch();
     }
     await node.close();
     return undefined;

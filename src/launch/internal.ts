@@ -3,7 +3,7 @@
 import { setDefaultPlatform } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 
-export { readLagNote } from '../cluster/files/mod.ts';
+export { FALLEN_BEHIND } from '../cluster/protocol/mod.ts';
 export { Archive } from './archive.ts';
 export { ArchivingMediaDriver } from './archiving-media-driver.ts';
 export { copyFromCluster } from './backup/copy-from-cluster.ts';

@@ -18,6 +18,7 @@
  *     snapshot-duration.ts   counters for the duration of snapshots
  *     discard-recording.ts   deletes the recording of a failed snapshot
  *     no-room.ts             the message for clients while the disks are full
+ *     restart-reason.ts      the reason of a member that terminates in order to copy a snapshot
  *     aeron-client.ts        the Aeron client that a component runs in its own duty cycle
  *     versions.ts, errors.ts
  */
@@ -37,6 +38,7 @@ export {
 } from './module-state.ts';
 export { NO_ROOM } from './no-room.ts';
 export { asyncAddRecoveryStateCounter, findRecoveryState, type RecoveryState } from './recovery-state.ts';
+export { FALLEN_BEHIND } from './restart-reason.ts';
 export { ClusterRole, clusterRoleName } from './role.ts';
 export { claimLengthOf, SESSION_HEADER_LENGTH, SESSION_ID_OFFSET, SessionHeader } from './session-header.ts';
 export {

@@ -1,6 +1,6 @@
 import { AgentTerminationError, type ErrorHandler } from '../../../agrona/internal.ts';
 import { type NodeStateFile, type RecordingLog, writeLagNote } from '../../files/mod.ts';
-import { ClusterEvent, ConsensusModuleState, ElectionState } from '../../protocol/mod.ts';
+import { ClusterEvent, ConsensusModuleState, ElectionState, FALLEN_BEHIND } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionExecutor } from '../core/action-queue.ts';
 import type { ActionOf, ConsensusAction } from '../core/actions.ts';
@@ -116,7 +116,7 @@ export class ActionPerformer implements ActionExecutor {
     const { context, failures } = this.#p;
     writeLagNote(context.platform.files, context.clusterDir, message);
     return failures.terminate(
-      `this member has fallen behind the log: its own ends at position ${message.followerLogPosition}, and that of the leader is ` +
+      `${FALLEN_BEHIND}: its own ends at position ${message.followerLogPosition}, and that of the leader is ` +
         `purged up to ${message.logStartPosition}; it copies the latest snapshot at its next start`,
     );
   }
