@@ -14,14 +14,21 @@ function passes(seed: number): SeedOutcome {
 }
 
 describe('simulated clusters', () => {
-  it('lose no answered message (a few seeds), and behave identically in two runs with the same seed', () => {
+  it('lose no answered message, and behave identically in two runs with the same seed', () => {
     const first = passes(6);
     const second = passes(6);
     assert.equal(second.traceHash, first.traceHash);
     assert.deepEqual(second.story, first.story);
     assert(first.deliveredMessages > 50, `${first.deliveredMessages} messages`);
     assert(first.story.some(({ text }) => /answers are linearizable/.test(text)));
-    passes(5);
+  });
+
+  it('lose none when members are restored, and one falls behind the purged log', () => {
+    const story = passes(27)
+      .story.map(({ text }) => text)
+      .join('\n');
+    assert.match(story, /is restored from/);
+    assert.match(story, /has copied the latest snapshot/);
   });
 
   it('can be resumed when they lose their leader while suspended (seed of an earlier fault)', () => {
