@@ -155,7 +155,7 @@ export class Member {
       core,
       liveness,
       disk,
-      purger: new Purger({ ...files, snapshotCount: counters.snapshotCount, disk, background, failures }),
+      purger: new Purger({ ...files, core, snapshotCount: counters.snapshotCount, disk, background, failures }),
       archive,
       clients,
       logSide,

@@ -229,7 +229,12 @@ describe('a member that has fallen behind the purged log', () => {
     await three.snapshots(3);
     await three.settle(10 * SECOND_NS);
     three.world.heal();
-    assert.match(await three.restartWhenBehind(member), /^START from sum=80 /);
+    await three.until(() => !member.isRunning, 'it terminates');
+    const { logStart } = filesOf(leader);
+    await three.snapshots(1);
+    assert.equal(filesOf(leader).logStart, logStart, 'the leader keeps its log for the member');
+    assert.match(await three.restartWhenBehind(member), /^START from sum=100 /);
+    await three.until(() => filesOf(leader).logStart > logStart, 'the leader purges again');
     assert.match(three.errors.join('\n'), new RegExp(`member ${member.id} has to copy the latest snapshot`));
     await three.until(() => member.recordedLogPosition === leader.recordedLogPosition, 'it has the log');
     assert.equal(filesOf(member).others, 2);

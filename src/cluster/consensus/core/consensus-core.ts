@@ -164,6 +164,11 @@ export class ConsensusCore {
     return this.#election === undefined || this.#leadership.hasReferred;
   }
 
+  /** See `Leadership.keepsLog`. */
+  get keepsLog(): boolean {
+    return this.#leadership.keepsLog;
+  }
+
   /** The position at which the cluster terminates; -1 when no termination was requested. */
   get terminationPosition(): number {
     return this.#termination.position;

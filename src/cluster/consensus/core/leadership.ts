@@ -1,4 +1,4 @@
-import { NULL_VALUE } from '../../../agrona/internal.ts';
+import { NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import type { Send } from './actions.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { type CoreState, LONG_AGO_NS } from './core-state.ts';
@@ -10,6 +10,9 @@ export const OTHER_HISTORY =
   'Most members were probably started with empty or wrong directories. Before clients write more, stop all members, and start ' +
   'them with their right directories, or with copies of those that have the data';
 
+/** The longest time for which a leader keeps its log for a member that copies a snapshot. That member may never come back. */
+const KEEP_LOG_NS = 600 * SECOND_NS;
+
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** The duties of a leader: it sends the commit position, which is its heartbeat, and helps followers to catch up. */
@@ -17,8 +20,8 @@ export class Leadership {
   readonly #state: CoreState;
   readonly #commitPosition: Mutable<CommitPosition>;
   readonly #sends: readonly Send[];
-  /** The members that were told to copy a snapshot. */
-  readonly #referred = new Set<ClusterMember>();
+  /** The members that were told to copy a snapshot and have not caught up since, with the time of that. */
+  readonly #referred = new Map<ClusterMember, number>();
   #timeOfLastCommitPositionNs = LONG_AGO_NS;
   #backtrackedPosition = NULL_VALUE;
   /**
@@ -178,7 +181,7 @@ export class Leadership {
           `${canvass.logLeadershipTermId}, and that of the leader is purged up to ${logStartPosition}`,
       );
     }
-    this.#referred.add(follower);
+    this.#referred.set(follower, state.nowNs);
     state.send(follower, {
       type: 'logPurged',
       leadershipTermId,
@@ -193,6 +196,11 @@ export class Leadership {
   /** Whether a member was told to copy a snapshot from this one since the last election was completed. */
   get hasReferred(): boolean {
     return this.#referred.size > 0;
+  }
+
+  /** Whether a member is copying a snapshot, and will need the log after it. Without that log, it would have to copy again. */
+  get keepsLog(): boolean {
+    return [...this.#referred.values()].some((timeNs) => this.#state.nowNs - timeNs < KEEP_LOG_NS);
   }
 
   /**
@@ -230,6 +238,9 @@ export class Leadership {
     const termId = message.isCatchup && follower.isLogReplayed ? newestTermId : message.leadershipTermId;
     follower.updateLogPosition(termId, message.logPosition, this.#state.nowNs);
     follower.hasRoom = message.lacksRoom !== true;
+    if (this.#referred.size > 0 && !message.isCatchup && message.logPosition >= this.#state.commitPosition) {
+      this.#referred.delete(follower);
+    }
     this.#trackCatchup(follower, message.leadershipTermId, message.isCatchup);
   }
 

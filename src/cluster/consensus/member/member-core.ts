@@ -98,6 +98,11 @@ export class MemberCore implements MemberView {
     return this.#core?.isSnapshotDue === true;
   }
 
+  /** See `Leadership.keepsLog`. */
+  get keepsLog(): boolean {
+    return this.#core?.keepsLog === true;
+  }
+
   get offersCopies(): boolean {
     return this.#core?.offersCopies === true;
   }

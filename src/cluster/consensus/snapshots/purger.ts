@@ -15,6 +15,7 @@ const RETRY_NS = 5 * SECOND_NS;
 
 export interface PurgerParts {
   readonly view: MemberView;
+  readonly core: { readonly keepsLog: boolean };
   readonly context: ConsensusModuleContext;
   readonly archive: AeronArchive;
   readonly recordingLog: RecordingLog;
@@ -27,7 +28,8 @@ export interface PurgerParts {
 
 /**
  * Deletes old snapshots and old log: after the start, after each snapshot, and when the disk fills. Each member decides alone,
- * by its own snapshots, and waits for no member that is away: that one copies a snapshot when it is back.
+ * by its own snapshots, and waits for no member that is away: that one copies a snapshot when it is back. Only the
+ * leader waits for a member that is doing so, unless its disk is short of space.
  */
 export class Purger {
   readonly #p: PurgerParts;
@@ -41,9 +43,9 @@ export class Purger {
   }
 
   poll(nowNs: number): void {
-    const { background, context, disk, snapshotCount } = this.#p;
+    const { background, context, core, disk, snapshotCount } = this.#p;
     const isDue = snapshotCount.get() !== this.#snapshotCount || disk.room < this.#room || nowNs >= this.#retryNs;
-    if (context.purgeLog && isDue && background.isEmpty) {
+    if (context.purgeLog && isDue && background.isEmpty && (disk.room <= Room.SHORT || !core.keepsLog)) {
       this.#snapshotCount = snapshotCount.get();
       this.#room = disk.room;
       this.#retryNs = Number.POSITIVE_INFINITY;
