@@ -5,6 +5,7 @@ import {
   Catalog,
   type NewRecording,
   RecordingWriter,
+  resolveMarkFileDir,
 } from '../../archive/server/mod.ts';
 import type { FileSystem, Platform } from '../../platform/mod.ts';
 
@@ -47,6 +48,7 @@ export class ArchiveCopy {
     this.#markFile = ArchiveMarkFile.claim({
       platform,
       archiveDir,
+      markFileDir: resolveMarkFileDir(platform, archiveDir),
       errorBufferLength: ERROR_BUFFER_LENGTH,
       logger: () => {},
     });

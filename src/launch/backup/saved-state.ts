@@ -1,7 +1,6 @@
 import { AeronError, NULL_POSITION } from '../../agrona/internal.ts';
-import { SegmentFiles, SegmentSumsReader } from '../../archive/server/mod.ts';
+import { CATALOG_JOURNAL_NAME, SegmentFiles, SegmentSumsReader } from '../../archive/server/mod.ts';
 import { type EntryFields, isValidSnapshot, RecordingLog, timestampMs } from '../../cluster/files/mod.ts';
-import { readFollowedMembers } from '../../cluster/standby/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { MemberFiles } from '../replay/member-files.ts';
 import { ArchiveCopy } from './archive-copy.ts';
@@ -20,7 +19,7 @@ export interface SavedState {
 /**
  * Reads the latest state in a directory, up to the first entry of the log that is not wanted. Close its `files`.
  * @throws ClusterError INVALID_SNAPSHOT, DAMAGED_LOG; AeronError DAMAGED_RECORDING, INVALID_POSITION when it has nothing that
- *   is wanted, ACTIVE_MARK_FILE for a standby that is running; as `MemberFiles`
+ *   is wanted, ACTIVE_MARK_FILE for a member or standby that is running; as `MemberFiles`
  */
 export function readState(platform: Platform, directory: string, isWanted: EntryFilter = () => true): SavedState {
   const files = openFiles(platform, directory);
@@ -48,12 +47,12 @@ export function readState(platform: Platform, directory: string, isWanted: Entry
 }
 
 /**
- * The files of a standby are recovered first, as its archive would at the next start. After a power failure, the catalog may
+ * The files of an archive that was not closed are recovered first, as at its next start. After a power failure, the catalog may
  * be out of date, and the last frames incomplete.
  */
 function openFiles(platform: Platform, directory: string): MemberFiles {
   const files = new MemberFiles(platform, directory);
-  if (readFollowedMembers(platform.files, files.clusterDir) === undefined) {
+  if (!platform.files.exists(`${files.archiveDir}/${CATALOG_JOURNAL_NAME}`)) {
     return files;
   }
   files.close();

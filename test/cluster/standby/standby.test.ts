@@ -18,11 +18,17 @@ const newService = () =>
   new RegisterService({ onStart: ignore, onTerm: ignore, onApplied: ignore, onBroken: assert.fail }, 1);
 
 /** A cluster with a client that writes, and a standby that has not started. */
-function setUp(memberCount: number, options: ConsensusModuleOptions = {}) {
+function setUp(memberCount: number, options: ConsensusModuleOptions = {}, fileSyncLevel = 0) {
   const world = new SimulatedWorld({ seed: 1, cycleNs: 200_000, idleNs: 5_000_000 });
   const variables = { AERON_TIMEOUTS: 'local-network' };
   const consensusModule = { purgeLog: true, purgeStorageSpaceThreshold: 0, ...options };
-  const cluster = SimulatedCluster.launch(world, { memberCount, newService, variables, consensusModule });
+  const cluster = SimulatedCluster.launch(world, {
+    memberCount,
+    newService,
+    variables,
+    consensusModule,
+    fileSyncLevel,
+  });
   const writer = new Writer(world, cluster.ingressEndpoints, Draw.seeded(1, 'writer'));
   const standby = new SimulatedStandby(world);
   const members = cluster.members.map(({ id }) => `10.0.0.${id + 1}`);
@@ -241,5 +247,28 @@ describe('a standby', () => {
     standby.asMember.start([newService()]);
     standby.asMember.kill();
     assert.throws(() => standby.start(members, []), /has the data of a member/);
+  });
+});
+
+describe('the last member of a cluster', () => {
+  it('can be restored with all that it has recorded, after power failures', () => {
+    const { cluster, until, restart } = setUp(1, {}, 1);
+    const member = cluster.members[0]!;
+    for (const length of [5000, 100, 20_000]) {
+      until(() => member.isLeader && member.recordedLogPosition !== undefined);
+      const before = member.recordedLogPosition!;
+      until(() => member.recordedLogPosition! > before + length);
+      const recorded = member.recordedLogPosition!;
+      member.crash();
+      member.removeMarkFiles();
+      const restored = onHost(member.host, (platform) => {
+        const { files } = readState(platform, '/');
+        const { stopPosition } = files.catalog.recordingSummary(files.logRecordingId);
+        files.close();
+        return stopPosition;
+      });
+      assert(restored >= recorded, `${restored} instead of ${recorded}`);
+      restart(0);
+    }
   });
 });
