@@ -24,7 +24,7 @@ const ADDRESSES = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 
 /** Writes to the log at the beginning of each term, more than fits between the consensus module and the service. */
 class TalkativeService extends TextService {
-  static readonly #MESSAGES = 100;
+  static readonly #MESSAGES = 300;
   #cluster!: Cluster;
 
   override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
@@ -236,7 +236,7 @@ it('A service that is slower than its member in a replay continues with it when 
   const slow = new SlowMembers();
   const { world, first, others } = slow;
   const [dead, voter] = others as [SlowMember, SlowMember];
-  slow.until(() => dead.commitPosition > 100_000, 'there is something to replay');
+  slow.until(() => dead.commitPosition > 300_000, 'there is something to replay');
   dead.kill();
   world.run(MARK_FILE_TIMEOUT_NS);
   const member = new SlowMember(dead.host, dead.id);
@@ -244,7 +244,7 @@ it('A service that is slower than its member in a replay continues with it when 
   member.service.pause();
   world.run(SECOND_NS / 5);
   const replayed = member.commitPosition;
-  assert(replayed < 100_000, 'the replay waits for the service');
+  assert(replayed < 300_000, 'the replay waits for the service');
   first.kill();
   slow.until(() => member.is(ClusterRole.FOLLOWER, ElectionState.CANVASS), 'it looks for another leader');
   member.service.resume();
