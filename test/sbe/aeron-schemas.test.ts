@@ -38,7 +38,7 @@ interface Fixture {
 }
 
 /** Messages that upstream does not have and ignores. */
-const OURS: readonly string[] = ['SnapshotChecksums', 'MemberClock'];
+const OURS: readonly string[] = ['SnapshotChecksums', 'MemberClock', 'LogPurged'];
 
 const present = (of: { sinceVersion: number }, version: number) => of.sinceVersion <= version;
 
