@@ -60,7 +60,7 @@ function serviceThreadOf(
       }
       return hasReturned;
     },
-    openCopy: () => new ServiceCopy({ service, archiveDir, clusterDir }),
+    openCopy: (isBackground) => new ServiceCopy({ service, archiveDir, clusterDir }, isBackground),
     get hasRoomForCopy() {
       return heap.hasRoomForCopy;
     },

@@ -276,7 +276,7 @@ export class KitService implements ClusteredService {
     this.#checkAgreement();
     const { logPosition } = this.#cluster;
     this.#canCopy = false;
-    return copiedState(thread.openCopy(), logPosition, (state) => {
+    return copiedState(thread.openCopy(true), logPosition, (state) => {
       this.#canCopy = true;
       this.#noteSnapshot(logPosition, state);
     });

@@ -56,8 +56,8 @@ export type CopyMessage =
 export interface ServiceThread {
   /** Runs a task. Returns false if it was interrupted after `limitMs`. */
   runWithin(limitMs: number, task: () => void): boolean;
-  /** Creates a copy of the service in another thread. */
-  openCopy(): Copy;
+  /** Creates a copy of the service in another thread, with a lower priority if no caller waits for it. */
+  openCopy(isBackground?: boolean): Copy;
   /** Whether the machine has the memory for a copy. */
   readonly hasRoomForCopy: boolean;
   readonly heap: Heap;

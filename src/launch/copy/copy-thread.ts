@@ -1,6 +1,6 @@
 import { Console } from 'node:console';
 import { receiveMessageOnPort, Worker, workerData } from 'node:worker_threads';
-import { nativePlatform, threadFile } from '../../platform/native/internal.ts';
+import { lowerThreadPriority, nativePlatform, threadFile } from '../../platform/native/internal.ts';
 import { loadService } from '../service-module.ts';
 import { type CrossingError, describeError } from '../thread/crossing.ts';
 import { DirectOutput } from '../thread/direct-output.ts';
@@ -24,6 +24,9 @@ const say = (message: FromCopy<CrossingError>, moved: readonly ArrayBuffer[] = [
 if (toCopy.isWatched) {
   await answerQuestions();
 } else {
+  if (toCopy.isBackground) {
+    lowerThreadPriority(); // The thread of the copy inherits it.
+  }
   watchCopy();
 }
 

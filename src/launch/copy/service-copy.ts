@@ -12,6 +12,7 @@ export interface ToCopy {
   readonly control: SharedArrayBuffer;
   /** False for the thread that starts the copy and waits for its end. */
   readonly isWatched: boolean;
+  readonly isBackground: boolean;
 }
 
 export interface Question {
@@ -65,7 +66,8 @@ export class ServiceCopy {
   readonly #positions: Float64Array;
   #received = 0;
 
-  constructor(member: CopiedMember) {
+  /** @param isBackground whether no caller waits for the copy, so that other threads get the processor first */
+  constructor(member: CopiedMember, isBackground = false) {
     const { port1, port2 } = new MessageChannel();
     const control = new SharedArrayBuffer(CONTROL_LENGTH);
     const workerData: ToCopy = {
@@ -73,6 +75,7 @@ export class ServiceCopy {
       port: port2,
       control,
       isWatched: false,
+      isBackground,
     };
     this.#port = port1;
     this.#words = new Int32Array(control);
