@@ -30,7 +30,9 @@ class Tools {
 
   async ours(words: readonly string[], properties: Options = {}): Promise<Result> {
     const definitions = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
-    return resultOf(this.#stage.aeron(['cluster-tool', ...definitions, ...words]));
+    const { exitCode, output } = await resultOf(this.#stage.aeron(['cluster-tool', ...definitions, ...words]));
+    // The usage ends with the commands that upstream does not have.
+    return { exitCode, output: output.replace(/ +standby-snapshot: .*\n +purge: .*\n/, '') };
   }
 
   async theirs(words: readonly string[], properties: Options = {}): Promise<Result> {

@@ -80,11 +80,6 @@ const COMMANDS: readonly Command[] = [
     run: (context) => applyClusterToggle(context, 'SNAPSHOT'),
   },
   {
-    name: 'standby-snapshot',
-    description: 'requests a snapshot from the standbys, while the members continue.',
-    run: (context) => applyClusterToggle(context, 'STANDBY_SNAPSHOT'),
-  },
-  {
     name: 'invalidate-latest-snapshot',
     description: 'marks the latest snapshot as a invalid so the previous is loaded.',
     run: invalidateLatestSnapshot,
@@ -96,6 +91,11 @@ const COMMANDS: readonly Command[] = [
   },
   { name: 'backup-query', description: '[delay] get, or set, time of next backup query.', run: backupQuery },
   { name: 'errors', description: 'prints Aeron and cluster component error logs.', run: errors },
+  {
+    name: 'standby-snapshot',
+    description: 'requests a snapshot from the standbys, while the members continue.',
+    run: (context) => applyClusterToggle(context, 'STANDBY_SNAPSHOT'),
+  },
   { name: 'purge', description: '[--dry-run] deletes what came before the two latest snapshots.', run: purgeCommand },
 ];
 const COMMAND_NAMES = COMMANDS.map(({ name }) => name);
