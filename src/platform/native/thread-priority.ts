@@ -3,7 +3,7 @@ import { libc } from './libc.ts';
 import { system } from './system.ts';
 import { hasFilter } from './time-slice.ts';
 
-/** With this much more niceness, a thread gets a quarter of a core that another one wants. */
+/** The niceness that is added. It leaves the thread a quarter of a core that another one wants. */
 const NICENESS = 5;
 
 /**
