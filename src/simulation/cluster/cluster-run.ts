@@ -22,6 +22,8 @@ const RECOVERY_NS = 90 * SECOND_NS;
 const AFTER_WORK_NS = 5 * SECOND_NS;
 /** The number of answers that each client must get before the cluster counts as recovered. */
 const PROGRESS_ANSWERS = 3;
+/** The time after which the last snapshot is requested again: a member that was catching up has passed it without taking one. */
+const SNAPSHOT_AGAIN_NS = 30 * SECOND_NS;
 const PURGING = { purgeLog: true, purgeUnlistedRecordings: true };
 const PURGE_OPTIONS = {
   never: {},
@@ -196,9 +198,14 @@ export class ClusterRun implements ClusterStage {
   /** Makes all members take a snapshot at the same position, which is compared later. */
   #awaitLastSnapshot(): void {
     const endPosition = this.#endPosition;
+    let againNs = this.world.now + SNAPSHOT_AGAIN_NS;
     const isTaken = () => {
       const leader = this.#leader;
-      if (leader !== undefined && leader.snapshotPosition < endPosition) {
+      const isOverdue = this.world.now >= againNs;
+      if (isOverdue) {
+        againNs += SNAPSHOT_AGAIN_NS;
+      }
+      if (leader !== undefined && (isOverdue || leader.snapshotPosition < endPosition)) {
         // Refused while another snapshot is being taken.
         leader.request('SNAPSHOT');
       }
