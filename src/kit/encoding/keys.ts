@@ -12,8 +12,8 @@ export function setProperty(object: object, key: string, value: unknown): void {
 const hasOwn = Object.prototype.hasOwnProperty;
 
 /**
- * Like `Object.hasOwn`. In a `for...in` loop over the same object it takes no time, and the loop is twice as fast as one
- * over `Object.keys`.
+ * Like `Object.hasOwn`. V8 removes the call from a `for...in` loop over the same object, and such a loop creates no array,
+ * as one over `Object.keys` does.
  */
 export function isOwn(object: object, key: string): boolean {
   return hasOwn.call(object, key);
