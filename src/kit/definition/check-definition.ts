@@ -9,7 +9,7 @@ const NAMES_OF_CLIENT = new Set(['follow', 'on', 'close', 'closed', 'then', 'toJ
 
 /** @throws AeronError INVALID_DEFINITION */
 export function checkDefinition(service: AnyService): void {
-  const { name, version, state, commands, queries, timers, topics, migrate, limits } = service;
+  const { name, version, state, commands, queries, timers, topics, migrate, limits, hidden } = service;
   check(typeof name === 'string' && name !== '', `name is ${show(name)}; give the service a name`);
   const who = `service '${name}'`;
   check(isCount(version), `version of ${who} is ${show(version)}; use 1, 2, 3, ...`);
@@ -38,6 +38,10 @@ export function checkDefinition(service: AnyService): void {
   for (const [key, limit] of Object.entries(limits)) {
     check(isCount(limit), `limits.${key} of ${who} is ${show(limit)}; use a number from 1`);
   }
+  check(
+    Array.isArray(hidden) && hidden.every((field) => typeof field === 'string'),
+    `hidden of ${who} is ${show(hidden)}; list the names of fields, such as ['password']`,
+  );
 }
 
 function checkHandler(what: string, handler: unknown): void {

@@ -25,6 +25,7 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
   topics: true,
   migrate: true,
   limits: true,
+  hidden: true,
 };
 
 /**
@@ -84,6 +85,7 @@ export function defineService<
     timers: {},
     topics: {},
     migrate: {},
+    hidden: [],
     ...definition,
     limits: { ...DEFAULT_LIMITS, ...definition.limits },
   };

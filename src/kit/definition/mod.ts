@@ -17,6 +17,7 @@ export type {
   ValidationIssue,
   Validator,
 } from './handler.ts';
+export { isHidden } from './hidden.ts';
 export { Rejection } from './rejection.ts';
 export type { AnyService, Service, ServiceLimits } from './service.ts';
 export type {

@@ -28,6 +28,11 @@ export interface Definition<State, Commands, Queries, Timers, Topics, Version ex
    */
   readonly migrate?: Steps<NoInfer<State>, Version>;
   readonly limits?: Partial<ServiceLimits>;
+  /**
+   * The names of fields whose values the console and the tools for history do not show, at any depth of the state, of inputs
+   * and of answers: ['password', 'cardNumber']. The log and the snapshots still contain them.
+   */
+  readonly hidden?: readonly string[];
 }
 
 /** The migration steps up to a version. The last step returns the current type of the state. */
@@ -81,6 +86,7 @@ export interface Service<State = unknown, Commands = unknown, Queries = unknown,
   readonly topics: Topics;
   readonly migrate: { readonly [version: number]: (state: never) => unknown };
   readonly limits: ServiceLimits;
+  readonly hidden: readonly string[];
 }
 
 /** Any service, whatever the types of its state and handlers. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError } from '../../../src/agrona/mod.ts';
-import { durationMs } from '../../../src/kit/definition/mod.ts';
+import { durationMs, isHidden } from '../../../src/kit/definition/mod.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { ledger } from '../ledger.ts';
 
@@ -54,6 +54,16 @@ describe('defineService', () => {
     refuses({ limits: { maxClients: 0 } }, /limits\.maxClients of service 'counter' is 0/);
     refuses({ topics: { a: { history: -1 } } }, /history of topic 'a'/);
     refuses({ name: '' }, /name is ''/);
+  });
+
+  it('hides the fields that it lists, and no others', () => {
+    const service = defineService({ ...counter, hidden: ['password'] });
+    assert.deepEqual(
+      ['password', 'Password', 'pass', 0].map((key) => isHidden(service, key)),
+      [true, false, false, false],
+    );
+    assert.equal(isHidden(defineService(counter), 'password'), false);
+    refuses({ hidden: 'password' }, /^hidden of service 'counter' is 'password'; list the names of fields/);
   });
 });
 
