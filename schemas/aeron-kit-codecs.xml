@@ -62,7 +62,7 @@
     <field name="firstSequence" id="2" type="sequence_t" description="Sequence of the first call"/>
     <field name="acknowledged" id="3" type="sequence_t"
            description="The client has the results of all calls up to this one; 0 for none"/>
-    <data name="payload" id="4" type="varDataEncoding" description="[[name, input], ...]; none, to say that the client is alive"/>
+    <data name="payload" id="4" type="varDataEncoding" description="[[name, input], ...]; none, to say that the client is alive. Since log format 3, [name, idempotency key] may replace a name"/>
   </sbe:message>
 
   <sbe:message name="Results" id="4" description="Answers to the calls of one message, in their order">

@@ -1,7 +1,7 @@
 import { AtomicBuffer, NULL_POSITION } from '../agrona/internal.ts';
 import type { FragmentHandler, Image } from '../client/internal.ts';
 import { MessageHeaderDecoder, SnapshotBeginDecoder } from '../kit/codecs/mod.ts';
-import { decode, difference, show } from '../kit/encoding/mod.ts';
+import { decode, difference, isKeyedName, show } from '../kit/encoding/mod.ts';
 import { decodeMessage, snapshotOf } from '../kit/host/mod.ts';
 import { readRecording, type SavedState } from '../launch/internal.ts';
 
@@ -9,8 +9,8 @@ import { readRecording, type SavedState } from '../launch/internal.ts';
 export function callsIn(message: Uint8Array): string | undefined {
   const decoded = decodeMessage(AtomicBuffer.copyOf(message), 0, message.length);
   return decoded?.kind === 'calls'
-    ? (decoded.calls as [name: string, input: unknown][])
-        .map(([name, input]) => `${name}(${input === undefined ? '' : show(input)})`)
+    ? (decoded.calls as [name: unknown, input: unknown][])
+        .map(([name, input]) => `${isKeyedName(name) ? name[0] : name}(${input === undefined ? '' : show(input)})`)
         .join(', ')
     : undefined;
 }

@@ -298,6 +298,10 @@ export const ERROR_CODES = {
     'A handler of a service has thrown an error. The call, or the timer, has changed nothing.',
     'The cause has the error. Throw a `Rejection` for errors that clients can cause.',
   ],
+  IDEMPOTENCY_KEY_REUSED: [
+    'A call has the idempotency key of an earlier one, but another command or input. It was not applied.',
+    'Use a new key for each new call, and repeat a call exactly as it was.',
+  ],
   ILLEGAL_STATE: [
     'A component was called in a state in which this is not possible: before it was ready, or for a second time.',
     'The message says what is expected. If your program did not make the call, please report it.',
@@ -347,6 +351,10 @@ export const ERROR_CODES = {
   INVALID_FRAME: [
     'An invalid datagram was dropped.',
     'Check the sender that the message names: it may not use the protocol of Aeron.',
+  ],
+  INVALID_IDEMPOTENCY_KEY: [
+    'An idempotency key is empty, is not text, or has more than 255 characters.',
+    'Use a UUID.',
   ],
   INVALID_LOG_BUFFER: [
     'The file of a stream does not have the layout of a log buffer.',
@@ -401,6 +409,10 @@ export const ERROR_CODES = {
   INVARIANT_BROKEN: [
     'A simulation has found a violated invariant.',
     'Run it again with the same seed to see the events before it.',
+  ],
+  KEYS_UNAVAILABLE: [
+    'A call has an idempotency key, and the log of the cluster still has a format without keys. The call was not applied.',
+    'Update aeron-ts on all members. The log gets the new format an hour after they have applied the next command without a key.',
   ],
   LEADER_CHANGED: [
     'Another leader was elected before the cluster has answered an administrative request.',
@@ -696,6 +708,10 @@ export const ERROR_CODES = {
   TOO_MANY_DESTINATIONS: [
     'A channel has reached its maximum number of destinations, and refuses another one.',
     'Remove some, or raise the limit that the message names.',
+  ],
+  TOO_MANY_KEYS: [
+    'The idempotency keys that the service remembers fill `limits.maxKeysLength`, so a call with a new key was not applied.',
+    'Call again when older keys have expired. Raise that limit, or shorten `limits.keyTimeoutMs`.',
   ],
   TOO_MANY_RECEIVERS: [
     'More receivers join a stream than its flow control can track.',

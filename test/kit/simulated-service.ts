@@ -17,6 +17,8 @@ interface SimulatedServiceOptions {
   readonly seed: number;
   readonly memberCount?: number;
   readonly consensusModule?: ConsensusModuleOptions;
+  /** Runs the service on each member. */
+  readonly Host?: typeof KitService;
 }
 
 /** A service on a simulated cluster, and clients on hosts of their own. */
@@ -29,13 +31,16 @@ export class SimulatedService {
   differences: string[] = [];
 
   /** @param service the same for all members, or a function that says what each of them runs */
-  constructor(service: unknown, { seed, memberCount = 3, consensusModule = {} }: SimulatedServiceOptions) {
+  constructor(
+    service: unknown,
+    { seed, memberCount = 3, consensusModule = {}, Host = KitService }: SimulatedServiceOptions,
+  ) {
     const serviceOf = typeof service === 'function' ? service : () => service;
     const endpoints = Array.from({ length: memberCount }, (_, id) => `10.0.0.${id + 1}:${INGRESS_PORT}`);
     this.world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss: 0.01 } });
     this.cluster = SimulatedCluster.launch(this.world, {
       memberCount,
-      newService: (id) => new KitService(serviceOf(id) as AnyService, endpoints),
+      newService: (id) => new Host(serviceOf(id) as AnyService, endpoints),
       onError: (id, _component, error) => {
         if (AeronError.is(error) && error.code === 'MEMBERS_DIFFER') {
           this.differences.push(`${id}: ${error}`);

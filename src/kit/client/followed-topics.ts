@@ -8,6 +8,8 @@ export interface Follower {
   push(number: number, message: unknown): boolean;
   hasRoom(): boolean;
   miss(gap: TopicGap): void;
+  /** Called when a follower that wants only new messages has got its `number`. */
+  start?(after: number): void;
 }
 
 /** The content of a `Follow` message. `number` is the last message that the client has, or -1 to receive only new ones. */
@@ -127,8 +129,11 @@ export class FollowedTopics {
     topic.next = newest + 1;
     topic.isQuiet = false;
     for (const follower of topic.followers) {
-      // This follower wants only new messages, so it starts after the newest one before these.
-      follower.number ??= newest - messages.length;
+      if (follower.number === undefined) {
+        // This follower wants only new messages, so it starts after the newest one before these.
+        follower.number = newest - messages.length;
+        follower.start?.(follower.number);
+      }
       if (oldest > follower.number + 1) {
         const gap = { topic: name, from: follower.number + 1, to: oldest - 1 };
         follower.number = oldest - 1;

@@ -2,7 +2,7 @@ import { type AeronError, SECOND_NS } from '../../agrona/internal.ts';
 import { type ClusterClient, SessionState } from '../../cluster/client/mod.ts';
 import type { Platform, ScheduledCall } from '../../platform/mod.ts';
 import { CallError, type CallOptions, type ClientEvents, type FollowOptions } from '../definition/mod.ts';
-import { encodePair } from '../encoding/mod.ts';
+import { encode, encodePair, isIdempotencyKey, MAX_KEY_LENGTH } from '../encoding/mod.ts';
 import { type Call, Calls, type Outcome } from './calls.ts';
 import { FollowedTopics, type TopicMessages } from './followed-topics.ts';
 import * as Messages from './messages.ts';
@@ -115,7 +115,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       if (signal?.aborted) {
         throw cancelled(false, signal);
       }
-      const call = { bytes: this.#encoded(name, input), isQuery: this.#queries.includes(name), resolve, reject };
+      const isQuery = this.#queries.includes(name);
+      const key = isQuery ? undefined : options?.idempotencyKey;
+      const bytes = this.#encoded(name, input, key);
+      const call = { bytes, isQuery, resolve, reject: key === undefined ? reject : explainingKeys(reject) };
       this.#calls.add(signal === undefined ? call : this.#cancellable(call, signal));
       this.#pumpSoon();
     });
@@ -215,8 +218,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     return this.#platform.clock.nanoTime();
   }
 
-  #encoded(name: string, input: unknown): Uint8Array {
-    const bytes = encodedCall(name, input);
+  #encoded(name: string, input: unknown, key: string | undefined): Uint8Array {
+    const bytes = encodedCall(name, input, key);
     const maxMessageLength = this.#maxMessageLength;
     if (bytes.length + Messages.OVERHEAD > maxMessageLength) {
       throw new CallError(
@@ -356,13 +359,35 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   }
 }
 
-function encodedCall(name: string, input: unknown): Uint8Array {
+function encodedCall(name: string, input: unknown, key: string | undefined): Uint8Array {
+  if (key !== undefined && !isIdempotencyKey(key)) {
+    const given = typeof key === 'string' ? `has ${(key as string).length} characters` : 'is not text';
+    throw new CallError(
+      'INVALID_IDEMPOTENCY_KEY',
+      `'${name}' was not called: its idempotency key ${given}; use text of 1 to ${MAX_KEY_LENGTH} characters, such as a UUID`,
+      { outcome: 'not applied' },
+    );
+  }
   try {
-    return encodePair(name, input, 'input');
+    return key === undefined ? encodePair(name, input, 'input') : encode([[name, key], input], 'input', '[1]');
   } catch (cause) {
     const { code = 'NOT_PLAIN_DATA', message } = cause as AeronError;
     throw new CallError(code, `'${name}' was not called: ${message}`, { outcome: 'not applied', cause });
   }
+}
+
+/** Explains the failure with which a log before format 3 answers a call with a key. */
+function explainingKeys(reject: (error: unknown) => void): (error: unknown) => void {
+  return (error) =>
+    reject(
+      error instanceof CallError && error.code === 'MALFORMED_MESSAGE'
+        ? new CallError(
+            'KEYS_UNAVAILABLE',
+            'the cluster does not take idempotency keys yet; it does an hour after aeron-ts was updated on its last member',
+            { outcome: 'not applied', cause: error },
+          )
+        : error,
+    );
 }
 
 function closedError(wasSent: boolean, cause?: unknown): CallError {

@@ -9,7 +9,10 @@ export interface Followed {
   end(follower: Follower): void;
 }
 
-type Item = { readonly number: number; readonly message: unknown } | { readonly gap: TopicGap };
+type Item =
+  | { readonly number: number; readonly message: unknown }
+  | { readonly gap: TopicGap }
+  | { readonly after: number };
 
 /** Reads the messages of a topic, each once and in order, even if the leader or the session changes. */
 export class TopicReader implements Following<unknown>, Follower {
@@ -63,6 +66,12 @@ export class TopicReader implements Following<unknown>, Follower {
     this.#add({ gap });
   }
 
+  start(after: number): void {
+    if (this.#options.onStart !== undefined) {
+      this.#add({ after });
+    }
+  }
+
   /** Ends the iteration after the messages already received; with an error if there is a `reason`. */
   finish(reason: unknown): void {
     this.#end ??= { reason };
@@ -70,7 +79,7 @@ export class TopicReader implements Following<unknown>, Follower {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<unknown, void, void> {
-    const { signal, onGap } = this.#options;
+    const { signal, onGap, onStart } = this.#options;
     const abort = () => this.#wake();
     signal?.addEventListener('abort', abort);
     try {
@@ -91,6 +100,10 @@ export class TopicReader implements Following<unknown>, Follower {
         }
         if (this.#items.length === this.#lowMark) {
           this.#followed.wantMore();
+        }
+        if ('after' in item) {
+          onStart?.(item.after);
+          continue;
         }
         if ('gap' in item) {
           // A new follower that asks for the whole history does not miss messages that were dropped before it came.

@@ -48,7 +48,7 @@ export class CallsEncoder {
     return this;
   }
 
-  /** [[name, input], ...]; none, to say that the client is alive */
+  /** [[name, input], ...]; none, to say that the client is alive. Since log format 3, [name, idempotency key] may replace a name */
   putPayload(source: Uint8Array, sourceOffset = 0, length = source.length - sourceOffset): CallsEncoder {
     checkCount('length of payload', length, 1073741824);
     const start = this.limit;

@@ -8,6 +8,8 @@ const DEFAULT_LIMITS: ServiceLimits = {
   maxClients: 10_000,
   clientTimeoutMs: 86_400_000,
   maxInFlight: 4096,
+  keyTimeoutMs: 3_600_000,
+  maxKeysLength: 256 * 1024 ** 2,
   maxResultLength: 120 * 1024,
   maxTimers: 1_000_000,
   maxTopics: 1000,

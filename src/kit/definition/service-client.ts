@@ -49,6 +49,12 @@ type CallOf<Input, Result> = undefined extends Input
 export interface CallOptions {
   /** Cancels the call, which then rejects with a CallError. Its `outcome` says whether the call may still be applied. */
   readonly signal?: AbortSignal;
+  /**
+   * Makes a command safe to repeat, even from another process: for `limits.keyTimeoutMs`, the service answers calls with this
+   * key with the result or rejection of the first one. It has 1 to 255 characters; use a new UUID for each new call. Queries
+   * ignore it.
+   */
+  readonly idempotencyKey?: string;
 }
 
 /** Members that every client has, besides the methods of its service. Commands and queries cannot use these names. */
@@ -88,6 +94,11 @@ export interface FollowOptions {
    * Called when messages have been missed and are no longer available. Without it, the iteration fails with the error TOPIC_GAP.
    */
   readonly onGap?: (gap: TopicGap) => void;
+  /**
+   * Called before the first message of a subscription without `after`, as soon as the service has said where it starts. Pass
+   * the number to `follow` as `after` to resume there.
+   */
+  readonly onStart?: (after: number) => void;
   /** Aborts the iteration, which then throws the reason of the signal. */
   readonly signal?: AbortSignal;
 }

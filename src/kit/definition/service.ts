@@ -61,6 +61,13 @@ export interface ServiceLimits {
   readonly clientTimeoutMs: number;
   /** The maximum number of results kept for one client until it acknowledges them. 4096 by default. */
   readonly maxInFlight: number;
+  /** How long the outcome of a call with an idempotency key is remembered, in milliseconds of cluster time. One hour by default. */
+  readonly keyTimeoutMs: number;
+  /**
+   * The memory for idempotency keys, in bytes: each counts with its length, that of its outcome, and 400 more. When it is
+   * full, calls with new keys fail. 256 MiB by default.
+   */
+  readonly maxKeysLength: number;
   /**
    * The maximum length of one encoded result, in bytes. The default of 120 KiB fits the default `maxMessageLength` of `connect`.
    */

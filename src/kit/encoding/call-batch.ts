@@ -10,3 +10,20 @@ export interface CallBatch<Call = unknown> {
 
 /** The first element of an encoded outcome: see `Results` in schemas/aeron-kit-codecs.xml. */
 export const OutcomeCode = { RESULT: 0, REJECTION: 1, FAILURE: 2, UNKNOWN: 3 } as const;
+
+/**
+ * The first element of a call with an idempotency key, in place of the name. In a log before format 3, and so for members of
+ * earlier releases, such a call is malformed: they refuse it, whereas they would ignore a third element.
+ */
+export type KeyedName = readonly [name: string, idempotencyKey: string];
+
+export const MAX_KEY_LENGTH = 255;
+
+/** Whether a value is text of 1 to `MAX_KEY_LENGTH` characters. */
+export function isIdempotencyKey(value: unknown): value is string {
+  return typeof value === 'string' && value !== '' && value.length <= MAX_KEY_LENGTH;
+}
+
+export function isKeyedName(value: unknown): value is KeyedName {
+  return Array.isArray(value) && value.length === 2 && typeof value[0] === 'string' && isIdempotencyKey(value[1]);
+}

@@ -12,7 +12,11 @@
  * - `pop`, `shift`, `splice` and the like work when they are called through `Array.prototype`, as libraries do.
  * - The space of replaced and removed data is available again at once.
  * - Keys from a client such as `__proto__` and `constructor` cannot reach a prototype.
+ *
+ * Changes in format 3:
+ *
+ * - A call may have an idempotency key, and snapshots contain the keys.
  */
-export type LogFormat = 1 | 2;
+export type LogFormat = 1 | 2 | 3;
 
-export const NEWEST_FORMAT: LogFormat = 2;
+export const NEWEST_FORMAT: LogFormat = 3;

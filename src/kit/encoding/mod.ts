@@ -15,7 +15,14 @@
  *
  * `CallBatch` and `OutcomeCode` are what client and service both know about the messages made of such data.
  */
-export { type CallBatch, OutcomeCode } from './call-batch.ts';
+export {
+  type CallBatch,
+  isIdempotencyKey,
+  isKeyedName,
+  type KeyedName,
+  MAX_KEY_LENGTH,
+  OutcomeCode,
+} from './call-batch.ts';
 export { checkPrimitive, emptyCopy, fillCopy } from './copy.ts';
 export { checkEncoded, decode } from './decode.ts';
 export { decodeList } from './decode-list.ts';

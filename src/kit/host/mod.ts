@@ -6,6 +6,7 @@
  *     KitService            the adapter to the cluster: messages, timers, snapshots
  *       ServiceCore         the replicated state machine
  *         Clients           results that clients have not acknowledged yet
+ *         IdempotencyKeys   outcomes of commands, for callers that repeat them with another client
  *         Timers, Topics
  *         HandlerContext    the effects of a handler, applied when it succeeds
  *       Egress, Followers   on the leader: sends results and topics to clients

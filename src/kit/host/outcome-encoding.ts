@@ -26,6 +26,11 @@ export function failureOf(code: string, text: string): Uint8Array {
   return encode([OutcomeCode.FAILURE, [code, text]]);
 }
 
+export function isFailure(outcome: Uint8Array): boolean {
+  // A small number is encoded as itself, after the one byte that begins a short array.
+  return outcome[1] === OutcomeCode.FAILURE;
+}
+
 /** The outcome of a call that may have been applied, but whose result is no longer stored. */
 export const UNKNOWN_OUTCOME = encode([OutcomeCode.UNKNOWN]);
 

@@ -1,12 +1,22 @@
 import { AeronError } from '../../platform/mod.ts';
-import { type AnyService, type Caller, Rejection } from '../definition/mod.ts';
-import { type CallBatch, decode, hashOf, type LogFormat, NEWEST_FORMAT, roughLength } from '../encoding/mod.ts';
+import { type AnyService, type Caller, Rejection, type ServiceLimits } from '../definition/mod.ts';
+import {
+  type CallBatch,
+  decode,
+  hashOf,
+  isKeyedName,
+  type KeyedName,
+  type LogFormat,
+  NEWEST_FORMAT,
+  roughLength,
+} from '../encoding/mod.ts';
 import { TrackedState } from '../state/mod.ts';
 import { type Client, Clients } from './clients.ts';
 import { type Effects, HandlerContext, type LogEntry } from './handler-context.ts';
 import { addOutcomeOf, outcomeOfError, type Run, runsOf } from './handlers.ts';
+import { IdempotencyKeys, scopedKey } from './idempotency-keys.ts';
 import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './inherited-keys.ts';
-import { failureOf, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
+import { failureOf, isFailure, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
 import { Timers } from './timers.ts';
@@ -59,6 +69,7 @@ export interface Question {
 export class ServiceCore implements Effects {
   readonly service: AnyService;
   readonly clients: Clients;
+  readonly keys: IdempotencyKeys;
   readonly timers = new Timers();
   readonly topics: Topics;
   lastTimerId = 0;
@@ -94,6 +105,7 @@ export class ServiceCore implements Effects {
   ) {
     this.service = service;
     this.clients = new Clients(service.limits);
+    this.keys = new IdempotencyKeys(service.limits);
     this.topics = new Topics(service.topics);
     this.state = new TrackedState(state, format, decodedLength !== undefined);
     this.stateLength = decodedLength ?? roughLength(state);
@@ -128,6 +140,9 @@ export class ServiceCore implements Effects {
     if (!isInUse) {
       client.sessionId = sender.id;
       this.clients.acknowledge(client, batch.acknowledged);
+    }
+    if (this.keys.size > 0) {
+      this.keys.expire(entry.nowMs);
     }
     this.#runs = 0;
     const caller = { clientId, principal: sender.encodedPrincipal };
@@ -206,7 +221,9 @@ export class ServiceCore implements Effects {
     sender: S,
   ): boolean {
     const isCall = Array.isArray(call);
-    const name = isCall ? call[0] : undefined;
+    const head = isCall ? call[0] : undefined;
+    const isKeyed = typeof head !== 'string' && this.format > 2 && isKeyedName(head);
+    const name = isKeyed ? head[0] : head;
     const input = isCall ? call[1] : undefined;
     const isNew = sequence > client.applied;
     const kept = isNew ? undefined : client.outcomes.get(sequence);
@@ -228,11 +245,42 @@ export class ServiceCore implements Effects {
     }
     if (command === undefined) {
       outcomes.add(this.#unknownCall(call, name));
+    } else if (isKeyed) {
+      this.#changeOnce(command, head, input, caller, entry, outcomes);
     } else {
       this.#change(command, input, caller, entry, outcomes);
     }
     this.clients.keep(client, sequence, outcomes);
     return true;
+  }
+
+  /** Adds the outcome that a key is known with, or runs the command and remembers its outcome. */
+  #changeOnce(
+    command: Run,
+    [name, idempotencyKey]: KeyedName,
+    input: unknown,
+    caller: Caller,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+  ): void {
+    const key = scopedKey(caller.principal, idempotencyKey);
+    // The handler may change its input.
+    const callHash = hashOf(input, hashOf(name, 0));
+    const earlier = this.keys.get(key);
+    if (earlier !== undefined) {
+      outcomes.add(earlier.callHash === callHash ? earlier.outcome : KEY_REUSED);
+      return;
+    }
+    if (this.keys.isFull) {
+      outcomes.add(tooManyKeys(this.service.limits));
+      return;
+    }
+    this.#change(command, input, caller, entry, outcomes);
+    const outcome = outcomes.at(outcomes.length - 1);
+    // A failure has changed nothing, and its cause may be gone at the next attempt.
+    if (!isFailure(outcome)) {
+      this.keys.add({ key, callHash, timeMs: entry.nowMs, outcome });
+    }
   }
 
   /**
@@ -376,6 +424,19 @@ const CLIENT_IN_USE = failureOf(
   'CLIENT_IN_USE',
   'this client calls from two sessions at once; open a client for each connection, and do not copy client ids',
 );
+
+const KEY_REUSED = failureOf(
+  'IDEMPOTENCY_KEY_REUSED',
+  'the idempotency key was used before, with another command or input; use a new key for each new call',
+);
+
+function tooManyKeys({ maxKeysLength, keyTimeoutMs }: ServiceLimits): Uint8Array {
+  return failureOf(
+    'TOO_MANY_KEYS',
+    `the idempotency keys of the last ${keyTimeoutMs} ms (limits.keyTimeoutMs) fill their ${maxKeysLength} bytes ` +
+      '(limits.maxKeysLength); call again later, and shorten the time or raise the length',
+  );
+}
 
 function memoryFull(): AeronError {
   return new AeronError(

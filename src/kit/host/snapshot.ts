@@ -22,6 +22,8 @@ interface Snapshot {
   /** The fields of the initial state in the version of the definition that took the snapshot; missing in older snapshots. */
   readonly initialFields?: readonly string[];
   readonly clients: ReadonlyArray<Omit<Client, 'outcomes'> & { readonly outcomes: ReadonlyMap<number, Uint8Array> }>;
+  /** Set only if the service remembers idempotency keys, oldest first. */
+  readonly keys?: ReadonlyArray<readonly [key: string, callHash: number, timeMs: number, outcome: Uint8Array]>;
   readonly timers: readonly Timer[];
   readonly lastTimerId: number;
   readonly stateLength: number;
@@ -38,6 +40,9 @@ export function encodeSnapshot(core: ServiceCore): Uint8Array {
     state: core.state.raw,
     initialFields: fieldsOf(core.service.state()),
     clients: [...core.clients].map((client) => ({ ...client, outcomes: new Map(client.outcomes) })),
+    ...(core.keys.size > 0 && {
+      keys: Array.from(core.keys, ({ key, callHash, timeMs, outcome }) => [key, callHash, timeMs, outcome] as const),
+    }),
     timers: [...core.timers],
     lastTimerId: core.lastTimerId,
     stateLength: core.stateLength,
@@ -70,6 +75,9 @@ export function decodeSnapshot(
   const core = new ServiceCore(service, state, report, header.format as LogFormat, length);
   for (const client of snapshot.clients) {
     core.clients.add({ ...client, outcomes: new KeptOutcomes(client.outcomes) });
+  }
+  for (const [key, callHash, timeMs, outcome] of snapshot.keys ?? []) {
+    core.keys.add({ key, callHash, timeMs, outcome });
   }
   for (const timer of snapshot.timers) {
     core.timers.add(timer);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Image } from '../../../src/client/mod.ts';
 import type { Cluster } from '../../../src/cluster/mod.ts';
-import { decode } from '../../../src/kit/encoding/mod.ts';
+import { decode, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { decodeMessage, KitService } from '../../../src/kit/host/mod.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
@@ -125,7 +125,7 @@ describe('the log format of the kit', () => {
     cluster.members[0]!.host.setClockOffset(3_600_000);
     await other.call(4, [['take']]);
     await other.call(5, [['take']]);
-    assert.equal(services.at(-1)!.format, 2);
+    assert.equal(services.at(-1)!.format, NEWEST_FORMAT);
     assert.equal(await other.call(6, [['logout'], ['session']]), 'results 6: [[0,null],[0,"none"]]');
     const { replicated } = services.at(-1)!;
     restart();

@@ -94,7 +94,7 @@ export function work(state: Notebook, { id, steps, length }: Job, context: Omit<
 /** What differs between versions of the service. */
 export interface Release {
   readonly version: number;
-  readonly limits: Omit<ServiceLimits, 'queryTimeoutMs'>;
+  readonly limits: Omit<ServiceLimits, 'queryTimeoutMs' | 'keyTimeoutMs' | 'maxKeysLength'>;
   readonly history: number;
 }
 

@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { Image } from '../../../src/client/mod.ts';
+import type { Cluster } from '../../../src/cluster/mod.ts';
+import { decode } from '../../../src/kit/encoding/mod.ts';
+import { decodeMessage, KitService } from '../../../src/kit/host/mod.ts';
+import { defineService, Rejection } from '../../../src/kit/mod.ts';
+import { ledger } from '../ledger.ts';
+import { SimulatedService } from '../simulated-service.ts';
+import { ScriptedService } from './core-script.ts';
+
+const counter = defineService({
+  name: 'counter',
+  state: () => ({ count: 0 }),
+  commands: {
+    add: (state, number: number) => (state.count += number),
+    subtract(state, number: number) {
+      if (state.count < number) throw new Rejection('TOO_FEW', state.count);
+      state.count -= number;
+    },
+    divide(state, number: number) {
+      if (state.count === 0) throw new Error('nothing to divide');
+      state.count /= number;
+    },
+    addLast: (state, numbers: number[]) => (state.count += numbers.pop()!),
+  },
+  queries: { count: ({ count }) => count },
+  limits: { keyTimeoutMs: 1000, maxKeysLength: 1200 },
+});
+
+/** Makes a call with a new client, as a program does that has started again. Returns the result, or the code of the error. */
+function call(service: ScriptedService, name: string, input: unknown, key?: unknown): unknown {
+  const [answer] = service.call(service.open(), 1, [[key === undefined ? name : [name, key], input]]);
+  const [, kind, value] = answer as [number, number, unknown[]];
+  return kind === 0 ? value : value[0];
+}
+
+describe('an idempotency key', () => {
+  it('gets the result of its first call, also after a restart from a snapshot', () => {
+    const service = new ScriptedService(counter);
+    assert.deepEqual([call(service, 'add', 5, 'a'), call(service, 'add', 5, 'b')], [5, 10]);
+    assert.equal(call(service, 'add', 5, 'a'), 5);
+    const snapshot = service.snapshot();
+    service.restart();
+    assert.deepEqual(service.snapshot(), snapshot);
+    assert.deepEqual([call(service, 'add', 5, 'a'), call(service, 'count', undefined, 'a')], [5, 10]);
+  });
+
+  it('keeps a rejection, but not a failure', () => {
+    const service = new ScriptedService(counter);
+    const both = () => [call(service, 'subtract', 1, 'a'), call(service, 'divide', 2, 'b')];
+    assert.deepEqual(both(), ['TOO_FEW', 'HANDLER_FAILED']);
+    call(service, 'add', 6);
+    assert.deepEqual(both(), ['TOO_FEW', undefined]);
+    assert.equal(call(service, 'count', undefined), 3);
+  });
+
+  it('is refused with another command or input, whatever the handler did to its input', () => {
+    const service = new ScriptedService(counter);
+    assert.equal(call(service, 'addLast', [1, 2], 'a'), 2);
+    assert.equal(call(service, 'addLast', [1], 'a'), 'IDEMPOTENCY_KEY_REUSED');
+    assert.equal(call(service, 'add', [1, 2], 'a'), 'IDEMPOTENCY_KEY_REUSED');
+    assert.equal(call(service, 'addLast', [1, 2], 'a'), 2);
+  });
+
+  it('belongs to the principal of its client', () => {
+    const service = new ScriptedService(counter);
+    call(service, 'add', 1, 'a');
+    service.principal = Uint8Array.of(7);
+    assert.equal(call(service, 'add', 1, 'a'), 2);
+  });
+
+  it('is kept for its whole time, even if new keys have to be refused', () => {
+    const service = new ScriptedService(counter);
+    call(service, 'add', 1, 'a');
+    service.advance(999);
+    assert.deepEqual(
+      ['b', 'c', 'd', 'a', undefined].map((key) => call(service, 'add', 1, key)),
+      [2, 3, 'TOO_MANY_KEYS', 1, 4],
+    );
+    service.restart();
+    assert.equal(call(service, 'add', 1, 'd'), 'TOO_MANY_KEYS');
+    service.advance(1);
+    assert.deepEqual([call(service, 'add', 1, 'a'), call(service, 'add', 1, 'b')], [5, 2]);
+    service.advance(1000);
+    call(service, 'add', 1);
+    assert.equal('keys' in (decode(service.snapshot()) as object), false);
+  });
+
+  it('makes a call malformed if it is invalid, and in a log of an earlier format', () => {
+    const service = new ScriptedService(counter);
+    for (const key of ['', 'x'.repeat(256), 7, null]) {
+      assert.equal(call(service, 'add', 1, key), 'MALFORMED_MESSAGE');
+    }
+    service.core.useFormat(2);
+    // Members of earlier releases keep these very bytes for the client.
+    assert.deepEqual(service.call(service.open(), 1, [[['add', 'a'], 1]]), [
+      [1, 2, ['MALFORMED_MESSAGE', 'the call is not encoded as [name, input]; use the client of aeron-ts/kit']],
+    ]);
+    assert.equal(call(service, 'count', undefined), 0);
+  });
+});
+
+describe('the option idempotencyKey of a call', () => {
+  const deposit = { account: 'ada', amount: 5n };
+
+  it('applies a command once when its client and the leader have gone', async () => {
+    const service = new SimulatedService(ledger, { seed: 1 });
+    const first = await service.connect<typeof ledger>();
+    await service.settled(first.deposit(deposit, { idempotencyKey: 'a' }));
+    await service.settled(first.close());
+    service.cluster.leader!.kill();
+    const second = await service.connect<typeof ledger>();
+    assert.deepEqual(await service.settled(second.deposit(deposit, { idempotencyKey: 'a' })), { balance: 5n });
+    assert.equal(await service.settled(second.balance('ada', { idempotencyKey: '' })), 5n);
+    await assert.rejects(second.deposit(deposit, { idempotencyKey: 'x'.repeat(256) }), {
+      code: 'INVALID_IDEMPOTENCY_KEY',
+      message: /has 256 characters; use text of 1 to 255/,
+    });
+    assert.deepEqual(service.differences, []);
+  });
+
+  it('fails, and is not applied, while the log has an earlier format', async () => {
+    class EarlierService extends KitService {
+      override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
+        const offer = cluster.offer.bind(cluster);
+        cluster.offer = (buffer, offset = 0, length = buffer.capacity) =>
+          decodeMessage(buffer, offset, length)?.kind === 'useFormat' ? 1 : offer(buffer, offset, length);
+        super.onStart(cluster, snapshotImage);
+      }
+    }
+    const service = new SimulatedService(ledger, { seed: 2, memberCount: 1, Host: EarlierService });
+    const bank = await service.connect<typeof ledger>();
+    await assert.rejects(service.settled(bank.deposit(deposit, { idempotencyKey: 'a' })), {
+      code: 'KEYS_UNAVAILABLE',
+      outcome: 'not applied',
+    });
+    assert.equal(await service.settled(bank.balance('ada')), 0n);
+  });
+});
