@@ -20,6 +20,7 @@ import {
   UINT,
   UNDEFINED,
 } from './format.ts';
+import { isOwn } from './keys.ts';
 import { checkBigint, checkDepth, elementAt, kindOf, notPlain, propertiesOf } from './kinds.ts';
 import { explained, keyStep, NotPlain, propertyStep, valueStep, within } from './not-plain.ts';
 import { encodeWtf8, isWellFormed } from './wtf8.ts';
@@ -32,9 +33,9 @@ const SHORT = 48;
 const MAX_HEAD_LENGTH = 9;
 
 const textEncoder = new TextEncoder();
-/** A 64-bit integer and its bytes in little-endian order. */
-const word = new BigUint64Array(1);
-const octets = new Uint8Array(word.buffer);
+/** A 64-bit integer, and its lower and upper half. */
+const word = new BigInt64Array(1);
+const halves = new Int32Array(word.buffer);
 
 // One buffer for all encodings. Module variables are faster than the fields of an object.
 let bytes = new Uint8Array(INITIAL_LENGTH);
@@ -202,18 +203,37 @@ function writeObject(value: object, depth: number): void {
 }
 
 function writeProperties(object: Record<string, unknown>, depth: number): void {
-  const keys = Object.keys(object);
-  writeHead(MAP, keys.length);
-  let i = 0;
-  try {
-    for (; i < keys.length; i++) {
-      const key = keys[i]!;
-      writeText(key);
-      write(object[key], depth);
+  // The head is written last, since `for...in` reads properties faster than a loop over `Object.keys`.
+  writeByte(MAP);
+  const start = position;
+  let count = 0;
+  for (const key in object) {
+    if (isOwn(object, key)) {
+      count++;
+      try {
+        writeText(key);
+        write(object[key], depth);
+      } catch (error) {
+        throw within(error, propertyStep(key));
+      }
     }
-  } catch (error) {
-    throw within(error, propertyStep(keys[i]!));
   }
+  if (count < 24) {
+    bytes[start - 1] = MAP | count;
+  } else {
+    widenHead(start, count);
+  }
+}
+
+/** Replaces the byte before `start` by the head of an object with 24 properties or more. */
+function widenHead(start: number, count: number): void {
+  const more = count < 0x100 ? 1 : count < 0x10000 ? 2 : 4;
+  reserve(more);
+  const end = position + more;
+  bytes.copyWithin(start + more, start, position);
+  position = start - 1;
+  writeHead(MAP, count);
+  position = end;
 }
 
 function writeArray(array: readonly unknown[], depth: number): void {
@@ -279,17 +299,16 @@ function writeNumber(value: number): void {
 }
 
 function writeBigint(value: bigint): void {
-  const negative = value < 0n;
-  const magnitude = negative ? -1n - value : value;
-  writeHead(TAG, negative ? TAG_NEGATIVE_BIGINT : TAG_BIGINT);
-  word[0] = magnitude;
-  if (word[0] === magnitude) {
+  if (BigInt.asIntN(64, value) === value) {
+    word[0] = value;
     writeWord();
     return;
   }
   checkBigint(value);
-  const digits = magnitude.toString(16);
+  const negative = value < 0n;
+  const digits = (negative ? -1n - value : value).toString(16);
   const length = (digits.length + 1) >>> 1;
+  writeHead(TAG, negative ? TAG_NEGATIVE_BIGINT : TAG_BIGINT);
   writeHead(BYTES, length);
   reserve(length);
   for (let end = digits.length, i = position + length - 1; i >= position; i--, end -= 2) {
@@ -298,17 +317,21 @@ function writeBigint(value: bigint): void {
   position += length;
 }
 
-/** Writes the bytes of `word` without leading zeros. */
+/** Writes the bigint in `word` without leading zeros. The bits of a negative one are inverted. */
 function writeWord(): void {
-  let length = 8;
-  while (length > 0 && octets[length - 1] === 0) {
-    length--;
+  reserve(2 + 8);
+  const sign = halves[1]! >> 31;
+  const low = halves[0]! ^ sign;
+  const high = halves[1]! ^ sign;
+  const length = high === 0 ? 4 - (Math.clz32(low) >> 3) : 8 - (Math.clz32(high) >> 3);
+  const target = bytes;
+  let end = position;
+  target[end++] = TAG | (sign === 0 ? TAG_BIGINT : TAG_NEGATIVE_BIGINT);
+  target[end++] = BYTES | length;
+  for (let i = length - 1; i >= 0; i--) {
+    target[end++] = (i < 4 ? low : high) >> (8 * (i & 3));
   }
-  writeHead(BYTES, length);
-  reserve(length);
-  while (length > 0) {
-    bytes[position++] = octets[--length]!;
-  }
+  position = end;
 }
 
 function writeText(text: string): void {
@@ -320,16 +343,24 @@ function writeText(text: string): void {
 
 function writeShortAscii(text: string, length: number): boolean {
   reserve(MAX_HEAD_LENGTH + length);
-  const start = length < 24 ? position + 1 : position + 2;
+  const target = bytes;
+  let end = position;
+  if (length < 24) {
+    target[end++] = TEXT | length;
+  } else {
+    target[end++] = TEXT | 24;
+    target[end++] = length;
+  }
+  let all = 0;
   for (let i = 0; i < length; i++) {
     const code = text.charCodeAt(i);
-    if (code >= 0x80) {
-      return false;
-    }
-    bytes[start + i] = code;
+    target[end + i] = code;
+    all |= code;
   }
-  writeHead(TEXT, length);
-  position = start + length;
+  if (all >= 0x80) {
+    return false;
+  }
+  position = end + length;
   return true;
 }
 

@@ -65,8 +65,11 @@ function hashOfNumber(value: number, hash: number): number {
 }
 
 function hashOfBigint(value: bigint, hash: number): number {
+  if (BigInt.asIntN(64, value) !== value) {
+    return hashOfText(value.toString(16), hash);
+  }
   integer[0] = value;
-  return integer[0] === value ? hashOfWords(hash) : hashOfText(value.toString(16), hash);
+  return hashOfWords(hash);
 }
 
 function hashOfWords(hash: number): number {

@@ -93,7 +93,7 @@ const NEGATIVE_LIMIT = -BIGINT_LIMIT;
 
 /** @throws NotPlain if it has more than `MAX_BIGINT_BYTES` */
 export function checkBigint(value: bigint): void {
-  if (value >= BIGINT_LIMIT || value < NEGATIVE_LIMIT) {
+  if (BigInt.asIntN(64, value) !== value && (value >= BIGINT_LIMIT || value < NEGATIVE_LIMIT)) {
     throw new NotPlain(`is a bigint of more than ${MAX_BIGINT_BYTES} bytes; use bytes or text for large numbers`);
   }
 }

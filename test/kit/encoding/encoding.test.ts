@@ -33,6 +33,13 @@ describe('encoding of plain data', () => {
     assert.deepEqual(decode(encode([[], [1], long])), [[], [1], long]);
   });
 
+  it('returns objects with any number of properties', () => {
+    for (const length of [23, 24, 255, 256, 65_535, 65_536]) {
+      const wide = Object.fromEntries(Array.from({ length }, (_, index) => [`k${index}`, index]));
+      assert.deepEqual(decode(encode([1, wide, 2])), [1, wide, 2]);
+    }
+  });
+
   it('caches short texts correctly, whatever bytes follow them', () => {
     const unit = fc.constantFrom('\0', 'a', 'b', 'é');
     fc.assert(
