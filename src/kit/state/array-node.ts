@@ -2,12 +2,7 @@ import { AeronError } from '../../platform/mod.ts';
 import { arrayIndexIn } from '../encoding/mod.ts';
 import { type ArraySource, READING, startOf } from './array-reading.ts';
 import { NODE, TrackedNode } from './transaction.ts';
-import { CALL, proxyTargets, REFUSED, type Target } from './view-target.ts';
-
-const targetOf = proxyTargets<unknown[]>(
-  () => [],
-  (view) => [...view],
-);
+import { arrayTarget, CALL, REFUSED, type Target } from './view-target.ts';
 
 type ArrayTarget = Target<unknown[]>;
 
@@ -28,7 +23,7 @@ export class ArrayNode extends TrackedNode implements ProxyHandler<ArrayTarget>,
   private hasHoles = false;
 
   protected newView(): unknown[] {
-    return new Proxy(targetOf(this.transaction.call), this);
+    return new Proxy(arrayTarget(this.transaction.call), this);
   }
 
   step(place: unknown): string {

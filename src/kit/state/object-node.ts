@@ -2,17 +2,12 @@ import { AeronError } from '../../platform/mod.ts';
 import { arrayIndexIn, fillCopy, PROPERTIES, propertyStep, setProperty } from '../encoding/mod.ts';
 import { type Entries, EntriesNode } from './entries-node.ts';
 import { NODE } from './transaction.ts';
-import { CALL, proxyTargets, REFUSED, type Target } from './view-target.ts';
+import { CALL, objectTarget, REFUSED, type Target } from './view-target.ts';
 
 type Plain = Record<string, unknown>;
 
 /** Queries read larger objects through views, because they may need only a small part of them. */
 const MAX_COPIED_PROPERTIES = 64;
-
-const targetOf = proxyTargets<object>(
-  () => ({}),
-  (view) => ({ ...view }),
-);
 
 /** A plain object of the state. It is also the handler of its own proxy. */
 export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
@@ -26,7 +21,7 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
   private frozenIn = -1;
 
   protected newView(): object {
-    return new Proxy(targetOf(this.transaction.call), this);
+    return new Proxy(objectTarget(this.transaction.call), this);
   }
 
   override frozenCopy(): object | undefined {

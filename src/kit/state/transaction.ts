@@ -33,8 +33,6 @@ export abstract class TrackedNode {
   readonly source: object;
   parent: TrackedNode | undefined;
   key: unknown;
-  /** The previously created node of the same call. */
-  readonly before: TrackedNode | undefined;
   /** Whether a later call can use the same node. False if the node contains data of the current call. */
   protected isReusable = true;
   /** Whether handlers have read nothing but primitive values of a plain object, so that its view leads to no other one. */
@@ -51,7 +49,6 @@ export abstract class TrackedNode {
     this.source = source;
     this.parent = parent;
     this.key = key;
-    this.before = transaction.last;
   }
 
   /**
@@ -191,14 +188,16 @@ export class Transaction {
   format: LogFormat;
   readonly createNode: (stored: object, transaction: Transaction, parent?: TrackedNode, key?: unknown) => TrackedNode;
   /**
-   * The last created node, as the head of a linked list. An array would use more memory than everything else in a small call.
+   * The nodes of this call that are not cached, followed by those of earlier calls. Most calls begin with the same objects as
+   * the one before, and reuse their nodes.
    */
-  last: TrackedNode | undefined;
+  private few: TrackedNode[] = [];
+  private fewCount = 0;
   /** The numbers of objects that the call has read without and with a cached node. */
   private nodeCount = 0;
   private reusedCount = 0;
   private readonly kept = new KeptNodes();
-  /** The nodes of this call that did not fit into the list. */
+  /** The nodes of this call that fit neither into `few` nor into the cache. */
   private index: Map<object, TrackedNode> | undefined;
   /** Objects that handlers have added, by their stored object. */
   private written: Map<object, Written> | undefined;
@@ -229,10 +228,9 @@ export class Transaction {
     if (typeof stored !== 'object' || stored === null) {
       return stored;
     }
-    for (let node = this.last; node !== undefined; node = node.before) {
-      if (node.source === stored) {
-        return node.view;
-      }
+    const known = this.amongFew(stored);
+    if (known !== undefined) {
+      return known.view;
     }
     const kept = this.kept.isEmpty ? undefined : (keptNodeOf(stored) as TrackedNode | undefined);
     if (kept === undefined) {
@@ -445,7 +443,11 @@ export class Transaction {
 
   private end(): void {
     this.call++;
-    this.last = undefined;
+    if (this.released !== undefined) {
+      // The nodes would keep removed objects in memory.
+      this.few = [];
+    }
+    this.fewCount = 0;
     this.nodeCount = 0;
     this.reusedCount = 0;
     this.showsCopies = false;
@@ -458,31 +460,40 @@ export class Transaction {
     this.kept.limit();
   }
 
-  private nodeOf(stored: object): TrackedNode | undefined {
-    let node = this.last;
-    while (node !== undefined && node.source !== stored) {
-      node = node.before;
+  private amongFew(stored: object): TrackedNode | undefined {
+    for (let i = 0; i < this.fewCount; i++) {
+      if (this.few[i]!.source === stored) {
+        return this.few[i];
+      }
     }
-    const kept = node ?? (keptNodeOf(stored) as TrackedNode | undefined);
+    return undefined;
+  }
+
+  private nodeOf(stored: object): TrackedNode | undefined {
+    const kept = this.amongFew(stored) ?? (keptNodeOf(stored) as TrackedNode | undefined);
     return kept?.call === this.call ? kept : this.index?.get(stored);
   }
 
   private addNode(stored: object, parent: TrackedNode | undefined, key: unknown): TrackedNode {
-    const node = this.createNode(stored, this, parent, key);
     if (++this.nodeCount <= MAX_WITHOUT_KEEPING) {
-      this.last = node;
-      return node;
+      const place = this.fewCount++;
+      const earlier = this.few[place];
+      if (earlier?.source !== stored || !earlier.reuse(parent, key, false)) {
+        this.few[place] = this.createNode(stored, this, parent, key);
+      }
+      return this.few[place]!;
     }
+    const node = this.createNode(stored, this, parent, key);
     if (this.kept.isFull) {
       this.index ??= new Map();
       this.index.set(stored, node);
       return node;
     }
     this.kept.add(node);
-    for (let each = this.last; each !== undefined; each = each.before) {
-      this.kept.add(each);
+    // A cached node must be the only one of its object, so that it knows of all changes.
+    for (; this.fewCount > 0; this.fewCount--) {
+      this.kept.add(this.few.pop()!);
     }
-    this.last = undefined;
     return node;
   }
 

@@ -1,33 +1,39 @@
 const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 
-/** The key under which a target has the number of the call whose views it is for. */
+/** The key under which a target has the number of the call that created its view. */
 export const CALL = Symbol('call');
 
-/** The target of the proxies of one call, which their traps get as the first argument. */
+/** The target of a proxy, which its traps get as the first argument. */
 export type Target<T extends object = object> = T & { readonly [CALL]: number };
 
+type Marks = { [CALL]?: number; [INSPECT]?: unknown };
+
 /**
- * Returns a function that returns the target for all proxies of one kind in a call. Targets are empty, because with the
- * stored object as its target, a proxy could not return views without violating the invariants of the language. They
- * also make `console.log` show the view.
+ * Returns the target for the view of a plain object. Targets are empty, because with the stored object as its target, a proxy
+ * could not return views without violating the invariants of the language. They also make `console.log` show the view.
  */
-export function proxyTargets<T extends object>(empty: () => T, inspect: (view: T) => T): (call: number) => Target<T> {
-  const create = (call: number) => {
-    const target = empty() as T & { [CALL]: number; [INSPECT]: (this: T) => T };
-    target[CALL] = call;
-    target[INSPECT] = show;
-    return target;
-  };
-  function show(this: T): T {
-    return inspect(this);
-  }
-  let last = create(-1);
-  return (call) => {
-    if (last[CALL] !== call) {
-      last = create(call);
-    }
-    return last;
-  };
+export function objectTarget(call: number): Target {
+  // Assignments are faster than a literal with computed keys.
+  const target: Marks = {};
+  target[CALL] = call;
+  target[INSPECT] = showObject;
+  return target as Target;
+}
+
+/** Returns the target for the view of an array. */
+export function arrayTarget(call: number): Target<unknown[]> {
+  const target: unknown[] & Marks = [];
+  target[CALL] = call;
+  target[INSPECT] = showArray;
+  return target as Target<unknown[]>;
+}
+
+function showObject(this: object): object {
+  return { ...this };
+}
+
+function showArray(this: unknown[]): unknown[] {
+  return [...this];
 }
 
 /**

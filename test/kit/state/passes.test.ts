@@ -141,6 +141,25 @@ describe('handlers that pass over many objects, call after call', () => {
     }
   });
 
+  it('see in a query what small calls have changed, in whichever order those have read the objects', () => {
+    const tracked = new TrackedState(stateOf());
+    const sum = (state: State) => all(state).reduce((total, row) => total + row.value, 0);
+    for (let round = 0; round < 20; round++) {
+      const { list, map } = tracked.writable;
+      const rows = [map.get(148)!, list[148]!, map.get(149)!];
+      rows[round % 3]!.value += round;
+      tracked.commit();
+      assert.throws(() => rows[0]!.value, { code: 'STALE_STATE' });
+      tracked.writable.map.get(149)!.value++;
+      assert.throws(() => map.size, { code: 'STALE_STATE' });
+      tracked.commit();
+      if (round % 2 === 0) {
+        assert.equal(tracked.query(sum), sum(tracked.raw));
+        tracked.rollback();
+      }
+    }
+  });
+
   it('cannot change the last of the objects in a query, and are told which it was', () => {
     const tracked = new TrackedState(stateOf());
     for (const change of CHANGES.slice(1, 3).concat((_, row) => delete (row as Partial<Row>).value)) {
