@@ -148,7 +148,7 @@ function metrics(): string {
 Generated from the table of metrics by \`npm run generate\`.
 
 \`aeron metrics\` tells Prometheus what the media drivers, archives and cluster members of a machine do, whether they are of this
-package or of upstream. It reads their files, so that they have no work with it:
+package or of upstream. It reads their files, and sends them nothing:
 
     npx aeron metrics --listen 0.0.0.0:7421 [directory ...]
 
@@ -165,6 +165,11 @@ directories of drivers, archives and members, or one above them. Then add the ma
 
 Clusters with the same id need different jobs, or a label \`cluster\` at their targets. Prometheus then calls the id
 \`exported_cluster\`, which alerts and dashboard know.
+
+A replicated service is one that \`serve\` of \`aeron-ts/kit\` has started. Each of its members reports its own numbers once a second, so
+take the maximum over the members, not the sum:
+
+    max by (service_name, name) (rate(aeron_kit_calls_total[1m]))
 
 Names, labels and units of metrics stay the same in later versions. A dead component has only the metric that says so.
 

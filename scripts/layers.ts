@@ -60,7 +60,7 @@ const ALLOWED: Record<string, readonly string[]> = {
   'kit/encoding': KIT_BASE,
   'kit/state': [...KIT_BASE, 'kit/encoding'],
   'kit/codecs': ['sbe'],
-  'kit/host': [...KIT, 'platform/guard'],
+  'kit/host': [...KIT, 'platform/guard', 'cluster/protocol'],
   'kit/client': KIT,
   'kit/testing': [...KIT, 'platform/guard', 'simulation', 'kit/host', 'kit/client'],
   kit: [...KIT, 'protocol', 'launch', 'kit/host', 'kit/client'],

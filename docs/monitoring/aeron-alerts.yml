@@ -24,6 +24,13 @@ groups:
           summary: Member {{ $labels.member }} of cluster {{ or $labels.exported_cluster $labels.cluster }} is down
           description: The cluster works as long as most of its members do. Start the member again.
 
+      - alert: AeronStandbyNotFollowing
+        expr: aeron_standby_up == 0 or aeron_standby_following == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The standby in {{ $labels.standby }} on {{ $labels.instance }} does not receive the log
+
       - alert: AeronServiceDown
         expr: aeron_service_up == 0
         for: 15s

@@ -1,5 +1,14 @@
 import { timeOfDay } from '../agrona/internal.ts';
-import { bytesText, storedIn } from '../console/view/mod.ts';
+import {
+  bytesText,
+  countText,
+  durationText,
+  membersText,
+  rateText,
+  type ServiceState,
+  servicesOf,
+  storedIn,
+} from '../console/view/mod.ts';
 import {
   type ArchiveView,
   type DriverView,
@@ -65,11 +74,14 @@ class Rates {
   }
 }
 
-function describe({ host, timeMs, drivers, archives, members, problems }: Observation, rates: Rates): string {
+function describe(observation: Observation, rates: Rates): string {
+  const { host, timeMs, drivers, archives, members, problems } = observation;
+  const services = servicesOf({ timeMs, machines: [{ observation }] });
   const errors = [...drivers, ...archives, ...members, ...members.flatMap(({ services }) => services)].flatMap((view) =>
     view.errors.map((error) => ({ ...error, directory: view.directory })),
   );
   const sections = [
+    section('SERVICE,VERSION,MEMBERS,CALLS/S,REJECTED/S,SLOWEST,STATE,TIMERS', services.map(rowOfService)),
     section(
       'MEMBER,ROLE,STATE,ELECTION,TERM,COMMITTED,RATE,TO RECORD,TO APPLY,SESSIONS,DIRECTORY',
       members.map((member) => rowOfMember(member, rates)),
@@ -115,11 +127,25 @@ function section(head: string, rows: ReadonlyArray<readonly string[]>): string {
   return [emphasised(first!), ...others, ''].join('\n');
 }
 
+function rowOfService(service: ServiceState): string[] {
+  const { report, slowest, versions } = service;
+  return [
+    report.name,
+    versions.join(', '),
+    membersText(service),
+    rateText(service.callsPerSecond),
+    rateText(service.rejectionsPerSecond),
+    slowest === undefined ? '' : `${slowest.name}, p99 ${durationText(slowest.p99Ns)}`,
+    bytesText(report.stateLength),
+    countText(report.timers),
+  ];
+}
+
 function rowOfMember(member: MemberView, rates: Rates): string[] {
   const { appendPosition, commitPosition, directory, services } = member;
   const applied = services.flatMap(({ position }) => position ?? []);
   return [
-    `${member.memberId}`,
+    member.standby === undefined ? `${member.memberId}` : 'standby',
     member.isAlive ? (member.role ?? '') : 'has ended',
     member.state ?? '',
     member.electionState ?? '',

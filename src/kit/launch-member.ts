@@ -307,7 +307,7 @@ function serviceOf(
   thread: MemberThread,
 ): ClusterNodeOptions['services'][number] {
   if (module === undefined) {
-    return { clusteredService: new KitService(service as AnyService, ingressEndpoints) };
+    return { clusteredService: new KitService(service as AnyService, ingressEndpoints, undefined, true) };
   }
   const { serviceModule, serviceArguments = [] } = serviceModuleOf(moduleUrl(module), service.name, ingressEndpoints);
   return { serviceModule, serviceArguments: [...serviceArguments, thread] };

@@ -1,9 +1,10 @@
-import { AeronError, type CredentialsSupplier, KIB, MILLISECOND_NS } from '../agrona/internal.ts';
+import { AeronError, type CredentialsSupplier, KIB, MILLISECOND_NS, printable } from '../agrona/internal.ts';
 import { type Aeron, Wait } from '../client/internal.ts';
 import { ClusterClient, ConnectState, ConnectTimeoutError } from '../cluster/client/mod.ts';
 import { defaultPlatform, type Platform } from '../platform/mod.ts';
 import { clientObject, ServiceCaller } from './client/mod.ts';
 import { type Duration, durationMs } from './definition/mod.ts';
+import { MAX_CLIENT_NAME_LENGTH, withClientName } from './encoding/mod.ts';
 import { ingressEndpointsOf, type MemberAddress, parseMembers } from './members.ts';
 import { SharedDriver } from './shared-driver.ts';
 
@@ -20,6 +21,11 @@ export interface ConnectOptions {
   readonly members: readonly string[];
   /** The expected name of the service. Without it, connecting to a different service is noticed only at the first call. */
   readonly service?: string;
+  /**
+   * The name under which the console and the metrics show this client, up to 100 characters. By default, it is that of the
+   * program and its host: 'checkout on web-1'. A client may claim any name, so do not base permissions on it.
+   */
+  readonly name?: string;
   /**
    * The address or host name at which the members can reach this machine. By default, it is the source address of
    * packets to the members. Set it when there is address translation in between, as with containers.
@@ -69,6 +75,7 @@ export async function openClient(options: ConnectOptions): Promise<object> {
   checkNumber('maxMessageLength', maxMessageLength, 1024, 16 * KIB * KIB);
   options.signal?.throwIfAborted();
   const platform = options.platform ?? defaultPlatform();
+  const name = nameOf(options, platform);
   const { aeronDirectoryName } = options;
   const driver = await SharedDriver.enter({ platform, members: members.join(), timeouts, aeronDirectoryName });
   const giveUpAfterMs = giveUpAfter === undefined ? Infinity : durationMs(giveUpAfter);
@@ -85,7 +92,7 @@ export async function openClient(options: ConnectOptions): Promise<object> {
         timeouts,
         ingressChannel: `aeron:udp?term-length=${termLength}`,
         ingressEndpoints: ingressEndpointsOf(addresses, memberId),
-        egressChannel: `aeron:udp?endpoint=${address}:0|term-length=${termLength}`,
+        egressChannel: withClientName(`aeron:udp?endpoint=${address}:0|term-length=${termLength}`, name),
         credentialsSupplier: options.credentialsSupplier,
         onMessage,
         ...(giveUpAfterMs < ATTEMPT_MS && { messageTimeoutNs: Math.max(1, giveUpAfterMs) * MILLISECOND_NS }),
@@ -122,6 +129,19 @@ export async function openClient(options: ConnectOptions): Promise<object> {
     throw options.signal?.aborted ? options.signal.reason : error;
   }
   return clientObject(caller, close, closed);
+}
+
+function nameOf({ name }: ConnectOptions, { environment: { programName = 'node', hostName } }: Platform): string {
+  if (name === undefined) {
+    return `${programName} on ${hostName}`.slice(0, MAX_CLIENT_NAME_LENGTH);
+  }
+  if (typeof name !== 'string' || name === '' || name.length > MAX_CLIENT_NAME_LENGTH) {
+    throw new AeronError(
+      'CONFIGURATION',
+      `option name = '${printable(String(name).slice(0, 2 * MAX_CLIENT_NAME_LENGTH))}' must be a text of 1 to ${MAX_CLIENT_NAME_LENGTH} characters, such as 'checkout'`,
+    );
+  }
+  return name;
 }
 
 /** Adds advice about likely causes to the error when no member has opened a session. */

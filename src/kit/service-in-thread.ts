@@ -43,7 +43,12 @@ export default async function loadKitService(
   const found = service as AnyService;
   return thread === undefined
     ? new KitService(found, ingressEndpoints)
-    : new KitService(watched(found, thread.running), ingressEndpoints, serviceThreadOf(module, found.name, thread));
+    : new KitService(
+        watched(found, thread.running),
+        ingressEndpoints,
+        serviceThreadOf(module, found.name, thread),
+        true,
+      );
 }
 
 function serviceThreadOf(

@@ -1,5 +1,5 @@
 import { absolutePath, resolveMarkFileDir } from '../agrona/internal.ts';
-import { ClusterMarkFile, type ClusterMarkFileHeader } from '../cluster/files/mod.ts';
+import { ClusterComponentType, ClusterMarkFile, type ClusterMarkFileHeader } from '../cluster/files/mod.ts';
 import {
   BUSY_SERVICE_TYPE_ID,
   busyForMs,
@@ -9,6 +9,7 @@ import {
   electionStateName,
   handlerIn,
   SLOW_HANDLER_TYPE_ID,
+  serviceReportPath,
   slowHandlerIn,
 } from '../cluster/protocol/mod.ts';
 import type { Platform } from '../platform/mod.ts';
@@ -20,6 +21,11 @@ import { FilePart, reading } from './file-part.ts';
 import { isAlive, isBusy, lastHeartbeat, standsStill } from './liveness.ts';
 import type { CounterView, ErrorView, MemberView, ProcessView, ServiceView } from './observation.ts';
 import { RecordingLogReader } from './recording-log.ts';
+import { readServiceReport } from './service-report.ts';
+
+const STANDBY_TYPES: readonly ClusterComponentType[] = [ClusterComponentType.BACKUP, ClusterComponentType.STANDBY];
+/** The value of the state counter of a standby that has caught up with the log. */
+const BACKING_UP = 5;
 
 /** Reads the files of a cluster member repeatedly. */
 export class MemberReader {
@@ -53,6 +59,7 @@ export class MemberReader {
       version: counters.versionOf(Type.CLUSTER_CONSENSUS_MODULE_ERROR_COUNT_TYPE_ID),
       clusterId: header.clusterId,
       memberId: header.memberId,
+      ...(STANDBY_TYPES.includes(header.componentType) && { standby: standbyOf(component.isAlive, counters) }),
       driverDirectory: absolutePath(this.#platform, header.aeronDirectory),
       role: nameIfAlive(Type.CLUSTER_NODE_ROLE_TYPE_ID, clusterRoleName),
       state: nameIfAlive(Type.CLUSTER_CONSENSUS_MODULE_STATE_TYPE_ID, consensusModuleStateName),
@@ -78,12 +85,16 @@ export class MemberReader {
   ): ServiceView[] {
     return ClusterMarkFile.findServiceMarkFiles(this.#platform, directory).map((path) => {
       const { header, component } = this.#readMarkFile(path, countersOf);
+      const driverDirectory = absolutePath(this.#platform, header.aeronDirectory);
+      const reportPath = serviceReportPath(driverDirectory, header.clusterId, header.serviceId);
+      const report = readServiceReport(this.#platform, reportPath, header.pid);
       return {
         ...component,
         version: counters.versionOf(Type.CLUSTER_CLUSTERED_SERVICE_ERROR_COUNT_TYPE_ID),
         serviceId: header.serviceId,
         position: counters.servicePosition(header.serviceId, logRecording),
         ...(component.isAlive && this.#readHandlers(header.serviceId, counters)),
+        ...(report !== undefined && { report }),
       };
     });
   }
@@ -120,4 +131,11 @@ export class MemberReader {
       return { header, component };
     });
   }
+}
+
+function standbyOf(isAlive: boolean, counters: ClusterCounters): MemberView['standby'] {
+  const sourceMemberId = counters.valueOf(Type.CLUSTER_STANDBY_SOURCE_MEMBER_ID_TYPE_ID) ?? -1;
+  return isAlive && sourceMemberId >= 0
+    ? { isFollowing: true, sourceMemberId }
+    : { isFollowing: isAlive && counters.valueOf(Type.CLUSTER_BACKUP_STATE_TYPE_ID) === BACKING_UP };
 }

@@ -1,5 +1,6 @@
 import { SystemCounterDescriptor as System, AeronCounters as Type } from '../protocol/internal.ts';
 import { explainCounter } from './counter-explanations.ts';
+import { KIT_METRICS } from './kit-metrics.ts';
 import { defineMetrics, type MetricGroup, type Sample } from './metric-group.ts';
 import type {
   ArchiveView,
@@ -132,11 +133,13 @@ const MEMBERS = defineMetrics<MemberView>(
     prefix: 'aeron_cluster_',
     labels: ['cluster', 'member', 'driver'],
     subjectsOf: (observation) =>
-      livingFirst(observation.members).map((view) => ({
-        view,
-        labels: labelsOf(view),
-        counter: counterOf(observation, view, `clusterId=${view.clusterId}`),
-      })),
+      livingFirst(observation.members)
+        .filter(({ standby }) => standby === undefined)
+        .map((view) => ({
+          view,
+          labels: labelsOf(view),
+          counter: counterOf(observation, view, `clusterId=${view.clusterId}`),
+        })),
     explain,
   },
   [
@@ -175,6 +178,38 @@ const MEMBERS = defineMetrics<MemberView>(
       ({ clockDifferenceMs, isAlive }) =>
         isAlive && clockDifferenceMs !== undefined ? clockDifferenceMs / 1000 : undefined,
       'How far the clock of the member is ahead of those of most other members; negative if it is slow.',
+    ],
+  ],
+);
+
+const STANDBYS = defineMetrics<MemberView>(
+  {
+    title: 'Standby',
+    prefix: 'aeron_standby_',
+    labels: ['cluster', 'standby', 'driver'],
+    subjectsOf: ({ members }) =>
+      members
+        .filter(({ standby }) => standby !== undefined)
+        .map((view) => ({
+          view,
+          labels: { cluster: view.clusterId, standby: view.directory, driver: view.driverDirectory },
+          counter: () => undefined,
+        })),
+    explain,
+  },
+  [
+    ['gauge', 'up', ({ isAlive }) => isAlive, 'Whether the standby is alive: 1 or 0.'],
+    [
+      'gauge',
+      'following',
+      ({ isAlive, standby }) => (isAlive ? standby!.isFollowing : undefined),
+      'Whether the standby receives the log from a member: 1 or 0.',
+    ],
+    [
+      'gauge',
+      'append_position_bytes',
+      ({ isAlive, appendPosition }) => (isAlive ? appendPosition : undefined),
+      'The position up to which the standby has recorded the log.',
     ],
   ],
 );
@@ -263,7 +298,17 @@ const OBSERVER = defineMetrics<Observation>(
 );
 
 /** All metrics. */
-export const METRICS: readonly MetricGroup[] = [MEMBERS, SERVICES, HANDLERS, ARCHIVES, DRIVERS, STREAMS, OBSERVER];
+export const METRICS: readonly MetricGroup[] = [
+  ...KIT_METRICS,
+  MEMBERS,
+  STANDBYS,
+  SERVICES,
+  HANDLERS,
+  ARCHIVES,
+  DRIVERS,
+  STREAMS,
+  OBSERVER,
+];
 
 /**
  * Sorts running members first. A copy of a member's directory has the same ids but no process, and must not replace
@@ -273,8 +318,8 @@ function livingFirst(members: readonly MemberView[]): readonly MemberView[] {
   return [...members].sort((a, b) => Number(b.isAlive) - Number(a.isAlive));
 }
 
-function labelsOf({ clusterId, memberId, driverDirectory }: MemberView): Sample['labels'] {
-  return { cluster: clusterId, member: memberId, driver: driverDirectory };
+function labelsOf({ clusterId, memberId, standby, driverDirectory }: MemberView): Sample['labels'] {
+  return { cluster: clusterId, member: standby === undefined ? memberId : 'standby', driver: driverDirectory };
 }
 
 /** Returns the counters of a running driver. Those of a dead one are obsolete. */

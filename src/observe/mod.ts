@@ -6,7 +6,8 @@
  *
  *     cnc.dat, loss-report.dat                  -> DriverView    \
  *     archive-mark.dat, archive.catalog, *.rec  -> ArchiveView    > Observation
- *     cluster-mark*.dat, recording.log          -> MemberView    /
+ *     cluster-mark*.dat, recording.log,         -> MemberView    /
+ *       service-*.json
  *
  * All data is read from files. This has no overhead for the components, and also works after they have died. Files are
  * read instead of mapped, because the truncation of a mapped file would crash the observer.
@@ -21,6 +22,7 @@
  *     readMaterial(directories, logs) -> Facts (what is known of each member) -> rules, in tables -> Explanation
  */
 
+export type { HandlerReport, ServiceReport } from '../cluster/protocol/mod.ts';
 export type { Evidence } from './explain/event-log.ts';
 export { type Explanation, explain, type NamedFinding } from './explain/explain.ts';
 export { type Material, readMaterial } from './explain/material.ts';

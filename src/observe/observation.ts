@@ -8,6 +8,8 @@
  * by text such as '\x1b', but a web page must still escape them.
  */
 
+import type { ServiceReport } from '../cluster/protocol/mod.ts';
+
 /** The components found on one machine. */
 export interface Observation {
   /** The host name of the machine. */
@@ -183,7 +185,14 @@ export interface RecordingView {
 /** The consensus module of a cluster member, and its services. */
 export interface MemberView extends ProcessView {
   readonly clusterId: number;
+  /** The id of the member; -1 for a standby. */
   readonly memberId: number;
+  /** Present for a standby, which follows the log beside the cluster and has neither a role nor a vote. */
+  readonly standby?: {
+    readonly isFollowing: boolean;
+    /** The member from which it receives the log; missing while there is none, and for upstream's `ClusterBackup`. */
+    readonly sourceMemberId?: number;
+  };
   /** The `directory` of its media driver. */
   readonly driverDirectory: string;
   /** 'FOLLOWER', 'CANDIDATE' or 'LEADER'. Like the next two properties, it is missing if the member is dead. */
@@ -228,6 +237,8 @@ export interface ServiceView extends ProcessView {
   readonly busyWith?: { readonly handler: string; readonly forMs: number };
   /** The first ten handlers that have exceeded their time budget since the service started. */
   readonly slowHandlers?: readonly SlowHandlerView[];
+  /** What a service of `aeron-ts/kit` has last reported (src/cluster/protocol/service-report.ts); missing for others. */
+  readonly report?: ServiceReport;
   readonly errors: readonly ErrorView[];
 }
 

@@ -338,6 +338,8 @@ export interface Environment {
   originOf(name: string): string;
   readonly userName: string;
   readonly hostName: string;
+  /** The name of the file that the process runs, without directory and extension; undefined if there is none. */
+  readonly programName?: string | undefined;
   readonly temporaryDirectory: string;
   /** A directory in memory that can contain `aeron-<user>`: '/dev/shm' on Linux, undefined on other systems. */
   readonly sharedMemoryDirectory: string | undefined;

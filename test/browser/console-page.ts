@@ -3,7 +3,7 @@ import { chromium, type Page } from 'playwright-core';
 import { findChromium } from './chromium.ts';
 
 export const WIDE = { width: 1000, height: 640 };
-export const NARROW = { width: 390, height: 640 };
+export const NARROW = { width: 375, height: 640 };
 /** What takes a second here may take a minute on a machine that is busy with something else. */
 const PATIENCE_MS = 90_000;
 
@@ -30,7 +30,13 @@ export async function openPage(url: string): Promise<OpenPage> {
 export const PAGES = ['Cluster', 'Streams', 'Archive', 'Errors', 'Counters'] as const;
 
 /** Follows the link to one of the pages, and waits for it. */
-export async function showPage(page: Page, name: (typeof PAGES)[number]): Promise<void> {
+export async function showPage(
+  page: Page,
+  name: (typeof PAGES)[number] | 'Service' | 'State' | 'History',
+): Promise<void> {
+  if (name === 'Streams' || name === 'Counters') {
+    await page.getByRole('link', { name: 'Aeron details' }).click();
+  }
   await page.getByRole('navigation').getByRole('link', { name }).click();
   await page.getByRole('main', { name }).waitFor();
 }

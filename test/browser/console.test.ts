@@ -45,6 +45,7 @@ describe('The console in a browser', { timeout: 540_000 }, () => {
     await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
     await page.locator('main:focus').waitFor();
+    await page.getByRole('link', { name: 'Aeron details' }).press('Enter');
     await page.getByRole('link', { name: 'Counters' }).focus();
     await page.keyboard.press('Enter');
     await page.getByRole('searchbox').fill('heartbeat');

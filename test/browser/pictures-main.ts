@@ -2,22 +2,19 @@
  * `node build/test/browser/pictures-main.js [both]`: takes the pictures of docs/console.md again. They show clusters
  * under load: one of this project ('typescript'), one of Java's Aeron ('java'), and one of both.
  */
-import { writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { prepareJava } from '../../scripts/java.ts';
-import { ROOT } from '../../scripts/run.ts';
 import { startSteadyLoad } from '../cluster/steady-load.ts';
 import { startConsole } from '../console/start-console.ts';
 import { JavaCluster } from '../interop/java-cluster.ts';
 import { type Language, Stage } from '../interop/stage.ts';
-import { leaderOn, NARROW, openPage, PAGES, showPage, WIDE } from './console-page.ts';
+import { leaderOn, openPage, PAGES, showPage } from './console-page.ts';
+import { take, takeEachLook } from './take-picture.ts';
 
-const FOLDER = join(ROOT, 'docs', 'pictures');
 /** Until the plots show something. */
 const HISTORY_MS = 40_000;
-const REDRAWN_MS = 2_000;
 
 const CLUSTERS: Readonly<Record<string, readonly Language[]>> = {
   both: ['typescript', 'java', 'typescript'],
@@ -74,25 +71,7 @@ async function show(stage: Stage, name: string, consensusModules: readonly Langu
 async function takeAllPages(page: Page): Promise<void> {
   for (const name of PAGES) {
     await showPage(page, name);
-    for (const [look, colorScheme, viewport] of [
-      ['light', 'light', WIDE],
-      ['dark', 'dark', WIDE],
-      ['narrow', 'light', NARROW],
-    ] as const) {
-      await page.emulateMedia({ colorScheme });
-      await page.setViewportSize(viewport);
-      // Plots are drawn again in other colours.
-      await sleep(REDRAWN_MS);
-      await take(page, `${name.toLowerCase()}-${look}`);
-    }
-    await page.setViewportSize(WIDE);
+    await takeEachLook(page, name.toLowerCase());
   }
   await showPage(page, 'Cluster');
-}
-
-/** WebP takes a third of the space of PNG. */
-async function take(page: Page, name: string): Promise<void> {
-  const session = await page.context().newCDPSession(page);
-  const { data } = await session.send('Page.captureScreenshot', { format: 'webp', quality: 75 });
-  writeFileSync(join(FOLDER, `console-${name}.webp`), data, 'base64');
 }

@@ -13,8 +13,8 @@ export interface ParsedMetric {
   readonly samples: readonly ParsedSample[];
 }
 
-const METADATA = /^# (TYPE|UNIT|HELP) ([a-z_]+) (.+)$/;
-const SAMPLE = /^([a-z_]+)(?:\{(.*)\})? (-?[\d.]+(?:e[+-]?\d+)?)$/;
+const METADATA = /^# (TYPE|UNIT|HELP) ([a-z_][a-z_\d]*) (.+)$/;
+const SAMPLE = /^([a-z_][a-z_\d]*)(?:\{(.*)\})? (-?[\d.]+(?:e[+-]?\d+)?)$/;
 const LABEL = /([a-z_]+)="((?:[^"\\\n]|\\[\\"n])*)"(?:,|$)/y;
 
 /**

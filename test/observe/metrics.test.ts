@@ -11,11 +11,13 @@ import {
   renderMetrics,
   sampleName,
 } from '../../src/observe/mod.ts';
+import { member as madeUpMember, report } from '../console/observations.ts';
 import { type ParsedMetric, parseExposition } from './exposition.ts';
 import { launchCluster } from './launch-cluster.ts';
 
 const OPEN_METRICS = 'application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.3';
 const EMPTY: Observation = { host: 'a', timeMs: 1, drivers: [], archives: [], members: [], problems: [] };
+const STANDBY = madeUpMember(-1, { directory: '/standby/cluster', standby: { isFollowing: true, sourceMemberId: 2 } });
 
 describe('the metrics of a member', () => {
   let observation: Observation;
@@ -26,9 +28,9 @@ describe('the metrics of a member', () => {
     const slowHandlers = [{ handler: "command 'rebuild'", slowRuns: 2, longestMs: 3100, lastMs: 0 }];
     const withSlowHandlers = (member: MemberView) => ({
       ...member,
-      services: member.services.map((service) => ({ ...service, slowHandlers })),
+      services: member.services.map((service) => ({ ...service, slowHandlers, report: report() })),
     });
-    observation = { ...observed, members: observed.members.map(withSlowHandlers) };
+    observation = { ...observed, members: [...observed.members.map(withSlowHandlers), STANDBY] };
     metrics = parseExposition(renderMetrics(observation, OPEN_METRICS).text, true);
   });
   const value = (name: string) => metrics.get(name)?.samples[0]?.value;
@@ -51,6 +53,18 @@ describe('the metrics of a member', () => {
     assert.equal(labels['handler'], "command 'rebuild'");
     assert.equal(runs, 2);
     assert.equal(value('aeron_handler_max_seconds'), 3.1);
+  });
+
+  it('include the calls of a replicated service, by its name and that of the handler', () => {
+    const { labels, value: calls } = metrics.get('aeron_kit_calls')!.samples[0]!;
+    assert.deepEqual([labels['service_name'], labels['kind'], labels['name'], calls], ['shop', 'command', 'hold', 900]);
+    assert.equal(value('aeron_kit_call_p99_seconds'), 0.000_08);
+    assert.equal(metrics.get('aeron_kit_rejections')!.samples[0]!.labels['code'], 'TAKEN');
+  });
+
+  it('show a standby as such, and not as a member', () => {
+    assert.equal(value('aeron_standby_following'), 1);
+    assert.equal(metrics.get('aeron_cluster_member_up')!.samples.length, 1);
   });
 
   it('include all defined metrics for a member that leads', () => {

@@ -66,11 +66,14 @@ function findEnded({ archives, drivers, members }: Observation): Ended[] {
     ...members.flatMap((member) => {
       const { directory, driverDirectory, memberId, services } = member;
       const place = `-Daeron.cluster.dir=${directory}`;
+      const who = member.standby === undefined ? `member ${memberId}` : 'the standby';
       return [
-        ...look(`the consensus module of member ${memberId}`, member, driverDirectory, `consensus-module ${place}`),
+        ...(member.standby === undefined
+          ? look(`the consensus module of ${who}`, member, driverDirectory, `consensus-module ${place}`)
+          : look(who, member, driverDirectory, 'standby')),
         ...services.flatMap((service) =>
           look(
-            `service ${service.serviceId} of member ${memberId}`,
+            `service ${service.serviceId} of ${who}`,
             service,
             driverDirectory,
             `clustered-service-container ${place} -Daeron.cluster.service.id=${service.serviceId}`,

@@ -40,6 +40,14 @@ export { NO_ROOM } from './no-room.ts';
 export { asyncAddRecoveryStateCounter, findRecoveryState, type RecoveryState } from './recovery-state.ts';
 export { FALLEN_BEHIND } from './restart-reason.ts';
 export { ClusterRole, clusterRoleName } from './role.ts';
+export {
+  type ClientReport,
+  type Counted,
+  type HandlerReport,
+  type ServiceReport,
+  serviceReportPath,
+  type TopicReport,
+} from './service-report.ts';
 export { claimLengthOf, SESSION_HEADER_LENGTH, SESSION_ID_OFFSET, SessionHeader } from './session-header.ts';
 export {
   BUSY_SERVICE_TYPE_ID,

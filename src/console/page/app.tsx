@@ -1,16 +1,18 @@
 import type { ComponentChild, ComponentType } from 'preact';
 import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
-import { ageText, type Finding, findingsOf, headlineOf } from '../view/mod.ts';
+import { ageText, type Finding, findingsOf, headlineOf, membersText, servicesOf } from '../view/mod.ts';
 import { ArchivePage } from './archive-page.tsx';
 import { ClusterPage } from './cluster-page.tsx';
 import { CountersPage } from './counters-page.tsx';
 import { ErrorsPage } from './errors-page.tsx';
 import { type Live, useLive } from './live.ts';
+import { ServicePage } from './service-page.tsx';
 import { StreamsPage } from './streams-page.tsx';
 
-type PageName = Finding['page'];
+type PageName = Finding['page'] | 'service';
 
 const PAGES: Readonly<Record<PageName, { readonly title: string; readonly Content: ComponentType<Live> }>> = {
+  service: { title: 'Service', Content: ServicePage },
   cluster: { title: 'Cluster', Content: ClusterPage },
   streams: { title: 'Streams', Content: StreamsPage },
   archive: { title: 'Archive', Content: ArchivePage },
@@ -18,9 +20,14 @@ const PAGES: Readonly<Record<PageName, { readonly title: string; readonly Conten
   counters: { title: 'Counters', Content: CountersPage },
 };
 
+/** The pages about services of `aeron-ts/kit`, those about any cluster, and those under "Aeron details". */
+const OF_SERVICES: readonly PageName[] = ['service'];
+const OF_CLUSTERS: readonly PageName[] = ['cluster', 'archive', 'errors'];
+const DETAILS: readonly PageName[] = ['streams', 'counters'];
+
 export function App() {
   const live = useLive();
-  const page = usePage();
+  const chosen = usePage();
   const main = useRef<HTMLElement>(null);
   if (live === undefined) {
     return (
@@ -30,7 +37,24 @@ export function App() {
     );
   }
   const findings = findingsOf(live.view, live.history);
+  const services = servicesOf(live.view);
+  const page = chosen ?? (services.length > 0 ? 'service' : 'cluster');
   const { title, Content } = PAGES[page];
+  const isOfServices = OF_SERVICES.includes(page);
+  const headline =
+    isOfServices && services.length > 0
+      ? services.map((service) => `${service.report.name}: ${membersText(service)}`).join('. ')
+      : headlineOf(live.view);
+  const link = (names: readonly PageName[], text = PAGES[names[0]!].title) => (
+    <a
+      key={text}
+      href={`#${names[0]}`}
+      aria-current={names.includes(page) ? (names.length > 1 ? 'true' : 'page') : undefined}
+    >
+      {text}
+      <Count findings={findings.filter((finding) => names.includes(finding.page))} />
+    </a>
+  );
   return (
     <>
       <button type="button" class="skip" onClick={() => main.current?.focus()}>
@@ -38,14 +62,11 @@ export function App() {
       </button>
       <header>
         <nav aria-label="Pages">
-          {Object.entries(PAGES).map(([name, each]) => (
-            <a key={name} href={`#${name}`} aria-current={name === page ? 'page' : undefined}>
-              {each.title}
-              <Count findings={findings.filter((finding) => finding.page === name)} />
-            </a>
-          ))}
+          {[...(services.length > 0 || isOfServices ? OF_SERVICES : []), ...OF_CLUSTERS].map((name) => link([name]))}
+          {link(DETAILS, 'Aeron details')}
         </nav>
-        <Verdict live={live} findings={findings} />
+        <Verdict silentMs={live.silentMs} summary={headline} findings={findings} />
+        {DETAILS.includes(page) && <nav aria-label="Aeron details">{DETAILS.map((name) => link([name]))}</nav>}
       </header>
       <main id="main" ref={main} tabIndex={-1} aria-label={title} class={live.silentMs > 0 ? 'stale' : undefined}>
         <Guarded key={page} content={<Content {...live} />} />
@@ -74,15 +95,17 @@ function Count({ findings }: { readonly findings: readonly Finding[] }) {
  * number of problems, but not every new value.
  */
 function Verdict({
-  live: { view, silentMs },
+  silentMs,
+  summary,
   findings,
 }: {
-  readonly live: Live;
+  readonly silentMs: number;
+  readonly summary: string;
   readonly findings: readonly Finding[];
 }) {
   const isSilent = silentMs > 0;
   const severity = isSilent ? 'alarm' : (findings[0]?.severity ?? 'fine');
-  const headline = isSilent ? 'The console does not answer' : headlineOf(view);
+  const headline = isSilent ? 'The console does not answer' : summary;
   const isWrong = isSilent || findings.length > 0;
   useEffect(() => {
     document.title = `${isWrong ? '⚠ ' : ''}${headline} – Aeron`;
@@ -119,11 +142,11 @@ function Findings({ findings }: { readonly findings: readonly Finding[] }) {
 
 const MAX_FINDINGS = 6;
 
-/** Returns the page selected by the URL. */
-function usePage(): PageName {
+/** Returns the page selected by the URL; undefined if it selects none. */
+function usePage(): PageName | undefined {
   const read = () => {
     const name = location.hash.slice(1);
-    return Object.hasOwn(PAGES, name) ? (name as PageName) : 'cluster';
+    return Object.hasOwn(PAGES, name) ? (name as PageName) : undefined;
   };
   const [page, setPage] = useState(read);
   useEffect(() => {

@@ -8,10 +8,12 @@ import {
   eventsOf,
   type History,
   type MemberState,
+  standbysOf,
 } from '../view/mod.ts';
 import type { Live } from './live.ts';
 import { Operate } from './operate.tsx';
 import { Plot } from './plot.tsx';
+import { Table } from './table.tsx';
 import { momentText } from './times.ts';
 
 const MAX_EVENTS = 50;
@@ -19,7 +21,8 @@ const MAX_EVENTS = 50;
 /** Shows the leader, lagging members, the causes of elections, and the connected clients. */
 export function ClusterPage({ view, history }: Live) {
   const clusters = clustersOf(view);
-  if (clusters.length === 0) {
+  const standbys = standbysOf(view);
+  if (clusters.length + standbys.length === 0) {
     return (
       <p class="nothing">
         There is no cluster member on this machine. Name its directory, as in <code>aeron console node0/cluster</code>,
@@ -27,9 +30,38 @@ export function ClusterPage({ view, history }: Live) {
       </p>
     );
   }
-  return clusters.map((cluster) => (
-    <Cluster key={cluster.clusterId} cluster={cluster} history={history} nowMs={view.timeMs} />
-  ));
+  return (
+    <>
+      {clusters.map((cluster) => (
+        <Cluster key={cluster.clusterId} cluster={cluster} history={history} nowMs={view.timeMs} />
+      ))}
+      {standbys.length > 0 && <Standbys standbys={standbys} />}
+    </>
+  );
+}
+
+function Standbys({ standbys }: { readonly standbys: readonly MemberState[] }) {
+  return (
+    <Table
+      caption="Standbys"
+      heads={['Host', 'Directory', 'Follows', '#Recorded']}
+      rows={standbys.map(({ key, machine, isRunning, view: { directory, standby, appendPosition } }) => ({
+        key,
+        cells: [
+          machine.observation!.host,
+          <code key="directory">{directory}</code>,
+          !isRunning
+            ? 'does not run'
+            : standby!.sourceMemberId === undefined
+              ? standby!.isFollowing
+                ? 'a member'
+                : 'no member'
+              : `member ${standby!.sourceMemberId}`,
+          appendPosition === undefined ? '–' : countText(appendPosition),
+        ],
+      }))}
+    />
+  );
 }
 
 interface ClusterProps {

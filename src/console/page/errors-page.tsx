@@ -1,5 +1,5 @@
 import type { ErrorView } from '../../observe/mod.ts';
-import { ageText, countText } from '../view/mod.ts';
+import { ageText, countText, memberName } from '../view/mod.ts';
 import type { Live } from './live.ts';
 import { momentText } from './times.ts';
 
@@ -21,9 +21,11 @@ export function ErrorsPage({ view }: Live) {
     return [
       ...drivers.flatMap(({ directory, errors }) => logged(`driver ${directory}`, errors)),
       ...archives.flatMap(({ archiveId, errors }) => logged(`archive ${archiveId}`, errors)),
-      ...members.flatMap(({ memberId, errors, services }) => [
-        ...logged(`member ${memberId}`, errors),
-        ...services.flatMap((service) => logged(`service ${service.serviceId} of member ${memberId}`, service.errors)),
+      ...members.flatMap((member) => [
+        ...logged(memberName(member), member.errors),
+        ...member.services.flatMap((service) =>
+          logged(`service ${service.serviceId} of ${memberName(member)}`, service.errors),
+        ),
       ]),
     ];
   });

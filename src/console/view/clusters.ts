@@ -21,21 +21,30 @@ export interface MemberState {
 }
 
 /** Groups the members of all machines by cluster id. */
-export function clustersOf({ machines }: ConsoleView): ClusterState[] {
-  const members = machines.flatMap((machine) =>
-    (machine.observation?.members ?? []).map((view) => ({
-      key: `${machine.observation!.host}:${view.directory}`,
-      view,
-      machine,
-      isRunning: view.isAlive && machine.problem === undefined,
-    })),
-  );
+export function clustersOf(all: ConsoleView): ClusterState[] {
+  const members = statesOf(all).filter(({ view }) => view.standby === undefined);
   const ids = [...new Set(members.map(({ view }) => view.clusterId))].sort((a, b) => a - b);
   return ids.map((clusterId) =>
     clusterOf(
       clusterId,
       members.filter(({ view }) => view.clusterId === clusterId),
     ),
+  );
+}
+
+/** Returns the standbys of all machines. They belong to no `ClusterState`, because they have no part in elections. */
+export function standbysOf(all: ConsoleView): MemberState[] {
+  return statesOf(all).filter(({ view }) => view.standby !== undefined);
+}
+
+function statesOf({ machines }: ConsoleView): MemberState[] {
+  return machines.flatMap((machine) =>
+    (machine.observation?.members ?? []).map((view) => ({
+      key: `${machine.observation!.host}:${view.directory}`,
+      view,
+      machine,
+      isRunning: view.isAlive && machine.problem === undefined,
+    })),
   );
 }
 

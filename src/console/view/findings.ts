@@ -1,5 +1,5 @@
 import type { ErrorView } from '../../observe/mod.ts';
-import { type ClusterState, clustersOf, type MemberState } from './clusters.ts';
+import { type ClusterState, clustersOf, type MemberState, standbysOf } from './clusters.ts';
 import type { ConsoleView, MachineView } from './console-view.ts';
 import type { History } from './history.ts';
 import { ageText, bytesText } from './text.ts';
@@ -28,6 +28,9 @@ export interface Finding {
 export function headlineOf(view: ConsoleView): string {
   const clusters = clustersOf(view);
   if (clusters.length === 0) {
+    if (standbysOf(view).length > 0) {
+      return 'A standby, and no member here';
+    }
     const isAnythingKnown = view.machines.some(({ observation }) => (observation?.drivers.length ?? 0) > 0);
     return isAnythingKnown ? 'No cluster member here' : 'Nothing found';
   }
@@ -49,6 +52,7 @@ export function findingsOf(view: ConsoleView, history: History): Finding[] {
   const findings = [
     ...view.machines.flatMap(machineFindings),
     ...clustersOf(view).flatMap((cluster) => clusterFindings(cluster, history)),
+    ...standbysOf(view).flatMap(standbyFindings),
     ...errorFindings(view),
   ];
   return findings.sort((a, b) => Number(a.severity !== 'alarm') - Number(b.severity !== 'alarm'));
@@ -127,6 +131,14 @@ function clusterFindings(cluster: ClusterState, history: History): Finding[] {
     }
   }
   return [...findings, ...handlerFindings(running).map(warning)];
+}
+
+function standbyFindings({ view, machine, isRunning }: MemberState): Finding[] {
+  if (machine.problem !== undefined || (isRunning && view.standby!.isFollowing)) {
+    return [];
+  }
+  const what = isRunning ? 'follows no member' : `does not run${sinceText(view.heartbeatMs, machine)}`;
+  return [{ severity: 'warning', page: 'cluster', text: `The standby in ${view.directory} ${what}` }];
 }
 
 /** Describes the handlers that are blocking members, or did so recently. All members run the same ones. */

@@ -1,5 +1,6 @@
 import { clustersOf } from './clusters.ts';
 import type { ConsoleView } from './console-view.ts';
+import { servicesOf } from './services.ts';
 
 /** 15 minutes, with one sample per second. */
 const MAX_SAMPLES = 900;
@@ -17,6 +18,7 @@ export interface StoredHistory {
 /**
  * The history of the last minutes: positions and totals, with one sample per view, and the leaders of terms.
  *
+ *     calls, rejections/<cluster id>  those of a service, per second
  *     log/<cluster id>              the end of the log
  *     append/<member key>           up to where a member has recorded the log
  *     commit/<member key>           up to where its services may read
@@ -110,6 +112,10 @@ export class History {
 function samplesOf(view: ConsoleView): Map<string, number> {
   const samples = new Map<string, number>();
   const add = (name: string, value: number | undefined) => value !== undefined && samples.set(name, value);
+  for (const { cluster, callsPerSecond, rejectionsPerSecond } of servicesOf(view)) {
+    add(`calls/${cluster.clusterId}`, callsPerSecond);
+    add(`rejections/${cluster.clusterId}`, rejectionsPerSecond);
+  }
   for (const { clusterId, members, logEnd } of clustersOf(view)) {
     add(`log/${clusterId}`, logEnd);
     for (const { key, view: member } of members.filter(({ isRunning }) => isRunning)) {

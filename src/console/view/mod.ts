@@ -8,13 +8,14 @@
  *         │                                                        │
  *      History, the last minutes of it                       clustersOf, findingsOf, electionsOf, purgeableIn
  */
-export { type ClusterState, clustersOf, type MemberState } from './clusters.ts';
+export { type ClusterState, clustersOf, type MemberState, standbysOf } from './clusters.ts';
 export type { ConsoleView, MachineView } from './console-view.ts';
 export { type ClusterEvent, eventsOf } from './elections.ts';
 export { type Finding, findingsOf, headlineOf } from './findings.ts';
 export { History, type StoredHistory } from './history.ts';
-export { nameOf } from './names.ts';
+export { memberName, nameOf } from './names.ts';
 export { difference, patched } from './patch.ts';
 export { type Purgeable, purgeableIn } from './purgeable.ts';
+export { membersText, type ServiceState, servicesOf } from './services.ts';
 export { storedBytes, storedIn } from './stored.ts';
-export { ageText, bytesText, countText } from './text.ts';
+export { ageText, bytesText, countText, durationText, rateText } from './text.ts';

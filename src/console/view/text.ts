@@ -23,3 +23,17 @@ export function ageText(ms: number): string {
   const [unit, length] = AGES.find((age) => ms >= age[1]) ?? AGES.at(-1)!;
   return `${Math.max(0, Math.floor(ms / length))} ${unit}`;
 }
+
+/** Formats a number of events per second: '0.4', '1,250'. */
+export function rateText(perSecond: number): string {
+  return perSecond.toLocaleString('en-US', { maximumFractionDigits: perSecond < 10 ? 1 : 0 });
+}
+
+/** Formats a short time, given in nanoseconds, with up to three digits: '4.2 µs'. */
+export function durationText(ns: number | undefined): string {
+  if (ns === undefined) {
+    return '–';
+  }
+  const [unit, length] = ns < 999_500 ? ['µs', 1e3] : ns < 999_500_000 ? ['ms', 1e6] : ['s', 1e9];
+  return `${(ns / length).toFixed(ns / length < 9.95 ? 1 : 0)} ${unit}`;
+}

@@ -23,6 +23,7 @@ export {
   MAX_KEY_LENGTH,
   OutcomeCode,
 } from './call-batch.ts';
+export { clientNameIn, MAX_CLIENT_NAME_LENGTH, withClientName } from './client-name.ts';
 export { checkPrimitive, emptyCopy, fillCopy } from './copy.ts';
 export { checkEncoded, decode } from './decode.ts';
 export { decodeList } from './decode-list.ts';

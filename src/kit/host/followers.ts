@@ -53,6 +53,10 @@ export class Followers {
     }
   }
 
+  countOf(topic: string): number {
+    return this.#followers.get(topic)?.size ?? 0;
+  }
+
   /** Removes a closed session from all topics. */
   leave(session: ClientSession): void {
     for (const topic of this.#followers.keys()) {

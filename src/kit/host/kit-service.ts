@@ -28,6 +28,7 @@ import { readSkippedCalls } from './skipped-calls.ts';
 import { type CopyQuestion, type ServiceThread, SlowQueries } from './slow-queries.ts';
 import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';
 import { readSnapshot, writeSnapshot } from './snapshot-stream.ts';
+import { Statistics } from './statistics.ts';
 import { appVersionOf, checkVersion } from './version-in-log.ts';
 
 /** The id of the single cluster timer that serves all timers of a service: 'KIT', followed by the id of the service. */
@@ -77,6 +78,7 @@ export class KitService implements ClusteredService {
   readonly #thread: ServiceThread | undefined;
   #slowQueries: SlowQueries | undefined;
   readonly #heap: HeapWatch | undefined;
+  readonly #statistics: Statistics | undefined;
   /** Whether a copy of the service can take the next snapshot. */
   #canCopy = true;
   /** Optional, because the container calls it in every duty cycle if it exists. */
@@ -87,14 +89,23 @@ export class KitService implements ClusteredService {
    *   'c:9000']. With two or more, the members compare their state. They must be the same on all members.
    * @param thread the functions of the member's thread: with them, slow queries do not block the service, and the
    *   service refuses new data before the memory is full
+   * @param isReporting whether the service counts its calls for the console and the metrics. Copies, replays and
+   *   simulations do not.
    */
-  constructor(service: AnyService, ingressEndpoints: readonly string[] = [], thread?: ServiceThread) {
-    this.#service = service;
+  constructor(
+    service: AnyService,
+    ingressEndpoints: readonly string[] = [],
+    thread?: ServiceThread,
+    isReporting = false,
+  ) {
+    this.#statistics = isReporting ? new Statistics(service, ingressEndpoints.length) : undefined;
+    this.#service = this.#statistics?.service ?? service;
     this.#ingressEndpoints = ingressEndpoints;
     this.#thread = thread;
     this.#heap = thread && new HeapWatch(thread.heap);
-    if (ingressEndpoints.length > 1 || thread !== undefined) {
+    if (ingressEndpoints.length > 1 || thread !== undefined || isReporting) {
       this.doBackgroundWork = (nowNs) => {
+        this.#statistics?.poll(nowNs, this.#core, this.#followers);
         this.#heap?.poll(nowNs, this.#core.stateLength);
         const answers = this.#slowQueries?.poll(nowNs, this.#cluster.logPosition) ?? 0;
         return answers + (this.#watch?.doBackgroundWork(nowNs) ?? 0);
@@ -113,7 +124,11 @@ export class KitService implements ClusteredService {
   }
 
   onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
-    const report = (error: AeronError) => cluster.aeron.context.errorHandler(error);
+    const report = (error: AeronError) => {
+      this.#statistics?.addError(error);
+      cluster.aeron.context.errorHandler(error);
+    };
+    this.#statistics?.start(cluster);
     this.#cluster = cluster;
     this.#egress = new Egress(cluster);
     this.#followers = new Followers(this.#egress, this.#service.limits.maxTopics);
@@ -179,6 +194,7 @@ export class KitService implements ClusteredService {
       case 'calls':
         this.#checkVersion();
         this.#formatChoice.isLogUsed = true;
+        this.#statistics?.clients.addCalls(session, message.calls.length);
         this.#core.call(message, session, entry, this.#egress);
         if (message.calls.length === 0 && entry.isLeader) {
           this.#egress.sendOpened(NO_OPENING, message.clientId, this.#service, session);
@@ -222,7 +238,12 @@ export class KitService implements ClusteredService {
     }
   }
 
+  onSessionOpen(session: ClientSession): void {
+    this.#statistics?.clients.open(session);
+  }
+
   onSessionClose(session: ClientSession): void {
+    this.#statistics?.clients.close(session);
     this.#followers.leave(session);
   }
 
@@ -320,6 +341,7 @@ export class KitService implements ClusteredService {
       },
     );
     egress.query = (question, entry, to, run) => queries.run(question, entry, to.id, run);
+    queries.onSettled = (name, outcome, elapsedMs) => this.#statistics?.addSlowQuery(name, outcome, elapsedMs);
     return queries;
   }
 

@@ -12,6 +12,7 @@
  *       Egress, Followers   on the leader: sends results and topics to clients
  *       SlowQueries         on the leader: runs slow queries on a copy of the service
  *       copiedState         snapshots that a copy of the service takes
+ *       Statistics        counts calls for the console and the metrics
  *       MemberWatch         detects members that have diverged
  *         Comparison        finds out which members are wrong
  *         MemberSession     sends digests to the others, through the log

@@ -92,6 +92,8 @@ interface Experience {
  * created for the first of them. Fast queries run directly.
  */
 export class SlowQueries {
+  /** Called for each query that was passed to the copy, with its time there if the copy has answered it. */
+  onSettled: ((name: string, outcome: Uint8Array, elapsedMs: number | undefined) => void) | undefined;
   readonly #service: AnyService;
   readonly #thread: ServiceThread;
   readonly #clock: Clock;
@@ -223,7 +225,7 @@ export class SlowQueries {
   }
 
   /** Removes the first waiting query, and stores its answer. */
-  #settle(outcome: Uint8Array): Question {
+  #settle(outcome: Uint8Array, elapsedMs?: number): Question {
     const { question, sessionId } = this.#waiting.shift()!;
     this.#answered.push({ question, outcome });
     if (this.#answered.length > MAX_KEPT) {
@@ -231,11 +233,12 @@ export class SlowQueries {
     }
     this.#sinceNs = undefined;
     this.#send(sessionId, question, outcome);
+    this.onSettled?.(question.name, outcome, elapsedMs);
     return question;
   }
 
   #onAnswer(outcome: Uint8Array, elapsedMs: number, nowNs: number): void {
-    const experience = this.#experienceWith(this.#settle(outcome).name);
+    const experience = this.#experienceWith(this.#settle(outcome, elapsedMs).name);
     experience.runs = elapsedMs <= SHORT_MS ? experience.runs + 1 : 0;
     if (experience.runs >= SHORT_RUNS) {
       experience.isLong = false;

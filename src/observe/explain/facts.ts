@@ -135,7 +135,7 @@ export class Facts {
     this.lines = sinceStart(materials.flatMap(({ lines }) => lines).toSorted((a, b) => a.timeMs - b.timeMs));
     const homes = new Map<number, Observation | undefined>();
     for (const { observation } of materials) {
-      for (const { memberId } of observation?.members ?? []) {
+      for (const { memberId } of observation?.members.filter(({ standby }) => standby === undefined) ?? []) {
         homes.set(memberId, observation);
       }
     }

@@ -29,6 +29,10 @@ export class NativeEnvironment implements Environment {
     return hostname();
   }
 
+  get programName(): string | undefined {
+    return /([^/]+?)(?:\.[cm]?[jt]s)?$/.exec(process.argv[1] ?? '')?.[1];
+  }
+
   get temporaryDirectory(): string {
     return tmpdir();
   }

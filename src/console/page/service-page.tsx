@@ -1,0 +1,147 @@
+import type { ComponentChild } from 'preact';
+import {
+  bytesText,
+  countText,
+  durationText,
+  type History,
+  rateText,
+  type ServiceState,
+  servicesOf,
+} from '../view/mod.ts';
+import type { Live } from './live.ts';
+import { Plot } from './plot.tsx';
+import { Table } from './table.tsx';
+
+/** Shows what each service of `aeron-ts/kit` does: its calls, rejections, topics and clients. */
+export function ServicePage({ view, history }: Live) {
+  const services = servicesOf(view);
+  if (services.length === 0) {
+    return (
+      <p class="nothing">
+        No service runs here that <code>serve</code> of <code>aeron-ts/kit</code> has started. Other services are on the
+        page <a href="#cluster">Cluster</a>.
+      </p>
+    );
+  }
+  return services.map((service) => <Service key={service.cluster.clusterId} service={service} history={history} />);
+}
+
+function Service({ service, history }: { readonly service: ServiceState; readonly history: History }) {
+  const { cluster, report, versions, slowest, isOfLeader, running, unseen } = service;
+  const { clusterId, leader } = cluster;
+  return (
+    <section aria-labelledby={`service-${clusterId}`}>
+      <h2 id={`service-${clusterId}`}>
+        {report.name}
+        <small>
+          {versions.length === 1 ? 'version' : 'versions'} {versions.join(' and ')}
+          {leader !== undefined && `, member ${leader.view.memberId} leads`}
+        </small>
+      </h2>
+      {!isOfLeader && (
+        <p class="nothing">
+          {running === 0
+            ? 'No member in sight runs. These are the last numbers that one of them has reported.'
+            : 'These are the numbers of a follower. Only the leader runs queries and serves topics.'}
+        </p>
+      )}
+      {unseen > 0 && (
+        <p class="nothing">
+          To see the members on other machines, start a console there and add <code>--join http://machine:7420</code>{' '}
+          here.
+        </p>
+      )}
+      <dl class="facts">
+        <Fact name="Calls a second">{rateText(service.callsPerSecond)}</Fact>
+        <Fact name="Slowest handler">
+          {slowest?.name ?? '–'} {slowest !== undefined && <small>p99 {durationText(slowest.p99Ns)}</small>}
+        </Fact>
+        <Fact name="Size of the state">
+          <small>about</small> {bytesText(report.stateLength)}
+        </Fact>
+        <Fact name="Timers that wait">{countText(report.timers)}</Fact>
+        <Fact name="Clients">{countText(report.clients.reduce((sum, each) => sum + each.connections, 0))}</Fact>
+      </dl>
+      <div class="beside">
+        <Table
+          caption="Handlers"
+          heads={['Name', '#A second', '#p50', '#p99']}
+          rows={report.handlers.map(({ kind, name, perSecond, p50Ns, p99Ns }) => ({
+            key: `${kind} ${name}`,
+            cells: [
+              <>
+                {name} <span class="kind">{kind}</span>
+              </>,
+              rateText(perSecond),
+              durationText(p50Ns),
+              durationText(p99Ns),
+            ],
+          }))}
+        />
+        <Plot
+          title="Calls a second"
+          timesMs={history.timesMs}
+          lines={[
+            { label: 'all', values: history.values(`calls/${clusterId}`) },
+            { label: 'rejected', values: history.values(`rejections/${clusterId}`) },
+          ]}
+          text={rateText}
+        />
+      </div>
+      <div class="beside thirds">
+        <Table
+          caption="Rejections"
+          heads={['Code', '#A second', '#In all']}
+          nothing="None since the member started."
+          rows={report.handlers
+            .flatMap(({ kind, name, rejections }) => rejections.map((each) => ({ ...each, kind, name })))
+            .sort((a, b) => b.count - a.count)
+            .map(({ code, kind, name, perSecond, count }) => ({
+              key: `${kind} ${name} ${code}`,
+              cells: [
+                <>
+                  {code} <span class="kind">{name}</span>
+                </>,
+                rateText(perSecond),
+                countText(count),
+              ],
+            }))}
+        />
+        <Table
+          caption="Topics"
+          heads={['Name', '#A second', '#Followers']}
+          nothing="Nothing was published yet."
+          rows={report.topics.map(({ name, perSecond, followers }) => ({
+            key: name,
+            cells: [name, rateText(perSecond), countText(followers)],
+          }))}
+        />
+        <Table
+          caption="Clients"
+          heads={['Name', '#Calls a second']}
+          nothing="None is connected."
+          rows={report.clients
+            .toSorted((a, b) => a.name.localeCompare(b.name))
+            .map(({ name, perSecond, connections }) => ({
+              key: name,
+              cells: [
+                <>
+                  {name} {connections > 1 && <span class="kind">× {connections}</span>}
+                </>,
+                rateText(perSecond),
+              ],
+            }))}
+        />
+      </div>
+    </section>
+  );
+}
+
+function Fact({ name, children }: { readonly name: string; readonly children: ComponentChild }) {
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd>{children}</dd>
+    </div>
+  );
+}

@@ -1,0 +1,101 @@
+import type { ServiceReport } from '../cluster/protocol/mod.ts';
+import { defineMetrics, type MetricGroup, type MetricRow, type Sample } from './metric-group.ts';
+
+/** Defines metrics for the parts of the reports of running services. */
+function ofReports<T>(
+  title: string,
+  labels: readonly string[],
+  partsOf: (report: ServiceReport) => ReadonlyArray<readonly [T, Sample['labels']]>,
+  rows: ReadonlyArray<MetricRow<T>>,
+): MetricGroup {
+  return defineMetrics<T>(
+    {
+      title,
+      prefix: 'aeron_kit_',
+      labels: ['cluster', 'member', 'service_name', ...labels],
+      subjectsOf: ({ members }) =>
+        members.flatMap(({ clusterId, memberId, services }) =>
+          services.flatMap(({ isAlive, report }) =>
+            (isAlive && report !== undefined ? partsOf(report) : []).map(([view, own]) => ({
+              view,
+              labels: { cluster: clusterId, member: memberId, service_name: report!.name, ...own },
+              counter: () => undefined,
+            })),
+          ),
+        ),
+      explain: () => '',
+    },
+    rows,
+  );
+}
+
+const seconds = (ns: number | undefined) => (ns === undefined ? undefined : ns / 1e9);
+
+/** The metrics of services of `aeron-ts/kit`. */
+export const KIT_METRICS: readonly MetricGroup[] = [
+  ofReports('Replicated service', [], (report) => [[report, {}]], [
+    ['gauge', 'version', ({ version }) => version, 'The version of the definition that the member runs.'],
+    ['gauge', 'members', ({ memberCount }) => memberCount, 'The number of members that the cluster should have.'],
+    ['gauge', 'state_bytes', ({ stateLength }) => stateLength, 'The length of the state, estimated from samples.'],
+    ['gauge', 'waiting_timers', ({ timers }) => timers, 'Timers that have not expired yet.'],
+  ]),
+  ofReports(
+    'Commands, queries and timers of a replicated service',
+    ['kind', 'name'],
+    ({ handlers }) => handlers.map((handler) => [handler, { kind: handler.kind, name: handler.name }]),
+    [
+      [
+        'counter',
+        'calls',
+        ({ count }) => count,
+        'Runs of the handler. All members run commands and timers, and only the leader runs queries: take the maximum over members.',
+      ],
+      [
+        'gauge',
+        'call_p50_seconds',
+        ({ p50Ns }) => seconds(p50Ns),
+        'The median time in the handler, of the last 512 runs that were timed.',
+      ],
+      ['gauge', 'call_p99_seconds', ({ p99Ns }) => seconds(p99Ns), 'The 99th percentile of the same times.'],
+    ],
+  ),
+  ofReports(
+    'Rejections of a replicated service',
+    ['kind', 'name', 'code'],
+    ({ handlers }) =>
+      handlers.flatMap(({ kind, name, rejections }) =>
+        rejections.map((it) => [it, { kind, name, code: it.code }] as const),
+      ),
+    [
+      [
+        'counter',
+        'rejections',
+        ({ count }) => count,
+        'Runs that were rejected or have failed. After 20 codes of a handler, further ones are counted as (others).',
+      ],
+    ],
+  ),
+  ofReports(
+    'Topics of a replicated service',
+    ['topic'],
+    ({ topics }) => topics.map((topic) => [topic, { topic: topic.name }]),
+    [
+      ['counter', 'topic_messages', ({ count }) => count, 'Messages that were published, for the first 100 topics.'],
+      ['gauge', 'topic_followers', ({ followers }) => followers, 'Clients that follow it; only the leader has any.'],
+    ],
+  ),
+  ofReports(
+    'Clients of a replicated service',
+    ['client'],
+    ({ clients }) => clients.map((client) => [client, { client: client.name }]),
+    [
+      [
+        'gauge',
+        'client_connections',
+        ({ connections }) => connections,
+        'Connected clients with this name. After 100 names, further ones are counted as (others).',
+      ],
+      ['counter', 'client_calls', ({ count }) => count, 'Calls that these clients have sent, including repeated ones.'],
+    ],
+  ),
+];
