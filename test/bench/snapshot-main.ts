@@ -3,11 +3,7 @@
  *
  *     npm run bundle && node build/test/bench/snapshot-main.js [number of rows ...]
  */
-import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
-import { ROOT } from '../../scripts/run.ts';
 import { connect } from '../../src/kit/mod.ts';
 import { MemberProcesses } from '../kit/member-processes.ts';
 import type { reports } from '../kit/reports.ts';
@@ -30,7 +26,7 @@ try {
     console.log(`${count} rows, without a snapshot: ${await longestCall(sleep(CALM_MS))}`);
     // The first snapshot reads the log from its beginning.
     for (const which of ['first', 'second']) {
-      console.log(`${count} rows, ${which} snapshot: ${await longestCall(takeSnapshot())}`);
+      console.log(`${count} rows, ${which} snapshot: ${await longestCall(cluster.takeSnapshot())}`);
       await sleep(CALM_MS);
     }
   }
@@ -58,10 +54,3 @@ try {
   await place.clear();
 }
 process.exit();
-
-async function takeSnapshot(): Promise<void> {
-  const { leader, dir } = cluster;
-  const program = join(ROOT, 'build/dist/aeron.js');
-  const args = [program, 'cluster-tool', join(dir, `reports-${leader}`, 'cluster'), 'snapshot'];
-  await promisify(execFile)(process.execPath, args);
-}

@@ -9,9 +9,10 @@ describe('A service whose memory is nearly full', { timeout: 240_000 }, () => {
   const place = new Place();
   after(() => place.clear());
 
-  it('refuses new data, still deletes, and accepts new data again', async () => {
+  it('refuses new data, still deletes, accepts new data again, and starts from its snapshot', async () => {
     const cluster = new MemberProcesses(place, 1);
-    await cluster.start(0, 'reports-main', { NODE_OPTIONS: '--max-old-space-size=200' });
+    const start = () => cluster.start(0, 'reports-main', { NODE_OPTIONS: '--max-old-space-size=200' });
+    await start();
     await using client = await connect<typeof reports>({ members: cluster.members, service: 'reports' });
     const fill = async () => {
       for (let stored = 0; ; stored++) {
@@ -36,5 +37,10 @@ describe('A service whose memory is nearly full', { timeout: 240_000 }, () => {
     }
     assert((await fill()) > 20);
     assert(!cluster.processes[0]!.ended);
+
+    await cluster.takeSnapshot();
+    await cluster.processes[0]!.kill('SIGKILL');
+    await start();
+    assert.equal(await client.count(undefined, { signal: AbortSignal.timeout(60_000) }), 1);
   });
 });

@@ -1,4 +1,5 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Child } from '../interop/child.ts';
@@ -32,6 +33,13 @@ export class MemberProcesses {
     this.processes[member] = started;
     const line = await started.line(/^started with/, PATIENCE_MS);
     this.#place.undoWhateverHappens(() => rmSync(line.split(' ').at(-1)!, { recursive: true, force: true }));
+  }
+
+  /** Lets the leader take a snapshot, and waits until it has. */
+  async takeSnapshot(): Promise<void> {
+    const own = readdirSync(this.dir).find((name) => name.endsWith(`-${this.leader}`))!;
+    const tool = this.#place.node('dist/aeron.js', ['cluster-tool', join(this.dir, own, 'cluster'), 'snapshot']);
+    assert.equal(await tool.exit(PATIENCE_MS), 0, tool.output);
   }
 
   /** The member that has become the leader last. */
