@@ -11,7 +11,7 @@ import { TERM_MIN_LENGTH } from './log-buffer-descriptor.ts';
 
 /** The interval at which the stand-in checks whether the thread is busy, in milliseconds. */
 const LOOK_INTERVAL_MS = 50;
-/** The number of checks without a beat after which the thread is considered busy. An idle thread beats every 16 ms. */
+/** The number of checks without a beat after which the thread is considered busy. An idle thread beats every 25 ms. */
 const LOOKS_UNTIL_BUSY = 3;
 /**
  * The number of checks without a beat after which the thread is considered dead: one minute. Its messages until then

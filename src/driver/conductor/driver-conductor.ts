@@ -29,7 +29,7 @@ import { SubscriptionLinker } from './subscription-linker.ts';
 
 const CLOCK_UPDATE_INTERVAL_NS = MILLISECOND_NS;
 /** The maximum delay of commands, heartbeats and timers of a quiet driver: well below their intervals and timeouts. */
-const QUIET_PARK_NS = 16 * MILLISECOND_NS;
+const QUIET_PARK_NS = 25 * MILLISECOND_NS;
 /** The maximum difference between the time that has passed on the machine's clock and for this thread. */
 const LONGEST_MISSED_MS = 500;
 /** The heartbeat value that tells clients that the driver has closed. */
