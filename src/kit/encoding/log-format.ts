@@ -16,6 +16,7 @@
  * Changes in format 3:
  *
  * - A call may have an idempotency key, and snapshots contain the keys.
+ * - Timers that a handler moves or cancels do not count towards `maxTimers`.
  */
 export type LogFormat = 1 | 2 | 3;
 

@@ -7,7 +7,7 @@ import {
   durationMs,
   type TimerOptions,
 } from '../definition/mod.ts';
-import { encode, hashOf } from '../encoding/mod.ts';
+import { encode, hashOf, type LogFormat } from '../encoding/mod.ts';
 import { SeededRandom } from './random.ts';
 import type { Timers } from './timers.ts';
 import type { Topics } from './topics.ts';
@@ -27,6 +27,7 @@ export interface Effects {
   readonly service: AnyService;
   readonly timers: Timers;
   readonly topics: Topics;
+  readonly format: LogFormat;
   /** The id of the last created timer. */
   lastTimerId: number;
 }
@@ -46,6 +47,7 @@ export class HandlerContext implements Context {
   #random: SeededRandom | undefined;
   readonly #isQuery: boolean;
   #pending: Array<() => void> | undefined;
+  /** The timers that the handler has added; since format 3, less those that it has cancelled. */
   #newTimers = 0;
   /** The total length of payloads and messages that the handler has added, in bytes. */
   length = 0;
@@ -100,9 +102,10 @@ export class HandlerContext implements Context {
   }
 
   cancel(key: string): boolean {
-    const { timers } = this.#effects;
-    const exists = this.#keys?.get(key) ?? timers.hasKey(key);
+    const { timers, format } = this.#effects;
+    const exists = this.#hasTimer(key);
     if (exists) {
+      this.#newTimers -= format >= 3 ? 1 : 0;
       this.hash = hashOf(key, this.hash);
       this.#later(() => timers.cancel(key));
       this.#keys = (this.#keys ?? new Map()).set(key, false);
@@ -155,21 +158,23 @@ export class HandlerContext implements Context {
     deadlineMs: number,
     intervalMs?: number,
   ): void {
-    const { service, timers } = this.#effects;
+    const { service, timers, format } = this.#effects;
     if (!Object.hasOwn(service.timers, name)) {
       const names = Object.keys(service.timers).join(', ') || 'none';
       throw new AeronError('UNKNOWN_TIMER', `service '${service.name}' defines no timer '${name}', but: ${names}`);
     }
     const { maxTimers } = service.limits;
-    if (timers.size + ++this.#newTimers > maxTimers) {
+    const key = options?.key;
+    const isMoved = format >= 3 && key !== undefined && this.#hasTimer(key);
+    if (!isMoved && timers.size + this.#newTimers >= maxTimers) {
       throw new AeronError(
         'TOO_MANY_TIMERS',
         `timer '${name}' would be one more than limits.maxTimers, ${maxTimers}; cancel some, or raise the limit`,
       );
     }
+    this.#newTimers += isMoved ? 0 : 1;
     const payload = encode(value, 'payload');
     this.length += payload.length;
-    const key = options?.key;
     this.hash = hashOf(payload, hashOf(deadlineMs, hashOf(name, hashOf(key, this.hash))));
     this.#later(() => {
       this.#effects.lastTimerId++;
@@ -178,6 +183,10 @@ export class HandlerContext implements Context {
     if (key !== undefined) {
       this.#keys = (this.#keys ?? new Map()).set(key, true);
     }
+  }
+
+  #hasTimer(key: string): boolean {
+    return this.#keys?.get(key) ?? this.#effects.timers.hasKey(key);
   }
 
   #later(effect: () => void): void {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { type Timer, Timers } from '../../../src/kit/host/timers.ts';
-import { type Duration, defineService } from '../../../src/kit/mod.ts';
+import { type Context, type Duration, defineService } from '../../../src/kit/mod.ts';
 import { ScriptedService } from './core-script.ts';
 
 const START_MS = 1_000_000;
@@ -162,6 +162,32 @@ describe('timers of a service', () => {
     assert.match(answers[2]!, /^\[3,2,\["TOO_MANY_TIMERS",.*limits\.maxTimers, 2/);
     service.advance(5);
     assert.match(JSON.stringify(service.call(id, 4, [after])), /^\[\[4,0,/);
+  });
+
+  it('can be moved and exchanged at their limit, except in logs of earlier formats', () => {
+    const exchange = (_state: unknown, [old, key]: [string, string], context: Context) => {
+      context.cancel(old);
+      context.after(5, 'note', key, { key });
+    };
+    const calls = [
+      ['after', [5, 'set', 'a']],
+      ['after', [7, 'moved', 'a']],
+      ['exchange', ['a', 'b']],
+      ['exchange', ['none', 'c']],
+    ];
+    for (const [format, refused] of [
+      [2, [2, 3, 4]],
+      [3, [4]],
+    ] as const) {
+      const commands = { ...clock.commands, exchange };
+      const service = new ScriptedService(defineService({ ...clock, commands, limits: { maxTimers: 1 } }));
+      service.core.useFormat(format);
+      const answers = service.call(service.open(), 1, calls) as [sequence: number, kind: number][];
+      assert.deepEqual(
+        answers.flatMap(([sequence, kind]) => (kind === 0 ? [] : [sequence])),
+        refused,
+      );
+    }
   });
 });
 

@@ -142,11 +142,8 @@ export class Model {
       data.timers = data.timers.filter((timer) => key === undefined || timer.key !== key);
       return data.timers.length < length;
     };
-    // Timers that a handler cancels or replaces count until it has ended.
-    let timerCount = data.timers.length;
     const set = (deadlineMs: number, payload: unknown, key: string | undefined, intervalMs?: number) => {
-      need(++timerCount <= limits.maxTimers, 'TOO_MANY_TIMERS');
-      cancel(key);
+      need(cancel(key) || data.timers.length < limits.maxTimers, 'TOO_MANY_TIMERS');
       data.timers = [...data.timers, { job: payload as Job, key, deadlineMs, intervalMs, order: this.#order++ }];
     };
     try {
