@@ -52,6 +52,7 @@ const code = {
     'stand-in-thread': 'src/launch/thread/stand-in-thread.ts',
     'replay-thread': 'src/launch/replay/replay-thread.ts',
     'copy-thread': 'src/launch/copy/copy-thread.ts',
+    'history-thread': 'src/kit/history/history-thread.ts',
     'name-thread': 'src/platform/native/name-thread.ts',
     'service-in-thread': 'src/kit/service-in-thread.ts',
   },

@@ -62,6 +62,7 @@ const ALLOWED: Record<string, readonly string[]> = {
   'kit/codecs': ['sbe'],
   'kit/host': [...KIT, 'platform/guard', 'cluster/protocol'],
   'kit/client': KIT,
+  'kit/history': [...KIT, 'cluster/codecs', 'cluster/files', 'observe', 'launch', 'kit/host'],
   'kit/testing': [...KIT, 'platform/guard', 'simulation', 'kit/host', 'kit/client'],
   kit: [...KIT, 'protocol', 'launch', 'kit/host', 'kit/client'],
 };

@@ -21,10 +21,18 @@ import { defaultPlatform, type Platform, PlatformError, type SocketAddress, type
 import { CommonContext } from '../protocol/internal.ts';
 import { type AnyService, checkNames, type Service } from './definition/mod.ts';
 import { newRunningHandler, type RunningHandler, watchHandlers } from './handler-watch.ts';
-import { appVersionOf, KitService, memberCountFile, readMemberCount, writeMemberCount } from './host/mod.ts';
+import {
+  appVersionOf,
+  KitService,
+  memberCountFile,
+  readMemberCount,
+  thisThread,
+  writeMemberCount,
+  writeServiceNote,
+} from './host/mod.ts';
 import { clusterMembersOf, endpointsOf, type MemberAddress, PORTS_OF_MEMBER, parseMembers } from './members.ts';
 import type { MemberThread } from './service-in-thread.ts';
-import { serviceModuleOf, thisThread } from './service-module.ts';
+import { serviceModuleOf } from './service-module.ts';
 
 /**
  * The maximum number of connected clients, of which each member is one. The counters of a member are enough for 4800.
@@ -149,6 +157,12 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
   const leaveDirectory = await enterDirectory(directory, address, member, platform);
   try {
     checkMemberCount(directory, addresses.length, platform);
+    const module = options.module === undefined ? undefined : moduleUrl(options.module);
+    writeServiceNote(
+      directory,
+      { name: service.name, module, determinismGuard: options.determinismGuard ?? true },
+      platform,
+    );
     const place = { addresses, address, directory, aeronDirectoryName };
     const running = newRunningHandler();
     const launch = () => {

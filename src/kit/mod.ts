@@ -10,6 +10,7 @@
  *     codecs/       messages between clients and service
  *     host/         runs a definition as a ClusteredService
  *     client/       makes calls, and follows topics
+ *     history/      replays the log of a member, to show past states and the calls that changed them
  *
  * A program that only defines a service loads neither the cluster nor the launcher.
  *

@@ -1,9 +1,7 @@
-import { AeronError } from '../agrona/internal.ts';
 import { heap, runWithin, ServiceCopy } from '../launch/internal.ts';
-import type { AnyService } from './definition/mod.ts';
 import { type RunningHandler, watched } from './handler-watch.ts';
-import { KitService, type ServiceThread } from './host/mod.ts';
-import { serviceModuleOf, thisThread } from './service-module.ts';
+import { KitService, loadDefinition, type ServiceThread } from './host/mod.ts';
+import { serviceModuleOf } from './service-module.ts';
 
 /** The data that the worker thread of a member receives, besides its service. */
 export interface MemberThread {
@@ -28,19 +26,7 @@ export default async function loadKitService(
   ingressEndpoints: readonly string[] = [],
   thread?: MemberThread,
 ): Promise<KitService> {
-  const exports = await load(module);
-  const objects = Object.values(exports).filter((each) => typeof each === 'object' && each !== null);
-  const service = (objects as Partial<AnyService>[]).find((each) =>
-    name === undefined ? each.commands !== undefined : each.name === name,
-  );
-  if (service === undefined) {
-    throw new AeronError(
-      'CONFIGURATION',
-      `option module = ${module} does not export ${name === undefined ? 'a service' : `the service '${name}'`}, but: ` +
-        `${Object.keys(exports).join(', ') || 'nothing'}; write export const ${name ?? 'ledger'} = defineService({ ... }) there`,
-    );
-  }
-  const found = service as AnyService;
+  const found = await loadDefinition(module, name, 'option module =');
   return thread === undefined
     ? new KitService(found, ingressEndpoints)
     : new KitService(
@@ -71,30 +57,4 @@ function serviceThreadOf(
     },
     heap,
   };
-}
-
-async function load(module: string): Promise<Readonly<Record<string, unknown>>> {
-  thisThread.isLoadingService = true;
-  try {
-    return await import(module);
-  } catch (cause) {
-    const reason = reasonOf(cause as Error, module);
-    throw new AeronError('CONFIGURATION', `option module = ${module} cannot be loaded: ${reason}`, { cause });
-  } finally {
-    thisThread.isLoadingService = false;
-  }
-}
-
-/** Explains why a module could not be loaded, in more detail than Node.js. */
-function reasonOf({ name, message, code }: Error & { readonly code?: string }, module: string): string {
-  if (code === 'ERR_UNKNOWN_FILE_EXTENSION' && /\.[cm]?ts$/.test(module)) {
-    return 'this release of Node.js does not run TypeScript; compile the module and name its .js file, or use Node.js 22.18 or later';
-  }
-  if (code === 'ERR_MODULE_NOT_FOUND' && message.includes(`'${decodeURIComponent(new URL(module).pathname)}'`)) {
-    return (
-      "there is no such file; write new URL('./service.js', import.meta.url) for a file in the directory of your program. If it is TypeScript, compile it " +
-      'first, or name the .ts file if your Node.js runs that'
-    );
-  }
-  return name === 'SyntaxError' ? `${message}; run it with \`node\` to see where` : message;
 }

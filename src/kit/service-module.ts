@@ -1,11 +1,6 @@
 import type { ServiceModule } from '../launch/internal.ts';
 
 /**
- * Set while this thread loads the module of a service. That module must not start a member itself, which would load it again.
- */
-export const thisThread = { isLoadingService: false };
-
-/**
  * Describes a service for a worker thread, which imports `module` and selects the definition by its name. Without a
  * name, it uses the first definition.
  * @param ingressEndpoints the client endpoints of the members, in the order of their ids; used to compare the state of

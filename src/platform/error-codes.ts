@@ -402,6 +402,10 @@ export const ERROR_CODES = {
     'A standby has reported a snapshot that cannot be entered in the recording log.',
     'Check the standby that has sent it: the message has its values.',
   ],
+  INVALID_STATE_PATH: [
+    'A path into the state of a service cannot be read. It is parsed, and never run as code.',
+    'Write it like `accounts.get("ada").history[0]`.',
+  ],
   INVALID_TERM_LENGTH: [
     'A term length is not a power of two, or beyond its limits.',
     'Use a power of two from 64k to 1g, in the channel or in `aeron.term.buffer.length`.',
@@ -433,6 +437,10 @@ export const ERROR_CODES = {
   LOG_FULL: [
     'The log of the cluster has reached the maximum position that its term length allows.',
     'Choose a greater term-length in `logChannel`, and start a new cluster from the latest snapshot.',
+  ],
+  LOG_PURGED: [
+    'The directory no longer has the part of the log that was asked for, or never had it.',
+    'Use a backup from that time. To keep the whole log, turn off `purgeLog`.',
   ],
   LOG_UNAVAILABLE: [
     'A follower cannot subscribe to the log of the leader.',
@@ -547,6 +555,10 @@ export const ERROR_CODES = {
   NO_PLATFORM: [
     'No platform is set, so there is no clock, network or file system.',
     "Import 'aeron-ts' or 'aeron-ts/launch', or give the component a `platform`.",
+  ],
+  OTHER_VERSION: [
+    'Another version of the service wrote this part of the log than the one whose code was loaded to show its history.',
+    'Give the module of that version with `--service`.',
   ],
   OUT_OF_BOUNDS: [
     'An offset and length reach beyond a buffer, or an offset is not aligned.',
@@ -781,6 +793,10 @@ export const ERROR_CODES = {
   UNKNOWN_SESSION: [
     'The cluster has no such session, or it was closed.',
     'Look a session up with `getClientSession` before you use its id.',
+  ],
+  UNKNOWN_STATE_PATH: [
+    'The state of the service has no value at this path, or had none at that moment, or its definition hides it.',
+    'The message shows what is there instead.',
   ],
   UNKNOWN_SUBSCRIPTION: ['Driver or archive have no subscription of this id, or it was closed.', 'Add it again.'],
   UNKNOWN_SUITE: ['There is no simulation of this name.', 'The message lists those that exist.'],

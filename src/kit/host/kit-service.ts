@@ -26,10 +26,10 @@ import { OutcomeList } from './outcome-list.ts';
 import { ServiceCore } from './service-core.ts';
 import { readSkippedCalls } from './skipped-calls.ts';
 import { type CopyQuestion, type ServiceThread, SlowQueries } from './slow-queries.ts';
-import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';
+import { decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './snapshot.ts';
 import { readSnapshot, writeSnapshot } from './snapshot-stream.ts';
 import { Statistics } from './statistics.ts';
-import { appVersionOf, checkVersion } from './version-in-log.ts';
+import { appVersionOf, checkVersion, otherVersion } from './version-in-log.ts';
 
 /** The id of the single cluster timer that serves all timers of a service: 'KIT', followed by the id of the service. */
 const TIMER_ID = 0x4b49_5400_0000_0000n;
@@ -146,9 +146,9 @@ export class KitService implements ClusteredService {
       this.#core = new ServiceCore(this.#service, this.#service.state(), report, 1);
     } else {
       const { header, bytes } = readSnapshot(snapshotImage, cluster.idleStrategy);
-      this.#core = decodeSnapshot(this.#service, header, bytes, report);
+      this.#core = this.restore(header, bytes, report);
       this.#formatChoice.isLogUsed = true;
-      this.#noteFormat();
+      this.noteFormat();
       this.#timerMs = this.#core.timers.nextDeadlineMs;
       this.#versionInLog = appVersionOf(header.serviceVersion);
       this.#isHashKnown = header.serviceVersion === this.#service.version;
@@ -313,6 +313,25 @@ export class KitService implements ClusteredService {
     }
   }
 
+  /** The replicated state machine. Copies that show the history of the service watch it, or replace it. */
+  protected get core(): ServiceCore {
+    return this.#core;
+  }
+
+  protected set core(core: ServiceCore) {
+    this.#core = core;
+  }
+
+  /** The version of the service that has answered the present entries of the log, unless it is this one. */
+  protected get otherVersionInLog(): number | undefined {
+    return otherVersion(this.#service, this.#versionInLog);
+  }
+
+  /** @throws AeronError INVALID_SNAPSHOT */
+  protected restore(header: SnapshotHeader, bytes: Uint8Array, report: (error: AeronError) => void): ServiceCore {
+    return decodeSnapshot(this.#service, header, bytes, report);
+  }
+
   /** The whole state, for a snapshot. */
   protected encodeState(): EncodedState {
     const { name, version } = this.#service;
@@ -392,11 +411,11 @@ export class KitService implements ClusteredService {
       );
     }
     this.#core.useFormat(format as LogFormat);
-    this.#noteFormat();
+    this.noteFormat();
   }
 
   /** Stores the log format in the member's directory, for earlier releases. A replay may begin with an older format. */
-  #noteFormat(): void {
+  protected noteFormat(): void {
     const { platform } = this.#cluster.aeron.context;
     unguarded(() => {
       const noted = readMemberCount(this.#directory, platform);

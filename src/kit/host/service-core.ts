@@ -19,7 +19,7 @@ import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './
 import { failureOf, isFailure, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
-import { Timers } from './timers.ts';
+import { type Timer, Timers } from './timers.ts';
 import { Topics } from './topics.ts';
 
 /** The maximum number of timers that run per log entry, so that many timers do not delay everything else. */
@@ -48,6 +48,13 @@ export interface Answers<S extends Sender = Sender> {
    * service; in this case, `run` may have been interrupted.
    */
   query?(question: Question, entry: LogEntry, to: S, run: () => void): boolean;
+}
+
+/** Sees each command and timer that is applied. Its outcome is the last one of `outcomes`. */
+export interface CallObserver {
+  /** @param name any value, if the call is malformed */
+  onCommand(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void;
+  onTimer(timer: Timer, outcomes: OutcomeList): void;
 }
 
 /** A query of a client. */
@@ -84,6 +91,7 @@ export class ServiceCore implements Effects {
   measuredMs = 0;
   /** Called before each run of a handler. */
   onRun: ((handler: string, input: unknown) => void) | undefined;
+  observer: CallObserver | undefined;
   readonly #report: (error: AeronError) => void;
   readonly #commands: ReadonlyMap<unknown, Run>;
   readonly #queries: ReadonlyMap<unknown, Run>;
@@ -203,7 +211,9 @@ export class ServiceCore implements Effects {
         continue;
       }
       const freed = timer.intervalMs === undefined ? timer.payload.length : 0;
-      this.#change(handler, decode(timer.payload, false, this.format), undefined, entry, new OutcomeList(), freed);
+      const outcomes = new OutcomeList();
+      this.#change(handler, decode(timer.payload, false, this.format), undefined, entry, outcomes, freed);
+      this.observer?.onTimer(timer, outcomes);
     }
   }
 
@@ -251,6 +261,7 @@ export class ServiceCore implements Effects {
       this.#change(command, input, caller, entry, outcomes);
     }
     this.clients.keep(client, sequence, outcomes);
+    this.observer?.onCommand(name, caller, sequence, outcomes);
     return true;
   }
 

@@ -12,6 +12,11 @@ export function appVersionOf(serviceVersion: number): number {
   return MARK | (serviceVersion % MARK);
 }
 
+/** Returns the version that a log names; undefined if it names none, or that of this service. */
+export function otherVersion({ version }: AnyService, ofLog: number): number | undefined {
+  return (ofLog & MARK) === 0 || ofLog === appVersionOf(version) ? undefined : ofLog - MARK;
+}
+
 /**
  * Rejects log entries that were first applied by another version of the service, because clients have received the
  * results of that version.

@@ -60,6 +60,11 @@ export abstract class EntriesNode extends TrackedNode {
     return this.show(this.holder(key).get(key), key);
   }
 
+  /** Returns the stored value of a key, even if the call has deleted it. */
+  storedAt(key: unknown, otherwise: unknown): unknown {
+    return this.stored.has(key) ? this.stored.get(key) : otherwise;
+  }
+
   protected show(stored: unknown, key: unknown): unknown {
     if (typeof stored !== 'object' || stored === null) {
       return stored;

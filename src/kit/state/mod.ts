@@ -26,10 +26,12 @@
  * |---|---|
  * | `tracked-state.ts` | the public class |
  * | `transaction.ts` | transactions, with their undo log |
+ * | `call-notes.ts` | what a call has changed, for `kit/history` |
  * | `kept-nodes.ts` | a cache of views for later calls |
  * | `entries-node.ts` | adding and deleting entries so that a rollback restores their order |
  * | `object-node.ts`, `array-node.ts`, `map-node.ts`, `set-node.ts`, `copy-node.ts` | a view for each kind of object |
  * | `array-reading.ts` | read-only array methods |
  * | `view-iterator.ts` | the base class of iterators over views |
  */
+export { type CallNotes, NO_VALUE, type Places } from './call-notes.ts';
 export { TrackedState } from './tracked-state.ts';

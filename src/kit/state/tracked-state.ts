@@ -1,5 +1,6 @@
 import { emptyCopy, explained, fillCopy, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
 import { ArrayNode } from './array-node.ts';
+import { type CallNotes, mayChange, notesOf } from './call-notes.ts';
 import { CopyNode } from './copy-node.ts';
 import { MapNode } from './map-node.ts';
 import { ObjectNode } from './object-node.ts';
@@ -17,6 +18,8 @@ export class TrackedState<S> {
   hash = 0;
   /** The format of the log whose entries change the state. */
   format: LogFormat;
+  /** Called before each commit, which may still fail. It must not throw. */
+  beforeCommit: (() => void) | undefined;
   readonly #transaction: Transaction;
   #isOpen = false;
 
@@ -71,6 +74,7 @@ export class TrackedState<S> {
     if (!this.#isOpen) {
       return 0;
     }
+    this.beforeCommit?.();
     const { growth, hash } = this.#transaction.commit(room, this.hash);
     this.hash = hash;
     this.#isOpen = false;
@@ -84,6 +88,11 @@ export class TrackedState<S> {
    */
   changes(): Map<string, unknown> {
     return this.#transaction.changes();
+  }
+
+  /** Returns the notes of the current transaction; undefined if it has certainly not changed the value at a path of keys. */
+  notesAbout(path: readonly unknown[]): CallNotes | undefined {
+    return mayChange(this.#transaction, path) ? notesOf(this.#transaction) : undefined;
   }
 
   /** Restores the state of the last commit, including the order of keys. */

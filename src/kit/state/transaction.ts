@@ -144,7 +144,7 @@ const MAX_WITH_NEW_VIEWS = 100;
 export const NODE = Symbol('node');
 
 /** A change of a stored object, in the undo log. */
-interface Note {
+export interface Note {
   readonly node: TrackedNode;
   readonly key: unknown;
   /** The argument for the node's `undo`. */
@@ -201,8 +201,9 @@ export class Transaction {
   private index: Map<object, TrackedNode> | undefined;
   /** Objects that handlers have added, by their stored object. */
   private written: Map<object, Written> | undefined;
-  private lastNote: Note | undefined;
-  private unfinished: TrackedNode[] | undefined;
+  lastNote: Note | undefined;
+  /** The nodes whose `check` and `finish` are called at the end. */
+  unfinished: TrackedNode[] | undefined;
   /** Stored objects that have been removed from the state. */
   private released: Set<object> | undefined;
   /** The number of bytes written, minus those removed. */

@@ -1,35 +1,15 @@
 import { messageOf, rethrowingErrorHandler } from '../../agrona/internal.ts';
 import type { FragmentHandler, Image } from '../../client/internal.ts';
-import {
-  ClusterActionRequestDecoder,
-  MessageHeaderDecoder,
-  NewLeadershipTermEventDecoder,
-  SessionCloseEventDecoder,
-  SessionMessageHeaderDecoder,
-  SessionOpenEventDecoder,
-  TimerEventDecoder,
-} from '../../cluster/codecs/mod.ts';
 import { TermCollector } from '../../cluster/consensus/mod.ts';
 import { type EntryFields, type Snapshot, timestampMs } from '../../cluster/files/mod.ts';
 import { ClusterError } from '../../cluster/protocol/mod.ts';
 import { FrameDescriptor } from '../../protocol/internal.ts';
+import { timeOfEntry } from '../replay/log-entries.ts';
 import type { MemberFiles } from '../replay/member-files.ts';
 import { RecordedStream } from '../replay/recorded-stream.ts';
 
 const { BEGIN_FRAG_FLAG, END_FRAG_FLAG } = FrameDescriptor;
 export const FRAGMENT_LIMIT = 1000;
-const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
-/** The messages of a log with the time at which the leader has written them. */
-const TIMED = new Map(
-  [
-    SessionMessageHeaderDecoder,
-    TimerEventDecoder,
-    SessionOpenEventDecoder,
-    SessionCloseEventDecoder,
-    ClusterActionRequestDecoder,
-    NewLeadershipTermEventDecoder,
-  ].map((Decoder) => [Decoder.TEMPLATE_ID as number, new Decoder()] as const),
-);
 
 /** The directory of an archive, whose recordings are read without an archive. */
 export type ArchiveFiles = Pick<MemberFiles, 'files' | 'archiveDir' | 'catalog'>;
@@ -76,18 +56,10 @@ export function readLog(
   let timeMs = snapshot === undefined ? 0 : timestampMs(snapshot.timestamp);
   let nextMs = timeMs;
   let isPast = false;
-  const messageHeader = new MessageHeaderDecoder();
   const onFragment: FragmentHandler = (buffer, offset, length, header) => {
     const { flags, position: end } = header;
-    if ((flags & BEGIN_FRAG_FLAG) !== 0 && length >= HEADER_LENGTH) {
-      messageHeader.wrap(buffer, offset);
-      const message = TIMED.get(messageHeader.templateId())?.wrap(
-        buffer,
-        offset + HEADER_LENGTH,
-        messageHeader.blockLength(),
-        messageHeader.version(),
-      );
-      nextMs = message === undefined ? nextMs : timestampMs(message.timestamp());
+    if ((flags & BEGIN_FRAG_FLAG) !== 0) {
+      nextMs = timeOfEntry(buffer, offset, length) ?? nextMs;
     }
     isPast ||= !isWanted(end, nextMs);
     if (!isPast) {

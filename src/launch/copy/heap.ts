@@ -24,12 +24,12 @@ export const heap = {
    * would kill the process.
    */
   get hasRoomForCopy(): boolean {
-    const { heapUsed, rss } = process.memoryUsage();
-    const limit = process.constrainedMemory();
-    const isLimited = limit > 0 && limit < totalmem();
-    // In a container, the files that the system has cached do not count as available, although it gives them up.
-    const available = Math.max(process.availableMemory(), isLimited ? limit - rss : 0);
-    return available > 2 * heapUsed;
+    return availableMemory() > 2 * process.memoryUsage().heapUsed;
+  },
+  /** The number of bytes that this heap can still grow by, within its own limit and that of the machine or the container. */
+  get room(): number {
+    const { used_heap_size, heap_size_limit } = getHeapStatistics();
+    return Math.min(heap_size_limit - used_heap_size, availableMemory());
   },
   /** Runs a full garbage collection. It takes seconds for a heap of gigabytes. */
   collect(): void {
@@ -37,3 +37,10 @@ export const heap = {
     runInNewContext('gc')();
   },
 };
+
+function availableMemory(): number {
+  const limit = process.constrainedMemory();
+  const isLimited = limit > 0 && limit < totalmem();
+  // In a container, the files that the system has cached do not count as available, although it gives them up.
+  return Math.max(process.availableMemory(), isLimited ? limit - process.memoryUsage.rss() : 0);
+}

@@ -50,12 +50,16 @@ export class LogCopy {
   readonly #log: RecordedStream;
   readonly #replay: ServiceReplay;
 
-  /** @throws AeronError when the files are damaged, or the service does not start */
+  /**
+   * @param maxPosition the copy starts from the latest snapshot that is not after this position
+   * @throws AeronError when the files are damaged, or the service does not start
+   */
   constructor(
     platform: Platform,
-    { archiveDir, clusterDir }: CopiedMember,
+    { archiveDir, clusterDir }: Omit<CopiedMember, 'service'>,
     service: GivenServiceOptions,
     report: ErrorHandler,
+    maxPosition = Infinity,
   ) {
     this.#platform = platform;
     const outbox = new MemoryStream(OUTBOX, ignore);
@@ -89,16 +93,21 @@ export class LogCopy {
     );
     const member = new MemberFiles(platform, archiveDir, clusterDir);
     try {
-      const snapshot = member.snapshotsOf(service.serviceId ?? 0).at(-1);
+      const snapshot = member
+        .snapshotsOf(service.serviceId ?? 0)
+        .findLast(({ logPosition }) => logPosition <= maxPosition);
       if (snapshot === undefined) {
         this.#replay.start(undefined, { logPosition: 0, leadershipTermId: NULL_VALUE, timestamp: 0n });
       } else {
         const recorded = new RecordedStream(member, snapshot.recordingId, NULL_POSITION, rethrow);
         feed = () => void recorded.feed(FRAGMENT_LIMIT);
-        feed();
-        this.#replay.start(recorded.image, snapshot);
-        feed = () => {};
-        recorded.close();
+        try {
+          feed();
+          this.#replay.start(recorded.image, snapshot);
+        } finally {
+          feed = () => {};
+          recorded.close();
+        }
       }
       const position = snapshot?.logPosition ?? 0;
       this.#log = new RecordedStream(member, member.logRecordingId, position, rethrow, position);
@@ -123,17 +132,40 @@ export class LogCopy {
           throw error;
         }
       }
-      let frames: number;
-      do {
-        frames = this.#log.feed(FRAGMENT_LIMIT);
-        while (this.#replay.poll() > 0) {
-          // One fragment at a time. At the end of a term there is none, and more after it.
-        }
-      } while (frames > 0);
+      this.#apply();
       if (this.#log.image.position < position) {
         this.#platform.park(RETRY_NS);
       }
     }
+  }
+
+  /** The position up to which the copy has applied the log. */
+  get position(): number {
+    return this.#log.image.position;
+  }
+
+  /**
+   * Applies the entries that begin before this position, as far as the member has recorded them. It does not wait.
+   * @throws AeronError INVALID_POSITION, MISSING_SEGMENT; what the service throws
+   */
+  advance(position: number): void {
+    this.#log.continueTo(position);
+    this.#apply();
+  }
+
+  close(): void {
+    this.#log.close();
+    this.#replay.close();
+  }
+
+  #apply(): void {
+    let frames: number;
+    do {
+      frames = this.#log.feed(FRAGMENT_LIMIT);
+      while (this.#replay.poll() > 0) {
+        // One fragment at a time. At the end of a term there is none, and more after it.
+      }
+    } while (frames > 0);
   }
 }
 

@@ -1,0 +1,36 @@
+import { moduleUrl } from '../../launch/internal.ts';
+import { AeronError, type Platform } from '../../platform/mod.ts';
+import type { AnyService } from '../definition/mod.ts';
+import { loadDefinition, readServiceNote } from '../host/mod.ts';
+import type { Source } from './results.ts';
+
+/** A version of a service, loaded into this thread. */
+export interface Code {
+  readonly service: AnyService;
+  /** The URL of its module. */
+  readonly module: string;
+  /** Whether the member ran it with the determinism guard, which makes some handlers fail. */
+  readonly determinismGuard: boolean;
+}
+
+/** Returns the URL of the module that was given, or else of the one that `serve` has noted. */
+export function moduleOf({ directory, module }: Source, platform: Platform): string | undefined {
+  return module === undefined ? readServiceNote(directory, platform)?.module : moduleUrl(module);
+}
+
+/** @throws AeronError CONFIGURATION */
+export async function loadCode(source: Source, platform: Platform): Promise<Code> {
+  const module = moduleOf(source, platform);
+  if (module === undefined) {
+    throw new AeronError(
+      'CONFIGURATION',
+      `${source.directory} does not say where the code of its service is, because it is not the directory of a member that was ` +
+        'served with the option module; name the module that exports the definition, with --service <module.js>',
+    );
+  }
+  const note = readServiceNote(source.directory, platform);
+  const origin =
+    source.module === undefined ? `the module of ${source.directory} (--service names another),` : 'module';
+  const service = await loadDefinition(module, note?.name, origin);
+  return { service, module, determinismGuard: note?.determinismGuard ?? true };
+}

@@ -1,0 +1,184 @@
+import { areEqual } from '../encoding/mod.ts';
+import { type CallNotes, NO_VALUE, type Places } from '../state/mod.ts';
+import { type Path, pathTo } from './path.ts';
+import { Hidden, isObject, keyIn, typeOf, Values } from './values.ts';
+
+/** Receives a value that differs. A side on which it does not exist is NO_VALUE. */
+export type OnDifference = (path: string, before: unknown, after: unknown) => void;
+
+/** The number of elements by which a queue may have moved, and still be recognized. */
+const MAX_SHIFT = 64;
+const EVERYTHING = new Values();
+
+/** Reports the smallest parts in which two values differ. The order of keys does not count. */
+export function compare(values: Values, path: string, before: unknown, after: unknown, report: OnDifference): void {
+  const type = typeOf(before);
+  if (type !== typeOf(after) || !(type === 'array' || type === 'object' || type === 'map' || type === 'set')) {
+    if (!isSame(before, after)) {
+      report(path, before, after);
+    }
+    return;
+  }
+  if (type === 'array') {
+    compareArrays(values, path, before as unknown[], after as unknown[], report);
+    return;
+  }
+  for (const key of values.keys(before)) {
+    const [old, now] = [values.child(before, key), values.child(after, key)];
+    if (!isSame(old, now)) {
+      compare(values, pathTo(path, before, key), old, now, report);
+    }
+  }
+  for (const key of values.keys(after)) {
+    if (values.child(before, key) === NO_VALUE) {
+      report(pathTo(path, after, key), NO_VALUE, values.child(after, key));
+    }
+  }
+}
+
+/** Reports insertions and removals as such, and not as changes of all elements that have moved. */
+function compareArrays(values: Values, path: string, before: unknown[], after: unknown[], report: OnDifference): void {
+  const shorter = Math.min(before.length, after.length);
+  let start = 0;
+  while (start < shorter && isSame(before[start], after[start])) {
+    start++;
+  }
+  let tail = 0;
+  while (start + tail < shorter && isSame(before.at(-1 - tail), after.at(-1 - tail))) {
+    tail++;
+  }
+  const old = before.slice(start, before.length - tail);
+  const now = after.slice(start, after.length - tail);
+  const splice = (index: number, removed: unknown[], inserted: unknown[]) => {
+    if (removed.length + inserted.length > 0) {
+      const call = `${path === '' ? '' : '.'}splice(${start + index}, ${removed.length})`;
+      report(path + call, removed.length === 0 ? NO_VALUE : removed, inserted.length === 0 ? NO_VALUE : inserted);
+    }
+  };
+  const [left, right] = [shiftOf(old, now), shiftOf(now, old)];
+  if (left > 0) {
+    splice(0, old.slice(0, left), []);
+    splice(old.length - left, [], now.slice(old.length - left));
+  } else if (right > 0) {
+    splice(0, [], now.slice(0, right));
+    splice(now.length, old.slice(now.length - right), []);
+  } else if (old.length === now.length) {
+    old.forEach((element, index) => {
+      if (!isSame(element, now[index])) {
+        compare(values, pathTo(path, before, start + index), element, now[index], report);
+      }
+    });
+  } else {
+    splice(0, old, now);
+  }
+}
+
+/** Returns the number of elements after which the greater part of one list is the beginning of another; otherwise 0. */
+function shiftOf(list: readonly unknown[], other: readonly unknown[]): number {
+  for (let shift = Math.max(1, list.length - other.length); shift <= MAX_SHIFT && 2 * shift < list.length; shift++) {
+    if (list.every((element, index) => index < shift || isSame(element, other[index - shift]))) {
+      return shift;
+    }
+  }
+  return 0;
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) {
+    return true;
+  }
+  const type = typeOf(a);
+  if (!isObject(a) || type !== typeOf(b)) {
+    return false;
+  }
+  switch (type) {
+    case 'hidden':
+      return isSame((a as Hidden).value, (b as Hidden).value);
+    case 'date':
+      return Object.is((a as Date).getTime(), (b as Date).getTime());
+    case 'bytes':
+      return areEqual(a as Uint8Array, b as Uint8Array);
+    default: {
+      const others = EVERYTHING.keys(b);
+      for (const key of EVERYTHING.keys(a)) {
+        if (others.next().done || !isSame(EVERYTHING.child(a, key), EVERYTHING.child(b, key))) {
+          return false;
+        }
+      }
+      return others.next().done === true;
+    }
+  }
+}
+
+/**
+ * Reports what a committed call has changed at a path of the state, or below it. It compares only the places that the call
+ * has written to, so the size of the state does not matter.
+ */
+export function changesOf(values: Values, state: unknown, notes: CallNotes, path: Path, report: OnDifference): void {
+  const visit = ({ below }: Places, text: string, depth: number, old: unknown, now: unknown): void => {
+    if (below === undefined || now instanceof Hidden) {
+      compareAt(values, text, path.slice(depth), earlier(old, notes), now, report);
+      return;
+    }
+    const replaced = notes.replaced.get(now as object);
+    for (const key of depth < path.length ? [keyIn(now, path[depth])] : [...below.keys()].reverse()) {
+      const place = below.get(key);
+      if (place !== undefined) {
+        const child = values.child(now, key);
+        const oldChild = replaced?.has(key) ? values.asChild(now, key, replaced.get(key)) : child;
+        visit(place, pathTo(text, now, key), depth + 1, oldChild, child);
+      }
+    }
+  };
+  visit(notes.places, '', 0, state, state);
+}
+
+function compareAt(values: Values, text: string, rest: Path, old: unknown, now: unknown, report: OnDifference): void {
+  if (rest.length === 0) {
+    compare(values, text, old, now, report);
+    return;
+  }
+  const childOf = (container: unknown) => values.child(container, keyIn(container, rest[0]));
+  const container = childOf(now) === NO_VALUE ? old : now;
+  const below = pathTo(text, container, keyIn(container, rest[0]));
+  compareAt(values, below, rest.slice(1), childOf(old), childOf(now), report);
+}
+
+/** Returns a stored value as it was before a call. It shares the parts that have not changed. */
+function earlier(value: unknown, notes: CallNotes): unknown {
+  if (value instanceof Hidden) {
+    return new Hidden(earlier(value.value, notes));
+  }
+  if (!isObject(value) || !notes.changed.has(value)) {
+    return value;
+  }
+  const stored = notes.copies.get(value) ?? value;
+  const type = typeOf(stored);
+  if (type === 'date' || type === 'bytes') {
+    return stored;
+  }
+  if (stored !== value) {
+    return (stored as unknown[]).map((element) => earlier(element, notes));
+  }
+  const entries = new Map<unknown, unknown>(
+    type === 'object' ? Object.entries(stored) : (stored as Set<unknown>).entries(),
+  );
+  for (const [key, old] of notes.replaced.get(value) ?? []) {
+    if (old === NO_VALUE) {
+      entries.delete(key);
+    } else {
+      entries.set(key, old);
+    }
+  }
+  const pairs = Array.from(entries, ([key, child]) => [earlier(key, notes), earlier(child, notes)] as const);
+  switch (type) {
+    case 'object':
+      return Object.fromEntries(pairs);
+    case 'array':
+      return pairs.map(([, element]) => element);
+    case 'set':
+      return new Set(pairs.map(([element]) => element));
+    default:
+      return new Map(pairs);
+  }
+}

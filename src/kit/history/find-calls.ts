@@ -1,0 +1,183 @@
+import { printable } from '../../agrona/internal.ts';
+import type { Report } from '../../launch/internal.ts';
+import { AeronError } from '../../platform/mod.ts';
+import { hashOf } from '../encoding/mod.ts';
+import type { Code } from './code.ts';
+import { find, pathIn } from './look.ts';
+import type { MemberLog, Stretch } from './member-log.ts';
+import type { Path } from './path.ts';
+import { Replay } from './replay.ts';
+import type { Call, History, HistoryOptions, HistoryProgress, Moment, Progress } from './results.ts';
+import { LONG, SHORT } from './show-value.ts';
+import { Values } from './values.ts';
+
+const MAX_PREVIEW = 20;
+/** The maximum number of changes of a call in a list, and of one that stands alone. */
+const FEW_CHANGES = 20;
+const MANY_CHANGES = 10_000;
+
+/**
+ * Parses the id of a call.
+ * @throws AeronError INVALID_POSITION
+ */
+function parseId(id: string): { readonly position: number; readonly index: number } {
+  const match = /^(\d{1,15})\.(\d{1,9})$/.exec(id);
+  if (match === null) {
+    throw new AeronError('INVALID_POSITION', `'${printable(id.slice(0, 40))}' is not the id of a call, such as 8352.0`);
+  }
+  return { position: Number(match[1]), index: Number(match[2]) };
+}
+
+/**
+ * Returns one call with everything that it has changed.
+ * @throws AeronError INVALID_POSITION; as `Replay`
+ */
+export function findCall(log: MemberLog, code: Code, id: string, report: Report<Progress>): Call {
+  const { position, index } = parseId(id);
+  const { from, to } = log.resolve({ from: { position }, to: { position } });
+  using replay = new Replay(log, code, new Values(code.service), from.position);
+  const start = replay.position;
+  const onStep = () => report(() => ({ done: replay.position - start, total: to.position - start }));
+  let found: Call | undefined;
+  replay.advance(from.position, onStep);
+  replay.service.watcher = {
+    path: undefined,
+    onCall: (call) => {
+      found = call.index === index ? call.describe(MANY_CHANGES, LONG) : found;
+    },
+  };
+  replay.advance(to.position, onStep);
+  if (found === undefined) {
+    throw new AeronError('INVALID_POSITION', `the log has no command or timer ${id}; take the id from the history`);
+  }
+  return found;
+}
+
+/** Searches a log for calls, from snapshot to snapshot, the latest stretch first. */
+export class CallSearch {
+  readonly #log: MemberLog;
+  readonly #code: Code;
+  readonly #values: Values;
+  readonly #options: HistoryOptions;
+  readonly #report: Report<HistoryProgress>;
+  readonly #limit: number;
+  readonly #before: ReturnType<typeof parseId> | undefined;
+  /** The calls of the finished stretches, newest first. One more than the limit shows that there are more. */
+  readonly #calls: Call[] = [];
+  #reported = 0;
+  readonly #warnings: string[] = [];
+  #done = 0;
+  #total = 0;
+  /** The hash of the state in the snapshot at which the next stretch ends, if this version wrote it. */
+  #snapshotHash: number | undefined;
+  /** The explanation why the path does not exist at the end. */
+  #missing: string | undefined;
+
+  constructor(log: MemberLog, code: Code, options: HistoryOptions, report: Report<HistoryProgress>) {
+    this.#log = log;
+    this.#code = code;
+    this.#values = new Values(code.service);
+    this.#options = options;
+    this.#report = report;
+    this.#limit = options.limit ?? 100;
+    this.#before = options.before === undefined ? undefined : parseId(options.before);
+  }
+
+  /** @throws as `MemberLog.resolve` and `Replay`, if no stretch can be searched */
+  run(): History {
+    const log = this.#log;
+    const { from, to, warnings } = log.resolve({ ...this.#options, ...(this.#before && { to: this.#before }) });
+    const stretches = log.stretches(from.position, to.position);
+    const startOf = (position: number) => log.snapshots.findLast((each) => each.position <= position)?.position ?? 0;
+    this.#total = stretches.length === 0 ? 0 : to.position - startOf(from.position);
+    const failures: AeronError[] = [];
+    for (const stretch of stretches) {
+      if (this.#calls.length >= this.#limit) {
+        break;
+      }
+      try {
+        this.#search(stretch, to);
+      } catch (error) {
+        if (!(AeronError.is(error) && (error.code === 'OTHER_VERSION' || error.code === 'LOG_PURGED'))) {
+          throw error;
+        }
+        failures.push(error);
+        this.#snapshotHash = undefined;
+        this.#warnings.push(`The calls from position ${stretch[0]} to ${stretch[1]} are missing: ${error.message}.`);
+      }
+      this.#done = to.position - startOf(stretch[0]);
+    }
+    if (failures.length > 0 && failures.length === stretches.length) {
+      throw failures[0];
+    }
+    const hasMore = this.#calls.length > this.#limit || this.#done < this.#total;
+    const missing = this.#calls.length === 0 && this.#missing !== undefined ? [`${this.#missing}.`] : [];
+    return {
+      calls: this.#calls.slice(0, this.#limit),
+      hasMore,
+      warnings: [...missing, ...this.#warnings, ...warnings.filter((each) => !hasMore || each !== log.purgeWarning)],
+    };
+  }
+
+  #search([from, to]: Stretch, end: Moment): void {
+    using replay = new Replay(this.#log, this.#code, this.#values, from);
+    const { service } = replay;
+    const start = replay.position;
+    const expectedHash = this.#snapshotHash;
+    const isComparable = start === from && service.snapshotVersion === this.#code.service.version;
+    const isLast = this.#done + to - start >= this.#total;
+    this.#snapshotHash = isComparable && !isLast ? hashOf(service.state, 0) : undefined;
+    const given = this.#options.path;
+    const path = given === undefined ? undefined : pathIn(this.#values, service.state, given);
+    const wanted = this.#limit + 1 - this.#calls.length;
+    const found: Call[] = [];
+    const onStep = () => this.#report(() => this.#progress(replay.position - start, found));
+    replay.advance(from, onStep);
+    service.watcher = {
+      path,
+      onCall: (applied) => {
+        const call = applied.describe(FEW_CHANGES, SHORT);
+        const isLater = call.position === this.#before?.position && applied.index >= this.#before.index;
+        if (
+          !isLater &&
+          (path === undefined || call.changes.length > 0) &&
+          found.push(call) > 2 * wanted + MAX_PREVIEW
+        ) {
+          found.splice(0, wanted);
+        }
+      },
+    };
+    replay.advance(to, onStep);
+    for (const call of found.slice(-wanted).reverse()) {
+      this.#calls.push(call);
+    }
+    if (path !== undefined && to === end.position) {
+      this.#notePath(service.state, path, end);
+    }
+    if (expectedHash !== undefined && expectedHash !== hashOf(service.state, 0)) {
+      this.#warnings.push(
+        `The calls from position ${from} to ${to} may have had other effects than those shown: with ${this.#code.module}, they ` +
+          'do not lead to the state in the next snapshot. The code was changed without a new version, or is not deterministic.',
+      );
+    }
+  }
+
+  #notePath(state: unknown, path: Path, at: Moment): void {
+    try {
+      find(this.#values, state, path, at);
+    } catch (error) {
+      this.#missing = (error as Error).message;
+    }
+  }
+
+  #progress(doneInStretch: number, found: readonly Call[]): HistoryProgress {
+    const calls = this.#calls.slice(this.#reported, this.#limit);
+    this.#reported += calls.length;
+    return {
+      done: this.#done + doneInStretch,
+      total: this.#total,
+      calls,
+      preview: found.slice(-MAX_PREVIEW).reverse(),
+    };
+  }
+}

@@ -1,0 +1,53 @@
+import { type Report, serveTasks } from '../../launch/internal.ts';
+import { defaultPlatform } from '../../platform/mod.ts';
+import { loadCode } from './code.ts';
+import { CallSearch, findCall } from './find-calls.ts';
+import { MemberLog } from './member-log.ts';
+import type {
+  HistoryOptions,
+  HistoryProgress,
+  LookOptions,
+  Progress,
+  Source,
+  WhatIfOptions,
+  WhatIfProgress,
+  When,
+} from './results.ts';
+import { StateReader } from './state-reader.ts';
+import { compareVersions } from './what-if.ts';
+
+const platform = defaultPlatform();
+let reader: StateReader | undefined;
+
+const tasks = {
+  async history([source, options]: readonly [Source, HistoryOptions], report: Report<HistoryProgress>) {
+    using log = new MemberLog(platform, source.directory);
+    return new CallSearch(log, await loadCode(source, platform), options, report).run();
+  },
+  async call([source, id]: readonly [Source, string], report: Report<Progress>) {
+    using log = new MemberLog(platform, source.directory);
+    return findCall(log, await loadCode(source, platform), id, report);
+  },
+  async whatIf([source, options]: readonly [Source, WhatIfOptions], report: Report<WhatIfProgress>) {
+    using log = new MemberLog(platform, source.directory);
+    const original = await loadCode(source, platform);
+    const other = await loadCode({ ...source, module: options.other }, platform);
+    return compareVersions(log, [original, other], options, report);
+  },
+  async open([source, when]: readonly [Source, When | undefined], report: Report<Progress>) {
+    using log = new MemberLog(platform, source.directory);
+    const at = log.momentAt(when);
+    reader = new StateReader(log, await loadCode(source, platform), at, report);
+    return { at, warnings: log.warningsAbout(at) };
+  },
+  look: ([path, options]: readonly [string, LookOptions], report: Report<Progress>) =>
+    reader!.look(path, options, report),
+  follow(_: undefined, report: Report<Progress>) {
+    reader!.follow(report);
+    return reader!.at;
+  },
+};
+
+export type HistoryTasks = typeof tasks;
+
+serveTasks(tasks, () => reader?.[Symbol.dispose]());

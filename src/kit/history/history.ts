@@ -1,0 +1,164 @@
+import { TaskThread } from '../../launch/internal.ts';
+import { AeronError, defaultPlatform } from '../../platform/mod.ts';
+import { moduleOf } from './code.ts';
+import type { HistoryTasks } from './history-thread.ts';
+import { MemberLog } from './member-log.ts';
+import { parsePath } from './path.ts';
+import type {
+  Call,
+  History,
+  HistoryOptions,
+  HistoryProgress,
+  LogDescription,
+  LookOptions,
+  Moment,
+  Page,
+  Progress,
+  Source,
+  WhatIf,
+  WhatIfOptions,
+  WhatIfProgress,
+  When,
+} from './results.ts';
+
+const MAX_LIMIT = 1_000_000;
+
+type Thread = TaskThread<HistoryTasks>;
+
+/** The ways to watch and to end a long replay. */
+export interface Watch<P extends Progress = Progress> {
+  /** Called about ten times per second. */
+  readonly onProgress?: ((progress: P) => void) | undefined;
+  /** Ends the replay, even in a handler that never returns. The promise is rejected with the reason of the signal. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A copy of the state of a service, in a thread. It holds its memory until it is closed. Requests are answered in order. */
+export interface StateView extends AsyncDisposable {
+  /** The moment of the state. */
+  readonly at: Moment;
+  /** Sentences about what is doubtful at the moment at which it was opened. */
+  readonly warnings: readonly string[];
+  /**
+   * Returns the value at a path, with a page of its children; '' is the whole state.
+   * @throws AeronError INVALID_STATE_PATH, UNKNOWN_STATE_PATH
+   */
+  look(path?: string, options?: LookOptions): Promise<Page>;
+  /**
+   * Applies everything that the cluster has committed since, and returns the new moment. While that is unknown, because the
+   * member is not running, the state stays where it is.
+   * @throws as `openState`
+   */
+  follow(): Promise<Moment>;
+  close(): Promise<void>;
+}
+
+/**
+ * Returns what a directory has, and which code would be loaded for it, without loading any.
+ * @throws AeronError CONFIGURATION if it has no log; LOG_PURGED, DAMAGED_LOG
+ */
+export function describeLog(source: Source): LogDescription {
+  const platform = defaultPlatform();
+  using log = new MemberLog(platform, source.directory);
+  return { module: moduleOf(source, platform), first: log.first, last: log.last, isCommitted: log.isCommitted };
+}
+
+/**
+ * Opens the state at a moment, by default at the end of the log. The replay starts from the latest snapshot before it.
+ * @throws AeronError CONFIGURATION if the log or the code is not there; LOG_PURGED, INVALID_POSITION, OTHER_VERSION, DAMAGED_LOG,
+ *   INVALID_SNAPSHOT; MEMORY_FULL or THREAD_ENDED if the state does not fit into the memory
+ */
+export async function openState(
+  source: Source,
+  { at: when, onProgress, signal }: { readonly at?: When | undefined } & Watch = {},
+): Promise<StateView> {
+  const thread = newThread(signal);
+  const close = () => thread.close();
+  try {
+    let { at, warnings } = await untilAborted(thread, signal, thread.run('open', [source, when], onProgress));
+    return {
+      get at() {
+        return at;
+      },
+      warnings,
+      look: async (path = '', options = {}) => thread.run('look', [path, checked(options)]),
+      async follow() {
+        at = await thread.run('follow', undefined);
+        return at;
+      },
+      close,
+      [Symbol.asyncDispose]: close,
+    };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/**
+ * Returns the calls that have changed a value, newest first. Stretches of the log that another version of the service wrote are
+ * left out, with a warning.
+ * @throws AeronError INVALID_STATE_PATH; as `openState`
+ */
+export async function historyOf(
+  source: Source,
+  { onProgress, signal, ...options }: HistoryOptions & Watch<HistoryProgress> = {},
+): Promise<History> {
+  parsePath(options.path ?? '');
+  return inThread(signal, (thread) => thread.run('history', [source, checked(options)], onProgress));
+}
+
+/**
+ * Returns one call, with everything that it has changed, and with longer texts than a history has.
+ * @throws as `openState`
+ */
+export async function callAt(source: Source, id: string, { onProgress, signal }: Watch = {}): Promise<Call> {
+  return inThread(signal, (thread) => thread.run('call', [source, id], onProgress));
+}
+
+/**
+ * Applies a part of the log to another version of the service, and returns the calls and values that would differ.
+ * @throws as `openState`
+ */
+export async function whatIf(
+  source: Source,
+  { onProgress, signal, ...options }: WhatIfOptions & Watch<WhatIfProgress>,
+): Promise<WhatIf> {
+  return inThread(signal, (thread) => thread.run('whatIf', [source, checked(options)], onProgress));
+}
+
+function newThread(signal: AbortSignal | undefined): Thread {
+  signal?.throwIfAborted();
+  return new TaskThread('history-thread.js', import.meta.url);
+}
+
+async function inThread<T>(signal: AbortSignal | undefined, ask: (thread: Thread) => Promise<T>): Promise<T> {
+  const thread = newThread(signal);
+  try {
+    return await untilAborted(thread, signal, ask(thread));
+  } finally {
+    await thread.close();
+  }
+}
+
+async function untilAborted<T>(thread: Thread, signal: AbortSignal | undefined, answer: Promise<T>): Promise<T> {
+  const abort = () => void thread.close(signal!.reason);
+  signal?.addEventListener('abort', abort);
+  try {
+    return await answer;
+  } finally {
+    signal?.removeEventListener('abort', abort);
+  }
+}
+
+/** @throws AeronError CONFIGURATION */
+function checked<Options extends Pick<LookOptions, 'limit' | 'offset'>>(options: Options): Options {
+  const { limit = 1, offset = 0 } = options;
+  if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT) {
+    throw new AeronError('CONFIGURATION', `limit is ${limit}; use a number from 1 to ${MAX_LIMIT}`);
+  }
+  if (!Number.isInteger(offset) || offset < 0) {
+    throw new AeronError('CONFIGURATION', `offset is ${offset}; use 0, or the offset that the previous page names`);
+  }
+  return options;
+}

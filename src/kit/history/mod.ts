@@ -1,0 +1,28 @@
+/**
+ * # kit/history
+ *
+ * Shows what a service was at any moment, and which calls made it so, by replaying the log in the directory of a member, a
+ * standby or a backup. It only reads, also while the member runs, and then only what the cluster has committed.
+ *
+ *     const source = { directory: 'data/ledger-0' };
+ *     const { calls } = await historyOf(source, { path: 'accounts.get("ada")', onProgress, signal });
+ *     const call = await callAt(source, calls[0].id);
+ *
+ *     await using state = await openState(source, { at: { timeMs: Date.parse('2026-01-31T14:03Z') } });
+ *     const { children, next } = await state.look('accounts', { search: 'ad' });
+ *     await state.follow(); // applies what has been committed since
+ *
+ * Each of these runs the code of the service in a thread of its own, with a low priority. All results are plain data that
+ * can be serialized as JSON (`results.ts`), with values as bounded text that has no control characters, and without the fields
+ * that the definition hides. Errors are AeronErrors whose messages are meant for users.
+ *
+ *     history.ts ─ thread ─▶ history-thread.ts
+ *                              state-reader.ts, find-calls.ts, what-if.ts   the questions
+ *                                replay.ts, watched-service.ts              a copy of the service that reports each call
+ *                                member-log.ts                              moments, snapshots, the committed end
+ *                                differences.ts, show-value.ts              what has changed, as text
+ *                                  values.ts, path.ts                       the state as a tree; the only place that hides
+ */
+export { callAt, describeLog, historyOf, openState, type StateView, type Watch, whatIf } from './history.ts';
+export { parsePath } from './path.ts';
+export type * from './results.ts';

@@ -1,0 +1,86 @@
+import { printable } from '../../agrona/internal.ts';
+import { AeronError } from '../../platform/mod.ts';
+
+/** The step `.entries()`, which leads to a list of those entries of a Map or a Set whose keys are objects. */
+export const OBJECT_KEYS = Symbol('entries');
+
+/** The keys that lead from the state to a value. Whether a key is a field, an index or that of a Map depends on the state. */
+export type Path = readonly unknown[];
+
+const MAX_PATH_LENGTH = 10_000;
+const NAME = String.raw`[\p{ID_Start}$_][\p{ID_Continue}$]*`;
+const LITERAL = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|-?\d+n|-?\d+(?:\.\d+)?(?:e[-+]?\d+)?|-?Infinity|NaN|true|false|null|undefined`;
+const STEP = new RegExp(
+  String.raw`\.(?:get|has)\(\s*(${LITERAL})\s*\)|\[\s*(${LITERAL})\s*\]|\.(entries\(\))|\.(${NAME})(?![\p{ID_Continue}$(])`,
+  'uy',
+);
+const IS_NAME = new RegExp(`^${NAME}$`, 'u');
+const WORDS: Readonly<Record<string, unknown>> = { true: true, false: false, null: null, undefined: undefined };
+const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', f: '\f' };
+
+/**
+ * Parses a path such as `accounts.get("ada").history[0]`; '' is the whole state. Nothing is evaluated.
+ * @throws AeronError INVALID_STATE_PATH
+ */
+export function parsePath(given: string): Path {
+  const text = given.trim().replace(/^(?=[^.[])/, '.');
+  if (text.length > MAX_PATH_LENGTH) {
+    throw new AeronError(
+      'INVALID_STATE_PATH',
+      `the path has ${text.length} characters; the limit is ${MAX_PATH_LENGTH}`,
+    );
+  }
+  const path: unknown[] = [];
+  for (let start = 0; start < text.length; start = STEP.lastIndex) {
+    STEP.lastIndex = start;
+    const match = STEP.exec(text);
+    if (match === null) {
+      throw new AeronError(
+        'INVALID_STATE_PATH',
+        `the path cannot be read at ${printable(text.slice(start, start + 40))}: it is not code, and can only have the steps ` +
+          '.field, ["field"], [3], .get("key") and .has("element"), as in accounts.get("ada").balance',
+      );
+    }
+    const [, key, index, entries, field] = match;
+    path.push(field ?? (entries === undefined ? valueOfLiteral((key ?? index)!) : OBJECT_KEYS));
+  }
+  return path;
+}
+
+function valueOfLiteral(literal: string): unknown {
+  if (/^["']/.test(literal)) {
+    return literal
+      .slice(1, -1)
+      .replace(/\\(?:u([\da-f]{4})|x([\da-f]{2})|(.))/gi, (_, long?: string, short?: string, other?: string) =>
+        other === undefined ? String.fromCharCode(Number.parseInt((long ?? short)!, 16)) : (ESCAPES[other] ?? other),
+      );
+  }
+  if (Object.hasOwn(WORDS, literal)) {
+    return WORDS[literal];
+  }
+  return literal.endsWith('n') ? BigInt(literal.slice(0, -1)) : Number(literal);
+}
+
+/** Formats a primitive value as source code without control characters. `parsePath` reads it again. */
+export function literalOf(value: unknown): string {
+  if (typeof value === 'string') {
+    return printable(JSON.stringify(value));
+  }
+  return typeof value === 'bigint' ? `${value}n` : String(value);
+}
+
+export function isName(key: unknown): key is string {
+  return typeof key === 'string' && IS_NAME.test(key);
+}
+
+/** Appends the step from a container to one of its children to the text of a path. */
+export function pathTo(path: string, container: unknown, key: unknown): string {
+  const dot = path === '' ? '' : '.';
+  if (key === OBJECT_KEYS) {
+    return `${path}${dot}entries()`;
+  }
+  if (container instanceof Map || container instanceof Set) {
+    return `${path}${dot}${container instanceof Map ? 'get' : 'has'}(${literalOf(key)})`;
+  }
+  return isName(key) ? `${path}${dot}${key}` : `${path}[${literalOf(key)}]`;
+}

@@ -1,0 +1,176 @@
+/** The questions and answers of this module, as plain data. Times are in milliseconds since 1970, positions in bytes. */
+
+/** Where the log and the code of a service are. */
+export interface Source {
+  /** The directory that contains those of the archive and the cluster, such as 'data/ledger-0'. */
+  readonly directory: string;
+  /** The path or URL of the module with the definition; by default the one that `serve` has noted in the directory. */
+  readonly module?: string | undefined;
+}
+
+/** A moment of the log: the position at which an entry ends, and the time of that entry. */
+export interface Moment {
+  readonly position: number;
+  readonly timeMs: number;
+}
+
+/** A position of the log, or a time. */
+export type When = { readonly position: number } | { readonly timeMs: number };
+
+/** A part of the log, including both ends; by default everything that the directory has. */
+export interface Range {
+  readonly from?: When | undefined;
+  readonly to?: When | undefined;
+}
+
+/** What a directory has. */
+export interface LogDescription {
+  /** The URL of the module that would be loaded; undefined if none was given or noted. */
+  readonly module: string | undefined;
+  /** The earliest moment whose state is available. Its position is 0 unless the log was purged. */
+  readonly first: Moment;
+  readonly last: Moment;
+  /**
+   * Whether the cluster has certainly committed everything up to `last`. False for one of several members that is not
+   * running: an election may have removed its last entries.
+   */
+  readonly isCommitted: boolean;
+}
+
+/** How much of the log has been applied, in bytes. */
+export interface Progress {
+  readonly done: number;
+  readonly total: number;
+}
+
+/** A value for people. */
+export interface Shown {
+  readonly type:
+    | 'undefined'
+    | 'null'
+    | 'boolean'
+    | 'number'
+    | 'bigint'
+    | 'string'
+    | 'date'
+    | 'bytes'
+    | 'array'
+    | 'object'
+    | 'map'
+    | 'set'
+    | 'hidden';
+  /** The value as source code in one line, such as `{ balance: 37n }`. What does not fit is replaced by `…`. */
+  readonly text: string;
+  /** The number of children of an array, an object, a Map or a Set. */
+  readonly size?: number;
+}
+
+export interface LookOptions {
+  /** The number of children to pass over: `next` of the previous page. */
+  readonly offset?: number | undefined;
+  /** The maximum number of children; 100 by default. */
+  readonly limit?: number | undefined;
+  /** Text that the keys must contain, ignoring case. A key that equals it comes first. */
+  readonly search?: string | undefined;
+}
+
+/** A value of the state, with a page of its children. */
+export interface Page {
+  readonly at: Moment;
+  /** The path in its usual form; '' for the whole state. */
+  readonly path: string;
+  readonly value: Shown;
+  readonly children: ReadonlyArray<{ readonly key: string; readonly path: string; readonly value: Shown }>;
+  /** The `offset` of the next page; missing if this is the last one. */
+  readonly next?: number;
+}
+
+/** A changed value. Elements that were inserted into an array or removed have a path such as `queue.splice(0, 1)`. */
+export interface Change {
+  readonly path: string;
+  /** Missing if the value was added. */
+  readonly before?: Shown;
+  /** Missing if the value was deleted. */
+  readonly after?: Shown;
+}
+
+export type Answer =
+  | { readonly kind: 'result'; readonly value: Shown }
+  | { readonly kind: 'rejection'; readonly code: string; readonly details: Shown }
+  | { readonly kind: 'failure'; readonly code: string; readonly message: string };
+
+/** A command or a timer that the service has run. Queries change nothing, and are not listed. */
+export interface Call extends Moment {
+  /** The position of its message, and its index in that message: '8352.0'. */
+  readonly id: string;
+  readonly kind: 'command' | 'timer';
+  readonly name: string;
+  /** Missing for a timer. `principal` is missing without authentication, `name` if the client has none. */
+  readonly caller?: { readonly clientId: number; readonly name?: string; readonly principal?: string };
+  readonly input: Shown;
+  readonly answer: Answer;
+  /** What it has changed at the path that was asked for, or below it. */
+  readonly changes: readonly Change[];
+  /** The number of further changes, which are not listed. */
+  readonly moreChanges: number;
+}
+
+export interface HistoryOptions extends Range {
+  /** Only the calls that have changed this value, or anything in it. Without it, all calls, including rejected ones. */
+  readonly path?: string | undefined;
+  /** The maximum number of calls; 100 by default. */
+  readonly limit?: number | undefined;
+  /** Only calls before the one with this id: the last one of the previous page. */
+  readonly before?: string | undefined;
+}
+
+/**
+ * The log is searched from snapshot to snapshot, the latest stretch first, but each stretch forwards. So the calls of a stretch
+ * have their final place only when it is finished.
+ */
+export interface HistoryProgress extends Progress {
+  /** The calls that have got their final place since the last report, newest first. */
+  readonly calls: readonly Call[];
+  /** The latest calls so far in the unfinished stretch, newest first, at most 20. They are older than all final ones. */
+  readonly preview: readonly Call[];
+}
+
+export interface History {
+  /** The calls, newest first. */
+  readonly calls: readonly Call[];
+  /** Whether the search has stopped at the limit, so that there may be earlier calls. */
+  readonly hasMore: boolean;
+  /** Sentences about parts of the log that could not be searched, about doubtful results, and about a path that does not exist. */
+  readonly warnings: readonly string[];
+}
+
+export interface WhatIfOptions extends Range {
+  /** The path or URL of the module with the other version. */
+  readonly other: string;
+  /** The maximum number of calls, and of values, that are listed; 100 by default. All are counted. */
+  readonly limit?: number | undefined;
+}
+
+/** A call with another answer or other changes. One side is missing if only the other one has run it, as can happen with timers. */
+export interface CallDifference {
+  readonly was?: Call;
+  readonly wouldBe?: Call;
+}
+
+export interface WhatIfProgress extends Progress {
+  /** The differences that were found since the last report, oldest first. */
+  readonly calls: readonly CallDifference[];
+}
+
+export interface WhatIf {
+  readonly from: Moment;
+  readonly to: Moment;
+  readonly callCount: number;
+  readonly differentCallCount: number;
+  /** The first calls that differ, oldest first. */
+  readonly calls: readonly CallDifference[];
+  readonly differentValueCount: number;
+  /** The values that differ at the end: `before` is what happened, `after` what the other version has. */
+  readonly values: readonly Change[];
+  readonly warnings: readonly string[];
+}

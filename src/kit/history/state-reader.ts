@@ -1,0 +1,77 @@
+import type { Report } from '../../launch/internal.ts';
+import { AeronError } from '../../platform/mod.ts';
+import type { Code } from './code.ts';
+import { look } from './look.ts';
+import { MemberLog } from './member-log.ts';
+import { Replay } from './replay.ts';
+import type { LookOptions, Moment, Page, Progress } from './results.ts';
+import { Values } from './values.ts';
+
+/** The state of a service at a moment, which can move to the end of the log. */
+export class StateReader implements Disposable {
+  at: Moment;
+  readonly #code: Code;
+  readonly #values: Values;
+  #log: MemberLog;
+  /** Undefined after a failure, which may have left the state between two calls of a message. */
+  #replay: Replay | undefined;
+
+  /** @throws as `Replay` */
+  constructor(log: MemberLog, code: Code, at: Moment, report: Report<Progress>) {
+    this.#log = log;
+    this.#code = code;
+    this.#values = new Values(code.service);
+    this.at = at;
+    this.#moveTo(at, report);
+  }
+
+  /** @throws AeronError INVALID_STATE_PATH, UNKNOWN_STATE_PATH; as `Replay` */
+  look(path: string, options: LookOptions, report: Report<Progress>): Page {
+    const { service } = this.#replay ?? this.#moveTo(this.at, report);
+    return look(this.#values, service.state, path, this.at, options);
+  }
+
+  /**
+   * Applies what was committed since. It starts again from a snapshot if the member has purged the log in between.
+   * @throws as `MemberLog` and `Replay`
+   */
+  follow(report: Report<Progress>): void {
+    using log = new MemberLog(this.#log.platform, this.#log.directory);
+    if (!log.isCommitted || (this.#log.isCommitted && log.last.position <= this.at.position)) {
+      return;
+    }
+    if (!this.#log.isCommitted) {
+      this[Symbol.dispose](); // An election may have replaced entries that it has applied.
+    }
+    this.#log = log;
+    try {
+      this.#moveTo(log.last, report);
+    } catch (error) {
+      if (!(AeronError.hasCode(error, 'LOG_PURGED') || AeronError.hasCode(error, 'DAMAGED_LOG'))) {
+        throw error;
+      }
+      this.#moveTo(log.last, report);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#replay?.[Symbol.dispose]();
+    this.#replay = undefined;
+  }
+
+  #moveTo(moment: Moment, report: Report<Progress>): Replay {
+    try {
+      this.#replay ??= new Replay(this.#log, this.#code, this.#values, moment.position);
+      const replay = this.#replay;
+      const start = replay.position;
+      replay.advance(moment.position, () =>
+        report(() => ({ done: replay.position - start, total: moment.position - start })),
+      );
+      this.at = moment;
+      return replay;
+    } catch (error) {
+      this[Symbol.dispose]();
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,117 @@
+import { AeronError, type AtomicBuffer, NULL_POSITION, rethrowingErrorHandler } from '../../agrona/internal.ts';
+import { SegmentFiles } from '../../archive/server/mod.ts';
+import { ImageFragmentAssembler } from '../../client/internal.ts';
+import {
+  ClusterActionRequestDecoder,
+  MessageHeaderDecoder,
+  NewLeadershipTermEventDecoder,
+  SessionCloseEventDecoder,
+  SessionMessageHeaderDecoder,
+  SessionOpenEventDecoder,
+  TimerEventDecoder,
+} from '../../cluster/codecs/mod.ts';
+import { timestampMs } from '../../cluster/files/mod.ts';
+import type { MemberFiles } from './member-files.ts';
+import { RecordedStream } from './recorded-stream.ts';
+
+const FRAGMENT_LIMIT = 100;
+const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
+const messageHeader = new MessageHeaderDecoder();
+/** The messages of a log with the time at which the leader has written them. */
+const TIMED = new Map(
+  [
+    SessionMessageHeaderDecoder,
+    TimerEventDecoder,
+    SessionOpenEventDecoder,
+    SessionCloseEventDecoder,
+    ClusterActionRequestDecoder,
+    NewLeadershipTermEventDecoder,
+  ].map((Decoder) => [Decoder.TEMPLATE_ID as number, new Decoder()] as const),
+);
+
+/** A moment of a log: the position at which an entry ends, and the time of that entry in milliseconds since 1970. */
+export interface Moment {
+  readonly position: number;
+  readonly timeMs: number;
+}
+
+/** Receives an entry of a log, with its header. Returns whether it wants the next one too. */
+export type EntryHandler = (moment: Moment, buffer: AtomicBuffer, offset: number, length: number) => boolean;
+
+/** Returns the time of an entry of a log, in milliseconds since 1970; undefined if it has none. */
+export function timeOfEntry(buffer: AtomicBuffer, offset: number, length: number): number | undefined {
+  if (length < HEADER_LENGTH) {
+    return undefined;
+  }
+  messageHeader.wrap(buffer, offset);
+  const message = TIMED.get(messageHeader.templateId())?.wrap(
+    buffer,
+    offset + HEADER_LENGTH,
+    messageHeader.blockLength(),
+    messageHeader.version(),
+  );
+  return message && timestampMs(message.timestamp());
+}
+
+/**
+ * Passes the entries after a position to a handler, until it has enough or the recorded log ends.
+ * @throws AeronError INVALID_POSITION, MISSING_SEGMENT; what the handler throws
+ */
+export function readEntries(member: MemberFiles, from: number, onEntry: EntryHandler): void {
+  let isWanted = true;
+  const assembler = new ImageFragmentAssembler((buffer, offset, length, { position }) => {
+    const timeMs = isWanted ? timeOfEntry(buffer, offset, length) : undefined;
+    if (timeMs !== undefined) {
+      isWanted = onEntry({ position, timeMs }, buffer, offset, length);
+    }
+  });
+  const stream = new RecordedStream(member, member.logRecordingId, from, rethrowingErrorHandler);
+  const { image } = stream;
+  try {
+    while (isWanted && stream.feed(FRAGMENT_LIMIT) > 0) {
+      for (let position = -1; position !== image.position; ) {
+        position = image.position;
+        image.poll(assembler.onFragment, FRAGMENT_LIMIT);
+      }
+    }
+  } finally {
+    stream.close();
+  }
+}
+
+/**
+ * Finds the last entry for which a condition holds, which must hold for all earlier ones too; undefined if there is none.
+ * Each term buffer begins with an entry, so a binary search among them leaves only one to be read.
+ * @throws AeronError MISSING_SEGMENT
+ */
+export function lastEntry(member: MemberFiles, holds: (moment: Moment) => boolean): Moment | undefined {
+  const { files, archiveDir, catalog, logRecordingId } = member;
+  const { startPosition, stopPosition, termBufferLength, segmentFileLength } = catalog.recordingSummary(logRecordingId);
+  const lastSegment = SegmentFiles.listSegments(files, archiveDir, logRecordingId).at(-1) ?? -segmentFileLength;
+  const end = stopPosition === NULL_POSITION ? lastSegment + segmentFileLength : stopPosition;
+  const lastFrom = (position: number, maxEntries: number) => {
+    let last: Moment | undefined;
+    let entries = 0;
+    readEntries(member, position, (moment) => {
+      last = holds(moment) ? moment : last;
+      return last === moment && ++entries < maxEntries;
+    });
+    return last;
+  };
+  const holdsAtStart = (term: number) => {
+    try {
+      return lastFrom(term * termBufferLength, 1) !== undefined;
+    } catch (error) {
+      if (AeronError.hasCode(error, 'INVALID_POSITION')) {
+        return false; // An active recording has not reached this term.
+      }
+      throw error;
+    }
+  };
+  let low = Math.floor(startPosition / termBufferLength);
+  for (let high = Math.ceil(end / termBufferLength); high - low > 1; ) {
+    const middle = Math.floor((low + high) / 2);
+    [low, high] = holdsAtStart(middle) ? [middle, high] : [low, middle];
+  }
+  return end > startPosition ? lastFrom(Math.max(startPosition, low * termBufferLength), Infinity) : undefined;
+}

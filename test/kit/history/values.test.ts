@@ -1,0 +1,210 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
+import fc from 'fast-check';
+import { changesOf, compare } from '../../../src/kit/history/differences.ts';
+import { look } from '../../../src/kit/history/look.ts';
+import type { LookOptions } from '../../../src/kit/history/mod.ts';
+import { parsePath, pathTo } from '../../../src/kit/history/path.ts';
+import { showValue } from '../../../src/kit/history/show-value.ts';
+import { Values } from '../../../src/kit/history/values.ts';
+import { NO_VALUE, TrackedState } from '../../../src/kit/state/mod.ts';
+
+const values = new Values({ hidden: ['password'] });
+const AT = { position: 0, timeMs: 0 };
+const text = (value: unknown) => (value === NO_VALUE ? 'none' : showValue(values, value, 100_000).text);
+
+/** Runs a handler, and returns its changes at a path. */
+function changesBy<S>(state: TrackedState<S>, path: string, handler: (state: S) => void): string[] {
+  handler(state.writable);
+  const notes = state.notesAbout(parsePath(path));
+  state.commit();
+  const changes: string[] = [];
+  if (notes !== undefined) {
+    changesOf(values, state.raw, notes, parsePath(path), (at, a, b) => changes.push(`${at}: ${text(a)} to ${text(b)}`));
+  }
+  return changes;
+}
+
+describe('A path', () => {
+  it('has fields, indexes and keys of all primitive types', () => {
+    const path = parsePath(`a.get('it\\'s')[3]["x y"].has(-5n).get( null ).get(1.5).get`);
+    assert.deepEqual(path, ['a', "it's", 3, 'x y', -5n, null, 1.5, 'get']);
+    assert.deepEqual(parsePath(' '), []);
+  });
+
+  it('is printed without control characters, and read again', () => {
+    const key = fc.oneof(
+      fc.string({ unit: 'binary' }),
+      fc.double({ noNaN: false }).filter((n) => n !== 0),
+      fc.bigInt(),
+    );
+    fc.assert(
+      fc.property(key, fc.constantFrom<unknown>({}, new Map(), new Set()), (each, container) => {
+        const printed = pathTo('', container, each);
+        assert.doesNotMatch(printed, /[\p{Cc}\u202e]/u);
+        assert.deepEqual(parsePath(printed), [each]);
+      }),
+    );
+  });
+
+  it('is not code', () => {
+    for (const path of [
+      'a.clear()',
+      'a.set("x", 1)',
+      'a = 1',
+      'a.get(b)',
+      'a.get("x"',
+      'a..b',
+      '`a`',
+      'a'.repeat(20_000),
+    ]) {
+      assert.throws(() => parsePath(path), { code: 'INVALID_STATE_PATH' }, path);
+    }
+    for (const path of ['__proto__', 'constructor', 'list.length']) {
+      assert.throws(() => look(values, { list: [] }, path, AT, {}), { code: 'UNKNOWN_STATE_PATH' }, path);
+    }
+  });
+});
+
+describe('A page of the state', () => {
+  const state = { big: new Map(Array.from({ length: 100_000 }, (_, i) => [`Key${99_999 - i}`, i])) };
+  const page = (options: LookOptions) => look(values, state, 'big', AT, options);
+
+  it('has some children, and the offset of the next ones', () => {
+    const { value, children, next } = page({ offset: 50_000, limit: 2 });
+    assert.deepEqual(
+      [value.size, children.map(({ key }) => key), next],
+      [100_000, ['"Key49999"', '"Key49998"'], 50_002],
+    );
+    assert.match(value.text, /^Map \{ "Key99999" => 0, .{100,250}, … \}$/);
+    assert.equal(page({ offset: 99_998, limit: 2 }).next, undefined);
+  });
+
+  it('finds each matching key once, the exact one first', () => {
+    const found: string[] = [];
+    for (let offset: number | undefined = 0; offset !== undefined; ) {
+      const { children, next }: ReturnType<typeof page> = page({ search: 'Key1234', offset, limit: found.length || 1 });
+      found.push(...children.map(({ key }) => key));
+      offset = next;
+    }
+    assert.deepEqual([found[0], found[1], found.length, new Set(found).size], ['"Key1234"', '"Key12349"', 11, 11]);
+    assert.equal(page({ search: 'KEY1234' }).children.length, 11);
+    assert.equal(page({ search: '.*' }).children.length, 0);
+  });
+
+  it('reaches entries whose keys are objects, and hides fields there too', () => {
+    const odd = new Map<unknown, unknown>([
+      ['password', 1],
+      [{ password: 2 }, { password: 3, at: new Date(0) }],
+    ]);
+    assert.deepEqual(
+      look(values, { odd }, 'odd', AT, {}).children.map(({ path, value }) => [path, value.text]),
+      [
+        ['odd.get("password")', '(hidden)'],
+        ['odd.entries()', '[[{ password: (hidden) }, { password: (hidden), at: Date(1970-01-01T00:00:00.000Z) }]]'],
+      ],
+    );
+  });
+});
+
+describe('The changes of a call', () => {
+  it('are the smallest parts that differ, however the handler has written them', () => {
+    const state = new TrackedState({ users: new Map([['ada', { coins: 1, password: { hash: 'a' } }]]) });
+    const replace = ({ users }: typeof state.raw) => users.set('ada', { ...users.get('ada')!, coins: 2 });
+    assert.deepEqual(changesBy(state, 'users', replace), ['users.get("ada").coins: 1 to 2']);
+    assert.deepEqual(changesBy(state, 'users', replace), []);
+    const renew = ({ users }: typeof state.raw) => Object.assign(users.get('ada')!.password, { hash: 'b' });
+    assert.deepEqual(changesBy(state, '', renew), ['users.get("ada").password: (hidden) to (hidden)']);
+    assert.deepEqual(
+      changesBy(state, 'users.get("ada").coins', ({ users }) => users.clear()),
+      ['users.get("ada").coins: 2 to none'],
+    );
+  });
+
+  it('tell nothing about the parts of a hidden value', () => {
+    const state = new TrackedState({ password: { a: 1 } });
+    assert.deepEqual(
+      changesBy(state, 'password.a', ({ password }) => password.a++),
+      [],
+    );
+  });
+
+  it('show a queue that has moved as what left and what came', () => {
+    const state = new TrackedState({ queue: [1, 2, 3, 4, 5] });
+    assert.deepEqual(
+      changesBy(state, 'queue', ({ queue }) => queue.push(queue.shift()! + 5)),
+      ['queue.splice(0, 1): [1] to none', 'queue.splice(4, 0): none to [6]'],
+    );
+    assert.deepEqual(
+      changesBy(state, 'queue[1]', ({ queue }) => queue.shift()),
+      ['queue[1]: 3 to 4'],
+    );
+  });
+
+  it('are those between copies of the state, for any handler and path', () => {
+    const initial = () => ({
+      map: new Map([0, 1, 2].map((n) => [`k${n}`, { n, list: [n] }])),
+      list: [0, 1, 2, 3].map((n) => ({ n, list: [n] })),
+      record: { 1: { n: 1, list: [1] }, a: { n: 2, list: [2] } } as Record<string, { n: number; list: number[] }>,
+      set: new Set([1]),
+      byObject: new Map([[{ id: 1 }, { n: 0 }]]),
+      date: new Date(0),
+      bytes: new Uint8Array(2),
+    });
+    type State = ReturnType<typeof initial>;
+    const item = (s: State, n: number) =>
+      [s.map.get(`k${n % 3}`), s.list[n % 4], s.record[n % 2 ? 'a' : 1]][n % 3] ?? { n, list: [] };
+    const steps: Array<(s: State, n: number) => unknown> = [
+      (s, n) => item(s, n).n++,
+      (s, n) => item(s, n).list.push(n),
+      (s, n) => item(s, n).list.shift(),
+      (s, n) => s.map.set(`k${n % 4}`, item(s, n)),
+      (s, n) => s.map.delete(`k${n % 3}`),
+      (s, n) => s.list.splice(n % 4, n % 2, { n, list: [] }),
+      (s, n) => s.list.push(item(s, n)),
+      (s) => s.list.pop(),
+      (s) => s.list.reverse(),
+      (s) => s.list.sort((a, b) => b.n - a.n),
+      (s) => Array.prototype.unshift.call(s.list, { n: 7, list: [] }, { n: 8, list: [] }),
+      (s, n) => Object.assign(s, { list: s.list.filter((each) => each.n !== n % 4) }),
+      (s, n) => delete s.record[n % 2 ? 'a' : 1],
+      (s, n) => Object.assign(s.record, { [n % 2 ? 'a' : 1]: { n, list: [] } }),
+      (s, n) => s.set.delete(n % 3) || s.set.add(n % 3),
+      (s, n) => (n % 2 ? [...s.byObject.values()][0]!.n++ : s.byObject.set({ id: n }, { n })),
+      (s, n) => s.date.setTime(n % 2),
+      (s, n) => s.bytes.fill(n % 2),
+    ];
+    const paths = fc.constantFrom(
+      ...'map map.get("k1") map.get("k3").n map.get("k0").list[0] list list[0] list[2].n list[4] list["1"].list'.split(
+        ' ',
+      ),
+      ...'record record[1].n record.a set set.has(1) byObject byObject.entries()[0][1].n date bytes'.split(' '),
+      '',
+    );
+    const call = fc.tuple(paths, fc.array(fc.tuple(fc.constantFrom(...steps), fc.nat(11)), { maxLength: 5 }));
+    const valueAt = (root: unknown, path: string) => {
+      const keys = parsePath(path.replace('record[1]', 'record["1"]').replace('list["1"]', 'list[1]'));
+      return keys.reduce((value, key) => values.child(value, key), root);
+    };
+    fc.assert(
+      fc.property(fc.array(call, { maxLength: 4 }), (calls) => {
+        const state = new TrackedState(initial());
+        for (const [path, program] of calls) {
+          const copy = structuredClone(state.raw);
+          const changes = changesBy(state, path, (s) => program.map(([step, n]) => step(s, n)));
+          const [before, after] = [valueAt(copy, path), valueAt(state.raw, path)];
+          assert.equal(changes.length === 0, isDeepStrictEqual(before, after));
+          const expected: string[] = [];
+          const start = path.replace('record[1]', 'record["1"]').replace('list["1"]', 'list[1]');
+          compare(values, start, before, after, (at, a, b) => expected.push(`${at}: ${text(a)} to ${text(b)}`));
+          // Several assignments to an array can also be described as a splice, and a path that is gone has no certain form.
+          if (![...changes, ...expected].some((change) => change.includes('splice')) && before !== NO_VALUE) {
+            assert.deepEqual(changes.sort(), expected.sort());
+          }
+        }
+      }),
+      { numRuns: 2000 },
+    );
+  });
+});
