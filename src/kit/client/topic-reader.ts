@@ -63,7 +63,13 @@ export class TopicReader implements Following<unknown>, Follower {
   }
 
   miss(gap: TopicGap): void {
-    this.#add({ gap });
+    const last = this.#items.at(-1);
+    if (last !== undefined && 'gap' in last) {
+      // While the queue is full, each new message pushes another one out of the history.
+      this.#items[this.#items.length - 1] = { gap: { ...gap, from: last.gap.from } };
+    } else {
+      this.#add({ gap });
+    }
   }
 
   start(after: number): void {
