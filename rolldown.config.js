@@ -7,7 +7,9 @@ import { basename, dirname, join } from 'node:path';
  */
 
 const { exports } = JSON.parse(readFileSync(new URL('package.json', import.meta.url), 'utf8'));
-const entries = Object.values(exports).filter((entry) => entry.types !== undefined);
+const entries = Object.values(exports).filter(
+  (entry) => entry.types !== undefined && entry !== exports['./kit/browser'],
+);
 const modules = readdirSync(new URL('src', import.meta.url), { recursive: true })
   .filter((file) => basename(file) === 'internal.ts')
   .map(dirname);
@@ -83,4 +85,14 @@ const consolePage = {
   logLevel: 'warn',
 };
 
-export default [code, consolePage];
+/** The client of a gateway, in one file that shares nothing with the others: a page loads only what it needs. */
+const browserClient = {
+  input: { 'kit-browser': 'src/kit/http/browser.ts' },
+  platform: 'browser',
+  transform: { target: 'es2022' },
+  treeshake: { moduleSideEffects: false },
+  output: { dir: 'build/dist' },
+  logLevel: 'warn',
+};
+
+export default [code, consolePage, browserClient];

@@ -63,6 +63,7 @@ const ALLOWED: Record<string, readonly string[]> = {
   'kit/host': [...KIT, 'platform/guard', 'cluster/protocol'],
   'kit/client': KIT,
   'kit/history': [...KIT, 'cluster/codecs', 'cluster/files', 'observe', 'launch', 'kit/host'],
+  'kit/http': ['platform', 'kit/definition', 'kit/encoding'],
   'kit/testing': [...KIT, 'platform/guard', 'simulation', 'kit/host', 'kit/client'],
   kit: [...KIT, 'protocol', 'launch', 'kit/host', 'kit/client'],
 };
@@ -81,8 +82,8 @@ const PARENTS = ['platform', 'archive', 'cluster', 'kit', 'console'];
 /** Modules that may import every other module. */
 const TOP = ['launch', 'simulation', 'cli', ''];
 const MAY_IMPORT_NODE = ['platform/native', 'launch', 'console', 'cli', ''];
-/** The guard names what it refuses, and the page of the console runs in browsers alone. */
-const MAY_NAME_THE_WORLD = [...MAY_IMPORT_NODE, 'platform/guard', 'platform/timers', 'console/page'];
+/** The guard names what it refuses, the page of the console runs in browsers alone, and HTTP is never simulated. */
+const MAY_NAME_THE_WORLD = [...MAY_IMPORT_NODE, 'platform/guard', 'platform/timers', 'console/page', 'kit/http'];
 
 /** Access to the outside world that only a `Platform` may have. */
 const WORLD =

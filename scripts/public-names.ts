@@ -25,7 +25,7 @@ interface Manifest {
 }
 
 /** The entries whose classes and interfaces are made for programs, and not for other parts of the package. */
-const USER_ENTRIES = ['.', './launch', './simulation', './kit', './kit/testing'];
+const USER_ENTRIES = ['.', './launch', './simulation', './kit', './kit/testing', './kit/http', './kit/browser'];
 
 /** Collects the names from a checkout that is built, with bundles if it has them. */
 export async function publicNames(root: string): Promise<PublicNames> {

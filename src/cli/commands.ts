@@ -284,6 +284,22 @@ export const COMMANDS: readonly Command[] = [
     run: async (line) => (await import('./standby.ts')).standby(line),
   },
   {
+    names: ['gateway'],
+    words: '<members>',
+    flags: {
+      '--listen <address:port>': 'the address at which it takes requests; localhost:8080 by default',
+      '--service <module.js>': 'the module that exports the definition, from which it makes /openapi.json',
+      '--origins <origins>':
+        'its own origin, if it has a domain name, and those of sites that may use it, separated by commas',
+      '--deadline <time>': 'how long a call may take before it is answered with 503; 10s by default',
+    },
+    summary: 'serves the commands, queries and topics of a service of aeron-ts/kit by HTTP',
+    example: 'gateway a:9000,b:9000,c:9000 --service build/shop.js',
+    details:
+      'The members are listed as for serve(). Everybody who reaches the gateway can make all calls. See docs/http.md.',
+    run: async (line) => (await import('./gateway.ts')).gateway(line),
+  },
+  {
     names: ['verify-determinism'],
     words: '[-Dname=value ...] <member-dir> ...',
     flags: { '--service <module.js>': 'the module whose default export is the service' },

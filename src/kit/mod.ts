@@ -11,6 +11,7 @@
  *     host/         runs a definition as a ClusteredService
  *     client/       makes calls, and follows topics
  *     history/      replays the log of a member, to show past states and the calls that changed them
+ *     http/         HTTP in front of a client, and the client for browsers
  *
  * A program that only defines a service loads neither the cluster nor the launcher.
  *

@@ -102,6 +102,10 @@ export const ERROR_CODES = {
     'The members do not apply this call, because an operator has listed it in their files `skipped-calls`: its handler never returned.',
     'Correct the handler, and call again.',
   ],
+  CALL_TIMEOUT: [
+    'A gateway has had no answer to a call within its `deadline`, usually because the cluster has no leader. `outcome` says whether it may still be applied.',
+    'Repeat the call with the same idempotency key. If it happens again, run `aeron explain`.',
+  ],
   CANCELLED: ['The program has cancelled its request to the archive.', 'Nothing.'],
   CATALOG_FULL: [
     'The catalog of the archive has reached its maximum length.',
@@ -286,6 +290,22 @@ export const ERROR_CODES = {
   EPERM: ['The system does not permit the operation.', 'Run the process as a user with the permission.'],
   EROFS: ['The file system is read-only.', 'Mount it for writing, or choose another directory.'],
   EXDEV: ['A file cannot be renamed to a place on another disk.', 'Keep the files of a component on one file system.'],
+  FORBIDDEN_CALL: [
+    'The function `authorize` of a gateway has refused a request.',
+    'Send the credentials that it asks for.',
+  ],
+  FORBIDDEN_ORIGIN: [
+    'A request to a gateway comes from a page of another site, or uses a domain name that the gateway does not know.',
+    'If you trust it, add its origin to the `origins` of the gateway.',
+  ],
+  GATEWAY_BUSY: [
+    'A gateway has as many calls under way as `maxCalls` allows, or as many open streams as `maxStreams`.',
+    'Try again later. Raise the limit, or start more gateways.',
+  ],
+  GATEWAY_UNREACHABLE: [
+    'The client for browsers has had no answer within `giveUpAfter`. Browsers report a refused origin in the same way.',
+    'Check the network, the address, and the `origins` of the gateway. Repeat a command only with the same idempotency key.',
+  ],
   GENERIC: [
     'The archive has refused a request, or cannot be reached any more, and there is no more specific code for the reason.',
     'The message has the reason.',
@@ -297,6 +317,10 @@ export const ERROR_CODES = {
   HANDLER_FAILED: [
     'A handler of a service has thrown an error. The call, or the timer, has changed nothing.',
     'The cause has the error. Throw a `Rejection` for errors that clients can cause.',
+  ],
+  HTTP_STATUS: [
+    'The client for browsers has received an answer that is not from a gateway, but from a proxy or a login, for example. `cause` is the status.',
+    'Check the address and the credentials.',
   ],
   IDEMPOTENCY_KEY_REUSED: [
     'A call has the idempotency key of an earlier one, but another command or input. It was not applied.',
@@ -356,6 +380,10 @@ export const ERROR_CODES = {
     'An idempotency key is empty, is not text, or has more than 255 characters.',
     'Use a UUID.',
   ],
+  INVALID_JSON: [
+    'The body of a request is not JSON, is nested too deeply, or has a duplicate key, a number beyond 2^53 - 1 or a malformed tag.',
+    'Correct what the message names. docs/http.md says how values are written.',
+  ],
   INVALID_LOG_BUFFER: [
     'The file of a stream does not have the layout of a log buffer.',
     'Use compatible releases of client and driver. Restart the driver if the file is damaged.',
@@ -385,6 +413,10 @@ export const ERROR_CODES = {
   INVALID_RECOVERY_STATE: [
     'The counter that tells services how to recover is damaged, or there are more services than it can describe.',
     'Lower `serviceCount`, or restart the driver and the node.',
+  ],
+  INVALID_REQUEST: [
+    'A request to a gateway has an invalid header or parameter, or has ended early.',
+    'Correct what the message names.',
   ],
   INVALID_RESOLUTION_ENTRY: [
     'A name or address of the name resolution between drivers has an invalid length.',
@@ -758,6 +790,10 @@ export const ERROR_CODES = {
     'A component has ended with an error that has no code.',
     'The message and its stack say where it comes from. If it is not your code, please report it.',
   ],
+  UNKNOWN_CALL: [
+    'The service has no command or query of this name.',
+    'Update the members before the clients, and check that the client is for this service.',
+  ],
   UNKNOWN_CLUSTER: [
     'The driver has a consensus module, but of another `clusterId`. The service waits.',
     'Give service container and consensus module the same `clusterId`.',
@@ -809,14 +845,22 @@ export const ERROR_CODES = {
     'Correct the name, or keep a timer in the definition until none of them is pending.',
   ],
   UNKNOWN_TOPIC: [
-    'A handler has published to a topic that the service does not declare, although it declares others.',
+    'A handler has published to a topic, or a request to a gateway has asked for one, that the service does not declare, although it declares others.',
     'Correct the name, or declare it in `topics`. A service that declares none may publish to any.',
   ],
   UNSAFE_INTEGER: [
     'A 64-bit number is too large for a JavaScript number.',
     'Read it as a bigint. If it is a position or a time, its source is damaged.',
   ],
+  UNSUPPORTED_MEDIA_TYPE: [
+    'A request to a gateway has a body that is not declared as JSON.',
+    'Send `Content-Type: application/json`.',
+  ],
   UNUSED: ['The driver has reported an error without a code.', 'The message has the reason.'],
+  WRONG_METHOD: [
+    'A request to a gateway has a method that its path does not take.',
+    'Use POST for commands and queries, and GET for topics.',
+  ],
   WRONG_RESOURCE: [
     'An id that belongs to another kind of resource was given to the client.',
     'Pass ids of `asyncAddPublication` to `getPublication`, and so on.',

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
 import { ownPorts } from '../ports.ts';
 import { PackedProject } from './packed-project.ts';
@@ -21,6 +22,10 @@ const SERVERS: Programs = {
   'order-book/member-main.js': { words: [], prints: /^member 0 has started$/ },
   'locks/member-main.js': { words: [], prints: /^member 0 has started$/ },
   'locks/page-main.js': { words: [String(PORT_BASE + 140)], prints: /^open http:\/\/localhost:\d+$/ },
+  'http/member-main.js': { words: [], prints: /^member 0 has started$/ },
+  'http/node-main.js': { words: [String(PORT_BASE + 141)], prints: /^open http:/ },
+  'http/express-main.js': { words: [String(PORT_BASE + 142)], prints: /^listening at http:/ },
+  'http/fastify-main.js': { words: [String(PORT_BASE + 143)], prints: /^listening at http:/ },
 };
 
 /** The expected output of each other sample with its arguments. */
@@ -42,6 +47,10 @@ const PROGRAMS: Programs = {
   'order-book/trader-main.js': { words: ['ada', '1'], prints: /^ada has 0 pieces$/ },
   'order-book/market-main.js': { words: ['1'], prints: /^bid .*, ask / },
   'locks/worker-main.js': { words: ['ada', '1'], prints: /^the counter is at \d+$/ },
+  'http/client-main.js': {
+    words: [141, 142, 143].map((offset) => `http://127.0.0.1:${PORT_BASE + offset}/api`),
+    prints: /^bob has only 15 coins$/,
+  },
 };
 
 describe('the samples in an installed package', () => {
@@ -55,7 +64,7 @@ describe('the samples in an installed package', () => {
       AERON_DIR: join(memory, 'aeron'),
       COUNTER_PORT_BASE: String(PORT_BASE + 100),
       OWN_PACE_PORT_BASE: String(PORT_BASE + 110),
-      MEMBERS: `localhost:${PORT_BASE + (file.startsWith('locks/') ? 120 : 130)}`,
+      MEMBERS: `localhost:${PORT_BASE + (file.startsWith('locks/') ? 120 : file.startsWith('http/') ? 150 : 130)}`,
     };
     const args = [join('build', file), ...place, ...words];
     const child = new Child(file, process.execPath, args, environment, project.directory);
@@ -65,6 +74,10 @@ describe('the samples in an installed package', () => {
   before(() => {
     project = new PackedProject();
     cpSync(join(project.folder, 'samples'), join(project.directory, 'samples'), { recursive: true });
+    // Only samples/http needs them.
+    for (const name of ['express', 'fastify', 'zod']) {
+      symlinkSync(join(ROOT, 'node_modules', name), join(project.directory, 'node_modules', name));
+    }
   });
   after(async () => {
     await Promise.allSettled(children.map((child) => (child.ended ? undefined : child.kill('SIGTERM'))));

@@ -18,7 +18,7 @@ export function checkDefinition(service: AnyService): void {
     for (const [key, handler] of Object.entries(handlers)) {
       checkHandler(`${kind}.${key} of ${who}`, handler);
       check(
-        kind === 'timers' || !isTaken(key),
+        kind === 'timers' || !isNameOfClient(key),
         `${kind}.${key} of ${who} has a name that is reserved for members of the client; rename it`,
       );
     }
@@ -60,7 +60,8 @@ function checkHandler(what: string, handler: unknown): void {
   );
 }
 
-function isTaken(name: string): boolean {
+/** Whether a name belongs to every client, so that no command or query can have it. */
+export function isNameOfClient(name: string): boolean {
   return NAMES_OF_CLIENT.has(name) || name in Object.prototype;
 }
 

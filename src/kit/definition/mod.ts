@@ -5,6 +5,7 @@
  * from it. This module loads neither the code of members nor that of clients.
  */
 export { CallError } from './call-error.ts';
+export { isNameOfClient } from './check-definition.ts';
 export { checkNames } from './check-names.ts';
 export { defineService } from './define-service.ts';
 export { type Duration, durationMs } from './duration.ts';

@@ -24,6 +24,7 @@ export {
   OutcomeCode,
 } from './call-batch.ts';
 export { clientNameIn, MAX_CLIENT_NAME_LENGTH, withClientName } from './client-name.ts';
+export { Collisions } from './collisions.ts';
 export { checkPrimitive, emptyCopy, fillCopy } from './copy.ts';
 export { checkEncoded, decode } from './decode.ts';
 export { decodeList } from './decode-list.ts';

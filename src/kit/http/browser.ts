@@ -1,0 +1,15 @@
+/**
+ * # kit/browser
+ *
+ * The client of a gateway of `aeron-ts/kit/http`, for browsers and whatever else has `fetch`. It has the methods and the
+ * errors of a client of `connect`, and takes only the type of the definition, so the page gets no code of the service:
+ *
+ *     const tickets = httpClient<typeof shop>('/api');
+ *     await tickets.hold({ seat: 'A1', customer: 'ada' });
+ *     for await (const { seat, isFree } of tickets.follow('changes')) { ... }
+ *
+ * @module aeron-ts/kit/browser
+ */
+export { CallError, Rejection } from '../definition/mod.ts';
+export { type HttpClient, type HttpClientOptions, httpClient } from './http-client.ts';
+export { fromJson, toJson } from './json.ts';

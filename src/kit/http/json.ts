@@ -1,0 +1,162 @@
+import type { CallError } from '../definition/mod.ts';
+import { notApplied } from './not-applied.ts';
+
+/*
+ * Plain data as JSON, exact in both directions. What JSON does not have is an object with one key that begins with `$`:
+ *
+ *     5n                         {"$bigint":"5"}
+ *     new Date(0)                {"$date":"1970-01-01T00:00:00.000Z"}
+ *     Uint8Array.of(1, 2)        {"$bytes":"AQI="}
+ *     new Map([['a', 1]])        {"$map":[["a",1]]}
+ *     new Set([1])               {"$set":[1]}
+ *     undefined                  {"$undefined":true}
+ *     NaN, Infinity, -0, 2 ** 53 {"$number":"NaN"}
+ *
+ * A key of an ordinary object that begins with `$` gets a second one. This file is part of the client for browsers, so it is
+ * kept short.
+ */
+
+/** The depth of the encoding of the kit. It also ends circular references. */
+const MAX_DEPTH = 256;
+const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
+
+/**
+ * Writes plain data as JSON, from which `fromJson` makes an equal value.
+ * @throws CallError NOT_PLAIN_DATA
+ */
+export function toJson(value: unknown): string {
+  return JSON.stringify(tagged(value, 'value', 0));
+}
+
+/**
+ * Reads what `toJson` has written.
+ * @throws SyntaxError; CallError INVALID_JSON
+ */
+export function fromJson(text: string): unknown {
+  return untagged(JSON.parse(text), 'value');
+}
+
+function tagged(value: unknown, path: string, depth: number): unknown {
+  const inner = (each: unknown, step: string | number) => tagged(each, `${path}.${step}`, depth + 1);
+  switch (typeof value) {
+    case 'string':
+    case 'boolean':
+      return value;
+    case 'undefined':
+      return { $undefined: true };
+    case 'bigint':
+      return { $bigint: `${value}` };
+    case 'number':
+      return Object.is(value, -0) ? { $number: '-0' } : isSafe(value) ? value : { $number: `${value}` };
+  }
+  if (value === null) {
+    return value;
+  }
+  if (depth > MAX_DEPTH) {
+    throw notPlain(path, `is nested more than ${MAX_DEPTH} levels deep, or contains itself`);
+  }
+  // Unlike `instanceof`, this recognises objects from other frames.
+  switch (Object.prototype.toString.call(value).slice('[object '.length, -1)) {
+    case 'Array':
+      return Array.from(value as unknown[], inner);
+    case 'Map':
+      return { $map: Array.from(value as Map<unknown, unknown>, (entry, i) => entry.map((each) => inner(each, i))) };
+    case 'Set':
+      return { $set: Array.from(value as Set<unknown>, inner) };
+    case 'Date':
+      return { $date: (value as Date).toJSON() };
+    case 'Uint8Array':
+      return { $bytes: btoa(Array.from(value as Uint8Array, (byte) => String.fromCharCode(byte)).join('')) };
+    case 'Object':
+      if (Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) === null) {
+        const entries = Object.entries(value as object);
+        return Object.fromEntries(entries.map(([key, each]) => [escapedKey(key), inner(each, key)]));
+      }
+  }
+  throw notPlain(path, 'is a function, a symbol or an instance of a class; send its data instead');
+}
+
+export function escapedKey(key: string): string {
+  return key[0] === '$' ? `$${key}` : key;
+}
+
+/**
+ * Converts the result of `JSON.parse` to the value that it stands for.
+ * @param checkKeys gets the keys of each Map and the members of each Set, before it is built
+ * @throws CallError INVALID_JSON
+ */
+export function untagged(json: unknown, path: string, checkKeys?: (keys: readonly unknown[]) => void): unknown {
+  const inner = (each: unknown, step: string | number) => untagged(each, `${path}.${step}`, checkKeys);
+  if (typeof json === 'number' && !isSafe(json)) {
+    throw invalid(path, 'is beyond 2^53 - 1, and may have been rounded; write {"$bigint":"..."} or {"$number":"..."}');
+  }
+  if (typeof json !== 'object' || json === null) {
+    return json;
+  }
+  if (Array.isArray(json)) {
+    return json.map(inner);
+  }
+  const entries = Object.entries(json);
+  const [tag, content] = entries.find(([key]) => key[0] === '$' && key[1] !== '$') ?? [];
+  if (tag === undefined) {
+    return Object.fromEntries(entries.map(([key, each]) => [key.replace(/^\$/, ''), inner(each, key)]));
+  }
+  const check = (isValid: boolean, form: string) => {
+    if (!isValid || entries.length > 1) {
+      throw invalid(path, `must have the form {"${tag}":${form}}`);
+    }
+  };
+  const text = typeof content === 'string' ? content : '?';
+  switch (tag) {
+    case '$undefined':
+      check(content === true, 'true');
+      return undefined;
+    case '$bigint':
+      check(/^-?\d+$/.test(text), '"-123"');
+      return BigInt(text);
+    case '$number':
+      check(/^(NaN|-?(Infinity|\d+(\.\d+)?(e[+-]?\d+)?))$/.test(text), '"1e+300"');
+      return Number(text);
+    case '$bytes':
+      check(BASE64.test(text) && text.length % 4 === 0, '"base64, with padding"');
+      return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
+    case '$date': {
+      // Engines accept many other forms, some in the time zone of the machine, and the 30th of February.
+      const date = new Date(text);
+      const exact: string | null = date.toJSON();
+      check(content === exact || content === exact?.replace('.000', ''), '"2026-01-31T18:00:00.000Z"');
+      return date;
+    }
+    case '$set': {
+      check(Array.isArray(content), '[...]');
+      const members = (content as unknown[]).map(inner);
+      checkKeys?.(members);
+      const set = new Set(members);
+      check(set.size === members.length, '[each member once]');
+      return set;
+    }
+    case '$map': {
+      const isPair = (each: unknown) => Array.isArray(each) && each.length === 2;
+      check(Array.isArray(content) && content.every(isPair), '[[key,value],...]');
+      const pairs = (content as unknown[]).map(inner) as Array<[unknown, unknown]>;
+      checkKeys?.(pairs.map(([key]) => key));
+      const map = new Map(pairs);
+      check(map.size === pairs.length, '[each key once]');
+      return map;
+    }
+    default:
+      throw invalid(`${path}.${tag}`, 'is not a known tag; begin an ordinary key with $$ instead of $');
+  }
+}
+
+function isSafe(number: number): boolean {
+  return Math.abs(number) <= Number.MAX_SAFE_INTEGER;
+}
+
+function invalid(path: string, problem: string): CallError {
+  return notApplied('INVALID_JSON', `${path.slice(0, 200)} ${problem}`);
+}
+
+function notPlain(path: string, problem: string): CallError {
+  return notApplied('NOT_PLAIN_DATA', `${path.slice(0, 200)} ${problem}`);
+}

@@ -1,0 +1,21 @@
+/**
+ * # kit/http
+ *
+ * HTTP in front of a service. `handler` takes a standard `Request` and returns a `Response`, so it fits any server:
+ *
+ *     const tickets = await connect<typeof shop>({ members, service: 'shop' });
+ *     createServer(nodeListener(handler(tickets, { service: shop }))).listen(8080, 'localhost');
+ *
+ *     POST /hold             calls a command or a query, with its input as JSON
+ *     GET  /topics/changes   follows a topic, as server-sent events
+ *     GET  /openapi.json     describes both
+ *
+ * A gateway has no state of its own: the service remembers idempotency keys, and numbers the messages of topics. So any
+ * gateway can continue what another one began. `aeron-ts/kit/browser` is the client for it.
+ *
+ * @module aeron-ts/kit/http
+ */
+export { type GatewayOptions, handler, type RequestedCall } from './handler.ts';
+export { fromJson, toJson } from './json.ts';
+export { type NodeRequest, type NodeResponse, nodeListener } from './node-listener.ts';
+export { openApi } from './open-api.ts';

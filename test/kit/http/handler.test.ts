@@ -1,0 +1,213 @@
+import assert from 'node:assert/strict';
+import { before, beforeEach, describe, it } from 'node:test';
+import { type GatewayOptions, handler, type RequestedCall, toJson } from '../../../src/kit/http/mod.ts';
+import { SimulatedGateway, shown } from './simulated-gateway.ts';
+
+describe('a gateway', () => {
+  let gateway: SimulatedGateway;
+  before(async () => {
+    gateway = await SimulatedGateway.start();
+  });
+  beforeEach(() => void gateway.with({}));
+
+  it('answers with the result, a rejection or a failure', async () => {
+    const value = toJson({
+      at: new Date(5),
+      by: new Map([[1n, new Set([Uint8Array.of(255)])]]),
+      $a: undefined,
+      ':': '\\"',
+    });
+    assert.equal(await gateway.call('/echo', value), `200 ${value}`);
+    assert.equal(await gateway.call('/echo', '{"__proto__":{"admin":true}}'), '200 {"__proto__":{"admin":true}}');
+    assert.equal(await gateway.call('/echo', 'null'), '200 null');
+    assert.equal(await gateway.call('/echo'), '204 ');
+    assert.equal(await gateway.call('/refuse', '{"$bigint":"1"}'), '409 {"code":"NO","details":{"$bigint":"1"}}');
+    assert.match(await gateway.call('/add', '5'), /^422 \{"code":"INVALID_INPUT","details":\[\{"message":".*bigint/);
+    assert.match(await gateway.call('/fail'), /^500 \{"code":"HANDLER_FAILED",(?!.*secret).*"outcome":"not applied"/);
+  });
+
+  it('applies a command once for each Idempotency-Key, and refuses the key with another body', async () => {
+    const add = (amount: bigint, key: string) => gateway.call('/add', toJson(amount), { 'Idempotency-Key': key });
+    const first = await add(5n, 'k');
+    assert.equal(await add(5n, '"k"'), first);
+    assert.equal(await gateway.call('/total'), first);
+    assert.match(await add(6n, 'k'), /^422 .*IDEMPOTENCY_KEY_REUSED/);
+    assert.match(await add(6n, ''), /^400 .*INVALID_IDEMPOTENCY_KEY/);
+  });
+
+  it('refuses bad bodies', async () => {
+    const colliding = new Set(Array.from({ length: 100 }, (_, i) => BigInt(i) << 64n));
+    const endless = new ReadableStream({ pull: (stream) => stream.enqueue(new Uint8Array(50_000)) });
+    for (const [body, expected] of [
+      ['{"a":', /^400 .*not JSON/],
+      [Uint8Array.of(0x22, 0xff, 0x22), /^400 .*not JSON in UTF-8/],
+      ['['.repeat(10_000) + ']'.repeat(10_000), /^400 .*more than 200 levels/],
+      ['{"a":{"b":1},"c":[{"b":"\\\\"}],"\\u0061" :2}', /^400 .*the key \\"a\\" twice/],
+      ['{"amount":9007199254740993}', /^400 .*input.amount is beyond 2\^53/],
+      [toJson(1n << 70_000n), /^400 .*bigint of more than 8192 bytes/],
+      [toJson(colliding), /^400 .*too many keys/],
+      [endless, /^413 .*maxBodyLength of the gateway is 262144/],
+      [toJson('x'.repeat(10_000)), /^413 .*for a message to the cluster/],
+    ] as const) {
+      assert.match(await gateway.call('/echo', body), expected);
+    }
+    assert.match(await gateway.call('/echo', '1', { 'Content-Length': '300000' }), /^413 /);
+    assert.match(await gateway.call('/echo', '1', { 'Content-Type': 'text/plain' }), /^415 /);
+    assert.match(await gateway.call('/echo', '['.repeat(200) + ']'.repeat(200)), /^200 /);
+    assert.match(await gateway.call('/echo', '[{"a":{"a":"a"}},{"a":"{:"}]'), /^200 /);
+  });
+
+  it('has nothing but the calls and topics of the service below its base path', async () => {
+    gateway.with({ basePath: '/api/' });
+    for (const name of [
+      'close',
+      'follow',
+      'on',
+      'constructor',
+      '__proto__',
+      'nothing',
+      'echo/1',
+      '%ff',
+      '',
+      '../echo',
+      '../apiecho',
+    ]) {
+      assert.match(await gateway.call(`/api/${name}`), /^404 .*UNKNOWN_CALL/, name);
+    }
+    assert.equal(await gateway.call('/api/echo', '1'), '200 1');
+    assert.match(await shown(gateway.fetch('/api/topics/other')), /^404 .*no topic 'other', but: said/);
+    const { status, headers } = await gateway.fetch('/api/add');
+    assert.deepEqual([status, headers.get('Allow')], [405, 'POST']);
+    assert.match(
+      await shown(gateway.fetch('/api/openapi.json')),
+      /^200 \{"openapi":"3.1.0".*"servers":\[\{"url":"\/api"/,
+    );
+  });
+
+  it('refuses requests from other sites, unless they are listed', async () => {
+    const status = async (url: string, headers: Record<string, string>) =>
+      (await gateway.call(url, '1', headers)).slice(0, 3);
+    const other = { Origin: 'https://other.example' };
+    const rebound = ['http://other.example/echo', { Origin: 'http://other.example' }] as const;
+    for (const headers of [
+      ...[other, { Origin: 'null' }, { Origin: 'http://localhost:3000' }],
+      ...[{ 'Sec-Fetch-Site': 'cross-site' }, { 'Sec-Fetch-Site': 'same-site' }],
+    ]) {
+      assert.equal(await status('/echo', headers), '403', JSON.stringify(headers));
+      assert.equal((await gateway.fetch('/topics/said', { headers })).status, 403);
+    }
+    assert.equal(await status(...rebound), '403');
+    assert.equal(await status('/echo', { Origin: 'http://localhost:8080' }), '200');
+    assert.equal(await status('http://192.0.2.1/echo', { ...other, 'Sec-Fetch-Site': 'same-origin' }), '200');
+    const preflight = { method: 'OPTIONS', headers: { ...other, 'Access-Control-Request-Headers': 'idempotency-key' } };
+    assert.equal((await gateway.fetch('/echo', preflight)).headers.get('Access-Control-Allow-Origin'), null);
+
+    gateway.with({ origins: [other.Origin] });
+    assert.equal(await status('/echo', { ...other, 'Sec-Fetch-Site': 'cross-site' }), '200');
+    assert.equal(await status('https://other.example/echo', {}), '200');
+    const { headers } = await gateway.fetch('/echo', preflight);
+    assert.equal(headers.get('Access-Control-Allow-Origin'), other.Origin);
+    assert.equal(headers.get('Access-Control-Allow-Headers'), 'idempotency-key');
+  });
+
+  it('asks authorize about each call and topic', async () => {
+    const asked: RequestedCall[] = [];
+    gateway.with({ authorize: async ({ headers }, call) => asked.push(call) > 0 && headers.has('Authorization') });
+    assert.match(await gateway.call('/echo', '1'), /^403 .*FORBIDDEN_CALL/);
+    assert.equal(await gateway.call('/%65cho', '2', { Authorization: 'yes' }), '200 2');
+    assert.match(await shown(gateway.fetch('/topics/said')), /^403 /);
+    assert.deepEqual(asked, [
+      { kind: 'call', name: 'echo', input: 1 },
+      { kind: 'call', name: 'echo', input: 2 },
+      { kind: 'topic', name: 'said' },
+    ]);
+  });
+
+  it('answers 503 at the deadline and beyond maxCalls, and says whether the call may be applied', async () => {
+    gateway.with({ deadline: 20, maxCalls: 1 });
+    const request = ['/add', toJson(1n), { 'Idempotency-Key': 'late' }] as const;
+    const total = await gateway.settled(gateway.client.total());
+    const late = gateway.post(...request);
+    assert.match(await shown(gateway.post('/total')), /^503 .*GATEWAY_BUSY.*"not applied"/);
+    assert.match(await shown(late), /^503 .*CALL_TIMEOUT.*"outcome":"unknown"/);
+    assert.equal((await late).headers.get('Retry-After'), '1');
+    assert.match(await shown(gateway.post('/add', new ReadableStream())), /^503 .*not read.*"not applied"/);
+    gateway.with({ deadline: 20, authorize: () => new Promise(() => {}) });
+    assert.match(await shown(gateway.post('/total')), /^503 .*"not applied"/);
+    assert.equal(await gateway.with({}).call(...request), `200 ${toJson(total + 1n)}`);
+  });
+
+  it('refuses options that it cannot follow', () => {
+    for (const options of [
+      { origin: [] },
+      { origins: ['*'] },
+      { origins: ['https://a.example/'] },
+      { basePath: 'api' },
+      { deadline: 0 },
+    ]) {
+      assert.throws(() => handler(gateway.client, options as GatewayOptions), { code: 'CONFIGURATION' });
+    }
+    assert.throws(() => handler(Promise.resolve() as never), /await connect/);
+  });
+});
+
+describe('a topic as server-sent events', () => {
+  async function open(gateway: SimulatedGateway, query = '', headers = {}) {
+    const response = await gateway.fetch(`/topics/said${query}`, { headers });
+    assert.equal(response.headers.get('Content-Type'), 'text/event-stream');
+    const reader = response.body!.getReader();
+    const until = async (end: string) => {
+      let text = '';
+      while (!text.endsWith(end)) {
+        text += new TextDecoder().decode((await gateway.settled(reader.read())).value ?? assert.fail(text));
+      }
+      return text;
+    };
+    return { reader, until };
+  }
+
+  it('says where it starts, and continues after Last-Event-ID', async (test) => {
+    test.mock.timers.enable({ apis: ['setInterval'] });
+    const gateway = await SimulatedGateway.start();
+    await gateway.settled(gateway.client.say(['a']));
+    const first = await open(gateway);
+    await gateway.settled(gateway.client.say(['b\n\nid: 9', 'c']));
+    assert.equal(
+      await first.until('"c"\n\n'),
+      'retry: 1000\n\nevent: start\nid: 1\ndata: 1\n\nid: 2\ndata: "b\\n\\nid: 9"\n\nid: 3\ndata: "c"\n\n',
+    );
+    const second = await open(gateway, '?after=0', { 'Last-Event-ID': '2' });
+    assert.equal(await second.until('"c"\n\n'), 'retry: 1000\n\nid: 3\ndata: "c"\n\n');
+    test.mock.timers.tick(15_000);
+    assert.equal(await second.until('\n\n'), ':\n\n');
+    assert.match(await shown(gateway.fetch('/topics/said?after=-1')), /^400 /);
+    await gateway.settled(gateway.client.close());
+    assert.equal((await second.reader.read()).done, true);
+  });
+
+  it('keeps little for a slow reader, tells it what it has missed, and cuts one that has stopped', async (test) => {
+    test.mock.timers.enable({ apis: ['setInterval'] });
+    const gateway = await SimulatedGateway.start({ maxStreams: 2 });
+    const [slow, stopped] = [await open(gateway), await open(gateway)];
+    assert.match(await shown(gateway.fetch('/topics/said')), /^503 .*maxStreams/);
+    for (let i = 0; i < 20; i++) {
+      await gateway.settled(gateway.client.say(Array.from({ length: 20 }, () => 'x'.repeat(300))));
+    }
+    await gateway.settled(gateway.client.say(['last']));
+    const text = await slow.until('"last"\n\n');
+    const kept = Number(/event: gap\nid: 301\ndata: \{"topic":"said","from":(\d+),"to":301\}/.exec(text)![1]) - 1;
+    assert.ok(kept < 120, `${kept} messages were kept`);
+    const ids = [...text.matchAll(/\n\nid: (\d+)/g)].map(([, id]) => Number(id));
+    assert.deepEqual(
+      ids,
+      Array.from({ length: 401 }, (_, i) => i + 1).filter((id) => id <= kept || id > 301),
+    );
+
+    test.mock.timers.tick(60_000);
+    await assert.rejects(stopped.reader.closed, /has taken no events/);
+    await slow.reader.cancel();
+    await gateway.settled(gateway.client.total());
+    await open(gateway);
+    await open(gateway);
+  });
+});

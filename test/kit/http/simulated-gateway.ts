@@ -1,0 +1,65 @@
+import { z } from 'zod';
+import { type GatewayOptions, handler } from '../../../src/kit/http/mod.ts';
+import { defineService, Rejection, type ServiceClient, topic } from '../../../src/kit/mod.ts';
+import { SimulatedService } from '../simulated-service.ts';
+
+export const notes = defineService({
+  name: 'notes',
+  state: () => ({ total: 0n }),
+  commands: {
+    add: { input: z.bigint(), handle: (state, amount) => (state.total += amount) },
+    refuse(_, details: unknown) {
+      throw new Rejection('NO', details);
+    },
+    fail() {
+      throw new Error('a secret');
+    },
+    say(_, texts: string[], ctx) {
+      for (const text of texts) ctx.publish('said', text);
+    },
+  },
+  queries: { echo: (_, input: unknown) => input, total: ({ total }) => total },
+  topics: { said: topic<string>({ history: 100 }) },
+});
+
+/** A gateway whose client calls a simulated cluster. The cluster runs only during `settled`. */
+export class SimulatedGateway {
+  readonly service = new SimulatedService(notes, { seed: 5, memberCount: 1 });
+  client!: ServiceClient<typeof notes>;
+  handle!: (request: Request) => Promise<Response>;
+
+  static async start(options: GatewayOptions = {}): Promise<SimulatedGateway> {
+    const gateway = new SimulatedGateway();
+    gateway.client = await gateway.service.connect<typeof notes>();
+    return gateway.with(options);
+  }
+
+  /** Replaces the handler. */
+  with(options: GatewayOptions): this {
+    this.handle = handler(this.client, { service: notes, deadline: '1h', ...options });
+    return this;
+  }
+
+  settled<T>(promise: Promise<T>): Promise<T> {
+    return this.service.settled(promise);
+  }
+
+  fetch(path: string, init: RequestInit = {}): Promise<Response> {
+    return this.handle(new Request(new URL(path, 'http://localhost:8080'), init));
+  }
+
+  /** Sends a call, without letting the cluster run. */
+  post(path: string, body?: RequestInit['body'], headers: Record<string, string> = {}): Promise<Response> {
+    const all = { 'Content-Type': 'application/json', ...headers };
+    return this.fetch(path, { method: 'POST', body, headers: all, duplex: 'half' });
+  }
+
+  /** Returns the status and the body of the answer to a call. */
+  async call(...request: Parameters<SimulatedGateway['post']>): Promise<string> {
+    return shown(await this.settled(this.post(...request)));
+  }
+}
+
+export async function shown(response: Response | Promise<Response>): Promise<string> {
+  return `${(await response).status} ${await (await response).text()}`;
+}
