@@ -201,8 +201,9 @@ export const COMMANDS: readonly Command[] = [
     flags: {
       '--listen <address:port>': 'the address of the web page; localhost:7420 by default',
       '--join <urls>': 'includes the machines of other consoles, separated by commas',
+      '--service <module>': 'the module that exports the service, for directories that do not name it',
     },
-    summary: 'shows clusters, streams, archives, errors and counters in a web page',
+    summary: 'shows services with their state and history, and clusters, in a web page',
     example: 'console --join http://node-b:7420,http://node-c:7420',
     details: 'Without a directory, it uses all components that run on this machine. See docs/console.md.',
     run: async (line) => (await import('./console.ts')).webConsole(line),

@@ -4,6 +4,7 @@ import { ShutdownSignalBarrier } from '../launch/internal.ts';
 import { Observer } from '../observe/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
+import { newLogReader } from './console-logs.ts';
 import { parseListenAddress } from './listen-address.ts';
 
 const DEFAULT_ADDRESS = 'localhost:7420';
@@ -14,19 +15,32 @@ export async function webConsole({ flags, words: directories }: CommandLine): Pr
   const joined = flags.get('--join')?.split(',') ?? [];
   const barrier = new ShutdownSignalBarrier();
   const observer = new Observer(nativePlatform(), { directories });
+  const logReader = newLogReader(directories, flags.get('--service'));
+  const observe = () => {
+    const observation = observer.observe();
+    // A backup has a log, but none of the files by which the observer knows a component.
+    const isBackup = (directory: string) =>
+      logReader.directories.includes(directory) && logReader.serviceIn(directory) !== undefined;
+    return { ...observation, problems: observation.problems.filter(({ directory }) => !isBackup(directory)) };
+  };
   const token = randomBytes(16).toString('hex');
+  const readerToken = randomBytes(16).toString('hex');
   const server = await ConsoleServer.start({
     watcher: new Watcher(
-      () => observer.observe(),
+      observe,
       joined.map((url) => new JoinedConsole(parseUrl(url))),
     ),
     host,
     port,
     token,
+    readerToken,
+    logReader,
   });
   console.log(
     `The console is at ${server.url}#token=${token}\n` +
-      'Who has the token can take snapshots, and suspend and end clusters. Without it, the page only shows what there is.',
+      'With this token, you can see the state and the history of services, take snapshots, and suspend and end clusters.\n' +
+      `For readers, who can only see: ${server.url}#token=${readerToken}\n` +
+      'Without a token, the page shows numbers, names and errors, but neither state nor history.',
   );
   await barrier.await();
   await server.close();

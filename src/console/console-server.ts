@@ -7,8 +7,12 @@ import { dirname, join } from 'node:path';
 import { gzip, gzipSync } from 'node:zlib';
 import { AeronError } from '../agrona/internal.ts';
 import { renderMetrics } from '../observe/mod.ts';
+import { Inspector } from './inspector.ts';
 import { LiveReaders } from './live-readers.ts';
+import type { LogReader } from './log-reader.ts';
+import { sourcesOf } from './log-sources.ts';
 import { ACTIONS, type Action, act } from './operator-action.ts';
+import { questionIn } from './questions.ts';
 import { complaintAbout, hasToken, type OwnNames, searchDomains } from './request-checks.ts';
 import type { ConsoleView } from './view/mod.ts';
 import type { Watcher } from './watcher.ts';
@@ -16,6 +20,9 @@ import type { Watcher } from './watcher.ts';
 const INTERVAL_MS = 1_000;
 const MAX_CONNECTIONS = 256;
 const MAX_BODY_LENGTH = 4_096;
+/** A question has the paths of all values that are open in a tree. */
+const MAX_QUESTION_LENGTH = 256 * 1024;
+const WRONG_TOKEN = 'The token is wrong. `aeron console` has printed the right one when it started.';
 
 const PAGE = `<!doctype html>
 <html lang="en">
@@ -46,8 +53,12 @@ export interface ConsoleOptions {
   readonly host: string;
   /** The port to listen on; 0 for any free port. */
   readonly port: number;
-  /** The secret that authorizes operator actions on clusters. */
+  /** The secret of operators, who may tell clusters what to do, and see everything that readers see. */
   readonly token: string;
+  /** The secret of readers, who may see the state and the history of services. */
+  readonly readerToken?: string;
+  /** The source of state and history. The console shows neither if it is missing. */
+  readonly logReader?: LogReader;
 }
 
 type Answer = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
@@ -61,10 +72,14 @@ type Answer = (request: IncomingMessage, response: ServerResponse) => void | Pro
  *     GET /observation   what was seen on this machine, for other consoles and for scripts
  *     GET /metrics       the same, for Prometheus
  *     POST /action       { directory, action }, with the token: see `operator-action.ts`
+ *     POST /inspect      a question about state or history, with either token: see `view/inspection.ts`
  */
 export class ConsoleServer {
   readonly #watcher: Watcher;
   readonly #token: string;
+  readonly #readerToken: string | undefined;
+  readonly #logReader: LogReader | undefined;
+  readonly #inspector: Inspector | undefined;
   readonly #names: OwnNames;
   readonly #server: Server;
   readonly #readers = new LiveReaders();
@@ -82,16 +97,20 @@ export class ConsoleServer {
     'GET /observation': (request, response) => sendJson(request, response, this.#watcher.observation),
     'GET /metrics': (request, response) => this.#sendMetrics(request, response),
     'POST /action': (request, response) => this.#act(request, response),
+    'POST /inspect': (request, response) => this.#inspect(request, response),
   };
   #view: ConsoleView;
   #timer: NodeJS.Timeout | undefined;
   #isActing = false;
 
-  private constructor({ watcher, host, token }: ConsoleOptions) {
+  private constructor({ watcher, host, token, readerToken, logReader }: ConsoleOptions) {
     this.#watcher = watcher;
     this.#names = { listen: host, domains: searchDomains() };
     this.#token = token;
-    this.#view = watcher.look();
+    this.#readerToken = readerToken;
+    this.#logReader = logReader;
+    this.#inspector = logReader && new Inspector(logReader);
+    this.#view = this.#look();
     this.#server = createServer((request, response) => {
       this.#answer(request, response).catch((error: Error) => refuse(response, 400, error.message));
     });
@@ -120,6 +139,13 @@ export class ConsoleServer {
     const closed = new Promise((resolve) => this.#server.close(resolve));
     this.#server.closeAllConnections();
     await closed;
+    await this.#inspector?.close();
+  }
+
+  #look(): ConsoleView {
+    const view = this.#watcher.look();
+    const { observation } = this.#watcher;
+    return observation && this.#logReader ? { ...view, sources: sourcesOf(observation, this.#logReader) } : view;
   }
 
   async #listen(port: number): Promise<void> {
@@ -130,7 +156,7 @@ export class ConsoleServer {
       this.#server.listen(port, this.#names.listen, resolve);
     });
     this.#timer = setInterval(() => {
-      this.#view = this.#watcher.look();
+      this.#view = this.#look();
       this.#readers.show(this.#view);
     }, INTERVAL_MS);
   }
@@ -174,12 +200,38 @@ export class ConsoleServer {
     response.setHeader('content-type', contentType).end(text);
   }
 
-  async #act(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    if (!hasToken(request.headers, this.#token)) {
-      refuse(response, 401, 'The token is wrong. `aeron console` has printed the right one when it started.');
+  #isReader({ headers }: IncomingMessage): boolean {
+    return this.#readerToken !== undefined && hasToken(headers, this.#readerToken);
+  }
+
+  async #inspect(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (!hasToken(request.headers, this.#token) && !this.#isReader(request)) {
+      refuse(response, 401, WRONG_TOKEN);
       return;
     }
-    const { directory, action } = await readBody(request);
+    const question = questionIn(await readBody(request, MAX_QUESTION_LENGTH));
+    if (!this.#view.sources?.some(({ directory }) => directory === question.directory)) {
+      refuse(
+        response,
+        404,
+        `This console knows no log in '${question.directory}': name it when you start the console.`,
+      );
+      return;
+    }
+    await this.#inspector!.respond(question, response);
+  }
+
+  async #act(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (!hasToken(request.headers, this.#token)) {
+      const isReader = this.#isReader(request);
+      refuse(
+        response,
+        isReader ? 403 : 401,
+        isReader ? 'This is the token of readers. Use that of operators.' : WRONG_TOKEN,
+      );
+      return;
+    }
+    const { directory, action } = await readBody(request, MAX_BODY_LENGTH);
     const member = this.#watcher.observation?.members.find((each) => each.directory === directory);
     if (member === undefined || !ACTIONS.includes(action as Action)) {
       refuse(response, 400, `'${action}' in '${directory}' is not possible: name a member of this machine.`);
@@ -214,12 +266,10 @@ function listenError(error: NodeJS.ErrnoException, host: string, port: number): 
   }
 }
 
-async function readBody(
-  request: IncomingMessage,
-): Promise<{ readonly directory?: unknown; readonly action?: unknown }> {
+async function readBody(request: IncomingMessage, maxLength: number): Promise<Readonly<Record<string, unknown>>> {
   const length = Number(request.headers['content-length'] ?? Number.POSITIVE_INFINITY);
-  if (length > MAX_BODY_LENGTH) {
-    throw new Error(`A request says how long it is, and has ${MAX_BODY_LENGTH} bytes at most.`);
+  if (length > maxLength) {
+    throw new Error(`A request says how long it is, and has ${maxLength} bytes at most.`);
   }
   let text = '';
   for await (const part of request.setEncoding('utf8')) {

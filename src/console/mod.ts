@@ -6,7 +6,8 @@
  *
  *     Observer ──▶ Watcher ──▶ ConsoleServer ──▶ the page, in a browser
  *                     ▲              │
- *     other consoles ─┘              └──▶ `aeron cluster-tool`, when an operator with the token says so
+ *     other consoles ─┘              ├──▶ `aeron cluster-tool`, when an operator with the token says so
+ *                                    └──▶ Inspector ──▶ LogReader: state and history, for readers and operators
  *
  *     view/    what server and page both know
  *     page/    what runs in the browser; `npm run bundle` makes one file of it
@@ -15,4 +16,5 @@
  */
 export { type ConsoleOptions, ConsoleServer } from './console-server.ts';
 export { JoinedConsole } from './joined-console.ts';
+export type { LogReader, StateCopy } from './log-reader.ts';
 export { Watcher } from './watcher.ts';

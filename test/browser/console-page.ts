@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chromium, type Page } from 'playwright-core';
+import { chromium, type Locator, type Page } from 'playwright-core';
 import { findChromium } from './chromium.ts';
 
 export const WIDE = { width: 1000, height: 640 };
@@ -39,6 +39,15 @@ export async function showPage(
   }
   await page.getByRole('navigation').getByRole('link', { name }).click();
   await page.getByRole('main', { name }).waitFor();
+}
+
+/** Presses the tab key until an element has the focus. */
+export async function tabTo(page: Page, target: Locator): Promise<void> {
+  await target.waitFor();
+  for (let presses = 0; (await target.and(page.locator(':focus')).count()) === 0; presses++) {
+    assert.ok(presses < 200, `${target} cannot be reached by keyboard`);
+    await page.keyboard.press('Tab');
+  }
 }
 
 /** Waits until the page says who leads. */

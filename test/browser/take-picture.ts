@@ -9,14 +9,19 @@ const FOLDER = join(ROOT, 'docs', 'pictures');
 const REDRAWN_MS = 2_000;
 
 /** Takes a light, a dark and a narrow picture. */
-export async function takeEachLook(page: Page, name: string, height = WIDE.height): Promise<void> {
+export async function takeEachLook(
+  page: Page,
+  name: string,
+  height = WIDE.height,
+  narrowHeight = height,
+): Promise<void> {
   for (const [look, colorScheme, { width }] of [
     ['light', 'light', WIDE],
     ['dark', 'dark', WIDE],
     ['narrow', 'light', NARROW],
   ] as const) {
     await page.emulateMedia({ colorScheme });
-    await page.setViewportSize({ width, height });
+    await page.setViewportSize({ width, height: look === 'narrow' ? narrowHeight : height });
     // Plots are drawn again in other colours.
     await sleep(REDRAWN_MS);
     await take(page, `${name}-${look}`);

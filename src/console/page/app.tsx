@@ -1,18 +1,23 @@
 import type { ComponentChild, ComponentType } from 'preact';
-import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
-import { ageText, type Finding, findingsOf, headlineOf, membersText, servicesOf } from '../view/mod.ts';
+import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
+import { ageText, clustersOf, type Finding, findingsOf, headlineOf, membersText, servicesOf } from '../view/mod.ts';
 import { ArchivePage } from './archive-page.tsx';
 import { ClusterPage } from './cluster-page.tsx';
 import { CountersPage } from './counters-page.tsx';
 import { ErrorsPage } from './errors-page.tsx';
-import { type Live, useLive } from './live.ts';
+import { HistoryPage } from './history-page.tsx';
+import { type PageProps, useLive } from './live.ts';
+import { useRoute } from './route.ts';
 import { ServicePage } from './service-page.tsx';
+import { StatePage } from './state-page.tsx';
 import { StreamsPage } from './streams-page.tsx';
 
-type PageName = Finding['page'] | 'service';
+type PageName = Finding['page'] | 'service' | 'state' | 'history';
 
-const PAGES: Readonly<Record<PageName, { readonly title: string; readonly Content: ComponentType<Live> }>> = {
+const PAGES: Readonly<Record<PageName, { readonly title: string; readonly Content: ComponentType<PageProps> }>> = {
   service: { title: 'Service', Content: ServicePage },
+  state: { title: 'State', Content: StatePage },
+  history: { title: 'History', Content: HistoryPage },
   cluster: { title: 'Cluster', Content: ClusterPage },
   streams: { title: 'Streams', Content: StreamsPage },
   archive: { title: 'Archive', Content: ArchivePage },
@@ -21,14 +26,20 @@ const PAGES: Readonly<Record<PageName, { readonly title: string; readonly Conten
 };
 
 /** The pages about services of `aeron-ts/kit`, those about any cluster, and those under "Aeron details". */
-const OF_SERVICES: readonly PageName[] = ['service'];
+const OF_SERVICES: readonly PageName[] = ['service', 'state', 'history'];
 const OF_CLUSTERS: readonly PageName[] = ['cluster', 'archive', 'errors'];
 const DETAILS: readonly PageName[] = ['streams', 'counters'];
 
 export function App() {
   const live = useLive();
-  const chosen = usePage();
+  const { name: chosen, parameters } = useRoute();
   const main = useRef<HTMLElement>(null);
+  // A link may replace the element that has the focus. The keyboard then continues at the content, and not at the top.
+  useEffect(() => {
+    if (Object.keys(parameters).length > 0 && document.activeElement === document.body) {
+      main.current?.focus({ preventScroll: true });
+    }
+  }, [chosen, JSON.stringify(parameters)]);
   if (live === undefined) {
     return (
       <p class="waiting">
@@ -38,7 +49,9 @@ export function App() {
   }
   const findings = findingsOf(live.view, live.history);
   const services = servicesOf(live.view);
-  const page = chosen ?? (services.length > 0 ? 'service' : 'cluster');
+  const hasLogs = (live.view.sources?.length ?? 0) > 0;
+  const first = services.length > 0 ? 'service' : hasLogs && clustersOf(live.view).length === 0 ? 'state' : 'cluster';
+  const page = Object.hasOwn(PAGES, chosen) ? (chosen as PageName) : first;
   const { title, Content } = PAGES[page];
   const isOfServices = OF_SERVICES.includes(page);
   const headline =
@@ -60,16 +73,18 @@ export function App() {
       <button type="button" class="skip" onClick={() => main.current?.focus()}>
         Skip to the content
       </button>
-      <header>
+      <header class={page === 'state' || page === 'history' ? 'compact' : undefined}>
         <nav aria-label="Pages">
-          {[...(services.length > 0 || isOfServices ? OF_SERVICES : []), ...OF_CLUSTERS].map((name) => link([name]))}
+          {[...(services.length > 0 || hasLogs || isOfServices ? OF_SERVICES : []), ...OF_CLUSTERS].map((name) =>
+            link([name]),
+          )}
           {link(DETAILS, 'Aeron details')}
         </nav>
         <Verdict silentMs={live.silentMs} summary={headline} findings={findings} />
         {DETAILS.includes(page) && <nav aria-label="Aeron details">{DETAILS.map((name) => link([name]))}</nav>}
       </header>
       <main id="main" ref={main} tabIndex={-1} aria-label={title} class={live.silentMs > 0 ? 'stale' : undefined}>
-        <Guarded key={page} content={<Content {...live} />} />
+        <Guarded key={page} content={<Content {...live} parameters={parameters} />} />
       </main>
     </>
   );
@@ -141,21 +156,3 @@ function Findings({ findings }: { readonly findings: readonly Finding[] }) {
 }
 
 const MAX_FINDINGS = 6;
-
-/** Returns the page selected by the URL; undefined if it selects none. */
-function usePage(): PageName | undefined {
-  const read = () => {
-    const name = location.hash.slice(1);
-    return Object.hasOwn(PAGES, name) ? (name as PageName) : undefined;
-  };
-  const [page, setPage] = useState(read);
-  useEffect(() => {
-    const onChange = () => {
-      setPage(read());
-      scrollTo(0, 0);
-    };
-    addEventListener('hashchange', onChange);
-    return () => removeEventListener('hashchange', onChange);
-  }, []);
-  return page;
-}

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { type ConsoleView, History, patched } from '../view/mod.ts';
+import type { Parameters } from './route.ts';
 
 const RETRY_MS = 2_000;
 /** The time without data after which the console is considered unreachable. It sends something every second. */
@@ -13,6 +14,10 @@ export interface Live {
   readonly history: History;
   /** How long the console has been unreachable, in milliseconds; 0 while it responds. */
   readonly silentMs: number;
+}
+
+export interface PageProps extends Live {
+  readonly parameters: Parameters;
 }
 
 /** Subscribes to the console. Returns undefined until the first data has arrived. */

@@ -1,5 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
 import type { ClusterState } from '../view/mod.ts';
+import { storedToken, storeToken } from './token.ts';
 
 interface Action {
   readonly name: 'snapshot' | 'suspend' | 'resume' | 'shutdown' | 'abort';
@@ -46,21 +47,6 @@ const ACTIONS: readonly Action[] = [
     isEnd: true,
   },
 ];
-
-const TOKEN = 'token';
-/**
- * Reads the token from the URL that `aeron console` prints, after the '#'. Browsers do not send this part to the
- * server, and do not reload the page when it is removed.
- */
-function takeToken(): void {
-  const given = /^#token=(.+)$/.exec(location.hash)?.[1];
-  if (given !== undefined) {
-    sessionStorage.setItem(TOKEN, given);
-    history.replaceState(null, '', location.pathname);
-  }
-}
-takeToken();
-addEventListener('hashchange', takeToken);
 
 /** Shows the actions for the leader. The operator has to confirm the consequences first. */
 export function Operate({ cluster: { leader } }: { readonly cluster: ClusterState }) {
@@ -111,7 +97,7 @@ interface ConfirmationProps {
 }
 
 function Confirmation({ action: { name, button, consequence, isEnd }, directory, onDone }: ConfirmationProps) {
-  const [token, setToken] = useState(sessionStorage.getItem(TOKEN) ?? '');
+  const [token, setToken] = useState(storedToken());
   const [state, setState] = useState<{ readonly text: string; readonly isBusy: boolean; readonly isDone: boolean }>();
   const send = async (event: Event) => {
     event.preventDefault();
@@ -165,6 +151,6 @@ async function tell(
   if (!response.ok) {
     throw new Error(await response.text());
   }
-  sessionStorage.setItem(TOKEN, token);
+  storeToken(token);
   return response.json();
 }

@@ -11,3 +11,8 @@ export function momentText(timeMs: number, nowMs: number): string {
   const day = DAY.format(timeMs);
   return day === DAY.format(nowMs) ? clockText(timeMs) : `${day}, ${clockText(timeMs)}`;
 }
+
+/** Formats a time for a field of the type datetime-local; '' if it is invalid. */
+export function localTimeText(timeMs: number): string {
+  return new Date(timeMs - 60_000 * new Date(timeMs).getTimezoneOffset()).toJSON()?.slice(0, 19) ?? '';
+}

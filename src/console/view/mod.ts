@@ -13,6 +13,7 @@ export type { ConsoleView, MachineView } from './console-view.ts';
 export { type ClusterEvent, eventsOf } from './elections.ts';
 export { type Finding, findingsOf, headlineOf } from './findings.ts';
 export { History, type StoredHistory } from './history.ts';
+export * from './inspection.ts';
 export { memberName, nameOf } from './names.ts';
 export { difference, patched } from './patch.ts';
 export { type Purgeable, purgeableIn } from './purgeable.ts';

@@ -92,7 +92,7 @@ export class Statistics {
       const isTimed = --statistics.untilTimed <= 0;
       const startNs = isTimed ? this.#clock.nanoTime() : 0;
       try {
-        return run(handler, state, input, context);
+        return typeof handler === 'function' ? handler(state, input, context) : run(handler, state, input, context);
       } catch (error) {
         if (Rejection.is(error)) {
           statistics.addRejection(typeof error.code === 'string' ? error.code : typeof error.code);

@@ -1,0 +1,38 @@
+import { existsSync, statSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { AeronError, printable } from '../agrona/internal.ts';
+import type { LogReader } from '../console/mod.ts';
+import { callAt, historyOf, openState, type Source } from '../kit/history/mod.ts';
+import { memberCountFile, readServiceNote } from '../kit/host/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
+
+/**
+ * Gives the console access to the state and the history of services.
+ * @param given the directories on the command line; none if the console searches the machine
+ * @param module the module of the service, in place of the one that each directory names
+ */
+export function newLogReader(given: readonly string[], module: string | undefined): LogReader {
+  const sourceOf = (directory: string): Source => {
+    // A replay runs the code that the directory names, and any user of the machine can leave a directory to be found.
+    if (given.length === 0 && module === undefined && statSync(directory).uid !== process.getuid?.()) {
+      throw new AeronError(
+        'CONFIGURATION',
+        `${directory} belongs to another user, and showing its data runs the code that it names. If you trust that code, name the ` +
+          `directory: aeron console ${directory}`,
+      );
+    }
+    return { directory, module };
+  };
+  return {
+    directories: given.map((directory) => resolve(directory)),
+    serviceIn(directory) {
+      const noted = readServiceNote(directory, nativePlatform())?.name;
+      const isOfKit = noted !== undefined || module !== undefined || existsSync(memberCountFile(directory));
+      const hasLog = isOfKit && existsSync(join(directory, 'archive'));
+      return hasLog ? printable(noted ?? basename(directory).replace(/-\d+$/, '')) : undefined;
+    },
+    openState: async (directory, options) => openState(sourceOf(directory), options),
+    historyOf: async (directory, options) => historyOf(sourceOf(directory), options),
+    callAt: async (directory, id, options) => callAt(sourceOf(directory), id, options),
+  };
+}

@@ -1,0 +1,56 @@
+import { type Look, MAX_LOOKS, type Question, type When } from './view/mod.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Returns the question in the body of a request, without anything else that the body has.
+ * @throws Error that names the field which is wrong
+ */
+export function questionIn(body: Fields): Question {
+  const directory = textIn(body, 'directory');
+  const optional = (name: string) => (body[name] === undefined ? undefined : textIn(body, name));
+  switch (body['kind']) {
+    case 'state':
+      return { kind: 'state', directory, at: whenIn(body['at']), looks: looksIn(body['looks']) };
+    case 'history':
+      return { kind: 'history', directory, path: optional('path'), before: optional('before') };
+    case 'call':
+      return { kind: 'call', directory, id: textIn(body, 'id') };
+    default:
+      throw new Error("The kind of a question is 'state', 'history' or 'call'.");
+  }
+}
+
+function looksIn(looks: unknown): Look[] {
+  if (!Array.isArray(looks) || looks.length > MAX_LOOKS) {
+    throw new Error(`The field looks has to be a list of at most ${MAX_LOOKS} entries.`);
+  }
+  return looks.map((given) => {
+    const look = { search: '', offset: 0, ...given };
+    return { path: textIn(look, 'path'), search: textIn(look, 'search'), offset: countIn(look, 'offset') };
+  });
+}
+
+function whenIn(at: unknown): When | undefined {
+  if (at === undefined) {
+    return undefined;
+  }
+  const fields: Fields = { ...(at as object) };
+  return 'position' in fields ? { position: countIn(fields, 'position') } : { timeMs: countIn(fields, 'timeMs') };
+}
+
+function textIn(fields: Fields, name: string): string {
+  const value = fields[name];
+  if (typeof value !== 'string') {
+    throw new Error(`The field ${name} has to be a text.`);
+  }
+  return value;
+}
+
+function countIn(fields: Fields, name: string): number {
+  const value = fields[name] as number;
+  if (!Number.isSafeInteger(value) || value < 0) {
+    throw new Error(`The field ${name} has to be a whole number from 0.`);
+  }
+  return value;
+}
