@@ -201,7 +201,7 @@ export const COMMANDS: readonly Command[] = [
     flags: {
       '--listen <address:port>': 'the address of the web page; localhost:7420 by default',
       '--join <urls>': 'includes the machines of other consoles, separated by commas',
-      '--service <module>': 'the module that exports the service, for directories that do not name it',
+      '--service <module>': 'the module that exports the service; by default the one that a member has noted',
     },
     summary: 'shows services with their state and history, and clusters, in a web page',
     example: 'console --join http://node-b:7420,http://node-c:7420',

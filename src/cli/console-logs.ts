@@ -6,6 +6,9 @@ import { callAt, historyOf, openState, type Source } from '../kit/history/mod.ts
 import { memberCountFile, readServiceNote } from '../kit/host/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 
+/** Guesses the name of a service from that of its module or directory: 'shop.js', 'data/shop-0'. */
+const nameIn = (path: string) => basename(path).replace(/(-\d+|\.\w+)$/, '');
+
 /**
  * Gives the console access to the state and the history of services.
  * @param given the directories on the command line; none if the console searches the machine
@@ -29,7 +32,7 @@ export function newLogReader(given: readonly string[], module: string | undefine
       const noted = readServiceNote(directory, nativePlatform())?.name;
       const isOfKit = noted !== undefined || module !== undefined || existsSync(memberCountFile(directory));
       const hasLog = isOfKit && existsSync(join(directory, 'archive'));
-      return hasLog ? printable(noted ?? basename(directory).replace(/-\d+$/, '')) : undefined;
+      return hasLog ? printable(noted ?? nameIn(module ?? directory)) : undefined;
     },
     openState: async (directory, options) => openState(sourceOf(directory), options),
     historyOf: async (directory, options) => historyOf(sourceOf(directory), options),

@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { connect, serve } from 'aeron-ts/kit';
 import { ROOT } from '../../scripts/run.ts';
 import { isValidSnapshot, RecordingLog } from '../../src/cluster/files/mod.ts';
+import { Observer } from '../../src/observe/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { ledger } from '../kit/ledger.ts';
 import { ownPorts } from '../ports.ts';
@@ -65,6 +66,8 @@ describe('the commands of docs/standby.md', () => {
     await first.client.deposit({ account: 'ada', amount: 5n });
     const killed = start(FOLLOW);
     await killed.line(/The standby follows member 0 from position 0$/);
+    const [observed] = new Observer(nativePlatform(), { directories: [join(directory, 'standby')] }).observe().members;
+    assert.deepEqual(observed?.standby, { isFollowing: true, sourceMemberId: 0 });
     await killed.kill('SIGKILL');
 
     const next = join(directory, 'next.mjs');

@@ -5,7 +5,7 @@ import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { clientNameIn, roughLength, withClientName } from '../../../src/kit/encoding/mod.ts';
 import { ClientStatistics } from '../../../src/kit/host/client-statistics.ts';
 import { HandlerStatistics } from '../../../src/kit/host/handler-statistics.ts';
-import { KitService } from '../../../src/kit/host/mod.ts';
+import { KitService, rejectionOf } from '../../../src/kit/host/mod.ts';
 import { sampledLength } from '../../../src/kit/host/sampled-length.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { Observer, type ServiceReport } from '../../../src/observe/mod.ts';
@@ -29,8 +29,29 @@ class ReportingService extends KitService {
   }
 }
 
-function launch() {
-  const simulated = new SimulatedService(faultyShop, { seed: 3, Host: ReportingService });
+/** A service whose queries all take too long, and whose copy rejects them after 70 ms. */
+class SlowService extends KitService {
+  constructor(service: AnyService, ingressEndpoints: readonly string[] = []) {
+    let asked = 0;
+    const answer = { kind: 'answer', answer: rejectionOf('CLOSED', undefined), elapsedMs: 70, errors: [] } as const;
+    const copy = {
+      position: 0,
+      ask: () => asked++,
+      take: () => (asked > 0 && asked-- ? answer : undefined),
+      close() {},
+    };
+    const heap = { share: 0, collect() {} };
+    super(
+      service,
+      ingressEndpoints,
+      { runWithin: () => false, openCopy: () => copy, hasRoomForCopy: false, heap },
+      true,
+    );
+  }
+}
+
+function launch(Host: typeof KitService = ReportingService) {
+  const simulated = new SimulatedService(faultyShop, { seed: 3, Host });
   const observe = () => {
     const { platform } = simulated.cluster.leader!.host.process('observer');
     const { members } = new Observer(platform, { directories: ['/', '/dev/shm'] }).observe();
@@ -89,6 +110,14 @@ describe('the report of a service', () => {
       names.slice(1),
     );
     assert.deepEqual(simulated.differences, []);
+  });
+
+  it('has the queries that the copy of the service has answered', async () => {
+    const { simulated, nextReport } = launch(SlowService);
+    const tickets = await simulated.connect<typeof faultyShop>();
+    await assert.rejects(simulated.settled(tickets.isFree('A1')), { code: 'CLOSED' });
+    const { count, p99Ns, rejections } = (await nextReport()).handlers.find(({ name }) => name === 'isFree')!;
+    assert.deepEqual([count, p99Ns, rejections[0]?.code], [1, 70e6, 'CLOSED']);
   });
 
   it('is left out of an observation when its file is damaged, or of another process', async () => {
@@ -158,6 +187,12 @@ describe('the name of a client', () => {
     for (const name of ['', 'x'.repeat(101)]) {
       await assert.rejects(simulated.connect({ name }), /option name = '.*' must be a text of 1 to 100 characters/);
     }
+  });
+
+  it('may have a hundred characters of any script', async () => {
+    const { simulated, nextReport } = launch();
+    await simulated.connect({ name: '券'.repeat(100) });
+    assert.equal((await nextReport()).clients[0]?.name, '券'.repeat(100));
   });
 
   it('is read from any channel', () => {
