@@ -11,6 +11,18 @@ const DESCRIBE_FLAGS: Flags = {
 };
 const MESSAGES_FLAG: Flags = { '--json': 'prints a line of JSON for each message; docs/tools.md lists its fields' };
 
+const SERVICE_FLAG: Flags = {
+  '--service <module.js>': 'the module with the definition; by default the one that `serve` has noted in the directory',
+};
+const RANGE_FLAGS: Flags = {
+  '--from <moment>': 'the beginning; by default the earliest one that the directory has',
+  '--to <moment>': 'the end; by default that of the log',
+};
+const HISTORY_DETAILS =
+  'The directory is that of a member, which may be running, a standby or a backup. It is only read, but the code of the service ' +
+  "runs. A moment is a time (14:03, yesterday, 2h, '2026-01-31 14:03:20'), a position of the log, or the id of a call. See " +
+  'docs/what-happened.md.';
+
 const COMPONENT_WORDS = '[-Dname=value ...] [properties file ...]';
 const COMPONENT_DETAILS =
   'Properties on the command line override those in files, and both override environment variables (aeron.dir, ' +
@@ -299,6 +311,56 @@ export const COMMANDS: readonly Command[] = [
     details:
       'The members are listed as for serve(). Everybody who reaches the gateway can make all calls. See docs/http.md.',
     run: async (line) => (await import('./gateway.ts')).gateway(line),
+  },
+  {
+    names: ['state'],
+    words: '<dir> [path]',
+    flags: {
+      '--at <moment>': 'the state as it was then; by default the latest one',
+      '--search <text>': 'lists only the children whose keys contain this text',
+      '--limit <number>': 'the number of children; 100 by default',
+      '--offset <number>': 'continues an earlier list',
+      ...SERVICE_FLAG,
+      '--json': 'prints one line of JSON; docs/what-happened.md lists its fields',
+    },
+    summary: 'shows the state of a service, as it is or as it was',
+    example: 'state data/ledger-0 accounts --at 14:03',
+    details: HISTORY_DETAILS,
+    run: async (line) => (await import('./state.ts')).state(line),
+  },
+  {
+    names: ['history'],
+    words: '<dir> [path]',
+    flags: {
+      ...RANGE_FLAGS,
+      '--limit <number>': 'the number of calls or messages; 100 by default',
+      '--before <id>': 'continues an earlier list, with the calls before this one',
+      '--call <id>': 'shows one call, with everything that it changed',
+      ...SERVICE_FLAG,
+      '--messages': 'lists the messages, timers and sessions of any clustered service, without its code',
+      '--schema <schema.xml>': 'lists the messages, decoded by this SBE schema',
+      '--session <id>': 'lists only the messages of this session',
+      '--json': 'prints a line of JSON for each call or message; docs/what-happened.md lists its fields',
+    },
+    summary: 'lists the calls that changed a value of a service, or all calls, newest first',
+    example: `history data/ledger-0 'accounts.get("ada")' --from yesterday`,
+    details: HISTORY_DETAILS,
+    run: async (line) => (await import('./history.ts')).history(line),
+  },
+  {
+    names: ['what-if'],
+    words: '<dir> <other.js>',
+    flags: {
+      ...RANGE_FLAGS,
+      '--limit <number>': 'the number of calls and of values that are listed; 100 by default',
+      ...SERVICE_FLAG,
+      '--json': 'prints one line of JSON; docs/what-happened.md lists its fields',
+    },
+    summary: 'applies the log to another version of a service, and shows which calls and values would differ',
+    example: 'what-if data/ledger-0 build/ledger-mended.js --from yesterday',
+    details: HISTORY_DETAILS,
+    exitCodes: '0: nothing would differ; 2: something would; 1: an error',
+    run: async (line) => (await import('./what-if.ts')).whatIf(line),
   },
   {
     names: ['verify-determinism'],

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { decodeFileText } from '../agrona/internal.ts';
-import { GENERATED_FILE, generateTypeScript, parseSchema, SbeError } from '../sbe/mod.ts';
+import { GENERATED_FILE, generateTypeScript, parseSchema, SbeError, type Schema } from '../sbe/mod.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 
 const MAX_FILE_LENGTH = 16 * 1024 * 1024;
@@ -38,9 +38,21 @@ export async function sbe({ flags, words }: CommandLine): Promise<number> {
 }
 
 function generate(schemaPath: string, importEnding: '.ts' | '.js'): Map<string, string> {
+  return withSchema(schemaPath, (schema) => generateTypeScript(schema, { importEnding }));
+}
+
+/**
+ * Reads a schema, with those that it includes.
+ * @throws UsageError
+ */
+export function schemaIn(path: string): Schema {
+  return withSchema(path, (schema) => schema);
+}
+
+function withSchema<T>(schemaPath: string, use: (schema: Schema) => T): T {
   const include = (path: string) => readSchema(resolve(dirname(schemaPath), path));
   try {
-    return generateTypeScript(parseSchema(readSchema(schemaPath), include), { importEnding });
+    return use(parseSchema(readSchema(schemaPath), include));
   } catch (error) {
     if (error instanceof SbeError) {
       throw new UsageError(`${schemaPath}: ${error.message}`);

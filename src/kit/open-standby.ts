@@ -13,7 +13,7 @@ import {
   type Service,
 } from './definition/mod.ts';
 import { decode, encode } from './encoding/mod.ts';
-import { appVersionOf } from './host/mod.ts';
+import { appVersionOf, writeServiceNote } from './host/mod.ts';
 import { endpointsOf, parseMembers } from './members.ts';
 import { serviceModuleOf } from './service-module.ts';
 
@@ -84,6 +84,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     clusterDir,
   };
   const node = await launchStandbyIn(directory, { standby: { clusterConsensusEndpoints } }, {});
+  writeServiceNote(directory, { name, module: moduleUrl(module), determinismGuard: true }, platform);
   const watch = await watchStandby({ clusterConsensusEndpoints, aeronDirectoryName: node.aeronDirectoryName });
   const queries = new CopyQueries(() => new ServiceCopy(copied), clock, limits.queryTimeoutMs);
   const ending = new AbortController();

@@ -46,7 +46,8 @@ describe('with --json, the fields are those of docs/tools.md:', () => {
 
   for (const { flags = {}, names } of COMMANDS) {
     const [name = ''] = names;
-    if (!Object.hasOwn(flags, '--json')) {
+    // history.test.ts checks the commands that need the log of a service.
+    if (!Object.hasOwn(flags, '--json') || Object.hasOwn(flags, '--service <module.js>')) {
       continue;
     }
     it(name, () => {

@@ -3,6 +3,7 @@ import { AeronError, type Platform } from '../../platform/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { loadDefinition, readServiceNote } from '../host/mod.ts';
 import type { Source } from './results.ts';
+import { Values } from './values.ts';
 
 /** A version of a service, loaded into this thread. */
 export interface Code {
@@ -11,6 +12,8 @@ export interface Code {
   readonly module: string;
   /** Whether the member ran it with the determinism guard, which makes some handlers fail. */
   readonly determinismGuard: boolean;
+  /** Reads its values as the question has asked for. */
+  readonly values: Values;
 }
 
 /** Returns the URL of the module that was given, or else of the one that `serve` has noted. */
@@ -25,12 +28,13 @@ export async function loadCode(source: Source, platform: Platform): Promise<Code
     throw new AeronError(
       'CONFIGURATION',
       `${source.directory} does not say where the code of its service is, because it is not the directory of a member that was ` +
-        'served with the option module; name the module that exports the definition, with --service <module.js>',
+        'served with the option module. Name the module that exports the definition with --service <module.js>. For a service ' +
+        'that is not one of aeron-ts/kit, use `aeron history --messages`',
     );
   }
   const note = readServiceNote(source.directory, platform);
   const origin =
     source.module === undefined ? `the module of ${source.directory} (--service names another),` : 'module';
   const service = await loadDefinition(module, note?.name, origin);
-  return { service, module, determinismGuard: note?.determinismGuard ?? true };
+  return { service, module, determinismGuard: note?.determinismGuard ?? true, values: new Values([service], source.withData) };
 }

@@ -1,7 +1,7 @@
 import { areEqual } from '../encoding/mod.ts';
 import { type CallNotes, NO_VALUE, type Places } from '../state/mod.ts';
 import { type Path, pathTo } from './path.ts';
-import { Hidden, isObject, keyIn, typeOf, Values } from './values.ts';
+import { containerOf, Hidden, isObject, keyIn, typeOf, Values } from './values.ts';
 
 /** Receives a value that differs. A side on which it does not exist is NO_VALUE. */
 export type OnDifference = (path: string, before: unknown, after: unknown) => void;
@@ -170,15 +170,5 @@ function earlier(value: unknown, notes: CallNotes): unknown {
       entries.set(key, old);
     }
   }
-  const pairs = Array.from(entries, ([key, child]) => [earlier(key, notes), earlier(child, notes)] as const);
-  switch (type) {
-    case 'object':
-      return Object.fromEntries(pairs);
-    case 'array':
-      return pairs.map(([, element]) => element);
-    case 'set':
-      return new Set(pairs.map(([element]) => element));
-    default:
-      return new Map(pairs);
-  }
+  return containerOf(type, Array.from(entries, ([key, child]) => [earlier(key, notes), earlier(child, notes)]));
 }

@@ -9,7 +9,6 @@ import type { Path } from './path.ts';
 import { Replay } from './replay.ts';
 import type { Call, History, HistoryOptions, HistoryProgress, Moment, Progress } from './results.ts';
 import { LONG, SHORT } from './show-value.ts';
-import { Values } from './values.ts';
 
 const MAX_PREVIEW = 20;
 /** The maximum number of changes of a call in a list, and of one that stands alone. */
@@ -35,7 +34,7 @@ function parseId(id: string): { readonly position: number; readonly index: numbe
 export function findCall(log: MemberLog, code: Code, id: string, report: Report<Progress>): Call {
   const { position, index } = parseId(id);
   const { from, to } = log.resolve({ from: { position }, to: { position } });
-  using replay = new Replay(log, code, new Values(code.service), from.position);
+  using replay = new Replay(log, code, from.position);
   const start = replay.position;
   const onStep = () => report(() => ({ done: replay.position - start, total: to.position - start }));
   let found: Call | undefined;
@@ -57,7 +56,6 @@ export function findCall(log: MemberLog, code: Code, id: string, report: Report<
 export class CallSearch {
   readonly #log: MemberLog;
   readonly #code: Code;
-  readonly #values: Values;
   readonly #options: HistoryOptions;
   readonly #report: Report<HistoryProgress>;
   readonly #limit: number;
@@ -76,7 +74,6 @@ export class CallSearch {
   constructor(log: MemberLog, code: Code, options: HistoryOptions, report: Report<HistoryProgress>) {
     this.#log = log;
     this.#code = code;
-    this.#values = new Values(code.service);
     this.#options = options;
     this.#report = report;
     this.#limit = options.limit ?? 100;
@@ -120,7 +117,7 @@ export class CallSearch {
   }
 
   #search([from, to]: Stretch, end: Moment): void {
-    using replay = new Replay(this.#log, this.#code, this.#values, from);
+    using replay = new Replay(this.#log, this.#code, from);
     const { service } = replay;
     const start = replay.position;
     const expectedHash = this.#snapshotHash;
@@ -128,7 +125,7 @@ export class CallSearch {
     const isLast = this.#done + to - start >= this.#total;
     this.#snapshotHash = isComparable && !isLast ? hashOf(service.state, 0) : undefined;
     const given = this.#options.path;
-    const path = given === undefined ? undefined : pathIn(this.#values, service.state, given);
+    const path = given === undefined ? undefined : pathIn(this.#code.values, service.state, given);
     const wanted = this.#limit + 1 - this.#calls.length;
     const found: Call[] = [];
     const onStep = () => this.#report(() => this.#progress(replay.position - start, found));
@@ -164,7 +161,7 @@ export class CallSearch {
 
   #notePath(state: unknown, path: Path, at: Moment): void {
     try {
-      find(this.#values, state, path, at);
+      find(this.#code.values, state, path, at);
     } catch (error) {
       this.#missing = (error as Error).message;
     }

@@ -66,7 +66,7 @@ export function look(values: Values, state: unknown, given: string, at: Moment, 
     path: pathTo(path, value, key),
     value: showValue(values, values.child(value, key), SHORT),
   }));
-  const shown = showValue(values, value, sizeOf(value) === undefined ? LONG : SHORT);
+  const shown = showValue(values, value, sizeOf(value) === undefined || values.withData ? LONG : SHORT);
   return { at, path, value: shown, children, ...(next !== undefined && { next }) };
 }
 

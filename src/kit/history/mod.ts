@@ -22,7 +22,10 @@
  *                                member-log.ts                              moments, snapshots, the committed end
  *                                differences.ts, show-value.ts              what has changed, as text
  *                                  values.ts, path.ts                       the state as a tree; the only place that hides
+ *
+ * `messagesOf` (messages.ts, sbe-message.ts) lists the messages of any clustered service, without its code.
  */
 export { callAt, describeLog, historyOf, openState, type StateView, type Watch, whatIf } from './history.ts';
+export { type MessageOptions, messagesOf } from './messages.ts';
 export { parsePath } from './path.ts';
 export type * from './results.ts';

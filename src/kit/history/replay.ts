@@ -4,7 +4,6 @@ import { heap, LogCopy } from '../../launch/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { Code } from './code.ts';
 import type { MemberLog } from './member-log.ts';
-import type { Values } from './values.ts';
 import { WatchedService } from './watched-service.ts';
 
 /** The length of log that is applied between two reports of progress. */
@@ -23,11 +22,11 @@ export class Replay implements Disposable {
   readonly #copy: LogCopy;
 
   /** @throws AeronError MEMORY_FULL, OTHER_VERSION, LOG_PURGED, DAMAGED_LOG, INVALID_SNAPSHOT */
-  constructor(log: MemberLog, code: Code, values: Values, position: number) {
+  constructor(log: MemberLog, code: Code, position: number) {
     const snapshot = log.snapshots.findLast((each) => each.position <= position);
     checkRoom(snapshot?.length ?? 0);
     this.#log = log;
-    const service = new WatchedService(code, values);
+    const service = new WatchedService(code);
     this.service = service;
     const clusteredService: ClusteredService = {
       onStart: (cluster, image) => service.onStart(cluster, image),

@@ -6,6 +6,8 @@ export interface Source {
   readonly directory: string;
   /** The path or URL of the module with the definition; by default the one that `serve` has noted in the directory. */
   readonly module?: string | undefined;
+  /** Whether values also have their `data`. Such results cannot be passed to `JSON.stringify` as they are. */
+  readonly withData?: boolean | undefined;
 }
 
 /** A moment of the log: the position at which an entry ends, and the time of that entry. */
@@ -63,6 +65,8 @@ export interface Shown {
   readonly text: string;
   /** The number of children of an array, an object, a Map or a Set. */
   readonly size?: number;
+  /** With `withData`, a copy of the value in which hidden ones are '(hidden)'. It is missing if the value is too large. */
+  readonly data?: unknown;
 }
 
 export interface LookOptions {
@@ -173,4 +177,17 @@ export interface WhatIf {
   /** The values that differ at the end: `before` is what happened, `after` what the other version has. */
   readonly values: readonly Change[];
   readonly warnings: readonly string[];
+}
+
+/** What a clustered service got from its log. */
+export interface LoggedMessage extends Moment {
+  readonly kind: 'message' | 'timer' | 'open' | 'close';
+  /** Missing for timers, and for messages that a service has sent to the log. */
+  readonly sessionId?: number;
+  /** The name of a message in the schema. */
+  readonly name?: string;
+  /** The fields of a message, or else its text or bytes; the details of the other kinds. */
+  readonly content: Shown;
+  /** The reason why the schema does not fit a message. */
+  readonly problem?: string;
 }

@@ -1,6 +1,6 @@
 import { isName, literalOf, OBJECT_KEYS } from './path.ts';
 import type { Shown } from './results.ts';
-import { sizeOf, typeOf, type Values } from './values.ts';
+import { containerOf, sizeOf, typeOf, type Values } from './values.ts';
 
 /** The approximate maximum number of characters in the text of a value: in a list, and where it stands alone. */
 export const SHORT = 200;
@@ -13,17 +13,50 @@ const BRACKETS = {
   set: ['Set { ', ' }'],
 } as const;
 
-/** Formats a value. It reads no more of it than fits into the text. */
+/** The data of a value may have this many parts for each character that its text may have. */
+const PARTS_PER_CHARACTER = 100;
+const HIDDEN = '(hidden)';
+
+/** Formats a value. It reads no more of it than fits into the text and the data. */
 export function showValue(values: Values, value: unknown, maxLength: number): Shown {
   const size = sizeOf(value);
-  return { type: typeOf(value), text: textOf(values, value, maxLength), ...(size !== undefined && { size }) };
+  const room = { parts: PARTS_PER_CHARACTER * maxLength };
+  const data = values.withData ? copyOf(values, value, room) : undefined;
+  return {
+    type: typeOf(value),
+    text: textOf(values, value, maxLength),
+    ...(size !== undefined && { size }),
+    ...(values.withData && room.parts >= 0 && { data }),
+  };
+}
+
+/** Copies a value without what is hidden. The copy is incomplete if no room is left. */
+function copyOf(values: Values, value: unknown, room: { parts: number }): unknown {
+  const type = typeOf(value);
+  const size = sizeOf(value);
+  room.parts -= size ?? 0;
+  if (size === undefined || room.parts < 0) {
+    return type === 'hidden' ? HIDDEN : type === 'date' ? new Date(value as Date) : type === 'bytes' ? (value as Uint8Array).slice() : value;
+  }
+  const entries: Array<readonly [unknown, unknown]> = [];
+  for (const key of values.keys(value)) {
+    const child = copyOf(values, values.child(value, key), room);
+    if (key !== OBJECT_KEYS) {
+      entries.push([key, child]);
+    } else {
+      for (const each of child as unknown[]) {
+        entries.push(type === 'map' ? (each as [unknown, unknown]) : [each, true]);
+      }
+    }
+  }
+  return containerOf(type, entries);
 }
 
 function textOf(values: Values, value: unknown, room: number): string {
   const type = typeOf(value);
   switch (type) {
     case 'hidden':
-      return '(hidden)';
+      return HIDDEN;
     case 'string': {
       const length = Math.max(room, 20);
       return (value as string).length > length ? `${literalOf((value as string).slice(0, length))}…` : literalOf(value);

@@ -5,13 +5,11 @@ import { look } from './look.ts';
 import { MemberLog } from './member-log.ts';
 import { Replay } from './replay.ts';
 import type { LookOptions, Moment, Page, Progress } from './results.ts';
-import { Values } from './values.ts';
 
 /** The state of a service at a moment, which can move to the end of the log. */
 export class StateReader implements Disposable {
   at: Moment;
   readonly #code: Code;
-  readonly #values: Values;
   #log: MemberLog;
   /** Undefined after a failure, which may have left the state between two calls of a message. */
   #replay: Replay | undefined;
@@ -20,7 +18,6 @@ export class StateReader implements Disposable {
   constructor(log: MemberLog, code: Code, at: Moment, report: Report<Progress>) {
     this.#log = log;
     this.#code = code;
-    this.#values = new Values(code.service);
     this.at = at;
     this.#moveTo(at, report);
   }
@@ -28,7 +25,7 @@ export class StateReader implements Disposable {
   /** @throws AeronError INVALID_STATE_PATH, UNKNOWN_STATE_PATH; as `Replay` */
   look(path: string, options: LookOptions, report: Report<Progress>): Page {
     const { service } = this.#replay ?? this.#moveTo(this.at, report);
-    return look(this.#values, service.state, path, this.at, options);
+    return look(this.#code.values, service.state, path, this.at, options);
   }
 
   /**
@@ -61,7 +58,7 @@ export class StateReader implements Disposable {
 
   #moveTo(moment: Moment, report: Report<Progress>): Replay {
     try {
-      this.#replay ??= new Replay(this.#log, this.#code, this.#values, moment.position);
+      this.#replay ??= new Replay(this.#log, this.#code, moment.position);
       const replay = this.#replay;
       const start = replay.position;
       replay.advance(moment.position, () =>

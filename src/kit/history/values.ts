@@ -49,6 +49,20 @@ export function sizeOf(value: unknown): number | undefined {
   }
 }
 
+/** Creates an array, an object, a Map or a Set from its keys and their values. */
+export function containerOf(type: Shown['type'], entries: ReadonlyArray<readonly [unknown, unknown]>): unknown {
+  switch (type) {
+    case 'object':
+      return Object.fromEntries(entries as Array<[string, unknown]>);
+    case 'array':
+      return entries.map(([, element]) => element);
+    case 'set':
+      return new Set(entries.map(([element]) => element));
+    default:
+      return new Map(entries);
+  }
+}
+
 /** Converts a key of a path to the one that a container has: `list["3"]` is `list[3]`, and `object[3]` is `object["3"]`. */
 export function keyIn(container: unknown, key: unknown): unknown {
   const type = typeOf(container);
@@ -63,11 +77,14 @@ export function keyIn(container: unknown, key: unknown): unknown {
  * hides are replaced here, and nowhere else.
  */
 export class Values {
+  /** Whether values are shown with their data, besides their text. */
+  readonly withData: boolean;
   readonly #service: Pick<AnyService, 'hidden'>;
 
   /** @param services the versions of a service; what one of them hides is hidden */
-  constructor(...services: ReadonlyArray<Partial<Pick<AnyService, 'hidden'>>>) {
+  constructor(services: ReadonlyArray<Partial<Pick<AnyService, 'hidden'>>> = [], withData = false) {
     this.#service = { hidden: services.flatMap(({ hidden = [] }) => hidden) };
+    this.withData = withData;
   }
 
   /** Returns the child under a key; NO_VALUE if there is none. The child for an element of a Set is `true`. */

@@ -59,7 +59,6 @@ export class WatchedService extends KitService {
   /** The version of the service that wrote the snapshot from which this copy has started. */
   snapshotVersion: number | undefined;
   readonly #code: Code;
-  readonly #values: Values;
   /** Whether this version has answered the calls of the log, so that those of other versions are refused. */
   #isOriginal = true;
   #cluster!: Cluster;
@@ -73,10 +72,9 @@ export class WatchedService extends KitService {
   #notes: CallNotes | undefined;
   #error: unknown;
 
-  constructor(code: Code, values: Values) {
+  constructor(code: Code) {
     super(code.service);
     this.#code = code;
-    this.#values = values;
   }
 
   /** The state as plain data. Do not modify it. */
@@ -181,7 +179,7 @@ export class WatchedService extends KitService {
 
   #report(given: unknown, caller: Caller | undefined, inputOf: () => unknown, outcomes: OutcomeList): void {
     const { path = [], onCall } = this.watcher!;
-    const values = this.#values;
+    const { values } = this.#code;
     const index = this.#index - 1;
     const name = typeof given === 'string' ? printable(given.slice(0, MAX_NAME_LENGTH)) : '(malformed)';
     const outcome = outcomes.at(outcomes.length - 1);
@@ -234,12 +232,12 @@ export class WatchedService extends KitService {
 
   #answerOf(kind: number, content: unknown, maxLength: number): Answer {
     if (kind === OutcomeCode.RESULT) {
-      return { kind: 'result', value: showValue(this.#values, content, maxLength) };
+      return { kind: 'result', value: showValue(this.#code.values, content, maxLength) };
     }
     const [given, details] = content as [string, unknown];
     const code = printable(given.slice(0, MAX_NAME_LENGTH));
     if (kind === OutcomeCode.REJECTION) {
-      return { kind: 'rejection', code, details: showValue(this.#values, details, maxLength) };
+      return { kind: 'rejection', code, details: showValue(this.#code.values, details, maxLength) };
     }
     const message = code === 'HANDLER_FAILED' && this.#error !== undefined ? messageOf(this.#error) : String(details);
     return { kind: 'failure', code, message: printable(message.slice(0, 2 * maxLength)) };

@@ -32,8 +32,8 @@ export function compareVersions(
 ): WhatIf {
   const { limit = 100 } = options;
   const { from, to, warnings } = log.resolve(options);
-  const values = new Values(original.service, other.service);
-  using replay = new Replay(log, original, values, from.position);
+  const values = new Values([original.service, other.service], original.values.withData);
+  using replay = new Replay(log, { ...original, values }, from.position);
   const start = replay.position;
   const calls: CallDifference[] = [];
   let reported = 0;
@@ -45,7 +45,7 @@ export function compareVersions(
     });
   replay.advance(from.position, onStep);
 
-  const second = new WatchedService(other, values);
+  const second = new WatchedService({ ...other, values });
   second.takeOver(replay.service);
   const [was, wouldBe]: [Effect[], Effect[]] = [[], []];
   const effectOf = (applied: AppliedCall, known?: Effect): Effect => {

@@ -10,7 +10,7 @@ import { showValue } from '../../../src/kit/history/show-value.ts';
 import { Values } from '../../../src/kit/history/values.ts';
 import { NO_VALUE, TrackedState } from '../../../src/kit/state/mod.ts';
 
-const values = new Values({ hidden: ['password'] });
+const values = new Values([{ hidden: ['password'] }]);
 const AT = { position: 0, timeMs: 0 };
 const text = (value: unknown) => (value === NO_VALUE ? 'none' : showValue(values, value, 100_000).text);
 

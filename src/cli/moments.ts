@@ -1,0 +1,57 @@
+import { dateAndTime, printable } from '../agrona/internal.ts';
+import { durationMs } from '../kit/definition/mod.ts';
+import type { When } from '../kit/history/mod.ts';
+import { UsageError } from './arguments.ts';
+
+const POSITION = /^(\d{1,15})(?:\.\d+)?$/;
+const AGO = /^(\d{1,9}(?:ms|s|m|h|d))(?: ago)?$/;
+const DAY = String.raw`(today|yesterday)|(\d{4})-(\d\d)-(\d\d)`;
+const TIME = String.raw`([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(\.\d{1,3})?)?`;
+const LOCAL = new RegExp(`^(?:${DAY})?(?:(?:^|[ T])${TIME})?$`);
+const WITH_ZONE = /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[-+]\d\d:\d\d)$/;
+
+/**
+ * Parses a position of the log, the id of a call, or a time, which is local unless it has a zone. A time without a day is the
+ * last one that has passed, and a day without a time is its beginning.
+ * @throws UsageError
+ */
+export function parseMoment(flag: string, given: string, nowMs = Date.now()): When {
+  const text = given.trim();
+  const [, position] = POSITION.exec(text) ?? [];
+  if (position !== undefined) {
+    return { position: Number(position) };
+  }
+  const [, ago] = AGO.exec(text) ?? [];
+  const timeMs =
+    ago === undefined ? (WITH_ZONE.test(text) ? Date.parse(text) : localTime(text, nowMs)) : nowMs - durationMs(ago as '1s');
+  if (Number.isNaN(timeMs)) {
+    throw new UsageError(
+      `${flag} '${printable(given)}' is not a moment; write a time such as 14:03, yesterday, 'yesterday 14:03:20', 2h (ago), ` +
+        "'2026-01-31 14:03' or 2026-01-31T13:03Z, a position of the log, or the id of a call",
+    );
+  }
+  return { timeMs };
+}
+
+/** Returns NaN for a text that is not a time. */
+function localTime(text: string, nowMs: number): number {
+  const match = LOCAL.exec(text);
+  if (match === null || text === '') {
+    return Number.NaN;
+  }
+  const [, word, year, month, day, hours = 0, minutes = 0, seconds = 0, fraction = 0] = match;
+  const now = new Date(nowMs);
+  const on = (y: number, m: number, d: number) =>
+    new Date(y, m, d, Number(hours), Number(minutes), Number(seconds), Math.round(1000 * Number(fraction)));
+  if (year !== undefined) {
+    const date = on(Number(year), Number(month) - 1, Number(day));
+    return date.getMonth() === Number(month) - 1 ? date.getTime() : Number.NaN;
+  }
+  const daysAgo = (days: number) => on(now.getFullYear(), now.getMonth(), now.getDate() - days).getTime();
+  return daysAgo(word === 'yesterday' || (word === undefined && daysAgo(0) > nowMs) ? 1 : 0);
+}
+
+/** Returns a local time like '2026-01-31 14:03:20.125', which `parseMoment` reads again. */
+export function exactTime(timeMs: number): string {
+  return `${dateAndTime(timeMs)}.${String(timeMs % 1000).padStart(3, '0')}`;
+}
