@@ -1,6 +1,14 @@
 import { fileURLToPath } from 'node:url';
 import { printable } from '../agrona/internal.ts';
-import { type Answer, type Call, type Change, describeLog, type Range, type Shown, type Source } from '../kit/history/mod.ts';
+import {
+  type Answer,
+  type Call,
+  type Change,
+  describeLog,
+  type Range,
+  type Shown,
+  type Source,
+} from '../kit/history/mod.ts';
 import { toJson } from '../kit/http/mod.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { exactTime, parseMoment } from './moments.ts';
@@ -14,7 +22,9 @@ export function sourceOf({ words, flags }: CommandLine, maxWords: number): Sourc
     throw new UsageError('needs <dir>, the directory of a member, a standby or a backup, such as data/ledger-0');
   }
   if (words.length > maxWords) {
-    throw new UsageError(`does not know what to do with '${printable(words[maxWords]!)}'; put a path or a time with spaces in quotes`);
+    throw new UsageError(
+      `does not know what to do with '${printable(words[maxWords]!)}'; put a path or a time with spaces in quotes`,
+    );
   }
   return { directory, module: flags.get('--service'), withData: flags.has('--json') };
 }
@@ -24,7 +34,9 @@ export function announceCode(source: Source): void {
   const { module } = describeLog(source);
   if (module !== undefined) {
     const origin = source.module === undefined ? ', which service.json in that directory names' : '';
-    note(`Replaying ${source.directory} with the code in ${module.startsWith('file:') ? fileURLToPath(module) : module}${origin}.`);
+    note(
+      `Replaying ${source.directory} with the code in ${module.startsWith('file:') ? fileURLToPath(module) : module}${origin}.`,
+    );
   }
 }
 
@@ -35,7 +47,9 @@ export function note(sentence: string): void {
 
 /** @throws UsageError */
 export function rangeOf({ flags }: CommandLine): Range {
-  const [from, to] = ['--from', '--to'].map((flag) => (flags.has(flag) ? parseMoment(flag, flags.get(flag)!) : undefined));
+  const [from, to] = ['--from', '--to'].map((flag) =>
+    flags.has(flag) ? parseMoment(flag, flags.get(flag)!) : undefined,
+  );
   return { from, to };
 }
 
@@ -54,7 +68,10 @@ export function printLines(lines: readonly string[]): void {
 
 /** The time, id, caller and input of a call. */
 export function callText({ timeMs, id, caller, name, input }: Call): string {
-  const client = caller && [caller.name ?? `client ${caller.clientId}`, ...(caller.principal ? [`as ${caller.principal}`] : [])];
+  const client = caller && [
+    caller.name ?? `client ${caller.clientId}`,
+    ...(caller.principal ? [`as ${caller.principal}`] : []),
+  ];
   return `${exactTime(timeMs)}  ${id}  ${client?.join(' ') ?? 'timer'}  ${name}(${input.type === 'undefined' ? '' : input.text})`;
 }
 
@@ -70,7 +87,8 @@ export function answerText(answer: Answer): string {
 }
 
 export function changeLines({ changes, moreChanges }: Call): string[] {
-  const changeText = ({ path, before, after }: Change) => `${path || 'state'}: ${valueText(before)} -> ${valueText(after)}`;
+  const changeText = ({ path, before, after }: Change) =>
+    `${path || 'state'}: ${valueText(before)} -> ${valueText(after)}`;
   return [...changes.map(changeText), ...(moreChanges > 0 ? [`and ${moreChanges} more changes`] : [])];
 }
 
@@ -82,7 +100,9 @@ export function valueText(value: Shown | undefined): string {
 export function jsonLine(result: object): string {
   const json = JSON.stringify(withJsonValues(result));
   // JSON.stringify leaves some characters that a terminal obeys.
-  return json.replace(/[^ -~]/g, (each) => (printable(each) === each ? each : `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`));
+  return json.replace(/[^ -~]/g, (each) =>
+    printable(each) === each ? each : `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
 }
 
 function withJsonValues(part: unknown): unknown {

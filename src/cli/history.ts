@@ -1,6 +1,17 @@
 import { type Call, callAt, historyOf, type LoggedMessage, messagesOf, type Source } from '../kit/history/mod.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
-import { announceCode, answerText, callText, changeLines, countOf, jsonLine, note, printLines, rangeOf, sourceOf } from './history-output.ts';
+import {
+  announceCode,
+  answerText,
+  callText,
+  changeLines,
+  countOf,
+  jsonLine,
+  note,
+  printLines,
+  rangeOf,
+  sourceOf,
+} from './history-output.ts';
 import { exactTime } from './moments.ts';
 import { ProgressBar } from './progress-bar.ts';
 import { schemaIn } from './sbe.ts';
@@ -32,7 +43,9 @@ function refuse({ flags }: CommandLine, mode: string, others: readonly string[])
 }
 
 function linesOf(call: Call, isJson = false): string[] {
-  return isJson ? [jsonLine(call)] : [`${callText(call)}  ${answerText(call.answer)}`, ...changeLines(call).map((each) => `    ${each}`)];
+  return isJson
+    ? [jsonLine(call)]
+    : [`${callText(call)}  ${answerText(call.answer)}`, ...changeLines(call).map((each) => `    ${each}`)];
 }
 
 async function printCall(source: Source, id: string): Promise<void> {
@@ -45,7 +58,12 @@ async function printCall(source: Source, id: string): Promise<void> {
 
 async function printCalls(source: Source, line: CommandLine): Promise<void> {
   const path = line.words[1];
-  const options = { ...rangeOf(line), path, limit: countOf(line, '--limit') ?? DEFAULT_LIMIT, before: line.flags.get('--before') };
+  const options = {
+    ...rangeOf(line),
+    path,
+    limit: countOf(line, '--limit') ?? DEFAULT_LIMIT,
+    before: line.flags.get('--before'),
+  };
   announceCode(source);
   using bar = new ProgressBar();
   let printed = 0;
@@ -67,11 +85,17 @@ async function printCalls(source: Source, line: CommandLine): Promise<void> {
   print(calls.slice(printed));
   bar.clear();
   if (calls.length === 0) {
-    note(path === undefined ? 'There is no call in this part of the log.' : `No call in this part of the log has changed ${path}.`);
+    note(
+      path === undefined
+        ? 'There is no call in this part of the log.'
+        : `No call in this part of the log has changed ${path}.`,
+    );
   }
   warnings.forEach(note);
   if (hasMore) {
-    note(`These are the last ${calls.length} calls. For earlier ones, raise --limit, or add --before ${calls.at(-1)!.id}`);
+    note(
+      `These are the last ${calls.length} calls. For earlier ones, raise --limit, or add --before ${calls.at(-1)!.id}`,
+    );
   }
 }
 

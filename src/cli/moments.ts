@@ -23,7 +23,11 @@ export function parseMoment(flag: string, given: string, nowMs = Date.now()): Wh
   }
   const [, ago] = AGO.exec(text) ?? [];
   const timeMs =
-    ago === undefined ? (WITH_ZONE.test(text) ? Date.parse(text) : localTime(text, nowMs)) : nowMs - durationMs(ago as '1s');
+    ago === undefined
+      ? WITH_ZONE.test(text)
+        ? Date.parse(text)
+        : localTime(text, nowMs)
+      : nowMs - durationMs(ago as '1s');
   if (Number.isNaN(timeMs)) {
     throw new UsageError(
       `${flag} '${printable(given)}' is not a moment; write a time such as 14:03, yesterday, 'yesterday 14:03:20', 2h (ago), ` +

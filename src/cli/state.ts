@@ -37,6 +37,9 @@ function linesOf({ at, path, value, children }: Page): string[] {
     return [`${head}: ${value.text}`];
   }
   const unit = { map: 'entries', array: 'elements', set: 'elements' }[value.type as string] ?? 'fields';
-  const lines = children.map((child) => `    ${child.key}${value.type === 'set' && child.value.type === 'boolean' ? '' : `: ${child.value.text}`}`);
+  const lines = children.map(
+    (child) =>
+      `    ${child.key}${value.type === 'set' && child.value.type === 'boolean' ? '' : `: ${child.value.text}`}`,
+  );
   return [`${head}, ${unit}: ${value.size}`, ...lines];
 }

@@ -1,6 +1,18 @@
 import { type Call, type CallDifference, whatIf as replayBoth } from '../kit/history/mod.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
-import { announceCode, answerText, callText, changeLines, countOf, jsonLine, note, printLines, rangeOf, sourceOf, valueText } from './history-output.ts';
+import {
+  announceCode,
+  answerText,
+  callText,
+  changeLines,
+  countOf,
+  jsonLine,
+  note,
+  printLines,
+  rangeOf,
+  sourceOf,
+  valueText,
+} from './history-output.ts';
 import { exactTime } from './moments.ts';
 import { ProgressBar } from './progress-bar.ts';
 
@@ -38,7 +50,9 @@ export async function whatIf(line: CommandLine): Promise<number> {
   } else {
     printLines([
       ...(values.length > 0 ? [`Values that would differ at ${exactTime(to.timeMs)}:`] : []),
-      ...values.map(({ path, before, after }) => `    ${path || 'state'}: is ${valueText(before)}, would be ${valueText(after)}`),
+      ...values.map(
+        ({ path, before, after }) => `    ${path || 'state'}: is ${valueText(before)}, would be ${valueText(after)}`,
+      ),
       `Calls that differ: ${differentCallCount} of ${callCount}. Values that differ at the end: ${differentValueCount}.`,
     ]);
   }
@@ -52,7 +66,8 @@ export async function whatIf(line: CommandLine): Promise<number> {
 function linesOf({ was, wouldBe }: CallDifference): string[] {
   const side = (title: string, call: Call | undefined, shown: Call) => {
     const otherCall = call === undefined || call.name === shown.name ? '' : `${call.name}(${call.input.text}) `;
-    const [first, ...rest] = call === undefined ? ['not run'] : [otherCall + answerText(call.answer), ...changeLines(call)];
+    const [first, ...rest] =
+      call === undefined ? ['not run'] : [otherCall + answerText(call.answer), ...changeLines(call)];
     return [`    ${title}${first}`, ...rest.map((each) => `    ${' '.repeat(title.length)}${each}`)];
   };
   const shown = (was ?? wouldBe)!;

@@ -36,5 +36,10 @@ export async function loadCode(source: Source, platform: Platform): Promise<Code
   const origin =
     source.module === undefined ? `the module of ${source.directory} (--service names another),` : 'module';
   const service = await loadDefinition(module, note?.name, origin);
-  return { service, module, determinismGuard: note?.determinismGuard ?? true, values: new Values([service], source.withData) };
+  return {
+    service,
+    module,
+    determinismGuard: note?.determinismGuard ?? true,
+    values: new Values([service], source.withData),
+  };
 }

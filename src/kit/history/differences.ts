@@ -170,5 +170,8 @@ function earlier(value: unknown, notes: CallNotes): unknown {
       entries.set(key, old);
     }
   }
-  return containerOf(type, Array.from(entries, ([key, child]) => [earlier(key, notes), earlier(child, notes)]));
+  return containerOf(
+    type,
+    Array.from(entries, ([key, child]) => [earlier(key, notes), earlier(child, notes)]),
+  );
 }

@@ -48,7 +48,11 @@ export function* messagesOf(source: Source, options: MessageOptions = {}): Gener
       if (entry !== undefined && (options.sessionId === undefined || options.sessionId === entry.sessionId)) {
         const { content, ...head } = entry;
         const show = (value: unknown) => showValue(values, value, MAX_TEXT_LENGTH);
-        yield { ...moment, ...head, ...(content instanceof Uint8Array ? describe(content, options.schema, show) : { content: show(content) }) };
+        yield {
+          ...moment,
+          ...head,
+          ...(content instanceof Uint8Array ? describe(content, options.schema, show) : { content: show(content) }),
+        };
       }
     }
     end = start;
@@ -72,7 +76,9 @@ function entriesBetween(log: MemberLog, start: number, end: number): Array<reado
 }
 
 /** Returns undefined for the entries that only concern the cluster. The content of a message is its bytes. */
-function decodeEntry(bytes: Uint8Array): (Pick<LoggedMessage, 'kind' | 'sessionId'> & { content: unknown }) | undefined {
+function decodeEntry(
+  bytes: Uint8Array,
+): (Pick<LoggedMessage, 'kind' | 'sessionId'> & { content: unknown }) | undefined {
   const buffer = sbeBuffer(bytes);
   const header = new MessageHeaderDecoder().wrap(buffer, 0);
   const place = [buffer, HEADER_LENGTH, header.blockLength(), header.version()] as const;

@@ -65,7 +65,7 @@ export interface Shown {
   readonly text: string;
   /** The number of children of an array, an object, a Map or a Set. */
   readonly size?: number;
-  /** With `withData`, a copy of the value in which hidden ones are '(hidden)'. It is missing if the value is too large. */
+  /** A copy of the value, in which hidden ones are '(hidden)'. It is missing without `withData`, or if the value is too large. */
   readonly data?: unknown;
 }
 

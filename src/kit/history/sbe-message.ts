@@ -61,7 +61,9 @@ class SbeReader {
     const message = messages.find((each) => each.id === templateId);
     if (schemaId !== id || message === undefined) {
       throw new Error(
-        schemaId === id ? `the schema has no message with the id ${templateId}` : `its schema id is ${schemaId}, not ${id}`,
+        schemaId === id
+          ? `the schema has no message with the id ${templateId}`
+          : `its schema id is ${schemaId}, not ${id}`,
       );
     }
     this.#version = version!;

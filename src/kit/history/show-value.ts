@@ -36,7 +36,13 @@ function copyOf(values: Values, value: unknown, room: { parts: number }): unknow
   const size = sizeOf(value);
   room.parts -= size ?? 0;
   if (size === undefined || room.parts < 0) {
-    return type === 'hidden' ? HIDDEN : type === 'date' ? new Date(value as Date) : type === 'bytes' ? (value as Uint8Array).slice() : value;
+    return type === 'hidden'
+      ? HIDDEN
+      : type === 'date'
+        ? new Date(value as Date)
+        : type === 'bytes'
+          ? (value as Uint8Array).slice()
+          : value;
   }
   const entries: Array<readonly [unknown, unknown]> = [];
   for (const key of values.keys(value)) {

@@ -1,0 +1,116 @@
+/*
+ * How long the history of one account takes over a long log, beside a plain replay, and what the member notices of it:
+ *
+ *     npm run bundle && node build/test/bench/history-main.js [number of calls]
+ *
+ * A single member makes the log, with the snapshots that `serve` takes by itself, and keeps running.
+ */
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connect, serve } from 'aeron-ts/kit';
+import type { AnyService } from '../../src/kit/definition/mod.ts';
+import { describeLog, historyOf, openState, whatIf } from '../../src/kit/history/mod.ts';
+import { KitService } from '../../src/kit/host/mod.ts';
+import { LogCopy } from '../../src/launch/internal.ts';
+import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { temporaryDirectory } from '../kit/history/served.ts';
+import { ownPorts } from '../ports.ts';
+import { Place } from '../robustness/place.ts';
+import { ledger } from './ledger.ts';
+
+const CALLS = Number(process.argv[2] ?? 10_000_000);
+const ACCOUNTS = 10_000;
+const IN_FLIGHT = 2000;
+const CALM_MS = 3000;
+
+const place = new Place();
+try {
+  const dir = temporaryDirectory(place);
+  const members = [`localhost:${ownPorts()}`];
+  const module = new URL('./ledger.js', import.meta.url);
+  const node = { consensusModule: { purgeLog: false } };
+  place.onClear((await serve(ledger, { member: 0, members, dir, module, fileSyncLevel: 0, node })).close);
+  const client = await connect<typeof ledger>({ members });
+  place.onClear(client.close);
+  const source = { directory: join(dir, 'ledger-0') };
+
+  let sent = 0;
+  const fill = async () => {
+    while (sent < CALLS) {
+      await client.deposit({ account: `account ${sent++ % ACCOUNTS}`, amount: 1n });
+    }
+  };
+  const madeMs = await timeOf(() => Promise.all(Array.from({ length: IN_FLIGHT }, fill)));
+  const to = { position: describeLog(source).last.position };
+  console.log(`${CALLS} calls, ${Math.round(to.position / 2 ** 20)} MiB of log, made in ${madeMs} ms`);
+
+  const history = async (title: string, path: string, limit: number) => {
+    const startMs = performance.now();
+    const first: { preview?: number; calls?: number } = {};
+    const elapsedMs = () => Math.round(performance.now() - startMs);
+    const { calls } = await historyOf(source, {
+      path,
+      to,
+      limit,
+      onProgress(progress) {
+        for (const kind of ['preview', 'calls'] as const) {
+          if (progress[kind].length > 0) {
+            first[kind] ??= elapsedMs();
+          }
+        }
+      },
+    });
+    const endMs = elapsedMs();
+    const finalMs = first.calls ?? endMs;
+    console.log(
+      `${title}: first lines after ${Math.min(first.preview ?? endMs, finalMs)} ms, first final ones after ${finalMs} ms, ` +
+        `all ${calls.length} after ${endMs} ms`,
+    );
+  };
+  const ofAccount = (title: string) => history(title, 'accounts.get("account 7")', 1_000_000);
+  await sleep(CALM_MS); // A snapshot may still be under way.
+  console.log(`plain replay: ${await timeOf(() => replay(source.directory, to.position))} ms`);
+  await ofAccount('history of one account');
+  await history('last changes of all accounts', 'accounts', 100);
+  console.log(`latest state: ${await timeOf(async () => (await openState(source)).close())} ms`);
+  console.log(`what if, with the same code: ${await timeOf(() => whatIf(source, { other: module.href, to }))} ms`);
+
+  const callsDuring = async (work: Promise<unknown>) => {
+    let isDone = false;
+    const done = work.finally(() => {
+      isDone = true;
+    });
+    const times: number[] = [];
+    while (!isDone) {
+      const startMs = performance.now();
+      await client.deposit({ account: 'another', amount: 1n });
+      times.push(performance.now() - startMs);
+      await sleep(1);
+    }
+    await done;
+    times.sort((a, b) => a - b);
+    const at = (share: number) => times[Math.floor(share * (times.length - 1))]!.toFixed(2);
+    return `p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, longest ${at(1)} ms`;
+  };
+  console.log(`calls to the member alone: ${await callsDuring(sleep(CALM_MS))}`);
+  console.log(`calls to the member during that: ${await callsDuring(ofAccount('history beside calls'))}`);
+} finally {
+  await place.clear();
+}
+process.exit();
+
+/** Applies the log from its beginning, as the copy of a service does. */
+function replay(directory: string, position: number): void {
+  const files = { archiveDir: join(directory, 'archive'), clusterDir: join(directory, 'cluster') };
+  const clusteredService = new KitService(ledger as AnyService);
+  const options = { clusteredService, clusterDir: files.clusterDir, determinismGuard: true };
+  const copy = new LogCopy(nativePlatform(), files, options, console.error, 0);
+  copy.follow(position);
+  copy.close();
+}
+
+async function timeOf(work: () => unknown): Promise<number> {
+  const startMs = performance.now();
+  await work();
+  return Math.round(performance.now() - startMs);
+}
