@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -154,6 +154,31 @@ describe("our backup of Java's cluster", () => {
     await restarted.line(/^ROLE LEADER/, PATIENCE_MS);
     assert.match(await member.ourTool('describe-latest-cm-snapshot'), /Timer: correlationId=7 /);
     await standby.line(/The standby follows member 0 from position [1-9]/, PATIENCE_MS);
+  });
+
+  it('as a standby of three members, continues when its source is killed', { timeout: 400_000 }, async () => {
+    const cluster = new JavaCluster(stage, { members: 3, properties: QUICK });
+    cluster.start();
+    const services = cluster.members.map((member) => member.service('text'));
+    await Promise.any(services.map((service) => service.line(/^ROLE LEADER/, PATIENCE_MS)));
+    const dir = stage.directory();
+    const standby = stage.aeron(['standby', cluster.clusterMembers, '--dir', dir], {
+      AERON_DIR: join(stage.directory(), 'aeron'),
+    });
+    const client = javaClusterClient(stage, cluster.ingressEndpoints);
+    await client.line(/^CONNECTED/, PATIENCE_MS);
+    client.type('add 5\n');
+    await client.line(/^MESSAGE sum 5/);
+    const source = Number(/follows member (\d)/.exec(await standby.line(/follows member \d/, PATIENCE_MS))![1]);
+    await cluster.members[source]!.kill();
+    await standby.line(new RegExp(`follows member [^${source}]`), PATIENCE_MS);
+
+    client.type('add 31337\n');
+    await client.line(/^MESSAGE sum 31342/, PATIENCE_MS);
+    const archive = join(dir, 'archive');
+    const segments = () => readdirSync(archive).filter((name) => name.endsWith('.rec'));
+    const hasCall = () => segments().some((name) => readFileSync(join(archive, name)).includes('add 31337'));
+    await until('the call in the log of the standby', hasCall, PATIENCE_MS);
   });
 
   it('becomes a member of a new cluster of Java', { timeout: 400_000 }, async () => {
