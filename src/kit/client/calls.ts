@@ -1,5 +1,5 @@
 import { CallError, Rejection } from '../definition/mod.ts';
-import { type CallBatch, encodePair, OutcomeCode } from '../encoding/mod.ts';
+import { type CallBatch, encodeCall, OutcomeCode } from '../encoding/mod.ts';
 
 /** The outcome of one call, as sent by the service: see `Results` in schemas/aeron-kit-codecs.xml. */
 export type Outcome = readonly [outcome: number, value?: unknown];
@@ -21,7 +21,7 @@ export interface Call {
  * Replaces a call that the cluster has refused. The service applies calls without gaps, so the sequence number must
  * still be sent; the service responds that the command is unknown.
  */
-const REFUSED: Call = { bytes: encodePair('', null, 'input'), resolve: () => {}, reject: () => {} };
+const REFUSED: Call = { bytes: encodeCall('', null), resolve: () => {}, reject: () => {} };
 
 /**
  * After this many consecutive messages that do not match the calls of this client, it assumes that the

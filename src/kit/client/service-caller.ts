@@ -2,7 +2,7 @@ import { type AeronError, SECOND_NS } from '../../agrona/internal.ts';
 import { type ClusterClient, SessionState } from '../../cluster/client/mod.ts';
 import type { Platform, ScheduledCall } from '../../platform/mod.ts';
 import { CallError, type CallOptions, type ClientEvents, type FollowOptions } from '../definition/mod.ts';
-import { encode, encodePair, isIdempotencyKey, MAX_KEY_LENGTH } from '../encoding/mod.ts';
+import { encodeCall, isIdempotencyKey, MAX_KEY_LENGTH } from '../encoding/mod.ts';
 import { type Call, Calls, type Outcome } from './calls.ts';
 import { FollowedTopics, type TopicMessages } from './followed-topics.ts';
 import * as Messages from './messages.ts';
@@ -369,7 +369,7 @@ function encodedCall(name: string, input: unknown, key: string | undefined): Uin
     );
   }
   try {
-    return key === undefined ? encodePair(name, input, 'input') : encode([[name, key], input], 'input', '[1]');
+    return encodeCall(key === undefined ? name : [name, key], input);
   } catch (cause) {
     const { code = 'NOT_PLAIN_DATA', message } = cause as AeronError;
     throw new CallError(code, `'${name}' was not called: ${message}`, { outcome: 'not applied', cause });

@@ -1,3 +1,4 @@
+import type { KeyedName } from './call-batch.ts';
 import {
   ARRAY,
   BYTES,
@@ -67,8 +68,13 @@ export function encodeState(value: unknown): Uint8Array {
 }
 
 /** Encodes `[first, value]` as `encode` does. Error messages contain the path in `value`. */
-export function encodePair(first: string | number, value: unknown, name: string): Uint8Array {
+export function encodePair(first: number, value: unknown, name: string): Uint8Array {
   return encoded(first, value, name, '', COPY);
+}
+
+/** Encodes `[name, input]`. The input may be nested one level less deeply, because a batch of calls is decoded as a whole. */
+export function encodeCall(name: string | KeyedName, input: unknown): Uint8Array {
+  return encoded(name, input, 'input', '', COPY, 2);
 }
 
 /** Appends the encoding of `[first, value]` to other bytes, which is faster than creating an array for it. */
@@ -87,11 +93,12 @@ const COPY_UNLESS_RELEASED: BytesTarget<Uint8Array> = {
 };
 
 function encoded<Result>(
-  first: string | number | undefined,
+  first: unknown,
   value: unknown,
   name: string,
   from: string,
   target: BytesTarget<Result>,
+  depthOfPair = 1,
 ): Result {
   // A getter of the value may call `encode` in the meantime.
   const start = position;
@@ -100,8 +107,8 @@ function encoded<Result>(
       write(value, 0);
     } else {
       writeHead(ARRAY, 2);
-      write(first, 1);
-      write(value, 1);
+      write(first, depthOfPair);
+      write(value, depthOfPair);
     }
     return target.add(bytes, start, position);
   } catch (error) {

@@ -31,6 +31,7 @@ export { decodeList } from './decode-list.ts';
 export {
   type BytesTarget,
   encode,
+  encodeCall,
   encodeJoined,
   encodeList,
   encodePair,

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { type ClusterClient, SessionState } from '../../../src/cluster/client/mod.ts';
 import { Calls, type Outcome, ServiceCaller } from '../../../src/kit/client/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
-import { decode, encodePair } from '../../../src/kit/encoding/mod.ts';
+import { decode, encodeCall } from '../../../src/kit/encoding/mod.ts';
 import { decodeMessage } from '../../../src/kit/host/client-messages.ts';
 import { type Answers, ServiceCore } from '../../../src/kit/host/service-core.ts';
 import { defineService } from '../../../src/kit/mod.ts';
@@ -47,11 +47,11 @@ class World {
   }
 
   report(name: string): void {
-    this.#call(name, encodePair('report', undefined, 'input'), true);
+    this.#call(name, encodeCall('report', undefined), true);
   }
 
   add(name: string): void {
-    this.#call(name, encodePair('add', 1, 'input'), false);
+    this.#call(name, encodeCall('add', 1), false);
   }
 
   /** Sends all calls, and the answers of the service back. */

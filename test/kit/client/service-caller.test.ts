@@ -233,6 +233,14 @@ describe('a client', () => {
     assert.equal(await stage.call(() => {}), 'NOT_PLAIN_DATA, not applied');
   });
 
+  it('refuses an input whose depth would make the other calls of its message unreadable', async () => {
+    const stage = await Stage.opened();
+    const nested = (depth: number): unknown => (depth === 0 ? 0 : [nested(depth - 1)]);
+    const calls = [1, 254, 255, 256].map((depth) => stage.call(nested(depth)));
+    assert.deepEqual(await stage.sent(), ['2 from 1, has 0']);
+    assert.deepEqual(await Promise.all(calls.slice(2)), Array(2).fill('NOT_PLAIN_DATA, not applied'));
+  });
+
   it('sends any number of long messages unchanged', async () => {
     const stage = await Stage.opened();
     const messages: Uint8Array[] = [];
