@@ -2,18 +2,15 @@ import { printable } from '../../agrona/internal.ts';
 import type { Report } from '../../launch/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
+import { type AppliedCall, BRIEF, FULL } from './applied-call.ts';
 import type { Code } from './code.ts';
 import { find, pathIn } from './look.ts';
 import type { MemberLog, Stretch } from './member-log.ts';
 import type { Path } from './path.ts';
 import { Replay } from './replay.ts';
 import type { Call, History, HistoryOptions, HistoryProgress, Moment, Progress } from './results.ts';
-import { LONG, SHORT } from './show-value.ts';
 
 const MAX_PREVIEW = 20;
-/** The maximum number of changes of a call in a list, and of one that stands alone. */
-const FEW_CHANGES = 20;
-const MANY_CHANGES = 10_000;
 
 /**
  * Parses the id of a call.
@@ -41,8 +38,9 @@ export function findCall(log: MemberLog, code: Code, id: string, report: Report<
   replay.advance(from.position, onStep);
   replay.service.watcher = {
     path: undefined,
+    detail: FULL,
     onCall: (call) => {
-      found = call.index === index ? call.describe(MANY_CHANGES, LONG) : found;
+      found = call.facts.index === index ? call.describe() : found;
     },
   };
   replay.advance(to.position, onStep);
@@ -127,26 +125,23 @@ export class CallSearch {
     const given = this.#options.path;
     const path = given === undefined ? undefined : pathIn(this.#code.values, service.state, given);
     const wanted = this.#limit + 1 - this.#calls.length;
-    const found: Call[] = [];
+    const found: AppliedCall[] = [];
     const onStep = () => this.#report(() => this.#progress(replay.position - start, found));
     replay.advance(from, onStep);
     service.watcher = {
       path,
-      onCall: (applied) => {
-        const call = applied.describe(FEW_CHANGES, SHORT);
-        const isLater = call.position === this.#before?.position && applied.index >= this.#before.index;
-        if (
-          !isLater &&
-          (path === undefined || call.changes.length > 0) &&
-          found.push(call) > 2 * wanted + MAX_PREVIEW
-        ) {
+      detail: BRIEF,
+      onCall: (call) => {
+        const { position, index } = call.facts;
+        const isLater = position === this.#before?.position && index >= this.#before.index;
+        if (!isLater && found.push(call) > 2 * wanted + MAX_PREVIEW) {
           found.splice(0, wanted);
         }
       },
     };
     replay.advance(to, onStep);
     for (const call of found.slice(-wanted).reverse()) {
-      this.#calls.push(call);
+      this.#calls.push(call.describe());
     }
     if (path !== undefined && to === end.position) {
       this.#notePath(service.state, path, end);
@@ -167,14 +162,17 @@ export class CallSearch {
     }
   }
 
-  #progress(doneInStretch: number, found: readonly Call[]): HistoryProgress {
+  #progress(doneInStretch: number, found: readonly AppliedCall[]): HistoryProgress {
     const calls = this.#calls.slice(this.#reported, this.#limit);
     this.#reported += calls.length;
     return {
       done: this.#done + doneInStretch,
       total: this.#total,
       calls,
-      preview: found.slice(-MAX_PREVIEW).reverse(),
+      preview: found
+        .slice(-MAX_PREVIEW)
+        .reverse()
+        .map((call) => call.describe()),
     };
   }
 }

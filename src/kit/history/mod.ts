@@ -18,7 +18,7 @@
  *
  *     history.ts ─ thread ─▶ history-thread.ts
  *                              state-reader.ts, find-calls.ts, what-if.ts   the questions
- *                                replay.ts, watched-service.ts              a copy of the service that reports each call
+ *                                replay.ts, watched-service.ts              a copy of the service that reports each `AppliedCall`
  *                                member-log.ts                              moments, snapshots, the committed end
  *                                differences.ts, show-value.ts              what has changed, as text
  *                                  values.ts, path.ts                       the state as a tree; the only place that hides

@@ -15,6 +15,8 @@ const STEP = new RegExp(
   'uy',
 );
 const IS_NAME = new RegExp(`^${NAME}$`, 'u');
+/** Printable ASCII without quotes and backslashes, which needs no escapes. */
+const PLAIN_TEXT = /^[ !#-[\]-~]*$/;
 const WORDS: Readonly<Record<string, unknown>> = { true: true, false: false, null: null, undefined: undefined };
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', f: '\f' };
 
@@ -64,7 +66,7 @@ function valueOfLiteral(literal: string): unknown {
 /** Formats a primitive value as source code without control characters. `parsePath` reads it again. */
 export function literalOf(value: unknown): string {
   if (typeof value === 'string') {
-    return printable(JSON.stringify(value));
+    return PLAIN_TEXT.test(value) ? `"${value}"` : printable(JSON.stringify(value));
   }
   return typeof value === 'bigint' ? `${value}n` : String(value);
 }

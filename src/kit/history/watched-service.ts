@@ -1,56 +1,38 @@
-import { type AtomicBuffer, messageOf, printable } from '../../agrona/internal.ts';
+import type { AtomicBuffer } from '../../agrona/internal.ts';
 import type { Image } from '../../client/internal.ts';
 import { timestampMs } from '../../cluster/files/mod.ts';
 import type { ClientSession, Cluster } from '../../cluster/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
+import { sbeBuffer } from '../../sbe/mod.ts';
 import type { Caller } from '../definition/mod.ts';
-import { type CallBatch, clientNameIn, decode, OutcomeCode } from '../encoding/mod.ts';
+import { type CallBatch, decode, type LogFormat } from '../encoding/mod.ts';
 import {
   decodeMessage,
   decodeSnapshot,
   encodeSnapshot,
+  isResult,
   KitService,
   type OutcomeList,
-  placeOf,
   type ServiceCore,
   type SnapshotHeader,
 } from '../host/mod.ts';
-import { type CallNotes, NO_VALUE } from '../state/mod.ts';
+import type { CallNotes } from '../state/mod.ts';
+import { AppliedCall, type Detail } from './applied-call.ts';
 import type { Code } from './code.ts';
 import { changesOf, type OnDifference } from './differences.ts';
 import type { Path } from './path.ts';
-import type { Answer, Call, Change } from './results.ts';
-import { showValue } from './show-value.ts';
-import type { Values } from './values.ts';
-
-const MAX_NAME_LENGTH = 200;
-
-/** A call that has just been applied. It is valid until the next one begins. */
-export interface AppliedCall {
-  /** Its index among the calls of its message. */
-  readonly index: number;
-  readonly name: string;
-  readonly outcome: Uint8Array;
-  /** Reports what it has changed at the watched path. */
-  changes(report: OnDifference): void;
-  /** @param maxLength the length of the text of each value */
-  describe(maxChanges: number, maxLength: number): Call;
-}
 
 export interface CallWatcher {
-  /** The path whose changes matter. Without one, `onCall` gets all calls; otherwise those that may have changed it. */
+  /** The path whose changes matter. With one, `onCall` gets only the calls that have changed it. */
   readonly path: Path | undefined;
+  readonly detail: Detail;
+  /** Gets each change of a call, before the call itself. */
+  readonly onChange?: OnDifference;
   onCall(call: AppliedCall): void;
 }
 
-/** Describes a difference between two values. */
-export function changeOf(values: Values, path: string, before: unknown, after: unknown, maxLength: number): Change {
-  return {
-    path,
-    ...(before !== NO_VALUE && { before: showValue(values, before, maxLength) }),
-    ...(after !== NO_VALUE && { after: showValue(values, after, maxLength) }),
-  };
-}
+/** Calls of one message are usually described one after the other. Keeping each decoded message would take much memory. */
+let lastDecoded: { readonly message: Uint8Array; readonly batch: CallBatch } | undefined;
 
 /** A copy of a service that reports the calls that it applies. */
 export class WatchedService extends KitService {
@@ -67,7 +49,7 @@ export class WatchedService extends KitService {
   #buffer!: AtomicBuffer;
   #offset = 0;
   #length = 0;
-  #batch: CallBatch | undefined;
+  #inputs: ((sequence: number) => unknown) | undefined;
   #index = 0;
   #notes: CallNotes | undefined;
   #error: unknown;
@@ -123,7 +105,7 @@ export class WatchedService extends KitService {
     this.#buffer = buffer;
     this.#offset = offset;
     this.#length = length;
-    this.#batch = undefined;
+    this.#inputs = undefined;
     this.#index = 0;
     super.onSessionMessage(session, timestamp, buffer, offset, length);
   }
@@ -156,12 +138,15 @@ export class WatchedService extends KitService {
     core.observer = {
       onCommand: (name, caller, sequence, outcomes) => {
         if (this.#isWanted()) {
-          this.#report(name, caller, () => this.#inputOf(sequence), outcomes);
+          this.#inputs ??= inputsIn(this.#buffer.copyBytes(this.#offset, this.#length), this.format);
+          const inputs = this.#inputs;
+          this.#report(name, caller, () => inputs(sequence), outcomes);
         }
       },
       onTimer: ({ name, payload }, outcomes) => {
         if (this.#isWanted()) {
-          this.#report(name, undefined, () => decode(payload, false, this.format), outcomes);
+          const { format } = this;
+          this.#report(name, undefined, () => decode(payload, false, format), outcomes);
         }
       },
     };
@@ -177,70 +162,39 @@ export class WatchedService extends KitService {
     return this.watcher !== undefined && (this.watcher.path === undefined || this.#notes !== undefined);
   }
 
-  #report(given: unknown, caller: Caller | undefined, inputOf: () => unknown, outcomes: OutcomeList): void {
-    const { path = [], onCall } = this.watcher!;
+  #report(name: unknown, caller: Caller | undefined, input: () => unknown, outcomes: OutcomeList): void {
+    const { path, detail, onChange, onCall } = this.watcher!;
     const { values } = this.#code;
-    const index = this.#index - 1;
-    const name = typeof given === 'string' ? printable(given.slice(0, MAX_NAME_LENGTH)) : '(malformed)';
+    const { logPosition: position, time } = this.#cluster;
     const outcome = outcomes.at(outcomes.length - 1);
-    const [code, content] = decode(outcome) as [number, unknown];
-    // A commit that has failed was rolled back.
-    const notes = code === OutcomeCode.RESULT ? this.#notes : undefined;
-    const changes = (report: OnDifference) => notes && changesOf(values, this.state, notes, path, report);
-    const describe = (maxChanges: number, maxLength: number): Call => {
-      const listed: Change[] = [];
-      let count = 0;
-      changes((text, before, after) => {
-        if (count++ < maxChanges) {
-          listed.push(changeOf(values, text, before, after, maxLength));
-        }
-      });
-      const { logPosition: position, time } = this.#cluster;
-      return {
-        id: placeOf(position, index),
+    const responseChannel = this.#session?.responseChannel;
+    const call = new AppliedCall(
+      {
         position,
         timeMs: timestampMs(time),
-        kind: caller === undefined ? 'timer' : 'command',
+        index: this.#index - 1,
         name,
-        ...(caller !== undefined && { caller: this.#describeCaller(caller) }),
-        input: showValue(values, inputOf(), maxLength),
-        answer: this.#answerOf(code, content, maxLength),
-        changes: listed,
-        moreChanges: count - listed.length,
-      };
-    };
-    onCall({ index, name, outcome, changes, describe });
+        caller,
+        responseChannel,
+        input,
+        outcome,
+        error: this.#error,
+      },
+      values,
+      detail,
+    );
+    // A commit that has failed was rolled back.
+    if (this.#notes !== undefined && isResult(outcome)) {
+      changesOf(values, this.state, this.#notes, path ?? [], (text, before, after) => {
+        call.addChange(text, before, after);
+        onChange?.(text, before, after);
+      });
+    }
     this.#notes = undefined;
     this.#error = undefined;
-  }
-
-  /** Decodes the message again, because the handler may have changed the input that it got. */
-  #inputOf(sequence: number): unknown {
-    this.#batch ??= decodeMessage(this.#buffer, this.#offset, this.#length, this.format) as CallBatch;
-    const call = this.#batch.calls[sequence - this.#batch.firstSequence];
-    return Array.isArray(call) ? call[1] : undefined;
-  }
-
-  #describeCaller({ clientId, principal }: Caller): NonNullable<Call['caller']> {
-    const name = clientNameIn(this.#session!.responseChannel);
-    return {
-      clientId,
-      ...(name !== undefined && { name: printable(name) }),
-      ...(principal.length > 0 && { principal: printable(new TextDecoder().decode(principal)) }),
-    };
-  }
-
-  #answerOf(kind: number, content: unknown, maxLength: number): Answer {
-    if (kind === OutcomeCode.RESULT) {
-      return { kind: 'result', value: showValue(this.#code.values, content, maxLength) };
+    if (path === undefined || call.changeCount > 0) {
+      onCall(call);
     }
-    const [given, details] = content as [string, unknown];
-    const code = printable(given.slice(0, MAX_NAME_LENGTH));
-    if (kind === OutcomeCode.REJECTION) {
-      return { kind: 'rejection', code, details: showValue(this.#code.values, details, maxLength) };
-    }
-    const message = code === 'HANDLER_FAILED' && this.#error !== undefined ? messageOf(this.#error) : String(details);
-    return { kind: 'failure', code, message: printable(message.slice(0, 2 * maxLength)) };
   }
 
   #otherVersion(other: number): AeronError {
@@ -251,4 +205,16 @@ export class WatchedService extends KitService {
         `version ${service.version}, which might do something else; give the module of version ${other} with --service`,
     );
   }
+}
+
+/** Returns the inputs in a message by their sequence numbers. They are decoded again, because handlers may change theirs. */
+function inputsIn(message: Uint8Array, format: LogFormat): (sequence: number) => unknown {
+  return (sequence) => {
+    if (lastDecoded?.message !== message) {
+      lastDecoded = { message, batch: decodeMessage(sbeBuffer(message), 0, message.length, format) as CallBatch };
+    }
+    const { calls, firstSequence } = lastDecoded.batch;
+    const call = calls[sequence - firstSequence];
+    return Array.isArray(call) ? call[1] : undefined;
+  };
 }

@@ -1,22 +1,21 @@
 import type { Report } from '../../launch/internal.ts';
 import { hashOf } from '../encoding/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
+import { type AppliedCall, BRIEF, changeOf } from './applied-call.ts';
 import type { Code } from './code.ts';
 import { compare } from './differences.ts';
 import type { MemberLog } from './member-log.ts';
 import { Replay } from './replay.ts';
-import type { Call, CallDifference, Change, WhatIf, WhatIfOptions, WhatIfProgress } from './results.ts';
+import type { CallDifference, Change, WhatIf, WhatIfOptions, WhatIfProgress } from './results.ts';
 import { SHORT } from './show-value.ts';
 import { Hidden, Values } from './values.ts';
-import { type AppliedCall, changeOf, WatchedService } from './watched-service.ts';
-
-const MAX_CHANGES = 20;
+import { WatchedService } from './watched-service.ts';
 
 /** What a version has done in a call. */
 interface Effect {
+  readonly call: AppliedCall;
+  /** A hash of the answer, and of the values that the call leaves. The order in which it has written them does not count. */
   readonly hash: number;
-  /** Undefined when enough differences are listed, or the call is known to be the same. */
-  readonly call: Call | undefined;
 }
 
 /**
@@ -47,25 +46,16 @@ export function compareVersions(
 
   const second = new WatchedService({ ...other, values });
   second.takeOver(replay.service);
-  const [was, wouldBe]: [Effect[], Effect[]] = [[], []];
-  const effectOf = (applied: AppliedCall, known?: Effect): Effect => {
-    const hash = hashOfCall(applied);
-    return {
-      hash,
-      call: calls.length < limit && hash !== known?.hash ? applied.describe(MAX_CHANGES, SHORT) : undefined,
-    };
-  };
+  const [was, wouldBe] = [effectsOf(replay.service), effectsOf(second)];
   let callCount = 0;
   let differentCallCount = 0;
-  replay.service.watcher = { path: undefined, onCall: (applied) => void was.push(effectOf(applied)) };
-  second.watcher = { path: undefined, onCall: (applied) => void wouldBe.push(effectOf(applied, was[applied.index])) };
   replay.second = second;
   replay.afterEntry = () => {
     for (let index = 0; index < Math.max(was.length, wouldBe.length); index++) {
       const [a, b] = [was[index], wouldBe[index]];
       callCount++;
       if (a?.hash !== b?.hash && differentCallCount++ < limit) {
-        calls.push({ ...(a && { was: a.call! }), ...(b && { wouldBe: b.call! }) });
+        calls.push({ ...(a && { was: a.call.describe() }), ...(b && { wouldBe: b.call.describe() }) });
       }
     }
     was.length = 0;
@@ -83,12 +73,21 @@ export function compareVersions(
   return { from, to, callCount, differentCallCount, calls, differentValueCount, values: changes, warnings };
 }
 
-/** Hashes the answer of a call and the values that it leaves. The order in which it has written them does not count. */
-function hashOfCall({ name, outcome, changes }: AppliedCall): number {
-  let hash = hashOf(outcome, hashOf(name, 0));
-  changes((path, _before, after) => {
-    const value = after instanceof Hidden ? after.value : after;
-    hash = (hash + (value === NO_VALUE ? hashOf(path, 1) : hashOf(value, hashOf(path, 0)))) | 0;
-  });
-  return hash;
+/** Returns a list to which a service adds the effects of its calls. */
+function effectsOf(service: WatchedService): Effect[] {
+  const effects: Effect[] = [];
+  let changesHash = 0;
+  service.watcher = {
+    path: undefined,
+    detail: BRIEF,
+    onChange(path, _before, after) {
+      const value = after instanceof Hidden ? after.value : after;
+      changesHash = (changesHash + (value === NO_VALUE ? hashOf(path, 1) : hashOf(value, hashOf(path, 0)))) | 0;
+    },
+    onCall(call) {
+      effects.push({ call, hash: hashOf(call.facts.outcome, changesHash) });
+      changesHash = 0;
+    },
+  };
+  return effects;
 }

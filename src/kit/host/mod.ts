@@ -25,7 +25,7 @@ export { run } from './handlers.ts';
 export { KitService } from './kit-service.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
 export { memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
-export { rejectionOf, resultOf } from './outcome-encoding.ts';
+export { isResult, rejectionOf, resultOf } from './outcome-encoding.ts';
 export type { OutcomeList } from './outcome-list.ts';
 export { type Answers, type Sender, ServiceCore } from './service-core.ts';
 export { readServiceNote, writeServiceNote } from './service-note.ts';

@@ -26,6 +26,10 @@ export function failureOf(code: string, text: string): Uint8Array {
   return encode([OutcomeCode.FAILURE, [code, text]]);
 }
 
+export function isResult(outcome: Uint8Array): boolean {
+  return outcome[1] === OutcomeCode.RESULT;
+}
+
 export function isFailure(outcome: Uint8Array): boolean {
   // A small number is encoded as itself, after the one byte that begins a short array.
   return outcome[1] === OutcomeCode.FAILURE;

@@ -19,7 +19,6 @@ export const club = defineService({
       const member = state.members.get(name);
       if (member === undefined) throw new Rejection('NO_MEMBER', { name });
       member.coins += coins;
-      if (coins === 13) console.log('An unlucky number.');
       return member.coins;
     },
     later: (_state, name: string, context) => void context.after(1, 'bonus', name),

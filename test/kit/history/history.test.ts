@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { loadCode } from '../../../src/kit/history/code.ts';
+import { MemberLog } from '../../../src/kit/history/member-log.ts';
 import {
   type Call,
   callAt,
@@ -11,6 +13,8 @@ import {
   openState,
   whatIf,
 } from '../../../src/kit/history/mod.ts';
+import { Replay } from '../../../src/kit/history/replay.ts';
+import { nativePlatform } from '../../../src/platform/native/mod.ts';
 import { Place, until } from '../../robustness/place.ts';
 import { club } from './club.ts';
 import { club as club2 } from './club-2.ts';
@@ -50,6 +54,7 @@ describe('The history of a service', { timeout: 240_000 }, () => {
     await pad();
     await Promise.all([1, 0, 11].map((coins) => client.give({ name: 'ada', coins })));
     await assert.rejects(client.give({ name: 'eve', coins: 1 }), { code: 'NO_MEMBER' });
+    await assert.rejects(client.fail(), { code: 'HANDLER_FAILED' });
     await client.later('bob');
     while ((await client.coins('bob')) === 0) {}
   });
@@ -76,11 +81,13 @@ describe('The history of a service', { timeout: 240_000 }, () => {
     assert.deepEqual(range.calls, calls.slice(2, 4));
   });
 
-  it('lists timers and rejected calls too, when no path is given', async () => {
-    const { calls } = await historyOf(source, { limit: 3 });
+  it('lists timers, failed and rejected calls too, when no path is given', async () => {
+    const { calls } = await historyOf(source, { limit: 4 });
+    assert.deepEqual(calls[2]!.answer, { kind: 'failure', code: 'HANDLER_FAILED', message: 'out of luck' });
     assert.deepEqual(calls.map(brief), [
       'bonus("bob") = undefined; members.get("bob").coins: 0 to 100',
       'later("bob") = undefined',
+      'fail(undefined) = HANDLER_FAILED',
       'give({ name: "eve", coins: 1 }) = NO_MEMBER',
     ]);
     assert.deepEqual([calls[0]!.kind, calls[0]!.caller], ['timer', undefined]);
@@ -138,11 +145,15 @@ describe('The history of a service', { timeout: 240_000 }, () => {
   });
 
   it('says what is wrong with a moment, a call or a directory', async () => {
-    await assert.rejects(openState(source, { at: { timeMs: 0 } }), /before the beginning of the log/);
-    await assert.rejects(openState(source, { at: { position: 2 ** 40 } }), /after the end of the log/);
+    using log = new MemberLog(nativePlatform(), source.directory);
+    assert.throws(() => log.momentAt({ timeMs: 0 }), /before the beginning of the log/);
+    assert.throws(() => log.momentAt({ position: 2 ** 40 }), /after the end of the log/);
     await assert.rejects(callAt(source, `${early.position}.7`), /has no command or timer/);
     await assert.rejects(historyOf(source, { limit: 0 }), /limit is 0/);
     assert.throws(() => describeLog({ directory: dir }), /there is no archive.catalog/);
+    const huge = Object.assign(log, { snapshots: [{ ...log.first, length: 2 ** 40 }] });
+    const code = await loadCode(source, log.platform);
+    assert.throws(() => new Replay(huge, code, 0), { code: 'MEMORY_FULL', message: /the snapshot has 1048576 MiB/ });
     assert.match((await historyOf(source, { path: 'member' })).warnings[0]!, /^member does not exist at/);
   });
 
@@ -183,9 +194,16 @@ describe('The history of a service', { timeout: 240_000 }, () => {
     assert.equal((await historyOf(old, { path: ADA })).calls.length, 5);
     await next.stop();
 
+    using log = new MemberLog(nativePlatform(), source.directory);
+    using replay = new Replay(log, await loadCode(old, log.platform), 0);
     const purging = await served(place, club2, moduleOf('club-2'), dir, { purgeLog: true });
     purging.snapshot();
     await until('a purge', () => describeLog(source).first.position > 0 || undefined);
+    await until('the end of the purge', () => !existsSync(join(source.directory, 'archive', '0-0.rec')) || undefined);
+    assert.throws(() => replay.advance(log.last.position, () => {}), {
+      code: 'LOG_PURGED',
+      message: /while it was being read/,
+    });
     await assert.rejects(openState(source, { at: early }), { code: 'LOG_PURGED', message: /a backup from that time/ });
     assert.match((await historyOf(source, { path: ADA })).warnings.join(), /The log before .* was purged/);
   });
