@@ -6,7 +6,7 @@ export interface Watch<P = Progress> {
 }
 
 /**
- * Replays the logs of services, each time in another thread. `aeron console` implements it with `kit/history`, which this module
+ * Replays the logs of services, each time in another process. `aeron console` implements it with `kit/history`, which this module
  * may not import. The messages of its errors are meant for users.
  */
 export interface LogReader {

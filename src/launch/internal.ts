@@ -33,6 +33,6 @@ export type { ReplayReport } from './replay/replay-member.ts';
 export { moduleUrl, type ServiceModule } from './service-module.ts';
 export { ShutdownSignalBarrier } from './shutdown-signal-barrier.ts';
 export { launchStandbyIn, watchStandby } from './standby-directory.ts';
-export { type Report, serveTasks, TaskThread } from './thread/task-thread.ts';
+export { type Report, serveTasks, TaskProcess } from './thread/task-process.ts';
 
 setDefaultPlatform(nativePlatform);

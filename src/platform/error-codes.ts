@@ -535,7 +535,7 @@ export const ERROR_CODES = {
     'The message says which member is wrong, if that is known. See [When members differ](when-members-differ.md).',
   ],
   MEMORY_FULL: [
-    'The members have almost no memory left for data, and only apply calls that remove some.',
+    'The members have almost no memory left for data, and only apply calls that remove some. Or a replay for `aeron state`, `history` or `what-if` has too little.',
     'Remove data that is no longer needed, or start all members with more memory: `NODE_OPTIONS=--max-old-space-size=8000` is 8 GB.',
   ],
   MESSAGE_TOO_LONG: [

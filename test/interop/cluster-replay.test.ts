@@ -50,5 +50,8 @@ describe('aeron verify-determinism', () => {
     const verify = stage.aeron(['verify-determinism', '--service', service, dirname(member.aeronDirectory)]);
     assert.equal(await verify.exit(), 0, verify.output);
     assert.match(verify.output, /from position 0 to \d+, and 1 later snapshots\nsame: first replay and second replay/);
+    const history = stage.aeron(['history', '--messages', dirname(member.aeronDirectory)]);
+    assert.equal(await history.exit(), 0, history.output);
+    assert.equal(history.output.match(/ session \d+ {2}message Bytes\(/g)?.length, 4, history.output);
   });
 });

@@ -50,4 +50,4 @@ const tasks = {
 
 export type HistoryTasks = typeof tasks;
 
-serveTasks(tasks, () => reader?.[Symbol.dispose]());
+serveTasks(tasks);

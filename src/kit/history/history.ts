@@ -1,4 +1,4 @@
-import { TaskThread } from '../../launch/internal.ts';
+import { TaskProcess } from '../../launch/internal.ts';
 import { AeronError, defaultPlatform } from '../../platform/mod.ts';
 import { moduleOf } from './code.ts';
 import type { HistoryTasks } from './history-thread.ts';
@@ -23,7 +23,7 @@ import type {
 
 const MAX_LIMIT = 1_000_000;
 
-type Thread = TaskThread<HistoryTasks>;
+type Replayer = TaskProcess<HistoryTasks>;
 
 /** The ways to watch and to end a long replay. */
 export interface Watch<P extends Progress = Progress> {
@@ -33,7 +33,7 @@ export interface Watch<P extends Progress = Progress> {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A copy of the state of a service, in a thread. It holds its memory until it is closed. Requests are answered in order. */
+/** A copy of the state of a service, in a process of its own. It holds its memory until it is closed. Requests are answered in order. */
 export interface StateView extends AsyncDisposable {
   /** The moment of the state. */
   readonly at: Moment;
@@ -66,24 +66,24 @@ export function describeLog(source: Source): LogDescription {
 /**
  * Opens the state at a moment, by default at the end of the log. The replay starts from the latest snapshot before it.
  * @throws AeronError CONFIGURATION if the log or the code is not there; LOG_PURGED, INVALID_POSITION, OTHER_VERSION, DAMAGED_LOG,
- *   INVALID_SNAPSHOT; MEMORY_FULL or THREAD_ENDED if the state does not fit into the memory
+ *   INVALID_SNAPSHOT; MEMORY_FULL if the state does not fit into the memory
  */
 export async function openState(
   source: Source,
   { at: when, onProgress, signal }: { readonly at?: When | undefined } & Watch = {},
 ): Promise<StateView> {
-  const thread = newThread(signal);
-  const close = () => thread.close();
+  const replayer = newReplayer(signal);
+  const close = () => replayer.close();
   try {
-    let { at, warnings } = await untilAborted(thread, signal, thread.run('open', [source, when], onProgress));
+    let { at, warnings } = await untilAborted(replayer, signal, replayer.run('open', [source, when], onProgress));
     return {
       get at() {
         return at;
       },
       warnings,
-      look: async (path = '', options = {}) => thread.run('look', [path, checked(options)]),
+      look: async (path = '', options = {}) => replayer.run('look', [path, checked(options)]),
       async follow() {
-        at = await thread.run('follow', undefined);
+        at = await replayer.run('follow', undefined);
         return at;
       },
       close,
@@ -105,7 +105,7 @@ export async function historyOf(
   { onProgress, signal, ...options }: HistoryOptions & Watch<HistoryProgress> = {},
 ): Promise<History> {
   parsePath(options.path ?? '');
-  return inThread(signal, (thread) => thread.run('history', [source, checked(options)], onProgress));
+  return replaying(signal, (replayer) => replayer.run('history', [source, checked(options)], onProgress));
 }
 
 /**
@@ -113,7 +113,7 @@ export async function historyOf(
  * @throws as `openState`
  */
 export async function callAt(source: Source, id: string, { onProgress, signal }: Watch = {}): Promise<Call> {
-  return inThread(signal, (thread) => thread.run('call', [source, id], onProgress));
+  return replaying(signal, (replayer) => replayer.run('call', [source, id], onProgress));
 }
 
 /**
@@ -124,25 +124,25 @@ export async function whatIf(
   source: Source,
   { onProgress, signal, ...options }: WhatIfOptions & Watch<WhatIfProgress>,
 ): Promise<WhatIf> {
-  return inThread(signal, (thread) => thread.run('whatIf', [source, checked(options)], onProgress));
+  return replaying(signal, (replayer) => replayer.run('whatIf', [source, checked(options)], onProgress));
 }
 
-function newThread(signal: AbortSignal | undefined): Thread {
+function newReplayer(signal: AbortSignal | undefined): Replayer {
   signal?.throwIfAborted();
-  return new TaskThread('history-thread.js', import.meta.url);
+  return new TaskProcess('history-thread.js', import.meta.url);
 }
 
-async function inThread<T>(signal: AbortSignal | undefined, ask: (thread: Thread) => Promise<T>): Promise<T> {
-  const thread = newThread(signal);
+async function replaying<T>(signal: AbortSignal | undefined, ask: (replayer: Replayer) => Promise<T>): Promise<T> {
+  const replayer = newReplayer(signal);
   try {
-    return await untilAborted(thread, signal, ask(thread));
+    return await untilAborted(replayer, signal, ask(replayer));
   } finally {
-    await thread.close();
+    await replayer.close();
   }
 }
 
-async function untilAborted<T>(thread: Thread, signal: AbortSignal | undefined, answer: Promise<T>): Promise<T> {
-  const abort = () => void thread.close(signal!.reason);
+async function untilAborted<T>(replayer: Replayer, signal: AbortSignal | undefined, answer: Promise<T>): Promise<T> {
+  const abort = () => void replayer.close(signal!.reason);
   signal?.addEventListener('abort', abort);
   try {
     return await answer;

@@ -12,11 +12,11 @@
  *     const { children, next } = await state.look('accounts', { search: 'ad' });
  *     await state.follow(); // applies what has been committed since
  *
- * Each of these runs the code of the service in a thread of its own, with a low priority. All results are plain data that
+ * Each of these runs the code of the service in a process of its own, with a low priority. All results are plain data that
  * can be serialized as JSON (`results.ts`), with values as bounded text that has no control characters, and without the fields
  * that the definition hides. Errors are AeronErrors whose messages are meant for users.
  *
- *     history.ts ─ thread ─▶ history-thread.ts
+ *     history.ts ─ process ▶ history-thread.ts
  *                              state-reader.ts, find-calls.ts, what-if.ts   the questions
  *                                replay.ts, watched-service.ts              a copy of the service that reports each `AppliedCall`
  *                                member-log.ts                              moments, snapshots, the committed end

@@ -144,6 +144,14 @@ describe('The history of a service', { timeout: 240_000 }, () => {
     await assert.rejects(history, /enough/);
   });
 
+  it('says so when the memory of a replay is full, and this process lives on', async (context) => {
+    const { NODE_OPTIONS = '' } = process.env;
+    context.after(() => Object.assign(process.env, { NODE_OPTIONS }));
+    process.env['NODE_OPTIONS'] = '--max-old-space-size=48';
+    const greedy = { ...source, module: moduleOf('club-greedy').href };
+    await assert.rejects(historyOf(greedy), { code: 'MEMORY_FULL', message: /too little memory for the replay/ });
+  });
+
   it('says what is wrong with a moment, a call or a directory', async () => {
     using log = new MemberLog(nativePlatform(), source.directory);
     assert.throws(() => log.momentAt({ timeMs: 0 }), /before the beginning of the log/);
