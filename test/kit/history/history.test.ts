@@ -166,6 +166,7 @@ describe('The history of a service', { timeout: 240_000 }, () => {
   });
 
   it('changes nothing in the directory of a stopped member, and finds what is missing in it', async () => {
+    member.snapshot();
     await member.stop();
     const copy = { directory: join(dir, 'copy') };
     cpSync(source.directory, copy.directory, { recursive: true });
@@ -189,9 +190,6 @@ describe('The history of a service', { timeout: 240_000 }, () => {
   });
 
   it('leaves out what another version has answered, and what was purged', async () => {
-    member = await served(place, club, moduleOf('club'), dir);
-    member.snapshot();
-    await member.stop();
     const next = await served(place, club2, moduleOf('club-2'), dir);
     await next.client.give({ name: 'ada', coins: 50 });
     const { calls, warnings } = await historyOf(source, { path: `${ADA}.coins` });

@@ -26,7 +26,12 @@ export async function served<Defined extends Service>(
   const members = [`localhost:${ownPorts()}`];
   const node = {
     archive: { segmentFileLength: 256 * 1024 },
-    consensusModule: { logChannel: 'aeron:udp?term-length=128k', purgeLog: false, ...consensusModule },
+    consensusModule: {
+      logChannel: 'aeron:udp?term-length=128k',
+      purgeLog: false,
+      snapshotsInBackground: false,
+      ...consensusModule,
+    },
   };
   const member = await serve(service, { member: 0, members, dir, module, fileSyncLevel: 0, node });
   place.onClear(member.close);
