@@ -3,11 +3,14 @@
  *
  *     npm run bundle && node build/test/bench/history-main.js [number of calls]
  *
- * A single member makes the log, with the snapshots that `serve` takes by itself, and keeps running.
+ * A single member makes the log, with the snapshots that `serve` takes by itself, and keeps running. The library is loaded from
+ * single files here, which takes longer than from the bundle; one row shows what the real command needs to start.
  */
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, serve } from 'aeron-ts/kit';
+import { ROOT } from '../../scripts/run.ts';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
 import { describeLog, historyOf, openState, whatIf } from '../../src/kit/history/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
@@ -71,6 +74,10 @@ try {
   await sleep(CALM_MS); // A snapshot may still be under way.
   console.log(`plain replay: ${await timeOf(() => replay(source.directory, to.position))} ms`);
   await ofAccount('history of one account');
+  const command = [join(ROOT, 'build/dist/aeron.js'), 'history', source.directory, 'accounts.get("account 7")', '--to'];
+  const start = () =>
+    execFileSync(process.execPath, [...command, `${Math.min(2 ** 19, to.position)}`], { stdio: 'ignore' });
+  console.log(`aeron history over the first half MiB, from its start to its end: ${await timeOf(start)} ms`);
   await history('last changes of all accounts', 'accounts', 100);
   console.log(`latest state: ${await timeOf(async () => (await openState(source)).close())} ms`);
   console.log(`what if, with the same code: ${await timeOf(() => whatIf(source, { other: module.href, to }))} ms`);

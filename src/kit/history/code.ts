@@ -1,7 +1,7 @@
 import { moduleUrl } from '../../launch/internal.ts';
 import { AeronError, type Platform } from '../../platform/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
-import { loadDefinition, readServiceNote } from '../host/mod.ts';
+import { hashOfModule, loadDefinition, readServiceNote } from '../host/mod.ts';
 import type { Source } from './results.ts';
 import { Values } from './values.ts';
 
@@ -14,6 +14,8 @@ export interface Code {
   readonly determinismGuard: boolean;
   /** Reads its values as the question has asked for. */
   readonly values: Values;
+  /** Sentences that say why this may not be the code that the member ran. */
+  readonly warnings: readonly string[];
 }
 
 /** Returns the URL of the module that was given, or else of the one that `serve` has noted. */
@@ -36,10 +38,16 @@ export async function loadCode(source: Source, platform: Platform): Promise<Code
   const origin =
     source.module === undefined ? `the module of ${source.directory} (--service names another),` : 'module';
   const service = await loadDefinition(module, note?.name, origin);
+  const isChanged =
+    module === note?.module && note.moduleHash !== undefined && note.moduleHash !== hashOfModule(module, platform);
+  const warning =
+    `${module} has changed since the member was last started, so a replay may not show what really happened. Name a copy of the ` +
+    'file as it was then with --service.';
   return {
     service,
     module,
     determinismGuard: note?.determinismGuard ?? true,
     values: new Values([service], source.withData),
+    warnings: isChanged ? [warning] : [],
   };
 }

@@ -110,7 +110,12 @@ export class CallSearch {
     return {
       calls: this.#calls.slice(0, this.#limit),
       hasMore,
-      warnings: [...missing, ...this.#warnings, ...warnings.filter((each) => !hasMore || each !== log.purgeWarning)],
+      warnings: [
+        ...missing,
+        ...this.#code.warnings,
+        ...this.#warnings,
+        ...warnings.filter((each) => !hasMore || each !== log.purgeWarning),
+      ],
     };
   }
 

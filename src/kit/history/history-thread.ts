@@ -37,8 +37,9 @@ const tasks = {
   async open([source, when]: readonly [Source, When | undefined], report: Report<Progress>) {
     using log = new MemberLog(platform, source.directory);
     const at = log.momentAt(when);
-    reader = new StateReader(log, await loadCode(source, platform), at, report);
-    return { at, warnings: log.warningsAbout(at) };
+    const code = await loadCode(source, platform);
+    reader = new StateReader(log, code, at, report);
+    return { at, warnings: [...code.warnings, ...log.warningsAbout(at)] };
   },
   look: ([path, options]: readonly [string, LookOptions], report: Report<Progress>) =>
     reader!.look(path, options, report),

@@ -70,7 +70,16 @@ export function compareVersions(
       changes.push(changeOf(values, path, before, after, SHORT));
     }
   });
-  return { from, to, callCount, differentCallCount, calls, differentValueCount, values: changes, warnings };
+  return {
+    from,
+    to,
+    callCount,
+    differentCallCount,
+    calls,
+    differentValueCount,
+    values: changes,
+    warnings: [...original.warnings, ...warnings],
+  };
 }
 
 /** Returns a list to which a service adds the effects of its calls. */

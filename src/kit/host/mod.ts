@@ -28,7 +28,7 @@ export { memberCountFile, readMemberCount, writeMemberCount } from './member-cou
 export { isResult, rejectionOf, resultOf } from './outcome-encoding.ts';
 export type { OutcomeList } from './outcome-list.ts';
 export { type Answers, type Sender, ServiceCore } from './service-core.ts';
-export { readServiceNote, writeServiceNote } from './service-note.ts';
+export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.ts';
 export { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
 export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './slow-queries.ts';
 export { decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './snapshot.ts';

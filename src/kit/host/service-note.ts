@@ -1,4 +1,5 @@
 import type { Platform } from '../../platform/mod.ts';
+import { hashOf } from '../encoding/mod.ts';
 
 /** What `serve` notes in the directory of a member, so that tools can replay its log. The member itself never reads it. */
 export interface ServiceNote {
@@ -10,18 +11,37 @@ export interface ServiceNote {
 
 const fileIn = (directory: string) => `${directory}/service.json`;
 
-export function writeServiceNote(directory: string, note: ServiceNote, { files }: Platform): void {
-  files.writeWhole(fileIn(directory), new TextEncoder().encode(`${JSON.stringify(note, undefined, 2)}\n`));
+export function writeServiceNote(directory: string, note: ServiceNote, platform: Platform): void {
+  const text = JSON.stringify({ ...note, moduleHash: hashOfModule(note.module, platform) }, undefined, 2);
+  platform.files.writeWhole(fileIn(directory), new TextEncoder().encode(`${text}\n`));
 }
 
-/** Returns undefined if the file is missing or damaged. A module that is not a file is ignored, because a URL can contain code. */
-export function readServiceNote(directory: string, { files }: Platform): ServiceNote | undefined {
+/**
+ * Returns undefined if the file is missing or damaged. A module that is not a file is ignored, because a URL can contain code.
+ * `moduleHash` is what `hashOfModule` returned when the note was written.
+ */
+export function readServiceNote(
+  directory: string,
+  { files }: Platform,
+): (ServiceNote & { readonly moduleHash: unknown }) | undefined {
   try {
-    const { name, module, determinismGuard } = JSON.parse(new TextDecoder().decode(files.readWhole(fileIn(directory))));
+    const text = new TextDecoder().decode(files.readWhole(fileIn(directory)));
+    const { name, module, determinismGuard, moduleHash } = JSON.parse(text);
     const isFile = typeof module === 'string' && module.startsWith('file:');
     return typeof name === 'string'
-      ? { name, module: isFile ? module : undefined, determinismGuard: determinismGuard !== false }
+      ? { name, module: isFile ? module : undefined, determinismGuard: determinismGuard !== false, moduleHash }
       : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Hashes the file of a module, without those that it imports. Returns undefined if it cannot be read. */
+export function hashOfModule(module: string | undefined, { files }: Platform): number | undefined {
+  try {
+    return module === undefined
+      ? undefined
+      : hashOf(files.readWhole(decodeURIComponent(new URL(module).pathname)), 0) >>> 0;
   } catch {
     return undefined;
   }

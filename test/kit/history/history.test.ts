@@ -171,6 +171,8 @@ describe('The history of a service', { timeout: 240_000 }, () => {
     const copy = { directory: join(dir, 'copy') };
     cpSync(source.directory, copy.directory, { recursive: true });
     writeFileSync(join(copy.directory, 'member-count'), '3\n');
+    const note = join(copy.directory, 'service.json');
+    writeFileSync(note, readFileSync(note, 'utf8').replace(/("moduleHash": )\d+/, '$11'));
     const content = () =>
       readdirSync(copy.directory, { recursive: true, encoding: 'utf8' }).map((name) => [
         name,
@@ -179,10 +181,9 @@ describe('The history of a service', { timeout: 240_000 }, () => {
     const original = content();
     const { calls, warnings } = await historyOf(copy, { path: ADA });
     assert.equal(calls.length, 5);
-    assert.match(warnings.join(), /not known whether the cluster has committed/);
+    assert.match(warnings.join(), /club\.js has changed since .* not known whether the cluster has committed/);
     assert.deepEqual(content(), original);
 
-    const note = join(copy.directory, 'service.json');
     writeFileSync(note, readFileSync(note, 'utf8').replace(/file:[^"]*/, 'data:text/javascript,1'));
     await assert.rejects(historyOf(copy), /does not say where the code of its service is/);
     rmSync(join(copy.directory, 'archive', '0-262144.rec'));
