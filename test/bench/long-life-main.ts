@@ -7,6 +7,8 @@
  * 256 KiB of log instead of 256 MiB. A half hour ends as soon as its calls are answered and a member has a new snapshot, so there
  * are as many snapshots and purges as in a real month. A segment file has 256 KiB instead of 128 MiB, and files are not synced.
  * Each day a member is killed. On every other day it stays away for eight hours, and falls behind the log.
+ *
+ * Most of the time goes into starting a copy of the service for each snapshot. The variable SNAPSHOTS=in-place leaves that out.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -11,7 +11,11 @@ const served = await serve(ledger, {
   fileSyncLevel: 0,
   node: {
     archive: { segmentFileLength: 256 * 1024 },
-    consensusModule: { logChannel: 'aeron:udp?term-length=256k', snapshotLogLength: 256 * 1024 },
+    consensusModule: {
+      logChannel: 'aeron:udp?term-length=256k',
+      snapshotLogLength: 256 * 1024,
+      snapshotsInBackground: process.env['SNAPSHOTS'] !== 'in-place',
+    },
   },
 });
 console.log(`started with ${served.aeronDirectoryName}`);
