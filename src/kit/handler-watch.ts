@@ -28,7 +28,9 @@ export function watched(service: AnyService, running: RunningHandler): AnyServic
     return (state: unknown, input: unknown, context: Context) => {
       running[0] = own;
       running[1]!++;
-      [running[2], running[3]] = HandlerContext.placeOf(context as HandlerContext);
+      const place = HandlerContext.placeOf(context as HandlerContext);
+      running[2] = place[0];
+      running[3] = place[1];
       try {
         return run(handler, state, input, context);
       } finally {
