@@ -1,6 +1,6 @@
 /** A day in the life of the service: `node day-main.js [directory] [address]`. It leaves the log in data/coins-0. */
 import { connect, serve } from 'aeron-ts/kit';
-import { coins } from './coins.ts';
+import { coins } from './coins.js';
 
 const [dir = 'data', address = 'localhost:9000'] = process.argv.slice(2);
 const members = [address];

@@ -33,6 +33,7 @@ const PROGRAMS: Programs = {
   'hello.js': { words: [], prints: /^hello$/ },
   'record-and-replay.js': { words: ['recorded', String(PORT_BASE + 200)], prints: /^recording 0 of stream 1001$/ },
   'counter/main.js': { words: ['counter-data', 'to', 'be'], prints: /^to: 1, be: 1$/ },
+  'coins/day-main.js': { words: ['coins-data', `localhost:${PORT_BASE + 160}`], prints: /^The log is in / },
   'own-pace/main.js': { words: ['own-pace-data'], prints: /^service 0 .*: 200, service 1 .*: 200, service 2 .*: 200$/ },
   'basic-auction/client-main.js': { words: ['10', '1', '1'], prints: /^SessionMessage\(\d+, 0,10, \d+, true\)$/ },
   'basic-auction/exercises/competing-customers.js': {
