@@ -1,4 +1,7 @@
+import { parseArgs } from 'node:util';
 import { builtTests, runNodeTests } from './run.ts';
 
-/** `npm test [-- filter]`: all tests that need nothing but Node. */
-process.exit(runNodeTests(builtTests('test', ['interop', 'bench', 'browser'], process.argv[2]), 2));
+/** `npm test [-- filter] [--except folder,...]`: all tests that need nothing but Node. */
+const { positionals, values } = parseArgs({ allowPositionals: true, options: { except: { type: 'string' } } });
+const except = ['interop', 'bench', 'browser', ...(values.except?.split(',') ?? [])];
+process.exit(runNodeTests(builtTests('test', except, positionals[0]), 2));
