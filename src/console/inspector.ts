@@ -11,7 +11,7 @@ const MAX_SEARCHES = 2;
 /** Errors that concern one path, and leave the copy of the state usable. */
 const PATH_ERRORS: readonly string[] = ['INVALID_STATE_PATH', 'UNKNOWN_STATE_PATH'];
 
-/** Answers questions about the state and the history of services. The replays run in other threads. */
+/** Answers questions about the state and the history of services. The replays run in other processes. */
 export class Inspector {
   readonly #reader: LogReader;
   readonly #copies: StateCopies;
