@@ -1,8 +1,18 @@
 import type { CommandLine, Flags } from './arguments.ts';
 
+/** The headings under which `aeron help` lists the commands, in this order. */
+export const GROUPS = {
+  service: 'Build and use a service',
+  cluster: 'Operate a cluster',
+  components: 'Start components by themselves',
+  streams: 'Inspect drivers, streams and archives',
+  other: 'Other commands',
+} as const;
+
 /** A command of `aeron`. The help, the shell completion and the validation of the command line are derived from it. */
 export interface Command {
   readonly names: readonly [string, ...string[]];
+  readonly group: keyof typeof GROUPS;
   readonly summary: string;
   /** The arguments after the name, without flags. */
   readonly words: string;

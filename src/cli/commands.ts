@@ -1,5 +1,6 @@
 import type { Flags } from './arguments.ts';
 import type { Command } from './command.ts';
+import { printVersion } from './help.ts';
 
 const SHOW_FLAGS: Flags = {
   '--json': 'prints one line of JSON; docs/tools.md lists its fields',
@@ -38,6 +39,7 @@ const DRIVER_WORDS = '[-Daeron.dir=<directory of the driver>]';
 export const COMMANDS: readonly Command[] = [
   {
     names: ['new'],
+    group: 'service',
     words: '<folder>',
     summary: 'writes a project with a replicated service, its tests and a client',
     example: 'new my-service',
@@ -45,6 +47,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['media-driver'],
+    group: 'components',
     words: COMPONENT_WORDS,
     summary: 'a media driver',
     example: 'media-driver -Daeron.dir=/dev/shm/aeron-a',
@@ -53,6 +56,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['archive'],
+    group: 'components',
     words: COMPONENT_WORDS,
     summary: 'an archive on a running media driver',
     example: `archive ${ARCHIVE_CHANNELS}`,
@@ -61,6 +65,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['archiving-media-driver'],
+    group: 'components',
     words: COMPONENT_WORDS,
     summary: 'a media driver and an archive in one process',
     example: `archiving-media-driver ${ARCHIVE_CHANNELS}`,
@@ -69,6 +74,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['clustered-media-driver'],
+    group: 'components',
     words: COMPONENT_WORDS,
     summary: 'a cluster member without its services: media driver, archive and consensus module in one process',
     example: 'clustered-media-driver member0.properties',
@@ -77,6 +83,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['consensus-module'],
+    group: 'components',
     words: COMPONENT_WORDS,
     summary: 'the consensus module of a cluster member, on a running media driver and archive',
     example: 'consensus-module member0.properties',
@@ -85,6 +92,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['clustered-service-container'],
+    group: 'components',
     words: COMPONENT_WORDS,
     flags: {
       '--service <module.js>': 'the module whose default export is the service',
@@ -97,6 +105,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['doctor'],
+    group: 'cluster',
     words: '[-Dname=value ...] [properties file ...] [directory ...]',
     flags: { '--json': 'prints one line of JSON; docs/tools.md lists its fields' },
     summary: 'finds problems of this machine, of the options for a launch, and of running components',
@@ -109,6 +118,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['top'],
+    group: 'cluster',
     words: '[directory ...]',
     flags: SHOW_FLAGS,
     summary: 'shows the activity of members, archives and media drivers, updated every second on a terminal',
@@ -118,6 +128,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['explain'],
+    group: 'cluster',
     words: '[directory | event log ...]',
     flags: { '--json': 'prints one line of JSON; docs/tools.md lists its fields' },
     summary: 'explains why a cluster has no leader, why a member is missing, or why a client was refused',
@@ -127,6 +138,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['aeron-stat', 'stat'],
+    group: 'streams',
     words: `${DRIVER_WORDS} [watch=false] [delay=<seconds>] [type=<pattern>] ...`,
     flags: SHOW_FLAGS,
     summary: 'prints the counters of a media driver, every second unless watch=false',
@@ -138,6 +150,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['error-stat'],
+    group: 'streams',
     words: DRIVER_WORDS,
     flags: SHOW_FLAGS,
     summary: 'prints the distinct errors of a media driver, even if it has stopped',
@@ -146,6 +159,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['loss-stat'],
+    group: 'streams',
     words: DRIVER_WORDS,
     flags: SHOW_FLAGS,
     summary: 'prints the data loss of each stream, as comma-separated values',
@@ -154,6 +168,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['stream-stat'],
+    group: 'streams',
     words: DRIVER_WORDS,
     flags: SHOW_FLAGS,
     summary: 'prints the positions of each stream of a media driver',
@@ -163,6 +178,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['backlog-stat'],
+    group: 'streams',
     words: DRIVER_WORDS,
     flags: SHOW_FLAGS,
     summary: 'prints the backlog of the publishers, senders and subscribers of each stream',
@@ -171,6 +187,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['driver-tool'],
+    group: 'streams',
     words: `${DRIVER_WORDS} [pid | terminate]`,
     flags: SHOW_FLAGS,
     summary: 'prints the version, process id and timestamps of a media driver, or asks it to terminate',
@@ -181,6 +198,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['log-inspector'],
+    group: 'streams',
     words: '[-Daeron.log.inspector.data.format=ascii] <log buffer> [bytes of each message]',
     flags: MESSAGES_FLAG,
     summary: 'prints the terms and messages of a log buffer',
@@ -192,6 +210,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['segment-inspector'],
+    group: 'streams',
     words: '[-Daeron.log.inspector.data.format=ascii] <segment file> [bytes of each message]',
     flags: MESSAGES_FLAG,
     summary: 'prints the messages in a segment file of an archive',
@@ -200,6 +219,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['recording-replicator'],
+    group: 'streams',
     words: COMPONENT_WORDS,
     summary: 'copies a recording from one archive to another',
     example: 'recording-replicator copy.properties',
@@ -209,6 +229,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['console'],
+    group: 'service',
     words: '[directory ...]',
     flags: {
       '--listen <address:port>': 'the address of the web page; localhost:7420 by default',
@@ -222,6 +243,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['metrics'],
+    group: 'cluster',
     words: '[directory ...]',
     flags: { '--listen <address:port>': 'the address at which to serve them; localhost:7421 by default' },
     summary: 'serves metrics of drivers, archives and cluster members for Prometheus',
@@ -231,6 +253,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['archive-tool'],
+    group: 'streams',
     words: '<archive-dir> <command> ...',
     flags: DESCRIBE_FLAGS,
     summary: 'describes, verifies and repairs the files of an archive',
@@ -241,6 +264,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['cluster-tool'],
+    group: 'cluster',
     words: '<cluster-dir> <command> ...',
     flags: DESCRIBE_FLAGS,
     summary: 'inspects and controls a cluster member',
@@ -251,6 +275,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['backup'],
+    group: 'cluster',
     words: '<members>',
     flags: {
       '--to <folder>': 'gets a subdirectory for each backup',
@@ -268,6 +293,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['restore'],
+    group: 'cluster',
     words: '<backup>',
     flags: {
       '--to <directory>': 'the directory of the new member, such as data/bank-0, which has no data yet',
@@ -285,6 +311,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['standby'],
+    group: 'cluster',
     words: '<members> [-Dname=value ...] [properties file ...]',
     flags: {
       '--dir <directory>': 'gets the log and the snapshots; `aeron restore` makes members out of it',
@@ -298,6 +325,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['gateway'],
+    group: 'service',
     words: '<members>',
     flags: {
       '--listen <address:port>': 'the address at which it takes requests; localhost:8080 by default',
@@ -314,6 +342,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['state'],
+    group: 'service',
     words: '<dir> [path]',
     flags: {
       '--at <moment>': 'the state as it was then; by default the latest one',
@@ -330,6 +359,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['history'],
+    group: 'service',
     words: '<dir> [path]',
     flags: {
       ...RANGE_FLAGS,
@@ -349,6 +379,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['what-if'],
+    group: 'service',
     words: '<dir> <other.js>',
     flags: {
       ...RANGE_FLAGS,
@@ -364,6 +395,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['verify-determinism'],
+    group: 'cluster',
     words: '[-Dname=value ...] <member-dir> ...',
     flags: { '--service <module.js>': 'the module whose default export is the service' },
     summary:
@@ -374,6 +406,7 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['sbe'],
+    group: 'other',
     words: '<schema.xml> <folder>',
     flags: { '--ts-imports': "imports './x.ts', for programs that Node.js runs without a build" },
     summary: 'writes the TypeScript flyweights of a message schema',
@@ -382,9 +415,18 @@ export const COMMANDS: readonly Command[] = [
   },
   {
     names: ['completion'],
+    group: 'other',
     words: '<bash | zsh | fish>',
     summary: 'prints a completion script for commands, flags and properties',
     example: 'completion bash > ~/.local/share/bash-completion/completions/aeron',
     run: async (line) => (await import('./completion.ts')).completion(line, COMMANDS),
+  },
+  {
+    names: ['version'],
+    group: 'other',
+    words: '',
+    summary: 'prints the version of this package',
+    example: 'version',
+    run: async () => printVersion(),
   },
 ];

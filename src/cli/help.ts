@@ -1,25 +1,31 @@
-import type { Command } from './command.ts';
+import { type Command, GROUPS } from './command.ts';
+import { packageInfo } from './package-info.ts';
 import { emphasised, wrapped } from './terminal.ts';
 
 const EXIT_CODES = '0: done; 1: an error, which is on the standard error';
 
-/** Formats the list of all commands. */
+/** Formats the list of all commands, in their groups. */
 export function usage(commands: readonly Command[]): string {
-  const rows = commands.map(({ names, summary }) => [names.join(', '), summary] as const);
-  return [
-    'usage: aeron <command> ...',
-    '',
-    ...table(rows),
-    '',
-    '`aeron <command> --help` says what a command takes, `aeron --version` which package this is.',
-  ].join('\n');
+  const groups = Object.entries(GROUPS).map(([name, heading]) => {
+    const rows = commands
+      .filter(({ group }) => group === name)
+      .map(({ names, summary }) => [names.join(', '), summary] as const);
+    return [`${heading}:`, ...table(rows)].join('\n');
+  });
+  return ['usage: aeron <command> ...', ...groups, '`aeron <command> --help` says what a command takes.'].join('\n\n');
+}
+
+/** Prints the name and the version of the package. Returns the exit code. */
+export function printVersion(): number {
+  console.log(`aeron-ts ${packageInfo().version}`);
+  return 0;
 }
 
 /** Formats the help of one command. */
 export async function helpOf(command: Command): Promise<string> {
   const { names, words, flags = {}, summary, details, example, exitCodes = EXIT_CODES, tool } = command;
   const parts = [
-    [`usage: ${['aeron', names[0], ...Object.keys(flags).map((flag) => `[${flag}]`), words].join(' ')}`],
+    [`usage: ${['aeron', names[0], ...Object.keys(flags).map((flag) => `[${flag}]`), words].join(' ').trimEnd()}`],
     wrapped(summary),
     table(Object.entries(flags)),
     details === undefined ? [] : wrapped(details),

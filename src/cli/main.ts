@@ -1,4 +1,13 @@
 #!/usr/bin/env node
+import { packageInfo } from './package-info.ts';
+
+// Everything else is loaded after this check, because an old Node.js may fail to load it.
+const needed = packageInfo().engines.node.replace('>=', '');
+if (Number.parseInt(process.versions.node, 10) < Number.parseInt(needed, 10)) {
+  console.error(`aeron: Node.js ${process.versions.node} is too old; install Node.js ${needed} or later`);
+  process.exit(1);
+}
+
 try {
   const { runCommandLine } = await import('./run-command-line.ts');
   process.exitCode = await runCommandLine(process.argv.slice(2));

@@ -1,16 +1,14 @@
-import { didYouMean } from '../agrona/internal.ts';
+import { didYouMean, printable } from '../agrona/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { parseArguments, UsageError } from './arguments.ts';
 import { COMMANDS } from './commands.ts';
-import { helpOf, usage } from './help.ts';
-import { packageInfo } from './package-info.ts';
+import { helpOf, printVersion, usage } from './help.ts';
 
 /** Runs the command given by the arguments, loading only the code that it needs. Resolves with the exit code. */
 export async function runCommandLine(args: readonly string[]): Promise<number> {
   endWithReader();
   if (args.includes('--version')) {
-    console.log(`aeron-ts ${packageInfo().version}`);
-    return 0;
+    return printVersion();
   }
   const isForHelp = args[0] === 'help' || args[1] === 'help' || args.some(isHelp);
   const [name, ...rest] = isForHelp ? args.filter((word) => word !== 'help' && !isHelp(word)) : args;
@@ -20,8 +18,9 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
   }
   const command = COMMANDS.find(({ names }) => names.includes(name));
   if (command === undefined) {
-    const known = COMMANDS.flatMap(({ names }) => names);
-    console.error(`there is no command '${name}'${didYouMean(name, known)}\n\n${usage(COMMANDS)}`);
+    const known = [...COMMANDS.flatMap(({ names }) => names), 'help'];
+    const advice = didYouMean(name, known) || '; `aeron help` lists the commands';
+    console.error(`there is no command '${printable(name)}'${advice}`);
     return 1;
   }
   if (isForHelp) {

@@ -26,23 +26,40 @@ describe('The aeron command line', () => {
       assert.equal(help.status, 0, `${command}: ${help.stderr}`);
       assert.match(
         help.stdout,
-        new RegExp(`^usage: aeron ${command}.*\nexample: aeron ${command} .*\nexit code: 0: `, 's'),
+        new RegExp(`^usage: aeron ${command}.*\nexample: aeron ${command}\\b.*\nexit code: 0: `, 's'),
       );
       assert.equal(help.stderr, '');
     }
   });
 
-  it('answers an unknown command with a list of the known ones', () => {
-    const { status, stderr } = aeron('clustertool');
-    assert.equal(status, 1);
-    assert.match(
-      stderr,
-      /^there is no command 'clustertool'; did you mean 'cluster-tool'\?\n\nusage: .*\n +cluster-tool /s,
-    );
+  it('lists the commands in groups, those for services first', () => {
+    const [, first, ...others] = aeron('help').stdout.split('\n\n');
+    assert.match(first!, /^Build and use a service:\n {2}new .*\n {2}gateway /s);
+    assert.match(others.find((group) => group.includes('  media-driver '))!, /^Start components/);
+  });
+
+  it('answers an unknown command with one line, which names the nearest one', () => {
+    for (const [typed, line] of Object.entries({
+      clustertool: "there is no command 'clustertool'; did you mean 'cluster-tool'?\n",
+      hlep: "there is no command 'hlep'; did you mean 'help'?\n",
+      xyzzy: "there is no command 'xyzzy'; `aeron help` lists the commands\n",
+    })) {
+      const { status, stdout, stderr } = aeron(typed);
+      assert.deepEqual([status, stdout, stderr], [1, '', line]);
+    }
+  });
+
+  it('tells a Node.js that is too old, before it loads a command', () => {
+    const pretend = "Object.defineProperty(process.versions,'node',{value:'18.20.8'})";
+    const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${pretend}` };
+    const { status, stderr } = aeronWith(env, 'help');
+    assert.deepEqual([status, stderr], [1, 'aeron: Node.js 18.20.8 is too old; install Node.js 20.10 or later\n']);
   });
 
   it('prints help and version wherever these flags are', () => {
     const version = aeron('--version').stdout;
+    assert.match(version, /^aeron-ts \d+\.\d+\.\d+\n$/);
+    assert.equal(aeron('version').stdout, version);
     for (const command of ['media-driver', 'cluster-tool']) {
       const { stdout } = aeron(command, '--help');
       assert.match(stdout, /^usage: /i);
