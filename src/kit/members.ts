@@ -1,4 +1,4 @@
-import { AeronError } from '../agrona/internal.ts';
+import { AeronError, printable } from '../agrona/internal.ts';
 
 /** The address of a member: its host, and the first of its ports. */
 export interface MemberAddress {
@@ -8,6 +8,21 @@ export interface MemberAddress {
 
 /** The number of consecutive ports of a member: for clients, consensus, the log, catch-up and its archive. */
 export const PORTS_OF_MEMBER = 5;
+
+const HOST_AND_PORT = /^(\[[^\s[\]]+\]|[^\s[\]:/@,;=|?#]+):(\d+)$/;
+
+/** What people write in place of a host and a port, with the advice for it. */
+const MISTAKES: ReadonlyArray<readonly [pattern: RegExp, advice: string]> = [
+  [
+    /^(https?|wss?):\/\//i,
+    "is a URL, but members talk UDP: write only the host and the port, as in 'a:9000'. To call a gateway, use httpClient of " +
+      'aeron-ts/kit/browser',
+  ],
+  [/:\/\/|^aeron:\D/, "is a URL or a channel: write only the host and the port, as in 'a:9000'"],
+  [/^\d+[=,]/, "begins with the id of a member: its place in the list is its id, as in ['a:9000', 'b:9000', 'c:9000']"],
+  [/:\d+[\s,;|]+\S/, "names several members: give each its own text, as in ['a:9000', 'b:9000', 'c:9000']"],
+  [/^[\da-f]*:[\da-f]*:[\da-f:]+$/i, "needs brackets around its IPv6 address, and then a port, as in '[::1]:9000'"],
+];
 
 /**
  * Parses the list of members that is passed to `serve` and `connect`: ['a:9000', 'b:9000', 'c:9000'].
@@ -37,13 +52,14 @@ export function parseMembers(members: readonly string[]): readonly MemberAddress
 }
 
 function parseMember(member: string): MemberAddress {
-  const [, host, digits] = /^(.+):(\d+)$/.exec(member) ?? [];
+  const text = String(member).trim();
+  const [, host, digits] = HOST_AND_PORT.exec(text) ?? [];
   const port = Number(digits);
   if (host === undefined || port < 1 || port + PORTS_OF_MEMBER > 65_536) {
-    throw new AeronError(
-      'CONFIGURATION',
-      `option members: '${member}' must have a host and a port from 1 to ${65_536 - PORTS_OF_MEMBER}, as in 'a:9000'`,
-    );
+    const advice =
+      MISTAKES.find(([pattern]) => pattern.test(text))?.[1] ??
+      `must have a host and a port from 1 to ${65_536 - PORTS_OF_MEMBER}, as in 'a:9000'`;
+    throw new AeronError('CONFIGURATION', `option members: '${printable(text)}' ${advice}`);
   }
   return { host, port };
 }
