@@ -1,7 +1,14 @@
 import { messageOf } from '../../agrona/internal.ts';
 import { guardedPart } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
-import { type AnyHandler, type Context, Rejection, type ValidationIssue, type Validator } from '../definition/mod.ts';
+import {
+  type AnyHandler,
+  type AnyService,
+  type Context,
+  Rejection,
+  type ValidationIssue,
+  type Validator,
+} from '../definition/mod.ts';
 import { addResult, failureOf, rejectionOf } from './outcome-encoding.ts';
 import type { OutcomeList } from './outcome-list.ts';
 
@@ -31,6 +38,11 @@ export function runsOf(
       ),
     ]),
   );
+}
+
+/** Creates the initial state of a service. Errors of the determinism guard name `state()`. */
+export function initialStateOf(service: AnyService): unknown {
+  return guardedPart('state()', () => service.state())();
 }
 
 /**

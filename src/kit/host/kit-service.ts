@@ -19,6 +19,7 @@ import { Egress } from './egress.ts';
 import { Followers } from './followers.ts';
 import { FormatChoice } from './format-choice.ts';
 import type { LogEntry } from './handler-context.ts';
+import { initialStateOf } from './handlers.ts';
 import { HeapWatch } from './heap-watch.ts';
 import { readMemberCount, writeMemberCount } from './member-count.ts';
 import { MemberWatch } from './member-watch.ts';
@@ -143,7 +144,7 @@ export class KitService implements ClusteredService {
     const skipped = unguarded(() => readSkippedCalls(this.#directory, cluster.aeron.context.platform));
     if (snapshotImage === undefined) {
       // A log starts in format 1.
-      this.#core = new ServiceCore(this.#service, this.#service.state(), report, 1);
+      this.#core = new ServiceCore(this.#service, initialStateOf(this.#service), report, 1);
     } else {
       const { header, bytes } = readSnapshot(snapshotImage, cluster.idleStrategy);
       this.#core = this.restore(header, bytes, report);

@@ -21,7 +21,7 @@ export { type ClientMessage, decodeMessage } from './client-messages.ts';
 export type { Client } from './clients.ts';
 export { type EncodedState, WHOLE_STATE } from './copied-state.ts';
 export { HandlerContext, type LogEntry } from './handler-context.ts';
-export { run } from './handlers.ts';
+export { initialStateOf, run } from './handlers.ts';
 export { KitService } from './kit-service.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
 export { memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';

@@ -3,6 +3,7 @@ import { AeronError } from '../../platform/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { decode, encode, encodeState, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
 import type { Client } from './clients.ts';
+import { initialStateOf } from './handlers.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
 import { ServiceCore } from './service-core.ts';
 import type { Timer } from './timers.ts';
@@ -68,7 +69,7 @@ export function decodeSnapshot(
   const snapshot = decoded(bytes);
   const state = completed(
     migrated(service, header.serviceVersion, snapshot.state),
-    service.state(),
+    initialStateOf(service),
     snapshot.initialFields,
   );
   const length = header.serviceVersion === service.version ? snapshot.stateLength : undefined;

@@ -9,7 +9,7 @@ import {
   type ServiceClient,
 } from '../definition/mod.ts';
 import { decode, encode } from '../encoding/mod.ts';
-import { type Answers, type Client, type LogEntry, ServiceCore, type Timer } from '../host/mod.ts';
+import { type Answers, type Client, initialStateOf, type LogEntry, ServiceCore, type Timer } from '../host/mod.ts';
 
 /** The initial cluster time: 1 January 2026. */
 const START_MS = Date.UTC(2026, 0, 1);
@@ -116,7 +116,7 @@ class Mock implements MockMembers<unknown> {
   constructor(service: AnyService) {
     this.#core = new ServiceCore(
       service,
-      asMember(() => service.state()),
+      asMember(() => initialStateOf(service)),
       (error) => {
         this.#failure ??= error.cause ?? error;
       },

@@ -1,10 +1,12 @@
 import { AeronError } from '../mod.ts';
 import { callersOf, isOfNode } from './callers.ts';
-import { PROMISE_INSTEAD } from './refused-calls.ts';
+import { type Advice, PROMISE_INSTEAD } from './refused-calls.ts';
 
 /** A callback that runs on all members of a cluster, and must be deterministic. */
 interface ReplicatedCallback {
   readonly name: string;
+  /** Whether it belongs to a service of aeron-ts/kit, which gets other advice. */
+  readonly isOfKit: boolean;
   /** The promises created by the callback, each with the error that says where; undefined if there are none. */
   promises: Array<{ readonly promise: Promise<unknown>; readonly error: AeronError }> | undefined;
 }
@@ -35,7 +37,13 @@ export function guarded<Given extends unknown[], Result>(
   name: string,
   callback: (...given: Given) => Result,
 ): (...given: Given) => Result {
-  const replicated: ReplicatedCallback = { name, promises: undefined };
+  return guardedAs({ name, isOfKit: false, promises: undefined }, callback);
+}
+
+function guardedAs<Given extends unknown[], Result>(
+  replicated: ReplicatedCallback,
+  callback: (...given: Given) => Result,
+): (...given: Given) => Result {
   return (...given) => {
     const outer = guard.running;
     guard.running = replicated;
@@ -55,14 +63,14 @@ export function guarded<Given extends unknown[], Result>(
 }
 
 /**
- * Gives a part of a guarded callback its own name in error messages, and throws for its promises when it returns. Has
- * no effect within a callback without a guard.
+ * Wraps a function of a service of aeron-ts/kit, which runs as a part of a guarded callback. Its errors have its own name
+ * and the advice for the kit, and it throws for its promises when it returns. Has no effect within a callback without a guard.
  */
 export function guardedPart<Given extends unknown[], Result>(
   name: string,
   part: (...given: Given) => Result,
 ): (...given: Given) => Result {
-  const inner = guarded(name, part);
+  const inner = guardedAs({ name, isOfKit: true, promises: undefined }, part);
   return (...given) => (guard.running === undefined ? part(...given) : inner(...given));
 }
 
@@ -87,7 +95,7 @@ export function unguarded<Given extends unknown[], Result>(
  * @param above the function that was called instead of the refused one
  * @throws AeronError NOT_DETERMINISTIC unless Node.js itself made the call, such as for `console.log`
  */
-export function refuse(call: string, instead: string, above: unknown, isRefusedToNode = false): void {
+export function refuse(call: string, instead: Advice, above: unknown, isRefusedToNode = false): void {
   const callers = unguarded(callersOf, above); // Formatting a stack trace may read source maps, so it runs without the guard.
   if (isRefusedToNode || !isOfNode(callers[0])) {
     throw notDeterministic(`${call} was called`, instead, callers, above);
@@ -108,14 +116,16 @@ export function notePromise(promise: Promise<unknown>): void {
   }
 }
 
-function notDeterministic(what: string, instead: string, callers: readonly string[], above: unknown): AeronError {
+function notDeterministic(what: string, instead: Advice, callers: readonly string[], above: unknown): AeronError {
   const own = callers.filter((caller) => !isOfNode(caller));
   const user = own.find((caller) => !/[\\/]node_modules[\\/]/.test(caller));
   const places = [...new Set([own[0], user])].filter((place) => place !== undefined);
+  const { name, isOfKit } = guard.running!;
+  const advice = typeof instead === 'string' ? instead : instead[isOfKit ? 'kit' : 'clustered'];
   const error = new AeronError(
     'NOT_DETERMINISTIC',
-    `${what} in ${guard.running!.name}${places.map((place, i) => `${i === 0 ? ', by' : ', for'} ${place}`).join('')}: ` +
-      `the members of the cluster would diverge. ${instead}`,
+    `${what} in ${name}${places.map((place, i) => `${i === 0 ? ', by' : ', for'} ${place}`).join('')}: ` +
+      `the members of the cluster would diverge. ${advice}`,
   );
   Error.captureStackTrace?.(error, above as () => void);
   return error;

@@ -1,3 +1,6 @@
+/** What to do instead, as a sentence. It may differ for services of aeron-ts/kit, whose handlers have a context. */
+export type Advice = string | { readonly clustered: string; readonly kit: string };
+
 /** A group of calls whose results differ between members, with an alternative for services. */
 export interface RefusedCalls {
   /**
@@ -5,8 +8,7 @@ export interface RefusedCalls {
    * 'node:crypto.random*' for those with this prefix.
    */
   readonly calls: string;
-  /** The alternative, as a sentence. */
-  readonly instead: string;
+  readonly instead: Advice;
   /** Whether the result depends on the arguments alone. */
   readonly isAllowed?: (given: readonly unknown[], isConstruction: boolean) => boolean;
   /**
@@ -16,26 +18,43 @@ export interface RefusedCalls {
   readonly isRefusedToNode?: boolean;
 }
 
-const COUNT_OR_ASK = 'Let the client send it, count in the state, or use `ctx.random()` in a service of aeron-ts/kit.';
-const ASK_OUTSIDE =
-  'Let a client of the cluster access external systems, and send the result to the service as a message.';
+const COUNT_OR_ASK: Advice = {
+  clustered: 'Let the client send it, or count in the state.',
+  kit: 'Use `ctx.random()` in a handler, count in the state, or let the client send it.',
+};
+const ASK_OUTSIDE: Advice = {
+  clustered: 'Let a client of the cluster access external systems, and send the result to the service as a message.',
+  kit: 'Let a client access external systems, and pass the result to a command. `ctx.publish` can tell it when.',
+};
 const NAME_THE_LOCALE = 'Name the locale, since the default is that of the machine.';
 
-export const PROMISE_INSTEAD =
-  'Do all the work before the callback returns: nothing waits for a promise, and what follows an `await` happens at ' +
-  'another position of the log on each member.';
+export const PROMISE_INSTEAD: Advice = {
+  clustered:
+    'Do all the work before the callback returns: nothing waits for a promise, and what follows an `await` happens at ' +
+    'another position of the log on each member.',
+  kit: 'Do all the work before the handler returns, or continue in a timer, with `ctx.after`.',
+};
 
-export const ENVIRONMENT_INSTEAD =
-  'Read it when the module of the service is loaded, and give all members the same value, or send it as a message.';
+export const ENVIRONMENT_INSTEAD: Advice = {
+  clustered:
+    'Read it when the module of the service is loaded, and give all members the same value, or send it as a message.',
+  kit: 'Read it when the module of the service is loaded, and give all members the same value, or pass it to a command.',
+};
 
 export const REFUSED_CALLS: readonly RefusedCalls[] = [
   {
     calls: 'Date.now performance.now process.hrtime.bigint process.hrtime process.uptime Temporal.Now.*',
-    instead: 'Use the `timestamp` of the callback, `cluster.time`, or `ctx.now` in a service of aeron-ts/kit.',
+    instead: {
+      clustered: 'Use the `timestamp` of the callback, or `cluster.time`.',
+      kit: 'Use `ctx.now` in a handler.',
+    },
   },
   {
     calls: 'Date Date.prototype.constructor',
-    instead: 'Use `new Date(Number(timestamp))`, and `Date.UTC` to make a date of its parts.',
+    instead: {
+      clustered: 'Use `new Date(Number(timestamp))`, and `Date.UTC` to make a date of its parts.',
+      kit: 'Use `new Date(ctx.now)` in a handler, and `Date.UTC` to make a date of its parts.',
+    },
     isAllowed: (given, isConstruction) => isConstruction && given.length === 1,
   },
   {
@@ -52,7 +71,10 @@ export const REFUSED_CALLS: readonly RefusedCalls[] = [
     calls:
       'setTimeout setInterval setImmediate queueMicrotask process.nextTick AbortSignal.timeout node:timers.set* ' +
       'node:timers/promises.*',
-    instead: 'Use `cluster.scheduleTimer`, or `ctx.after` in a service of aeron-ts/kit.',
+    instead: {
+      clustered: 'Use `cluster.scheduleTimer`.',
+      kit: 'Use `ctx.after` or `ctx.every` in a handler, with a timer of the definition.',
+    },
   },
   {
     calls:

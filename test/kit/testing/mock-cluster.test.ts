@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { defineService } from '../../../src/kit/mod.ts';
 import { mockCluster } from '../../../src/kit/testing/mod.ts';
@@ -64,6 +65,24 @@ describe('mockCluster()', () => {
       [Date, setTimeout, process.env].map((each, i) => each === originals[i]),
       [true, true, true],
     );
+  });
+
+  it('says what a service of the kit can use instead', () => {
+    for (const [refused, advice] of [
+      [() => new Date(), 'Use `new Date(ctx.now)`'],
+      [() => Date.now(), 'Use `ctx.now`'],
+      [() => Math.random(), 'Use `ctx.random()`'],
+      [() => setTimeout(() => {}), 'Use `ctx.after`'],
+      [() => void Promise.resolve(), 'with `ctx.after`'],
+      [() => readFileSync(''), 'pass the result to a command'],
+      [() => process.env.TZ, 'pass it to a command'],
+    ] as const) {
+      const isAdvised = ({ message }: Error) =>
+        message.includes(advice) && !/timestamp|cluster\.\w/.test(message.split('diverge')[1]!);
+      const service = defineService({ name: 'wrong', state: () => ({}), commands: { run: () => void refused() } });
+      assert.throws(() => mockCluster(service).run(), isAdvised);
+      assert.throws(() => mockCluster({ ...service, state: () => ({ first: refused() }) }), isAdvised);
+    }
   });
 
   it('refuses values that would make members differ, names the handler, and changes nothing', () => {
