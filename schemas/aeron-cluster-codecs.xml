@@ -81,6 +81,17 @@
     </enum>
     <enum name="AdminRequestType" encodingType="int32" description="Type of an administrative request">
       <validValue name="SNAPSHOT" description="A snapshot">0</validValue>
+      <validValue name="TRANSFER_LEADERSHIP"
+                  description="Another member is to lead; the payload is its id as an int32, or -1 for any. An extension of this project">30000</validValue>
+    </enum>
+    <enum name="ChangeKind" encodingType="int32" description="What an operator wants to change">
+      <validValue name="HAND_OVER" description="Another member is to lead">0</validValue>
+    </enum>
+    <enum name="ChangeStatus" encodingType="int32" description="How far a change has got">
+      <validValue name="DONE" description="The change is complete">0</validValue>
+      <validValue name="UNDER_WAY" description="The change continues as long as it is requested again">1</validValue>
+      <validValue name="REFUSED" description="The change was refused, or has failed">2</validValue>
+      <validValue name="NOT_LEADER" description="Another member has to be asked">3</validValue>
     </enum>
     <enum name="AdminResponseCode" encodingType="int32" description="Result of an administrative request">
       <validValue name="OK" description="Success, or accepted">0</validValue>
@@ -622,5 +633,35 @@
     <field name="logStartPosition" id="3" type="logPosition_t" description="Start of the log of the leader"/>
     <field name="followerLogPosition" id="4" type="logPosition_t" description="End of the log that the receiver has reported"/>
     <field name="leaderMemberId" id="5" type="int32"/>
+  </sbe:message>
+
+  <sbe:message name="TakeOver" id="30003" description="The leader steps down at the end of its log, and names its successor">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
+    <field name="logPosition" id="2" type="logPosition_t" description="End of the log of the leader, which is committed"/>
+    <field name="leaderMemberId" id="3" type="int32"/>
+    <field name="successorMemberId" id="4" type="int32" description="-1 when the others choose"/>
+  </sbe:message>
+
+  <sbe:message name="PauseIngress" id="30004" description="Asks a client to send nothing until another member leads">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
+    <field name="clusterSessionId" id="2" type="clusterSessionId_t"/>
+    <field name="durationMs" id="3" type="int32" description="Longest time of the pause; 0 ends it"/>
+  </sbe:message>
+
+  <sbe:message name="IngressPaused" id="30005" description="Follows the last message that a client sends before a pause">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
+    <field name="clusterSessionId" id="2" type="clusterSessionId_t"/>
+  </sbe:message>
+
+  <sbe:message name="ChangeRequest" id="30006" description="Asks a leader for a change; repeated until that has ended">
+    <field name="correlationId" id="1" type="correlationId_t" description="The same in all repetitions"/>
+    <field name="kind" id="2" type="ChangeKind"/>
+    <field name="memberId" id="3" type="int32" description="The member that it concerns; -1 for any"/>
+  </sbe:message>
+
+  <sbe:message name="ChangeResponse" id="30007" description="Answers each ChangeRequest">
+    <field name="correlationId" id="1" type="correlationId_t"/>
+    <field name="status" id="2" type="ChangeStatus"/>
+    <data name="text" id="3" type="varAsciiEncoding" description="The result, the reason, or what the change waits for"/>
   </sbe:message>
 </sbe:messageSchema>

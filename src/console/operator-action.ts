@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 
 /** The actions that an operator can trigger: commands of `aeron cluster-tool`. */
-export const ACTIONS = ['snapshot', 'suspend', 'resume', 'shutdown', 'abort'] as const;
+export const ACTIONS = ['snapshot', 'transfer-leadership', 'suspend', 'resume', 'shutdown', 'abort'] as const;
 export type Action = (typeof ACTIONS)[number];
 
 /** The timeout for an action. The tool itself waits up to 30 s for a snapshot. */

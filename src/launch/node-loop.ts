@@ -36,6 +36,8 @@ export interface RunningNode {
   readonly ended: Promise<void>;
   /** The loop that the caller has to run; undefined when a thread or the event loop runs it. */
   readonly invoked?: NodeLoop | undefined;
+  /** Lets a leader hand over. `close` does so as well, but too late for a leader whose services have other threads. */
+  prepareToClose?(): Promise<void>;
   /** Ends the node. Resolves when it has ended, even if `ended` rejects. */
   close(): Promise<void>;
 }
@@ -95,7 +97,7 @@ export class NodeLoop {
     // Checked here because it also rejects unknown idle strategies, while there is nothing to close yet.
     warnOfIdleStrategies(driver === undefined ? clients.slice(1) : clients, platform);
     this.#platform = driver !== undefined && clients.length > 0 ? livedTime(platform) : platform;
-    this.#isToldToEnd = isToldToEnd;
+    this.#isToldToEnd = () => isToldToEnd() && this.prepareToClose();
     const worldOf = (name: string, { logger, errorHandler }: Partial<ComponentWorld>): ComponentWorld => ({
       platform: this.#platform,
       logger: logger ?? reports.logger,
@@ -180,6 +182,15 @@ export class NodeLoop {
 
   invokerOf(component: string): AgentInvoker | undefined {
     return this.#members.find(({ name }) => name === component)?.invoker;
+  }
+
+  /** Lets a leader hand over while the duty cycles continue. Returns whether the node can be closed now. */
+  prepareToClose(): boolean {
+    return (
+      this.#isClosing ||
+      this.#members.some(({ invoker }) => !invoker.isRunning) ||
+      this.#members.every(({ invoker }) => invoker.agent.prepareToClose?.() ?? true)
+    );
   }
 
   /** Runs one duty cycle of all components. Returns the amount of work done. */

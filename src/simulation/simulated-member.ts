@@ -1,4 +1,5 @@
 import { AeronError, type AgentInvoker, AgentLoop, livedTime } from '../agrona/internal.ts';
+import { type Change, type ChangeAnswer, ConsensusModuleAgent } from '../cluster/consensus/mod.ts';
 import { ClusterControlToggle, type ClusteredService, ConsensusModuleState } from '../cluster/mod.ts';
 import { derivedPlatform, type Platform, StandInNotes } from '../platform/mod.ts';
 import type { SimulatedDisk, SimulatedHost, SimulatedProcess } from '../platform/simulated/mod.ts';
@@ -294,6 +295,15 @@ export class SimulatedMember {
     }
     toggle?.compareAndSet(toggle.get() === SUSPEND ? SUSPEND : NEUTRAL, RESUME);
     return false;
+  }
+
+  /**
+   * @internal Asks the member for a change, as a tool does. Repeat that with the same id while it is under way. Returns
+   * undefined when the member does not run.
+   */
+  askForChange(id: bigint, change: Change): ChangeAnswer | undefined {
+    const agent = this.#invokers.map((invoker) => invoker.agent).find((each) => each instanceof ConsensusModuleAgent);
+    return this.isRunning ? agent?.askForChange(id, change) : undefined;
   }
 
   /** Describes the state of its consensus module. */

@@ -32,7 +32,7 @@ class Tools {
     const definitions = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
     const { exitCode, output } = await resultOf(this.#stage.aeron(['cluster-tool', ...definitions, ...words]));
     // The usage ends with the commands that upstream does not have.
-    return { exitCode, output: output.replace(/ +standby-snapshot: .*\n +purge: .*\n/, '') };
+    return { exitCode, output: output.replace(/ +standby-snapshot: .*\n +purge: .*\n +transfer-leadership: .*\n/, '') };
   }
 
   async theirs(words: readonly string[], properties: Options = {}): Promise<Result> {

@@ -192,8 +192,8 @@ export class JavaMember {
   }
 
   /** Runs our cluster tool on the directory of this member. @throws Error when it fails */
-  async ourTool(command: string): Promise<string> {
-    const tool = this.#stage.aeron(['cluster-tool', this.clusterDirectory, command]);
+  async ourTool(command: string, ...words: string[]): Promise<string> {
+    const tool = this.#stage.aeron(['cluster-tool', this.clusterDirectory, command, ...words]);
     const exitCode = await tool.exit();
     if (exitCode !== 0) {
       throw new Error(`cluster-tool ${command} ended with ${exitCode}; it printed:\n${tool.output}`);

@@ -16,6 +16,11 @@ export interface Agent {
    * the thread sleeps. Without this method, the agent may be invoked some 10 ms late.
    */
   nextDeadlineNs?(): number;
+  /**
+   * Called again and again when a node is told to end, which continues its duty cycles until this returns true. It has to
+   * return true within a second or so, also when `doWork` is not called meanwhile.
+   */
+  prepareToClose?(): boolean;
   onClose?(): void;
 }
 

@@ -1,4 +1,5 @@
 import type { AtomicBuffer } from '../../agrona/internal.ts';
+import { MILLISECOND_NS, NULL_VALUE } from '../../agrona/internal.ts';
 import {
   Aeron,
   BufferClaim,
@@ -16,6 +17,7 @@ import {
   AdminRequestEncoder,
   AdminRequestType,
   EventCode,
+  IngressPausedEncoder,
   MessageHeaderEncoder,
   SessionCloseRequestEncoder,
   SessionKeepAliveEncoder,
@@ -31,12 +33,13 @@ import { IngressPublication } from './ingress-publication.ts';
 const FRAGMENT_LIMIT = 10;
 const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
 const KEEP_ALIVE_LENGTH = HEADER_LENGTH + SessionKeepAliveEncoder.BLOCK_LENGTH;
+const PAUSED_LENGTH = HEADER_LENGTH + IngressPausedEncoder.BLOCK_LENGTH;
 const CLOSE_REQUEST_LENGTH = HEADER_LENGTH + SessionCloseRequestEncoder.BLOCK_LENGTH;
 /** The length of a request includes the length field of its empty payload. */
 const ADMIN_REQUEST_LENGTH = HEADER_LENGTH + AdminRequestEncoder.BLOCK_LENGTH + 4;
 /** The timestamp of a client's message, which the cluster replaces. */
 const NO_TIMESTAMP = -1n;
-const { CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } = Publication;
+const { BACK_PRESSURED, CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } = Publication;
 
 /**
  * The state of a session. Upstream: `AeronCluster.State`.
@@ -119,6 +122,9 @@ export class AeronCluster {
   #ingressEndpoints: string | undefined;
   #ingress: IngressPublication;
   #egressImage: Image;
+  /** The time until which nothing is sent, because the leader hands over; undefined without such a pause. */
+  #pauseEndNs: number | undefined;
+  #isPauseConfirmed = false;
   readonly #ownsAeron: boolean;
   readonly #header = new SessionHeader();
   readonly #bufferClaim = new BufferClaim();
@@ -153,6 +159,10 @@ export class AeronCluster {
         if (code === EventCode.CLOSED) {
           this.#state = S.PENDING_CLOSE;
         }
+      },
+      onPause: (durationMs) => {
+        this.#pauseEndNs = this.#nowNs + Math.min(durationMs * MILLISECOND_NS, this.newLeaderTimeoutNs);
+        this.#isPauseConfirmed = false;
       },
       onNewLeader: (leadershipTermId, leaderMemberId, ingressEndpoints, header) =>
         this.onNewLeader(leadershipTermId, leaderMemberId, ingressEndpoints, header),
@@ -234,6 +244,14 @@ export class AeronCluster {
     return this.#state === S.CLOSED;
   }
 
+  /** Whether offers are back-pressured, because the leader is handing the leadership to another member. */
+  get isPaused(): boolean {
+    if (this.#pauseEndNs !== undefined && this.#nowNs >= this.#pauseEndNs) {
+      this.#pauseEndNs = undefined;
+    }
+    return this.#pauseEndNs !== undefined;
+  }
+
   /** The leadership term of the current leader. */
   get leadershipTermId(): number {
     return this.#leadershipTermId;
@@ -281,7 +299,7 @@ export class AeronCluster {
    */
   offer(buffer: AtomicBuffer, offset = 0, length = buffer.capacity - offset): number {
     const publication = this.#ingress.publication;
-    return publication === undefined
+    return publication === undefined || this.isPaused
       ? this.#withoutIngress()
       : this.#tracked(publication.offerTwo(this.#header.buffer, 0, SESSION_HEADER_LENGTH, buffer, offset, length));
   }
@@ -289,7 +307,7 @@ export class AeronCluster {
   /** Sends a message that consists of several parts. Returns and throws the same as `offer`. */
   offerVector(vectors: readonly DirectBufferVector[]): number {
     const publication = this.#ingress.publication;
-    if (publication === undefined) {
+    if (publication === undefined || this.isPaused) {
       return this.#withoutIngress();
     }
     return this.#tracked(publication.offerVector(this.#header.before(vectors)));
@@ -306,7 +324,7 @@ export class AeronCluster {
    */
   tryClaim(length: number, bufferClaim: BufferClaim): number {
     const publication = this.#ingress.publication;
-    if (publication === undefined) {
+    if (publication === undefined || this.isPaused) {
       return this.#withoutIngress();
     }
     const position = this.#tracked(publication.tryClaim(claimLengthOf(length), bufferClaim));
@@ -339,15 +357,36 @@ export class AeronCluster {
    * @throws ClusterError MAX_POSITION_EXCEEDED
    */
   sendAdminRequestToTakeASnapshot(correlationId: bigint | number): boolean {
-    return this.#send(ADMIN_REQUEST_LENGTH, (buffer, offset) => {
-      new AdminRequestEncoder()
-        .wrapAndApplyHeader(buffer, offset, this.#messageHeader)
-        .leadershipTermId(this.#leadershipTermId)
-        .clusterSessionId(this.clusterSessionId)
-        .correlationId(BigInt(correlationId))
-        .requestType(AdminRequestType.SNAPSHOT)
-        .putPayload(NOTHING);
-    });
+    return this.#sendAdminRequest(correlationId, AdminRequestType.SNAPSHOT, NOTHING);
+  }
+
+  /**
+   * Asks the leader to hand the leadership over. The client needs the authorisation of the cluster for this. A refusal goes
+   * to `onAdminResponse` of the listener, with this `correlationId`, and the successor to `onNewLeader`.
+   *
+   * @param memberId the member that is to lead; by default any other one
+   * @returns false when the request could not be sent; try again soon
+   * @throws ClusterError MAX_POSITION_EXCEEDED
+   */
+  sendAdminRequestToTransferLeadership(correlationId: bigint | number, memberId: number = NULL_VALUE): boolean {
+    const payload = new Uint8Array(4);
+    new DataView(payload.buffer).setInt32(0, memberId, true);
+    return this.#sendAdminRequest(correlationId, AdminRequestType.TRANSFER_LEADERSHIP, payload);
+  }
+
+  #sendAdminRequest(correlationId: bigint | number, type: AdminRequestType, payload: Uint8Array): boolean {
+    return (
+      !this.isPaused &&
+      this.#send(ADMIN_REQUEST_LENGTH + payload.length, (buffer, offset) => {
+        new AdminRequestEncoder()
+          .wrapAndApplyHeader(buffer, offset, this.#messageHeader)
+          .leadershipTermId(this.#leadershipTermId)
+          .clusterSessionId(this.clusterSessionId)
+          .correlationId(BigInt(correlationId))
+          .requestType(type)
+          .putPayload(payload);
+      })
+    );
   }
 
   /**
@@ -385,7 +424,7 @@ export class AeronCluster {
    */
   trackIngressPublicationResult(result: number): void {
     if (this.#state === S.CONNECTED) {
-      if (result === NOT_CONNECTED || result === CLOSED) {
+      if ((result === NOT_CONNECTED || result === CLOSED) && !this.isPaused) {
         this.#onDisconnected();
       } else if (result === MAX_POSITION_EXCEEDED) {
         this.#ingress.close();
@@ -411,6 +450,7 @@ export class AeronCluster {
     const channel =
       this.#ingressEndpoints === undefined ? ingressChannel : this.#leaderChannel(leaderMemberId, ingressEndpoints);
     this.#egressImage = header.image ?? this.#egressImage;
+    this.#pauseEndNs = undefined;
     this.#state = S.AWAIT_NEW_LEADER_CONNECTION;
     this.#deadlineNs = this.#nowNs + messageTimeoutNs;
     this.#leadershipTermId = leadershipTermId;
@@ -459,7 +499,10 @@ export class AeronCluster {
   }
 
   #withoutIngress(): number {
-    return this.#state === S.CLOSED ? CLOSED : NOT_CONNECTED;
+    if (this.#state === S.CLOSED) {
+      return CLOSED;
+    }
+    return this.isPaused ? BACK_PRESSURED : NOT_CONNECTED;
   }
 
   #tracked(result: number): number {
@@ -470,7 +513,8 @@ export class AeronCluster {
   #afterPoll(fragments: number): number {
     const { CONNECTED, AWAIT_NEW_LEADER_CONNECTION } = S;
     let workCount = fragments;
-    if (this.#egressImage.isClosed && (this.#state === CONNECTED || this.#state === AWAIT_NEW_LEADER_CONNECTION)) {
+    const isLost = this.#egressImage.isClosed && !this.isPaused;
+    if (isLost && (this.#state === CONNECTED || this.#state === AWAIT_NEW_LEADER_CONNECTION)) {
       this.#onDisconnected();
       workCount++;
     }
@@ -480,6 +524,10 @@ export class AeronCluster {
   #pollStateChanges(): number {
     switch (this.#state) {
       case S.CONNECTED:
+        if (this.isPaused) {
+          // The leader closes its streams, and its successor announces itself.
+          return this.#confirmPause();
+        }
         // Upstream's client notices this at its next offer.
         if (this.#ingress.publication?.isConnected === false) {
           this.#onDisconnected();
@@ -516,6 +564,20 @@ export class AeronCluster {
       throw ingress.error;
     }
     return ingress.publication === undefined ? 0 : 1;
+  }
+
+  /** Tells the leader that it has all messages of this session. Returns the amount of work done. */
+  #confirmPause(): number {
+    if (this.#isPauseConfirmed || this.#ingress.publication?.isConnected !== true) {
+      return 0;
+    }
+    this.#isPauseConfirmed = this.#send(PAUSED_LENGTH, (buffer, offset) => {
+      new IngressPausedEncoder()
+        .wrapAndApplyHeader(buffer, offset, this.#messageHeader)
+        .leadershipTermId(this.#leadershipTermId)
+        .clusterSessionId(this.clusterSessionId);
+    });
+    return this.#isPauseConfirmed ? 1 : 0;
   }
 
   #onDisconnected(): void {

@@ -1,4 +1,4 @@
-import { AeronError, AtomicBuffer, SECOND_NS } from '../../agrona/internal.ts';
+import { AeronError, AtomicBuffer, formatDuration, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import {
   BufferClaim,
   ControlledFragmentAction,
@@ -236,11 +236,45 @@ export class ClusterClient {
    *   was elected before there was an answer; the reason of the signal
    */
   async takeSnapshot({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    await this.#request((correlationId) => this.session.sendAdminRequestToTakeASnapshot(correlationId), signal);
+  }
+
+  /**
+   * Asks the leader to hand the leadership over, and resolves when the successor leads. The client needs the authorisation
+   * of the cluster.
+   *
+   * @param memberId the member that is to lead; by default any other one
+   * @returns the id of the new leader
+   * @throws ClusterError ADMIN_REQUEST_FAILED with the reason given by the cluster, or when the leader does not answer;
+   *   LEADER_CHANGED when another member was elected; the reason of the signal
+   */
+  async transferLeadership(memberId?: number, { signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
+    if (memberId !== undefined && !(memberId >= 0 && memberId === (memberId | 0))) {
+      throw new AeronError('CONFIGURATION', `memberId = ${memberId} must be the id of a member, such as 1`);
+    }
+    const before = this.leaderMemberId;
+    const send = (correlationId: bigint) => this.session.sendAdminRequestToTransferLeadership(correlationId, memberId);
+    try {
+      await this.#request(send, signal, this.session.newLeaderTimeoutNs);
+    } catch (error) {
+      const isWanted = memberId === undefined ? this.leaderMemberId !== before : this.leaderMemberId === memberId;
+      if (!isWanted || !AeronError.hasCode(error, 'LEADER_CHANGED')) {
+        throw error;
+      }
+    }
+    return this.leaderMemberId;
+  }
+
+  /**
+   * Sends an admin request, and resolves when the leader has accepted it.
+   * @param timeoutNs for a request that a leader may not know, and then does not answer
+   */
+  async #request(send: (correlationId: bigint) => boolean, signal?: AbortSignal, timeoutNs?: number): Promise<void> {
     signal?.throwIfAborted();
     this.#checkOpen();
     const correlationId = BigInt(this.session.aeron.nextCorrelationId());
     const wait = new Wait(this.#platform, signal);
-    while (!this.session.sendAdminRequestToTakeASnapshot(correlationId)) {
+    while (!send(correlationId)) {
       await wait.next();
       this.#checkOpen();
     }
@@ -248,9 +282,16 @@ export class ClusterClient {
     const answer = new Promise<void>((resolve, reject) => {
       this.#answers.set(correlationId, { resolve, reject });
     });
+    const giveUp = () => {
+      const text = `the leader has not answered within ${formatDuration(timeoutNs!)}: a leader of Java's does not know this request`;
+      this.#answers.get(correlationId)?.reject(new ClusterError('ADMIN_REQUEST_FAILED', text));
+    };
+    const timer =
+      timeoutNs === undefined ? undefined : this.#platform.scheduler.after(timeoutNs / MILLISECOND_NS, giveUp);
     try {
       await wait.until(answer);
     } finally {
+      timer?.cancel();
       this.#answers.delete(correlationId);
     }
   }

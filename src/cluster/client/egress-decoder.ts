@@ -6,6 +6,7 @@ import {
   type EventCode,
   MessageHeaderDecoder,
   NewLeaderEventDecoder,
+  PauseIngressDecoder,
   SessionEventDecoder,
   SessionMessageHeaderDecoder,
 } from '../codecs/mod.ts';
@@ -29,6 +30,8 @@ export interface SessionHooks {
   /** Whether another member has led since this term. The messages of its leader about the session are then ignored. */
   isPast(leadershipTermId: number): boolean;
   onSessionEvent(code: EventCode): void;
+  /** Called when the leader hands over, and with a duration of 0 when it continues after all. */
+  onPause(durationMs: number): void;
   onNewLeader(leadershipTermId: number, leaderMemberId: number, ingressEndpoints: string, header: Header): void;
 }
 
@@ -84,6 +87,8 @@ export class EgressDecoder {
         return this.onSessionEvent(this.sessionEvent.wrap(message, HEADER_LENGTH, blockLength, version));
       case NewLeaderEventDecoder.TEMPLATE_ID:
         return this.onNewLeader(this.newLeaderEvent.wrap(message, HEADER_LENGTH, blockLength, version), header);
+      case PauseIngressDecoder.TEMPLATE_ID:
+        return this.onPause(new PauseIngressDecoder().wrap(message, HEADER_LENGTH, blockLength, version));
       case AdminResponseDecoder.TEMPLATE_ID:
         return this.onAdminResponse(
           this.adminResponse.wrap(message, HEADER_LENGTH, blockLength, version),
@@ -186,6 +191,21 @@ export class EgressDecoder {
       const { leadershipTermId, leaderMemberId, ingressEndpoints } = event;
       this.hooks?.onNewLeader(leadershipTermId, leaderMemberId, ingressEndpoints, header);
       this.listener.onNewLeader?.(this.clusterSessionId, leadershipTermId, leaderMemberId, ingressEndpoints);
+    }
+    return CONTINUE;
+  }
+
+  private onPause(decoder: PauseIngressDecoder): ControlledFragmentAction {
+    const event = whole(decoder, () => ({
+      clusterSessionId: decoder.clusterSessionId(),
+      leadershipTermId: decoder.leadershipTermId(),
+      durationMs: decoder.durationMs(),
+    }));
+    if (event === undefined) {
+      return this.refuse();
+    }
+    if (this.isForSession(event)) {
+      this.hooks?.onPause(event.durationMs);
     }
     return CONTINUE;
   }

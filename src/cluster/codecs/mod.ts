@@ -57,3 +57,8 @@ export * from './pending-message-tracker.ts';
 export * from './snapshot-checksums.ts';
 export * from './member-clock.ts';
 export * from './log-purged.ts';
+export * from './take-over.ts';
+export * from './pause-ingress.ts';
+export * from './ingress-paused.ts';
+export * from './change-request.ts';
+export * from './change-response.ts';

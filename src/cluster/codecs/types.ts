@@ -98,10 +98,36 @@ export type ClusterTimeUnit = (typeof ClusterTimeUnit)[keyof typeof ClusterTimeU
 export const AdminRequestType = {
   /** A snapshot */
   SNAPSHOT: 0,
+  /** Another member is to lead; the payload is its id as an int32, or -1 for any. An extension of this project */
+  TRANSFER_LEADERSHIP: 30000,
   /** The null value. */
   NULL_VAL: -2147483648,
 } as const;
 export type AdminRequestType = (typeof AdminRequestType)[keyof typeof AdminRequestType];
+
+/** What an operator wants to change */
+export const ChangeKind = {
+  /** Another member is to lead */
+  HAND_OVER: 0,
+  /** The null value. */
+  NULL_VAL: -2147483648,
+} as const;
+export type ChangeKind = (typeof ChangeKind)[keyof typeof ChangeKind];
+
+/** How far a change has got */
+export const ChangeStatus = {
+  /** The change is complete */
+  DONE: 0,
+  /** The change continues as long as it is requested again */
+  UNDER_WAY: 1,
+  /** The change was refused, or has failed */
+  REFUSED: 2,
+  /** Another member has to be asked */
+  NOT_LEADER: 3,
+  /** The null value. */
+  NULL_VAL: -2147483648,
+} as const;
+export type ChangeStatus = (typeof ChangeStatus)[keyof typeof ChangeStatus];
 
 /** Result of an administrative request */
 export const AdminResponseCode = {

@@ -9,6 +9,8 @@ import {
 import { ArchiveError, type RecordingSignalEvent } from '../../archive/client/mod.ts';
 import { ClusterError } from '../protocol/mod.ts';
 import type { ConsensusModuleContext } from './context.ts';
+import type { Change } from './core/events.ts';
+import type { ChangeAnswer } from './member/change-requests.ts';
 import { Liveness } from './member/liveness.ts';
 import { Member } from './member.ts';
 import type { Resources } from './resources.ts';
@@ -73,6 +75,16 @@ export class ConsensusModuleAgent implements Agent, ConnectionListener {
 
   nextDeadlineNs(): number {
     return this.#starting === undefined && this.#member !== undefined ? this.#member.rounds.nextDeadlineNs() : 0;
+  }
+
+  /** A leader hands over first. */
+  prepareToClose(): boolean {
+    return this.#member?.farewell.poll() ?? true;
+  }
+
+  /** Asks for a change as `cluster-tool` does; see `ChangeRequests`. Returns undefined while the member starts. */
+  askForChange(id: bigint, change: Change): ChangeAnswer | undefined {
+    return this.#member?.changes.ask(id, change);
   }
 
   onClose(): void {

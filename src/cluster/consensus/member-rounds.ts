@@ -88,7 +88,7 @@ export class MemberRounds {
     try {
       workCount += this.#slowTickWork(nowNs);
       workCount += peers.consensus.poll();
-      workCount += logSide.pollServices();
+      workCount += logSide.pollServices() + this.#p.changes.poll();
       workCount += logSide.work(nowNs);
       if (core.isLeader) {
         workCount += this.#lead();
@@ -112,6 +112,8 @@ export class MemberRounds {
     }
     const isWaiting =
       core.isInElection ||
+      core.isHandingOver ||
+      this.#p.changes.isDue ||
       this.#isEager(nowNs) ||
       !state.is(ConsensusModuleState.ACTIVE) ||
       !procedures.isEmpty ||

@@ -8,8 +8,10 @@ import { ControlToggles } from './handlers/control-toggles.ts';
 import { LogPublisher } from './log/log-publisher.ts';
 import { RecordingCopier } from './log/recording-copier.ts';
 import { validateRecordingLog } from './log/validate-recording-log.ts';
+import { ChangeRequests } from './member/change-requests.ts';
 import { Compatibility } from './member/compatibility.ts';
 import { DiskRoom } from './member/disk-room.ts';
+import { Farewell } from './member/farewell.ts';
 import type { Liveness } from './member/liveness.ts';
 import type { MemberBase } from './member/member-base.ts';
 import { MemberCore } from './member/member-core.ts';
@@ -45,6 +47,8 @@ export class Member {
   readonly starting: Procedure<void>;
   /** The duty cycle of the member after its start. */
   readonly rounds: MemberRounds;
+  readonly changes: ChangeRequests;
+  readonly farewell: Farewell;
 
   constructor(
     context: ConsensusModuleContext,
@@ -62,7 +66,9 @@ export class Member {
     const events = openClusterEventLog(context.platform);
     const state = new ModuleState(context.thisMember.id, counters.state, events);
     const core = new MemberCore(context, state);
-    const base: MemberBase = { context, events, report, state, step: core.step, view: core };
+    const changes = new ChangeRequests(core, core.step);
+    this.changes = changes;
+    const base: MemberBase = { changes, context, events, report, state, step: core.step, view: core };
     const compatibility = new Compatibility(context);
     const publisher = new LogPublisher(context.logChannel);
     const clients = new ClientSide(base, resources, publisher);
@@ -78,6 +84,7 @@ export class Member {
 
     const { failures, log, planner, recording, replicated, services, snapshotRecording, snapshots } = logSide;
     const { catchups, clocks, links } = peers;
+    this.farewell = new Farewell({ ...base, links });
     const copier = new RecordingCopier({
       ...base,
       aeron,
@@ -113,6 +120,7 @@ export class Member {
       clocks,
       catchups,
       log,
+      pause: clients.pause,
       logActions: new LogActions({
         ...base,
         controlToggle,

@@ -63,12 +63,15 @@ export {
 export { ClusterSession } from './clients/cluster-session.ts';
 export type { SessionResponse } from './clients/session-response.ts';
 export { SessionTable } from './clients/session-table.ts';
+export { ConsensusModuleAgent } from './consensus-module-agent.ts';
 export { ConsensusModuleEngine } from './consensus-module-engine.ts';
 export { type ConsensusModuleContext, createContext as createConsensusModuleContext } from './context.ts';
+export type { Change } from './core/events.ts';
 export { ConsensusModule } from './deprecated.ts';
 export { LogAdapter, type LogListener } from './log/log-adapter.ts';
 export { awaitStopPosition, stopLeftRecording, withinMessageTimeout } from './log/log-recording.ts';
 export { LocalReplay } from './log/log-replay.ts';
+export type { ChangeAnswer } from './member/change-requests.ts';
 export type { ClusterClock } from './member/cluster-clock.ts';
 export { ProcedureQueue } from './member/procedure-queue.ts';
 export {

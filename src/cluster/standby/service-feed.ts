@@ -209,6 +209,7 @@ export class ServiceFeed {
           ? this.#later.set(ack.serviceId, ack.relevantId)
           : services.onAck(ack.serviceId, ack),
       onClusterMembersQuery: () => {},
+      onChangeRequest: () => {},
     };
   }
 }

@@ -15,6 +15,7 @@ import {
 } from './recording-log-commands.ts';
 import { applyClusterToggle, validateRecordingLog } from './toggles.ts';
 import { FAILURE, MissingFileError, SUCCESS, type ToolContext } from './tool-context.ts';
+import { transferLeadership } from './transfer-leadership.ts';
 
 interface Command {
   readonly name: string;
@@ -97,6 +98,11 @@ const COMMANDS: readonly Command[] = [
     run: (context) => applyClusterToggle(context, 'STANDBY_SNAPSHOT'),
   },
   { name: 'purge', description: '[--dry-run] deletes what came before the two latest snapshots.', run: purgeCommand },
+  {
+    name: 'transfer-leadership',
+    description: '[member id] makes the leader hand over to that member, or to any other one.',
+    run: transferLeadership,
+  },
 ];
 const COMMAND_NAMES = COMMANDS.map(({ name }) => name);
 const NAME_WIDTH = Math.max(...COMMAND_NAMES.map(({ length }) => length)) + 1;

@@ -3,7 +3,7 @@ import type { ClusterState } from '../view/mod.ts';
 import { storedToken, storeToken } from './token.ts';
 
 interface Action {
-  readonly name: 'snapshot' | 'suspend' | 'resume' | 'shutdown' | 'abort';
+  readonly name: 'snapshot' | 'transfer-leadership' | 'suspend' | 'resume' | 'shutdown' | 'abort';
   readonly button: string;
   /** The consequence of the action, for the confirmation. */
   readonly consequence: string;
@@ -17,6 +17,12 @@ const ACTIONS: readonly Action[] = [
     consequence:
       'All members store the state of their services. The cluster takes no messages until they have done so, which takes ' +
       'as long as your services need to write their state. Members then start from this snapshot.',
+  },
+  {
+    name: 'transfer-leadership',
+    button: 'Hand over',
+    consequence:
+      'Another member becomes the leader, and this one follows it. Clients keep their sessions, and wait for a moment.',
   },
   {
     name: 'suspend',

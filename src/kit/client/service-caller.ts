@@ -52,6 +52,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   #isClosed = false;
   #isPumpDue = false;
   #isSending = false;
+  /** Whether messages wait because the leader hands over. */
+  #isPaused = false;
   /** The correlation id of the last `OpenClient`; `#isOpening` tells whether it has not been answered yet. */
   #correlationId = 0;
   #isOpening = false;
@@ -286,7 +288,9 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     const session = this.#session;
     try {
       while (session !== undefined && session === this.#session && session.state === SessionState.CONNECTED) {
-        const message = this.#nextMessage();
+        // A message that waited in the session would reach the next leader twice: it gets all open calls.
+        this.#isPaused = session.session.isPaused;
+        const message = this.#isPaused ? undefined : this.#nextMessage();
         if (message === undefined) {
           break;
         }
@@ -345,6 +349,9 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#checkedNs = nowNs;
       this.#topics.askQuiet();
       this.#calls.repeatOvertaken();
+      this.#pumpSoon();
+    }
+    if (this.#isPaused) {
       this.#pumpSoon();
     }
     if (nowNs - this.#lastSentNs >= HEARTBEAT_NS) {

@@ -14,6 +14,7 @@ export class NodeInThisThread implements RunningNode {
   readonly #loop: NodeLoop;
   #settle!: (failure: Error | undefined) => void;
   #isClosed = false;
+  #isToldToEnd = false;
   #next: ScheduledCall | undefined;
   #idleTurns = 0;
 
@@ -52,11 +53,18 @@ export class NodeInThisThread implements RunningNode {
   }
 
   async close(): Promise<void> {
-    this.#end(undefined);
+    this.#isToldToEnd = true;
+    if (this.invoked !== undefined || this.#isClosed || this.#loop.prepareToClose()) {
+      this.#end(undefined);
+    }
     await this.ended.catch(() => {});
   }
 
   #afterTurn(workCount: number, turn: () => void, scheduler: Scheduler): void {
+    if (this.#isToldToEnd && this.#loop.prepareToClose()) {
+      this.#end(undefined);
+      return;
+    }
     if (!this.#loop.isRunning) {
       this.#end(this.#loop.failure);
       return;

@@ -31,6 +31,7 @@ export type FromThread =
   | { readonly kind: 'ready'; readonly facts: NodeFacts }
   | { readonly kind: 'failed'; readonly error: CrossingError }
   | { readonly kind: 'ended' }
+  | { readonly kind: 'prepared' }
   | { readonly kind: 'call'; readonly callbackId: number; readonly given: ReadonlyArray<string | CrossingError> };
 
 /**
@@ -38,6 +39,8 @@ export type FromThread =
  * endless loop of a service.
  */
 const END_MS = 20_000;
+/** How long to wait for a thread that prepares for its end, in milliseconds. A leader takes a second at most. */
+const PREPARE_MS = 2000;
 
 export const ControlWord = {
   /** Nonzero when the node has to end. */
@@ -46,6 +49,8 @@ export const ControlWord = {
   PENDING_CALLS: 1,
   /** Nonzero when the code of the components has been loaded. Before that, the thread has nothing to close. */
   HAS_LOADED: 2,
+  /** Nonzero from the request to prepare for the end until the thread has answered 'prepared'. */
+  PREPARE: 3,
 } as const;
 
 /**
@@ -64,7 +69,7 @@ export async function runInThread(
   signal: AbortSignal | undefined,
 ): Promise<RunningNode> {
   const callbacks: Callback[] = [];
-  const control = new Int32Array(new SharedArrayBuffer(12));
+  const control = new Int32Array(new SharedArrayBuffer(16));
   const { parts, ...functions } = node;
   const sent = { parts: sendable(parts, callbacks), ...sendable(functions, callbacks) };
   const workerData: ToThread = { node: sent, properties, control, standIn: standIn?.shared };
@@ -83,6 +88,7 @@ export async function runInThread(
   });
   let tellReady!: (facts: NodeFacts) => void;
   let hasEnded = false;
+  let tellPrepared = () => {};
   let exited = `the thread of ${name} has exited; check whether a service calls process.exit()`;
   const ended = new Promise<void>((resolve, reject) => {
     worker.on('message', (message: FromThread) => {
@@ -95,6 +101,9 @@ export async function runInThread(
           break;
         case 'ended':
           hasEnded = true;
+          break;
+        case 'prepared':
+          tellPrepared();
           break;
         case 'call':
           Atomics.sub(control, ControlWord.PENDING_CALLS, 1);
@@ -136,7 +145,16 @@ export async function runInThread(
       await endedLater.catch(() => {});
       patience.cancel();
     };
-    return { facts, ended: endedLater, close };
+    const prepareToClose = async () => {
+      const patience = nativePlatform().scheduler.after(PREPARE_MS, () => tellPrepared(), { keepAlive: true });
+      await new Promise<void>((resolve) => {
+        tellPrepared = resolve;
+        ended.then(resolve, () => resolve());
+        Atomics.store(control, ControlWord.PREPARE, 1);
+      });
+      patience.cancel();
+    };
+    return { facts, ended: endedLater, prepareToClose, close };
   } finally {
     signal?.removeEventListener('abort', cancel);
   }

@@ -38,11 +38,18 @@ async function runNode({ node, properties, control, standIn }: ToThread): Promis
   const platform = derivedPlatform(withProperties(nativePlatform(), properties, warn), {
     standIn: standIn && new StandInNotes(standIn),
   });
-  const isToldToEnd = () => Atomics.load(control, ControlWord.END) !== 0;
+  let loop: NodeLoop | undefined;
+  const isToldToEnd = () => {
+    if (control[ControlWord.PREPARE] !== 0 && loop?.prepareToClose() === true) {
+      Atomics.store(control, ControlWord.PREPARE, 0);
+      say({ kind: 'prepared' });
+    }
+    return Atomics.load(control, ControlWord.END) !== 0;
+  };
   try {
     const components = await loadComponents(parts, platform);
     Atomics.store(control, ControlWord.HAS_LOADED, 1);
-    const loop = new NodeLoop(
+    loop = new NodeLoop(
       components,
       platform,
       { errorHandler: newErrorPrinter(platform.clock), ...reports },

@@ -38,6 +38,7 @@ export async function launchTogether(
   }
   const ended = endOf(groups, nodes).finally(closeAll);
   const close = async () => {
+    await nodes[groups.findIndex(({ consensusModule }) => consensusModule !== undefined)]?.prepareToClose?.();
     await closeAll();
     await ended.catch(() => {});
   };

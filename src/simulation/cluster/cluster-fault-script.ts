@@ -19,6 +19,7 @@ export class ClusterFaultScript {
   /** Faults that are due, but wait for a particular event. */
   #waiting: ClusterFault[] = [];
   #underWay = 0;
+  #changeId = 0n;
 
   constructor(stage: ClusterStage, members: readonly OperatedMember[], clients: readonly ClusterClientProgram[]) {
     this.#stage = stage;
@@ -139,6 +140,9 @@ export class ClusterFaultScript {
         break;
       case 'shut-down':
         this.#leader?.request(fault.hasSnapshot ? 'SHUTDOWN' : 'ABORT');
+        break;
+      case 'hand-over':
+        this.#leader?.askForChange(++this.#changeId, { type: 'handOver', memberId: fault.successor });
         break;
       case 'suspend':
         if (this.#leader?.request('SUSPEND') === true) {

@@ -62,6 +62,8 @@ export function describeClusterFault(fault: ClusterFault): string {
       return `${whom(fault.member)} is told to end, back after ${time(fault.restartAfterNs)}`;
     case 'shut-down':
       return `the cluster is shut down ${fault.hasSnapshot ? 'with a snapshot' : 'without a snapshot'}`;
+    case 'hand-over':
+      return `the leader is asked to hand over to ${fault.successor < 0 ? 'any member' : whom(fault.successor)}`;
     case 'suspend':
       return `the cluster is suspended for ${time(fault.forNs)}`;
     case 'disk':

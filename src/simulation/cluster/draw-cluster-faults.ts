@@ -114,6 +114,19 @@ export function drawBusyServices(draw: Draw, range: FaultRange): ClusterFault[] 
   }));
 }
 
+/** Draws changes that an operator asks for. Half of them come just before one of the faults. */
+export function drawChanges(draw: Draw, range: FaultRange, faults: readonly ClusterFault[]): ClusterFault[] {
+  const at = () =>
+    draw.chance(0.5)
+      ? draw.pick(faults).atNs - draw.magnitude(MILLISECOND_NS, 200 * MILLISECOND_NS)
+      : draw.between(2 * SECOND_NS, range.faultsNs);
+  return Array.from({ length: draw.chance(0.5) ? draw.between(1, 8) : 0 }, () => ({
+    kind: 'hand-over',
+    atNs: at(),
+    successor: draw.between(-1, range.memberCount - 1),
+  }));
+}
+
 /** Draws disks that fill, and members that are restored. */
 export function drawDiskTrouble(draw: Draw, range: FaultRange): ClusterFault[] {
   const at = () => draw.between(2 * SECOND_NS, range.faultsNs);

@@ -2,6 +2,7 @@ import { KIB, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import { Draw } from '../draw.ts';
 import {
   drawBusyServices,
+  drawChanges,
   drawClusterFaults,
   drawDiskTrouble,
   drawLastWork,
@@ -49,6 +50,7 @@ export function drawClusterScenario(seed: number): ClusterScenario {
           ...faults,
           ...drawBusyServices(draw.fork('busy'), range),
           ...drawDiskTrouble(draw.fork('disk trouble'), range),
+          ...drawChanges(draw.fork('changes'), range, faults),
         ],
     leftOut: isWiped ? undefined : drawLeftOut(draw.fork('left out'), memberCount),
     timeouts,

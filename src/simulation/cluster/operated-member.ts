@@ -1,4 +1,5 @@
 import { AeronError, formatError, SECOND_NS } from '../../agrona/internal.ts';
+import type { Change, ChangeAnswer } from '../../cluster/consensus/mod.ts';
 import type { DiskFaults, SimulatedHost } from '../../platform/simulated/mod.ts';
 import type { ClusterSettings } from '../member-components.ts';
 import { SimulatedMember } from '../simulated-member.ts';
@@ -273,6 +274,10 @@ export class OperatedMember {
   /** Sends an operator request to the member, which must be the leader. Returns whether it accepted the request. */
   request(what: 'SNAPSHOT' | 'SUSPEND' | 'SHUTDOWN' | 'ABORT'): boolean {
     return this.#member.request(what);
+  }
+
+  askForChange(id: bigint, change: Change): ChangeAnswer | undefined {
+    return this.#member.askForChange(id, change);
   }
 
   /** Asks the member, which must be the leader, to resume a suspended cluster. Returns whether the cluster is active. */

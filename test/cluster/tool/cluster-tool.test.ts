@@ -52,7 +52,7 @@ describe('the cluster tool', () => {
     const usage = run();
     assert.equal(usage[0], 255);
     assert.equal(usage[1], 'Usage: <cluster-dir> <command> [options]');
-    assert.equal(usage.length, 22);
+    assert.equal(usage.length, 23);
     assert.deepEqual(run(DIR), usage);
     assert.deepEqual(run(DIR, 'dance'), [255, 'Unknown command: dance', ...usage.slice(1)]);
     assert.deepEqual(run('/nowhere', 'pid'), [255, 'ERR: cluster directory not found: /nowhere', ...usage.slice(1)]);
@@ -72,7 +72,7 @@ describe('the cluster tool', () => {
     const { platform, run, markFile, withLog } = oneMember();
     const before = platform.clock.epochTimeMs();
     const commands = `${run('help').slice(2).join('\n')}`.match(/[a-z-]+(?=: )/g)!;
-    assert.equal(commands.length, 20);
+    assert.equal(commands.length, 21);
     for (const command of commands) {
       const [exitCode, complaint, ...more] = run(DIR, command, '1');
       assert.deepEqual([exitCode, more], [255, []], command);

@@ -1,10 +1,12 @@
 import { AgentTerminationError, type ErrorHandler } from '../../../agrona/internal.ts';
 import { type NodeStateFile, type RecordingLog, writeLagNote } from '../../files/mod.ts';
 import { ClusterEvent, ConsensusModuleState, ElectionState, FALLEN_BEHIND } from '../../protocol/mod.ts';
+import type { ClientPause } from '../clients/client-pause.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionExecutor } from '../core/action-queue.ts';
 import type { ActionOf, ConsensusAction } from '../core/actions.ts';
 import type { MemberLog } from '../log/member-log.ts';
+import type { ChangeRequests } from '../member/change-requests.ts';
 import type { Failures } from '../member/failures.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { ModuleState } from '../member/module-state.ts';
@@ -33,6 +35,8 @@ export interface ActionPerformerParts {
   readonly catchups: CatchupReplays;
   readonly log: MemberLog;
   readonly logActions: LogActions;
+  readonly pause: ClientPause;
+  readonly changes: ChangeRequests;
   /** The procedures that elections have started. */
   readonly procedures: ProcedureQueue;
   /** undefined when actions are not logged. */
@@ -93,6 +97,15 @@ export class ActionPerformer implements ActionExecutor {
       case 'terminate':
         parts.state.set(ConsensusModuleState.CLOSED, 'expected termination');
         throw new AgentTerminationError('the cluster was shut down', { isExpected: true });
+      case 'pauseClients':
+        parts.pause.begin();
+        return true;
+      case 'resumeClients':
+        parts.pause.end();
+        return true;
+      case 'changeEnded':
+        parts.changes.onEnded(action);
+        return true;
       case 'restartFromSnapshot':
         return this.#restartFromSnapshot(action);
       case 'electionStarted':
@@ -127,7 +140,7 @@ export class ActionPerformer implements ActionExecutor {
       // The last heartbeats of this member as a leader or a follower must no longer be repeated.
       context.platform.standIn?.hush();
       counters.electionCount.incrementRelease();
-      if (!action.isNodeStartup) {
+      if (!action.isNodeStartup && action.isPlanned !== true) {
         report(new ClusterEvent(action.reason));
       }
       return;

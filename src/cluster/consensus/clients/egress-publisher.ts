@@ -1,4 +1,4 @@
-import { AtomicBuffer } from '../../../agrona/internal.ts';
+import { AtomicBuffer, MILLISECOND_NS } from '../../../agrona/internal.ts';
 import { SendAttempts } from '../../../client/internal.ts';
 import {
   AdminRequestType,
@@ -8,6 +8,7 @@ import {
   EventCode,
   MessageHeaderEncoder,
   NewLeaderEventEncoder,
+  PauseIngressEncoder,
   SessionEventEncoder,
 } from '../../codecs/mod.ts';
 import { PROTOCOL_SEMANTIC_VERSION } from '../../protocol/mod.ts';
@@ -69,6 +70,16 @@ export class EgressPublisher {
       .clusterSessionId(session.id)
       .leaderMemberId(leaderMemberId)
       .ingressEndpoints(ingressEndpoints);
+    return this.#offered(session, encoder.encodedLength());
+  }
+
+  /** Asks a client to send nothing for a time, or until another member leads. A duration of 0 ends the pause. */
+  pause(session: ClusterSession, leadershipTermId: number, durationNs: number): boolean {
+    const encoder = new PauseIngressEncoder()
+      .wrapAndApplyHeader(this.#buffer, 0, this.#header)
+      .leadershipTermId(leadershipTermId)
+      .clusterSessionId(session.id)
+      .durationMs(Math.ceil(durationNs / MILLISECOND_NS));
     return this.#offered(session, encoder.encodedLength());
   }
 

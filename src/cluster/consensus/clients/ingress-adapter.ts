@@ -8,8 +8,9 @@ import {
 import { type SbeBuffer, sbeBuffer } from '../../../sbe/mod.ts';
 import {
   AdminRequestDecoder,
-  type AdminRequestType,
+  AdminRequestType,
   ChallengeResponseDecoder,
+  IngressPausedDecoder,
   MessageHeaderDecoder,
   SessionCloseRequestDecoder,
   SessionConnectRequestDecoder,
@@ -20,6 +21,7 @@ import { SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
 import { readBytes, readLooseInteger } from '../member/wire.ts';
 
 const { CONTINUE } = ControlledFragmentAction;
+const NO_PAYLOAD = new Uint8Array(0);
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 const SCHEMA_ID = SessionMessageHeaderDecoder.SCHEMA_ID;
 
@@ -47,6 +49,7 @@ export interface IngressListener {
   ): ControlledFragmentAction;
   onSessionClose(leadershipTermId: number, clusterSessionId: number, header: Header): void;
   onSessionKeepAlive(leadershipTermId: number, clusterSessionId: number, header: Header): void;
+  onIngressPaused(leadershipTermId: number, clusterSessionId: number, header: Header): void;
   onIngressChallengeResponse(
     correlationId: bigint,
     clusterSessionId: number,
@@ -58,6 +61,7 @@ export interface IngressListener {
     readonly clusterSessionId: number;
     readonly correlationId: bigint;
     readonly requestType: AdminRequestType;
+    readonly payload: Uint8Array;
     readonly header: Header;
   }): void;
   /** Called when a message is truncated, or does not belong to this protocol. */
@@ -196,6 +200,11 @@ export class IngressAdapter {
         const clusterSessionId = readLooseInteger(request, HEADER_LENGTH + 8);
         return () => listener.onSessionKeepAlive(leadershipTermId, clusterSessionId, header);
       }
+      case IngressPausedDecoder.TEMPLATE_ID: {
+        const leadershipTermId = readLooseInteger(request, HEADER_LENGTH);
+        const clusterSessionId = readLooseInteger(request, HEADER_LENGTH + 8);
+        return () => listener.onIngressPaused(leadershipTermId, clusterSessionId, header);
+      }
       case ChallengeResponseDecoder.TEMPLATE_ID: {
         const message = this.#challengeResponse.wrap(request, HEADER_LENGTH, blockLength, version);
         const correlationId = message.correlationId();
@@ -212,6 +221,10 @@ export class IngressAdapter {
           clusterSessionId: readLooseInteger(request, HEADER_LENGTH + 8),
           correlationId: message.correlationId(),
           requestType: message.requestType(),
+          payload:
+            message.requestType() === AdminRequestType.TRANSFER_LEADERSHIP
+              ? readBytes(message.payloadLength(), (target) => message.getPayload(target))
+              : NO_PAYLOAD,
           header,
         };
         return () => listener.onAdminRequest(adminRequest);

@@ -39,6 +39,8 @@ interface ElectionStarted {
   readonly reason: string;
   /** Whether this is the first election after the start. The reason of any other election is reported. */
   readonly isNodeStartup: boolean;
+  /** Set when the leadership is handed over. That reason is not reported either. */
+  readonly isPlanned?: boolean;
 }
 
 /** Set the counter of the election state, and log the change. */
@@ -255,8 +257,28 @@ interface RestartFromSnapshot {
   readonly message: LogPurged;
 }
 
+/** Ask the clients to send nothing more to this leader. Answer: `clientsPaused`. */
+interface PauseClients {
+  readonly type: 'pauseClients';
+}
+
+/** Let the clients send again, because this member continues to lead. */
+interface ResumeClients {
+  readonly type: 'resumeClients';
+}
+
+/** Tell the operator how a change has ended. With NOT_LEADER, it has to be requested from another member. */
+export interface ChangeEnded {
+  readonly type: 'changeEnded';
+  readonly status: 'DONE' | 'REFUSED' | 'NOT_LEADER';
+  readonly text: string;
+}
+
 export type ConsensusAction =
   | RestartFromSnapshot
+  | PauseClients
+  | ResumeClients
+  | ChangeEnded
   | Send
   | SetCommitPosition
   | SetLeadershipTermId

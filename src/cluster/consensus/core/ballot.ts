@@ -38,6 +38,8 @@ export class Ballot {
   #votedFor: ClusterMember | undefined;
   /** The time until which this member does not become a candidate, because it has failed to lead. */
   #abstentionDeadlineNs = LONG_AGO_NS;
+  /** The member that the last leader has named as its successor, until that has asked for votes; -1 for none. */
+  #successorId = NULL_VALUE;
 
   constructor(record: ElectionRecord, asLeader: LeaderElection, invariants: Invariants) {
     this.#record = record;
@@ -63,6 +65,21 @@ export class Ballot {
   /** Ends the first canvass. Later ones are not extended. */
   onCanvassEnd(): void {
     this.#isExtendedCanvass = false;
+  }
+
+  /** Called when there is a candidate or a leader. The wish of the last leader no longer counts. */
+  forgetSuccessor(): void {
+    this.#successorId = NULL_VALUE;
+  }
+
+  /** Makes a member the first choice, because the last leader hands the leadership to it. */
+  prefer(successorId: number): void {
+    this.#successorId = successorId;
+    this.#nominationDeadlineNs = this.#record.core.nowNs + this.#nominationDelayNs();
+  }
+
+  get #isSuccessor(): boolean {
+    return this.#successorId === this.#record.core.thisMember.id;
   }
 
   /** Keeps this member from becoming a candidate for a while, if another one can lead. */
@@ -255,6 +272,11 @@ export class Ballot {
   #canvass(): Transition | undefined {
     const { core, gracefulClosedLeaderId, timeOfLastStateChangeNs } = this.#record;
     const { config, nowNs, members, thisMember } = core;
+    if (this.#isSuccessor) {
+      // It has the whole log of the last leader, so there is nothing to compare.
+      this.#nominationDeadlineNs = nowNs;
+      return enter(ElectionState.NOMINATE, 'the leader hands over to this member');
+    }
     this.#canvassOnInterval();
     if (this.#isOtherAppointed) {
       return undefined;
@@ -299,7 +321,10 @@ export class Ballot {
     const { config, members, thisMember } = core;
     const shortestNs = config.electionTimeoutNs / 4;
     const hasJustBegun = this.#isExtendedCanvass || !this.#record.isStateOlderThan(shortestNs);
-    const isFirst = isFirstChoice(members, thisMember, logTermId, appendPosition);
+    const isFirst =
+      this.#successorId === NULL_VALUE
+        ? isFirstChoice(members, thisMember, logTermId, appendPosition)
+        : this.#isSuccessor;
     return hasJustBegun && this.#lostBallots === 0 && isFirst
       ? 0
       : Math.floor(shortestNs * (1 + config.random() * 2 ** Math.min(this.#lostBallots, MOST_DOUBLINGS)));

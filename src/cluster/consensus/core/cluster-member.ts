@@ -42,6 +42,10 @@ export class ClusterMember {
   timeOfLastAppendPositionNs = Number.MIN_SAFE_INTEGER;
   /** Whether the disk of the member has space for more of the log, as far as this member knows. */
   hasRoom = true;
+  /** Whether the member receives the live log of this leader. */
+  isLive = false;
+  /** See `AppendPosition.isStatic`; undefined until the member has followed this one. */
+  isStatic: boolean | undefined = undefined;
   /** Whether the member receives the log from a replay, or has not yet been told that it no longer needs one. */
   isCatchingUp = false;
   /**
@@ -61,6 +65,7 @@ export class ClusterMember {
   reset(): void {
     this.isLeader = false;
     this.hasTerminated = false;
+    this.isLive = false;
     this.isLogReplayed = false;
     this.vote = undefined;
     this.candidateTermId = NULL_VALUE;

@@ -5,10 +5,12 @@ import type { ConsensusAction } from './actions.ts';
 import { type ConsensusConfig, CoreState, type RecoveredState } from './core-state.ts';
 import { Election } from './election.ts';
 import type { ElectionRecord } from './election-record.ts';
-import type { ConsensusEvent, LocalEvent, LogImageClosed, LogRecordingStopped, Tick } from './events.ts';
+import type { Change, ConsensusEvent, LocalEvent, LogImageClosed, LogRecordingStopped, Tick } from './events.ts';
 import { Followership } from './followership.ts';
+import { HandOver } from './hand-over.ts';
 import { Invariants } from './invariants.ts';
 import { Leadership } from './leadership.ts';
+import type { TakeOver } from './messages.ts';
 import {
   type AppendPosition,
   type CanvassPosition,
@@ -77,6 +79,9 @@ export class ConsensusCore {
   readonly #recovered: RecoveredState;
   readonly #termination: Termination;
   readonly #snapshots: SnapshotSchedule;
+  readonly #handOver: HandOver;
+  /** The last message of a leader that steps down, until this follower has applied its log. */
+  #takeOver: TakeOver | undefined = undefined;
   #election: Election | undefined = undefined;
   /** The session id of the log that this member publishes as leader. */
   #logSessionId = 0;
@@ -93,6 +98,7 @@ export class ConsensusCore {
     this.#leadership = new Leadership(this.#state);
     this.#followership = new Followership(this.#state);
     this.#termination = new Termination(this.#state);
+    this.#handOver = new HandOver(this.#state);
     this.#snapshots = new SnapshotSchedule(this.#state, recovered.commitPosition);
   }
 
@@ -140,10 +146,19 @@ export class ConsensusCore {
   }
 
   /**
-   * How a leader treats new work. It takes it; holds it back while only its own disk seems to be full, because another
-   * member may lead soon; or refuses it, because no quorum has space.
+   * How a leader treats new work. It takes it; holds it back because another member may lead soon, while it hands over or
+   * only its own disk seems to be full; or refuses it, because no quorum has space.
    */
   get intake(): Intake {
+    return this.#handOver.isDraining ? 'hold' : this.#intakeByRoom;
+  }
+
+  /** Whether this member is handing the leadership over, or waits for its successor. */
+  get isHandingOver(): boolean {
+    return this.#handOver.isUnderWay;
+  }
+
+  get #intakeByRoom(): Intake {
     const { config, members, nowNs, thisMember } = this.#state;
     if (!hasQuorumRoom(members, nowNs, config.leaderHeartbeatTimeoutNs)) {
       return 'refuse';
@@ -226,6 +241,7 @@ export class ConsensusCore {
       case 'commitPosition':
       case 'catchupPosition':
       case 'stopCatchup':
+      case 'takeOver':
       case 'terminationPosition':
       case 'terminationAck':
         if (this.#isOfPossibleTerm(event)) {
@@ -297,6 +313,9 @@ export class ConsensusCore {
         return;
       case 'stopCatchup':
         this.#followership.onStopCatchup(event);
+        return;
+      case 'takeOver':
+        this.#onTakeOver(event);
         return;
       case 'terminationPosition':
         if (this.#termination.onTerminationPosition(event)) {
@@ -382,6 +401,12 @@ export class ConsensusCore {
       case 'snapshotEnded':
         this.#snapshots.onSnapshotEnded(event.logPosition);
         return;
+      case 'handOver':
+        this.#onChange(event);
+        return;
+      case 'clientsPaused':
+        this.#handOver.onClientsPaused();
+        return;
       case 'terminateCluster':
         this.#termination.begin(event.logPosition);
         return;
@@ -394,6 +419,25 @@ export class ConsensusCore {
       default:
         this.#election?.onEvent(event);
         return;
+    }
+  }
+
+  #onChange(change: Change): void {
+    const state = this.#state;
+    if (!state.isLeader || this.#election !== undefined) {
+      state.endChange('NOT_LEADER', `member ${state.thisMember.id} does not lead`);
+    } else if (this.#handOver.isUnderWay) {
+      state.endChange('REFUSED', 'another change is under way');
+    } else {
+      this.#handOver.begin(change.memberId);
+    }
+  }
+
+  #onTakeOver(message: TakeOver): void {
+    if (this.#election !== undefined) {
+      this.#election.onTakeOver(message);
+    } else if (message.leadershipTermId === this.#state.appliedTermId && this.#isLeader(message.leaderMemberId)) {
+      this.#takeOver = message;
     }
   }
 
@@ -428,6 +472,9 @@ export class ConsensusCore {
   ): void {
     const state = this.#state;
     const logPosition = state.commitPosition;
+    const takeOver = this.#takeOver;
+    this.#takeOver = undefined;
+    this.#handOver.onElectionStarted();
     state.setRole(ClusterRole.FOLLOWER);
     state.actions.push({
       type: 'electionStarted',
@@ -436,6 +483,7 @@ export class ConsensusCore {
       appendPosition,
       reason,
       isNodeStartup,
+      ...((takeOver !== undefined || this.#handOver.isUnderWay) && { isPlanned: true }),
     });
     this.#election = new Election(
       {
@@ -447,6 +495,9 @@ export class ConsensusCore {
       },
       { isNodeStartup, gracefulClosedLeaderId, leadershipTermId, termBaseLogPosition, logPosition, appendPosition },
     );
+    if (takeOver !== undefined) {
+      this.#election.onTakeOver(takeOver);
+    }
     this.#election.begin();
   }
 
@@ -467,6 +518,7 @@ export class ConsensusCore {
       isStartup: isLeaderStartup,
     });
     this.#election = undefined;
+    this.#handOver.onElectionComplete(leader!);
   }
 
   #onTick(tick: Tick): void {
@@ -490,6 +542,9 @@ export class ConsensusCore {
     }
     if (this.#needsQuorum && !this.#leadership.hasActiveQuorum()) {
       this.#enterElection('inactive follower quorum');
+    } else if (this.#handOver.onTick()) {
+      this.#enterElection('this leader hands over');
+      this.#election?.abstain();
     } else {
       this.#leaveLeadWithoutRoom();
     }
@@ -501,7 +556,7 @@ export class ConsensusCore {
    */
   #leaveLeadWithoutRoom(): void {
     const { config, moduleState, nowNs } = this.#state;
-    if (this.intake !== 'hold') {
+    if (this.#intakeByRoom !== 'hold') {
       this.#heldSinceNs = undefined;
       return;
     }
@@ -540,7 +595,9 @@ export class ConsensusCore {
     if (this.#termination.isRequested && tick.logPosition >= this.#termination.position) {
       return;
     }
-    if (this.#followership.isLeaderSilent()) {
+    if (this.#takeOver !== undefined && tick.logPosition >= this.#takeOver.logPosition) {
+      this.#enterElection('the leader hands over');
+    } else if (this.#followership.isLeaderSilent()) {
       this.#enterElection('leader heartbeat timeout');
     } else if (this.#followership.hasLeaderEnded(tick)) {
       // The process of the leader has ended. Upstream notices that after the heartbeat timeout.

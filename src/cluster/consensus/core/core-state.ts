@@ -1,6 +1,7 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ClusterRole, ConsensusModuleState } from '../../protocol/mod.ts';
 import { ActionQueue } from './action-queue.ts';
+import type { ChangeEnded } from './actions.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { determineMember } from './cluster-members.ts';
 import type { Tick } from './events.ts';
@@ -163,6 +164,10 @@ export class CoreState {
 
   report(reason: string): void {
     this.actions.push({ type: 'report', reason });
+  }
+
+  endChange(status: ChangeEnded['status'], text: string): void {
+    this.actions.push({ type: 'changeEnded', status, text });
   }
 
   setRole(role: ClusterRole): void {

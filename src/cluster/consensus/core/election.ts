@@ -10,7 +10,15 @@ import type { Followership } from './followership.ts';
 import type { Invariants } from './invariants.ts';
 import { LeaderElection } from './leader-election.ts';
 import { type Leadership, OTHER_HISTORY } from './leadership.ts';
-import type { CanvassPosition, CommitPosition, LogPurged, NewLeadershipTerm, RequestVote, Vote } from './messages.ts';
+import type {
+  CanvassPosition,
+  CommitPosition,
+  LogPurged,
+  NewLeadershipTerm,
+  RequestVote,
+  TakeOver,
+  Vote,
+} from './messages.ts';
 
 export interface ElectionParts {
   readonly core: CoreState;
@@ -133,6 +141,15 @@ export class Election {
       this.#waitingRequest = message;
     } else {
       this.#switch(this.#ballot.onRequestVote(message));
+    }
+  }
+
+  /** Called when the last leader has named its successor. That counts only before the first ballot. */
+  onTakeOver({ leadershipTermId, successorMemberId }: TakeOver): void {
+    const { candidateTermId, core, isNodeStartup } = this.#record;
+    const isCurrent = leadershipTermId === candidateTermId && leadershipTermId >= core.candidateTermId;
+    if (isCurrent && !isNodeStartup && this.state <= ElectionState.NOMINATE) {
+      this.#ballot.prefer(successorMemberId);
     }
   }
 
@@ -420,6 +437,9 @@ export class Election {
     this.#p.invariants.onTransition(from, state);
     if (from === ElectionState.CANVASS) {
       this.#ballot.onCanvassEnd();
+    }
+    if (state > ElectionState.NOMINATE) {
+      this.#ballot.forgetSuccessor();
     }
     this.#onEnter(state);
     core.actions.push({

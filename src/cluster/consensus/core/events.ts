@@ -173,6 +173,18 @@ interface ServicesTerminated {
   readonly logPosition: number;
 }
 
+/** A change that an operator asks a leader for. Answer: the action `changeEnded`. */
+export interface Change {
+  readonly type: 'handOver';
+  /** The member that is to lead; -1 for any. */
+  readonly memberId: number;
+}
+
+/** Answers the action `pauseClients`: their last messages are in the log, or they have had time to send them. */
+interface ClientsPaused {
+  readonly type: 'clientsPaused';
+}
+
 export type LocalEvent =
   | Tick
   | Started
@@ -193,6 +205,8 @@ export type LocalEvent =
   | CatchupReplayFailed
   | Failed
   | TerminateCluster
+  | Change
+  | ClientsPaused
   | ServicesTerminating
   | ServicesTerminated;
 

@@ -131,6 +131,7 @@ export class Leadership {
       return;
     }
     follower.updateLogPosition(message.logLeadershipTermId, message.logPosition, state.nowNs);
+    follower.isLive = false;
     this.#stopCatchupReplay(follower);
     follower.isCatchingUp = false;
     follower.isLogReplayed = false;
@@ -238,6 +239,8 @@ export class Leadership {
     const termId = message.isCatchup && follower.isLogReplayed ? newestTermId : message.leadershipTermId;
     follower.updateLogPosition(termId, message.logPosition, this.#state.nowNs);
     follower.hasRoom = message.lacksRoom !== true;
+    follower.isLive = !message.isCatchup && message.leadershipTermId === newestTermId;
+    follower.isStatic = message.isStatic === true;
     if (this.#referred.size > 0 && !message.isCatchup && message.logPosition >= this.#state.commitPosition) {
       this.#referred.delete(follower);
     }

@@ -88,6 +88,8 @@ export interface AppendPosition {
   readonly isCatchup: boolean;
   /** Whether the disk of the follower is almost full. Upstream's members never report that. */
   readonly lacksRoom?: boolean;
+  /** Whether the follower knows neither `TakeOver` nor changes of members: it is one of upstream, or of an earlier release. */
+  readonly isStatic?: boolean;
 }
 
 /** Announces the commit position of a leader. This is also its heartbeat. */
@@ -129,6 +131,19 @@ export interface TerminationAck {
   readonly memberId: number;
 }
 
+/**
+ * Announces that a leader steps down at the end of its log, which is committed. It only decides who asks for votes first.
+ * Upstream has no such message, and ignores it.
+ */
+export interface TakeOver {
+  readonly type: 'takeOver';
+  readonly leadershipTermId: number;
+  readonly logPosition: number;
+  readonly leaderMemberId: number;
+  /** The member that is to lead; -1 when the others choose. */
+  readonly successorMemberId: number;
+}
+
 export type ConsensusMessage =
   | CanvassPosition
   | RequestVote
@@ -139,6 +154,7 @@ export type ConsensusMessage =
   | CommitPosition
   | CatchupPosition
   | StopCatchup
+  | TakeOver
   | TerminationPosition
   | TerminationAck;
 
@@ -171,6 +187,7 @@ export function senderOf(message: ConsensusMessage): number | undefined {
     case 'newLeadershipTerm':
     case 'logPurged':
     case 'commitPosition':
+    case 'takeOver':
       return message.leaderMemberId;
     case 'terminationAck':
       return message.memberId;

@@ -5,11 +5,13 @@ import {
   type AuthorisationService,
   type ErrorHandler,
   messageOf,
+  NULL_VALUE,
   printable,
 } from '../../../agrona/internal.ts';
 import { ControlledFragmentAction, type Header, type Image } from '../../../client/internal.ts';
 import { AdminRequestDecoder, AdminRequestType } from '../../codecs/mod.ts';
 import { ClusterControlToggle, ClusterEvent, ConsensusModuleState, NO_ROOM } from '../../protocol/mod.ts';
+import type { ClientPause } from '../clients/client-pause.ts';
 import type { ClientSessions, ConnectRequest } from '../clients/client-sessions.ts';
 import type { ClusterSession } from '../clients/cluster-session.ts';
 import type { EgressPublisher } from '../clients/egress-publisher.ts';
@@ -17,6 +19,7 @@ import type { IngressListener } from '../clients/ingress-adapter.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { Intake } from '../core/consensus-core.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
+import type { ChangeAnswer, ChangeRequests } from '../member/change-requests.ts';
 import { refineResponseChannel } from '../member/channels.ts';
 import type { MemberView } from '../member/member-view.ts';
 
@@ -26,6 +29,8 @@ export interface IngressHandlerParts {
   readonly view: MemberView;
   readonly context: ConsensusModuleContext;
   readonly sessions: ClientSessions;
+  readonly pause: ClientPause;
+  readonly changes: ChangeRequests;
   readonly log: LogPublisher;
   readonly egress: EgressPublisher;
   readonly authorisation: AuthorisationService;
@@ -117,6 +122,12 @@ export class IngressHandler implements IngressListener {
     }
   }
 
+  onIngressPaused(leadershipTermId: number, clusterSessionId: number, header: Header): void {
+    if (this.#sessionOf(leadershipTermId, clusterSessionId, header) !== undefined) {
+      this.#p.pause.onPaused(clusterSessionId);
+    }
+  }
+
   /** No check of the term or the role is needed: only the leader that has sent the challenge knows the session. */
   onIngressChallengeResponse(
     correlationId: bigint,
@@ -144,6 +155,7 @@ export class IngressHandler implements IngressListener {
     readonly clusterSessionId: number;
     readonly correlationId: bigint;
     readonly requestType: AdminRequestType;
+    readonly payload: Uint8Array;
     readonly header: Header;
   }): void {
     const { correlationId, requestType } = request;
@@ -162,6 +174,8 @@ export class IngressHandler implements IngressListener {
     if (!isAuthorised) {
       const message = `Execution of the ${name} request was not authorised`;
       egress.adminResponse(session, correlationId, requestType, 'UNAUTHORISED_ACCESS', message);
+    } else if (requestType === AdminRequestType.TRANSFER_LEADERSHIP) {
+      this.#transferLeadership(session, correlationId, request.payload);
     } else if (requestType !== AdminRequestType.SNAPSHOT) {
       egress.adminResponse(session, correlationId, requestType, 'ERROR', `Unknown request type: ${name}`);
     } else if (controlToggle.compareAndSet(ClusterControlToggle.NEUTRAL, ClusterControlToggle.SNAPSHOT)) {
@@ -170,6 +184,19 @@ export class IngressHandler implements IngressListener {
       const message = 'Failed to switch ClusterControl to the ToggleState.SNAPSHOT state';
       egress.adminResponse(session, correlationId, requestType, 'ERROR', message);
     }
+  }
+
+  /** A leader that steps down does not answer: the client learns from the successor that it leads. */
+  #transferLeadership(session: ClusterSession, correlationId: bigint, payload: Uint8Array): void {
+    const { changes, egress } = this.#p;
+    const onAnswer = ({ status, text }: ChangeAnswer) => {
+      if (status !== 'UNDER_WAY') {
+        const code = status === 'DONE' ? 'OK' : 'ERROR';
+        egress.adminResponse(session, correlationId, AdminRequestType.TRANSFER_LEADERSHIP, code, text);
+      }
+    };
+    const memberId = payload.length < 4 ? NULL_VALUE : new DataView(payload.buffer).getInt32(0, true);
+    onAnswer(changes.ask(undefined, { type: 'handOver', memberId }, onAnswer));
   }
 
   onMalformedIngress(reason: unknown, header: Header): void {

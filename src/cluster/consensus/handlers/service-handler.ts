@@ -4,7 +4,8 @@ import { ConsensusModuleState, LATER_ACK_ID, type TimerOrigin } from '../../prot
 import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
-import type { ConsensusEvent } from '../core/events.ts';
+import type { Change, ConsensusEvent } from '../core/events.ts';
+import type { ChangeRequests } from '../member/change-requests.ts';
 import { timeUnitName } from '../member/cluster-clock.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
@@ -17,7 +18,8 @@ export interface ServiceHandlerParts {
   readonly view: MemberView;
   readonly context: ConsensusModuleContext;
   readonly services: Services;
-  readonly proxy: Pick<ServiceProxy, 'clusterMembersResponse' | 'clusterMembersExtendedResponse'>;
+  readonly proxy: Pick<ServiceProxy, 'clusterMembersResponse' | 'clusterMembersExtendedResponse' | 'changeResponse'>;
+  readonly changes: ChangeRequests;
   readonly replicated: ReplicatedState;
   readonly sessions: ClientSessions;
   readonly snapshots: SnapshotTaker;
@@ -87,6 +89,10 @@ export class ServiceHandler implements ServiceListener {
     } else if (view.state === ConsensusModuleState.TERMINATING && services.takeAcks(logPosition) !== undefined) {
       step({ type: 'servicesTerminated', logPosition });
     }
+  }
+
+  onChangeRequest(correlationId: bigint, change: Change): void {
+    this.#p.proxy.changeResponse(correlationId, this.#p.changes.ask(correlationId, change));
   }
 
   onClusterMembersQuery(correlationId: bigint, isExtended: boolean): void {

@@ -2,11 +2,13 @@ import type { ErrorHandler } from '../../../agrona/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ConsensusEvent } from '../core/events.ts';
+import type { ChangeRequests } from './change-requests.ts';
 import type { MemberView } from './member-view.ts';
 import type { ModuleState } from './module-state.ts';
 
 /** The services that all components of a member share. */
 export interface MemberBase {
+  readonly changes: ChangeRequests;
   readonly context: ConsensusModuleContext;
   /** undefined when events are not logged. */
   readonly events: ClusterEventLog | undefined;

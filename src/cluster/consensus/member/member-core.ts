@@ -94,6 +94,11 @@ export class MemberCore implements MemberView {
     return this.#core?.intake ?? 'take';
   }
 
+  /** See `ConsensusCore.isHandingOver`. */
+  get isHandingOver(): boolean {
+    return this.#core?.isHandingOver === true;
+  }
+
   get isSnapshotDue(): boolean {
     return this.#core?.isSnapshotDue === true;
   }

@@ -17,6 +17,7 @@ import {
   RequestVoteDecoder,
   StandbySnapshotDecoder,
   StopCatchupDecoder,
+  TakeOverDecoder,
   TerminationAckDecoder,
   TerminationPositionDecoder,
   VoteDecoder,
@@ -32,6 +33,7 @@ const SCHEMA_ID = CanvassPositionDecoder.SCHEMA_ID;
 /** A flag of `AppendPosition`. */
 const CATCHUP_FLAG = 1;
 const LACKS_ROOM_FLAG = 2;
+const CHANGES_FLAG = 4;
 /** The first schema version with a log position in backup queries. */
 const BACKUP_LOG_POSITION_SINCE = 16;
 
@@ -148,8 +150,9 @@ export class ConsensusAdapter {
             followerMemberId: message.followerMemberId(),
             isCatchup: (flags & CATCHUP_FLAG) !== 0,
             ...((flags & LACKS_ROOM_FLAG) !== 0 && { lacksRoom: true }),
+            ...((flags & CHANGES_FLAG) === 0 && { isStatic: true }),
           },
-          flags,
+          flags & ~CHANGES_FLAG,
         );
       }
       case CommitPositionDecoder.TEMPLATE_ID: {
@@ -231,6 +234,16 @@ export class ConsensusAdapter {
           type: 'stopCatchup',
           leadershipTermId: message.leadershipTermId(),
           followerMemberId: message.followerMemberId(),
+        });
+      }
+      case TakeOverDecoder.TEMPLATE_ID: {
+        const message = new TakeOverDecoder().wrap(buffer, offset, blockLength, version);
+        return messageOf({
+          type: 'takeOver',
+          leadershipTermId: message.leadershipTermId(),
+          logPosition: message.logPosition(),
+          leaderMemberId: message.leaderMemberId(),
+          successorMemberId: message.successorMemberId(),
         });
       }
       case TerminationPositionDecoder.TEMPLATE_ID: {

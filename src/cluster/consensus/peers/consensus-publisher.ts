@@ -14,6 +14,7 @@ import {
   NewLeadershipTermEncoder,
   RequestVoteEncoder,
   StopCatchupEncoder,
+  TakeOverEncoder,
   TerminationAckEncoder,
   TerminationPositionEncoder,
   VoteEncoder,
@@ -30,6 +31,8 @@ const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
 /** A flag of `AppendPosition`. */
 const CATCHUP_FLAG = 1;
 const LACKS_ROOM_FLAG = 2;
+/** Set by all members that are not static, see `AppendPosition.isStatic`. */
+const CHANGES_FLAG = 4;
 const attempts = new SendAttempts({
   CLOSED: () => new ClusterError('CONSENSUS_CHANNEL', 'the publication to another member is closed'),
   MAX_POSITION_EXCEEDED: ({ termBufferLength }) =>
@@ -186,7 +189,11 @@ export class ConsensusPublisher {
           .leadershipTermId(message.leadershipTermId)
           .logPosition(message.logPosition)
           .followerMemberId(message.followerMemberId)
-          .flags((message.isCatchup ? CATCHUP_FLAG : 0) | (message.lacksRoom === true ? LACKS_ROOM_FLAG : 0))
+          .flags(
+            (message.isCatchup ? CATCHUP_FLAG : 0) |
+              (message.lacksRoom === true ? LACKS_ROOM_FLAG : 0) |
+              (message.isStatic === true ? 0 : CHANGES_FLAG),
+          )
           .encodedLength();
       case 'commitPosition':
         return this.#commitPosition
@@ -208,6 +215,14 @@ export class ConsensusPublisher {
           .wrapAndApplyHeader(this.#buffer, 0, this.#header)
           .leadershipTermId(message.leadershipTermId)
           .followerMemberId(message.followerMemberId)
+          .encodedLength();
+      case 'takeOver':
+        return new TakeOverEncoder()
+          .wrapAndApplyHeader(this.#buffer, 0, this.#header)
+          .leadershipTermId(message.leadershipTermId)
+          .logPosition(message.logPosition)
+          .leaderMemberId(message.leaderMemberId)
+          .successorMemberId(message.successorMemberId)
           .encodedLength();
       case 'terminationPosition':
         return new TerminationPositionEncoder()

@@ -3,6 +3,7 @@ import { ControlledFragmentAction, ControlledFragmentAssembler, type Subscriptio
 import {
   BooleanType,
   CancelTimerDecoder,
+  ChangeRequestDecoder,
   CloseSessionDecoder,
   ClusterMembersQueryDecoder,
   MessageHeaderDecoder,
@@ -11,6 +12,8 @@ import {
   SessionMessageHeaderDecoder,
 } from '../../codecs/mod.ts';
 import { ClusterError, getTimerOrigin, SESSION_HEADER_LENGTH, type TimerOrigin } from '../../protocol/mod.ts';
+import type { Change } from '../core/events.ts';
+import { readChange } from '../member/change-requests.ts';
 
 const { BREAK, CONTINUE } = ControlledFragmentAction;
 const FRAGMENT_LIMIT = 25;
@@ -24,6 +27,7 @@ const BODY_LENGTHS = new Map<number, number>(
     CancelTimerDecoder,
     ServiceAckDecoder,
     ClusterMembersQueryDecoder,
+    ChangeRequestDecoder,
   ].map(({ TEMPLATE_ID, BLOCK_LENGTH }) => [TEMPLATE_ID, BLOCK_LENGTH]),
 );
 
@@ -42,6 +46,7 @@ export interface ServiceListener {
     readonly serviceId: number;
   }): void;
   onClusterMembersQuery(correlationId: bigint, isExtended: boolean): void;
+  onChangeRequest(correlationId: bigint, change: Change): void;
 }
 
 /** Reads the messages of services and tools. Upstream: `io.aeron.cluster.ConsensusModuleAdapter`. */
@@ -125,6 +130,11 @@ export class ConsensusModuleAdapter {
       case ClusterMembersQueryDecoder.TEMPLATE_ID: {
         const query = new ClusterMembersQueryDecoder().wrap(buffer, bodyOffset, blockLength, version);
         this.#listener.onClusterMembersQuery(query.correlationId(), query.extended() === BooleanType.TRUE);
+        return CONTINUE;
+      }
+      case ChangeRequestDecoder.TEMPLATE_ID: {
+        const request = new ChangeRequestDecoder().wrap(buffer, bodyOffset, blockLength, version);
+        this.#listener.onChangeRequest(request.correlationId(), readChange(request));
         return CONTINUE;
       }
       default:

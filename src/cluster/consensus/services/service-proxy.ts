@@ -9,6 +9,7 @@ import {
   ServiceTerminationPositionEncoder,
 } from '../../codecs/mod.ts';
 import { ClusterError } from '../../protocol/mod.ts';
+import { type ChangeAnswer, encodeChangeAnswer } from '../member/change-requests.ts';
 
 const SEND_ATTEMPTS = 5;
 const MAX_LENGTH = 64 * 1024;
@@ -120,6 +121,11 @@ export class ServiceProxy {
     }
     encoder.passiveMembersCount(0);
     this.#sendOrThrow('the cluster members', encoder.encodedLength());
+  }
+
+  /** Answers a tool, which asks again when the answer is lost. */
+  changeResponse(correlationId: bigint, answer: ChangeAnswer): void {
+    this.#send(encodeChangeAnswer(this.#buffer, correlationId, answer));
   }
 
   /** Tells the services to terminate. Returns false when no service has received that. */

@@ -2,6 +2,7 @@ import type { Aeron } from '../../../client/internal.ts';
 import { NameLimit } from '../../../protocol/internal.ts';
 import { ConsensusModuleState } from '../../protocol/mod.ts';
 import { guardAuthorisation } from '../clients/authorisation.ts';
+import { ClientPause } from '../clients/client-pause.ts';
 import { ClientSessions, type ResponseRequest } from '../clients/client-sessions.ts';
 import { EgressPublisher } from '../clients/egress-publisher.ts';
 import { IngressAdapter } from '../clients/ingress-adapter.ts';
@@ -24,6 +25,7 @@ const POLLS_WHEN_BEHIND = 20;
 export class ClientSide {
   readonly sessions: ClientSessions;
   readonly ingress: IngressChannels;
+  readonly pause: ClientPause;
   /** Answers requests for a session, including those of backups. */
   readonly requests: ReturnType<typeof requestsOf>;
   readonly #base: MemberBase;
@@ -40,9 +42,11 @@ export class ClientSide {
       onTimedOut: () => counters.timedOutClientCount.incrementRelease(),
       time: () => context.clock.time(),
     });
+    this.pause = new ClientPause({ ...base, table: this.sessions.table, egress: this.requests.egress });
     const handler = new IngressHandler({
       ...base,
       sessions: this.sessions,
+      pause: this.pause,
       log,
       egress: this.requests.egress,
       authorisation: this.requests.authorisationService,
@@ -59,6 +63,7 @@ export class ClientSide {
     for (let polls = 0; polls < POLLS_WHEN_BEHIND && fragments >= polls * ingressFragmentLimit; polls++) {
       fragments += this.#adapter.poll();
     }
+    this.pause.poll();
     return fragments;
   }
 

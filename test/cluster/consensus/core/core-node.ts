@@ -158,7 +158,7 @@ export class Node implements ActionExecutor {
     const { followedMemberId } = this.core;
     this.tick.isLeaderListening = followedMemberId === -1 || this.#world.isRunning(followedMemberId);
     this.step(this.tick);
-    if (this.isLeading) {
+    if (this.isTaking) {
       this.state.lead(this.core.leadershipTermId);
     }
   }
@@ -167,9 +167,14 @@ export class Node implements ActionExecutor {
     return this.isElectedLeader && !this.core.isInElection;
   }
 
+  /** Whether this member leads, and has not stopped its log for a successor. */
+  get isTaking(): boolean {
+    return this.isLeading && !(this.core.isHandingOver && this.core.intake === 'hold');
+  }
+
   /** Appends a message of a client. Returns whether this member leads and has taken it. */
   offer(id: string, serve?: LogEntry['serve']): boolean {
-    if (!this.isLeading) {
+    if (!this.isTaking) {
       return false;
     }
     this.publication!.log.push({ id, ...(serve && { serve }) });
@@ -431,6 +436,9 @@ export class Node implements ActionExecutor {
         break;
       case 'terminate':
         this.isTerminated = true;
+        break;
+      case 'pauseClients':
+        this.step({ type: 'clientsPaused' });
         break;
     }
     return true;

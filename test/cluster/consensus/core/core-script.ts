@@ -23,7 +23,10 @@ import { ENTRY_LENGTH } from './log-entry.ts';
  *             | snapshot ID... | show
  *             | terminate ID [SECONDS]                           a leader ends the cluster; its last snapshot takes that long
  *             | announce ID                                      a leader tells where the cluster ends: an entry further on
- *             | fail ID REASON                                   something that an election has begun fails
+ *             | transfer [ID]                                    the leader is asked to hand over, to that member or to any
+ *             | static ID...                                     members are like those of upstream
+ 
+*             | fail ID REASON                                   something that an election has begun fails
  *             | quiet | tell                                     what comes is not shown, or shown
  *
  * What is sent on an interval is shown when it differs from what was sent last.
@@ -145,6 +148,14 @@ class Story {
       case 'announce':
         this.#announce(this.world.nodes[ids[0]!]!);
         break;
+      case 'transfer':
+        this.world.leader!.step({ type: 'handOver', memberId: ids[0] ?? -1 });
+        break;
+      case 'static':
+        for (const id of ids) {
+          this.world.staticIds.add(id);
+        }
+        break;
       case 'fail':
         this.world.nodes[ids[0]!]!.step({ type: 'failed', reason: args.slice(1).join(' ') });
         break;
@@ -231,7 +242,7 @@ class Story {
       }
       this.#lastSent.set(key, text);
     }
-    if (!this.#isQuiet) {
+    if (!this.#isQuiet || action.type === 'changeEnded') {
       this.#say(`${this.#time()} ${node.id}: ${text}`);
     }
   }

@@ -53,6 +53,8 @@ export class CoreWorld implements NodeWorld {
   /** The entries that leaders have committed. */
   readonly committed: LogEntry[] = [];
   readonly leadersOfTerms = new Map<number, number>();
+  /** The members that behave like those of upstream: they ignore the messages that only this project has. */
+  readonly staticIds = new Set<number>();
   readonly roundsToReceive: number;
   readonly #options: CoreWorldOptions;
   readonly #running = new Set<number>();
@@ -166,13 +168,14 @@ export class CoreWorld implements NodeWorld {
       return false;
     }
     const rounds = this.#options.delay === undefined ? 1 : this.#options.delay(message, to);
-    if (rounds !== undefined) {
+    if (rounds !== undefined && !(message.type === 'takeOver' && this.staticIds.has(to))) {
       // A member sends to another one through one publication, which keeps their order.
       const previous = this.#options.isReordering
         ? undefined
         : this.#flights.findLast((flight) => flight.from === from && flight.to === to);
       const dueNs = Math.max(this.nowNs + rounds * ROUND_NS, previous?.dueNs ?? 0);
-      this.#flights.push({ from, to, message, dueNs });
+      const isStatic = message.type === 'appendPosition' && this.staticIds.has(from);
+      this.#flights.push({ from, to, message: isStatic ? { ...message, isStatic } : message, dueNs });
     }
     return true;
   }

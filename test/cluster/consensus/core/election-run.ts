@@ -42,6 +42,8 @@ export type Step =
   | { readonly what: 'cut'; readonly one: number; readonly other: number }
   | { readonly what: 'heal' }
   | Deposition
+  /** The leader is asked to hand over to a member; -1 for any. */
+  | { readonly what: 'transfer'; readonly successor: number }
   | { readonly what: 'offer'; readonly count: number }
   | { readonly what: 'run'; readonly rounds: number }
   /** Runs until a member is in this state of an election, so that the next step comes at that moment. */
@@ -125,6 +127,12 @@ export class ElectionRun {
           this.#endedSessions.add(sessionId);
         }
       }
+    } else if (action.type === 'changeEnded') {
+      this.story.tell(`m${id} ${action.status}: ${action.text}`);
+      this.story.visit(`change: ${action.status}`);
+    } else if (action.type === 'send' && action.message.type === 'takeOver') {
+      const { length } = node.publication?.log ?? [];
+      assert.equal(node.applied.length, length, `leader ${id} hands over before its log is committed`);
     } else if (action.type === 'electionStateChanged') {
       const { candidateTermId, leadershipTermId, logPosition } = action;
       const state = electionStateName(action.to);
@@ -187,6 +195,9 @@ export class ElectionRun {
         break;
       case 'heal':
         world.heal();
+        break;
+      case 'transfer':
+        world.leader?.step({ type: 'handOver', memberId: step.successor });
         break;
       case 'depose':
         this.#depose(step);
@@ -302,7 +313,7 @@ export class ElectionRun {
   #offer(count: number): void {
     for (let i = 0; i < count; i++) {
       const { leader } = this.world;
-      if (leader !== undefined) {
+      if (leader !== undefined && (leader.isTaking || !leader.isLeading)) {
         this.#ask(leader, this.#offered++);
       }
     }

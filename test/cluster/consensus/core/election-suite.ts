@@ -48,7 +48,11 @@ export const electionSuite: Suite = newSuite({
   name: 'election',
   description:
     'consensus cores alone: one leader per term, equal logs and sessions, nothing committed is lost, a leader in the end',
-  visitable: STATES.map((state) => `election: ${electionStateName(state)}`),
+  visitable: STATES.map((state) => `election: ${electionStateName(state)}`).concat(
+    'change: DONE',
+    'change: REFUSED',
+    'change: NOT_LEADER',
+  ),
   draw: drawElection,
   describe: ({ steps, ...rest }) => [JSON.stringify(rest), ...steps.map((step) => Object.values(step).join(' '))],
   newRun: (scenario) => {
@@ -75,7 +79,7 @@ export const electionSuite: Suite = newSuite({
 function drawElection(seed: number): ElectionScenario {
   const draw = Draw.seeded(seed, 'election');
   const size = draw.pick([1, 2, 3, 3, 3, 5, 5]);
-  return {
+  const scenario = {
     seed,
     size,
     isReordering: draw.chance(0.2),
@@ -83,6 +87,17 @@ function drawElection(seed: number): ElectionScenario {
     leaderHeartbeatTimeoutNs: draw.pick([1, 2, 10]) * SECOND_NS,
     steps: drawSteps(draw, size),
   };
+  return seed % 2 === 1 ? withChanges(draw, scenario) : scenario;
+}
+
+/** Adds requests of an operator, each of which has some time before the next step. */
+function withChanges(draw: Draw, scenario: ElectionScenario): ElectionScenario {
+  const share = draw.real(0.5);
+  const change = (): Step[] => [
+    { what: 'transfer', successor: draw.between(-1, scenario.size - 1) },
+    { what: 'run', rounds: draw.magnitude(1, 100) },
+  ];
+  return { ...scenario, steps: scenario.steps.flatMap((step) => (draw.chance(share) ? [...change(), step] : [step])) };
 }
 
 function drawSteps(draw: Draw, size: number): readonly Step[] {

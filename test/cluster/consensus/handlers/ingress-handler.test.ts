@@ -65,7 +65,7 @@ it('the leader ignores messages with the session id of another client', () => {
   handler.onSessionClose(0, 1, stranger);
   handler.onAdminRequest({
     ...{ leadershipTermId: 0, clusterSessionId: 1, correlationId: 1n },
-    ...{ requestType: AdminRequestType.SNAPSHOT, header: stranger },
+    ...{ requestType: AdminRequestType.SNAPSHOT, payload: new Uint8Array(0), header: stranger },
   });
   assert.equal(session.timeOfLastActivityNs, 1);
   assert.deepEqual(reports, [

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import type { AtomicCounter, Procedure } from '../../../../src/agrona/mod.ts';
 import { MessageHeaderDecoder, TimerDecoder } from '../../../../src/cluster/codecs/mod.ts';
 import { ServiceHandler } from '../../../../src/cluster/consensus/handlers/service-handler.ts';
+import { ChangeRequests } from '../../../../src/cluster/consensus/member/change-requests.ts';
 import { ModuleState } from '../../../../src/cluster/consensus/member/module-state.ts';
 import { ProcedureQueue } from '../../../../src/cluster/consensus/member/procedure-queue.ts';
 import { ReplicatedState } from '../../../../src/cluster/consensus/replicated/replicated-state.ts';
@@ -66,7 +67,8 @@ class FollowerInSnapshot {
     });
     this.handler = new ServiceHandler({
       ...common,
-      proxy: { clusterMembersResponse: () => {}, clusterMembersExtendedResponse: () => {} },
+      proxy: { clusterMembersResponse: () => {}, clusterMembersExtendedResponse: () => {}, changeResponse: () => {} },
+      changes: new ChangeRequests(common.view, common.step),
       snapshots,
       events: undefined,
     });

@@ -1,0 +1,168 @@
+import { formatDuration, NULL_VALUE } from '../../../agrona/internal.ts';
+import { ConsensusModuleState } from '../../protocol/mod.ts';
+import type { ClusterMember } from './cluster-member.ts';
+import type { CoreState } from './core-state.ts';
+
+/** Says why a member takes no part in changes. */
+const IS_STATIC = "is one of Java's, or of an earlier release";
+
+type Phase = 'catching up' | 'pausing' | 'draining' | 'electing';
+
+/**
+ * Hands the leadership to another member. The leader steps down when its whole log is committed and the successor has it, so
+ * the election that follows is an ordinary one, with nothing to replicate or to replay:
+ *
+ *     catching up ─▶ pausing ─▶ draining ─▶ electing
+ *     a successor    clients    the log     the successor asks
+ *     is close       stop       stands      for votes at once
+ *
+ * When that has not happened within `leaderHeartbeatTimeoutNs`, the leader continues.
+ */
+export class HandOver {
+  readonly #state: CoreState;
+  #phase: Phase | undefined = undefined;
+  /** The member that was asked for; undefined for any. */
+  #named: ClusterMember | undefined = undefined;
+  #deadlineNs = 0;
+  /** The commit position at the request. Clients do not wait for a member that lacks even that. */
+  #startPosition = 0;
+
+  constructor(state: CoreState) {
+    this.#state = state;
+  }
+
+  get isUnderWay(): boolean {
+    return this.#phase !== undefined;
+  }
+
+  /** Whether the leader appends nothing new. */
+  get isDraining(): boolean {
+    return this.#phase === 'draining';
+  }
+
+  /** Called on a leader. @param memberId the successor; -1 for any */
+  begin(memberId: number): void {
+    const state = this.#state;
+    const refusal = this.#refusal(memberId);
+    if (memberId === state.thisMember.id) {
+      state.endChange('DONE', `member ${memberId} leads`);
+    } else if (refusal !== undefined) {
+      state.endChange('REFUSED', refusal);
+    } else {
+      this.#phase = 'catching up';
+      this.#named = state.member(memberId);
+      this.#deadlineNs = state.nowNs + state.config.leaderHeartbeatTimeoutNs;
+      this.#startPosition = state.commitPosition;
+    }
+  }
+
+  #refusal(memberId: number): string | undefined {
+    const { config, members, moduleState, thisMember } = this.#state;
+    const named = members.find(({ id }) => id === memberId);
+    if (memberId !== NULL_VALUE && named === undefined) {
+      return `there is no member ${memberId}: the members are ${members.map(({ id }) => id).join(', ')}`;
+    }
+    if (members.every((member) => member === thisMember)) {
+      return 'the leader is the only member';
+    }
+    if (config.appointedLeaderId !== NULL_VALUE) {
+      return `only member ${config.appointedLeaderId} may lead (appointedLeaderId)`;
+    }
+    if (moduleState === ConsensusModuleState.SUSPENDED) {
+      return 'the cluster is suspended: resume it first';
+    }
+    return named?.isStatic === true
+      ? `member ${memberId} ${IS_STATIC}, and cannot be told to take over: name another member, or none`
+      : undefined;
+  }
+
+  onClientsPaused(): void {
+    if (this.#phase === 'pausing') {
+      this.#phase = 'draining';
+    }
+  }
+
+  /** Called in every duty cycle of a leader. Returns true when it has named its successor, and has to step down now. */
+  onTick(): boolean {
+    const state = this.#state;
+    if (this.#phase === undefined) {
+      return false;
+    }
+    const isActive = state.moduleState === ConsensusModuleState.ACTIVE;
+    if (state.nowNs >= this.#deadlineNs) {
+      this.#giveUp(isActive);
+    } else if (isActive && this.#phase === 'catching up' && this.#successorAt(this.#startPosition) !== undefined) {
+      this.#phase = 'pausing';
+      state.actions.push({ type: 'pauseClients' });
+    } else if (isActive && this.#phase === 'draining' && state.commitPosition >= state.publicationPosition) {
+      return this.#nameSuccessor();
+    }
+    return false;
+  }
+
+  #nameSuccessor(): boolean {
+    const state = this.#state;
+    const successor = this.#successorAt(state.publicationPosition);
+    if (successor === undefined) {
+      return false;
+    }
+    this.#phase = 'electing';
+    state.sendToOthers({
+      type: 'takeOver',
+      leadershipTermId: state.appliedTermId,
+      logPosition: state.commitPosition,
+      leaderMemberId: state.thisMember.id,
+      successorMemberId: successor.isStatic === true ? NULL_VALUE : successor.id,
+    });
+    return true;
+  }
+
+  /**
+   * A member that may take over, and has the log up to a position. Static members count only when there is no other: they
+   * elect one of them when the log ends, which takes longer.
+   */
+  #successorAt(position: number): ClusterMember | undefined {
+    const { config, members, nowNs, thisMember } = this.#state;
+    const ready = (this.#named === undefined ? members : [this.#named]).filter(
+      (member) =>
+        member !== thisMember &&
+        member.isLive &&
+        member.hasRoom &&
+        member.isActive(nowNs, config.leaderHeartbeatTimeoutNs),
+    );
+    const preferred = ready.filter(({ isStatic }) => isStatic !== true);
+    return (preferred.length > 0 ? preferred : ready).find(({ logPosition }) => logPosition >= position);
+  }
+
+  #giveUp(isActive: boolean): void {
+    const state = this.#state;
+    if (this.#phase !== 'catching up') {
+      state.actions.push({ type: 'resumeClients' });
+    }
+    this.#phase = undefined;
+    const who = this.#named === undefined ? 'no other member has' : `member ${this.#named.id} has not`;
+    const within = `within ${formatDuration(state.config.leaderHeartbeatTimeoutNs)} (leaderHeartbeatTimeoutNs)`;
+    const why = isActive
+      ? `${who} caught up ${within}: check that it runs, and that its disk has space`
+      : `it was busy with a snapshot, or suspended, and was not free ${within}: try again later`;
+    state.endChange('REFUSED', `member ${state.thisMember.id} continues to lead, because ${why}`);
+  }
+
+  onElectionStarted(): void {
+    if (this.#phase !== undefined && this.#phase !== 'electing') {
+      this.#phase = undefined;
+      this.#state.endChange('NOT_LEADER', 'an election has begun meanwhile');
+    }
+  }
+
+  onElectionComplete(leader: ClusterMember): void {
+    if (this.#phase === 'electing') {
+      this.#phase = undefined;
+      const isWanted = this.#named === undefined ? leader !== this.#state.thisMember : leader === this.#named;
+      this.#state.endChange(
+        isWanted ? 'DONE' : 'REFUSED',
+        isWanted ? `member ${leader.id} leads` : `member ${leader.id} was elected instead of the successor: try again`,
+      );
+    }
+  }
+}

@@ -1,0 +1,48 @@
+import { NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
+import type { ConsensusModuleContext } from '../context.ts';
+import { quorumThreshold } from '../core/quorum.ts';
+import type { ChangeRequests } from './change-requests.ts';
+import type { MemberView } from './member-view.ts';
+
+/** The longest time by which handing over delays the end of a leader. */
+const FAREWELL_NS = SECOND_NS;
+
+export interface FarewellParts {
+  readonly view: MemberView;
+  readonly context: ConsensusModuleContext;
+  readonly changes: ChangeRequests;
+  readonly links: { isConnected(memberId: number): boolean };
+}
+
+/** Hands the leadership over when this member is told to end. */
+export class Farewell {
+  readonly #p: FarewellParts;
+  /** The time at which the member may end; undefined until it is told to. */
+  #endNs: number | undefined;
+
+  constructor(parts: FarewellParts) {
+    this.#p = parts;
+  }
+
+  /** Begins to hand over at the first call. Returns whether the member may end now. */
+  poll(): boolean {
+    const { changes, view } = this.#p;
+    if (!this.#canOthersContinue) {
+      return true;
+    }
+    if (this.#endNs === undefined) {
+      const { status } = changes.ask(undefined, { type: 'handOver', memberId: NULL_VALUE }, () => {
+        this.#endNs = view.nowNs;
+      });
+      this.#endNs = view.nowNs + (status === 'UNDER_WAY' ? FAREWELL_NS : 0);
+    }
+    return view.nowNs >= this.#endNs;
+  }
+
+  /** Whether a quorum remains without this member. It does not when the whole cluster is closed. */
+  get #canOthersContinue(): boolean {
+    const { context, links } = this.#p;
+    const { members } = context;
+    return members.filter(({ id }) => links.isConnected(id)).length >= quorumThreshold(members.length);
+  }
+}
