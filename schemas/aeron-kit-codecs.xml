@@ -18,8 +18,10 @@
     member
       Digest ──────────────────────────────────▶
       UseFormat ───────────────────────────────▶
+      PrepareVersion, UseVersion ──────────────▶
 
-  Payloads are plain data in the encoding of src/kit/encoding.
+  Payloads are plain data in the encoding of src/kit/encoding. The version of this schema is in each message of a snapshot, and
+  tools compare snapshots byte by byte. So it stays 2, and the block length shows whether a message has the fields at its end.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="aeron.kit.codecs" id="211" version="2"
                    semanticVersion="1.0" byteOrder="littleEndian"
@@ -54,7 +56,8 @@
     <field name="correlationId" id="1" type="correlationId_t" description="That of OpenClient; 0 in an answer to Calls"/>
     <field name="clientId" id="2" type="clientId_t"/>
     <data name="payload" id="3" type="varDataEncoding"
-          description="{ service: name, version: number, commands: [name, ...], queries: [name, ...], maxMessageLength: number }"/>
+          description="{ service: name, version: number, commands: [name, ...], queries: [name, ...], maxMessageLength: number }, and
+                       upgrade: { version, stage, reason } while the leader has a later version"/>
   </sbe:message>
 
   <sbe:message name="Calls" id="3" description="Calls of commands and queries that follow each other">
@@ -116,6 +119,9 @@
     <field name="snapshotHash" id="7" type="uint32" description="The state in that snapshot"/>
     <field name="newestFormat" id="8" type="int32" sinceVersion="2"
            description="The newest format of logs that the member knows. Members that do not say it know format 1"/>
+    <field name="nextVersion" id="9" type="int32" sinceVersion="2"
+           description="The version of the service to which the member could switch; 0 or missing if it has none"/>
+    <field name="nextHash" id="10" type="uint32" sinceVersion="2" description="The hash of the definition of that version"/>
   </sbe:message>
 
   <sbe:message name="UseFormat" id="11" sinceVersion="2"
@@ -126,6 +132,18 @@
   <sbe:message name="LimitGrowth" id="12" sinceVersion="2"
                description="From the service of the leader, whose memory is nearly full: from here on, only what removes data is applied">
     <field name="isLimited" id="1" type="int32" description="0 when there is room again"/>
+  </sbe:message>
+
+  <sbe:message name="PrepareVersion" id="13" sinceVersion="2"
+               description="From the service of the leader, since log format 4: all migrate a copy of the state to this version, and apply
+                            neither calls nor timers until UseVersion">
+    <field name="serviceVersion" id="1" type="int32"/>
+  </sbe:message>
+
+  <sbe:message name="UseVersion" id="14" sinceVersion="2"
+               description="From the service of the leader: from here on, this version of the service applies the entries of the log">
+    <field name="preparedAt" id="1" type="length_t" description="Position of the PrepareVersion that this ends"/>
+    <field name="serviceVersion" id="2" type="int32" description="0 if the leader could not migrate the state: the old version continues"/>
   </sbe:message>
 
   <sbe:message name="SnapshotBegin" id="20" description="The first message of a snapshot">

@@ -60,7 +60,7 @@ const ALLOWED: Record<string, readonly string[]> = {
   'kit/encoding': KIT_BASE,
   'kit/state': [...KIT_BASE, 'kit/encoding'],
   'kit/codecs': ['sbe'],
-  'kit/host': [...KIT, 'platform/guard', 'cluster/protocol'],
+  'kit/host': [...KIT, 'platform/guard', 'protocol', 'cluster/protocol'],
   'kit/client': KIT,
   'kit/history': [...KIT, 'cluster/codecs', 'cluster/files', 'observe', 'launch', 'kit/host'],
   'kit/http': ['platform', 'kit/definition', 'kit/encoding'],

@@ -28,6 +28,7 @@ export async function gateway({ flags, words }: CommandLine): Promise<number> {
     await using client = await connect<AnyService>({
       members: words[0]!.split(','),
       service: service?.name,
+      version: service?.version,
       signal: barrier.abortSignal,
     });
     const server = createServer(nodeListener(handler(client, options)));

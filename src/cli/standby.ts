@@ -59,7 +59,7 @@ export async function standby(line: CommandLine): Promise<number> {
 async function containerOf(module: string): Promise<ServiceModule> {
   const definition = await definitionIn(module);
   const options = definition && {
-    appVersion: appVersionOf(definition.version),
+    appVersion: appVersionOf(definition),
     determinismGuard: true,
     snapshotChannel: 'aeron:ipc?alias=snapshot|term-length=4m',
   };

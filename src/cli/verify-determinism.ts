@@ -1,6 +1,7 @@
 import { AtomicBuffer, printable } from '../agrona/internal.ts';
 import { MessageHeaderDecoder, SessionMessageHeaderDecoder } from '../cluster/codecs/mod.ts';
 import { SERVICE_OPTIONS } from '../cluster/service/mod.ts';
+import { firstNewest } from '../kit/definition/mod.ts';
 import { type Service, serviceModuleOf } from '../kit/mod.ts';
 import {
   type Difference,
@@ -64,8 +65,8 @@ export async function definitionIn(path: string): Promise<Service | undefined> {
   const exports: Readonly<Record<string, Service | undefined>> = await import(moduleUrl(path)).catch((error: Error) => {
     throw new UsageError(`--service ${path} cannot be loaded: ${error.message}`);
   });
-  const defined = Object.values(exports).find((each) => each?.commands !== undefined && each.name !== undefined);
-  return exports['default'] === undefined ? defined : undefined;
+  const defined = Object.values(exports).filter((each) => each?.commands !== undefined && each.name !== undefined);
+  return exports['default'] === undefined ? firstNewest(defined as Service[]) : undefined;
 }
 
 /** Prints the result of a replay. Returns whether the member's snapshots match those that the service writes in the replay. */

@@ -1,5 +1,5 @@
 import type { Platform } from '../platform/mod.ts';
-import type { AnyHandler, AnyService, Context } from './definition/mod.ts';
+import { type AnyHandler, type AnyService, type Context, mapVersions, versionsOf } from './definition/mod.ts';
 import { HandlerContext, placeOf, run, SKIPPED_CALLS_FILE } from './host/mod.ts';
 
 const TICK_MS = 1000;
@@ -38,13 +38,15 @@ export function watched(service: AnyService, running: RunningHandler): AnyServic
       }
     };
   };
-  const handlers = Object.keys(KINDS).map((kind) => [
-    kind,
-    Object.fromEntries(
-      Object.entries(service[kind as keyof typeof KINDS]).map(([name, handler]) => [name, marked(handler)]),
-    ),
-  ]);
-  return { ...service, ...Object.fromEntries(handlers) };
+  return mapVersions(service, (version) => {
+    const handlers = Object.keys(KINDS).map((kind) => [
+      kind,
+      Object.fromEntries(
+        Object.entries(version[kind as keyof typeof KINDS]).map(([name, handler]) => [name, marked(handler)]),
+      ),
+    ]);
+    return { ...version, ...Object.fromEntries(handlers) };
+  });
 }
 
 /** Logs a warning when a handler does not return. Returns a function that stops the watch. */
@@ -54,8 +56,10 @@ export function watchHandlers(
   { scheduler, environment }: Platform,
   directory: string,
 ) {
-  const names = Object.entries(KINDS).flatMap(([kind, word]) =>
-    Object.keys(service[kind as keyof typeof KINDS]).map((name) => `${word} '${name}'`),
+  const names = versionsOf(service).flatMap((version) =>
+    Object.entries(KINDS).flatMap(([kind, word]) =>
+      Object.keys(version[kind as keyof typeof KINDS]).map((name) => `${word} '${name}'`),
+    ),
   );
   let lastRun = 0;
   let ticks = 0;

@@ -240,7 +240,7 @@ function nodeOptions(
   running: RunningHandler,
 ): ClusterNodeOptions {
   const replicationChannel = `aeron:udp?endpoint=${address.host}:0`;
-  const appVersion = appVersionOf(service.version);
+  const appVersion = appVersionOf(service);
   const ingressEndpoints = addresses.map(({ host, port }) => `${host}:${port}`);
   const isNumbered = defaultPlatform().environment.get('AERON_CLUSTER_ID') !== undefined;
   const ownClusterId = () => clusterIdIn(`${directory}/cluster`, defaultPlatform()) ?? clusterIdOf(service.name);

@@ -22,6 +22,11 @@ export interface ConnectOptions {
   /** The expected name of the service. Without it, connecting to a different service is noticed only at the first call. */
   readonly service?: string;
   /**
+   * The version of the service that this program needs. While an earlier one is active, a call that it does not have fails with
+   * NOT_ACTIVE_YET. Without this option, the client has no method for such a call until the leader has the new version.
+   */
+  readonly version?: number;
+  /**
    * The name under which the console and the metrics show this client, up to 100 characters. By default, it is that of the
    * program and its host: 'checkout on web-1'. A client may claim any name, so do not base permissions on it.
    */
@@ -65,6 +70,7 @@ export interface ConnectOptions {
 export async function openClient(options: ConnectOptions): Promise<object> {
   const {
     members,
+    version,
     giveUpAfter,
     maxInFlight = 1024,
     maxMessageLength = 128 * KIB,
@@ -73,6 +79,7 @@ export async function openClient(options: ConnectOptions): Promise<object> {
   const addresses = parseMembers(members);
   checkNumber('maxInFlight', maxInFlight, 1, MAX_IN_FLIGHT);
   checkNumber('maxMessageLength', maxMessageLength, 1024, 16 * KIB * KIB);
+  checkNumber('version', version ?? 1, 1, 2 ** 31 - 1);
   options.signal?.throwIfAborted();
   const platform = options.platform ?? defaultPlatform();
   const name = nameOf(options, platform);
@@ -84,6 +91,7 @@ export async function openClient(options: ConnectOptions): Promise<object> {
     platform,
     maxInFlight,
     maxMessageLength,
+    version,
     giveUpAfterMs,
     openSession: async (signal, onMessage, memberId) => {
       const address = options.address ?? (await ownAddress(addresses, platform, signal));

@@ -63,7 +63,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
       'standby needs a service of defineService, and the options members, dir and module',
     );
   }
-  const { limits, name, queries: handlers, version } = service as AnyService;
+  const { limits, name, queries: handlers } = service as AnyService;
   const maxLagNs = durationMs(maxLag) * MILLISECOND_NS;
   const patienceNs = durationMs(giveUpAfter) * MILLISECOND_NS;
   const clusterConsensusEndpoints = parseMembers(options.members)
@@ -77,7 +77,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     service: {
       ...serviceModuleOf(moduleUrl(module), name),
       determinismGuard: true,
-      appVersion: appVersionOf(version),
+      appVersion: appVersionOf(service),
       clusterDir,
     },
     archiveDir: `${directory}/archive`,

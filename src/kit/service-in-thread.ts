@@ -29,12 +29,7 @@ export default async function loadKitService(
   const found = await loadDefinition(module, name, 'option module =');
   return thread === undefined
     ? new KitService(found, ingressEndpoints)
-    : new KitService(
-        watched(found, thread.running),
-        ingressEndpoints,
-        serviceThreadOf(module, found.name, thread),
-        true,
-      );
+    : new KitService(found, ingressEndpoints, serviceThreadOf(module, found.name, thread), true);
 }
 
 function serviceThreadOf(
@@ -56,5 +51,6 @@ function serviceThreadOf(
       return heap.hasRoomForCopy;
     },
     heap,
+    watched: (definition) => watched(definition, running),
   };
 }

@@ -563,6 +563,10 @@ export const ERROR_CODES = {
     'The file `node-state.dat` was written by a release whose format this one does not read.',
     'Use the release that wrote it.',
   ],
+  NOT_ACTIVE_YET: [
+    'The active version of the service does not have this command or query, and a later one is expected. The call was not applied.',
+    'Call again when all members have the new version, and have switched to it.',
+  ],
   NOT_CLAIMED: [
     'A place in a ring buffer was committed or aborted for a second time.',
     'Call either `commit` or `abort`, once for each claim.',
@@ -589,8 +593,8 @@ export const ERROR_CODES = {
     "Import 'aeron-ts' or 'aeron-ts/launch', or give the component a `platform`.",
   ],
   OTHER_VERSION: [
-    'Another version of the service wrote this part of the log than the one whose code was loaded to show its history.',
-    'Give the module of that version with `--service`.',
+    'Another version of the service wrote this part of the log than the one that is to show its history, or to take a snapshot.',
+    'Give the module of that version with `--service`, or make that version `previous` of the definition.',
   ],
   OUT_OF_BOUNDS: [
     'An offset and length reach beyond a buffer, or an offset is not aligned.',
@@ -857,6 +861,10 @@ export const ERROR_CODES = {
     'Send `Content-Type: application/json`.',
   ],
   UNUSED: ['The driver has reported an error without a code.', 'The message has the reason.'],
+  UPGRADE_FAILED: [
+    'A service does not switch to its next version: the migration has failed, or the members have different definitions. The old version continues.',
+    'Correct what the message names, and replace the members again; or go back to the old program.',
+  ],
   WRONG_METHOD: [
     'A request to a gateway has a method that its path does not take.',
     'Use POST for commands and queries, and GET for topics.',

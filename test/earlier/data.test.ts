@@ -9,6 +9,7 @@ import type { AnyService } from '../../src/kit/definition/mod.ts';
 import * as kit from '../../src/kit/mod.ts';
 import { AeronArchive, ArchivingMediaDriver, ClusterClient, ClusterNode, messages, send } from '../../src/mod.ts';
 import { freePort, ownPorts } from '../ports.ts';
+import { until } from '../robustness/place.ts';
 import { unpack } from './packed.ts';
 
 const EARLIER = join(ROOT, 'test', 'earlier');
@@ -136,6 +137,26 @@ for (const name of ['book', 'book-with-snapshot']) {
           await (client as unknown as AsyncDisposable)[Symbol.asyncDispose]();
           await member.close();
         }
+      });
+
+      it('is upgraded while it runs, by a program that has both versions', async () => {
+        const { dir, answers } = stored(commit, name);
+        const members = [`localhost:${ownPorts()}`];
+        const previous = bookOf(kit);
+        const book = {
+          ...previous,
+          version: 2,
+          previous,
+          queries: { ...previous.queries, edition: (state: { edition: string }) => state.edition },
+          migrate: { 1: (state: object) => ({ ...state, edition: 'second' }) },
+        };
+        const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
+        await using _member = await kit.serve(book, { member: 0, members, dir, node });
+        await using client = await kit.connect<kit.Service<unknown, object, Record<'all' | 'edition', () => string>>>({
+          members,
+        });
+        await until('the switch', () => 'edition' in client);
+        assert.deepEqual([await client.edition(), await client.all()], ['second', (answers as unknown[]).at(-1)]);
       });
     });
   }

@@ -57,7 +57,7 @@ describe('members of an earlier release in a cluster with members of this one', 
     await later.kill('SIGTERM');
     const refused = run(earlier);
     assert.notEqual(await refused.exit(), 0);
-    assert.match(refused.output, /has the data of a cluster of 1\.3 members/);
+    assert.match(refused.output, /has the data of a cluster of 1\.4 members/);
   });
 
   it('can be replaced one by one and back, without a lost call or a wrong accusation', {

@@ -19,6 +19,9 @@ interface SimulatedServiceOptions {
   readonly consensusModule?: ConsensusModuleOptions;
   /** Runs the service on each member. */
   readonly Host?: typeof KitService;
+  /** Creates the service of a member, in place of `Host`. */
+  readonly newService?: (member: number, endpoints: readonly string[]) => KitService;
+  readonly onError?: (member: number, error: unknown) => void;
 }
 
 /** A service on a simulated cluster, and clients on hosts of their own. */
@@ -33,15 +36,16 @@ export class SimulatedService {
   /** @param service the same for all members, or a function that says what each of them runs */
   constructor(
     service: unknown,
-    { seed, memberCount = 3, consensusModule = {}, Host = KitService }: SimulatedServiceOptions,
+    { seed, memberCount = 3, consensusModule = {}, Host = KitService, newService, onError }: SimulatedServiceOptions,
   ) {
     const serviceOf = typeof service === 'function' ? service : () => service;
     const endpoints = Array.from({ length: memberCount }, (_, id) => `10.0.0.${id + 1}:${INGRESS_PORT}`);
     this.world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss: 0.01 } });
     this.cluster = SimulatedCluster.launch(this.world, {
       memberCount,
-      newService: (id) => new Host(serviceOf(id) as AnyService, endpoints),
+      newService: (id) => newService?.(id, endpoints) ?? new Host(serviceOf(id) as AnyService, endpoints),
       onError: (id, _component, error) => {
+        onError?.(id, error);
         if (AeronError.is(error) && error.code === 'MEMBERS_DIFFER') {
           this.differences.push(`${id}: ${error}`);
         }

@@ -14,6 +14,13 @@ const LOOKED_FOR = new Set([
   ...['beforeApplicationShutdown', 'onApplicationShutdown', 'props', 'render', 'ref', 'key'],
 ]);
 
+const callers = new WeakMap<object, ServiceCaller>();
+
+/** Returns the caller of a client object, for tools. */
+export function callerOf(client: object): ServiceCaller {
+  return callers.get(client)!;
+}
+
 /**
  * Creates the client object for the program: an ordinary object with a method for each command and query, which can be
  * printed, compared and mocked. Unknown names are undefined.
@@ -28,9 +35,10 @@ export function clientObject(caller: ServiceCaller, close: () => Promise<void>, 
   };
   const methodOf = (name: string) => (input: unknown, options?: CallOptions) => caller.call(name, input, options);
   const methods = Object.fromEntries(caller.names.map((name) => [name, methodOf(name)]));
-  return new Proxy<Record<string | symbol, unknown>>(
+  const client = new Proxy<Record<string | symbol, unknown>>(
     { ...methods, ...members },
     {
+      has: (target, name) => name in target || (typeof name === 'string' && caller.names.includes(name)),
       get(target, name) {
         if (typeof name === 'symbol' || name in target) {
           return target[name];
@@ -46,4 +54,6 @@ export function clientObject(caller: ServiceCaller, close: () => Promise<void>, 
       },
     },
   );
+  callers.set(client, caller);
+  return client;
 }

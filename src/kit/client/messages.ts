@@ -13,7 +13,7 @@ import {
   TopicMessagesDecoder,
   UnfollowEncoder,
 } from '../codecs/mod.ts';
-import { type CallBatch, decode, decodeList, encode, encodeList } from '../encoding/mod.ts';
+import { type CallBatch, decode, decodeList, encode, encodeList, type ServiceFacts } from '../encoding/mod.ts';
 import { type Outcome, UNREADABLE_OUTCOME } from './calls.ts';
 import { type FollowRequest, type TopicMessages, UNREADABLE } from './followed-topics.ts';
 
@@ -25,16 +25,6 @@ export const OVERHEAD = 128;
 
 /** The correlation id of a `ClientOpened` that answers a heartbeat instead of an `OpenClient`. */
 export const UNASKED = 0;
-
-/** The description of the service that it sends to its clients. */
-export interface ServiceFacts {
-  readonly service: string;
-  readonly version: number;
-  readonly commands: readonly string[];
-  readonly queries: readonly string[];
-  /** The maximum length of a message in the log, in bytes. Not sent by older members. */
-  readonly maxMessageLength?: number;
-}
 
 /** Handlers for the messages of the service. */
 export interface ServiceMessages {

@@ -10,7 +10,7 @@
  * has not been answered, and the service detects duplicates.
  */
 export { Calls, type Outcome, settle } from './calls.ts';
-export { clientObject } from './client-object.ts';
+export { callerOf, clientObject } from './client-object.ts';
 export { FollowedTopics, type FollowRequest, type TopicMessages } from './followed-topics.ts';
 export type { ServiceMessages } from './messages.ts';
 export { ServiceCaller, type ServiceCallerOptions } from './service-caller.ts';

@@ -2,7 +2,7 @@ import { type AeronError, SECOND_NS } from '../../agrona/internal.ts';
 import { type ClusterClient, SessionState } from '../../cluster/client/mod.ts';
 import type { Platform, ScheduledCall } from '../../platform/mod.ts';
 import { CallError, type CallOptions, type ClientEvents, type FollowOptions } from '../definition/mod.ts';
-import { encodeCall, isIdempotencyKey, MAX_KEY_LENGTH } from '../encoding/mod.ts';
+import { encodeCall, isIdempotencyKey, MAX_KEY_LENGTH, type ServiceFacts } from '../encoding/mod.ts';
 import { type Call, Calls, type Outcome } from './calls.ts';
 import { FollowedTopics, type TopicMessages } from './followed-topics.ts';
 import * as Messages from './messages.ts';
@@ -31,6 +31,8 @@ export interface ServiceCallerOptions extends SessionsOptions {
   readonly maxInFlight: number;
   /** The maximum length of a message to the cluster, in bytes. */
   readonly maxMessageLength: number;
+  /** The version of the service that the program was written for, which may not be active yet. */
+  readonly version?: number | undefined;
 }
 
 /**
@@ -64,14 +66,17 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   #isHeartbeatDue = false;
   #checkedNs = 0;
   #tick: ScheduledCall | undefined;
-  #settleFacts!: (facts: Messages.ServiceFacts) => void;
+  #settleFacts!: (facts: ServiceFacts) => void;
   /** Resolves with the description of the service when the first one arrives. */
-  readonly facts = new Promise<Messages.ServiceFacts>((resolve) => {
+  readonly facts = new Promise<ServiceFacts>((resolve) => {
     this.#settleFacts = resolve;
   });
+  #latestFacts: ServiceFacts | undefined;
   #commands: readonly string[] = [];
   #queries: readonly string[] = [];
   #areNamesComplete = false;
+  /** The version that the program or the leader expects; undefined if it is active. */
+  #awaitedVersion: number | undefined;
 
   constructor(options: ServiceCallerOptions) {
     this.#options = options;
@@ -93,10 +98,22 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   /**
    * Whether `names` has all commands and queries of the current leader. It is false until the leader has sent them, and
-   * stays false if the leader runs an older version of this package.
+   * stays false if the leader runs an older version of this package. It is false as well while a later version of the service
+   * is expected.
    */
   get areNamesComplete(): boolean {
-    return this.#areNamesComplete;
+    return this.#areNamesComplete && this.#awaitedVersion === undefined;
+  }
+
+  /** The last description that the service has sent. */
+  get latestFacts(): ServiceFacts | undefined {
+    return this.#latestFacts;
+  }
+
+  /** Asks the service for its description. */
+  askForFacts(): void {
+    this.#isHeartbeatDue = true;
+    this.#pumpSoon();
   }
 
   /** Resolves when the client is closed: with undefined after `close()`, otherwise with the reason. Never rejects. */
@@ -120,7 +137,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       const isQuery = this.#queries.includes(name);
       const key = isQuery ? undefined : options?.idempotencyKey;
       const bytes = this.#encoded(name, input, key);
-      const call = { bytes, isQuery, resolve, reject: key === undefined ? reject : explainingKeys(reject) };
+      const fail = this.#awaitedVersion === undefined ? reject : this.#explainingVersion(name, reject);
+      const call = { bytes, isQuery, resolve, reject: key === undefined ? fail : explainingKeys(fail) };
       this.#calls.add(signal === undefined ? call : this.#cancellable(call, signal));
       this.#pumpSoon();
     });
@@ -187,7 +205,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     }
   }
 
-  onOpened(correlationId: number, clientId: number, facts: Messages.ServiceFacts): void {
+  onOpened(correlationId: number, clientId: number, facts: ServiceFacts): void {
     if (correlationId === this.#correlationId) {
       this.#isOpening = false;
       this.#calls.onOpened(clientId);
@@ -247,7 +265,35 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     return call;
   }
 
-  #learn(facts: Messages.ServiceFacts): void {
+  /** Explains the failure with which the present version answers a call of the next one. */
+  #explainingVersion(name: string, reject: (error: unknown) => void): (error: unknown) => void {
+    const { service, version } = this.#latestFacts!;
+    const awaited = this.#awaitedVersion;
+    const isKnown = this.names.includes(name); // Then it is the next version that has removed it.
+    return (error) =>
+      reject(
+        error instanceof CallError && error.code === 'UNKNOWN_CALL' && !isKnown
+          ? new CallError(
+              'NOT_ACTIVE_YET',
+              `version ${version} of service '${service}' has no '${name}', and version ${awaited} is not active yet; call again when ` +
+                'all members have it',
+              { outcome: 'not applied', cause: error },
+            )
+          : error,
+      );
+  }
+
+  #learn(facts: ServiceFacts): void {
+    const { version, upgrade } = facts;
+    const wanted = Math.max(
+      this.#options.version ?? 0,
+      upgrade === undefined || upgrade.stage === 'stuck' ? 0 : upgrade.version,
+    );
+    this.#awaitedVersion = wanted > version ? wanted : undefined;
+    this.#latestFacts = facts;
+    if (upgrade?.stage === 'pausing') {
+      this.#sessions.announce(upgrade.reason);
+    }
     this.#maxMessageLength = Math.min(this.#options.maxMessageLength, facts.maxMessageLength ?? Infinity);
     this.#commands = facts.commands;
     this.#queries = facts.queries;
@@ -349,14 +395,15 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#checkedNs = nowNs;
       this.#topics.askQuiet();
       this.#calls.repeatOvertaken();
+      // The description that the leader sends after a switch may get lost.
+      this.#isHeartbeatDue ||= this.#awaitedVersion !== undefined;
       this.#pumpSoon();
     }
     if (this.#isPaused) {
       this.#pumpSoon();
     }
     if (nowNs - this.#lastSentNs >= HEARTBEAT_NS) {
-      this.#isHeartbeatDue = true;
-      this.#pumpSoon();
+      this.askForFacts();
     }
   };
 

@@ -106,6 +106,11 @@ export class Sessions {
     }
   }
 
+  /** Reports to the program that its calls are about to wait, although the client is connected. */
+  announce(reason: string): void {
+    this.#emit('waiting', { forMs: 0, reason });
+  }
+
   async close(): Promise<void> {
     this.#closing.abort();
     await this.ended;

@@ -42,7 +42,7 @@ export class ClientOpenedEncoder {
     return this;
   }
 
-  /** { service: name, version: number, commands: [name, ...], queries: [name, ...], maxMessageLength: number } */
+  /** { service: name, version: number, commands: [name, ...], queries: [name, ...], maxMessageLength: number }, and upgrade: { version, stage, reason } while the leader has a later version */
   putPayload(source: Uint8Array, sourceOffset = 0, length = source.length - sourceOffset): ClientOpenedEncoder {
     checkCount('length of payload', length, 1073741824);
     const start = this.limit;

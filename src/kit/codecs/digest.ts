@@ -4,7 +4,7 @@ import * as T from './types.ts';
 
 /** What the service of one member has done up to a position of the log. The first one is from the service of the leader; members answer it through sessions of their own */
 export class DigestEncoder {
-  static readonly BLOCK_LENGTH = 44;
+  static readonly BLOCK_LENGTH = 52;
   static readonly TEMPLATE_ID = 10;
   static readonly SCHEMA_ID = 211;
   static readonly SCHEMA_VERSION = 2;
@@ -15,13 +15,13 @@ export class DigestEncoder {
   wrap(buffer: SbeBuffer, offset: number): DigestEncoder {
     this.buffer = buffer;
     this.offset = offset;
-    this.limit = offset + 44;
+    this.limit = offset + 52;
     return this;
   }
 
   /** Writes the message header at `offset`, and wraps the message after it. */
   wrapAndApplyHeader(buffer: SbeBuffer, offset: number, header: T.MessageHeaderEncoder): DigestEncoder {
-    header.wrap(buffer, offset).blockLength(44).templateId(10).schemaId(211).version(2);
+    header.wrap(buffer, offset).blockLength(52).templateId(10).schemaId(211).version(2);
     return this.wrap(buffer, offset + T.MessageHeaderEncoder.ENCODED_LENGTH);
   }
 
@@ -78,11 +78,29 @@ export class DigestEncoder {
     this.buffer.view.setInt32(this.offset + 40, value, true);
     return this;
   }
+
+  /** The null value. */
+  static readonly NEXT_VERSION_NULL = -2147483648;
+
+  /** The version of the service to which the member could switch; 0 or missing if it has none */
+  nextVersion(value: number): DigestEncoder {
+    this.buffer.view.setInt32(this.offset + 44, value, true);
+    return this;
+  }
+
+  /** The null value. */
+  static readonly NEXT_HASH_NULL = 4294967295;
+
+  /** The hash of the definition of that version */
+  nextHash(value: number): DigestEncoder {
+    this.buffer.view.setUint32(this.offset + 48, value, true);
+    return this;
+  }
 }
 
 /** What the service of one member has done up to a position of the log. The first one is from the service of the leader; members answer it through sessions of their own */
 export class DigestDecoder {
-  static readonly BLOCK_LENGTH = 44;
+  static readonly BLOCK_LENGTH = 52;
   static readonly TEMPLATE_ID = 10;
   static readonly SCHEMA_ID = 211;
   static readonly SCHEMA_VERSION = 2;
@@ -155,5 +173,27 @@ export class DigestDecoder {
       return DigestDecoder.NEWEST_FORMAT_NULL;
     }
     return this.buffer.view.getInt32(this.offset + 40, true);
+  }
+
+  /** The null value. */
+  static readonly NEXT_VERSION_NULL = -2147483648;
+
+  /** The version of the service to which the member could switch; 0 or missing if it has none */
+  nextVersion(): number {
+    if (this.actingVersion < 2) {
+      return DigestDecoder.NEXT_VERSION_NULL;
+    }
+    return this.buffer.view.getInt32(this.offset + 44, true);
+  }
+
+  /** The null value. */
+  static readonly NEXT_HASH_NULL = 4294967295;
+
+  /** The hash of the definition of that version */
+  nextHash(): number {
+    if (this.actingVersion < 2) {
+      return DigestDecoder.NEXT_HASH_NULL;
+    }
+    return this.buffer.view.getUint32(this.offset + 48, true);
   }
 }

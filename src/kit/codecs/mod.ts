@@ -12,6 +12,8 @@ export * from './topic-messages.ts';
 export * from './digest.ts';
 export * from './use-format.ts';
 export * from './limit-growth.ts';
+export * from './prepare-version.ts';
+export * from './use-version.ts';
 export * from './snapshot-begin.ts';
 export * from './snapshot-chunk.ts';
 export * from './snapshot-end.ts';

@@ -35,12 +35,29 @@ export function checkDefinition(service: AnyService): void {
       `migrate[${key}] of ${who} is not a step to version ${version}; use functions for versions from 1 to ${version - 1}`,
     );
   }
+  checkPrevious(service);
   for (const [key, limit] of Object.entries(limits)) {
     check(isCount(limit), `limits.${key} of ${who} is ${show(limit)}; use a number from 1`);
   }
   check(
     Array.isArray(hidden) && hidden.every((field) => typeof field === 'string'),
     `hidden of ${who} is ${show(hidden)}; list the names of fields, such as ['password']`,
+  );
+}
+
+function checkPrevious({ name, version, previous }: AnyService): void {
+  if (previous === undefined) {
+    return;
+  }
+  const what = `previous of service '${name}'`;
+  check(
+    typeof previous?.state === 'function' && previous.limits !== undefined && isCount(previous.version),
+    `${what} is not a service; give it what defineService returns for the version before`,
+  );
+  check(previous.name === name, `${what} is the service '${previous.name}'; all versions of a service have one name`);
+  check(
+    previous.version < version,
+    `${what} has version ${previous.version}, and this is version ${version}; give this one version: ${previous.version + 1}`,
   );
 }
 

@@ -26,6 +26,7 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
   timers: true,
   topics: true,
   migrate: true,
+  previous: true,
   limits: true,
   hidden: true,
 };

@@ -32,3 +32,4 @@ export type {
   TopicGap,
 } from './service-client.ts';
 export { DEFAULT_HISTORY, type Topic, topic } from './topic.ts';
+export { firstNewest, mapVersions, versionsOf } from './versions.ts';

@@ -125,6 +125,6 @@ export interface ClientEvents {
    * The connection to the leader was lost. Calls are queued until there is a new leader; those without an answer are sent again.
    */
   disconnected: { readonly leaderMemberId: number };
-  /** The client still cannot reach the cluster, and keeps trying. */
+  /** The client still cannot reach the cluster, and keeps trying; or the service announces a pause, for a migration of its state. */
   waiting: { readonly forMs: number; readonly reason: string };
 }

@@ -23,10 +23,15 @@ export interface Definition<State, Commands, Queries, Timers, Topics, Version ex
   /** The topics that `context.publish` accepts. Without this, it accepts any name. */
   readonly topics?: Topics;
   /**
-   * Migrations for the state in older snapshots: `migrate[1]` converts the state of version 1 to that of version 2, and so on. A
+   * Migrations for the state of older versions: `migrate[1]` converts the state of version 1 to that of version 2, and so on. A
    * step returns the new state, or changes the given one in place. Versions that did not change the state need no step.
    */
   readonly migrate?: Steps<NoInfer<State>, Version>;
+  /**
+   * The definition of the version before. With it, the members can be replaced one by one while the service runs: they continue
+   * with that version until all of them have this one, and then switch at one position of the log. See docs/upgrade-a-service.md.
+   */
+  readonly previous?: Service | undefined;
   readonly limits?: Partial<ServiceLimits>;
   /**
    * The names of fields whose values the console and the tools for history do not show, at any depth of the state, of inputs
@@ -92,6 +97,7 @@ export interface Service<State = unknown, Commands = unknown, Queries = unknown,
   readonly timers: Timers;
   readonly topics: Topics;
   readonly migrate: { readonly [version: number]: (state: never) => unknown };
+  readonly previous?: Service | undefined;
   readonly limits: ServiceLimits;
   readonly hidden: readonly string[];
 }

@@ -17,7 +17,11 @@
  *
  * - A call may have an idempotency key, and snapshots contain the keys.
  * - Timers that a handler moves or cancels do not count towards `maxTimers`.
+ *
+ * Changes in format 4:
+ *
+ * - The log can switch to another version of the service. No calls or timers are applied between `PrepareVersion` and `UseVersion`.
  */
-export type LogFormat = 1 | 2 | 3;
+export type LogFormat = 1 | 2 | 3 | 4;
 
-export const NEWEST_FORMAT: LogFormat = 3;
+export const NEWEST_FORMAT: LogFormat = 4;

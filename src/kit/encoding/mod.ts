@@ -13,7 +13,7 @@
  *
  * The format is a subset of CBOR, defined in `format.ts`. Programs in other languages can read and write it with a CBOR library.
  *
- * `CallBatch` and `OutcomeCode` are what client and service both know about the messages made of such data.
+ * `CallBatch`, `OutcomeCode` and `ServiceFacts` are what client and service both know about the messages made of such data.
  */
 export {
   type CallBatch,
@@ -44,4 +44,5 @@ export { KIND, kindOf, PROPERTIES } from './kinds.ts';
 export { type LogFormat, NEWEST_FORMAT } from './log-format.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
 export { roughLength } from './rough-length.ts';
+export type { ServiceFacts, UpgradeFacts } from './service-facts.ts';
 export { areEqual, difference, show } from './show.ts';

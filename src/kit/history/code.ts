@@ -1,6 +1,6 @@
 import { moduleUrl } from '../../launch/internal.ts';
 import { AeronError, type Platform } from '../../platform/mod.ts';
-import type { AnyService } from '../definition/mod.ts';
+import { type AnyService, versionsOf } from '../definition/mod.ts';
 import { hashOfModule, loadDefinition, readServiceNote } from '../host/mod.ts';
 import type { Source } from './results.ts';
 import { Values } from './values.ts';
@@ -47,7 +47,7 @@ export async function loadCode(source: Source, platform: Platform): Promise<Code
     service,
     module,
     determinismGuard: note?.determinismGuard ?? true,
-    values: new Values([service], source.withData),
+    values: new Values(versionsOf(service), source.withData),
     warnings: isChanged ? [warning] : [],
   };
 }

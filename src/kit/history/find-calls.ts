@@ -64,8 +64,8 @@ export class CallSearch {
   readonly #warnings: string[] = [];
   #done = 0;
   #total = 0;
-  /** The hash of the state in the snapshot at which the next stretch ends, if this version wrote it. */
-  #snapshotHash: number | undefined;
+  /** The snapshot at which the next stretch ends, with the hash of its state, if the code has the version that wrote it. */
+  #snapshot: { readonly version: number; readonly hash: number } | undefined;
   /** The explanation why the path does not exist at the end. */
   #missing: string | undefined;
 
@@ -97,7 +97,7 @@ export class CallSearch {
           throw error;
         }
         failures.push(error);
-        this.#snapshotHash = undefined;
+        this.#snapshot = undefined;
         this.#warnings.push(`The calls from position ${stretch[0]} to ${stretch[1]} are missing: ${error.message}.`);
       }
       this.#done = to.position - startOf(stretch[0]);
@@ -123,10 +123,10 @@ export class CallSearch {
     using replay = new Replay(this.#log, this.#code, from);
     const { service } = replay;
     const start = replay.position;
-    const expectedHash = this.#snapshotHash;
-    const isComparable = start === from && service.snapshotVersion === this.#code.service.version;
+    const expected = this.#snapshot;
+    const isComparable = start === from && service.snapshotVersion === service.version;
     const isLast = this.#done + to - start >= this.#total;
-    this.#snapshotHash = isComparable && !isLast ? hashOf(service.state, 0) : undefined;
+    this.#snapshot = isComparable && !isLast ? { version: service.version, hash: hashOf(service.state, 0) } : undefined;
     const given = this.#options.path;
     const path = given === undefined ? undefined : pathIn(this.#code.values, service.state, given);
     const wanted = this.#limit + 1 - this.#calls.length;
@@ -151,7 +151,7 @@ export class CallSearch {
     if (path !== undefined && to === end.position) {
       this.#notePath(service.state, path, end);
     }
-    if (expectedHash !== undefined && expectedHash !== hashOf(service.state, 0)) {
+    if (expected?.version === service.version && expected.hash !== hashOf(service.state, 0)) {
       this.#warnings.push(
         `The calls from position ${from} to ${to} may have had other effects than those shown: with ${this.#code.module}, they ` +
           'do not lead to the state in the next snapshot. The code was changed without a new version, or is not deterministic.',

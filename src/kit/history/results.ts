@@ -153,6 +153,8 @@ export interface WhatIfOptions extends Range {
   readonly other: string;
   /** The maximum number of calls, and of values, that are listed; 100 by default. All are counted. */
   readonly limit?: number | undefined;
+  /** Whether only the answers of existing commands and of timers are compared: for a version whose state has another form. */
+  readonly answersOnly?: boolean | undefined;
 }
 
 /** A call with another answer or other changes. One side is missing if only the other one has run it, as can happen with timers. */

@@ -4,7 +4,7 @@ import { timestampMs } from '../../cluster/files/mod.ts';
 import type { ClientSession, Cluster } from '../../cluster/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { sbeBuffer } from '../../sbe/mod.ts';
-import type { Caller } from '../definition/mod.ts';
+import { type Caller, versionsOf } from '../definition/mod.ts';
 import { type CallBatch, decode, type LogFormat } from '../encoding/mod.ts';
 import {
   decodeMessage,
@@ -64,6 +64,11 @@ export class WatchedService extends KitService {
     return this.core.state.raw;
   }
 
+  /** Whether the version in use has a command. */
+  hasCommand(name: unknown): boolean {
+    return typeof name === 'string' && Object.hasOwn(this.core.service.commands, name);
+  }
+
   /** Receives the error of a handler, whose message the outcome does not have. */
   onError(error: unknown): void {
     this.#error = AeronError.hasCode(error, 'HANDLER_FAILED') ? (error as Error).cause : undefined;
@@ -72,7 +77,6 @@ export class WatchedService extends KitService {
   override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
     this.#cluster = cluster;
     super.onStart(cluster, snapshotImage);
-    this.#watch(this.core);
   }
 
   /**
@@ -80,7 +84,7 @@ export class WatchedService extends KitService {
    * @throws AeronError INVALID_SNAPSHOT
    */
   takeOver(other: WatchedService): void {
-    const { name, version } = other.#code.service;
+    const { name, version } = other.core.service;
     // An earlier version can be tried too, if it can work with the state.
     const header = {
       format: other.format,
@@ -89,9 +93,10 @@ export class WatchedService extends KitService {
     };
     this.#isOriginal = false;
     this.onStart(other.#cluster, undefined);
-    this.core = decodeSnapshot(this.#code.service, header, encodeSnapshot(other.core), (error) => this.onError(error));
+    this.useCore(
+      decodeSnapshot(this.#code.service, header, encodeSnapshot(other.core), (error) => this.onError(error)),
+    );
     this.core.skipped = other.core.skipped;
-    this.#watch(this.core);
   }
 
   override onSessionMessage(
@@ -131,7 +136,14 @@ export class WatchedService extends KitService {
   /** Does nothing, because the directory is only read. */
   protected override noteFormat(): void {}
 
-  #watch(core: ServiceCore): void {
+  /** A copy without that version goes on, and refuses the calls after the switch unless it is only tried. */
+  protected override followsSwitchTo(version: number): boolean {
+    const next = versionsOf(this.#code.service).find((each) => each.version === version);
+    return next?.previous?.version === this.version;
+  }
+
+  protected override useCore(core: ServiceCore): void {
+    super.useCore(core);
     core.state.beforeCommit = () => {
       this.#notes = this.watcher && core.state.notesAbout(this.watcher.path ?? []);
     };

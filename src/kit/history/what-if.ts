@@ -1,4 +1,5 @@
 import type { Report } from '../../launch/internal.ts';
+import { versionsOf } from '../definition/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
 import { type AppliedCall, BRIEF, changeOf } from './applied-call.ts';
@@ -29,9 +30,9 @@ export function compareVersions(
   options: WhatIfOptions,
   report: Report<WhatIfProgress>,
 ): WhatIf {
-  const { limit = 100 } = options;
+  const { limit = 100, answersOnly = false } = options;
   const { from, to, warnings } = log.resolve(options);
-  const values = new Values([original.service, other.service], original.values.withData);
+  const values = new Values([original.service, other.service].flatMap(versionsOf), original.values.withData);
   using replay = new Replay(log, { ...original, values }, from.position);
   const start = replay.position;
   const calls: CallDifference[] = [];
@@ -44,9 +45,10 @@ export function compareVersions(
     });
   replay.advance(from.position, onStep);
 
-  const second = new WatchedService({ ...other, values });
+  const second = new WatchedService({ ...other, service: { ...other.service, previous: undefined }, values });
   second.takeOver(replay.service);
-  const [was, wouldBe] = [effectsOf(replay.service), effectsOf(second)];
+  const known = answersOnly ? replay.service : undefined;
+  const [was, wouldBe] = [effectsOf(replay.service, known), effectsOf(second, known)];
   let callCount = 0;
   let differentCallCount = 0;
   replay.second = second;
@@ -65,11 +67,13 @@ export function compareVersions(
 
   const changes: Change[] = [];
   let differentValueCount = 0;
-  compare(values, '', replay.service.state, second.state, (path, before, after) => {
-    if (differentValueCount++ < limit) {
-      changes.push(changeOf(values, path, before, after, SHORT));
-    }
-  });
+  if (!answersOnly) {
+    compare(values, '', replay.service.state, second.state, (path, before, after) => {
+      if (differentValueCount++ < limit) {
+        changes.push(changeOf(values, path, before, after, SHORT));
+      }
+    });
+  }
   return {
     from,
     to,
@@ -82,8 +86,11 @@ export function compareVersions(
   };
 }
 
-/** Returns a list to which a service adds the effects of its calls. */
-function effectsOf(service: WatchedService): Effect[] {
+/**
+ * Returns a list to which a service adds the effects of its calls.
+ * @param original if it is given, only the answers count, of timers and of the commands that it has
+ */
+function effectsOf(service: WatchedService, original: WatchedService | undefined): Effect[] {
   const effects: Effect[] = [];
   let changesHash = 0;
   service.watcher = {
@@ -94,7 +101,12 @@ function effectsOf(service: WatchedService): Effect[] {
       changesHash = (changesHash + (value === NO_VALUE ? hashOf(path, 1) : hashOf(value, hashOf(path, 0)))) | 0;
     },
     onCall(call) {
-      effects.push({ call, hash: hashOf(call.facts.outcome, changesHash) });
+      const { name, caller, outcome } = call.facts;
+      if (original === undefined) {
+        effects.push({ call, hash: hashOf(outcome, changesHash) });
+      } else if (caller === undefined || original.hasCommand(name)) {
+        effects.push({ call, hash: hashOf(outcome, 0) });
+      }
       changesHash = 0;
     },
   };

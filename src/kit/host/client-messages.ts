@@ -6,8 +6,10 @@ import {
   LimitGrowthDecoder,
   MessageHeaderDecoder,
   OpenClientDecoder,
+  PrepareVersionDecoder,
   UnfollowDecoder,
   UseFormatDecoder,
+  UseVersionDecoder,
 } from '../codecs/mod.ts';
 import { type CallBatch, decode, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
 import type { Digest } from './comparison.ts';
@@ -20,6 +22,8 @@ export type ClientMessage =
   | { readonly kind: 'unfollow'; readonly topic: string }
   | ({ readonly kind: 'digest' } & Digest)
   | { readonly kind: 'useFormat'; readonly format: number }
+  | { readonly kind: 'prepareVersion'; readonly version: number }
+  | { readonly kind: 'useVersion'; readonly preparedAt: number; readonly version: number }
   | { readonly kind: 'limitGrowth'; readonly isLimited: boolean };
 
 const header = new MessageHeaderDecoder();
@@ -29,6 +33,8 @@ const follow = new FollowDecoder();
 const unfollow = new UnfollowDecoder();
 const digest = new DigestDecoder();
 const useFormat = new UseFormatDecoder();
+const prepareVersion = new PrepareVersionDecoder();
+const useVersion = new UseVersionDecoder();
 const limitGrowth = new LimitGrowthDecoder();
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 const LENGTH_OF_LENGTH = 4;
@@ -37,9 +43,16 @@ const DIGEST_LENGTH = 40;
 
 /** The minimum block length of each message, by template id. */
 const BLOCK_LENGTHS: ReadonlyMap<number, number> = new Map([
-  ...[OpenClientDecoder, CallsDecoder, FollowDecoder, UnfollowDecoder, UseFormatDecoder, LimitGrowthDecoder].map(
-    (it) => [it.TEMPLATE_ID, it.BLOCK_LENGTH] as const,
-  ),
+  ...[
+    OpenClientDecoder,
+    CallsDecoder,
+    FollowDecoder,
+    UnfollowDecoder,
+    UseFormatDecoder,
+    LimitGrowthDecoder,
+    PrepareVersionDecoder,
+    UseVersionDecoder,
+  ].map((it) => [it.TEMPLATE_ID, it.BLOCK_LENGTH] as const),
   [DigestDecoder.TEMPLATE_ID, DIGEST_LENGTH],
 ]);
 
@@ -94,7 +107,8 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
       const topic = payloadOf(unfollow.wrap(buffer, start, blockLength, header.version()), end, format);
       return typeof topic === 'string' ? { kind: 'unfollow', topic } : undefined;
     }
-    case DigestDecoder.TEMPLATE_ID:
+    case DigestDecoder.TEMPLATE_ID: {
+      const hasNext = blockLength >= DigestDecoder.BLOCK_LENGTH;
       digest.wrap(buffer, start, blockLength, header.version());
       return {
         kind: 'digest',
@@ -106,7 +120,16 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
         snapshotPosition: digest.snapshotPosition(),
         snapshotHash: digest.snapshotHash(),
         newestFormat: digest.newestFormat() ?? 1,
+        nextVersion: (hasNext && digest.nextVersion()) || 0,
+        nextHash: (hasNext && digest.nextHash()) || 0,
       };
+    }
+    case PrepareVersionDecoder.TEMPLATE_ID:
+      prepareVersion.wrap(buffer, start, blockLength, header.version());
+      return { kind: 'prepareVersion', version: prepareVersion.serviceVersion() };
+    case UseVersionDecoder.TEMPLATE_ID:
+      useVersion.wrap(buffer, start, blockLength, header.version());
+      return { kind: 'useVersion', preparedAt: useVersion.preparedAt(), version: useVersion.serviceVersion() };
     case UseFormatDecoder.TEMPLATE_ID:
       return { kind: 'useFormat', format: useFormat.wrap(buffer, start, blockLength, header.version()).format() };
     case LimitGrowthDecoder.TEMPLATE_ID:

@@ -12,6 +12,10 @@ export interface Digest {
   readonly snapshotHash: number;
   /** The newest log format that the member supports. */
   readonly newestFormat: number;
+  /** The version of the service to which the member could switch; 0 if it has none. */
+  readonly nextVersion: number;
+  /** The hash of that definition. */
+  readonly nextHash: number;
 }
 
 /** A log position at which the members compare their digests. */
@@ -144,24 +148,26 @@ export class Comparison {
   }
 
   /**
-   * Processes a digest from the log.
+   * Processes a digest from the log. Returns whether it is from a member.
    * @param isFromService whether a service has sent the digest, which clients cannot do; only then is its token trusted
    */
-  hear(digest: Digest, isFromService: boolean): void {
+  hear(digest: Digest, isFromService: boolean): boolean {
     const check = this.#checks.get(digest.position);
     if (check === undefined) {
-      return;
+      return false;
     }
     if (isFromService) {
       check.token = digest.token;
       check.answered = digest;
     }
-    if (check.token !== 0 && check.token === digest.token && digest.memberId < this.#memberCount) {
+    const isOfMember = check.token !== 0 && check.token === digest.token && digest.memberId < this.#memberCount;
+    if (isOfMember) {
       check.heard.set(digest.memberId, digest);
       this.#newestFormats[digest.memberId] = digest.newestFormat;
       check.told.add(digest.memberId);
       this.#judge(check);
     }
+    return isOfMember;
   }
 
   /**

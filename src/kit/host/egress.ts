@@ -9,7 +9,7 @@ import {
   TopicMessagesEncoder,
 } from '../codecs/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
-import { encode, encodeList } from '../encoding/mod.ts';
+import { encode, encodeList, type ServiceFacts, type UpgradeFacts } from '../encoding/mod.ts';
 import { shortened } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import type { Answers } from './service-core.ts';
@@ -64,7 +64,13 @@ export class Egress implements Answers<ClientSession> {
     this.#cluster = cluster;
   }
 
-  sendOpened(correlationId: number, clientId: number, service: AnyService, to: ClientSession): void {
+  sendOpened(
+    correlationId: number,
+    clientId: number,
+    service: AnyService,
+    to: ClientSession,
+    upgrade?: UpgradeFacts,
+  ): void {
     const { name, version, commands, queries } = service;
     const payload = encode({
       service: name,
@@ -72,7 +78,8 @@ export class Egress implements Answers<ClientSession> {
       commands: Object.keys(commands),
       queries: Object.keys(queries),
       maxMessageLength: this.#cluster.maxMessageLength,
-    });
+      ...(upgrade && { upgrade }),
+    } satisfies ServiceFacts);
     this.#reserve(payload.length);
     opened
       .wrapAndApplyHeader(this.#buffer, 0, header)

@@ -1,4 +1,11 @@
-import { AeronError, AeronEvent, AgentTerminationError, AtomicBuffer, block } from '../../agrona/internal.ts';
+import {
+  AeronError,
+  AeronEvent,
+  AgentTerminationError,
+  AtomicBuffer,
+  block,
+  messageOf,
+} from '../../agrona/internal.ts';
 import type { ExclusivePublication, Image } from '../../client/internal.ts';
 import {
   type ClientSession,
@@ -9,12 +16,28 @@ import {
   type NewLeadershipTerm,
 } from '../../cluster/mod.ts';
 import { answerLater, type CopiedState, continueDuringSnapshots, nameHandlers } from '../../cluster/service/mod.ts';
-import { unguarded } from '../../platform/guard/mod.ts';
-import { LimitGrowthEncoder, MessageHeaderEncoder, UseFormatEncoder } from '../codecs/mod.ts';
-import type { AnyService } from '../definition/mod.ts';
-import { checkEncoded, hashOf, type LogFormat, NEWEST_FORMAT, roughLength } from '../encoding/mod.ts';
-import { decodeMessage } from './client-messages.ts';
+import { guarded, unguarded } from '../../platform/guard/mod.ts';
+import {
+  LimitGrowthEncoder,
+  MessageHeaderEncoder,
+  PrepareVersionEncoder,
+  UseFormatEncoder,
+  UseVersionEncoder,
+} from '../codecs/mod.ts';
+import { type AnyService, versionsOf } from '../definition/mod.ts';
+import {
+  checkEncoded,
+  hashOf,
+  type LogFormat,
+  NEWEST_FORMAT,
+  roughLength,
+  type UpgradeFacts,
+} from '../encoding/mod.ts';
+import { type ClientMessage, decodeMessage } from './client-messages.ts';
+import type { Client } from './clients.ts';
+import type { Digest } from './comparison.ts';
 import { copiedState, type EncodedState, WHOLE_STATE } from './copied-state.ts';
+import { hashOfDefinition } from './definition-hash.ts';
 import { Egress } from './egress.ts';
 import { Followers } from './followers.ts';
 import { FormatChoice } from './format-choice.ts';
@@ -24,18 +47,28 @@ import { HeapWatch } from './heap-watch.ts';
 import { readMemberCount, writeMemberCount } from './member-count.ts';
 import { MemberWatch } from './member-watch.ts';
 import { OutcomeList } from './outcome-list.ts';
+import { requestSnapshot } from './request-snapshot.ts';
 import { ServiceCore } from './service-core.ts';
 import { readSkippedCalls } from './skipped-calls.ts';
 import { type CopyQuestion, type ServiceThread, SlowQueries } from './slow-queries.ts';
-import { decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './snapshot.ts';
+import { continueIn, decodeSnapshot, encodeSnapshot, migratedCore, type SnapshotHeader } from './snapshot.ts';
 import { readSnapshot, writeSnapshot } from './snapshot-stream.ts';
 import { Statistics } from './statistics.ts';
-import { appVersionOf, checkVersion, otherVersion } from './version-in-log.ts';
+import { NO_NEXT_VERSION, TRY_MIGRATION, upgradeFailed, VersionChoice } from './version-choice.ts';
+import {
+  answeredByOther,
+  findVersion,
+  namesVersion,
+  otherVersion,
+  versionInLogOf,
+  versionInTerm,
+} from './version-in-log.ts';
+import { VersionSwitch } from './version-switch.ts';
 
 /** The id of the single cluster timer that serves all timers of a service: 'KIT', followed by the id of the service. */
 const TIMER_ID = 0x4b49_5400_0000_0000n;
-/** Added to the id of that timer, for the timer that triggers a comparison of the members. */
-const CHECK_TIMER = 0x100n;
+/** The id of the timer that triggers a comparison of the members, followed by the id of the service as well. */
+export const CHECK_TIMER_ID = TIMER_ID + 0x100n;
 /** The maximum deadline of a cluster timer, in nanoseconds: a date in the year 2262. */
 const LAST_TIME = 2n ** 63n - 1n;
 /** The correlation id of a service description that answers a heartbeat of a client. */
@@ -47,6 +80,8 @@ const CHECK_DELAY_MS = 250;
  * drops offers of a member that has made fewer than earlier leaders, for example because it had an earlier release.
  */
 const OFFER_AGAIN_MS = 1000;
+/** The messages that only the service of the leader offers to the log. */
+const OF_LEADER = new Set<ClientMessage['kind']>(['useFormat', 'limitGrowth', 'prepareVersion', 'useVersion']);
 
 /**
  * Adapts a service of `defineService` to the interface of a clustered service:
@@ -57,8 +92,16 @@ const OFFER_AGAIN_MS = 1000;
  *                                        snapshots
  */
 export class KitService implements ClusteredService {
+  /** The newest version. The one in use is that of the core. */
   readonly #service: AnyService;
+  /** The hashes of the definitions to which this member can switch, by their versions. */
+  readonly #hashes: ReadonlyMap<number, number>;
   #core!: ServiceCore;
+  readonly #switch: VersionSwitch;
+  /** Undefined unless this is a member, and has a version after the one in use. */
+  #versionChoice: VersionChoice | undefined;
+  /** Whether the last snapshot is from before a switch, so that a start would still need the old version. */
+  #isSnapshotDue = false;
   #cluster!: Cluster;
   #egress!: Egress;
   #followers!: Followers;
@@ -69,12 +112,12 @@ export class KitService implements ClusteredService {
   #isCheckSet = false;
   /** Whether the hash of the state covers everything since the last comparison. */
   #isHashKnown = true;
-  /** The version of the service that first applied the following log entries, in the encoding of `appVersionOf`. */
+  /** The version of the service that first applied the following log entries, in the encoding of `versionInLogOf`. */
   #versionInLog = 0;
   /** The last snapshot that was taken or loaded. */
   #snapshot = { snapshotPosition: -1, snapshotHash: 0 };
   readonly #formatChoice = new FormatChoice();
-  /** The cluster time at which this member has offered a format or limit that has not appeared in the log yet. */
+  /** The cluster time at which this member has offered a format, limit or version that has not appeared in the log yet. */
   #offeredMs = -Infinity;
   readonly #thread: ServiceThread | undefined;
   #slowQueries: SlowQueries | undefined;
@@ -84,10 +127,15 @@ export class KitService implements ClusteredService {
   #canCopy = true;
   /** Optional, because the container calls it in every duty cycle if it exists. */
   readonly doBackgroundWork?: (nowNs: number) => number;
+  readonly #report = (error: AeronError): void => {
+    this.#statistics?.addError(error);
+    this.#cluster.aeron.context.errorHandler(error);
+  };
 
   /**
    * @param ingressEndpoints the client endpoints of the members, in the order of their ids: ['a:9000', 'b:9000',
-   *   'c:9000']. With two or more, the members compare their state. They must be the same on all members.
+   *   'c:9000']. With two or more, the members compare their state. They must be the same on all members. Without any,
+   *   the service follows a switch to the next version, but never begins one.
    * @param thread the functions of the member's thread: with them, slow queries do not block the service, and the
    *   service refuses new data before the memory is full
    * @param isReporting whether the service counts its calls for the console and the metrics. Copies, replays and
@@ -99,8 +147,12 @@ export class KitService implements ClusteredService {
     thread?: ServiceThread,
     isReporting = false,
   ) {
-    this.#statistics = isReporting ? new Statistics(service, ingressEndpoints.length) : undefined;
-    this.#service = this.#statistics?.service ?? service;
+    const watched = thread?.watched?.(service) ?? service;
+    this.#statistics = isReporting ? new Statistics(watched, ingressEndpoints.length) : undefined;
+    this.#service = this.#statistics?.service ?? watched;
+    const later = ingressEndpoints.length === 0 ? [] : versionsOf(service).slice(0, -1);
+    this.#hashes = new Map(later.map((each) => [each.version, hashOfDefinition(each)]));
+    this.#switch = new VersionSwitch(this.#service, this.#report);
     this.#ingressEndpoints = ingressEndpoints;
     this.#thread = thread;
     this.#heap = thread && new HeapWatch(thread.heap);
@@ -108,6 +160,7 @@ export class KitService implements ClusteredService {
       this.doBackgroundWork = (nowNs) => {
         this.#statistics?.poll(nowNs, this.#core, this.#followers);
         this.#heap?.poll(nowNs, this.#core.stateLength);
+        this.#versionChoice?.poll(nowNs);
         const answers = this.#slowQueries?.poll(nowNs, this.#cluster.logPosition) ?? 0;
         return answers + (this.#watch?.doBackgroundWork(nowNs) ?? 0);
       };
@@ -119,16 +172,18 @@ export class KitService implements ClusteredService {
     return this.#core.format;
   }
 
+  /** The version of the service that is in use at the current position. */
+  get version(): number {
+    return this.#core.service.version;
+  }
+
   /** The encoded replicated state. It is the same on all members at the same log position. */
   get replicated(): Uint8Array {
     return encodeSnapshot(this.#core);
   }
 
   onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
-    const report = (error: AeronError) => {
-      this.#statistics?.addError(error);
-      cluster.aeron.context.errorHandler(error);
-    };
+    const report = this.#report;
     this.#statistics?.start(cluster);
     this.#cluster = cluster;
     this.#egress = new Egress(cluster);
@@ -143,16 +198,17 @@ export class KitService implements ClusteredService {
     }
     const skipped = unguarded(() => readSkippedCalls(this.#directory, cluster.aeron.context.platform));
     if (snapshotImage === undefined) {
-      // A log starts in format 1.
-      this.#core = new ServiceCore(this.#service, initialStateOf(this.#service), report, 1);
+      // A log starts in format 1, and with the oldest version unless its first term names another one.
+      const oldest = versionsOf(this.#service).at(-1)!;
+      this.useCore(new ServiceCore(oldest, initialStateOf(oldest), report, 1));
     } else {
       const { header, bytes } = readSnapshot(snapshotImage, cluster.idleStrategy);
-      this.#core = this.restore(header, bytes, report);
+      this.useCore(this.restore(header, bytes, report));
       this.#formatChoice.isLogUsed = true;
       this.noteFormat();
       this.#timerMs = this.#core.timers.nextDeadlineMs;
-      this.#versionInLog = appVersionOf(header.serviceVersion);
-      this.#isHashKnown = header.serviceVersion === this.#service.version;
+      this.#versionInLog = versionInLogOf(header.serviceVersion);
+      this.#isHashKnown = header.serviceVersion === this.version;
       if (this.#isHashKnown) {
         this.#noteSnapshot(cluster.logPosition);
       }
@@ -171,15 +227,13 @@ export class KitService implements ClusteredService {
   ): void {
     const message = decodeMessage(buffer, offset, length, this.format);
     if (message?.kind === 'digest') {
-      this.#watch?.hear(message, session === undefined);
+      if (this.#watch?.hear(message, session === undefined) === true) {
+        this.#chooseVersion(message, this.#entry(timestamp));
+      }
       return;
     }
     if (session === undefined) {
-      if (message?.kind === 'useFormat') {
-        this.#useFormat(message.format);
-      } else if (message?.kind === 'limitGrowth') {
-        this.#core.isGrowthLimited = message.isLimited;
-      } else {
+      if (message === undefined || !OF_LEADER.has(message.kind)) {
         return; // A message of another service.
       }
       if (this.#cluster.role !== ClusterRole.LEADER) {
@@ -188,6 +242,7 @@ export class KitService implements ClusteredService {
         this.#offer(buffer, offset, length);
       }
       this.#offeredMs = -Infinity;
+      this.#onLeaderMessage(message, this.#entry(timestamp));
       return;
     }
     const entry = this.#entry(timestamp);
@@ -198,15 +253,16 @@ export class KitService implements ClusteredService {
         this.#statistics?.clients.addCalls(session, message.calls.length);
         this.#core.call(message, session, entry, this.#egress);
         if (message.calls.length === 0 && entry.isLeader) {
-          this.#egress.sendOpened(NO_OPENING, message.clientId, this.#service, session);
+          this.#describe(NO_OPENING, message.clientId, session);
         }
         this.#conclude(entry);
         break;
       case 'openClient':
+        this.#followVersion();
         this.#core.clients.open(entry.position, session.id, session.encodedPrincipal, entry.nowMs);
         // The client waits for this response before it sends calls, so the log has the format before the calls.
         this.#chooseFormat(entry);
-        this.#egress.sendOpened(message.correlationId, entry.position, this.#service, session);
+        this.#describe(message.correlationId, entry.position, session);
         break;
       case 'follow':
         if (entry.isLeader) {
@@ -228,14 +284,14 @@ export class KitService implements ClusteredService {
   }
 
   onTimerEvent(correlationId: bigint, timestamp: bigint): void {
-    if (correlationId === this.#timerId) {
+    if (correlationId === this.#idOf(TIMER_ID)) {
       this.#checkVersion();
       const entry = this.#entry(timestamp);
       this.#timerMs = undefined;
       this.#core.expireTimers(entry);
       this.#conclude(entry);
-    } else if (correlationId === this.#timerId + CHECK_TIMER) {
-      this.#check();
+    } else if (correlationId === this.#idOf(CHECK_TIMER_ID)) {
+      this.#check(this.#entry(timestamp));
     }
   }
 
@@ -249,17 +305,25 @@ export class KitService implements ClusteredService {
   }
 
   onRoleChange(): void {
+    this.#versionChoice?.close();
     this.#slowQueries?.clear();
   }
 
   onTerminate(): void {
+    this.#versionChoice?.close();
     this.#slowQueries?.clear();
   }
 
   /** Answers a question of another thread, in a copy of the service. */
   answer(asked: CopyQuestion): Uint8Array;
   answer(asked: typeof WHOLE_STATE): EncodedState;
-  answer(asked: CopyQuestion | typeof WHOLE_STATE): Uint8Array | EncodedState {
+  answer(asked: typeof TRY_MIGRATION): string | undefined;
+  answer(asked: CopyQuestion | typeof WHOLE_STATE | typeof TRY_MIGRATION): unknown {
+    this.#followVersion();
+    if (asked === TRY_MIGRATION) {
+      const migrated = guarded('migrate', () => this.#switch.migrate(this.#core))();
+      return typeof migrated === 'string' ? migrated : undefined;
+    }
     return asked === WHOLE_STATE ? this.encodeState() : this.answerQuery(asked);
   }
 
@@ -272,12 +336,20 @@ export class KitService implements ClusteredService {
     return this.#core.ask(question, { ...entry, nowMs: Math.max(entry.nowMs, nowMs) });
   }
 
-  onNewLeadershipTermEvent({ appVersion }: NewLeadershipTerm): void {
-    this.#versionInLog = appVersion;
+  onNewLeadershipTermEvent({ appVersion, timestamp }: NewLeadershipTerm): void {
+    const { isLogUsed } = this.#formatChoice;
+    this.#versionInLog = versionInTerm(this.#versionInLog, appVersion, isLogUsed ? this.#core.service : undefined);
+    if (!isLogUsed) {
+      this.#followVersion();
+    }
     this.#offeredMs = -Infinity;
     this.#watch?.startTerm();
     // Clients send their subscriptions to the new leader.
     this.#followers.clear();
+    this.#chooseAgain();
+    const entry = this.#entry(timestamp);
+    this.#endPause(entry);
+    this.#checkWhileUpgrading(entry);
   }
 
   onTakeSnapshot(publication: ExclusivePublication): void {
@@ -304,8 +376,15 @@ export class KitService implements ClusteredService {
     });
   }
 
-  /** @throws AeronError MEMBERS_DIFFER when the state of this member may be wrong */
+  /** @throws AeronError MEMBERS_DIFFER, OTHER_VERSION when the state of this member may be wrong */
   #checkAgreement(): void {
+    const other = this.#followVersion();
+    if (other !== undefined) {
+      throw new AeronError(
+        'OTHER_VERSION',
+        `service '${this.#service.name}' takes no snapshot, because this member has version ${this.version}, and the log version ${other}`,
+      );
+    }
     if (this.#watch?.isInDoubt) {
       throw new AeronError(
         'MEMBERS_DIFFER',
@@ -319,23 +398,31 @@ export class KitService implements ClusteredService {
     return this.#core;
   }
 
-  protected set core(core: ServiceCore) {
+  /** Continues with another state machine: at the start, and in another version. */
+  protected useCore(core: ServiceCore): void {
+    core.skipped = this.#core?.skipped ?? core.skipped;
+    core.onRun = this.#core?.onRun;
     this.#core = core;
+    this.#chooseAgain();
   }
 
   /** The version of the service that has answered the present entries of the log, unless it is this one. */
   protected get otherVersionInLog(): number | undefined {
-    return otherVersion(this.#service, this.#versionInLog);
+    return otherVersion(this.#core.service, this.#versionInLog);
   }
 
-  /** @throws AeronError INVALID_SNAPSHOT */
+  /**
+   * Loads a snapshot into its own version, or migrates it to the next one that the program has.
+   * @throws AeronError INVALID_SNAPSHOT
+   */
   protected restore(header: SnapshotHeader, bytes: Uint8Array, report: (error: AeronError) => void): ServiceCore {
-    return decodeSnapshot(this.#service, header, bytes, report);
+    const service = versionsOf(this.#service).findLast(({ version }) => version >= header.serviceVersion);
+    return decodeSnapshot(service ?? this.#service, header, bytes, report);
   }
 
   /** The whole state, for a snapshot. */
   protected encodeState(): EncodedState {
-    const { name, version } = this.#service;
+    const { name, version } = this.#core.service;
     const { replicated: bytes } = this;
     checkReadable(name, bytes);
     const header = { format: this.format, service: name, serviceVersion: version };
@@ -371,10 +458,122 @@ export class KitService implements ClusteredService {
       return;
     }
     if (this.#formatChoice.isTimeForNewest(nowMs, this.#watch?.knownFormat ?? NEWEST_FORMAT)) {
+      this.#offerNewestFormat(nowMs);
+    }
+  }
+
+  #offerNewestFormat(nowMs: number): void {
+    this.#tellServices(nowMs, (buffer) =>
+      new UseFormatEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).format(NEWEST_FORMAT),
+    );
+  }
+
+  #onLeaderMessage(message: ClientMessage, entry: LogEntry): void {
+    if (message.kind === 'useFormat') {
+      this.#useFormat(message.format);
+    } else if (message.kind === 'limitGrowth') {
+      this.#core.isGrowthLimited = message.isLimited;
+    } else if (message.kind === 'prepareVersion') {
+      this.#prepareVersion(message.version, entry);
+    } else if (message.kind === 'useVersion' && message.preparedAt === this.#core.pausedAt) {
+      this.#useVersion(message.version, entry);
+    }
+  }
+
+  /** Forgets what the members have shown and what has failed: in a new term, and in a new version. */
+  #chooseAgain(): void {
+    const nextVersion = this.#switch.nextAfter(this.#core)?.version ?? 0;
+    const nextHash = this.#hashes.get(nextVersion);
+    this.#versionChoice?.close();
+    this.#versionChoice =
+      nextHash === undefined
+        ? undefined
+        : new VersionChoice({ nextVersion, nextHash }, this.#ingressEndpoints.length, this.#thread, (reason) =>
+            this.#report(upgradeFailed(this.#core.service, reason)),
+          );
+  }
+
+  /** On the leader: begins the switch when the digests show that all members are ready for it. */
+  #chooseVersion(digest: Digest, { isLeader, nowMs, position }: LogEntry): void {
+    const choice = this.#versionChoice;
+    if (!isLeader || !choice?.hear(digest, position) || this.#core.pausedAt !== 0) {
+      return;
+    }
+    if (this.format < NEWEST_FORMAT) {
+      // A release that does not know the switch ends at this entry, instead of going on with the old version.
+      this.#offerNewestFormat(nowMs);
+      return;
+    }
+    this.#tellServices(nowMs, (buffer) =>
+      new PrepareVersionEncoder()
+        .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+        .serviceVersion(choice.next.nextVersion),
+    );
+  }
+
+  #prepareVersion(version: number, entry: LogEntry): void {
+    this.#checkVersion();
+    this.#formatChoice.isLogUsed = true;
+    const announcement = entry.isLeader ? this.#versionChoice?.announcement : undefined;
+    if (announcement?.version === version) {
+      this.#forEachClient(({ id }, session) => this.#describe(NO_OPENING, id, session, announcement));
+      this.#cluster.idleStrategy.idle(0); // The driver may run in this thread.
+    }
+    const failure = this.#switch.prepare(this.#core, version, entry.position);
+    if (failure !== undefined) {
+      this.#versionChoice?.fail(failure);
+    }
+    this.#endPause(entry);
+  }
+
+  /** On the leader: tells all members whether they continue with the version that they have prepared. */
+  #endPause({ isLeader, nowMs }: LogEntry): void {
+    const { pausedAt } = this.#core;
+    if (pausedAt !== 0 && isLeader) {
       this.#tellServices(nowMs, (buffer) =>
-        new UseFormatEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).format(NEWEST_FORMAT),
+        new UseVersionEncoder()
+          .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+          .preparedAt(pausedAt)
+          .serviceVersion(this.#switch.preparedVersion),
       );
     }
+  }
+
+  #useVersion(version: number, entry: LogEntry): void {
+    const core = this.#switch.use(this.#core, this.followsSwitchTo(version) ? version : 0, entry.position);
+    if (version !== 0) {
+      this.#versionInLog = versionInLogOf(version);
+    }
+    if (core !== this.#core) {
+      this.useCore(core);
+      this.#isSnapshotDue = this.#ingressEndpoints.length > 0;
+    }
+    if (entry.isLeader) {
+      this.#forEachClient(({ id, applied }, session) => {
+        this.#describe(NO_OPENING, id, session);
+        this.#egress.sendResumeFrom(id, applied + 1, session);
+      });
+    }
+    this.#conclude(entry);
+    this.#checkWhileUpgrading(entry);
+  }
+
+  /** Whether to switch to a version, and to end if that is impossible. Copies that show the history may stay with theirs. */
+  protected followsSwitchTo(_version: number): boolean {
+    return true;
+  }
+
+  #forEachClient(tell: (client: Client, session: ClientSession) => void): void {
+    for (const client of this.#core.clients) {
+      const session = this.#cluster.getClientSession(client.sessionId);
+      if (session !== undefined) {
+        tell(client, session);
+      }
+    }
+  }
+
+  #describe(correlationId: number, clientId: number, to: ClientSession, upgrade?: UpgradeFacts): void {
+    this.#egress.sendOpened(correlationId, clientId, this.#core.service, to, upgrade ?? this.#versionChoice?.facts);
   }
 
   /** On the leader: while its memory is nearly full, makes all members refuse calls that add data. */
@@ -432,11 +631,45 @@ export class KitService implements ClusteredService {
     return clusterDir.slice(0, clusterDir.lastIndexOf('/'));
   }
 
+  /** @throws AgentTerminationError if the entries of the log are for a version that this member cannot use */
   #checkVersion(): void {
-    checkVersion(this.#service, this.#versionInLog, this.#cluster.context.appVersion);
+    const other = this.#followVersion();
+    if (other !== undefined) {
+      throw answeredByOther(this.#core.service, other);
+    }
+  }
+
+  /**
+   * Continues with the version that a term has named: at the beginning of the log, and after an upgrade with a stop. Returns that
+   * version if this member cannot.
+   * @throws AgentTerminationError if the migration fails
+   */
+  #followVersion(): number | undefined {
+    const other = this.otherVersionInLog;
+    if (other === undefined) {
+      return undefined;
+    }
+    const named = findVersion(this.#service, this.#versionInLog);
+    if (named !== undefined && !this.#formatChoice.isLogUsed) {
+      this.useCore(continueIn(new ServiceCore(named, initialStateOf(named), this.#report), this.#core));
+      return undefined;
+    }
+    if (named === undefined || named.version < this.version) {
+      return namesVersion(this.#cluster.context.appVersion) ? other : undefined;
+    }
+    try {
+      this.useCore(continueIn(migratedCore(this.#core, named, this.#report), this.#core));
+    } catch (error) {
+      throw new AgentTerminationError(
+        `the log of service '${named.name}' continues with version ${named.version}, but on this member ${messageOf(error)}`,
+      );
+    }
+    this.#isHashKnown = false;
+    return undefined;
   }
 
   #noteSnapshot(snapshotPosition: number, state?: EncodedState): void {
+    this.#isSnapshotDue &&= state?.header.serviceVersion !== this.version;
     if (this.#watch !== undefined) {
       const snapshotHash = state?.hash ?? hashOf(this.#core.state.raw, 0) >>> 0;
       this.#snapshot = { snapshotPosition, snapshotHash };
@@ -444,12 +677,44 @@ export class KitService implements ClusteredService {
   }
 
   /** Starts a comparison. Members without others to compare with also reset the hash, because it is part of the snapshot. */
-  #check(): void {
+  #check(entry: LogEntry): void {
     const hash = this.#isHashKnown ? this.#core.state.hash >>> 0 : 0;
     this.#core.state.hash = 0;
     this.#isHashKnown = true;
     this.#isCheckSet = false;
-    this.#watch?.check({ hash, ...this.#snapshot });
+    const digest: Digest = {
+      position: entry.position,
+      token: 0,
+      memberId: this.#cluster.memberId,
+      serviceVersion: this.version,
+      hash,
+      ...this.#snapshot,
+      newestFormat: NEWEST_FORMAT,
+      ...(this.#versionChoice?.next ?? NO_NEXT_VERSION),
+    };
+    this.#versionChoice?.onCheck(entry.position);
+    if (this.#watch === undefined) {
+      this.#chooseVersion(digest, entry);
+    } else {
+      this.#watch.check(digest);
+    }
+    if (this.#isSnapshotDue && entry.isLeader) {
+      this.#isSnapshotDue = !requestSnapshot(this.#cluster);
+    }
+    this.#endPause(entry);
+    this.#checkWhileUpgrading(entry);
+  }
+
+  /** Comparisons drive an upgrade, so they go on until its end, also when no call changes the state. */
+  #checkWhileUpgrading({ nowMs }: LogEntry): void {
+    if (this.#versionChoice?.hasFailed === false || this.#isSnapshotDue) {
+      this.#scheduleCheck(nowMs);
+    }
+  }
+
+  #scheduleCheck(nowMs: number): void {
+    this.#isCheckSet = true;
+    this.#schedule(this.#idOf(CHECK_TIMER_ID), nowMs + CHECK_DELAY_MS);
   }
 
   #schedule(correlationId: bigint, deadlineMs: number): void {
@@ -465,6 +730,7 @@ export class KitService implements ClusteredService {
     const { isLeader, nowMs } = entry;
     this.#chooseFormat(entry);
     this.#limitGrowth(entry);
+    this.#endPause(entry);
     const published = this.#core.topics.takePublished();
     if (isLeader) {
       this.#followers.publish(published, this.#core.topics);
@@ -472,16 +738,15 @@ export class KitService implements ClusteredService {
     const { nextDeadlineMs } = this.#core.timers;
     if (nextDeadlineMs !== undefined && nextDeadlineMs < (this.#timerMs ?? Infinity)) {
       this.#timerMs = nextDeadlineMs;
-      this.#schedule(this.#timerId, nextDeadlineMs);
+      this.#schedule(this.#idOf(TIMER_ID), nextDeadlineMs);
     }
     if (this.#watch !== undefined && !this.#isCheckSet && this.#core.state.hash !== 0) {
-      this.#isCheckSet = true;
-      this.#schedule(this.#timerId + CHECK_TIMER, nowMs + CHECK_DELAY_MS);
+      this.#scheduleCheck(nowMs);
     }
   }
 
-  get #timerId(): bigint {
-    return TIMER_ID + BigInt(this.#cluster.context.serviceId);
+  #idOf(timer: bigint): bigint {
+    return timer + BigInt(this.#cluster.context.serviceId);
   }
 
   get #unitsPerMs(): bigint {

@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import type { AnyService } from '../definition/mod.ts';
+import { type AnyService, firstNewest } from '../definition/mod.ts';
 
 /**
  * Set while this thread loads the module of a service. That module must not start a member itself, which would load it again.
@@ -8,14 +8,15 @@ export const thisThread = { isLoadingService: false };
 
 /**
  * Loads a module, and returns the definition with this name that it exports. Without a name, it returns the first one.
+ * It leaves out those that are `previous` of another one.
  * @param origin the words before the URL in errors, such as 'option module ='
  * @throws AeronError CONFIGURATION
  */
 export async function loadDefinition(module: string, name: string | undefined, origin: string): Promise<AnyService> {
   const exports = await load(module, origin);
   const objects = Object.values(exports).filter((each) => typeof each === 'object' && each !== null);
-  const service = (objects as Partial<AnyService>[]).find((each) =>
-    name === undefined ? each.commands !== undefined : each.name === name,
+  const service = firstNewest(
+    (objects as AnyService[]).filter((each) => (name === undefined ? each.commands !== undefined : each.name === name)),
   );
   if (service === undefined) {
     throw new AeronError(
@@ -24,7 +25,7 @@ export async function loadDefinition(module: string, name: string | undefined, o
         `${Object.keys(exports).join(', ') || 'nothing'}; write export const ${name ?? 'ledger'} = defineService({ ... }) there`,
     );
   }
-  return service as AnyService;
+  return service;
 }
 
 async function load(module: string, origin: string): Promise<Readonly<Record<string, unknown>>> {

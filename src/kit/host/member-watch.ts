@@ -3,7 +3,6 @@ import type { Counter } from '../../client/internal.ts';
 import { type Cluster, ClusterRole } from '../../cluster/mod.ts';
 import { DigestEncoder, MessageHeaderEncoder } from '../codecs/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
-import { NEWEST_FORMAT } from '../encoding/mod.ts';
 import { Comparison, type Digest, START_AGAIN } from './comparison.ts';
 import { MemberSession } from './member-session.ts';
 
@@ -39,6 +38,8 @@ export class MemberWatch {
    * A token known only to the services. 0 until background work has created one, because callbacks cannot use random numbers.
    */
   #token = 0;
+  /** Whether the leader waits for each digest of this member, to learn that it can switch to the next version. */
+  #hasNextVersion = false;
   #nextWorkNs = -Infinity;
   /** The time from which this member trusts the digests of the others; Infinity until it has found a leader. */
   #judgesNs = Infinity;
@@ -68,16 +69,10 @@ export class MemberWatch {
   }
 
   /** Offers the digest of this member at the current log position. All members do so at the same positions. */
-  check(digest: Pick<Digest, 'hash' | 'snapshotPosition' | 'snapshotHash'>): void {
-    const { logPosition: position, memberId, idleStrategy } = this.#cluster;
-    const own = {
-      ...digest,
-      position,
-      memberId,
-      serviceVersion: this.#service.version,
-      token: this.#token,
-      newestFormat: NEWEST_FORMAT,
-    };
+  check(digest: Digest): void {
+    const { idleStrategy } = this.#cluster;
+    const own = { ...digest, token: this.#token };
+    this.#hasNextVersion = digest.nextVersion !== 0;
     this.#comparison.take(own);
     const length = this.#encode(own);
     while (this.#cluster.offer(this.#buffer, 0, length) < 0) {
@@ -85,8 +80,9 @@ export class MemberWatch {
     }
   }
 
-  hear(digest: Digest, isFromService: boolean): void {
-    this.#comparison.hear(digest, isFromService);
+  /** Returns whether the digest is from a member. */
+  hear(digest: Digest, isFromService: boolean): boolean {
+    return this.#comparison.hear(digest, isFromService);
   }
 
   /** Called when a leader was elected. */
@@ -100,8 +96,9 @@ export class MemberWatch {
     if (memberId < 0 || nowNs < this.#nextWorkNs) {
       return 0;
     }
-    const isTalking = nowNs < this.#judgesNs || this.#comparison.hasNews;
-    this.#nextWorkNs = nowNs + (isTalking ? TALK_INTERVAL_NS : QUIET_INTERVAL_NS);
+    const isUrgent = nowNs < this.#judgesNs || this.#comparison.hasNews;
+    const isTalking = isUrgent || this.#hasNextVersion;
+    this.#nextWorkNs = nowNs + (isUrgent ? TALK_INTERVAL_NS : QUIET_INTERVAL_NS);
     this.#token ||= 1 + Math.floor(aeron.context.platform.random.nextDouble() * (Number.MAX_SAFE_INTEGER - 1));
     const canSend = isTalking && this.#session.poll(nowNs);
     if (!isTalking) {
@@ -154,7 +151,9 @@ export class MemberWatch {
       .hash(digest.hash)
       .snapshotPosition(digest.snapshotPosition)
       .snapshotHash(digest.snapshotHash)
-      .newestFormat(digest.newestFormat);
+      .newestFormat(digest.newestFormat)
+      .nextVersion(digest.nextVersion)
+      .nextHash(digest.nextHash);
     return encoder.limit;
   }
 }

@@ -12,6 +12,8 @@
  *       Egress, Followers   on the leader: sends results and topics to clients
  *       SlowQueries         on the leader: runs slow queries on a copy of the service
  *       copiedState         snapshots that a copy of the service takes
+ *       VersionSwitch       migrates the state when the log switches to the next version
+ *       VersionChoice       on the leader: decides when it does
  *       Statistics        counts calls for the console and the metrics
  *       MemberWatch         detects members that have diverged
  *         Comparison        finds out which members are wrong
@@ -22,7 +24,7 @@ export type { Client } from './clients.ts';
 export { type EncodedState, WHOLE_STATE } from './copied-state.ts';
 export { HandlerContext, type LogEntry } from './handler-context.ts';
 export { initialStateOf, run } from './handlers.ts';
-export { KitService } from './kit-service.ts';
+export { CHECK_TIMER_ID, KitService } from './kit-service.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
 export { memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
 export { isResult, rejectionOf, resultOf } from './outcome-encoding.ts';
@@ -34,4 +36,6 @@ export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './slow-quer
 export { decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './snapshot.ts';
 export { snapshotOf } from './snapshot-stream.ts';
 export type { Timer } from './timers.ts';
+export { TRY_MIGRATION } from './version-choice.ts';
 export { appVersionOf } from './version-in-log.ts';
+export { VersionSwitch } from './version-switch.ts';

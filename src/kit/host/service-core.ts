@@ -85,6 +85,8 @@ export class ServiceCore implements Effects {
   stateLength: number;
   /** Whether calls that add data are refused, because the memory of the members is nearly full. */
   isGrowthLimited = false;
+  /** The position of the `PrepareVersion` since which calls and timers wait; 0 while they do not. */
+  pausedAt = 0;
   /** Runs of handlers that are skipped: see `readSkippedCalls`. */
   skipped: ReadonlySet<string> = new Set();
   /** The cluster time of the last measurement of the state's size. */
@@ -149,6 +151,9 @@ export class ServiceCore implements Effects {
       client.sessionId = sender.id;
       this.clients.acknowledge(client, batch.acknowledged);
     }
+    if (this.pausedAt !== 0) {
+      return; // After the pause, the leader asks all clients to send their calls again.
+    }
     if (this.keys.size > 0) {
       this.keys.expire(entry.nowMs);
     }
@@ -194,7 +199,7 @@ export class ServiceCore implements Effects {
   /** Runs the timers that are due. Some may be deferred to the next log entry: see `timers.nextDeadlineMs`. */
   expireTimers(entry: LogEntry): void {
     this.#runs = 0;
-    while (this.#runs < MAX_TIMER_RUNS) {
+    while (this.#runs < MAX_TIMER_RUNS && this.pausedAt === 0) {
       const timer = this.timers.takeDue(entry.nowMs);
       if (timer === undefined) {
         return;

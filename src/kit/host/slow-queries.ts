@@ -61,6 +61,8 @@ export interface ServiceThread {
   /** Whether the machine has the memory for a copy. */
   readonly hasRoomForCopy: boolean;
   readonly heap: Heap;
+  /** Returns the definition with handlers that tell another thread when they run. */
+  watched?(service: AnyService): AnyService;
 }
 
 /** A question to the copy: a query, and its log entry. */

@@ -1,7 +1,7 @@
 import { messageOf } from '../../agrona/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
-import { decode, encode, encodeState, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
+import { decode, emptyCopy, encode, encodeState, fillCopy, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
 import type { Client } from './clients.ts';
 import { initialStateOf } from './handlers.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
@@ -31,13 +31,19 @@ interface Snapshot {
   readonly measuredMs: number;
   /** Set only if growth was limited when the snapshot was taken. */
   readonly isGrowthLimited?: true;
+  /** Set only if the snapshot was taken in the middle of a switch to another version. */
+  readonly pausedAt?: number;
   /** The hash of everything since the members last compared their state. */
   readonly hash: number;
   readonly topics: ReadonlyArray<readonly [name: string, newest: number, messages: readonly Uint8Array[]]>;
 }
 
 export function encodeSnapshot(core: ServiceCore): Uint8Array {
-  return encodeState({
+  return encodeState(snapshotOfCore(core));
+}
+
+function snapshotOfCore(core: ServiceCore): Snapshot {
+  return {
     state: core.state.raw,
     initialFields: fieldsOf(core.service.state()),
     clients: [...core.clients].map((client) => ({ ...client, outcomes: new Map(client.outcomes) })),
@@ -49,9 +55,10 @@ export function encodeSnapshot(core: ServiceCore): Uint8Array {
     stateLength: core.stateLength,
     measuredMs: core.measuredMs,
     ...(core.isGrowthLimited && { isGrowthLimited: true }),
+    ...(core.pausedAt !== 0 && { pausedAt: core.pausedAt }),
     hash: core.state.hash,
     topics: [...core.topics].map(([name, { newest, messages }]) => [name, newest, messages]),
-  } satisfies Snapshot);
+  };
 }
 
 /**
@@ -67,13 +74,49 @@ export function decodeSnapshot(
 ): ServiceCore {
   checkHeader(service, header);
   const snapshot = decoded(bytes);
+  const from = header.serviceVersion;
+  const failure = (step: number, cause: unknown) =>
+    new AeronError(
+      'INVALID_SNAPSHOT',
+      `migrate[${step}] of service '${service.name}' has failed for the state of a snapshot from version ${from}: ${messageOf(cause)}. ` +
+        `Correct that step, or run version ${from} again`,
+      { cause },
+    );
   const state = completed(
-    migrated(service, header.serviceVersion, snapshot.state),
+    migrated(service, from, snapshot.state, failure),
     initialStateOf(service),
     snapshot.initialFields,
   );
-  const length = header.serviceVersion === service.version ? snapshot.stateLength : undefined;
-  const core = new ServiceCore(service, state, report, header.format as LogFormat, length);
+  const length = from === service.version ? snapshot.stateLength : undefined;
+  return filled(new ServiceCore(service, state, report, header.format as LogFormat, length), snapshot);
+}
+
+/**
+ * Creates a later version of a service, with a migrated copy of the state and nothing else: see `continueIn`. The given one is
+ * unchanged, whatever the steps of `migrate` do.
+ * @throws AeronError UPGRADE_FAILED; NOT_PLAIN_DATA if a step has not returned plain data
+ */
+export function migratedCore(core: ServiceCore, next: AnyService, report: (error: AeronError) => void): ServiceCore {
+  const copy = emptyCopy(core.state.raw as object);
+  fillCopy(copy, core.state.raw as object, 1);
+  const failure = (step: number, cause: unknown) =>
+    new AeronError('UPGRADE_FAILED', `migrate[${step}] has failed: ${messageOf(cause)}`, { cause });
+  const state = migrated(next, core.service.version, copy, failure);
+  return new ServiceCore(
+    next,
+    completed(state, initialStateOf(next), fieldsOf(core.service.state())),
+    report,
+    core.format,
+  );
+}
+
+/** Gives a new version of a service everything but the state of the old one: its clients, timers, topics and so on. */
+export function continueIn(next: ServiceCore, old: ServiceCore): ServiceCore {
+  next.state.format = old.format;
+  return filled(next, snapshotOfCore(old));
+}
+
+function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   for (const client of snapshot.clients) {
     core.clients.add({ ...client, outcomes: new KeptOutcomes(client.outcomes) });
   }
@@ -86,6 +129,7 @@ export function decodeSnapshot(
   core.lastTimerId = snapshot.lastTimerId;
   core.measuredMs = snapshot.measuredMs;
   core.isGrowthLimited = snapshot.isGrowthLimited === true;
+  core.pausedAt = snapshot.pausedAt ?? 0;
   core.state.hash = snapshot.hash;
   for (const [name, newest, messages] of snapshot.topics) {
     core.topics.restore(name, new History(newest, messages));
@@ -133,19 +177,18 @@ function decoded(bytes: Uint8Array): Snapshot {
   }
 }
 
-function migrated({ name, version, migrate }: AnyService, from: number, state: unknown): unknown {
+function migrated(
+  { version, migrate }: AnyService,
+  from: number,
+  state: unknown,
+  failure: (step: number, cause: unknown) => AeronError,
+): unknown {
   let result = state;
   for (let step = from; step < version; step++) {
     try {
       result = migrate[step]?.(result as never) ?? result;
     } catch (cause) {
-      const why = messageOf(cause);
-      throw new AeronError(
-        'INVALID_SNAPSHOT',
-        `migrate[${step}] of service '${name}' has failed for the state of a snapshot from version ${from}: ${why}. Correct that step, or ` +
-          `run version ${from} again`,
-        { cause },
-      );
+      throw failure(step, cause);
     }
   }
   return result;

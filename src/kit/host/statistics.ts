@@ -2,7 +2,7 @@ import { AeronError, machineClock, SECOND_NS } from '../../agrona/internal.ts';
 import type { Cluster } from '../../cluster/mod.ts';
 import { type ServiceReport, serviceReportPath, type TopicReport } from '../../cluster/protocol/mod.ts';
 import type { Clock } from '../../platform/mod.ts';
-import { type AnyHandler, type AnyService, type Context, Rejection } from '../definition/mod.ts';
+import { type AnyHandler, type AnyService, type Context, mapVersions, Rejection } from '../definition/mod.ts';
 import { decode, OutcomeCode } from '../encoding/mod.ts';
 import { ClientStatistics } from './client-statistics.ts';
 import type { Followers } from './followers.ts';
@@ -41,12 +41,12 @@ export class Statistics {
     const counted = (kind: string, handlers: AnyService['commands']) =>
       Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, this.#counted(kind, name, handler)]));
     this.#memberCount = memberCount;
-    this.service = {
-      ...service,
-      commands: counted('command', service.commands),
-      queries: counted('query', service.queries),
-      timers: counted('timer', service.timers),
-    };
+    this.service = mapVersions(service, (version) => ({
+      ...version,
+      commands: counted('command', version.commands),
+      queries: counted('query', version.queries),
+      timers: counted('timer', version.timers),
+    }));
   }
 
   start(cluster: Cluster): void {
@@ -86,7 +86,7 @@ export class Statistics {
   }
 
   #counted(kind: string, name: string, handler: AnyHandler): AnyHandler {
-    const statistics = new HandlerStatistics(kind, name);
+    const statistics = this.#handlers.get(`${kind} ${name}`) ?? new HandlerStatistics(kind, name);
     this.#handlers.set(`${kind} ${name}`, statistics);
     return (state: unknown, input: unknown, context: Context) => {
       const isTimed = --statistics.untilTimed <= 0;
@@ -124,11 +124,11 @@ export class Statistics {
     return {
       pid: this.#cluster.aeron.context.platform.processes.pid,
       name: this.service.name,
-      version: this.service.version,
+      version: core.service.version,
       memberCount: this.#memberCount,
       stateLength: this.#stateLength,
       timers: core.timers.size,
-      handlers: [...this.#handlers.values()].map((handler) => handler.report(nowNs)),
+      handlers: namesOf(core.service).map((name) => this.#handlers.get(name)!.report(nowNs)),
       topics: this.#reportTopics(nowNs, core, followers),
       clients: this.clients.report(nowNs),
     };
@@ -162,4 +162,10 @@ export class Statistics {
       errorHandler(error as AeronError);
     }
   }
+}
+
+function namesOf({ commands, queries, timers }: AnyService): string[] {
+  return Object.entries({ command: commands, query: queries, timer: timers }).flatMap(([kind, handlers]) =>
+    Object.keys(handlers).map((name) => `${kind} ${name}`),
+  );
 }

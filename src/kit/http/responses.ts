@@ -16,7 +16,7 @@ const STATUS: ReadonlyMap<string, number> = new Map(
     422: ['IDEMPOTENCY_KEY_REUSED'],
     503: [
       ...['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'GATEWAY_BUSY', 'KEYS_UNAVAILABLE'],
-      ...['MEMORY_FULL', 'STORAGE_SPACE', 'TOO_MANY_KEYS'],
+      ...['MEMORY_FULL', 'NOT_ACTIVE_YET', 'STORAGE_SPACE', 'TOO_MANY_KEYS'],
     ],
   }).flatMap(([status, codes]) => codes.map((code) => [code, Number(status)] as const)),
 );

@@ -4,13 +4,15 @@ import type { ClientSession, Cluster } from '../../cluster/mod.ts';
 import { type Draw, InvariantError } from '../../simulation/internal.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { areEqual, decode, difference } from '../encoding/mod.ts';
-import { type ClientMessage, type CopyQuestion, decodeMessage, type EncodedState, KitService } from '../host/mod.ts';
-import type { Reference } from './reference.ts';
+import { CHECK_TIMER_ID, type CopyQuestion, decodeMessage, type EncodedState, KitService } from '../host/mod.ts';
+import type { Entry, Reference } from './reference.ts';
 import { SimulatedThread } from './simulated-thread.ts';
 
 /** Connects the services of a simulation with its checks. */
 export interface Inspection {
   readonly reference: Reference;
+  /** The client endpoints of the members, through which those with two versions agree on the switch. */
+  readonly ingressEndpoints: readonly string[];
   /** Called when a check has failed. */
   fail(error: unknown): void;
   onSnapshot(member: number, position: number): void;
@@ -26,7 +28,7 @@ export class CheckedService extends KitService {
   constructor(service: AnyService, member: number, inspection: Inspection, slowQueries?: Draw) {
     super(
       service,
-      [],
+      service.previous === undefined ? [] : inspection.ingressEndpoints,
       slowQueries &&
         new SimulatedThread(
           slowQueries,
@@ -52,14 +54,14 @@ export class CheckedService extends KitService {
   ): void {
     const message = decodeMessage(buffer, offset, length, this.format);
     super.onSessionMessage(session, timestamp, buffer, offset, length);
-    if (message?.kind === 'calls' || message?.kind === 'openClient' || message?.kind === 'useFormat') {
+    if (message !== undefined && message.kind !== 'digest') {
       this.#compare(timestamp, message, session);
     }
   }
 
   override onTimerEvent(correlationId: bigint, timestamp: bigint): void {
     super.onTimerEvent(correlationId, timestamp);
-    this.#compare(timestamp);
+    this.#compare(timestamp, { kind: correlationId === CHECK_TIMER_ID ? 'check' : 'timers' });
   }
 
   protected override encodeState(): EncodedState {
@@ -74,7 +76,7 @@ export class CheckedService extends KitService {
     return outcome;
   }
 
-  #compare(timestamp: bigint, message?: ClientMessage, session?: ClientSession): void {
+  #compare(timestamp: bigint, message: Entry, session?: ClientSession): void {
     const { reference } = this.#inspection;
     try {
       const expected = reference.after(this.#cluster.logPosition, Number(timestamp), message, session);

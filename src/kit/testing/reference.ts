@@ -12,6 +12,7 @@ import {
   run,
   type Sender,
   ServiceCore,
+  VersionSwitch,
 } from '../host/mod.ts';
 
 /** A permissible answer to a call, and its position in the log. */
@@ -22,11 +23,15 @@ export interface Answer {
   readonly outcome: Uint8Array;
 }
 
+/** A log entry: a message, or the expiry of the timer for handlers or for comparisons. */
+export type Entry = ClientMessage | { readonly kind: 'timers' | 'check' };
+
 /** The service after a log entry. */
 interface Known {
   /** The encoded replicated state. */
   readonly state: Uint8Array;
   readonly format: LogFormat;
+  readonly service: AnyService;
   /** The order of the last answer. */
   readonly order: number;
 }
@@ -37,6 +42,8 @@ export interface ReferenceOptions {
    * outside the state is lost.
    */
   readonly define: () => AnyService;
+  /** Creates the version to which the service is upgraded, if there is one. The invariant is then only for that version. */
+  readonly next?: (() => AnyService) | undefined;
   readonly invariant: ((state: unknown) => unknown) | undefined;
 }
 
@@ -47,7 +54,9 @@ export interface ReferenceOptions {
 export class Reference {
   readonly #options: ReferenceOptions;
   #core: ServiceCore;
-  #version: number;
+  /** The version after the upgrade, with the first one as `previous`. */
+  readonly #next: AnyService | undefined;
+  readonly #switch: VersionSwitch;
   /** By log position. */
   readonly #known = new Map<number, Known>();
   readonly #answers = new Map<string, Answer[]>();
@@ -62,8 +71,9 @@ export class Reference {
 
   constructor(options: ReferenceOptions) {
     this.#options = options;
-    const service = this.#define();
-    this.#version = service.version;
+    const service = this.#define(options.define);
+    this.#next = options.next && { ...this.#define(options.next), previous: service };
+    this.#switch = new VersionSwitch(this.#next ?? service, this.#report);
     this.#core = new ServiceCore(service, service.state(), this.#report, 1);
     this.#note(0);
   }
@@ -74,17 +84,24 @@ export class Reference {
   }
 
   /**
-   * Applies a log entry, and returns the resulting replicated state. An entry without a message is a timer.
+   * Applies a log entry, and returns the resulting replicated state.
    * @throws errors of the invariant, and unexpected errors of handlers
    */
-  after(position: number, nowMs: number, message?: ClientMessage, sender?: Sender): Uint8Array {
+  after(position: number, nowMs: number, message: Entry, sender?: Sender): Uint8Array {
     const known = this.#known.get(position);
     if (known !== undefined) {
       return known.state;
     }
     const entry = { position, nowMs, isLeader: true };
-    if (message === undefined) {
+    if (message.kind === 'timers') {
       this.#core.expireTimers(entry);
+    } else if (message.kind === 'check') {
+      this.#core.state.hash = 0;
+    } else if (message.kind === 'prepareVersion') {
+      this.#switch.prepare(this.#core, message.version, position);
+    } else if (message.kind === 'useVersion' && message.preparedAt === this.#core.pausedAt) {
+      this.#core = this.#switch.use(this.#core, message.version, position);
+      this.#unchecked = `the migration to version ${message.version}`;
     } else if (message.kind === 'useFormat') {
       this.#core.useFormat(message.format as LogFormat);
     } else if (message.kind === 'openClient') {
@@ -107,18 +124,22 @@ export class Reference {
   /** Adds the answer to a query that takes long: a member gives it later, from its state at `position`. */
   answerLater(position: number, question: CopyQuestion['question'], entry: LogEntry): void {
     const known = this.#lastKnown(position);
-    const core = this.#coreAfter(known, this.#define());
+    const core = this.#coreAfter(known, known.service);
     const outcome = core.ask(question, entry);
     // Between the answers at this position and the next one, in the order of these queries.
     const order = known.order + 1 - 1 / (++this.#lateAnswers + 1);
     this.#addAnswer(question.caller.clientId, question.sequence, { order, outcome });
   }
 
-  /** Switches to a newer version of the service, starting from the snapshot taken after the log entry at `position`. */
-  upgrade(position: number, define: () => AnyService): void {
-    const service = this.#define(define);
+  /** Whether the next version has taken over. */
+  get isUpgraded(): boolean {
+    return this.#core.service === this.#next;
+  }
+
+  /** Continues with the next version, starting from the snapshot taken after the log entry at `position`. */
+  upgrade(position: number): void {
+    const service = this.#next!;
     this.#core = this.#coreAfter(this.#lastKnown(position), service);
-    this.#version = service.version;
     this.#known.clear();
     this.#note(position);
     this.#unchecked = `the migration to version ${service.version}`;
@@ -127,7 +148,8 @@ export class Reference {
   }
 
   #note(position: number): Known {
-    const known = { state: encodeSnapshot(this.#core), format: this.#core.format, order: this.#order };
+    const { format, service } = this.#core;
+    const known = { state: encodeSnapshot(this.#core), format, service, order: this.#order };
     this.#known.set(position, known);
     return known;
   }
@@ -136,8 +158,8 @@ export class Reference {
     return this.#known.get(Math.max(...[...this.#known.keys()].filter((known) => known <= position)))!;
   }
 
-  #coreAfter({ state, format }: Known, service: AnyService): ServiceCore {
-    const header = { format, service: service.name, serviceVersion: this.#version };
+  #coreAfter({ state, format, service: { name, version } }: Known, service: AnyService): ServiceCore {
+    const header = { format, service: name, serviceVersion: version };
     return decodeSnapshot(service, header, state, this.#report);
   }
 
@@ -150,7 +172,7 @@ export class Reference {
    * Creates the service, with handlers that can access only state, input and context. The state is checked after each
    * handler that changes it.
    */
-  #define(define = this.#options.define): AnyService {
+  #define(define: () => AnyService): AnyService {
     const service = define();
     const renewed = (kind: 'commands' | 'queries' | 'timers') =>
       Object.fromEntries(
@@ -170,7 +192,7 @@ export class Reference {
   #check(): void {
     const handler = this.#unchecked;
     this.#unchecked = undefined;
-    if (handler === undefined) {
+    if (handler === undefined || (this.#next !== undefined && !this.isUpgraded)) {
       return;
     }
     try {

@@ -24,9 +24,9 @@ export interface SimulateOptions<Defined> {
   /** The faults that may occur during the run; all by default. */
   readonly faults?: readonly Fault[];
   /**
-   * The previous version of the service, to test an upgrade. The cluster first runs this version. Then all members take
-   * a snapshot and restart with the new version, while the clients continue. Both versions use the same workload; the
-   * invariant applies only to the new one.
+   * The previous version of the service, to test an upgrade. The cluster first runs this version. Then the members are
+   * replaced one by one while the clients continue, and switch to the new version. If both have the same `version`, all members
+   * restart from a snapshot instead. Both versions use the same workload; the invariant applies only to the new one.
    */
   readonly previous?: unknown;
 }
@@ -83,8 +83,9 @@ export async function simulate<Defined>(
   }
 }
 
+/** Leaves out the earlier versions that a definition has: only the option `previous` asks for an upgrade. */
 function definerOf(service: unknown): () => AnyService {
-  return typeof service === 'function' ? (service as () => AnyService) : () => service as AnyService;
+  return () => ({ ...((typeof service === 'function' ? service() : service) as AnyService), previous: undefined });
 }
 
 /** Searches for smaller scenarios that also fail, and describes the smallest. */

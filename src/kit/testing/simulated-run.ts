@@ -1,4 +1,4 @@
-import { MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
+import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import {
   Draw,
   InvariantError,
@@ -58,6 +58,8 @@ const PATIENCE_NS = 600 * SECOND_NS;
 const POLL_NS = 10 * MILLISECOND_NS;
 /** The number of sessions that the members of `serve` accept. */
 const MAX_SESSIONS = 4000;
+/** The port at which simulated members take the messages of clients. */
+const INGRESS_PORT = 9002;
 const MAX_THINK_MS = 100;
 const MIN_CALM_MS = 50;
 const MAX_CALM_MS = 800;
@@ -72,6 +74,7 @@ export function play(scenario: Scenario): Promise<RunOutcome> {
 
 class SimulatedRun implements Inspection {
   readonly reference: Reference;
+  readonly ingressEndpoints: readonly string[];
   readonly #scenario: Scenario;
   readonly #world: SimulatedWorld;
   readonly #cluster: SimulatedCluster;
@@ -80,24 +83,31 @@ class SimulatedRun implements Inspection {
   readonly #story: StoryLine[] = [];
   /** The log position of each member's last snapshot. */
   readonly #snapshots: number[] = [];
-  #define: () => AnyService;
+  /** Creates the definition that each member gets when it starts. */
+  readonly #programs: Array<() => AnyService>;
   #failure: unknown;
 
   constructor(scenario: Scenario) {
-    const { seed, members, clients, faults, define, previous = define, invariant } = scenario;
+    const { seed, members, clients, faults, define, previous, invariant } = scenario;
     this.#scenario = scenario;
-    this.#define = previous;
+    this.#programs = new Array(members).fill(previous ?? define);
+    this.ingressEndpoints = this.#programs.map((_, id) => `10.0.0.${id + 1}:${INGRESS_PORT}`);
     this.#draw = Draw.seeded(seed, 'faults');
     this.#world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss: 0.01 } });
     this.reference = new Reference({
-      define: previous,
-      // The invariant does not apply to the state of the previous version.
-      invariant: (state) => (this.#define === define ? invariant?.(state as never) : undefined),
+      define: previous ?? define,
+      next: previous && define,
+      invariant: (state) => invariant?.(state as never),
     });
     const slowQueries = faults.includes('slow queries') ? Draw.seeded(seed, 'slow queries') : undefined;
     this.#cluster = SimulatedCluster.launch(this.#world, {
       memberCount: members,
-      newService: (id) => new CheckedService(this.#define(), id, this, slowQueries),
+      newService: (id) => new CheckedService(this.#programs[id]!(), id, this, slowQueries),
+      onError: (_id, _component, error) => {
+        if (AeronError.hasCode(error, 'UPGRADE_FAILED')) {
+          this.fail(error);
+        }
+      },
       consensusModule: { maxConcurrentSessions: MAX_SESSIONS },
       variables: {
         AERON_TIMEOUTS: 'local-network',
@@ -139,39 +149,48 @@ class SimulatedRun implements Inspection {
 
   async #run(): Promise<void> {
     const { previous, define } = this.#scenario;
-    await this.#work();
+    const disturb = (isOver: () => boolean) => this.#disturb(isOver);
     if (previous !== undefined) {
-      await this.#upgrade(define);
-      await this.#work();
+      await this.#work(previous(), disturb);
+      if (previous().version < define().version) {
+        await this.#work(previous(), () => this.#replaceMembers(previous, define), ' in the upgrade');
+      } else {
+        await this.#restartMembers(define);
+      }
     }
+    await this.#work(define(), disturb);
     checkHistory(
       this.#clients.flatMap(({ sent }) => sent),
       this.reference,
     );
   }
 
-  /** Runs the steps of all clients, while faults occur. */
-  async #work(): Promise<void> {
+  /**
+   * Runs the steps of all clients, while something happens to the cluster.
+   * @param service the version that the clients know
+   * @param phase gives the clients other random values than before
+   */
+  async #work(service: AnyService, meanwhile: (isOver: () => boolean) => Promise<void>, phase = ''): Promise<void> {
     let isOver = false;
-    const faults = this.#disturb(() => isOver);
-    await Promise.all(this.#clients.map((client) => this.#steps(client)));
+    const faults = meanwhile(() => isOver);
+    await Promise.all(this.#clients.map((client) => this.#steps(client, service, phase)));
     isOver = true;
     await faults;
     await Promise.all(this.#clients.map((client) => client.close()));
     await this.#sleep(AFTERWARDS_NS);
   }
 
-  async #steps(client: SimulatedClient): Promise<void> {
+  async #steps(client: SimulatedClient, service: AnyService, phase: string): Promise<void> {
     const { seed, steps, workload } = this.#scenario;
-    const service = this.#define();
-    const draw = Draw.seeded(seed, `${client.name} of version ${service.version}`);
+    const draw = Draw.seeded(seed, `${client.name} of version ${service.version}${phase}`);
     const thinking = draw.fork('thinking');
     for (let step = 0; step < steps; step++) {
       await this.#sleep(thinking.between(0, MAX_THINK_MS) * MILLISECOND_NS);
       try {
         await workload(client.open(service) as never, draw);
       } catch (error) {
-        if (!isOrdinary(error)) {
+        // A client of the old version may call what the new one has removed.
+        if (!isOrdinary(error) && !(phase !== '' && AeronError.hasCode(error, 'UNKNOWN_CALL'))) {
           throw error;
         }
       }
@@ -241,12 +260,26 @@ class SimulatedRun implements Inspection {
     return this.#snapshots[0]!;
   }
 
-  /** Stops all members after a snapshot, and restarts them with the new version. */
-  async #upgrade(define: () => AnyService): Promise<void> {
+  /** Gives one member after the other both versions, and waits for the switch. */
+  async #replaceMembers(previous: () => AnyService, define: () => AnyService): Promise<void> {
+    const { members } = this.#cluster;
+    const { version } = define();
+    for (const member of this.#draw.some(members, members.length)) {
+      await this.#until(() => members.every(({ isActive }) => isActive));
+      this.#programs[member.id] = () => ({ ...define(), previous: previous() });
+      this.#tell(`member ${member.id} gets version ${version} of the service`);
+      await this.#disturbMember(member, 'kill');
+    }
+    await this.#until(() => this.reference.isUpgraded);
+    this.#tell(`all members switch to version ${version} of the service`);
+  }
+
+  /** Stops all members after a snapshot, and restarts them with the new definition. */
+  async #restartMembers(define: () => AnyService): Promise<void> {
     const position = await this.#takeSnapshot();
     const restores = this.#cluster.members.map((member) => disturb(this.#world, this.#cluster, member, 'kill'));
-    this.#define = define;
-    this.reference.upgrade(position, define);
+    this.#programs.fill(define);
+    this.reference.upgrade(position);
     this.#tell(`all members start again, with version ${define().version} of the service`);
     for (const restore of restores) {
       restore();

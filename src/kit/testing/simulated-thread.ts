@@ -6,6 +6,7 @@ import {
   type CopyQuestion,
   type KitService,
   type ServiceThread,
+  TRY_MIGRATION,
   WHOLE_STATE,
 } from '../host/mod.ts';
 
@@ -72,6 +73,9 @@ export class SimulatedThread implements ServiceThread {
     if (question === WHOLE_STATE) {
       const state = this.#service().answer(WHOLE_STATE);
       return () => state;
+    }
+    if (question === TRY_MIGRATION) {
+      return () => this.#service().answer(TRY_MIGRATION);
     }
     return () => this.#service().answer(question as CopyQuestion);
   }

@@ -39,6 +39,8 @@ function digestOf(memberId: number, hash: number, digest: Partial<Digest>): Dige
     snapshotPosition: -1,
     snapshotHash: 0,
     newestFormat: 2,
+    nextVersion: 0,
+    nextHash: 0,
     ...digest,
   };
 }

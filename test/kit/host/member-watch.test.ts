@@ -79,7 +79,9 @@ class Watched {
 
   /** All members compare, and this one has the hash 1. Member 0 leads. */
   compare(hashOfOthers: number): void {
-    this.watch.check({ hash: 1, snapshotPosition: 64, snapshotHash: 9 });
+    const facts = { position: this.cluster.logPosition, memberId: 1, serviceVersion: 4, newestFormat: NEWEST_FORMAT };
+    const hashes = { hash: 1, snapshotPosition: 64, snapshotHash: 9 };
+    this.watch.check({ ...facts, ...hashes, token: 0, nextVersion: 0, nextHash: 0 });
     for (const memberId of [0, 2]) {
       this.watch.hear({ ...this.offered.at(-1)!, memberId, token: 77, hash: hashOfOthers }, memberId === 0);
     }
@@ -116,7 +118,9 @@ describe('a member that compares its state with the others', () => {
       snapshotPosition: 64,
       snapshotHash: 9,
     };
-    assert.deepEqual(member.offered, [{ kind: 'digest', ...digest, newestFormat: NEWEST_FORMAT }]);
+    assert.deepEqual(member.offered, [
+      { kind: 'digest', ...digest, newestFormat: NEWEST_FORMAT, nextVersion: 0, nextHash: 0 },
+    ]);
     assert.equal(member.watch.knownFormat, 1);
     member.watch.hear({ ...member.offered[0]!, token: 77 }, false);
     assert.equal(member.watch.knownFormat, NEWEST_FORMAT);

@@ -200,7 +200,7 @@ describe('A simulation finds', { timeout: 180_000 }, () => {
       }),
     );
     assert.match(story, /the invariant does not hold after command serve/);
-    assert.match(story, /all members start again, with version 2 of the service\n[\s\S]* calls serve\(\)/);
+    assert.match(story, /gets version 2 of the service\n[\s\S]* calls serve\(\)/);
   });
 
   it('members whose results differ, and handlers that fail', async () => {

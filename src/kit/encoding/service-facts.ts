@@ -1,0 +1,21 @@
+/** The description of a service that its leader sends to clients. */
+export interface ServiceFacts {
+  readonly service: string;
+  /** The version that answers calls. */
+  readonly version: number;
+  readonly commands: readonly string[];
+  readonly queries: readonly string[];
+  /** The maximum length of a message in the log, in bytes. Not sent by older members. */
+  readonly maxMessageLength?: number;
+  /** Missing unless the leader has a later version. */
+  readonly upgrade?: UpgradeFacts;
+}
+
+/** How far the switch to the next version has got. */
+export interface UpgradeFacts {
+  readonly version: number;
+  /** 'pausing' announces that calls wait for the migration; 'stuck' needs an operator. */
+  readonly stage: 'waiting' | 'pausing' | 'stuck';
+  /** A sentence for people, without data of the service. */
+  readonly reason: string;
+}
