@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../../src/agrona/internal.ts';
 import type { Cluster } from '../../../src/cluster/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
-import { HandlerContext, KitService } from '../../../src/kit/host/mod.ts';
+import { decodeMessage, HandlerContext, KitService } from '../../../src/kit/host/mod.ts';
 import { disturb } from '../../../src/kit/testing/disturb.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
 import { Draw, SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../../src/simulation/internal.ts';
@@ -17,7 +17,7 @@ await import('../../../src/kit/open-client.ts');
 
 export const FAULTS = [
   ...(['kill', 'pause', 'cut off', 'separate', 'kill all', 'busy', 'snapshot'] as const),
-  ...(['clients cut off', 'answers lost', 'upgrade'] as const),
+  ...(['clients cut off', 'answers lost', 'upgrade', 'rollout'] as const),
 ];
 /** The virtual time within which users must be done, and within which all must be well after the last fault. */
 const PATIENCE_NS = 300 * SECOND_NS;
@@ -50,13 +50,20 @@ export class KitRun implements Stage {
   readonly #draw: Draw;
   readonly #cluster: SimulatedCluster;
   readonly #checks: Array<() => void> = [];
+  /** The releases so far. */
   readonly #releases: Release[];
+  /** The releases that each member has when it starts, oldest first. */
+  readonly #programs: Array<readonly Release[]>;
+  readonly #services: KitService[] = [];
+  /** Called when a member has begun a switch to the next version. */
+  #onPrepare: (() => void) | undefined;
   #failure: unknown;
 
   constructor(scenario: KitScenario, options: SuiteOptions) {
     const { seed, members, loss, releases, hasCopies } = scenario;
     this.#scenario = scenario;
     this.#releases = releases.slice(0, 1);
+    this.#programs = new Array(members).fill(releases.slice(0, 1));
     this.#draw = Draw.seeded(seed, 'faults');
     this.world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss }, ...options });
     this.story = new Story(() => this.world.now);
@@ -64,7 +71,7 @@ export class KitRun implements Stage {
     this.#cluster = SimulatedCluster.launch(this.world, {
       memberCount: members,
       consensusModule: { maxConcurrentSessions: 4000 },
-      newService: () => this.#newService(),
+      newService: (id) => this.#newService(id),
       variables: { AERON_TIMEOUTS: 'local-network', AERON_CLUSTER_SNAPSHOTS_IN_BACKGROUND: String(hasCopies) },
       onError: (id, component, error) => this.#onError(id, component, error),
     });
@@ -126,6 +133,7 @@ export class KitRun implements Stage {
     };
     await Promise.all([Promise.all(users.map(work)).then(() => (isOver = true)), this.#disturb(() => isOver)]);
 
+    await this.#untilSwitched();
     const [last] = users as [User];
     // A timer can set one that repeats.
     const hasRepeating = () => this.model.data.timers.some(({ intervalMs }) => intervalMs !== undefined);
@@ -185,6 +193,8 @@ export class KitRun implements Stage {
         return () => world.heal();
       case 'upgrade':
         return (await this.#shutDown()) ? killAll() : () => {};
+      case 'rollout':
+        return this.#rollOut();
       default:
         return disturb(world, cluster, member, fault);
     }
@@ -197,22 +207,75 @@ export class KitRun implements Stage {
     if (next === undefined) {
       return false;
     }
-    const isWell = () =>
-      cluster.members.every(
-        (member) => member.isActive && member.leadershipTermId === cluster.leader?.leadershipTermId,
-      );
-    await this.#until('all members are active', isWell);
+    await this.#untilSwitched();
+    await this.#untilWell();
     await this.sleep(3000);
     await this.#until('the leader takes a request', () => cluster.leader?.request('SHUTDOWN') === true);
     await this.#until('all members have ended', () => cluster.members.every(({ isRunning }) => !isRunning));
     this.tell(`all members have ended, and get version ${next.version}`);
     this.#releases.push(next);
+    this.#programs.fill([next]);
     return true;
   }
 
-  #newService(): KitService {
-    const release = this.#releases.at(-1)!;
-    const observe: Observer = (kind, state, job, context) => {
+  /**
+   * Gives the next release to one member after the other, whether or not the last switch is over, and often kills some in the
+   * middle of the switch. Otherwise the switch falls among the next faults.
+   */
+  async #rollOut(): Promise<() => void> {
+    const { world } = this;
+    const cluster = this.#cluster;
+    const draw = this.#draw;
+    const next = this.#scenario.releases[this.#releases.length];
+    if (next === undefined) {
+      return () => {};
+    }
+    this.#releases.push(next);
+    for (const member of draw.some(cluster.members, cluster.members.length)) {
+      await (draw.chance(0.7) ? this.#untilWell() : this.sleep(draw.magnitude(1, 1000)));
+      this.tell(`member ${member.id} gets version ${next.version}`);
+      this.#programs[member.id] = [...this.#programs[member.id]!, next];
+      disturb(world, cluster, member, 'kill')();
+    }
+    if (draw.chance(0.3)) {
+      return () => {};
+    }
+    let hasBegun = false;
+    await new Promise<void>((resolve, reject) => {
+      this.#onPrepare = () => {
+        hasBegun = true;
+        // A snapshot may fall between the two entries of the switch.
+        draw.chance(0.3) && cluster.leader?.takeSnapshot();
+        world.after(draw.magnitude(1, 3000) * 1000, resolve);
+      };
+      this.#until('a switch begins', () => hasBegun).catch(reject);
+    });
+    const victims = draw.some(cluster.members, draw.between(1, cluster.members.length));
+    this.visit('kill in a switch');
+    this.tell(`members ${victims.map(({ id }) => id)} are killed in the switch`);
+    const restores = victims.map((each) => disturb(world, cluster, each, 'kill'));
+    return () => restores.forEach((restore) => void restore());
+  }
+
+  #untilWell(): Promise<void> {
+    const cluster = this.#cluster;
+    return this.#until('all members are active', () =>
+      cluster.members.every(
+        (member) => member.isActive && member.leadershipTermId === cluster.leader?.leadershipTermId,
+      ),
+    );
+  }
+
+  async #untilSwitched(): Promise<void> {
+    const { version } = this.#releases.at(-1)!;
+    await this.#untilWell();
+    await this.#until(`all members use version ${version}`, () =>
+      this.#services.every((each) => each.version === version),
+    );
+  }
+
+  #observerOf(release: Release): Observer {
+    return (kind, state, job, context) => {
       try {
         const place = HandlerContext.placeOf(context as HandlerContext);
         const { version } = state;
@@ -229,6 +292,22 @@ export class KitRun implements Stage {
         this.fail(error);
       }
     };
+  }
+
+  #newService(id: number): KitService {
+    const program = this.#programs[id]!.reduce<AnyService | undefined>(
+      (previous, release) => defineNotebook(release, this.#observerOf(release), previous) as unknown as AnyService,
+      undefined,
+    );
+    const onMessage = (kind: string | undefined) => {
+      if (kind === 'prepareVersion') {
+        this.#onPrepare?.();
+        this.#onPrepare = undefined;
+      } else if (kind === 'useVersion') {
+        this.visit('switch');
+        this.tell(`member ${id} uses version ${service.version}`);
+      }
+    };
     let cluster: Cluster;
     const nowNs = () => cluster.aeron.context.platform.clock.nanoTime();
     const thread = this.#scenario.hasCopies
@@ -239,7 +318,14 @@ export class KitRun implements Stage {
         [cluster] = parameters;
         super.onStart(...parameters);
       }
-    })(defineNotebook(release, observe) as unknown as AnyService, this.members, thread);
+
+      override onSessionMessage(...parameters: Parameters<KitService['onSessionMessage']>): void {
+        super.onSessionMessage(...parameters);
+        const [session, , buffer, offset, length] = parameters;
+        onMessage(session === undefined ? decodeMessage(buffer, offset, length)?.kind : undefined);
+      }
+    })(program!, this.members, thread);
+    this.#services[id] = service;
     return service;
   }
 

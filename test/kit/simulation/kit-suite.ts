@@ -8,12 +8,12 @@ const FAILURES = ['HANDLER_FAILED', 'RESULT_TOO_LONG', 'STATE_TOO_LARGE', 'TOO_M
 /** Services of the kit in whole clusters. Its users wait for promises, so a run is asynchronous, unlike those of other suites. */
 export const kitSuite = {
   name: 'kit',
-  description: 'a defined service against a model: calls, timers, topics, limits and upgrades',
+  description: 'a defined service against a model: calls, timers, topics, limits, and upgrades with and without a stop',
   visitable: [
     ...FAULTS.map((fault) => `fault: ${fault}`),
     ...['command', 'timer', 'NO', ...FAILURES].map((outcome) => `outcome: ${outcome}`),
     ...['CANCELLED', 'CLOSED', 'CLIENT_FORGOTTEN', 'RESULT_FORGOTTEN'].map((code) => `call: ${code} unknown`),
-    ...['topic: message', 'topic: gap'],
+    ...['topic: message', 'topic: gap', 'switch', 'kill in a switch'],
   ],
   run: (seed: number, options: SuiteOptions = {}) => play(drawScenario(seed), options),
   async simplify(seed: number): Promise<SeedOutcome> {

@@ -94,8 +94,12 @@ export class Model {
   }
 
   upgradeTo({ version }: Release): void {
-    this.#data = { ...this.#data, state: { ...this.#data.state, upgrades: version - 1 } };
-    this.summaries.add(summaryOf(this.#data.state));
+    assert(version > this.#data.state.upgrades, `version ${version} runs after a later one`);
+    // A query may have seen a version in which no command has run.
+    for (let { upgrades } = this.#data.state; upgrades < version; upgrades++) {
+      this.#data = { ...this.#data, state: { ...this.#data.state, upgrades } };
+      this.summaries.add(summaryOf(this.#data.state));
+    }
   }
 
   /** Only the members know when exactly the state is full. The next run shows whether they have refused the last one. */

@@ -1,4 +1,4 @@
-import type { Context, ServiceLimits } from '../../../src/kit/definition/mod.ts';
+import type { Context, Service, ServiceLimits } from '../../../src/kit/definition/mod.ts';
 import { defineService, Rejection, topic } from '../../../src/kit/mod.ts';
 
 export const TOPICS = ['news', 'ticks'] as const;
@@ -101,7 +101,7 @@ export interface Release {
 /** A function that each run of a command or timer calls, before it has changed anything. */
 export type Observer = (kind: 'command' | 'timer', state: Notebook, job: Job, context: Context) => void;
 
-export function defineNotebook({ version, limits, history }: Release, observe: Observer) {
+export function defineNotebook({ version, limits, history }: Release, observe: Observer, previous?: Service) {
   const observed = (kind: 'command' | 'timer') => (state: Notebook, job: Job, context: Context) => {
     observe(kind, state, job, context);
     return work(state, job, context);
@@ -120,5 +120,6 @@ export function defineNotebook({ version, limits, history }: Release, observe: O
     timers: { work: observed('timer') },
     topics: { news: topic<Message>({ history }), ticks: topic<Message>({ history }) },
     migrate,
+    previous,
   });
 }
