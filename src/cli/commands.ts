@@ -324,6 +324,27 @@ export const COMMANDS: readonly Command[] = [
     run: async (line) => (await import('./standby.ts')).standby(line),
   },
   {
+    names: ['rollout'],
+    group: 'cluster',
+    words: '<members>',
+    flags: {
+      '--replace <command>':
+        'restarts one member with the new program; {member} and {host} stand for it. Without it, you are told whom to replace',
+      '--service <module.js>': 'the module with the new version, which is checked first, and must be active in the end',
+      '--replay <dir>':
+        'first applies the log in this directory to the new version, and stops if an answer would differ',
+      '--from <moment>': 'the beginning of that replay; 1h (ago) by default',
+      '--timeout <time>': 'how long each step may take; 10m by default',
+      '--check': 'only looks whether all members have the log, so that one may be replaced',
+    },
+    summary: 'replaces the members of a service of aeron-ts/kit one by one, while it runs',
+    example: "rollout a:9000,b:9000,c:9000 --replace 'ssh {host} sudo systemctl restart ledger'",
+    details:
+      'The members are listed as for serve(). It takes the followers first, waits until each has caught up, and stops at the ' +
+      'first doubt. You can stop it at any time, and start it again. See docs/upgrade-a-service.md.',
+    run: async (line) => (await import('./rollout.ts')).rollout(line),
+  },
+  {
     names: ['gateway'],
     group: 'service',
     words: '<members>',

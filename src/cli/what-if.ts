@@ -63,7 +63,8 @@ export async function whatIf(line: CommandLine): Promise<number> {
   return differentCallCount + differentValueCount === 0 ? 0 : 2;
 }
 
-function linesOf({ was, wouldBe }: CallDifference): string[] {
+/** Formats a call, and what each version has done in it. */
+export function linesOf({ was, wouldBe }: CallDifference): string[] {
   const side = (title: string, call: Call | undefined, shown: Call) => {
     const otherCall = call === undefined || call.name === shown.name ? '' : `${call.name}(${call.input.text}) `;
     const [first, ...rest] =

@@ -14,6 +14,7 @@ export { ClusterNode, type ClusterNodeOptions } from './cluster-node.ts';
 export { ClusterStandby, type ClusterStandbyOptions } from './cluster-standby.ts';
 export { ClusteredMediaDriver } from './clustered-media-driver.ts';
 export { ClusteredServiceContainer } from './clustered-service-container.ts';
+export { complete } from './complete.ts';
 export { ConsensusModule } from './consensus-module.ts';
 export { heap } from './copy/heap.ts';
 export { runWithin } from './copy/interruptible.ts';

@@ -1,4 +1,5 @@
 import { defineService } from '../../../src/kit/mod.ts';
+import { ledger1 } from './ledger-1.ts';
 
 interface State {
   accounts: Map<string, { balance: bigint; deposits: number }>;
@@ -7,6 +8,7 @@ interface State {
 export const ledger = defineService({
   name: 'ledger',
   version: 2,
+  previous: ledger1,
   state: (): State => ({ accounts: new Map() }),
   commands: {
     deposit(state, { account, amount }: { account: string; amount: bigint }) {

@@ -13,12 +13,14 @@ import { ledger } from './ledger.ts';
 import { ledger1 } from './ledger-1.ts';
 
 const guide = readFileSync(join(ROOT, 'docs', 'upgrade-a-service.md'), 'utf8');
+const alone = { ...ledger, previous: undefined };
 
 describe('The ledger', () => {
   it('keeps its balances in an upgrade', () =>
     simulate(ledger, {
       previous: ledger1,
       seeds: 2,
+      steps: 10,
       workload: async (client, draw) => {
         const account = draw.pick(['ada', 'bob']);
         const { balance } = await client.deposit({ account, amount: 1n });
@@ -53,10 +55,14 @@ describe('docs/upgrade-a-service.md', () => {
     );
   });
 
-  it('upgrades a cluster whose clients wait, and cannot go back', { timeout: 240_000 }, async () => {
+  it('upgrades a cluster with a stop, in which its clients wait, and cannot go back', {
+    timeout: 240_000,
+  }, async () => {
     const members = [`localhost:${ownPorts()}`];
     const start = (service: Service) => serve(service, { member: 0, members, dir: join(directory, 'data') });
-    const [shutdown, errors] = consoleBlocks(guide);
+    const [shutdown, errors] = ['shutdown', 'errors'].map((name) =>
+      consoleBlocks(guide).find(({ label }) => label === name),
+    );
     const first = await start(ledger1);
     await using client = await connect<typeof ledger>({ members });
     await client.deposit({ account: 'ada', amount: 5n });
@@ -64,7 +70,7 @@ describe('docs/upgrade-a-service.md', () => {
     await first.closed;
 
     const deposit = client.deposit({ account: 'ada', amount: 1n });
-    const second = await start(ledger);
+    const second = await start(alone);
     assert.deepEqual(await deposit, { balance: 6n });
     assert.equal(await client.deposits('ada'), 1);
     await run(shutdown!);
@@ -85,7 +91,7 @@ describe('docs/upgrade-a-service.md', () => {
       await using client = await connect<typeof ledger>({ members });
       await client.deposit({ account: 'ada', amount: 5n });
     }
-    await assert.rejects(async () => (await serve(ledger, options)).closed, { code: 'COMPONENT_FAILED' });
+    await assert.rejects(async () => (await serve(alone, options)).closed, { code: 'COMPONENT_FAILED' });
     const reason = "the log has calls that were answered by version 1 of service 'ledger', and this is version 2";
     await run({ command: 'npx aeron cluster-tool no-snapshot/ledger-0/cluster errors', output: [reason] });
 

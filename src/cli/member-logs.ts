@@ -1,0 +1,142 @@
+import { setTimeout } from 'node:timers/promises';
+import { NULL_POSITION, type Procedure, rethrowingErrorHandler, SECOND_NS } from '../agrona/internal.ts';
+import { Aeron, Wait } from '../client/internal.ts';
+import { createStandbyContext, findSource, MemberArchive } from '../cluster/standby/mod.ts';
+import { complete, MediaDriver } from '../launch/internal.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
+
+const ANSWER_TIMEOUT_NS = 5 * SECOND_NS;
+const POLL_MS = 100;
+
+/** What a member says about itself. */
+interface Answer {
+  readonly memberId: number;
+  readonly memberCount: number;
+  readonly leader: number;
+  /** The position up to which it has recorded the log. */
+  readonly position: number;
+}
+
+/** The leader of a cluster whose members all have its log, or a sentence that says why it is not such a cluster. */
+export type Look = { readonly leader: number; readonly doubt?: undefined } | { readonly doubt: string };
+
+/** Asks the members of a cluster over the network how far they have the log, in the way of a backup. */
+export class MemberLogs implements AsyncDisposable {
+  readonly #endpoints: readonly string[];
+  readonly #driver: MediaDriver;
+  readonly #aeron: Aeron;
+  readonly #signal: AbortSignal;
+  readonly #archives = new Map<number, MemberArchive>();
+
+  private constructor(endpoints: readonly string[], driver: MediaDriver, aeron: Aeron, signal: AbortSignal) {
+    this.#endpoints = endpoints;
+    this.#driver = driver;
+    this.#aeron = aeron;
+    this.#signal = signal;
+  }
+
+  /** @param endpoints the consensus endpoints of the members, in the order of their ids */
+  static async open(endpoints: readonly string[], signal: AbortSignal): Promise<MemberLogs> {
+    const platform = nativePlatform();
+    const driver = await MediaDriver.launchEmbedded({}, { platform });
+    try {
+      const { aeronDirectoryName } = driver;
+      // Members that end cause errors, which show as missing answers.
+      const handlers = { errorHandler: () => {}, subscriberErrorHandler: rethrowingErrorHandler };
+      return new MemberLogs(
+        endpoints,
+        driver,
+        await Aeron.connect({ platform, aeronDirectoryName, ...handlers }),
+        signal,
+      );
+    } catch (error) {
+      await driver.close();
+      throw error;
+    }
+  }
+
+  /** Looks whether all members follow one leader, and have what its log had a moment ago. */
+  async look(): Promise<Look> {
+    const before = await this.#askAll();
+    if (typeof before === 'string') {
+      return { doubt: before };
+    }
+    await setTimeout(POLL_MS, undefined, { signal: this.#signal });
+    const after = await this.#askAll();
+    if (typeof after === 'string') {
+      return { doubt: after };
+    }
+    const { leader } = before[0]!;
+    if ([...before, ...after].some((answer) => answer.leader !== leader)) {
+      return { doubt: 'the members are electing a leader' };
+    }
+    const late = after.findIndex(({ position }) => position < before[leader]!.position);
+    return late < 0 ? { leader } : { doubt: `member ${late} has not caught up with the log of the leader` };
+  }
+
+  /** Whether the process that has answered for a member at the last look still answers. */
+  async isSameProcess(member: number): Promise<boolean> {
+    const connected = this.#archives.get(member);
+    const ask = function* ({ archive, offer }: MemberArchive) {
+      return yield* archive.getRecordingPosition(offer.logRecordingId);
+    };
+    return connected !== undefined && (await this.#run(member, ask(connected))) !== undefined;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const archive of this.#archives.values()) {
+      archive[Symbol.dispose]();
+    }
+    this.#aeron.close();
+    await this.#driver.close();
+  }
+
+  /** Returns the answers of all members, or what is wrong with one. */
+  async #askAll(): Promise<readonly Answer[] | string> {
+    const endpoints = this.#endpoints;
+    const answers = await Promise.all(endpoints.map((_, id) => this.#run(id, this.#ask(id))));
+    for (const [id, answer] of answers.entries()) {
+      if (answer === undefined || answer.position === NULL_POSITION) {
+        return `member ${id} does not answer at ${endpoints[id]}: it is not running, is still catching up, or has no leader`;
+      }
+      if (answer.memberId !== id || answer.memberCount !== endpoints.length) {
+        return (
+          `${endpoints[id]} is member ${answer.memberId} of ${answer.memberCount}, not ${id} of ${endpoints.length}: list all members, ` +
+          'in the order of their ids'
+        );
+      }
+    }
+    return answers as Answer[];
+  }
+
+  *#ask(id: number): Procedure<Answer> {
+    let member = this.#archives.get(id);
+    if (member === undefined) {
+      const context = createStandbyContext({
+        platform: nativePlatform(),
+        clusterConsensusEndpoints: this.#endpoints[id]!,
+        clusterBackupResponseTimeoutNs: ANSWER_TIMEOUT_NS,
+      });
+      const asking = { aeron: this.#aeron, context };
+      member = yield* MemberArchive.connect(asking, yield* findSource(asking));
+      this.#archives.set(id, member);
+    } else {
+      yield* member.query();
+    }
+    const { memberId, clusterMembers, leaderMemberId: leader, logRecordingId } = member.offer;
+    const position = yield* member.archive.getRecordingPosition(logRecordingId);
+    return { memberId, memberCount: clusterMembers.split('|').length, leader, position };
+  }
+
+  /** Returns undefined, and ends the connection, if the member does not answer. */
+  async #run<T>(id: number, question: Procedure<T>): Promise<T | undefined> {
+    try {
+      return await complete(question, new Wait(nativePlatform(), this.#signal));
+    } catch {
+      this.#signal.throwIfAborted();
+      this.#archives.get(id)?.[Symbol.dispose]();
+      this.#archives.delete(id);
+      return undefined;
+    }
+  }
+}
