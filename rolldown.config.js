@@ -81,7 +81,7 @@ const consolePage = {
   input: { 'console-page': 'src/console/page/main.tsx' },
   platform: 'browser',
   tsconfig: 'src/console/page/tsconfig.json',
-  moduleTypes: { '.css': 'text' },
+  moduleTypes: { '.css': 'text', '.svg': 'dataurl' },
   output: { dir: 'build/dist', minify: true, banner: licencesOf },
   logLevel: 'warn',
 };

@@ -7,6 +7,7 @@ import { CountersPage } from './counters-page.tsx';
 import { ErrorsPage } from './errors-page.tsx';
 import { HistoryPage } from './history-page.tsx';
 import { type PageProps, useLive } from './live.ts';
+import logo from './logo.svg';
 import { useRoute } from './route.ts';
 import { ServicePage } from './service-page.tsx';
 import { StatePage } from './state-page.tsx';
@@ -75,6 +76,7 @@ export function App() {
       </button>
       <header class={page === 'state' || page === 'history' ? 'compact' : undefined}>
         <nav aria-label="Pages">
+          <img class="logo" src={logo} alt="aeron-ts" width={26} height={26} />
           {[...(services.length > 0 || hasLogs || isOfServices ? OF_SERVICES : []), ...OF_CLUSTERS].map((name) =>
             link([name]),
           )}
