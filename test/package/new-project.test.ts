@@ -91,13 +91,13 @@ describe('`aeron new`, from the package', () => {
     const readme = readFileSync(join(place.folder, 'README.md'), 'utf8');
     const program = /^```ts\n([^`]* defineService[\s\S]*?)^```$/m.exec(readme)![1]!;
     writeFileSync(
-      join(place.directory, 'bank.ts'),
+      join(place.directory, 'shop.ts'),
       program.replaceAll('localhost:9000', `localhost:${ownPorts() + 30}`),
     );
-    assert.equal(place.compile('bank.ts', {}), '');
-    const bank = start('.', process.execPath, 'bank.js');
-    assert.equal(await bank.exit(LONG_MS), 0, bank.output);
-    assert.match(bank.output, /^5n$/m);
+    assert.equal(place.compile('shop.ts', {}), '');
+    const shop = start('.', process.execPath, 'shop.js');
+    assert.equal(await shop.exit(LONG_MS), 0, shop.output);
+    assert.match(shop.output, /^98$/m);
   });
 
   it('writes a project that uses the installed version, from the registry or as a tarball', async () => {
