@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { codeBlocksOf } from '../../scripts/code-blocks.ts';
 import { ROOT } from '../../scripts/run.ts';
 import { PACKAGE, PackedProject } from './packed-project.ts';
 
@@ -34,10 +35,10 @@ describe('the package in an empty project', () => {
         .filter((name) => name.endsWith('.md'))
         .map((name) => join('docs', name)),
     ];
-    const programs = guides.flatMap((guide) => wholePrograms(readFileSync(join(project.folder, guide), 'utf8')));
+    const programs = guides.flatMap(codeBlocksOf).filter(({ kind }) => kind === 'program');
     assert.ok(programs.length >= 5, `${programs.length} programs`);
-    programs.forEach((program, i) => {
-      writeFileSync(join(project.directory, `program-${i}.ts`), program);
+    programs.forEach(({ code }, i) => {
+      writeFileSync(join(project.directory, `program-${i}.ts`), code);
     });
     assert.equal(project.compile('*.ts', { noEmit: true }), '');
   });
@@ -104,10 +105,3 @@ describe('the package in an empty project', () => {
     );
   });
 });
-
-/** The examples of a document that are complete programs and need no other files. */
-function wholePrograms(markdown: string): string[] {
-  return [...markdown.matchAll(/^```ts\n([\s\S]*?)^```$/gm)]
-    .map(([, program]) => program!)
-    .filter((program) => program.startsWith('import ') && !/\.\.\.|from '\.\//.test(program));
-}
