@@ -21,7 +21,8 @@ const HTML: PageKind = {
 };
 
 /**
- * Links to files or anchors that do not exist, as `page: link`. Only links within `root` are checked.
+ * Links to files or anchors that do not exist, as `page: link`. Links to other hosts are not checked. One that begins with
+ * a slash counts as broken, because the site has to work below any path.
  * @param pages files or folders relative to `root`; only Markdown and HTML files in them are read
  */
 export function brokenLinks(root: string, pages: readonly string[]): string[] {
@@ -32,9 +33,13 @@ export function brokenLinks(root: string, pages: readonly string[]): string[] {
     return known;
   };
   const isBroken = (page: string, link: string): boolean => {
-    const [path = '', anchor = ''] = decodeURIComponent(link).split('#');
-    const file = path === '' ? page : join(dirname(page), path);
-    return !existsSync(file) || (anchor !== '' && (statSync(file).isDirectory() || !anchorsOf(file).has(anchor)));
+    const [path = '', anchor = ''] = decodeURIComponent(link.replace(/\?[^#]*/, '')).split('#');
+    const named = kindOf(page) === HTML && path.endsWith('/') ? `${path}index.html` : path;
+    const file = path === '' ? page : join(dirname(page), named);
+    if (path.startsWith('/') || !existsSync(file)) {
+      return true;
+    }
+    return anchor !== '' && (statSync(file).isDirectory() || !anchorsOf(file).has(anchor));
   };
   return pages
     .flatMap((page) => filesBelow(join(root, page)))
@@ -57,8 +62,11 @@ function withoutCode(markdown: string): string {
   return markdown.replace(/^```[\s\S]*?^```$/gm, '').replace(/^ {4}.*$/gm, '');
 }
 
-/** The anchor that GitHub generates for a heading. */
-function anchorOf(heading: string): string {
+/**
+ * The anchor that GitHub generates for a heading.
+ * @public site/.vitepress/config.mjs gives the site the same anchors.
+ */
+export function anchorOf(heading: string): string {
   return heading
     .toLowerCase()
     .replace(/[^\p{L}\p{N} _-]/gu, '')

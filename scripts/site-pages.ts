@@ -1,0 +1,100 @@
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { codeBlocksOf } from './code-blocks.ts';
+import { filesBelow } from './imports.ts';
+import { ROOT } from './run.ts';
+
+const INDEX = 'docs/README.md';
+const IMAGE = /\.(?:svg|webp)$/;
+
+/** A heading of docs/README.md, with the pages that are listed under it. */
+interface Group {
+  readonly text: string;
+  readonly items: { readonly text: string; readonly link: string }[];
+}
+
+/**
+ * Writes what the site is made of into a folder: the pages, at the same paths as in the project, and `site.json` with
+ * what site/.vitepress/config.mjs needs. Returns the paths of the pages.
+ * @param repository the address of the project on its git host
+ * @throws Error when a page of docs/ is not listed in docs/README.md
+ */
+export function writeSitePages(folder: string, repository: string): string[] {
+  const write = (path: string, text: string) => {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  };
+  const index = read(INDEX);
+  const listed = [...index.matchAll(/\]\(([^):]+\.md)\)/g)].map(([, target]) => join('docs', target!));
+  const pages = [...new Set(['README.md', INDEX, ...listed])];
+  const missing = readdirSync(join(ROOT, 'docs')).filter(
+    (file) => file.endsWith('.md') && !pages.includes(join('docs', file)),
+  );
+  if (missing.length > 0) {
+    throw new Error(`${INDEX} does not list ${missing.join(', ')}`);
+  }
+  const linked = (page: string) => withSiteLinks(read(page), page, pages, repository);
+  const readme = partsOf(linked('README.md'));
+  const template = read('site/first-page.md');
+  write(
+    'index.md',
+    template.replace(/\$\{(\w+)\}/g, (_, part: keyof typeof readme) => readme[part]),
+  );
+  for (const page of pages.slice(1)) {
+    write(onSite(page), linked(page));
+  }
+  for (const image of filesBelow(join(ROOT, 'docs')).filter((file) => IMAGE.test(file))) {
+    const copy = join(folder, relative(ROOT, image));
+    mkdirSync(dirname(copy), { recursive: true });
+    copyFileSync(image, copy);
+  }
+  write('public/logo.svg', read('docs/pictures/logo.svg'));
+  const blocks = pages.flatMap(codeBlocksOf);
+  write('site.json', JSON.stringify({ description: readme.sentence, repository, sidebar: groupsOf(index), blocks }));
+  return pages;
+}
+
+function read(path: string): string {
+  return readFileSync(join(ROOT, path), 'utf8');
+}
+
+function onSite(path: string): string {
+  return path.replace(/README\.md$/, 'index.md');
+}
+
+function groupsOf(index: string): Group[] {
+  const groups: Group[] = [];
+  for (const [, heading, text, target] of index.matchAll(/^## (.*)$|^- \[(.+?)\]\(([^):]+\.md)\)/gm)) {
+    if (heading !== undefined) {
+      groups.push({ text: heading, items: [] });
+    } else {
+      groups.at(-1)?.items.push({ text: text!.replaceAll('`', ''), link: onSite(join('/docs', target!)) });
+    }
+  }
+  return groups;
+}
+
+/** Links to files that are not on the site lead to the project's repository. */
+function withSiteLinks(markdown: string, page: string, pages: readonly string[], repository: string): string {
+  return markdown.replace(/^```[\s\S]*?^```$|\]\(([^)#:\s]+)(#[^)]*)?\)/gm, (found, target?: string, anchor = '') => {
+    if (target === undefined) {
+      return found;
+    }
+    const path = join(dirname(page), target);
+    const isOnSite = pages.includes(path) || (path.startsWith('docs/') && IMAGE.test(path));
+    return `](${isOnSite ? onSite(target) : `${repository}/blob/main/${path}`}${anchor})`;
+  });
+}
+
+/**
+ * The parts of the README that site/first-page.md arranges.
+ * @throws Error when the README has another shape
+ */
+function partsOf(readme: string): Record<'sentence' | 'code' | 'command' | 'rest', string> {
+  const [, sentence, code, command, rest] =
+    /^# .*?\n\n(.*?)\n\n(```ts\n.*?\n```)\n\n(.*?)\n(## .*)$/s.exec(readme) ?? [];
+  if (rest === undefined) {
+    throw new Error('README.md has to begin with a title, a sentence, a block of TypeScript and a command');
+  }
+  return { sentence: sentence!.replaceAll('\n', ' '), code: code!, command: command!, rest };
+}

@@ -1,0 +1,45 @@
+/** The configuration of VitePress. `node build/scripts/docs.js` writes the pages and `site.json`, and then runs it. */
+import { readFileSync } from 'node:fs';
+import { anchorOf } from '../../build/scripts/links.js';
+import { asOnGitHost, commandsAlone } from './markdown.mjs';
+import { typesOnHover } from './types-on-hover.mjs';
+
+const read = (path) => readFileSync(new URL(`../build/pages/${path}`, import.meta.url), 'utf8');
+const { description, repository, sidebar, blocks } = JSON.parse(read('site.json'));
+
+export default {
+  title: 'aeron-ts',
+  description,
+  lang: 'en',
+  // All links are relative, so the site works below any path.
+  base: './',
+  srcDir: 'build/pages',
+  cacheDir: 'build/cache',
+  outDir: '../build/site',
+  // scripts/docs.ts checks them in the finished site, with their anchors.
+  ignoreDeadLinks: true,
+  // A relative address would be wrong after the first link that is followed without loading a page.
+  head: [['link', { rel: 'icon', href: `data:image/svg+xml,${encodeURIComponent(read('public/logo.svg'))}` }]],
+  markdown: {
+    anchor: { slugify: anchorOf },
+    attrs: false,
+    emoji: false,
+    image: { lazyLoad: true },
+    theme: { light: 'github-light-default', dark: 'github-dark-default' },
+    codeTransformers: [commandsAlone, typesOnHover(blocks)],
+    config: (markdown) => markdown.use(asOnGitHost),
+  },
+  vite: { logLevel: 'warn' },
+  themeConfig: {
+    logo: { src: '/logo.svg', alt: '', width: 24, height: 24 },
+    nav: [
+      { text: 'Guides', link: '/docs/', activeMatch: '^/(docs|samples)/' },
+      { text: 'API', link: '/api/index.html', target: '_self' },
+      { text: 'Changelog', link: '/CHANGELOG' },
+      { text: 'Source', link: repository },
+    ],
+    sidebar,
+    outline: [2, 3],
+    search: { provider: 'local', options: { detailedView: true } },
+  },
+};

@@ -1,0 +1,14 @@
+import { JSX } from 'typedoc';
+
+/** Takes over the choice between dark and light that the reader has made in the guides. */
+const SAME_LOOK = `localStorage.setItem('tsd-theme', (localStorage.getItem('vitepress-theme-appearance') ?? 'auto').replace('auto', 'os'))`;
+
+/** TypeDoc's plugin that joins the API reference to the rest of the site. */
+export function load({ renderer }) {
+  renderer.hooks.on('head.begin', () =>
+    JSX.createElement('script', null, JSX.createElement(JSX.Raw, { html: SAME_LOOK })),
+  );
+  renderer.hooks.on('sidebar.begin', (context) =>
+    JSX.createElement('a', { class: 'to-guides', href: `${context.relativeURL('./')}../docs/index.html` }, '← Guides'),
+  );
+}
