@@ -75,7 +75,8 @@ export class StandInNotes {
   private readonly words: Int32Array;
   private readonly bytes: Uint8Array;
 
-  constructor(shared: SharedArrayBuffer = new SharedArrayBuffer(LENGTH)) {
+  /** @param shared new memory by default: a plain buffer in a web page without SharedArrayBuffer, where stand-ins are simulated */
+  constructor(shared: SharedArrayBuffer = new (globalThis.SharedArrayBuffer ?? ArrayBuffer)(LENGTH)) {
     this.shared = shared;
     this.words = new Int32Array(shared);
     this.bytes = new Uint8Array(shared);

@@ -6,7 +6,8 @@ const architecture: string | undefined = (globalThis as { process?: { arch?: str
 
 /** Whether plain accesses are sufficiently ordered, so that atomic ones, which cost more, are not needed. */
 export const storesAreOrdered = architecture === undefined || architecture === 'x64' || architecture === 'ia32';
-const scratch = new Int32Array(new SharedArrayBuffer(8));
+// Ordinary web pages have no SharedArrayBuffer, and so no other thread to order memory for.
+const scratch = new Int32Array(new (globalThis.SharedArrayBuffer ?? ArrayBuffer)(8));
 
 function fence(): void {
   Atomics.add(scratch, 0, 0);
