@@ -97,6 +97,16 @@ export class SimulatedMember {
     );
   }
 
+  /** The step of its election, 17 (CLOSED) when that is over; undefined while the member is dead. */
+  get electionState(): number | undefined {
+    return this.#counters?.find(AeronCounters.CLUSTER_ELECTION_STATE_TYPE_ID)?.get();
+  }
+
+  /** The position up to which it knows that the log is committed; undefined while the member is dead. */
+  get commitPosition(): number | undefined {
+    return this.#counters?.find(AeronCounters.CLUSTER_COMMIT_POSITION_TYPE_ID)?.get();
+  }
+
   get leadershipTermId(): number | undefined {
     return this.#counters?.find(AeronCounters.CLUSTER_LEADERSHIP_TERM_ID_TYPE_ID)?.get();
   }
@@ -309,8 +319,7 @@ export class SimulatedMember {
   /** Describes the state of its consensus module. */
   describe(): string {
     const role = this.#counters?.find(AeronCounters.CLUSTER_NODE_ROLE_TYPE_ID)?.get();
-    const state = this.#counters?.find(AeronCounters.CLUSTER_ELECTION_STATE_TYPE_ID)?.get();
-    const commit = this.#counters?.find(AeronCounters.CLUSTER_COMMIT_POSITION_TYPE_ID)?.get();
+    const { electionState: state, commitPosition: commit } = this;
     return `${this.isRunning ? 'running' : 'not running'}, role ${role}, election state ${state}, commit ${commit}`;
   }
 

@@ -37,7 +37,7 @@ export function disturb(
 }
 
 /** Restarts a killed member. Its mark files are deleted, as by `serve`; otherwise they would look active for ten seconds. */
-function restart(cluster: SimulatedCluster, member: SimulatedMember): void {
+export function restart(cluster: SimulatedCluster, member: SimulatedMember): void {
   const operator = member.host.process('operator');
   for (const file of MARK_FILES) {
     operator.platform.files.remove(file);

@@ -8,6 +8,8 @@ export interface TraceEvent {
   readonly host: string;
   /** Addresses, paths and lengths, for people and for the hash. */
   readonly detail: string;
+  /** The data, such as the datagram of 'send'. It may change after the call of the listener. */
+  readonly bytes?: Uint8Array | undefined;
 }
 
 /**
@@ -43,7 +45,7 @@ export class Trace {
     if (bytes !== undefined) {
       this.#mixBytes(bytes);
     }
-    this.#listener?.({ timeNs, kind, host, detail });
+    this.#listener?.({ timeNs, kind, host, detail, bytes });
   }
 
   #mixText(text: string): void {
