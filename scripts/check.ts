@@ -10,6 +10,7 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
     () => run(tool('biome'), ['ci', ...(process.stdout.isTTY ? [] : ['--colors=off']), '--error-on-warnings', '.']),
   ],
   ['types of the console page', () => run(tool('tsc'), ['-p', 'src/console/page'])],
+  ['types of the playground page', () => run(tool('tsc'), ['-p', 'playground/page'])],
   ['layers', layers],
   ['house rules', house],
   ['generated files', generated],

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { formatStoryLine, type SeedOutcome, SUITES } from '../src/simulation/internal.ts';
+import { formatStoryLine, type SeedOutcome, SUITES, type TraceEvent } from '../src/simulation/internal.ts';
 import { electionSuite } from '../test/cluster/consensus/core/election-suite.ts';
 import { kitSuite } from '../test/kit/simulation/kit-suite.ts';
 
@@ -11,6 +11,7 @@ const ALL_SUITES = [...SUITES, electionSuite, kitSuite];
 
 const USAGE = `usage: npm run simulate -- [--suite <name>] [--first <seed>] [--seeds <count> | --minutes <minutes>] [--until-failure] [--jobs <threads>] [--simplify]
        npm run simulate -- [--suite <name>] --seed <seed> [--trace] [--simplify]
+       npm run simulate -- --story <address of the playground> [--trace] [--run-code]
 suites: ${ALL_SUITES.map((suite) => `${suite.name} (${suite.description})`).join(', ')}`;
 
 /** Number of lines of a story that are printed when a seed fails. With `--seed`, all are printed. */
@@ -46,12 +47,25 @@ if (isMainThread) {
 async function main(args: readonly string[]): Promise<number> {
   let parsed: Arguments;
   try {
+    if (args.includes('--story')) {
+      return await tellStory(args);
+    }
     parsed = parse(args);
   } catch (error) {
     console.error((error as Error).message);
     return 2;
   }
   return simulate(parsed);
+}
+
+/** Plays the story of an address of the playground. */
+async function tellStory(args: readonly string[]): Promise<number> {
+  const [option, address, ...others] = args.filter((arg) => arg !== '--trace' && arg !== '--run-code');
+  if (option !== '--story' || address === undefined || others.length > 0) {
+    throw new Error(`--story takes an address in quotes, and no other options but --trace and --run-code\n${USAGE}`);
+  }
+  const { printStory } = await import('./playground-story.ts');
+  return printStory(address, args.includes('--run-code'), args.includes('--trace') ? printEvent : undefined);
 }
 
 async function simulate(args: Arguments): Promise<number> {
@@ -123,11 +137,14 @@ async function* inOrder(seeds: Iterator<number>, players: readonly Player[]): As
   }
 }
 
+function printEvent({ timeNs, host, kind, detail }: TraceEvent): void {
+  console.log(formatStoryLine({ timeNs, text: `  ${host} ${kind} ${detail}` }));
+}
+
 function newPlayer({ suite, isTraced }: Arguments): Player {
-  const onTrace = (event: { timeNs: number; kind: string; host: string; detail: string }) =>
-    console.log(formatStoryLine({ timeNs: event.timeNs, text: `  ${event.host} ${event.kind} ${event.detail}` }));
+  const options = isTraced ? { onTrace: printEvent } : {};
   // The outcome of the seed before is reported first.
-  return (seed) => new Promise((resolve) => setImmediate(() => resolve(suite.run(seed, isTraced ? { onTrace } : {}))));
+  return (seed) => new Promise((resolve) => setImmediate(() => resolve(suite.run(seed, options))));
 }
 
 function newPlayerInThread(suite: Suite): Player {

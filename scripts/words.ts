@@ -47,7 +47,18 @@ const WORDS: ReadonlyArray<readonly [pattern: RegExp, instead: string]> = [
   ],
 ];
 
-const PLACES = ['src', 'test', 'samples', 'scripts', 'schemas', 'docs', 'README.md', 'CHANGELOG.md', 'SECURITY.md'];
+const PLACES = [
+  'src',
+  'test',
+  'samples',
+  'scripts',
+  'playground',
+  'schemas',
+  'docs',
+  'README.md',
+  'CHANGELOG.md',
+  'SECURITY.md',
+];
 /**
  * Fixtures come from upstream, codecs are generated from the schemas. This list and CONTRIBUTING.md quote the words.
  */
