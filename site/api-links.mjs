@@ -8,7 +8,8 @@ export function load({ renderer }) {
   renderer.hooks.on('head.begin', () =>
     JSX.createElement('script', null, JSX.createElement(JSX.Raw, { html: SAME_LOOK })),
   );
-  renderer.hooks.on('sidebar.begin', (context) =>
-    JSX.createElement('a', { class: 'to-guides', href: `${context.relativeURL('./')}../docs/index.html` }, '← Guides'),
-  );
+  // TypeDoc writes `navigationLinks` as they are, and the site has to work below any path.
+  renderer.on('endPage', (page) => {
+    page.contents = page.contents.replaceAll('href="/docs/', `href="${'../'.repeat(page.url.split('/').length)}docs/`);
+  });
 }

@@ -38,7 +38,8 @@ export default {
       { text: 'Changelog', link: '/CHANGELOG' },
       { text: 'Source', link: repository },
     ],
-    sidebar,
+    // The group of the page that is shown opens by itself.
+    sidebar: sidebar.map((group, index) => ({ ...group, collapsed: index > 1 })),
     outline: [2, 3],
     search: { provider: 'local', options: { detailedView: true } },
   },
