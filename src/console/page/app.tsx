@@ -76,7 +76,7 @@ export function App() {
       </button>
       <header class={page === 'state' || page === 'history' ? 'compact' : undefined}>
         <nav aria-label="Pages">
-          <img class="logo" src={logo} alt="aeron-ts" width={26} height={26} />
+          <span class="logo" style={{ backgroundImage: `url("${logo}")` }} />
           {[...(services.length > 0 || hasLogs || isOfServices ? OF_SERVICES : []), ...OF_CLUSTERS].map((name) =>
             link([name]),
           )}
