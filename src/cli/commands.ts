@@ -310,6 +310,21 @@ export const COMMANDS: readonly Command[] = [
     run: async (line) => (await import('./restore.ts')).restore(line),
   },
   {
+    names: ['recover'],
+    group: 'cluster',
+    words: '<directory> ...',
+    flags: {
+      '--to <directory>': 'the directory of the new member, such as data/bank-0, which has no data yet',
+      '--confirm <directory>':
+        'the most complete directory, as the command has named it; without it, nothing is restored',
+      '--members <number>': 'the number of members of the new cluster; by default as many as before',
+    },
+    summary: 'compares what has survived the loss of a quorum, and restores the most complete copy',
+    example: 'recover old/bank-0 standby backups',
+    details: 'The directories are those of stopped members, standbys and backups. See docs/operate.md.',
+    run: async (line) => (await import('./recover.ts')).recover(line),
+  },
+  {
     names: ['standby'],
     group: 'cluster',
     words: '<members> [-Dname=value ...] [properties file ...]',

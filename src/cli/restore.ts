@@ -43,7 +43,7 @@ export async function restore({ flags, words }: CommandLine): Promise<number> {
 }
 
 /** @param name what the user calls the directory */
-async function restoreFrom(
+export async function restoreFrom(
   directory: string,
   name: string,
   until: Until,
@@ -123,7 +123,7 @@ function adviceFor(to: string, members: number, service: string | undefined): st
  * Returns the directory of the backup that reaches up to `until`, the last one by default.
  * @param from a backup, a folder of backups, or the directory of a member
  */
-function chooseBackup(from: string, until: Until, name = from): string {
+export function chooseBackup(from: string, until: Until, name = from): string {
   if (!existsSync(from)) {
     throw new UsageError(`there is no directory ${from}`);
   }
@@ -144,7 +144,7 @@ function chooseBackup(from: string, until: Until, name = from): string {
 }
 
 /** @throws UsageError when the directory is not empty */
-function refuseData(to: string): void {
+export function refuseData(to: string): void {
   const found = existsSync(to) ? readdirSync(to).find((name) => !NO_DATA.includes(name)) : undefined;
   if (found !== undefined) {
     throw new UsageError(

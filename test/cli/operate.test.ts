@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
@@ -23,6 +23,8 @@ describe('docs/operate.md', () => {
     const directory = mkdtempSync(join(tmpdir(), 'aeron-operate-'));
     place.undoWhateverHappens(() => rmSync(directory, { recursive: true, force: true }));
 
+    const aeron = (words: readonly string[]) =>
+      new Child(words.join(' '), process.execPath, [join(ROOT, 'build/dist/aeron.js'), ...words], {}, directory);
     /** Runs the command of the page with this label, and expects what the page shows. */
     const start = async (label: string, change = (command: string) => command): Promise<Child> => {
       const { command, output } = blocks.find((block) => block.label === label)!;
@@ -31,13 +33,7 @@ describe('docs/operate.md', () => {
         .replace('build/ledger.js', MODULE.pathname)
         .split(' ')
         .slice(2);
-      const child = new Child(
-        command!,
-        process.execPath,
-        [join(ROOT, 'build/src/cli/main.js'), ...words],
-        {},
-        directory,
-      );
+      const child = aeron(words);
       for (const line of output) {
         await child.line(patternOf(change(line)));
       }
@@ -88,9 +84,19 @@ describe('docs/operate.md', () => {
     await Promise.all(bank.map((member) => member.close()));
     await run('');
 
-    for (const member of [1, 2]) {
-      rmSync(join(directory, `data/ledger-${member}`), { recursive: true });
-      await run('two', (text) => text.replaceAll('ledger-1', `ledger-${member}`));
+    renameSync(join(directory, 'data'), join(directory, 'old'));
+    await run('compare');
+    for (const confirmation of [[], ['--confirm', 'backups']]) {
+      const refused = aeron(['recover', 'old/ledger-0', 'backups', '--to', 'data/ledger-0', ...confirmation]);
+      assert.equal(await refused.exit(), 1);
+      assert.match(
+        refused.output,
+        /--confirm old\/ledger-0$|does not name the most complete directory, old\/ledger-0/m,
+      );
+      assert(!existsSync(join(directory, 'data')));
+    }
+    for (const member of [0, 1, 2]) {
+      await run('two', (text) => text.replaceAll('data/ledger-0', `data/ledger-${member}`));
     }
     assert.equal(await balanceIn(MEMBERS), answered);
 
@@ -103,5 +109,10 @@ describe('docs/operate.md', () => {
 
     await run('laptop');
     assert.equal(await balanceIn(MEMBERS.slice(0, 1), 'laptop'), restored);
+
+    await balanceIn(MEMBERS.slice(0, 1), 'other');
+    const mixed = aeron(['recover', 'old/ledger-0', 'other/ledger-0']);
+    assert.equal(await mixed.exit(), 1);
+    assert.match(mixed.output, /belong to different clusters/);
   });
 });

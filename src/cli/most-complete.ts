@@ -1,0 +1,31 @@
+import type { EntryFields } from '../cluster/files/mod.ts';
+
+/** The log that a member, a standby or a backup has of a cluster. */
+export interface SurvivingLog {
+  /** The position after its last entry. */
+  readonly position: number;
+  /** The leadership terms since its latest snapshot, in order. */
+  readonly terms: readonly Pick<EntryFields, 'leadershipTermId' | 'termBaseLogPosition'>[];
+  /** Whether all of it is known to be committed. The log of a member may end with entries that are not. */
+  readonly isCommitted: boolean;
+}
+
+/**
+ * Chooses as an election does: the latest term, and then the longest log. Only logs that contain everything that is known to be
+ * committed take part, because a later term alone does not prove that.
+ */
+export function mostComplete<Log extends SurvivingLog>(logs: readonly Log[]): Log {
+  const committed = logs.filter(({ isCommitted }) => isCommitted);
+  const ranked = logs.toSorted((a, b) => lastTermOf(b) - lastTermOf(a) || b.position - a.position);
+  return ranked.find((log) => committed.every((other) => commonEnd(other, log) === other.position)) ?? ranked[0]!;
+}
+
+/** Returns the position up to which the entries of a log are also in another one, whose last term is not earlier. */
+export function commonEnd(log: SurvivingLog, later: SurvivingLog): number {
+  const nextTerm = later.terms.find(({ leadershipTermId }) => leadershipTermId > lastTermOf(log));
+  return Math.min(log.position, nextTerm?.termBaseLogPosition ?? later.position);
+}
+
+export function lastTermOf({ terms }: SurvivingLog): number {
+  return terms.at(-1)?.leadershipTermId ?? -1;
+}

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { commonEnd, mostComplete } from '../../src/cli/most-complete.ts';
+
+/** @param bases the positions at which the terms 0, 1, ... begin */
+const log = (bases: number[], position: number, isCommitted = false) => ({
+  position,
+  isCommitted,
+  terms: bases.map((termBaseLogPosition, leadershipTermId) => ({ leadershipTermId, termBaseLogPosition })),
+});
+
+describe('the most complete log of a lost cluster', () => {
+  const chooses = (best: ReturnType<typeof log>, ...others: ReturnType<typeof log>[]) => {
+    assert.equal(mostComplete([best, ...others]), best);
+    assert.equal(mostComplete([...others, best]), best);
+  };
+
+  it('is the longest one of a term', () => {
+    chooses(log([0], 300), log([0], 200), log([0], 100, true));
+    chooses(log([0], 300, true), log([0], 200));
+  });
+
+  it('is the one with the latest term, even if a deposed leader has more', () => {
+    const [deposed, later] = [log([0], 900), log([0, 200], 300)];
+    chooses(later, deposed, log([0], 200, true));
+    assert.equal(commonEnd(deposed, later), 200);
+  });
+
+  it('is not one of a later term that lacks what a standby knows to be committed', () => {
+    chooses(log([0], 500, true), log([0, 200], 600));
+    chooses(log([0], 700), log([0], 500, true), log([0, 200], 600));
+  });
+});
