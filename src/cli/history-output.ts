@@ -4,12 +4,13 @@ import {
   type Answer,
   type Call,
   type Change,
-  describeLog,
+  moduleOf,
   type Range,
   type Shown,
   type Source,
 } from '../kit/history/mod.ts';
 import { toJson } from '../kit/http/mod.ts';
+import { defaultPlatform } from '../platform/mod.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { exactTime, parseMoment } from './moments.ts';
 
@@ -31,7 +32,7 @@ export function sourceOf({ words, flags }: CommandLine, maxWords: number): Sourc
 
 /** Says which code is about to run. A directory from elsewhere may name any file. */
 export function announceCode(source: Source): void {
-  const { module } = describeLog(source);
+  const module = moduleOf(source, defaultPlatform());
   if (module !== undefined) {
     const origin = source.module === undefined ? ', which service.json in that directory names' : '';
     note(

@@ -4,9 +4,10 @@
  *     npm run bundle && node build/test/bench/history-main.js [number of calls]
  *
  * A single member makes the log, with the snapshots that `serve` takes by itself, and keeps running. The library is loaded from
- * single files here, which takes longer than from the bundle; one row shows what the real command needs to start.
+ * single files here, which takes longer than from the bundle; one row is for the real command.
  */
-import { execFileSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, serve } from 'aeron-ts/kit';
@@ -74,10 +75,11 @@ try {
   await sleep(CALM_MS); // A snapshot may still be under way.
   console.log(`plain replay: ${await timeOf(() => replay(source.directory, to.position))} ms`);
   await ofAccount('history of one account');
-  const command = [join(ROOT, 'build/dist/aeron.js'), 'history', source.directory, 'accounts.get("account 7")', '--to'];
-  const start = () =>
-    execFileSync(process.execPath, [...command, `${Math.min(2 ** 19, to.position)}`], { stdio: 'ignore' });
-  console.log(`aeron history over the first half MiB, from its start to its end: ${await timeOf(start)} ms`);
+  const firstLines: number[] = [];
+  while (firstLines.length < 5) {
+    firstLines.push(await firstLineOfCommand(source.directory));
+  }
+  console.log(`aeron history on a terminal, from its start to its first call: ${firstLines.join(', ')} ms`);
   await history('last changes of all accounts', 'accounts', 100);
   console.log(`latest state: ${await timeOf(async () => (await openState(source)).close())} ms`);
   console.log(`what if, with the same code: ${await timeOf(() => whatIf(source, { other: module.href, to }))} ms`);
@@ -99,12 +101,33 @@ try {
     const at = (share: number) => times[Math.floor(share * (times.length - 1))]!.toFixed(2);
     return `p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, longest ${at(1)} ms`;
   };
-  console.log(`calls to the member alone: ${await callsDuring(sleep(CALM_MS))}`);
+  const startMs = performance.now();
   console.log(`calls to the member during that: ${await callsDuring(ofAccount('history beside calls'))}`);
+  console.log(`calls to the member alone, for as long: ${await callsDuring(sleep(performance.now() - startMs))}`);
 } finally {
   await place.clear();
 }
 process.exit();
+
+/** Returns the time until `aeron history` shows a call. It shows provisional ones only on a terminal. */
+async function firstLineOfCommand(directory: string): Promise<number> {
+  const startMs = performance.now();
+  const asTerminal = '--import=data:text/javascript,process.stderr.isTTY=true';
+  const command = [join(ROOT, 'build/dist/aeron.js'), 'history', directory, 'accounts.get("account 7")'];
+  const child = spawn(process.execPath, [asTerminal, ...command]);
+  let timeMs = Number.NaN;
+  for (const output of [child.stdout, child.stderr]) {
+    output.on('data', (text) => {
+      if (Number.isNaN(timeMs) && String(text).includes('deposit(')) {
+        timeMs = Math.round(performance.now() - startMs);
+        child.kill();
+      }
+    });
+  }
+  await once(child, 'close');
+  await sleep(CALM_MS);
+  return timeMs;
+}
 
 /** Applies the log from its beginning, as the copy of a service does. */
 function replay(directory: string, position: number): void {

@@ -188,7 +188,7 @@ export class MemberLog implements Disposable {
   /** Returns the last moment for which a condition holds, but none before the first. */
   #lastWhere(holds: (moment: Moment) => boolean): Moment {
     try {
-      const found = lastEntry(this.files, holds);
+      const found = holds(this.first) ? lastEntry(this.files, holds) : undefined;
       return found === undefined || found.position < this.first.position ? this.first : found;
     } catch (error) {
       throw this.unreadable(this.first.position, error);

@@ -7,7 +7,7 @@ import type { MemberLog } from './member-log.ts';
 import { WatchedService } from './watched-service.ts';
 
 /** The length of log that is applied between two reports of progress. */
-const STEP_LENGTH = MIB / 2;
+const STEP_LENGTH = MIB / 8;
 /** A snapshot is in memory as a whole while it is decoded, and its state takes at least as much again. */
 const MIN_MEMORY_FACTOR = 2;
 
