@@ -16,7 +16,7 @@ const PACKAGE = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as 
 };
 
 /**
- * `node build/scripts/docs.js`: builds the guides and the API reference as a static site in build/site, and fails on
+ * `node build/scripts/docs.js`: builds the guides, the playground and the API reference as a static site in build/site, and fails on
  * broken links.
  */
 process.exitCode = await main();
@@ -32,23 +32,27 @@ async function main(): Promise<number> {
     return 1;
   }
   const results = await Promise.all([
-    succeeds('vitepress', 'build', 'site'),
-    succeeds('typedoc', '--options', 'site', '--out', join(WORK, 'api'), ...entryPoints()),
+    succeeds(join(TOOLS, 'vitepress'), 'build', 'site'),
+    succeeds(join(TOOLS, 'typedoc'), '--options', 'site', '--out', join(WORK, 'api'), ...entryPoints()),
+    succeeds(process.execPath, 'build/scripts/playground.js', '--out', join(WORK, 'playground')),
   ]);
   if (results.includes(false)) {
     return 1;
   }
-  renameSync(join(WORK, 'api'), join(SITE, 'api'));
+  // VitePress empties the folder of the site, so the others write elsewhere.
+  for (const part of ['api', 'playground']) {
+    renameSync(join(WORK, part), join(SITE, part));
+  }
   if (!areWhole(brokenLinks(SITE, ['.']))) {
     return 1;
   }
-  console.log(`build/site has ${pages.length} pages and the API reference, and no broken link.`);
+  console.log(`build/site has ${pages.length} pages, the playground and the API reference, and no broken link.`);
   console.log('To read it: npm start --prefix site');
   return 0;
 }
 
-async function succeeds(tool: string, ...args: readonly string[]): Promise<boolean> {
-  const [code] = await once(spawn(join(TOOLS, tool), args, { cwd: ROOT, stdio: 'inherit' }), 'exit');
+async function succeeds(program: string, ...args: readonly string[]): Promise<boolean> {
+  const [code] = await once(spawn(program, args, { cwd: ROOT, stdio: 'inherit' }), 'exit');
   return code === 0;
 }
 

@@ -6,6 +6,8 @@ import { ROOT } from './run.ts';
 
 const INDEX = 'docs/README.md';
 const IMAGE = /\.(?:svg|webp)$/;
+const README_PARTS =
+  /^# .*?\n\n(?<sentence>.*?)\n\n(?<code>```ts\n.*?\n```)\n\n(?<command>.*?)\n(?<playground>## .*?)\n!\[.*?\n(?<rest>## .*)$/s;
 
 /** A heading of docs/README.md, with the pages that are listed under it. */
 interface Group {
@@ -38,7 +40,7 @@ export function writeSitePages(folder: string, repository: string): string[] {
   const template = read('site/first-page.md');
   write(
     'index.md',
-    template.replace(/\$\{(\w+)\}/g, (_, part: keyof typeof readme) => readme[part]),
+    template.replace(/\$\{(\w+)\}/g, (_, part: string) => readme[part]!),
   );
   for (const page of pages.slice(1)) {
     write(onSite(page), linked(page));
@@ -50,7 +52,7 @@ export function writeSitePages(folder: string, repository: string): string[] {
   }
   write('public/logo.svg', read('docs/pictures/logo.svg'));
   const blocks = pages.flatMap(codeBlocksOf);
-  write('site.json', JSON.stringify({ description: readme.sentence, repository, sidebar: groupsOf(index), blocks }));
+  write('site.json', JSON.stringify({ description: readme['sentence'], repository, sidebar: groupsOf(index), blocks }));
   return pages;
 }
 
@@ -87,14 +89,15 @@ function withSiteLinks(markdown: string, page: string, pages: readonly string[],
 }
 
 /**
- * The parts of the README that site/first-page.md arranges.
+ * The parts of the README that site/first-page.md arranges. The playground itself takes the place of its picture.
  * @throws Error when the README has another shape
  */
-function partsOf(readme: string): Record<'sentence' | 'code' | 'command' | 'rest', string> {
-  const [, sentence, code, command, rest] =
-    /^# .*?\n\n(.*?)\n\n(```ts\n.*?\n```)\n\n(.*?)\n(## .*)$/s.exec(readme) ?? [];
-  if (rest === undefined) {
-    throw new Error('README.md has to begin with a title, a sentence, a block of TypeScript and a command');
+function partsOf(readme: string): Readonly<Record<string, string>> {
+  const parts = README_PARTS.exec(readme)?.groups;
+  if (parts === undefined) {
+    throw new Error(
+      'README.md has to begin with a title, a sentence, a block of TypeScript, a command, and a section with a picture',
+    );
   }
-  return { sentence: sentence!.replaceAll('\n', ' '), code: code!, command: command!, rest };
+  return { ...parts, sentence: parts['sentence']!.replaceAll('\n', ' ') };
 }

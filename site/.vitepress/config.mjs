@@ -29,11 +29,13 @@ export default {
     codeTransformers: [commandsAlone, typesOnHover(blocks)],
     config: (markdown) => markdown.use(asOnGitHost),
   },
-  vite: { logLevel: 'warn' },
+  // The largest file is the index of the search, which is loaded with the first search.
+  vite: { logLevel: 'warn', build: { chunkSizeWarningLimit: 1000 } },
   themeConfig: {
     logo: { src: '/logo.svg', alt: '', width: 24, height: 24 },
     nav: [
       { text: 'Guides', link: '/docs/', activeMatch: '^/(docs|samples)/' },
+      { text: 'Playground', link: '/playground/index.html', target: '_self' },
       { text: 'API', link: '/api/index.html', target: '_self' },
       { text: 'Changelog', link: '/CHANGELOG' },
       { text: 'Source', link: repository },

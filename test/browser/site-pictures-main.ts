@@ -27,6 +27,12 @@ try {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize(viewport);
     await page.goto(site.url);
+    await page.locator('iframe').scrollIntoViewIfNeeded();
+    await page
+      .frameLocator('iframe')
+      .getByText(/^[1-9]\d* done$/)
+      .waitFor();
+    await page.evaluate('scrollTo(0, 0)');
     await take('first-page', true);
     await page.goto(`${site.url}docs/replicated-service.html`, { waitUntil: 'networkidle' });
     await page

@@ -42,6 +42,14 @@ describe('The site, below any path', () => {
     assert.equal(await copy('defineService'), codeBlocksOf('README.md')[0]!.code.trimEnd());
   });
 
+  it('has a cluster on the first page, which elects a leader', async () => {
+    await page.locator('iframe').scrollIntoViewIfNeeded();
+    await page
+      .frameLocator('iframe')
+      .getByRole('heading', { name: /^Member \d leads$/ })
+      .waitFor();
+  });
+
   it('leads from guide to guide, and copies a command without its prompt and output', async () => {
     await page.getByRole('link', { name: 'Get started' }).click();
     await heading('Your first replicated service');
