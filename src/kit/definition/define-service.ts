@@ -1,6 +1,6 @@
 import { checkDefinition } from './check-definition.ts';
 import { checkNames } from './check-names.ts';
-import type { CheckedHandler, Handle } from './handler.ts';
+import type { CheckedHandler, Context, Handle, Validator } from './handler.ts';
 import type { AnyService, Definition, Service, ServiceLimits } from './service.ts';
 import type { Topic } from './topic.ts';
 
@@ -35,10 +35,33 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
  * Infers the parameter types of handlers. A plain function declares the type of its input; for a validated handler,
  * `Outputs` is inferred from the validator.
  */
-type Handlers<State, Outputs> = {
+type Handlers<State, Outputs, Ctx> = {
   // biome-ignore lint/suspicious/noExplicitAny: a plain function declares the type of its own input
-  readonly [Name in keyof Outputs]: Handle<State, any> | CheckedHandler<State, Outputs[Name]>;
+  readonly [Name in keyof Outputs]: Handle<State, any, Ctx> | CheckedHandler<State, Outputs[Name], Ctx>;
 };
+
+/**
+ * The payloads of timers, by name. The compiler reads a definition from top to bottom, and knows the names of all timers at
+ * once, but their parameters only when it has passed them: `Earlier` has the timers if they come before the commands.
+ */
+type Payloads<Names extends PropertyKey, Earlier = unknown> = {
+  [Name in Names as `${Name & (string | number)}`]: Name extends keyof Earlier ? PayloadOf<Earlier[Name]> : unknown;
+};
+
+type PayloadOf<Timer> = Timer extends { readonly input: Validator<unknown, infer Input> }
+  ? Input
+  : Timer extends (state: never, payload: infer Payload, context: never) => unknown
+    ? Payload
+    : unknown;
+
+/** The messages of topics, by name. A service that declares no topics can publish to all. */
+type Messages<Topics> = keyof Topics extends never
+  ? Readonly<Record<string, unknown>>
+  : {
+      [Name in keyof Topics as `${Name & (string | number)}`]: Topics[Name] extends Topic<infer Message>
+        ? Message
+        : unknown;
+    };
 
 /**
  * Defines a replicated service: its initial state, and the commands, queries and timers that work on it.
@@ -72,12 +95,17 @@ export function defineService<
   Topics extends Readonly<Record<string, Topic>> = {},
   Version extends number = 1,
   // biome-ignore-end lint/complexity/noBannedTypes: without queries there are none
+  TimerNames extends PropertyKey = keyof Timers,
+  EarlierTimers = unknown,
 >(
   definition: Definition<
     State,
-    Handlers<State, CommandInputs> & Commands,
-    Handlers<State, QueryInputs> & Queries,
-    Handlers<State, TimerInputs> & Timers,
+    Handlers<State, CommandInputs, Context<Payloads<TimerNames, EarlierTimers>, Messages<Topics>>> & Commands,
+    Handlers<State, QueryInputs, Context> & Queries,
+    Handlers<State, TimerInputs, Context<Payloads<TimerNames>, Messages<Topics>>> &
+      Timers & { readonly [Name in TimerNames]?: unknown } & {
+        readonly [Name in keyof EarlierTimers]: EarlierTimers[Name];
+      },
     Topics,
     Version
   >,

@@ -1,7 +1,16 @@
 import type { Duration } from './duration.ts';
 
-/** The context of a handler: cluster time, random numbers, the caller, timers and topics. It is the same on all members. */
-export interface Context {
+/**
+ * The context of a handler: cluster time, random numbers, the caller, timers and topics. It is the same on all members.
+ *
+ * In a definition, it accepts only the timers and topics of that definition. A function outside of it can list those that it
+ * uses, with the types of their payloads and messages: `ctx: Context<{ expire: string }, { changes: Change }>`. A plain `Context`
+ * accepts all.
+ */
+export interface Context<Timers = AnyNames, Topics = AnyNames> {
+  // The methods have `Timers` and `Topics` only as defaults of `Table`. So any context can be passed for any other, and handlers
+  // and their helpers can be shared between definitions.
+
   /** Cluster time in milliseconds since 1970. It does not advance while a handler runs. */
   readonly now: number;
   /** Returns a random number in the range [0, 1), the same on all members. */
@@ -10,11 +19,26 @@ export interface Context {
   readonly caller: Caller | undefined;
 
   /** Schedules the timer `timer` of the definition to run once, after `delay`. */
-  after(delay: Duration, timer: string, payload?: unknown, options?: TimerOptions): void;
+  after<Name extends string, Payload, Table = Timers>(
+    delay: Duration,
+    timer: NameIn<NoInfer<Table>, Name>,
+    payload?: ValueFor<NoInfer<Table>, Name, Payload>,
+    options?: TimerOptions,
+  ): void;
   /** Schedules the timer to run repeatedly, first after one `interval`. */
-  every(interval: Duration, timer: string, payload?: unknown, options?: TimerOptions): void;
+  every<Name extends string, Payload, Table = Timers>(
+    interval: Duration,
+    timer: NameIn<NoInfer<Table>, Name>,
+    payload?: ValueFor<NoInfer<Table>, Name, Payload>,
+    options?: TimerOptions,
+  ): void;
   /** Schedules the timer to run once at `time`, or immediately if that time has passed. */
-  at(time: Date | number, timer: string, payload?: unknown, options?: TimerOptions): void;
+  at<Name extends string, Payload, Table = Timers>(
+    time: Date | number,
+    timer: NameIn<NoInfer<Table>, Name>,
+    payload?: ValueFor<NoInfer<Table>, Name, Payload>,
+    options?: TimerOptions,
+  ): void;
   /** Cancels the timer with this key. Returns false if there is none. */
   cancel(key: string): boolean;
 
@@ -22,8 +46,34 @@ export interface Context {
    * Publishes a message to all clients that follow the topic. Throws UNKNOWN_TOPIC if the definition declares
    * topics, but not this one.
    */
-  publish(topic: string, message: unknown): void;
+  publish<Name extends string, Message, Table = Topics>(
+    topic: NameIn<NoInfer<Table>, Name>,
+    message: ValueFor<NoInfer<Table>, Name, Message>,
+  ): void;
 }
+
+type AnyNames = Readonly<Record<string, unknown>>;
+
+/** A name of the table. A text that the compiler does not know, such as any `string`, is checked when the handler runs. */
+type NameIn<Table, Name extends string> =
+  | (keyof Table & string)
+  | (Name extends keyof Table ? Name : Record<never, never> extends Record<Name, true> ? Name : never);
+
+/** A value of the type that the table has for a name, or one whose type is `unknown`. */
+type ValueFor<Table, Name, Given> = Name extends keyof Table
+  ? Table[Name] | Unchanged<Table[Name]> | (unknown extends Given ? Given : Table[Name])
+  : unknown;
+
+/** Payloads and messages are only read, so they may be `readonly` at any depth. */
+type Unchanged<Value> = Value extends string | number | bigint | boolean | Date | Uint8Array
+  ? Value
+  : Value extends ReadonlyMap<infer Key, infer Entry>
+    ? ReadonlyMap<Key, Unchanged<Entry>>
+    : Value extends ReadonlySet<infer Member>
+      ? ReadonlySet<Member>
+      : Value extends object
+        ? { readonly [Key in keyof Value]: Unchanged<Value[Key]> }
+        : Value;
 
 export interface TimerOptions {
   /** Identifies the timer for `cancel`. Scheduling another timer with the same key replaces it. */
@@ -38,14 +88,14 @@ export interface Caller {
 }
 
 /** A handler: changes or reads the state, and returns plain data. If it throws, all its changes are rolled back. */
-export type Handle<State, Input, Result = unknown> = (state: State, input: Input, context: Context) => Result;
+export type Handle<State, Input, Ctx = Context> = (state: State, input: Input, context: Ctx) => unknown;
 
 /**
  * A handler whose input is validated, and possibly transformed, by a Standard Schema validator such as zod, valibot or arktype.
  */
-export interface CheckedHandler<State, Input, Result = unknown> {
+export interface CheckedHandler<State, Input, Ctx = Context> {
   readonly input: Validator<Input>;
-  readonly handle: Handle<State, Input, Result>;
+  readonly handle: Handle<State, Input, Ctx>;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: stands for every handler, whatever its state and input
