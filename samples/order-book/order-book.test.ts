@@ -39,9 +39,10 @@ describe('The order book', () => {
     assert.deepEqual(book.quote().ask, { price: 100, quantity: 1 });
   });
 
-  it('rejects orders without a price or a quantity', () => {
+  it('rejects orders without a trader, a price or a quantity', () => {
     const book = mockCluster(orderBook);
     for (const wrong of [
+      { trader: '' },
       { price: 0 },
       { price: 1.5 },
       { quantity: -1 },
@@ -51,6 +52,19 @@ describe('The order book', () => {
       const order = { trader: 'ada', side: 'buy', price: 1, quantity: 1, ...wrong } as const;
       assert.throws(() => book.place(order), { code: 'INVALID_ORDER' });
     }
+    assert.throws(() => book.call('place', null), { code: 'INVALID_ORDER' });
+    assert.throws(() => book.call('cancel', null), { code: 'UNKNOWN_ORDER' });
+  });
+
+  it('limits the orders of a trader, and the trades of an order', () => {
+    const book = mockCluster(orderBook);
+    const sell = () => book.place({ trader: 'ada', side: 'sell', price: 100, quantity: 1 });
+    const buy = (quantity: number) => book.place({ trader: 'bob', side: 'buy', price: 100, quantity });
+    for (let orders = 0; orders < 1000; orders++) sell();
+    assert.throws(sell, { code: 'TOO_MANY_ORDERS' });
+    assert.throws(() => buy(101), { code: 'TOO_MANY_TRADES', details: { maxQuantity: 100 } });
+    assert.equal(buy(100).traded, 100);
+    assert.equal(sell().traded, 0);
   });
 
   it('is never crossed, and what was bought was sold, whichever members fail', () =>

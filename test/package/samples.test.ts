@@ -34,6 +34,10 @@ const PROGRAMS: Programs = {
   'record-and-replay.js': { words: ['recorded', String(PORT_BASE + 200)], prints: /^recording 0 of stream 1001$/ },
   'counter/main.js': { words: ['counter-data', 'to', 'be'], prints: /^to: 1, be: 1$/ },
   'coins/day-main.js': { words: ['coins-data', `localhost:${PORT_BASE + 160}`], prints: /^The log is in / },
+  'double-entry/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 170}`], prints: /^4: 50 from shop to fees/ },
+  'lobby/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 175}`], prints: /^ada and bob play in room 1$/ },
+  'scheduler/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 180}`], prints: /^now due: send ada/ },
+  'feature-flags/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 185}`], prints: /^ada and 2\d\d of 1000/ },
   'own-pace/main.js': { words: ['own-pace-data'], prints: /^service 0 .*: 200, service 1 .*: 200, service 2 .*: 200$/ },
   'basic-auction/client-main.js': { words: ['10', '1', '1'], prints: /^SessionMessage\(\d+, 0,10, \d+, true\)$/ },
   'basic-auction/exercises/competing-customers.js': {
@@ -75,7 +79,7 @@ describe('the samples in an installed package', () => {
   before(() => {
     project = new PackedProject();
     cpSync(join(project.folder, 'samples'), join(project.directory, 'samples'), { recursive: true });
-    // Only samples/http needs them.
+    // Only some samples need them.
     for (const name of ['express', 'fastify', 'zod']) {
       symlinkSync(join(ROOT, 'node_modules', name), join(project.directory, 'node_modules', name));
     }

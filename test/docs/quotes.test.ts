@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
+import { ROOT } from '../../scripts/run.ts';
+
+/** The pages whose code is quoted from a sample, with the folder of that sample. */
+const SAMPLES: Readonly<Record<string, string>> = {
+  'ledger.md': 'double-entry',
+  'order-book.md': 'order-book',
+  'lobby.md': 'lobby',
+  'many-users.md': 'lobby',
+  'scheduler.md': 'scheduler',
+  'feature-flags.md': 'feature-flags',
+};
+
+const unindented = (text: string) => text.replace(/^ +/gm, '');
+const found = (text: string, pattern: RegExp) => [...new Set([...text.matchAll(pattern)].map(([, part]) => part!))];
+
+for (const [name, sample] of Object.entries(SAMPLES)) {
+  describe(`docs/${name}`, () => {
+    const page = readFileSync(join(ROOT, 'docs', name), 'utf8');
+    const folder = join(ROOT, 'samples', sample);
+    const source = readdirSync(folder)
+      .map((file) => readFileSync(join(folder, file), 'utf8'))
+      .join('\n');
+
+    it(`shows the code of samples/${sample}`, () => {
+      const blocks = found(page, /^```ts\n(.*?)^```$/gms);
+      assert.notDeepEqual(blocks, []);
+      assert.deepEqual(
+        blocks.filter((block) => !unindented(source).includes(unindented(block))),
+        [],
+      );
+    });
+
+    const [, table] = page.split('## Rejections');
+    if (table !== undefined) {
+      it('lists all its rejections', () => {
+        const listed = found(found(table, /^\| (.*?) \|/gm).join(), /`(\w+)`/g);
+        assert.deepEqual(listed.sort(), found(source, /new Rejection\('(\w+)'/g).sort());
+      });
+    }
+  });
+}
