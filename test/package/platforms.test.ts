@@ -89,4 +89,12 @@ describe('the package without a native platform', () => {
       );
     }
   });
+
+  it('tells a Node.js that is too old', () => {
+    const pretend = `Object.defineProperty(process.versions, 'node', { value: '18.20.8' });`;
+    const program = `
+      const { connect } = await import('aeron-ts/kit');
+      await connect({ members: ['localhost:9000'], giveUpAfter: 1 }).catch(({ message }) => console.log(message));`;
+    assert.equal(run(pretend, program), 'Node.js 18.20.8 is too old for aeron-ts; install Node.js 20 or later\n');
+  });
 });

@@ -5,9 +5,20 @@ import type { SystemInterface } from './system-interface.ts';
 
 export const system: SystemInterface = process.platform === 'darwin' ? darwin : linux;
 
-/** @throws AeronError NO_NATIVE_PLATFORM on a machine whose C interface is none of those in this folder */
+/** The major version of `engines.node` in package.json. */
+const MIN_NODE_VERSION = 20;
+
+/**
+ * @throws AeronError NO_NATIVE_PLATFORM on a machine whose C interface is none of those in this folder, or whose Node.js is too old
+ */
 export function assertSystemIsSupported(): void {
-  const { arch, platform } = process;
+  const { arch, platform, versions } = process;
+  if (Number.parseInt(versions.node, 10) < MIN_NODE_VERSION) {
+    throw new AeronError(
+      'NO_NATIVE_PLATFORM',
+      `Node.js ${versions.node} is too old for aeron-ts; install Node.js ${MIN_NODE_VERSION} or later`,
+    );
+  }
   if (!['linux', 'darwin'].includes(platform) || !['x64', 'arm64'].includes(arch)) {
     throw new AeronError(
       'NO_NATIVE_PLATFORM',
