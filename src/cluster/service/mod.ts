@@ -45,6 +45,7 @@ export type { ServiceContext } from './api/service-options.ts';
 export { continueDuringSnapshots } from './continue-during-snapshots.ts';
 export { ClusteredServiceContainer } from './deprecated.ts';
 export { ClusterTerminationError } from './errors.ts';
+export { guardedService } from './guarded-service.ts';
 export { nameHandlers } from './name-handlers.ts';
 export { ServiceContainerEngine } from './service-container-engine.ts';
 export { loadContainerState, type ReplayStart, type ReplaySurroundings, ServiceReplay } from './service-replay.ts';

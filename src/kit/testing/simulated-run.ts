@@ -1,4 +1,6 @@
 import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
+import { guardedService } from '../../cluster/service/mod.ts';
+import { installGuard } from '../../platform/guard/mod.ts';
 import {
   Draw,
   InvariantError,
@@ -68,8 +70,14 @@ const MAX_BUSY_MS = 2000;
 const AFTERWARDS_NS = SECOND_NS;
 
 /** Runs a scenario. */
-export function play(scenario: Scenario): Promise<RunOutcome> {
-  return new SimulatedRun(scenario).play();
+export async function play(scenario: Scenario): Promise<RunOutcome> {
+  // The run installs the guard for all members, because one that is killed could not remove its own.
+  const endGuard = installGuard();
+  try {
+    return await new SimulatedRun(scenario).play();
+  } finally {
+    endGuard();
+  }
 }
 
 class SimulatedRun implements Inspection {
@@ -102,7 +110,7 @@ class SimulatedRun implements Inspection {
     const slowQueries = faults.includes('slow queries') ? Draw.seeded(seed, 'slow queries') : undefined;
     this.#cluster = SimulatedCluster.launch(this.#world, {
       memberCount: members,
-      newService: (id) => new CheckedService(this.#programs[id]!(), id, this, slowQueries),
+      newService: (id) => guardedService(new CheckedService(this.#programs[id]!(), id, this, slowQueries)),
       onError: (_id, _component, error) => {
         if (AeronError.hasCode(error, 'UPGRADE_FAILED')) {
           this.fail(error);
@@ -111,7 +119,6 @@ class SimulatedRun implements Inspection {
       consensusModule: { maxConcurrentSessions: MAX_SESSIONS },
       variables: {
         AERON_TIMEOUTS: 'local-network',
-        AERON_CLUSTER_SERVICE_DETERMINISM_GUARD: 'true',
         AERON_CLUSTER_SNAPSHOTS_IN_BACKGROUND: 'true',
       },
     });
