@@ -1,0 +1,112 @@
+# Three members on three nodes, for Kubernetes 1.28 or later. Put in the name of your image.
+apiVersion: v1
+kind: Service
+metadata:
+  name: ledger
+spec:
+  clusterIP: None
+  # Members need each other's names before they are ready.
+  publishNotReadyAddresses: true
+  selector: { app: ledger }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: ledger
+spec:
+  serviceName: ledger
+  replicas: 3
+  # No member is ready without another one, so they start together.
+  podManagementPolicy: Parallel
+  minReadySeconds: 10
+  selector:
+    matchLabels: { app: ledger }
+  template:
+    metadata:
+      labels: { app: ledger }
+    spec:
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app: ledger }
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 1000
+        seccompProfile: { type: RuntimeDefault }
+      containers:
+        - name: member
+          image: registry.example/ledger:1
+          args: ['$(MEMBER)']
+          env:
+            - name: MEMBER
+              valueFrom:
+                fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" }
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef: { fieldPath: metadata.namespace }
+            # A pod has its own full name in /etc/hosts, so it finds its address before the name servers know it.
+            - name: DOMAIN
+              value: ledger.$(NAMESPACE).svc.cluster.local
+            - name: MEMBERS
+              value: ledger-0.$(DOMAIN):9000,ledger-1.$(DOMAIN):9000,ledger-2.$(DOMAIN):9000
+          # A member is ready when it leads, or has caught up with the leader.
+          readinessProbe:
+            exec:
+              command: [sh, -c, 'aeron top --json data | grep -q ''"electionState":"CLOSED"''']
+            timeoutSeconds: 5
+          # No limit for the processor: a member that is throttled misses its heartbeats.
+          resources:
+            requests: { cpu: '1', memory: 2Gi }
+            limits: { memory: 2Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /ledger/data }
+            - { name: shm, mountPath: /dev/shm }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        - name: shm
+          emptyDir: { medium: Memory, sizeLimit: 256Mi }
+        - name: tmp
+          emptyDir: {}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }
+---
+# Draining nodes takes one member at a time.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: ledger
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app: ledger }
+---
+# Only members, and pods with the label ledger-client, reach the members.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: ledger
+spec:
+  podSelector:
+    matchLabels: { app: ledger }
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: { app: ledger }
+    - from:
+        - podSelector:
+            matchLabels: { ledger-client: 'true' }
+      ports:
+        - { protocol: UDP, port: 9000 }
