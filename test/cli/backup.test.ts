@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { after, before, describe, it, mock } from 'node:test';
 import { promisify } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { parseArguments } from '../../src/cli/arguments.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
 import { EntryType, RecordingLog } from '../../src/cluster/files/mod.ts';
@@ -110,7 +110,7 @@ describe('aeron backup, aeron restore', () => {
 
   it('streams a backup through a pipe, and refuses one that is incomplete, damaged or none', async () => {
     const file = join(directory, 'piped.tar.gz');
-    const main = `'${process.execPath}' '${join(ROOT, 'build/src/cli/main.js')}'`;
+    const main = `'${process.execPath}' '${join(ROOT, 'build', AERON_MAIN)}'`;
     const pipe = `${main} backup ${MEMBERS} --file - | tee '${file}' | ${main} restore - --check && tar -tzf '${file}'`;
     const { stdout } = await promisify(exec)(pipe);
     assert.match(stdout, /^The input has the state of the service 'ledger' up to position/);

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { connect, type ServedMember, serve } from '../../src/kit/mod.ts';
 import { Child } from '../interop/child.ts';
 import { ledger } from '../kit/ledger.ts';
@@ -24,7 +24,7 @@ describe('docs/operate.md', () => {
     place.undoWhateverHappens(() => rmSync(directory, { recursive: true, force: true }));
 
     const aeron = (words: readonly string[]) =>
-      new Child(words.join(' '), process.execPath, [join(ROOT, 'build/dist/aeron.js'), ...words], {}, directory);
+      new Child(words.join(' '), process.execPath, [join(ROOT, 'build', AERON_MAIN), ...words], {}, directory);
     /** Runs the command of the page with this label, and expects what the page shows. */
     const start = async (label: string, change = (command: string) => command): Promise<Child> => {
       const { command, output } = blocks.find((block) => block.label === label)!;

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { AERON_MAIN } from '../../scripts/run.ts';
 import type { Host } from '../network/hosts.ts';
 import type { Laboratory } from './laboratory.ts';
 
@@ -49,7 +50,7 @@ const FAULTS: Faults = {
   'has a clock that is an hour slow': (laboratory, id) => withClock(laboratory, id, -HOUR_MS),
   async 'is asked for a snapshot, and looked at'({ machines, members }, id) {
     const tool = (command: string) =>
-      machines[id]!.node('src/cli/main.js', ['cluster-tool', join(members.homes[id]!, 'cluster'), command]).exit();
+      machines[id]!.node(AERON_MAIN, ['cluster-tool', join(members.homes[id]!, 'cluster'), command]).exit();
     // Only the leader takes one, and there may be none at the moment.
     await Promise.all([tool('snapshot'), tool('list-members')]);
     return () => {};

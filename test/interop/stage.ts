@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { AERON_VERSIONS, type AeronVersion, classPath, JAVA_OPTIONS } from '../../scripts/java.ts';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { CountersReader } from '../../src/agrona/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { CncFile, CncFileDescriptor } from '../../src/protocol/mod.ts';
@@ -141,7 +141,7 @@ export class Stage {
 
   /** Starts our command line tool. */
   aeron(words: readonly string[], environment: NodeJS.ProcessEnv = {}): Child {
-    const main = join(ROOT, 'build', 'src', 'cli', 'main.js');
+    const main = join(ROOT, 'build', AERON_MAIN);
     return this.#keep(new Child(`aeron ${words[0]}`, process.execPath, [main, ...words], environment));
   }
 

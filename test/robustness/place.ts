@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { AeronError } from '../../src/agrona/mod.ts';
 import { Aeron, type AeronOptions } from '../../src/client/mod.ts';
 import type { GivenDriverOptions } from '../../src/driver/mod.ts';
@@ -111,7 +111,7 @@ export class Place {
 
   /** Starts the command line tool. */
   aeron(args: readonly string[], environment: NodeJS.ProcessEnv = {}): Child {
-    return this.node('src/cli/main.js', args, environment);
+    return this.node(AERON_MAIN, args, environment);
   }
 
   /** Starts a built module in a process of its own. */

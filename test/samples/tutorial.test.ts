@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
 import { ownPorts } from '../ports.ts';
 import { type ConsoleBlock, consoleBlocks, patternOf } from './console-blocks.ts';
@@ -30,8 +30,7 @@ class Walk {
       .split(' ');
     const program = words.find((word) => word.startsWith('build/samples/') || word === 'aeron')!;
     const rest = words.slice(words.indexOf(program) + 1);
-    const [file, ...options] =
-      program === 'aeron' ? ['build/src/cli/main.js'] : [program, '--port-base', this.#portBase];
+    const [file, ...options] = program === 'aeron' ? [`build/${AERON_MAIN}`] : [program, '--port-base', this.#portBase];
     const environment = {
       AERON_DIR: join(this.#memory, 'aeron'),
       // The walk is told with the default of ten seconds.

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { ROOT } from '../../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../../scripts/run.ts';
 import { connect } from '../../../src/kit/mod.ts';
 import { Child } from '../../interop/child.ts';
 import { ownPorts } from '../../ports.ts';
@@ -55,7 +55,7 @@ describe('aeron rollout', () => {
 
   const start = (command: string) => {
     const line = command
-      .replace('npx aeron', `exec "${process.execPath}" "${join(ROOT, 'build/src/cli/main.js')}"`)
+      .replace('npx aeron', `exec "${process.execPath}" "${join(ROOT, 'build', AERON_MAIN)}"`)
       .replace('a:9000,b:9000,c:9000', members.join())
       .replace(/build\/([\w-]+)\.js/, (_, module) => `"${fileOf(module)}"`);
     const variables = { PATH: `${join(directory, 'bin')}:${process.env['PATH']}` };
