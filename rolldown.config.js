@@ -15,7 +15,7 @@ const modules = readdirSync(new URL('src', import.meta.url), { recursive: true }
   .map(dirname);
 
 /** Returns the licences of the packages that a file contains, as a comment: who copies the file has to copy them too. */
-function licencesOf({ moduleIds }) {
+export function licencesOf({ moduleIds }) {
   const folders = new Set(moduleIds.map((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id)?.[0]));
   folders.delete(undefined);
   return [...folders].map(licenceOf).join('\n');

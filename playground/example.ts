@@ -5,7 +5,7 @@ import type { Draw } from 'aeron-ts/simulation';
 // Every member runs this service. Change it!
 export const bank = defineService({
   name: 'bank',
-  state: () => ({ coins: 0 }),
+  state: () => ({ coins: 20 }),
   commands: {
     deposit(state, amount: number) {
       state.coins += amount;
@@ -19,8 +19,9 @@ export const bank = defineService({
   },
 });
 
-// The client runs this again and again, while leaders come and go.
 type Bank = ServiceClient<typeof bank>;
+
+// The client runs this again and again.
 export async function workload(client: Bank, draw: Draw) {
   const amount = draw.between(1, 9);
   if (draw.chance(0.7)) await client.deposit(amount);

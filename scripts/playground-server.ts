@@ -2,14 +2,13 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import type { Files } from './playground-files.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html',
   '.css': 'text/css',
   '.js': 'text/javascript',
   '.svg': 'image/svg+xml',
-  '.txt': 'text/plain',
 };
 
 export interface PlaygroundServer {
@@ -18,23 +17,24 @@ export interface PlaygroundServer {
 }
 
 /**
- * Serves the files on this machine alone, as a host of static pages does: compressed with gzip, and without special headers.
+ * Serves the files on this machine alone, as a host of static pages does: without special headers, and `<name>.br` in place of
+ * a file if there is one.
  * @param port 0 for any
  */
-export async function servePlayground(files: ReadonlyMap<string, string>, port: number): Promise<PlaygroundServer> {
-  const compressed = new Map([...files].map(([name, text]) => [name, gzipSync(text)]));
+export async function servePlayground(files: Files, port: number): Promise<PlaygroundServer> {
   const server = createServer(({ url = '/', headers }, response) => {
     const name = url.replace(/\?.*/, '').slice(1) || 'index.html';
-    if (!files.has(name)) {
+    const type = TYPES[extname(name)];
+    if (type === undefined || !files.has(name)) {
       response.writeHead(404).end();
       return;
     }
-    const isCompressed = /\bgzip\b/.test(String(headers['accept-encoding']));
+    const isCompressed = files.has(`${name}.br`) && /\bbr\b/.test(String(headers['accept-encoding']));
     response.writeHead(200, {
-      'content-type': `${TYPES[extname(name)]}; charset=utf-8`,
-      ...(isCompressed && { 'content-encoding': 'gzip' }),
+      'content-type': `${type}; charset=utf-8`,
+      ...(isCompressed && { 'content-encoding': 'br' }),
     });
-    response.end((isCompressed ? compressed : files).get(name));
+    response.end(files.get(isCompressed ? `${name}.br` : name));
   });
   await once(server.listen(port, '127.0.0.1'), 'listening');
   return {

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { playgroundFiles } from './playground-files.ts';
+import { playgroundFiles, withBrotli } from './playground-files.ts';
 import { servePlayground } from './playground-server.ts';
 
 const USAGE = `usage: npm run playground -- [--port <port>]    serves the playground on this machine
@@ -12,10 +12,10 @@ process.exitCode = await main(process.argv.slice(2));
 async function main(args: readonly string[]): Promise<number> {
   const [option, value = ''] = args.length === 0 ? ['--port', USUAL_PORT] : args;
   if (option === '--out' && args.length === 2) {
-    const files = await playgroundFiles();
+    const files = withBrotli(await playgroundFiles());
     mkdirSync(value, { recursive: true });
-    for (const [name, text] of files) {
-      writeFileSync(join(value, name), text);
+    for (const [name, bytes] of files) {
+      writeFileSync(join(value, name), bytes);
     }
     return 0;
   }
@@ -23,7 +23,7 @@ async function main(args: readonly string[]): Promise<number> {
     console.error(`cannot use '${args.join(' ')}'\n${USAGE}`);
     return 2;
   }
-  const files = await playgroundFiles();
+  const files = withBrotli(await playgroundFiles());
   try {
     const { url } = await servePlayground(files, Number(value));
     console.log(`The playground is at ${url} until you press Ctrl-C.`);

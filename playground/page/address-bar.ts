@@ -47,7 +47,7 @@ export class AddressBar {
     try {
       address = parseAddress(location.hash, EXAMPLE);
     } catch (error) {
-      this.complaint = `This address does not tell a story: ${(error as Error).message}.`;
+      this.complaint = `The example plays, because the address was wrong: ${(error as Error).message}.`;
     }
     const { source } = address.story;
     if (source === EXAMPLE || source === withStorage((storage) => storage.getItem(OWN_CODE))) {

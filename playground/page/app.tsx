@@ -75,7 +75,7 @@ export function Embedded({ player, addressBar }: Props) {
       <footer>
         <PlayButton player={player} />
         <span>
-          The <Source of="consensus module" text="code of production" />, on simulated machines.
+          This is <Source of="consensus module" text="production code" /> on simulated machines.
         </span>
         <a href={`index.html${addressBar.hash}`} target="_top">
           Open the playground

@@ -36,10 +36,6 @@ export function Calls({ player }: Props) {
 export function Notes({ player }: Props) {
   const count = () => player.recording.countsAt(player.timeMs).notes;
   usePlayer(player, () => [player.recording, count()]);
-  const goTo = (timeMs: number) => {
-    player.isPlaying = false;
-    player.seek(timeMs);
-  };
   return (
     <section class="panel" aria-label="Events">
       <h2>What has happened</h2>
@@ -48,7 +44,7 @@ export function Notes({ player }: Props) {
           .slice(0, count())
           .map(({ timeMs, kind, text }, index) => (
             <li key={index} class={kind}>
-              <button type="button" title="Go back to this moment" onClick={() => goTo(timeMs)}>
+              <button type="button" title="Go back to this moment" onClick={() => player.stopAt(timeMs)}>
                 {formatTime(timeMs)}
               </button>
               <span>{text}</span>

@@ -1,4 +1,5 @@
 import type { Message, MessageKind } from '../report.ts';
+import { CLIENT } from '../story.ts';
 import { placeOn } from './places.ts';
 import { type Player, SPEEDS } from './player.ts';
 
@@ -17,6 +18,8 @@ const TAIL = 0.14;
 /** A message ends in the middle of a cut link. */
 const CUT = 0.5;
 
+type Size = readonly [width: number, height: number];
+
 /** Draws the messages that are on their way. */
 export class MessagePainter {
   readonly #canvas: HTMLCanvasElement;
@@ -24,6 +27,8 @@ export class MessagePainter {
   readonly #colours = new Map<string, string>();
   #width = 0;
   #height = 0;
+  #memberSize: Size = [0, 0];
+  #clientSize: Size = [0, 0];
   /** What the canvas shows; a page that stands still draws nothing. */
   #painted = '';
 
@@ -47,10 +52,7 @@ export class MessagePainter {
     }
   }
 
-  #draw({ from, to, kind, name, isLost }: Message, share: number, members: number, hasName: boolean): void {
-    if (isLost && share > CUT) {
-      return;
-    }
+  #draw({ from, to, kind, name, isLost }: Message, progress: number, members: number, hasName: boolean): void {
     const pointAt = (part: number) => {
       const { x, y } = placeOn([from, to], part, members);
       return [x * this.#width, y * this.#height] as const;
@@ -58,6 +60,15 @@ export class MessagePainter {
     const [[x0, y0], [x1, y1]] = [pointAt(0), pointAt(1)];
     const length = Math.hypot(x1 - x0, y1 - y0);
     const [rightX, rightY] = [(y0 - y1) / length, (x1 - x0) / length];
+    // It travels from the edge of one machine to that of the other.
+    const hiddenBy = (machine: number) => {
+      const [width, height] = machine === CLIENT ? this.#clientSize : this.#memberSize;
+      return Math.min(width / Math.abs(x1 - x0), height / Math.abs(y1 - y0)) / 2;
+    };
+    const share = hiddenBy(from) + progress * (1 - hiddenBy(from) - hiddenBy(to));
+    if (isLost && share > CUT) {
+      return;
+    }
     const [x, y] = pointAt(share);
     const [tailX, tailY] = pointAt(Math.max(0, share - TAIL));
     const { radius, colour } = LOOKS[kind];
@@ -102,6 +113,12 @@ export class MessagePainter {
     canvas.width = Math.round(this.#width * devicePixelRatio);
     canvas.height = Math.round(this.#height * devicePixelRatio);
     this.#context.scale(devicePixelRatio, devicePixelRatio);
+    const sizeOf = (selector: string): Size => {
+      const { offsetWidth, offsetHeight } = canvas.parentElement!.querySelector<HTMLElement>(selector)!;
+      return [offsetWidth, offsetHeight];
+    };
+    this.#memberSize = sizeOf('.member');
+    this.#clientSize = sizeOf('.client');
     this.#colours.clear();
     this.#painted = '';
   }

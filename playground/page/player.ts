@@ -14,7 +14,7 @@ const REPLACE_AFTER_MS = 1000;
 const REPORT_AFTER_MS = 4000;
 const END_AFTER_MS = 30_000;
 /** The moment to which the page goes with edited code: the first calls are about to be answered. */
-const FIRST_ANSWERS_MS = 1000;
+const FIRST_ANSWERS_MS = 550;
 
 const ENDLESS: Problem = {
   text: 'The code does not return. Is there an endless loop? Correct it, and the cluster starts again.',
@@ -43,8 +43,11 @@ export class Player {
     (text) => this.#halt({ text: `The simulation has failed: ${text}`, line: undefined }),
   );
   readonly #listeners = new Set<() => void>();
+  readonly #example: string;
   /** Counts the runs, so that late reports of an earlier one are recognized. */
   #take = 0;
+  /** The run during which the worker got its last request. */
+  #askedTake = 0;
   /** The time up to which the worker was asked to run. An action cannot be earlier without a new run. */
   #askedMs = 0;
   #isHalted = true;
@@ -52,9 +55,10 @@ export class Player {
   #edited: { readonly source: string; isAsked: boolean } | undefined;
   #problem: Problem | undefined;
 
-  /** Nothing runs before `open`. */
+  /** @param story a story with the example. Nothing runs before `open`. */
   constructor(story: Story) {
     this.story = story;
+    this.#example = story.source;
   }
 
   /** Whether the worker has not reached the moment that the page is to show. */
@@ -64,7 +68,8 @@ export class Player {
 
   /** What is wrong with the edited code. */
   get problem(): Problem | undefined {
-    const isSilent = this.#simulator.silentMs > REPORT_AFTER_MS;
+    const isEdited = this.#edited !== undefined || this.story.source !== this.#example;
+    const isSilent = isEdited && this.#simulator.silentMs > REPORT_AFTER_MS;
     return isSilent ? ENDLESS : (this.#problem ?? this.recording.problem);
   }
 
@@ -100,10 +105,21 @@ export class Player {
   /** Begins again with other code. If that cannot be loaded, the story continues with the code that it has. */
   edit(source: string): void {
     this.#edited = { source, isAsked: false };
-    this.#replaceSilentWorker();
   }
 
-  seek(timeMs: number): void {
+  /** Lets time run, from the beginning if the story is over. */
+  play(): void {
+    this.isPlaying = true;
+    this.timeMs %= LAST_MS;
+  }
+
+  /** Stops time at a moment. */
+  stopAt(timeMs: number): void {
+    this.isPlaying = false;
+    this.#seek(tickOf(timeMs));
+  }
+
+  #seek(timeMs: number): void {
     this.timeMs = Math.max(0, Math.min(LAST_MS, timeMs));
   }
 
@@ -112,7 +128,7 @@ export class Player {
     if (!this.canAct) {
       return;
     }
-    const isPast = this.timeMs < this.seenMs;
+    const isPast = tickOf(this.timeMs) < tickOf(this.seenMs);
     const atMs = isPast ? tickOf(this.timeMs) : Math.max(this.#askedMs, tickOf(this.timeMs));
     const kept = this.story.actions.filter((action) => (isPast ? action.atMs < atMs : action.atMs <= atMs));
     const actions = [...kept, ...deeds.map((deed) => ({ ...deed, atMs }))].slice(0, MAX_ACTIONS);
@@ -120,25 +136,21 @@ export class Player {
     if (isPast) {
       this.#begin(this.story, atMs);
     }
-    this.seek(atMs + TICK_MS);
+    this.#seek(atMs + TICK_MS);
   }
 
   /** Lets the real time of one frame pass. */
   advance(elapsedMs: number): void {
     if (this.isPlaying && !this.isSeeking && !this.#isHalted) {
       const nextMs = this.timeMs + Math.min(elapsedMs, MAX_FRAME_MS) * this.speed;
-      this.seek(Math.max(this.timeMs, Math.min(nextMs, this.recording.endMs)));
+      this.#seek(Math.max(this.timeMs, Math.min(nextMs, this.recording.endMs)));
       this.isPlaying = this.timeMs < LAST_MS;
     }
     if (!this.isSeeking) {
       this.scene = this.recording.sceneAt(this.timeMs);
       this.seenMs = Math.max(this.seenMs, this.timeMs);
     }
-    if (this.#edited?.isAsked === false) {
-      this.#replaceSilentWorker();
-    } else if (this.#simulator.silentMs > END_AFTER_MS) {
-      this.#halt(ENDLESS);
-    }
+    this.#watchWorker();
     this.#ask();
     for (const listener of this.#listeners) {
       listener();
@@ -146,7 +158,6 @@ export class Player {
   }
 
   #begin(story: Story, timeMs: number): void {
-    this.#replaceSilentWorker();
     if (story.members !== this.scene?.members.length) {
       this.scene = undefined;
     }
@@ -159,10 +170,15 @@ export class Player {
     this.#isHalted = false;
   }
 
-  #replaceSilentWorker(): void {
-    if (this.#simulator.silentMs > REPLACE_AFTER_MS) {
+  /** Ends a worker that does not answer: soon if the reader has asked for something else, otherwise much later. */
+  #watchWorker(): void {
+    const { silentMs } = this.#simulator;
+    const isOfThisRun = this.#askedTake === this.#take;
+    if (silentMs > REPLACE_AFTER_MS && (!isOfThisRun || this.#edited?.isAsked === false)) {
       this.#simulator.end();
-      this.#isHalted = true;
+      this.#isHalted ||= isOfThisRun;
+    } else if (silentMs > END_AFTER_MS) {
+      this.#halt(ENDLESS);
     }
   }
 
@@ -177,6 +193,7 @@ export class Player {
     if (this.#simulator.isBusy) {
       return;
     }
+    this.#askedTake = this.#take;
     if (this.#edited !== undefined) {
       this.#edited.isAsked = true;
       this.#simulator.ask({ kind: 'check', source: this.#edited.source });

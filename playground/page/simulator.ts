@@ -39,7 +39,10 @@ export class Simulator {
 
   #start(): Worker {
     // Only a worker from a blob inherits the page's Content-Security-Policy, which keeps the edited code off the network.
-    const script = `importScripts(${JSON.stringify(new URL('worker.js', document.baseURI))}); postMessage('loaded');`;
+    const script = `
+      self.load = (name) => importScripts(new URL(name, ${JSON.stringify(new URL('.', location.href))}));
+      load('worker.js');
+      postMessage('loaded');`;
     const worker = new Worker(URL.createObjectURL(new Blob([script], { type: 'text/javascript' })));
     worker.onmessage = ({ data }: MessageEvent<Reply | 'loaded'>) => {
       if (worker !== this.#worker) {

@@ -28,10 +28,6 @@ export function Timeline({ player }: Props) {
   usePlayer(player, () => [tickOf(player.timeMs), player.speed, player.story, player.recording.notes.length]);
   const { timeMs, seenMs, story, recording } = player;
   const spanMs = SPAN_MS * (1 + Math.floor(Math.max(timeMs, seenMs, story.actions.at(-1)?.atMs ?? 0) / SPAN_MS));
-  const stopAt = (atMs: number) => {
-    player.isPlaying = false;
-    player.seek(tickOf(atMs));
-  };
   const marks = [
     ...story.actions.map(({ atMs, verb }) => ({ atMs, kind: verb })),
     ...recording.notes.filter(({ kind }) => kind === 'leader').map(({ timeMs, kind }) => ({ atMs: timeMs, kind })),
@@ -39,9 +35,9 @@ export function Timeline({ player }: Props) {
   return (
     <div class="timeline">
       <div class="steps">
-        <IconButton icon="back" label="Step back" onClick={() => stopAt(player.timeMs - STEP_MS)} />
+        <IconButton icon="back" label="Step back" onClick={() => player.stopAt(player.timeMs - STEP_MS)} />
         <PlayButton player={player} />
-        <IconButton icon="forward" label="Step forward" onClick={() => stopAt(player.timeMs + STEP_MS)} />
+        <IconButton icon="forward" label="Step forward" onClick={() => player.stopAt(player.timeMs + STEP_MS)} />
       </div>
       <div class="track">
         <div aria-hidden="true">
@@ -58,7 +54,7 @@ export function Timeline({ player }: Props) {
           step={STEP_MS}
           value={tickOf(timeMs)}
           // The end of the slider would make it grow again and again.
-          onInput={({ currentTarget }) => stopAt(Math.min(currentTarget.valueAsNumber, spanMs - STEP_MS))}
+          onInput={({ currentTarget }) => player.stopAt(Math.min(currentTarget.valueAsNumber, spanMs - STEP_MS))}
         />
       </div>
       <time>{formatTime(timeMs)}</time>
@@ -68,7 +64,7 @@ export function Timeline({ player }: Props) {
         value={player.speed}
         onChoose={(speed) => {
           player.speed = speed;
-          player.isPlaying = true;
+          player.play();
         }}
       />
     </div>
@@ -77,9 +73,7 @@ export function Timeline({ player }: Props) {
 
 export function PlayButton({ player }: Props) {
   usePlayer(player, () => [player.isPlaying]);
-  const toggle = () => {
-    player.isPlaying = !player.isPlaying;
-  };
+  const toggle = () => (player.isPlaying ? player.stopAt(player.timeMs) : player.play());
   const { isPlaying } = player;
   return <IconButton icon={isPlaying ? 'pause' : 'play'} label={isPlaying ? 'Stop time' : 'Play'} onClick={toggle} />;
 }

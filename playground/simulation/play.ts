@@ -2,6 +2,7 @@ import type { TraceEvent } from '../../src/simulation/internal.ts';
 import { Recording } from '../recording.ts';
 import { type Address, LAST_MS } from '../story.ts';
 import { StoryRun } from './story-run.ts';
+import { stripTypes } from './strip-types.ts';
 
 /** How long a story without `at` continues after its last action. */
 const AFTERWARDS_MS = 5000;
@@ -12,7 +13,7 @@ const AFTERWARDS_MS = 5000;
  */
 export async function play({ story, atMs }: Address, onTrace?: (event: TraceEvent) => void): Promise<Recording> {
   const endMs = atMs ?? Math.min(LAST_MS, (story.actions.at(-1)?.atMs ?? 0) + AFTERWARDS_MS);
-  const run = new StoryRun(story, onTrace);
+  const run = new StoryRun(story, stripTypes(story.source), onTrace);
   while (run.timeMs < endMs) {
     await run.tick(story.actions);
   }

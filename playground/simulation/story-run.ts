@@ -40,13 +40,18 @@ export class StoryRun {
   #callCount = 0;
   #hasProblem = false;
 
-  /** @throws the errors of the story's source */
-  constructor({ seed, members, source }: Story, onTrace?: (event: TraceEvent) => void) {
-    const load = compile(source);
+  /**
+   * @param script the source of the story after `stripTypes`
+   * @throws the errors of the script
+   */
+  constructor({ seed, members }: Story, script: string, onTrace?: (event: TraceEvent) => void) {
+    const load = compile(script);
     const code = load();
     this.#world = new SimulatedWorld({
       seed,
       links: { latencyNs: MAX_LATENCY_MS * MILLISECOND_NS },
+      // A machine to which nothing is sent has one turn per tick. More would only make the way to a moment longer.
+      idleNs: TICK_MS * MILLISECOND_NS,
       onTrace: (event) => {
         onTrace?.(event);
         // The members start before there is a network to watch, and send nothing that the page shows until then.
@@ -84,15 +89,18 @@ export class StoryRun {
 
   /** Takes those of the actions that are due now, and runs the world until the next tick. */
   async tick(actions: readonly Action[]): Promise<void> {
+    // The promises of the client's start would otherwise continue earlier for a caller that waits before the first tick.
+    await settle();
     for (const action of actions.filter(({ atMs }) => atMs === this.timeMs)) {
       this.#survive(() => this.#take(action));
     }
     this.timeMs += TICK_MS;
-    while (this.#world.now < this.timeMs * MILLISECOND_NS) {
+    const endNs = this.timeMs * MILLISECOND_NS;
+    // A step ends at the next event.
+    this.#world.after(Math.max(0, endNs - this.#world.now), () => {});
+    while (this.#world.now < endNs) {
       this.#survive(() => this.#world.step());
-      for (let turn = 0; turn < MICROTASK_TURNS; turn++) {
-        await undefined;
-      }
+      await settle();
     }
     this.#look();
   }
@@ -223,5 +231,11 @@ export class StoryRun {
       this.#hasProblem = true;
       this.#report.problems.push({ timeMs: this.#nowMs, ...problemOf(error) });
     }
+  }
+}
+
+async function settle(): Promise<void> {
+  for (let turn = 0; turn < MICROTASK_TURNS; turn++) {
+    await undefined;
   }
 }

@@ -1,4 +1,3 @@
-import { transform } from 'sucrase';
 import { type AnyService, CallError, defineService, Rejection, topic } from '../../src/kit/definition/mod.ts';
 import { encode } from '../../src/kit/encoding/mod.ts';
 import type { Draw } from '../../src/simulation/draw.ts';
@@ -18,11 +17,11 @@ export interface UserCode {
 /**
  * Compiles the edited module. Returns a function that evaluates it: each member has its own variables, and loses them
  * when it is killed. Both throw the errors of the code.
+ * @param script the module after `stripTypes`
  */
-export function compile(source: string): () => UserCode {
-  const { code } = transform(source, { transforms: ['typescript', 'imports'], disableESTransforms: true });
+export function compile(script: string): () => UserCode {
   // biome-ignore lint/security/noGlobalEval: running the reader's code is the purpose; unlike `Function`, it keeps line numbers
-  const evaluate = globalThis.eval(`(function (require, exports) {${code}\n})\n//# sourceURL=${FILE}`);
+  const evaluate = globalThis.eval(`(function (require, exports) {${script}\n})\n//# sourceURL=${FILE}`);
   return () => {
     const exports: Record<string, unknown> = {};
     const defined: AnyService[] = [];

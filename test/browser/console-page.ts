@@ -22,7 +22,10 @@ export async function openPage(url: string): Promise<OpenPage> {
   const complaints: string[] = [];
   page.on('pageerror', (error) => complaints.push(error.message));
   page.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));
-  page.on('request', (request) => request.url().startsWith(new URL(url).origin) || complaints.push(request.url()));
+  page.on(
+    'request',
+    (request) => new URL(request.url()).origin === new URL(url).origin || complaints.push(request.url()),
+  );
   await page.goto(url);
   return { page, complaints, close: () => browser.close() };
 }

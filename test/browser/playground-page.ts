@@ -14,12 +14,12 @@ export interface OpenPlayground extends OpenPage {
 export async function openPlayground(): Promise<OpenPlayground> {
   const server = await servePlayground(await playgroundFiles(), 0);
   try {
-    const opened = await openPage(`${server.url}logo.svg`);
+    const opened = await openPage(`${server.url}#at=0`);
     await opened.page.setViewportSize(DESKTOP);
     return {
       ...opened,
       visit: async (address) => {
-        await opened.page.goto(`${server.url}logo.svg`);
+        await opened.page.goto('about:blank');
         await opened.page.goto(server.url + address);
       },
       close: () => opened.close().finally(() => server.close()),

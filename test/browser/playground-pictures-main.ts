@@ -12,8 +12,8 @@ try {
   const [ofThree, ofFive] = [await firstLeader(3), await firstLeader(5)];
   const cuts = ['0-1', '0-2', '1-2'].filter((link) => link.includes(`${ofThree}`)).map((link) => `cut.${link}@3400`);
   const killed = `members=5&do=kill.${ofFive}@3400`;
-  await take('cut-link', `do=${cuts}&at=6040`, 'light', DESKTOP);
-  await take('killed-leader', `${killed}&at=3700`, 'light', DESKTOP);
+  await take('cut-link', `do=${cuts}&at=6035`, 'light', DESKTOP);
+  await take('killed-leader', `${killed}&at=3650`, 'light', DESKTOP);
   await take('dark', `${killed},slow.1-3@5000,cut.2-4@5000&at=6040`, 'dark', DESKTOP);
   await take('phone', `${killed}&at=6040`, 'light', PHONE);
 } finally {
