@@ -58,6 +58,10 @@ function decorationsOf(service, { path, before, code }) {
       return [];
     }
     const type = ts.displayPartsToString(info.displayParts).replace(/^\([\w ]+\) |\nimport \w+$/g, '');
+    // What a page imports from generated code is not there.
+    if (type.endsWith(`${name}: any`)) {
+      return [];
+    }
     const [comment] = ts.displayPartsToString(info.documentation).split('\n\n');
     const properties = { 'data-type': type, 'data-comment': comment.replace(/\{@link (.*?)\s*\}/g, '$1') || undefined };
     return [{ start, end: start + name.length, properties, alwaysWrap: true }];
