@@ -57,6 +57,8 @@ export class KitRun implements Stage {
   readonly #services: KitService[] = [];
   /** Called when a member has begun a switch to the next version. */
   #onPrepare: (() => void) | undefined;
+  /** While it is set, users continue beyond their number of acts. */
+  #isRollingOut = false;
   #failure: unknown;
 
   constructor(scenario: KitScenario, options: SuiteOptions) {
@@ -130,6 +132,10 @@ export class KitRun implements Stage {
       for (let act = 0; act < acts; act++) {
         await user.act();
       }
+      while (this.#isRollingOut) {
+        await user.act();
+        await this.sleep(50 * count);
+      }
     };
     await Promise.all([Promise.all(users.map(work)).then(() => (isOver = true)), this.#disturb(() => isOver)]);
 
@@ -151,12 +157,16 @@ export class KitRun implements Stage {
 
   async #disturb(isOver: () => boolean): Promise<void> {
     const { faults } = this.#scenario;
+    // Many runs have time for only one or two faults.
+    this.#isRollingOut = faults.includes('rollout') && this.#draw.chance(0.5);
     while (faults.length > 0 && !isOver()) {
       await this.sleep(this.#draw.magnitude(20, 2000));
-      const fault = this.#draw.pick(faults);
+      const fault = this.#isRollingOut ? 'rollout' : this.#draw.pick(faults);
+      this.#isRollingOut = fault === 'rollout';
       await this.#until('a member leads', () => this.#cluster.leader !== undefined);
       this.visit(`fault: ${fault}`);
       const restore = await this.#cause(fault);
+      this.#isRollingOut = false;
       await this.sleep(this.#draw.magnitude(10, 4000));
       this.tell('the fault is over');
       restore();
