@@ -4,9 +4,12 @@ import { Aeron, Wait } from '../client/internal.ts';
 import { createStandbyContext, findSource, MemberArchive } from '../cluster/standby/mod.ts';
 import { complete, MediaDriver } from '../launch/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
+import { UsageError } from './arguments.ts';
 
 const ANSWER_TIMEOUT_NS = 5 * SECOND_NS;
-const POLL_MS = 100;
+const POLL_MS = 50;
+/** A member has caught up if it lags by no more than this number of polls: about a second. */
+const MAX_ROUNDS = 20;
 
 /** What a member says about itself. */
 interface Answer {
@@ -55,23 +58,33 @@ export class MemberLogs implements AsyncDisposable {
     }
   }
 
-  /** Looks whether all members follow one leader, and have what its log had a moment ago. */
+  /**
+   * Looks whether all members follow one leader, and have what its log had a moment ago.
+   * @throws UsageError if the endpoints are not those of all members
+   */
   async look(): Promise<Look> {
     const before = await this.#askAll();
     if (typeof before === 'string') {
       return { doubt: before };
     }
-    await setTimeout(POLL_MS, undefined, { signal: this.#signal });
-    const after = await this.#askAll();
-    if (typeof after === 'string') {
-      return { doubt: after };
-    }
     const { leader } = before[0]!;
-    if ([...before, ...after].some((answer) => answer.leader !== leader)) {
-      return { doubt: 'the members are electing a leader' };
+    for (let round = 1; ; round++) {
+      await setTimeout(POLL_MS, undefined, { signal: this.#signal });
+      const after = await this.#askAll();
+      if (typeof after === 'string') {
+        return { doubt: after };
+      }
+      if ([...before, ...after].some((answer) => answer.leader !== leader)) {
+        return { doubt: 'the members are electing a leader' };
+      }
+      const late = after.findIndex(({ position }) => position < before[leader]!.position);
+      if (late < 0) {
+        return { leader };
+      }
+      if (round === MAX_ROUNDS) {
+        return { doubt: `member ${late} has not caught up with the log of the leader` };
+      }
     }
-    const late = after.findIndex(({ position }) => position < before[leader]!.position);
-    return late < 0 ? { leader } : { doubt: `member ${late} has not caught up with the log of the leader` };
   }
 
   /** Whether the process that has answered for a member at the last look still answers. */
@@ -100,9 +113,9 @@ export class MemberLogs implements AsyncDisposable {
         return `member ${id} does not answer at ${endpoints[id]}: it is not running, is still catching up, or has no leader`;
       }
       if (answer.memberId !== id || answer.memberCount !== endpoints.length) {
-        return (
+        throw new UsageError(
           `${endpoints[id]} is member ${answer.memberId} of ${answer.memberCount}, not ${id} of ${endpoints.length}: list all members, ` +
-          'in the order of their ids'
+            'in the order of their ids',
         );
       }
     }

@@ -48,12 +48,13 @@ export async function rollout({ flags, words }: CommandLine): Promise<number> {
   try {
     unlock = isCheck ? unlock : lock(words[0]!);
     await using logs = await MemberLogs.open(endpoints, signal);
-    const first = await logs.look();
-    if (first.doubt !== undefined) {
-      throw new UsageError(`${first.doubt}${isCheck ? '' : '. No member was replaced'}`);
-    }
-    console.log(`All members have the log, and member ${first.leader} leads.`);
-    if (!isCheck) {
+    if (isCheck) {
+      const look = await logs.look();
+      if (look.doubt !== undefined) {
+        throw new UsageError(look.doubt);
+      }
+      sayWell(look.leader);
+    } else {
       await new Rollout(members, logs, timeoutMs, signal).run(wanted, flags);
     }
     return 0;
@@ -85,6 +86,7 @@ class Rollout {
 
   /** @param wanted the new version, if the user has named it */
   async run(wanted: Service | undefined, flags: CommandLine['flags']): Promise<void> {
+    sayWell(await this.#untilWell());
     if (wanted !== undefined && !isDue(wanted, await this.#facts(() => undefined))) {
       console.log(`Version ${wanted.version} of service '${wanted.name}' is active already.`);
       return;
@@ -184,6 +186,10 @@ class Rollout {
         'back with the old program',
     );
   }
+}
+
+function sayWell(leader: number): void {
+  console.log(`All members have the log, and member ${leader} leads.`);
 }
 
 async function definitionOf(module: string | undefined): Promise<Service | undefined> {

@@ -24,6 +24,7 @@ describe('aeron rollout', () => {
   /** The module that the members load when they start; undefined when they are not to start again. */
   let installed: string | undefined = 'ledger-1';
   const outputs: string[] = [];
+  const processes: Child[] = [];
   after(() => {
     installed = undefined;
     return place.clear();
@@ -38,6 +39,7 @@ describe('aeron rollout', () => {
       join(directory, 'data'),
       module,
     ]);
+    processes[id] = member;
     writeFileSync(join(directory, `ledger@${id}`), String(member.pid));
     const driver = (await member.line(/^started with/, PATIENCE_MS)).split(' ').at(-1)!;
     place.undoWhateverHappens(() => {
@@ -99,11 +101,14 @@ describe('aeron rollout', () => {
     load.catch(() => {});
     try {
       await assert.rejects(client.deposits('ada'), { code: 'NOT_ACTIVE_YET' });
-      while ((await start(`${rollout} --check`).exit(PATIENCE_MS)) !== 0) {}
 
       const byHand = start(rollout);
       await byHand.line(/^Replace member \d on localhost now, a follower\.$/, PATIENCE_MS);
-      await Promise.all([expect(rollout, 1, /another rollout for .* is running: process \d+/), runBlock('check')]);
+      await Promise.all([
+        expect(rollout, 1, /another rollout for .* is running: process \d+/),
+        runBlock('check'),
+        expect(`npx aeron rollout ${members.slice(0, 2)} --check`, 1, /is member 0 of 3, not 0 of 2: list all members/),
+      ]);
       assert.equal(await byHand.kill('SIGINT'), 1);
       assert.match(byHand.output, /The rollout was stopped/);
       await expect(
@@ -136,6 +141,7 @@ describe('aeron rollout', () => {
 
   it('leaves a log that the tools replay through the switch', async () => {
     await Promise.all([
+      expect('npx aeron top data/ledger-0 --json', 0, /"name":"ledger","version":2/),
       expect(
         `npx aeron history data/ledger-0 'accounts.get("ada")' --limit 100000`,
         0,
@@ -148,6 +154,12 @@ describe('aeron rollout', () => {
         1,
         /version 2 of service 'ledger' wrote the log/,
       ),
+    ]);
+    installed = undefined;
+    await Promise.all(processes.map((member) => member.kill('SIGTERM', PATIENCE_MS)));
+    await Promise.all([
+      expect('npx aeron verify-determinism --service build/ledger.js data/ledger-0', 0, /and 1 later snapshots/),
+      expect('npx aeron restore data/ledger-1 --check --service build/ledger.js', 0, /The service has loaded it/),
     ]);
   });
 });
