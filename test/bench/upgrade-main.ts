@@ -1,7 +1,7 @@
 /**
- * Upgrades a service again and again under load, and kills members meanwhile: `node upgrade-main.js [upgrades] [seed]`. Each upgrade
+ * Upgrades a service again and again under load, and kills members meanwhile: `node upgrade-main.js [upgrades] [seed] [ms]`. Each upgrade
  * replaces three processes, followers first, and migrates the state. It fails if a call is lost, applied twice, or fails, and prints the
- * longest calls. In every third upgrade, one more member is killed around the switch.
+ * longest calls. In every third upgrade, one more member is killed around the switch. Each migration takes `ms` longer.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -21,7 +21,7 @@ const PAUSE_MS = 5;
 const PATIENCE_MS = 120_000;
 const IDS = [0, 1, 2];
 
-const [upgrades = 10, seed = 1] = process.argv.slice(2).map(Number);
+const [upgrades = 10, seed = 1, migrationMs = 0] = process.argv.slice(2).map(Number);
 const draw = Draw.seeded(seed, 'upgrades');
 const place = new Place();
 const directory = mkdtempSync(join(tmpdir(), 'aeron-upgrades-'));
@@ -33,7 +33,7 @@ const processes: Child[] = [];
 async function restart(id: number, version: number, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
   await processes[id]?.kill(signal);
   assert.doesNotMatch(processes[id]?.output ?? '', /MEMBERS_DIFFER|ANSWERS_CHANGED|UPGRADE_FAILED/);
-  const module = new URL(`./upgraded-tally.js?${version}`, import.meta.url).href;
+  const module = new URL(`./upgraded-tally.js?${version},${migrationMs}`, import.meta.url).href;
   const member = place.node('test/kit/upgrade/member-main.js', [String(id), members.join(), directory, module]);
   processes[id] = member;
   const driver = (await member.line(/^started with/, PATIENCE_MS)).split(' ').at(-1)!;
@@ -62,6 +62,9 @@ async function run(): Promise<void> {
   );
   let phase = 'start';
   const longestMs = new Map<string, number>();
+  const inSwitch = { announcements: 0, disconnections: 0 };
+  client.on('waiting', ({ reason }) => void (inSwitch.announcements += Number(reason.includes('is migrated'))));
+  client.on('disconnected', () => void (inSwitch.disconnections += Number(phase === 'the switch')));
   let active = 1;
   let isOver = false;
   const call = async (caller: number) => {
@@ -113,6 +116,9 @@ async function run(): Promise<void> {
     /MEMBERS_DIFFER|ANSWERS_CHANGED|UPGRADE_FAILED/,
   );
   console.log(`${upgrades} upgrades, ${counts.reduce((a, b) => a + b)} calls: none lost, applied twice or failed`);
+  console.log(
+    `${inSwitch.announcements} pauses were announced; the client lost its leader in ${inSwitch.disconnections} switches without a kill`,
+  );
   for (const [kind, ms] of [...longestMs].filter(([kind]) => kind !== 'start').sort()) {
     console.log(`longest call, ${kind}: ${Math.round(ms)} ms`);
   }

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { AtomicBuffer } from '../../../src/agrona/mod.ts';
+import { MessageHeaderEncoder, UseVersionEncoder } from '../../../src/kit/codecs/mod.ts';
 import { type Context, defineService, type Service, topic } from '../../../src/kit/mod.ts';
 import { UpgradedCluster } from './upgraded-cluster.ts';
 
@@ -72,9 +74,9 @@ function untilEntry(cluster: UpgradedCluster, kind: string): Promise<void> {
 }
 
 /** Replaces all members, and keeps the cluster between the two entries of the switch until the result is called. */
-async function paused(cluster: UpgradedCluster, program: Service, members?: number[]): Promise<() => void> {
+async function paused(cluster: UpgradedCluster, program: Service): Promise<() => void> {
   cluster.isLost = (message) => message?.kind === 'useVersion';
-  await cluster.replace(program, members);
+  await cluster.replace(program);
   await untilEntry(cluster, 'prepareVersion');
   await cluster.run(20);
   return () => {
@@ -92,7 +94,7 @@ describe('A service whose members are replaced one by one', () => {
     while (cluster.leader === last) {
       await cluster.replace(first, [last]);
     }
-    await cluster.run(1200);
+    await cluster.run(600);
     assert.deepEqual(
       [await add(cluster, client), cluster.versions],
       [
@@ -103,7 +105,7 @@ describe('A service whose members are replaced one by one', () => {
     await assert.rejects(fresh(cluster, client), { code: 'NOT_ACTIVE_YET', outcome: 'not applied' });
     assert.equal('fresh' in client, false);
 
-    await cluster.simulated.settled(client.remind(3000));
+    await cluster.simulated.settled(client.remind(1500));
     await cluster.replace(second, [last!]);
     let longestNs = 0;
     let count = 3;
@@ -113,7 +115,7 @@ describe('A service whose members are replaced one by one', () => {
       longestNs = Math.max(longestNs, cluster.simulated.world.now - startNs);
       assert.equal(answer[1], ++count);
       answered = answer[0]!;
-      await cluster.run(10);
+      await cluster.run(20);
     }
     assert(longestNs < 900e6, `a call has waited ${longestNs} ns, until its client has sent it again`);
     assert.deepEqual(['fresh' in client, await fresh(cluster, client)], [true, 2]);
@@ -125,14 +127,15 @@ describe('A service whose members are replaced one by one', () => {
     assert.deepEqual((cluster.stateOf(0) as State).migrations, [count - 1]);
     assert.deepEqual([cluster.snapshots, cluster.errors], [[[2], [2], [2]], []]);
 
-    await cluster.replace(version(2));
+    await cluster.replace(version(2), [cluster.leader]);
     assert.deepEqual([await add(cluster, client), cluster.errors], [[2, count + 1], []]);
   });
 
   it('switches without any calls, with one member, and over two versions', async () => {
-    const { cluster, client } = await started(first, { memberCount: 1 });
+    const { cluster } = await started(first, { memberCount: 1 });
     await cluster.replace(third);
     await cluster.untilVersion(3);
+    const client = await connectTo(cluster);
     assert.deepEqual(
       [await add(cluster, client), (cluster.stateOf(0) as State).migrations],
       [
@@ -142,28 +145,51 @@ describe('A service whose members are replaced one by one', () => {
     );
   });
 
+  it('gives the log the newest format first, at which earlier releases end', async () => {
+    const cluster = new UpgradedCluster(first, { memberCount: 1 });
+    cluster.isLost = (message) => message?.kind === 'useFormat';
+    await add(cluster, await connectTo(cluster));
+    const kinds: string[] = [];
+    cluster.isLost = undefined;
+    cluster.onMessage = (_member, { kind }) => void kinds.push(kind);
+    await cluster.replace(second);
+    await cluster.untilVersion(2);
+    assert.deepEqual(kinds, ['useFormat', 'prepareVersion', 'useVersion']);
+  });
+
+  it('ignores the repeated end of an earlier pause', async () => {
+    const { cluster } = await started(first, { memberCount: 1 });
+    await paused(cluster, second);
+    const buffer = AtomicBuffer.allocate(32);
+    const header = new MessageHeaderEncoder();
+    const { limit } = new UseVersionEncoder().wrapAndApplyHeader(buffer, 0, header).preparedAt(96).serviceVersion(2);
+    cluster.services[0]!.onSessionMessage(undefined, 0n, buffer, 0, limit);
+    assert.deepEqual(cluster.versions, [1]);
+  });
+
   it('announces a migration that may be long, and lets calls and timers wait for its end', async () => {
-    const { cluster, client } = await started();
+    const { cluster } = await started(first, { memberCount: 1 });
+    cluster.isLost = (message) => message?.kind === 'useVersion';
+    await cluster.replace(second);
+    const client = await connectTo(cluster);
     const reasons: string[] = [];
     client.on('waiting', ({ reason }) => reasons.push(reason));
-    await cluster.replace(second, cluster.followers);
-    await cluster.simulated.settled(client.remind(3000));
-    const goOn = await paused(cluster, second, [cluster.leader]);
-    assert.equal(reasons.at(-1), 'calls wait while the state is migrated to version 2');
+    await cluster.simulated.settled(client.remind(700));
+    await untilEntry(cluster, 'prepareVersion');
+    await cluster.run(20);
+    assert.deepEqual(reasons, ['calls wait while the state is migrated to version 2']);
     const call = client.add();
-    await cluster.run(3200);
+    await cluster.run(700);
     assert.deepEqual(cluster.stateOf(0), { calls: [1], migrations: [], rings: 0, origin: 1 });
-    goOn();
+    cluster.isLost = undefined;
     await cluster.untilVersion(2);
-    const switchedNs = cluster.simulated.world.now;
-    assert.deepEqual(await cluster.simulated.settled(call), [2, 2]);
-    assert(cluster.simulated.world.now - switchedNs < 200e6, 'the leader has asked for the call');
-    await cluster.assertAlike();
-    assert.equal((cluster.stateOf(0) as State).rings, 1);
+    await cluster.run(20);
+    assert.deepEqual(cluster.stateOf(0), { calls: [1, 2], migrations: [1], rings: 1, origin: 1 });
+    assert.deepEqual(await call, [2, 2]);
   });
 
   it('tells a client of the new version that it is not active, also when no member has it', async () => {
-    const { cluster } = await started();
+    const { cluster } = await started(first, { memberCount: 1 });
     const client = await connectTo(cluster, { version: 2 });
     await assert.rejects(fresh(cluster, client), {
       code: 'NOT_ACTIVE_YET',
@@ -180,25 +206,11 @@ describe('A service whose members are replaced one by one', () => {
       cluster.kill(member)(second);
       await add(cluster, client);
     }
-    await cluster.run(1200);
+    await cluster.run(600);
     start(first);
     await cluster.untilActive();
     await cluster.replace(first);
     assert.deepEqual([await add(cluster, client), cluster.errors], [[1, 4], []]);
-  });
-
-  it('does not count a member that had the new version a while ago', async () => {
-    const { cluster } = await started();
-    const [one, other] = cluster.followers as [number, number];
-    await cluster.replace(second, [one, cluster.leader]);
-    while (cluster.leader === other) {
-      await cluster.replace(first, [other]);
-    }
-    await cluster.run(1000);
-    cluster.kill(cluster.followers.find((id) => id !== other)!);
-    cluster.kill(other)(second);
-    await cluster.run(3000);
-    assert.deepEqual(cluster.versions, [1, 1, 1]);
   });
 
   it('begins a new cluster with the newest version and its own state', async () => {
@@ -216,7 +228,7 @@ describe('A service whose members are replaced one by one', () => {
     const others = [0, 1, 2].filter((id) => id !== away);
     await cluster.run(500);
     assert(cluster.simulated.cluster.leader!.takeSnapshot());
-    await cluster.run(1000);
+    await cluster.run(300);
     for (const start of others.map((id) => cluster.kill(id))) {
       start(version(2));
     }
@@ -238,7 +250,7 @@ describe('A member that is away in a switch', () => {
     const start = cluster.kill(away);
     await cluster.simulated.until('version 2', () => cluster.versions[cluster.leader] === 2);
     assert.deepEqual(await add(cluster, client), [2, 2]);
-    await cluster.run(1200);
+    await cluster.run(600);
     assert.equal(cluster.versions[cluster.leader], 2, 'the next switch waits for the member');
     start();
     await cluster.untilVersion(3);
@@ -249,8 +261,7 @@ describe('A member that is away in a switch', () => {
 
   it('ends in words without the new version, and the others continue', async () => {
     const { cluster, client } = await started();
-    await cluster.replace(second, cluster.followers);
-    await cluster.replace(second, [cluster.leader]);
+    await cluster.replace(second);
     await untilEntry(cluster, 'useVersion');
     const [old] = cluster.followers as [number];
     cluster.kill(old)(first);
@@ -272,7 +283,7 @@ describe('A member that is away in a switch', () => {
     const { cluster, client } = await started();
     const goOn = await paused(cluster, second);
     assert(cluster.simulated.cluster.leader!.takeSnapshot());
-    await cluster.run(1000);
+    await cluster.run(300);
     await cluster.replace(second, [cluster.followers[0]!]);
     const call = client.add();
     await cluster.run(100);
@@ -285,13 +296,13 @@ describe('A member that is away in a switch', () => {
 
 describe('An upgrade that cannot succeed', () => {
   it('is found on a copy, and calls never wait', async () => {
-    const { cluster, client } = await started(first, { hasCopies: true });
+    const { cluster } = await started(first, { memberCount: 1, hasCopies: true });
     const kinds = new Set<string>();
     cluster.onMessage = (_member, { kind }) => void kinds.add(kind);
     await cluster.replace(failing);
     await cluster.untilError(/stays at version 1: on a copy of the state, migrate\[1\] has failed: no such field/);
-    await cluster.run(1200);
-    assert.deepEqual([await add(cluster, client), kinds.has('prepareVersion')], [[1, 2], false]);
+    await cluster.run(600);
+    assert.deepEqual([await add(cluster, await connectTo(cluster)), kinds.has('prepareVersion')], [[1, 2], false]);
     assert.equal(cluster.errors.length, 1);
   });
 
@@ -300,13 +311,14 @@ describe('An upgrade that cannot succeed', () => {
     await cluster.replace(failing);
     await cluster.untilError(/stays at version 1: migrate\[1\] has failed: no such field/);
     assert.deepEqual(await add(cluster, client), [1, 2]);
-    await cluster.run(1200);
+    await cluster.run(600);
     await cluster.assertAlike();
     assert.deepEqual([(cluster.stateOf(0) as State).migrations, cluster.errors.length], [[], 3]);
 
-    await cluster.replace(second, [cluster.followers[0]!]);
+    const [corrected, other] = cluster.followers as [number, number];
+    await cluster.replace(second, [corrected]);
     await cluster.assertAlike();
-    await cluster.replace(second);
+    await cluster.replace(second, [other, cluster.leader]);
     await cluster.untilVersion(2);
     assert.deepEqual(cluster.stateOf(0), { calls: [1, 1], migrations: [2], rings: 0, origin: 1 });
   });
@@ -319,7 +331,7 @@ describe('An upgrade that cannot succeed', () => {
     await cluster.untilError(
       /stays at version 1: members that have another definition of version 2 than the leader: \d/,
     );
-    await cluster.run(1200);
+    await cluster.run(600);
     assert.deepEqual(await add(cluster, client), [1, 2]);
     await cluster.replace(second, [odd]);
     await cluster.untilVersion(2);

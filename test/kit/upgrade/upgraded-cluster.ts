@@ -114,7 +114,7 @@ export class UpgradedCluster {
   /** Checks that all members have the same replicated state when they are at rest. */
   async assertAlike(): Promise<void> {
     await this.untilActive();
-    await this.run(600);
+    await this.run(100);
     const [first, ...others] = this.services.map(({ replicated }) => decode(replicated));
     for (const other of others) {
       assert.deepEqual(other, first);

@@ -46,6 +46,16 @@ describe('The leader that chooses the version', () => {
     assert.match(choice.announcement!.reason, /migrated to version 2, for about 2500 ms$/);
   });
 
+  it('needs a comparison from after all members have shown the version, since one may have ended before the other began', () => {
+    const choice = new VersionChoice(NEXT, 2, undefined, assert.fail);
+    const hear = (memberId: number, position: number) => choice.hear({ ...NEXT, memberId, position } as Digest, 25);
+    choice.onCheck(10);
+    choice.onCheck(20);
+    assert.deepEqual([hear(0, 20), hear(1, 10), hear(1, 20)], [false, false, false]);
+    choice.onCheck(30);
+    assert.deepEqual([hear(0, 30), hear(1, 30)], [false, true]);
+  });
+
   it('does not announce a short migration', () => {
     const { choice, compare, say } = choiceWithCopy();
     compare(0, 1);
