@@ -3,7 +3,7 @@ x-member: &member
   build: .
   environment:
     MEMBERS: ledger-0:9000,ledger-1:9000,ledger-2:9000
-  shm_size: 256mb
+  shm_size: 512mb
   restart: on-failure
 
 services:

@@ -71,7 +71,7 @@ spec:
             - { name: tmp, mountPath: /tmp }
       volumes:
         - name: shm
-          emptyDir: { medium: Memory, sizeLimit: 256Mi }
+          emptyDir: { medium: Memory, sizeLimit: 512Mi }
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:
