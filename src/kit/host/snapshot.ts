@@ -1,4 +1,5 @@
 import { messageOf } from '../../agrona/internal.ts';
+import { guardedPart } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { decode, emptyCopy, encode, encodeState, fillCopy, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
@@ -186,7 +187,7 @@ function migrated(
   let result = state;
   for (let step = from; step < version; step++) {
     try {
-      result = migrate[step]?.(result as never) ?? result;
+      result = guardedPart(`migrate[${step}]`, () => migrate[step]?.(result as never))() ?? result;
     } catch (cause) {
       throw failure(step, cause);
     }
