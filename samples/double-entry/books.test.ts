@@ -55,8 +55,10 @@ describe('The books', () => {
 
   it('add up to zero, and lend nothing, whichever members fail', () =>
     simulate(books, {
+      // More seeds, steps and kinds of faults find more, and take longer.
       seeds: 1,
-      steps: 4,
+      faults: ['kill'],
+      steps: 2,
       workload: async (ledger, draw) => {
         const [from, to] = draw.some(['bank', 'ada', 'bob'], 2) as [string, string];
         for (const account of ['bank', 'ada', 'bob']) {

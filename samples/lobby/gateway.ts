@@ -6,12 +6,15 @@ import { playerOf } from './sessions.js';
 
 const MAX_OF_PLAYER = 10;
 
-/** Makes a web server on which players can act only in their own name, and none can crowd out the others. */
-export function gatewayOf(client: ServiceClient<typeof lobby>, secret: string, origins: string[] = []): Server {
+/**
+ * Makes a web server on which players can act only in their own name, and none can crowd out the others.
+ * @param origin the origin of both the page and the gateway, if they have a domain name: 'https://game.example'
+ */
+export function gatewayOf(client: ServiceClient<typeof lobby>, secret: string, origin?: string): Server {
   const gateway = nodeListener(
     handler(client, {
       service: lobby,
-      origins,
+      origins: origin === undefined ? [] : [origin],
       authorize(request, call) {
         const player = playerOf(request.headers.get('Authorization'), secret);
         if (player === undefined) return false;
@@ -29,14 +32,14 @@ export function gatewayOf(client: ServiceClient<typeof lobby>, secret: string, o
   };
   return createServer((request, response) => {
     const player = playerOf(request.headers.authorization, secret);
-    if (player !== undefined) {
-      if ((requests.get(player) ?? 0) >= MAX_OF_PLAYER) {
-        response.writeHead(429, { 'Retry-After': '1' }).end();
-        return;
-      }
+    if (player === undefined) {
+      response.writeHead(401, { 'WWW-Authenticate': 'Bearer' }).end();
+    } else if ((requests.get(player) ?? 0) >= MAX_OF_PLAYER) {
+      response.writeHead(429, { 'Retry-After': '1' }).end();
+    } else {
       count(player, 1);
       response.on('close', () => setTimeout(count, 1000, player, -1).unref());
+      gateway(request, response);
     }
-    gateway(request, response);
   });
 }

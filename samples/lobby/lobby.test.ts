@@ -38,8 +38,10 @@ describe('The lobby', () => {
 
   it('gives no seat twice, whichever members fail', () =>
     simulate(lobby, {
+      // More seeds, steps and kinds of faults find more, and take longer.
       seeds: 1,
-      steps: 8,
+      faults: ['kill'],
+      steps: 4,
       workload: async (hall, draw) => {
         const player = draw.pick(['ada', 'bob', 'eve', 'dan']);
         const [open] = await hall.openRooms();

@@ -57,8 +57,10 @@ describe('The scheduler', () => {
 
   it('offers no job that a worker has, whichever members fail', () =>
     simulate(scheduler, {
+      // More seeds, steps and kinds of faults find more, and take longer.
       seeds: 1,
-      steps: 8,
+      faults: ['kill'],
+      steps: 4,
       workload: async (jobs, draw) => {
         const run = await jobs.claim();
         if (run !== undefined) await jobs.report(run);

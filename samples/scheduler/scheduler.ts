@@ -13,7 +13,7 @@ const newJob = z.object({
   id,
   /** What to do, in words that your workers understand, such as JSON. */
   task: z.string().max(2000),
-  at: z.date(),
+  at: z.date().min(new Date(0)).max(new Date('2200-01-01')),
   /** The interval of a job that repeats, from a second to a year. */
   everyMs: z
     .int()

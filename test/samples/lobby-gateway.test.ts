@@ -32,9 +32,9 @@ describe('The gateway of the lobby', () => {
     const token = tokenFor('ada', SECRET);
     assert.equal(await stay(token, 'ada'), 204);
     assert.equal(await stay(token, 'bob'), 403);
-    assert.equal(await stay(token.replace('ada', 'bob'), 'bob'), 403);
+    assert.equal(await stay(token.replace('ada', 'bob'), 'bob'), 401);
     for (const wrong of ['', token.slice(0, -1), tokenFor('ada', 'another'), tokenFor('ada', SECRET, Date.now() - 1)]) {
-      assert.equal(await stay(wrong, 'ada'), 403);
+      assert.equal(await stay(wrong, 'ada'), 401);
     }
   });
 
