@@ -86,8 +86,16 @@
     </enum>
     <enum name="ChangeKind" encodingType="int32" description="What an operator wants to change">
       <validValue name="HAND_OVER" description="Another member is to lead">0</validValue>
+      <validValue name="ADD" description="A member is to be added">1</validValue>
+      <validValue name="REMOVE" description="A member is to be removed">2</validValue>
     </enum>
-    <enum name="ChangeStatus" encodingType="int32" description="How far a change has got">
+    <enum name="HelloKind" encodingType="int32" description="Why a member introduces itself">
+      <validValue name="NEWS" description="It passes on its list of members">0</validValue>
+      <validValue name="INVITATION" description="It leads, and wants to add the receiver">1</validValue>
+      <validValue name="JOINING" description="It has no data, and accepts an invitation">2</validValue>
+    </enum>
+   
+<enum name="ChangeStatus" encodingType="int32" description="How far a change has got">
       <validValue name="DONE" description="The change is complete">0</validValue>
       <validValue name="UNDER_WAY" description="The change continues as long as it is requested again">1</validValue>
       <validValue name="REFUSED" description="The change was refused, or has failed">2</validValue>
@@ -107,7 +115,10 @@
           description="Id of a leadership term, from 0; -1 for none"/>
     <type name="logPosition_t" primitiveType="int64" semanticType="safe-integer"
           description="Position in the log in bytes, across all terms; -1 for none"/>
-    <type name="clusterSessionId_t" primitiveType="int64" semanticType="safe-integer"
+    <type name="origin_t" primitiveType="int64" semanticType="safe-integer"
+          description="Random number that all lists of members of one cluster share; 0 for none"/>
+   
+<type name="clusterSessionId_t" primitiveType="int64" semanticType="safe-integer"
           description="Id of a client's session, from 1"/>
     <type name="serviceSessionId_t" primitiveType="int64"
           description="Id of a message from a service to the cluster, counted up from the smallest int64"/>
@@ -657,11 +668,41 @@
     <field name="correlationId" id="1" type="correlationId_t" description="The same in all repetitions"/>
     <field name="kind" id="2" type="ChangeKind"/>
     <field name="memberId" id="3" type="int32" description="The member that it concerns; -1 for any"/>
+    <field name="responseStreamId" id="4" type="int32"/>
+    <data name="responseChannel" id="5" type="varAsciiEncoding" description="Empty on the control channel of a member"/>
+    <data name="encodedCredentials" id="6" type="varDataEncoding"/>
+    <data name="endpoints" id="7" type="varAsciiEncoding" description="Endpoints of a member that is to be added"/>
   </sbe:message>
 
   <sbe:message name="ChangeResponse" id="30007" description="Answers each ChangeRequest">
     <field name="correlationId" id="1" type="correlationId_t"/>
     <field name="status" id="2" type="ChangeStatus"/>
     <data name="text" id="3" type="varAsciiEncoding" description="The result, the reason, or what the change waits for"/>
+  </sbe:message>
+
+  <sbe:message name="MemberList" id="30008" description="The members from this entry of the log on; also part of snapshots">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
+    <field name="logPosition" id="2" type="logPosition_t" description="End of the entry"/>
+    <field name="timestamp" id="3" type="time_t"/>
+    <field name="origin" id="4" type="origin_t"/>
+    <data name="members" id="5" type="varAsciiEncoding" description="As the option clusterMembers, without repeated hosts"/>
+  </sbe:message>
+
+  <sbe:message name="Hello" id="30009" description="Introduces a member of a cluster whose members change, with its latest list">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t" description="Term of the list"/>
+    <field name="logPosition" id="2" type="logPosition_t" description="Position of the list"/>
+    <field name="origin" id="3" type="origin_t"/>
+    <field name="kind" id="4" type="HelloKind"/>
+    <field name="memberId" id="5" type="int32" description="Member id of the sender"/>
+    <field name="receiverMemberId" id="6" type="int32"/>
+    <field name="isCommitted" id="7" type="BooleanType" description="Whether the list is committed"/>
+    <data name="endpoints" id="8" type="varAsciiEncoding" description="Endpoints of the sender"/>
+    <data name="members" id="9" type="varAsciiEncoding" description="As the option clusterMembers; empty without a list"/>
+  </sbe:message>
+
+  <sbe:message name="MembersEvent" id="30010" description="Tells a client the members of a cluster whose members have changed">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
+    <field name="clusterSessionId" id="2" type="clusterSessionId_t"/>
+    <data name="ingressEndpoints" id="3" type="varAsciiEncoding"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -2,6 +2,7 @@ import { createWriteStream, existsSync, readdirSync, renameSync, rmSync } from '
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { messageOf } from '../agrona/internal.ts';
+import { shareMember } from '../cluster/standby/mod.ts';
 import { type Duration, durationMs } from '../kit/definition/mod.ts';
 import { copyFromCluster, ownDirectory, ShutdownSignalBarrier } from '../launch/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
@@ -189,7 +190,7 @@ function refuseOtherCluster(folder: string, next: BackupInfo): void {
   }
   const isEarlier =
     next.leadershipTermId < last.leadershipTermId || (next.position < last.position && next.time > last.time);
-  if (last.members !== next.members || isEarlier) {
+  if (!shareMember(last.members, next.members) || isEarlier) {
     const other = isEarlier
       ? `reaches up to term ${last.leadershipTermId} and position ${last.position}, and this cluster has only got to term ` +
         `${next.leadershipTermId} and position ${next.position}: it has lost its data, or was restored from an earlier backup`

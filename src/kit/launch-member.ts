@@ -23,6 +23,7 @@ import { type AnyService, checkNames, type Service } from './definition/mod.ts';
 import { newRunningHandler, type RunningHandler, watchHandlers } from './handler-watch.ts';
 import {
   appVersionOf,
+  changedMemberCount,
   KitService,
   memberCountFile,
   readMemberCount,
@@ -65,6 +66,11 @@ export interface ServeOptions {
    * consecutive ports: 9000 for clients, and 9001 to 9004 for the other members.
    */
   readonly members: readonly string[];
+  /**
+   * Whether this member is new to a cluster that is running. As long as it has no data, it then waits until it is added:
+   * `aeron members a:9000 add 1 b:9000`. A member that has data ignores this, and follows the list of members in its log.
+   */
+  readonly join?: boolean;
   /** The parent directory for the data of the service. Each member creates its own subdirectory, such as 'data/ledger-0'. */
   readonly dir: string;
   /**
@@ -103,6 +109,7 @@ export interface ServeOptions {
 const OPTIONS: Readonly<Record<keyof ServeOptions, true>> = {
   member: true,
   members: true,
+  join: true,
   dir: true,
   module: true,
   fileSyncLevel: true,
@@ -217,11 +224,11 @@ function checkMemberCount(directory: string, memberCount: number, platform: Plat
       );
     }
     writeMemberCount(directory, { members: memberCount, format: 1 }, platform);
-  } else if (before.members !== memberCount) {
+  } else if (before.members !== memberCount && changedMemberCount(directory, platform) === undefined) {
     throw new AeronError(
       'CONFIGURATION',
       `${directory} has the data of a cluster of ${before.members} members, but the option members lists ${memberCount}, which could lose data: ` +
-        'list the same members as before, or choose another dir',
+        'list the same members as before, or choose another dir. `aeron members` adds and removes members while the cluster runs',
     );
   }
 }
@@ -235,7 +242,7 @@ interface Place {
 
 function nodeOptions(
   service: Service,
-  { member, module, fileSyncLevel = 1, determinismGuard = true, handlerBudgetMs = 100, node = {} }: ServeOptions,
+  { member, join, module, fileSyncLevel = 1, determinismGuard = true, handlerBudgetMs = 100, node = {} }: ServeOptions,
   { addresses, address, directory, aeronDirectoryName }: Place,
   running: RunningHandler,
 ): ClusterNodeOptions {
@@ -271,6 +278,7 @@ function nodeOptions(
       clusterDir,
       clusterMemberId: member,
       clusterMembers: clusterMembersOf(addresses),
+      ...(join !== undefined && { joinsCluster: join }),
       ingressChannel: 'aeron:udp',
       logChannel: `aeron:udp?term-length=${TERM_LENGTH}`,
       replicationChannel,

@@ -64,15 +64,6 @@ function parseMember(member: string): MemberAddress {
   return { host, port };
 }
 
-/**
- * Formats the ingress endpoints of the members as upstream does: '0=a:9000,1=b:9000'.
- * @param memberId includes only this member; by default, all members
- */
-export function ingressEndpointsOf(addresses: readonly MemberAddress[], memberId?: number): string {
-  const endpoints = addresses.map(({ host, port }, id) => `${id}=${host}:${port}`);
-  return (memberId === undefined ? endpoints : endpoints.slice(memberId, memberId + 1)).join(',');
-}
-
 /** Formats all endpoints of the members as upstream does: '0,a:9000,a:9001,a:9002,a:9003,a:9004|1,...'. */
 export function clusterMembersOf(addresses: readonly MemberAddress[]): string {
   return addresses.map((address, id) => [id, ...endpointsOf(address)].join(',')).join('|');

@@ -3,9 +3,10 @@ import { type Aeron, Wait } from '../client/internal.ts';
 import { ClusterClient, ConnectState, ConnectTimeoutError } from '../cluster/client/mod.ts';
 import { defaultPlatform, type Platform } from '../platform/mod.ts';
 import { clientObject, ServiceCaller } from './client/mod.ts';
+import { ClientMembers } from './client-members.ts';
 import { type Duration, durationMs } from './definition/mod.ts';
 import { MAX_CLIENT_NAME_LENGTH, withClientName } from './encoding/mod.ts';
-import { ingressEndpointsOf, type MemberAddress, parseMembers } from './members.ts';
+import { parseMembers } from './members.ts';
 import { SharedDriver } from './shared-driver.ts';
 
 /** The maximum number of calls in flight, which is the number of results that a service keeps for a client. */
@@ -76,7 +77,7 @@ export async function openClient(options: ConnectOptions): Promise<object> {
     maxMessageLength = 128 * KIB,
     timeouts = 'local-network',
   } = options;
-  const addresses = parseMembers(members);
+  const known = new ClientMembers(parseMembers(members));
   checkNumber('maxInFlight', maxInFlight, 1, MAX_IN_FLIGHT);
   checkNumber('maxMessageLength', maxMessageLength, 1024, 16 * KIB * KIB);
   checkNumber('version', version ?? 1, 1, 2 ** 31 - 1);
@@ -94,12 +95,12 @@ export async function openClient(options: ConnectOptions): Promise<object> {
     version,
     giveUpAfterMs,
     openSession: async (signal, onMessage, memberId) => {
-      const address = options.address ?? (await ownAddress(addresses, platform, signal));
+      const address = options.address ?? (await ownAddress(known.hosts, platform, signal));
       const clusterOptions = {
         platform,
         timeouts,
         ingressChannel: `aeron:udp?term-length=${termLength}`,
-        ingressEndpoints: ingressEndpointsOf(addresses, memberId),
+        ingressEndpoints: known.ingressEndpoints(memberId),
         egressChannel: withClientName(`aeron:udp?endpoint=${address}:0|term-length=${termLength}`, name),
         credentialsSupplier: options.credentialsSupplier,
         onMessage,
@@ -111,6 +112,7 @@ export async function openClient(options: ConnectOptions): Promise<object> {
           const hints = { signal, likelyLeader: openings.leaderMemberId };
           const session = await ClusterClient.connect({ ...clusterOptions, aeron }, hints);
           openings.leaderMemberId = session.leaderMemberId;
+          known.onSession(session, clusterOptions.ingressEndpoints);
           return session;
         } catch (error) {
           openings.leaderMemberId = undefined;
@@ -161,7 +163,7 @@ function explained(error: ConnectTimeoutError, members: readonly string[], addre
       ? `a member of ${members.join(', ')} has received the request of this client, but no leader has answered. Check that a ` +
           `majority of the members is running. If they cannot reach this client at ${address}, set the option address`
       : `no member answers at ${members.join(', ')}. Check that a majority of the members is running, that all have the same ` +
-          'list of members, and that this machine can reach them over UDP',
+          'list of members, and that this machine can reach them over UDP. If these members were removed, list one that is left',
     { cause: error },
   );
 }
@@ -191,9 +193,9 @@ async function serviceFound(caller: ServiceCaller, { service, signal }: ConnectO
  * Returns the address to which the members send their answers. It is resolved for each session, because machines may move.
  * @throws AeronError UNKNOWN_HOST when no member can be reached from here
  */
-async function ownAddress(members: readonly MemberAddress[], platform: Platform, signal: AbortSignal): Promise<string> {
+async function ownAddress(hosts: readonly string[], platform: Platform, signal: AbortSignal): Promise<string> {
   const { network } = platform;
-  const lookUps = members.map(({ host }) => network.lookUp(host.replace(/^\[|\]$/g, '')));
+  const lookUps = hosts.map((host) => network.lookUp(host));
   const wait = new Wait(platform, signal);
   while (lookUps.some((lookUp) => lookUp.addresses() === undefined)) {
     await wait.next();
@@ -205,10 +207,10 @@ async function ownAddress(members: readonly MemberAddress[], platform: Platform,
   // On this machine, its own name may resolve to a loopback address, at which the other members cannot reach it.
   const own = sources.find(({ isLoopback }) => !isLoopback) ?? sources[0];
   if (own === undefined) {
-    const hosts = members.map(({ host }) => `'${host}'`).join(', ');
+    const names = hosts.map((host) => `'${host}'`).join(', ');
     throw new AeronError(
       'UNKNOWN_HOST',
-      `the host names ${hosts} cannot be resolved on this machine, or there is no route to them; correct the option members, or the name resolution`,
+      `the host names ${names} cannot be resolved on this machine, or there is no route to them; correct the option members, or the name resolution`,
     );
   }
   return own.family === 4 ? own.host : `[${own.host}]`;

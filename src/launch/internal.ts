@@ -11,6 +11,7 @@ export { readRecording } from './backup/read-log.ts';
 export { readState, type SavedState } from './backup/saved-state.ts';
 export { writeMember } from './backup/write-member.ts';
 export { ClusterNode, type ClusterNodeOptions } from './cluster-node.ts';
+export { ClusterOperator, type ListedMembers } from './cluster-operator.ts';
 export { ClusterStandby, type ClusterStandbyOptions } from './cluster-standby.ts';
 export { ClusteredMediaDriver } from './clustered-media-driver.ts';
 export { ClusteredServiceContainer } from './clustered-service-container.ts';

@@ -71,7 +71,9 @@ export class StandbyWatch {
         await wait.next();
       }
       wait.signal?.throwIfAborted();
-      if (hasArrived()) {
+      if (!bound.isCurrent) {
+        wanted = { position: Number.POSITIVE_INFINITY, askedNs: 0 };
+      } else if (hasArrived()) {
         this.#completeNs = wanted.askedNs;
       }
     }

@@ -37,8 +37,14 @@ export interface ComponentWorld {
 }
 
 function clusterMembersOf({ addresses }: ClusterSettings): string {
-  const ports = [INGRESS_PORT, CONSENSUS_PORT, LOG_PORT, CATCHUP_PORT, ARCHIVE_PORT];
-  return addresses.map((address, id) => [id, ...ports.map((port) => `${address}:${port}`)].join(',')).join('|');
+  return addresses.map((address, id) => `${id},${endpointsOf(address)}`).join('|');
+}
+
+/** The endpoints of the member at an address, in the format of the option `memberEndpoints`. */
+export function endpointsOf(address: string): string {
+  return [INGRESS_PORT, CONSENSUS_PORT, LOG_PORT, CATCHUP_PORT, ARCHIVE_PORT]
+    .map((port) => `${address}:${port}`)
+    .join();
 }
 
 /** Ingress endpoints for clients: 'id=address:port,...'. */

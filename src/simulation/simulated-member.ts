@@ -42,6 +42,8 @@ export interface SimulatedMemberOptions {
 export class SimulatedMember {
   readonly id: number;
   readonly host: SimulatedHost;
+  /** Whether it waits until it is added to the cluster when it starts without files. */
+  joinsCluster = false;
   readonly #options: SimulatedMemberOptions;
   #processes: SimulatedProcess[] = [];
   #invokers: AgentInvoker[] = [];
@@ -378,7 +380,10 @@ export class SimulatedMember {
   }
 
   #worldOf({ platform }: SimulatedProcess): ComponentWorld {
-    const { id, settings, onError = () => {} } = this.#options;
+    const { id, settings: given, onError = () => {} } = this.#options;
+    const settings = this.joinsCluster
+      ? { ...given, consensusModule: { ...given.consensusModule, joinsCluster: true } }
+      : given;
     return { id, settings, onError, platform, idleStrategy: undefined };
   }
 

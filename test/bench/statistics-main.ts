@@ -16,7 +16,7 @@ const plain = defineService({
   state: () => ({ count: 0 }),
   commands: { up: (state) => ++state.count, down: (state) => --state.count },
 }) as unknown as AnyService;
-const statistics = new Statistics(plain, 1);
+const statistics = new Statistics(plain, () => 1);
 statistics.start({ aeron: { context: { platform: nativePlatform() } }, clientSessions: [] } as unknown as Cluster);
 
 function nsPerRun({ commands, state }: AnyService): string {

@@ -14,6 +14,7 @@ const OTHER = { java: 'typescript', typescript: 'java' } as const;
 /** Members of both languages, each with a text service in its own language, and a client that lets them count. */
 export class MixedCluster {
   readonly #cluster: JavaCluster;
+  readonly #stage: Stage;
   readonly #services: Child[] = [];
   readonly #client: () => Child;
   #session: Child | undefined;
@@ -21,6 +22,7 @@ export class MixedCluster {
   leaderId = -1;
 
   constructor(stage: Stage, languages: readonly Language[]) {
+    this.#stage = stage;
     this.#cluster = new JavaCluster(stage, {
       members: languages.length,
       consensusModules: languages,
@@ -161,6 +163,9 @@ export class MixedCluster {
       own.ourTool('transfer-leadership', '1'),
       /member 1 is one of Java's.* cannot be told to take over/,
     );
+    const removal = this.#stage.aeron(['members', this.#cluster.clusterMembers, 'remove', '2']);
+    assert.equal(await removal.exit(PATIENCE_MS), 1);
+    assert.match(removal.output, /member 1 is one of Java's.* knows only the members of its options/);
     assert.match(await own.ourTool('transfer-leadership'), /member [12] leads/);
     await this.#isSucceeded();
     assert.equal(this.#session, session, 'the session stays');

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type ServiceClient } from '../../src/kit/mod.ts';
@@ -59,7 +60,7 @@ export class ChangingBank {
 
   /** Runs a command of `aeron`, which has to succeed. Returns its output. */
   async aeron(...words: string[]): Promise<string> {
-    const tool = this.#place.aeron(words);
+    const tool = this.#place.node('dist/aeron.js', words);
     assert.equal(await tool.exit(PATIENCE_MS), 0, `aeron ${words.join(' ')}: ${tool.output}`);
     return tool.output;
   }
@@ -77,12 +78,37 @@ export class ChangingBank {
   async transfer(successor: number): Promise<void> {
     for (const deadlineMs = Date.now() + PATIENCE_MS; ; ) {
       const directory = join(this.directoryOf(await this.leader()), 'cluster');
-      const tool = this.#place.aeron(['cluster-tool', directory, 'transfer-leadership', String(successor)]);
+      const tool = this.#place.node('dist/aeron.js', [
+        'cluster-tool',
+        directory,
+        'transfer-leadership',
+        String(successor),
+      ]);
       if ((await tool.exit(PATIENCE_MS)) === 0) {
         return;
       }
       assert(Date.now() < deadlineMs, tool.output);
     }
+  }
+
+  /** Runs `aeron members` with the addresses of all members. */
+  members(...words: string[]): Promise<string> {
+    return this.aeron('members', this.cluster.members.join(), ...words);
+  }
+
+  /** Starts a member without data, and adds it. */
+  async add(member: number): Promise<void> {
+    rmSync(this.directoryOf(member), { recursive: true, force: true });
+    await this.cluster.start(member, undefined, { JOIN: '1' });
+    await this.members('add', String(member), this.cluster.members[member]!);
+  }
+
+  /** Removes a member, which ends by itself if it runs. */
+  async remove(member: number): Promise<void> {
+    const running = this.cluster.processes[member]!;
+    const hasEnded = running.ended;
+    await this.members('remove', String(member));
+    assert(hasEnded || (await running.exit(PATIENCE_MS)) === 0, running.output);
   }
 
   /** Stops calling. @throws the error of a call */

@@ -1,4 +1,4 @@
-/** A member of the bank: `node member-main.js <member> <members> <dir>`. Prints `started`, and ends by a signal. */
+/** A member of the bank: `node member-main.js <member> <members> <dir>`. With JOIN in its environment, it is a new member. Prints `started`, and ends by a signal. */
 import { serve } from '../../src/kit/mod.ts';
 import { ledger } from './ledger.ts';
 
@@ -7,6 +7,7 @@ const served = await serve(ledger, {
   member: Number(member),
   members: members!.split(','),
   dir: dir!,
+  join: process.env['JOIN'] !== undefined,
   module: new URL('./ledger.js', import.meta.url),
 });
 console.log(`started with ${served.aeronDirectoryName}`);

@@ -13,6 +13,8 @@ export class MemberProcesses {
   readonly members: readonly string[];
   readonly dir: string;
   readonly processes: Child[] = [];
+  /** The number of members in the options of a member, which also has those before itself. */
+  listed = Infinity;
   readonly #place: Place;
 
   /** @param dir for the files of all members; by default one that is removed at the end */
@@ -27,7 +29,7 @@ export class MemberProcesses {
 
   /** @param program takes the number of the member, the list of members, and their directory */
   async start(member: number, program = 'member-main', environment: NodeJS.ProcessEnv = {}): Promise<void> {
-    const args = [String(member), this.members.join(), this.dir];
+    const args = [String(member), this.members.slice(0, Math.max(member + 1, this.listed)).join(), this.dir];
     const variables = { AERON_EVENT_CLUSTER_LOG: 'ROLE_CHANGE', ...environment };
     const started = this.#place.node(`test/kit/${program}.js`, args, variables);
     this.processes[member] = started;

@@ -160,6 +160,9 @@ export class AeronCluster {
           this.#state = S.PENDING_CLOSE;
         }
       },
+      onMembers: (ingressEndpoints) => {
+        this.#ingressEndpoints &&= ingressEndpoints;
+      },
       onPause: (durationMs) => {
         this.#pauseEndNs = this.#nowNs + Math.min(durationMs * MILLISECOND_NS, this.newLeaderTimeoutNs);
         this.#isPauseConfirmed = false;
@@ -263,7 +266,7 @@ export class AeronCluster {
   }
 
   /**
-   * The ingress endpoints of the members, from the options or from the latest new leader; undefined when there are
+   * The ingress endpoints of the members, from the options, or as the cluster has sent them last; undefined when there are
    * none.
    */
   get ingressEndpoints(): string | undefined {

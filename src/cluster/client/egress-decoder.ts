@@ -4,6 +4,7 @@ import { isMalformed, type SbeBuffer, sbeBuffer } from '../../sbe/mod.ts';
 import {
   AdminResponseDecoder,
   type EventCode,
+  MembersEventDecoder,
   MessageHeaderDecoder,
   NewLeaderEventDecoder,
   PauseIngressDecoder,
@@ -17,6 +18,7 @@ import type {
   EgressListener,
   EgressListenerExtension,
 } from './egress-listener.ts';
+import { parseIngressEndpoints } from './ingress-endpoints.ts';
 
 const { CONTINUE } = ControlledFragmentAction;
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
@@ -32,6 +34,8 @@ export interface SessionHooks {
   onSessionEvent(code: EventCode): void;
   /** Called when the leader hands over, and with a duration of 0 when it continues after all. */
   onPause(durationMs: number): void;
+  /** Called when the members of the cluster have changed. */
+  onMembers(ingressEndpoints: string): void;
   onNewLeader(leadershipTermId: number, leaderMemberId: number, ingressEndpoints: string, header: Header): void;
 }
 
@@ -87,6 +91,8 @@ export class EgressDecoder {
         return this.onSessionEvent(this.sessionEvent.wrap(message, HEADER_LENGTH, blockLength, version));
       case NewLeaderEventDecoder.TEMPLATE_ID:
         return this.onNewLeader(this.newLeaderEvent.wrap(message, HEADER_LENGTH, blockLength, version), header);
+      case MembersEventDecoder.TEMPLATE_ID:
+        return this.onMembers(new MembersEventDecoder().wrap(message, HEADER_LENGTH, blockLength, version));
       case PauseIngressDecoder.TEMPLATE_ID:
         return this.onPause(new PauseIngressDecoder().wrap(message, HEADER_LENGTH, blockLength, version));
       case AdminResponseDecoder.TEMPLATE_ID:
@@ -210,6 +216,21 @@ export class EgressDecoder {
     return CONTINUE;
   }
 
+  private onMembers(decoder: MembersEventDecoder): ControlledFragmentAction {
+    const event = whole(decoder, () => ({
+      clusterSessionId: decoder.clusterSessionId(),
+      leadershipTermId: decoder.leadershipTermId(),
+      ingressEndpoints: decoder.ingressEndpoints(),
+    }));
+    if (event === undefined || !areIngressEndpoints(event.ingressEndpoints)) {
+      return this.refuse();
+    }
+    if (this.isForSession(event)) {
+      this.hooks?.onMembers(event.ingressEndpoints);
+    }
+    return CONTINUE;
+  }
+
   private isForSession(event: { readonly clusterSessionId: number; readonly leadershipTermId: number }): boolean {
     return event.clusterSessionId === this.clusterSessionId && this.hooks?.isPast(event.leadershipTermId) !== true;
   }
@@ -269,5 +290,14 @@ export function whole<T>(
       return undefined;
     }
     throw error;
+  }
+}
+
+function areIngressEndpoints(text: string): boolean {
+  try {
+    parseIngressEndpoints(text);
+    return true;
+  } catch {
+    return false;
   }
 }

@@ -62,3 +62,6 @@ export * from './pause-ingress.ts';
 export * from './ingress-paused.ts';
 export * from './change-request.ts';
 export * from './change-response.ts';
+export * from './member-list.ts';
+export * from './hello.ts';
+export * from './members-event.ts';

@@ -109,10 +109,27 @@ export type AdminRequestType = (typeof AdminRequestType)[keyof typeof AdminReque
 export const ChangeKind = {
   /** Another member is to lead */
   HAND_OVER: 0,
+  /** A member is to be added */
+  ADD: 1,
+  /** A member is to be removed */
+  REMOVE: 2,
   /** The null value. */
   NULL_VAL: -2147483648,
 } as const;
 export type ChangeKind = (typeof ChangeKind)[keyof typeof ChangeKind];
+
+/** Why a member introduces itself */
+export const HelloKind = {
+  /** It passes on its list of members */
+  NEWS: 0,
+  /** It leads, and wants to add the receiver */
+  INVITATION: 1,
+  /** It has no data, and accepts an invitation */
+  JOINING: 2,
+  /** The null value. */
+  NULL_VAL: -2147483648,
+} as const;
+export type HelloKind = (typeof HelloKind)[keyof typeof HelloKind];
 
 /** How far a change has got */
 export const ChangeStatus = {

@@ -61,6 +61,8 @@ export type ConsensusModuleContext = ResolvedOptions & {
   /** The name of `authenticatorSupplier`, for the mark file. */
   readonly authenticatorName: string;
   readonly authorisationService: AuthorisationService;
+  /** Whether the options leave it at the default, which lets the machines of members ask for changes. */
+  readonly hasDefaultAuthorisation: boolean;
   readonly credentialsSupplier: CredentialsSupplier;
   /** The options for connecting to this node's archive. */
   readonly localArchive: LocalArchiveOptions;
@@ -120,6 +122,9 @@ export function createContext(given: ConsensusModuleOptions, givenSources?: Opti
     authenticatorName: options.authenticatorSupplier?.name || options.authenticatorSupplierName,
     credentialsSupplier: options.credentialsSupplier ?? new NullCredentialsSupplier(),
     authorisationService: options.authorisationServiceSupplier?.() ?? authorisationServiceOf(options),
+    hasDefaultAuthorisation:
+      options.authorisationServiceSupplier === undefined &&
+      authorisationServiceOf(options) === ALLOW_BACKUP_AND_STANDBY,
     localArchive: localArchiveOptions(options.archiveContext ?? {}, sources, {
       responseStreamOffset: clusterId * 100 + 100,
       requestAlias: `cm-archive-ctrl-req-cluster-${clusterId}-member-${clusterMemberId}`,

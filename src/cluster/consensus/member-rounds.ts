@@ -332,7 +332,7 @@ export class MemberRounds {
    * @throws AgentTerminationError when the member has to terminate
    */
   #onError(error: unknown): void {
-    const { archive, context, core, logSide, procedures, terminateIfDamaged } = this.#p;
+    const { archive, core, logSide, procedures, terminateIfDamaged } = this.#p;
     const { failures, log } = logSide;
     if (error instanceof AgentTerminationError) {
       throw error;
@@ -344,7 +344,7 @@ export class MemberRounds {
     }
     if (core.isInElection) {
       procedures.clear();
-      if (log.isReplaying && context.members.length === 1) {
+      if (log.isReplaying && this.#p.roster.isAlone) {
         procedures.addCleanUp(terminateIfDamaged());
       }
       log.stopAwaiting();

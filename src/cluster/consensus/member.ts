@@ -17,6 +17,7 @@ import type { MemberBase } from './member/member-base.ts';
 import { MemberCore } from './member/member-core.ts';
 import { ModuleState } from './member/module-state.ts';
 import { ProcedureQueue } from './member/procedure-queue.ts';
+import { Roster } from './member/roster.ts';
 import { MemberRounds } from './member-rounds.ts';
 import type { Resources } from './resources.ts';
 import { ClientSide } from './sides/client-side.ts';
@@ -65,10 +66,11 @@ export class Member {
 
     const events = openClusterEventLog(context.platform);
     const state = new ModuleState(context.thisMember.id, counters.state, events);
-    const core = new MemberCore(context, state);
+    const roster = new Roster(context, report);
+    const core = new MemberCore(context, state, roster);
     const changes = new ChangeRequests(core, core.step);
     this.changes = changes;
-    const base: MemberBase = { changes, context, events, report, state, step: core.step, view: core };
+    const base: MemberBase = { changes, context, events, report, roster, state, step: core.step, view: core };
     const compatibility = new Compatibility(context);
     const publisher = new LogPublisher(context.logChannel);
     const clients = new ClientSide(base, resources, publisher);
@@ -138,7 +140,17 @@ export class Member {
       procedures,
       failures,
     });
-    const files = { ...base, aeron, archive, recordingLog, nodeState, planner, recording, snapshotRecording };
+    const files = {
+      ...base,
+      aeron,
+      archive,
+      recordingLog,
+      nodeState,
+      planner,
+      recording,
+      snapshotRecording,
+      lists: log.lists,
+    };
     this.starting = startMember({
       ...base,
       core,

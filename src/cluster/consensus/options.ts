@@ -142,7 +142,14 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
     description:
       "All members, the same text on each of them: 'id,ingress,consensus,log,catchup,archive' for each member, " +
       "with '|' between members, and each endpoint as host:port. Use an odd number: 3 members survive the loss of " +
-      'one, 5 of two. Must be set.',
+      'one, 5 of two. Once members were added or removed, the list in the log counts instead. Must be set.',
+  }),
+  joinsCluster: Option.boolean({
+    property: 'aeron.cluster.join',
+    default: false,
+    description:
+      'Whether a member without data waits until it is added to a running cluster (`aeron members`), instead of beginning a ' +
+      'new one with the others of `clusterMembers`. A member that has data ignores it.',
   }),
   memberEndpoints: Option.string({
     property: 'aeron.cluster.member.endpoints',
@@ -152,7 +159,7 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
   }),
   clusterConsensusEndpoints: Option.withoutEffect({
     property: 'aeron.cluster.consensus.endpoints',
-    description: 'It belongs to dynamic membership, which upstream has removed. List all members in `clusterMembers`.',
+    description: "It belongs to upstream's dynamic membership, which was removed there. See `joinsCluster`.",
   }),
   ingressChannel: Option.string({
     property: 'aeron.cluster.ingress.channel',

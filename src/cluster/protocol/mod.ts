@@ -17,6 +17,7 @@
  *     timer-origin.ts        where in the log a service has scheduled a timer
  *     snapshot-duration.ts   counters for the duration of snapshots
  *     discard-recording.ts   deletes the recording of a failed snapshot
+ *     member-notes.ts        the files with the members of a cluster whose members have changed
  *     no-room.ts             the message for clients while the disks are full
  *     restart-reason.ts      the reason of a member that terminates in order to copy a snapshot
  *     aeron-client.ts        the Aeron client that a component runs in its own duty cycle
@@ -29,6 +30,7 @@ export { discardRecording, type RecordingRemover } from './discard-recording.ts'
 export { ElectionState, electionStateName } from './election-state.ts';
 export { ClusterError, ClusterEvent } from './errors.ts';
 export { LATER_ACK_ID, SNAPSHOT_FOLLOWS } from './later-snapshots.ts';
+export { noteMembers, noteRestoredTermId, readNotedMembers, readRestoredTermId, writeDurably } from './member-notes.ts';
 export {
   ClusterActionFlags,
   ClusterControlToggle,

@@ -1,6 +1,8 @@
 import { NULL_POSITION, type Procedure } from '../../agrona/internal.ts';
+import { parseClusterMembers } from '../consensus/mod.ts';
 import { ClusterError } from '../protocol/mod.ts';
 import { type Asking, askMember } from './ask-member.ts';
+import { readFollowedMembers } from './followed-members.ts';
 import { MemberArchive } from './member-archive.ts';
 import { Questions } from './questions.ts';
 
@@ -18,9 +20,19 @@ export class CommitBound {
   readonly #asking: Asking;
   /** The majority that has answered last, by consensus endpoint. */
   readonly #members = new Map<string, MemberArchive>();
+  /** The members of which they are a majority, as the standby has noted them; undefined without a note. */
+  #followed: string | undefined;
 
   constructor(asking: Asking) {
     this.#asking = asking;
+  }
+
+  /**
+   * Whether the standby has not found other members in its log since the last `read`. Otherwise that position is too low:
+   * entries may have been committed without any of the members that were asked.
+   */
+  get isCurrent(): boolean {
+    return this.#readFollowed() === this.#followed;
   }
 
   /**
@@ -31,18 +43,28 @@ export class CommitBound {
   *read(): Procedure<number> {
     const { clusterBackupResponseTimeoutNs, endpoints, platform } = this.#asking.context;
     const endNs = platform.clock.nanoTime() + clusterBackupResponseTimeoutNs;
-    const asked = this.#members.size > 0 ? [...this.#members.keys()] : endpoints;
+    if (!this.isCurrent) {
+      this.close();
+      this.#followed = this.#readFollowed();
+    }
+    const voters = this.#followed === undefined ? undefined : parseClusterMembers(this.#followed);
+    const all = [...new Set([...endpoints, ...(voters ?? []).map((voter) => voter.endpoints.consensus)])];
+    const asked = this.#members.size > 0 ? [...this.#members.keys()] : all;
     const questions = new Questions(asked, (endpoint) => this.#ask(endpoint));
     const { answers, failures } = questions;
     // Two endpoints may lead to the same member.
-    const hasQuorum = () =>
-      new Set(answers.map(({ member }) => member.offer.memberId)).size >= (answers[0]?.member.quorum ?? 1);
+    const hasQuorum = () => {
+      const ids = new Set(answers.map(({ member }) => member.offer.memberId));
+      return voters === undefined
+        ? ids.size >= (answers[0]?.member.quorum ?? 1)
+        : 2 * voters.filter(({ id }) => ids.has(id)).length > voters.length;
+    };
     yield* questions.run(() => hasQuorum() || platform.clock.nanoTime() >= endNs);
     if (!hasQuorum()) {
       this.close();
       throw new ClusterError(
         'BACKUP_FAILED',
-        `only ${answers.length} of the members at ${endpoints.join(', ')} answer, which is no majority` +
+        `only ${answers.length} of the members at ${all.join(', ')} answer, which is no majority` +
           (failures.length > 0 ? ` (${failures.join('; ')})` : ''),
       );
     }
@@ -61,6 +83,11 @@ export class CommitBound {
       member[Symbol.dispose]();
     }
     this.#members.clear();
+  }
+
+  #readFollowed(): string | undefined {
+    const { clusterDir, platform } = this.#asking.context;
+    return readFollowedMembers(platform.files, clusterDir);
   }
 
   *#ask(endpoint: string): Procedure<Recorded> {

@@ -1,5 +1,6 @@
 import type { Procedure } from '../../agrona/internal.ts';
 import { ArchiveError, ArchiveErrorCode, type RecordingDescriptor } from '../../archive/client/mod.ts';
+import { shareMember } from './followed-members.ts';
 import type { MemberArchive } from './member-archive.ts';
 import { type LogFrame, positionOf, type StandbyLog } from './standby-log.ts';
 
@@ -28,7 +29,7 @@ export function* compareLogs(
     return isSame ? undefined : `has another entry at position ${lastFrame.position} of the log`;
   }
   const { clusterMembers, snapshots } = member.offer;
-  if (followed !== undefined && followed !== clusterMembers) {
+  if (followed !== undefined && !shareMember(followed, clusterMembers)) {
     return `belongs to the cluster ${clusterMembers}, and the standby has followed ${followed}`;
   }
   const termId = recordingLog.findLastTerm()?.leadershipTermId ?? 0;

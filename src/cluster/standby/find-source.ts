@@ -9,11 +9,13 @@ const GRACE_NS = SECOND_NS;
  * Asks all members what a backup needs, and chooses the one to copy from: among those of `sourceType`, the one that has
  * failed least often, and a follower rather than the leader.
  * @param failures how often copying has failed, by the consensus endpoint of the member
+ * @param graceNs how long to wait for a better source when a member has answered
  * @throws AeronError BACKUP_FAILED when no such member answers within `clusterBackupResponseTimeoutNs`
  */
 export function* findSource(
   asking: Asking,
   failures: ReadonlyMap<string, number> = new Map(),
+  graceNs = GRACE_NS,
 ): Procedure<MemberAnswer> {
   const { clusterBackupResponseTimeoutNs: timeoutNs, endpoints, platform, sourceType } = asking.context;
   const startNs = platform.clock.nanoTime();
@@ -23,7 +25,7 @@ export function* findSource(
     questions.answers.filter((answer) => isOfType(answer, sourceType)).sort((a, b) => rankOf(a) - rankOf(b))[0];
   yield* questions.run(() => {
     const source = best();
-    const patienceNs = source === undefined ? timeoutNs : Math.min(rankOf(source), 1) * GRACE_NS;
+    const patienceNs = source === undefined ? timeoutNs : Math.min(rankOf(source), 1) * graceNs;
     return platform.clock.nanoTime() - startNs >= patienceNs;
   });
   const source = best();

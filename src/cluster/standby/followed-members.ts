@@ -1,4 +1,5 @@
 import type { FileSystem } from '../../platform/mod.ts';
+import { writeDurably } from '../protocol/mod.ts';
 
 /** The file in the cluster directory of a standby with the members that it follows, in the format of `clusterMembers`. */
 const FILE_NAME = 'followed-members';
@@ -12,15 +13,11 @@ export function readFollowedMembers(files: FileSystem, clusterDir: string): stri
 /** After a crash, the file has either the old members or the new ones. */
 export function writeFollowedMembers(files: FileSystem, clusterDir: string, members: string): void {
   if (readFollowedMembers(files, clusterDir) !== members) {
-    const path = `${clusterDir}/${FILE_NAME}`;
-    files.writeWhole(`${path}.new`, new TextEncoder().encode(members));
-    const written = files.open(`${path}.new`, 'r+');
-    try {
-      written.sync(true);
-    } finally {
-      written.close();
-    }
-    files.rename(`${path}.new`, path);
-    files.syncDirectory(clusterDir);
+    writeDurably(files, clusterDir, FILE_NAME, members);
   }
+}
+
+/** Whether two values of `clusterMembers` can be those of one cluster at different times: they have a member in common. */
+export function shareMember(members: string, others: string): boolean {
+  return members.split('|').some((member) => others.split('|').includes(member));
 }

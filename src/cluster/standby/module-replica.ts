@@ -1,5 +1,6 @@
 import type { AtomicBuffer } from '../../agrona/internal.ts';
 import { CloseReason, ClusterAction, ClusterTimeUnit } from '../codecs/mod.ts';
+import type { MemberList } from '../consensus/mod.ts';
 import {
   ClusterSession,
   encodeSnapshot,
@@ -105,6 +106,10 @@ export class ModuleReplica implements LogListener, SnapshotListener {
     const session = new ClusterSession({ id, responseChannel, responseStreamId, response: NO_RESPONSE });
     session.loadSnapshotState(loaded.correlationId, loaded.openedLogPosition, loaded.closeReason);
     this.state.sessions.addCommitted(session);
+  }
+
+  onMemberList(list: MemberList): void {
+    this.state.memberList = list;
   }
 
   onLoadTimer(correlationId: bigint, deadline: bigint): void {

@@ -1,8 +1,8 @@
 import { NULL_VALUE, type Procedure } from '../../agrona/internal.ts';
 import type { AeronArchive, RecordingDescriptor } from '../../archive/client/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor } from '../../protocol/internal.ts';
-import { MessageHeaderDecoder, NewLeadershipTermEventDecoder } from '../codecs/mod.ts';
-import { LocalReplay, stopLeftRecording } from '../consensus/mod.ts';
+import { MemberListDecoder, MessageHeaderDecoder, NewLeadershipTermEventDecoder } from '../codecs/mod.ts';
+import { LocalReplay, readMemberList, stopLeftRecording } from '../consensus/mod.ts';
 import {
   CONSENSUS_MODULE_SERVICE_ID,
   EntryType,
@@ -12,6 +12,7 @@ import {
 } from '../files/mod.ts';
 import { ClusterError } from '../protocol/mod.ts';
 import type { StandbyContext } from './context.ts';
+import { writeFollowedMembers } from './followed-members.ts';
 import { describeRecording } from './member-archive.ts';
 import { type BlockInspector, RecordedCopy } from './recorded-copy.ts';
 
@@ -36,6 +37,7 @@ export class StandbyLog {
   readonly #context: StandbyContext;
   readonly #header = new MessageHeaderDecoder();
   readonly #newTerm = new NewLeadershipTermEventDecoder();
+  readonly #memberList = new MemberListDecoder();
 
   constructor(context: StandbyContext, archive: AeronArchive, recordingLog: RecordingLog) {
     this.#context = context;
@@ -101,12 +103,16 @@ export class StandbyLog {
     this.recordingLog.force(this.#context.fileSyncLevel);
   }
 
-  /** Notes the last entry, and adds new terms to the recording log before the archive has them, so that no crash loses one. */
+  /** Notes the last entry, and stores new terms and members before the archive has them, so that no crash loses one. */
   readonly #inspect: BlockInspector = (buffer, offset, length, position) => {
     let last: number | undefined;
     for (let at = offset; at < offset + length; at += FrameDescriptor.alignFrameLength(buffer.getInt32(at))) {
       if ((FrameDescriptor.frameFlags(buffer, at) & BEGIN_FRAG_FLAG) !== 0) {
         last = at;
+        if (this.#memberList.wrapAndApplyHeader(buffer, at + HEADER_LENGTH, this.#header)) {
+          const { clusterDir, platform } = this.#context;
+          writeFollowedMembers(platform.files, clusterDir, readMemberList(this.#memberList).members);
+        }
         if (this.#newTerm.wrapAndApplyHeader(buffer, at + HEADER_LENGTH, this.#header)) {
           this.#enterTerm(this.#newTerm);
         }

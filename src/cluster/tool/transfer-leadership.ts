@@ -18,6 +18,8 @@ const ANSWER_TIMEOUT_MS = 3000;
 const ELECTION_TIMEOUT_MS = 45_000;
 const REPEAT_MS = 20;
 const FRAGMENT_LIMIT = 10;
+/** The length of the three fields of variable length of a request, when they are empty. */
+const EMPTY_DATA_LENGTH = 12;
 
 interface Answer {
   readonly status: ChangeStatus;
@@ -58,7 +60,9 @@ function ask(context: ToolContext, header: ClusterMarkFileHeader, aeron: Aeron, 
   const subscription = poll(context, aeron, startMs + ANSWER_TIMEOUT_MS, () => aeron.getSubscription(subscriptionId));
   const publication = poll(context, aeron, startMs + ANSWER_TIMEOUT_MS, () => aeron.getPublication(publicationId));
   const correlationId = BigInt(aeron.nextCorrelationId());
-  const request = AtomicBuffer.allocate(MessageHeaderEncoder.ENCODED_LENGTH + ChangeRequestEncoder.BLOCK_LENGTH);
+  const request = AtomicBuffer.allocate(
+    MessageHeaderEncoder.ENCODED_LENGTH + ChangeRequestEncoder.BLOCK_LENGTH + EMPTY_DATA_LENGTH,
+  );
   new ChangeRequestEncoder()
     .wrapAndApplyHeader(request, 0, new MessageHeaderEncoder())
     .correlationId(correlationId)

@@ -93,23 +93,22 @@ export class Comparison {
    */
   differsAt = 0;
   readonly #service: string;
-  readonly #memberCount: number;
+  readonly #memberIds: () => readonly number[];
   readonly #report: (error: AeronError) => void;
   readonly #checks = new Map<number, Check>();
   readonly #reported = new Set<string>();
   /** The latest value received from each member, by member id. */
-  readonly #newestFormats: number[];
+  readonly #newestFormats = new Map<number, number>();
 
-  constructor(service: string, memberCount: number, report: (error: AeronError) => void) {
+  constructor(service: string, memberIds: () => readonly number[], report: (error: AeronError) => void) {
     this.#service = service;
-    this.#memberCount = memberCount;
+    this.#memberIds = memberIds;
     this.#report = report;
-    this.#newestFormats = new Array(memberCount).fill(1);
   }
 
   /** The newest log format that all members support. */
   get knownFormat(): number {
-    return Math.min(...this.#newestFormats);
+    return Math.min(...this.#memberIds().map((id) => this.#newestFormats.get(id) ?? 1));
   }
 
   /** Whether this member may be wrong: it is, or that cannot be determined yet. */
@@ -160,10 +159,10 @@ export class Comparison {
       check.token = digest.token;
       check.answered = digest;
     }
-    const isOfMember = check.token !== 0 && check.token === digest.token && digest.memberId < this.#memberCount;
+    const isOfMember = check.token !== 0 && check.token === digest.token && this.#memberIds().includes(digest.memberId);
     if (isOfMember) {
       check.heard.set(digest.memberId, digest);
-      this.#newestFormats[digest.memberId] = digest.newestFormat;
+      this.#newestFormats.set(digest.memberId, digest.newestFormat);
       check.told.add(digest.memberId);
       this.#judge(check);
     }
@@ -203,7 +202,7 @@ export class Comparison {
         }
       }
       const isSettled = finding === undefined || (finding.wrong === 'others' && !finding.isOpen);
-      if (isSettled && heard.size === this.#memberCount && isSame(own, heard.get(own.memberId))) {
+      if (isSettled && this.#memberIds().every((id) => heard.has(id)) && isSame(own, heard.get(own.memberId))) {
         this.#checks.delete(position);
       }
     }
@@ -225,7 +224,9 @@ export class Comparison {
 
   #judge(check: Check): void {
     const { own, heard, told, answered } = check;
-    const others = [...heard.values()].filter(({ memberId }) => memberId !== own.memberId);
+    const others = [...heard.values()].filter(
+      ({ memberId }) => memberId !== own.memberId && this.#memberIds().includes(memberId),
+    );
     const findings = SUBJECTS.map((subject) => this.#compare(subject, own, others, told));
     const worst = WORST_FIRST.find((wrong) => findings.some((each) => each?.wrong === wrong));
     check.finding = findings.find((each) => each !== undefined && each.wrong === worst);
@@ -258,7 +259,7 @@ export class Comparison {
     const where = `${text} position ${own.position} of the log`;
     const like = known.length - different.length + 1;
     const unlike = Math.max(...different.map((one) => different.filter((each) => hash(each) === hash(one)).length));
-    if (2 * unlike > this.#memberCount) {
+    if (2 * unlike > this.#memberIds().length) {
       const fate = `It takes no snapshots, and shuts down if it is the leader. ${START_AGAIN}`;
       return {
         wrong: 'this',
@@ -267,7 +268,7 @@ export class Comparison {
         text: `this member, ${own.memberId}, is wrong: most others ${where}. ${fate}`,
       };
     }
-    if (2 * like > this.#memberCount) {
+    if (2 * like > this.#memberIds().length) {
       const wrong = ids.filter((id) => told.has(id));
       const text = `wrong members: ${wrong.join(', ')}. They ${where}, while a majority agrees`;
       return { wrong: 'others', who: wrong.join(), isOpen: wrong.length < ids.length, text };

@@ -44,6 +44,7 @@ import { FormatChoice } from './format-choice.ts';
 import type { LogEntry } from './handler-context.ts';
 import { initialStateOf } from './handlers.ts';
 import { HeapWatch } from './heap-watch.ts';
+import { KnownMembers } from './known-members.ts';
 import { readMemberCount, writeMemberCount } from './member-count.ts';
 import { MemberWatch } from './member-watch.ts';
 import { OutcomeList } from './outcome-list.ts';
@@ -107,7 +108,7 @@ export class KitService implements ClusteredService {
   #followers!: Followers;
   /** The deadline of the cluster timer in milliseconds; undefined when it is not set. */
   #timerMs: number | undefined;
-  readonly #ingressEndpoints: readonly string[];
+  readonly #members: KnownMembers;
   #watch: MemberWatch | undefined;
   #isCheckSet = false;
   /** Whether the hash of the state covers everything since the last comparison. */
@@ -134,7 +135,7 @@ export class KitService implements ClusteredService {
 
   /**
    * @param ingressEndpoints the client endpoints of the members, in the order of their ids: ['a:9000', 'b:9000',
-   *   'c:9000']. With two or more, the members compare their state. They must be the same on all members. Without any,
+   *   'c:9000']. With two or more, the members compare their state. They count until members are added or removed. Without any,
    *   the service follows a switch to the next version, but never begins one.
    * @param thread the functions of the member's thread: with them, slow queries do not block the service, and the
    *   service refuses new data before the memory is full
@@ -148,16 +149,20 @@ export class KitService implements ClusteredService {
     isReporting = false,
   ) {
     const watched = thread?.watched?.(service) ?? service;
-    this.#statistics = isReporting ? new Statistics(watched, ingressEndpoints.length) : undefined;
+    this.#members = new KnownMembers(ingressEndpoints);
+    this.#statistics = isReporting ? new Statistics(watched, () => this.#members.ids.length) : undefined;
     this.#service = this.#statistics?.service ?? watched;
     const later = ingressEndpoints.length === 0 ? [] : versionsOf(service).slice(0, -1);
     this.#hashes = new Map(later.map((each) => [each.version, hashOfDefinition(each)]));
     this.#switch = new VersionSwitch(this.#service, this.#report);
-    this.#ingressEndpoints = ingressEndpoints;
+
     this.#thread = thread;
     this.#heap = thread && new HeapWatch(thread.heap);
     if (ingressEndpoints.length > 1 || thread !== undefined || isReporting) {
       this.doBackgroundWork = (nowNs) => {
+        if (this.#members.isDue(nowNs)) {
+          this.#readMembers();
+        }
         this.#statistics?.poll(nowNs, this.#core, this.#followers);
         this.#heap?.poll(nowNs, this.#core.stateLength);
         this.#versionChoice?.poll(nowNs);
@@ -193,9 +198,7 @@ export class KitService implements ClusteredService {
       this.#slowQueries = this.#newSlowQueries(thread);
       continueDuringSnapshots(cluster, () => this.#copyState(thread));
     }
-    if (this.#ingressEndpoints.length > 1) {
-      this.#watch = new MemberWatch(cluster, this.#service, this.#ingressEndpoints, report);
-    }
+    this.#readMembers();
     const skipped = unguarded(() => readSkippedCalls(this.#directory, cluster.aeron.context.platform));
     if (snapshotImage === undefined) {
       // A log starts in format 1, and with the oldest version unless its first term names another one.
@@ -343,6 +346,8 @@ export class KitService implements ClusteredService {
       this.#followVersion();
     }
     this.#offeredMs = -Infinity;
+    // Another member may lead now, and start comparisons.
+    this.#readMembers();
     this.#watch?.startTerm();
     // Clients send their subscriptions to the new leader.
     this.#followers.clear();
@@ -480,6 +485,13 @@ export class KitService implements ClusteredService {
     }
   }
 
+  #readMembers(): void {
+    this.#members.read(this.#cluster);
+    if (this.#members.isShared) {
+      this.#watch ??= new MemberWatch(this.#cluster, this.#service, this.#members, this.#report);
+    }
+  }
+
   /** Forgets what the members have shown and what has failed: in a new term, and in a new version. */
   #chooseAgain(): void {
     const nextVersion = this.#switch.nextAfter(this.#core)?.version ?? 0;
@@ -488,14 +500,21 @@ export class KitService implements ClusteredService {
     this.#versionChoice =
       nextHash === undefined
         ? undefined
-        : new VersionChoice({ nextVersion, nextHash }, this.#ingressEndpoints.length, this.#thread, (reason) =>
-            this.#report(upgradeFailed(this.#core.service, reason)),
+        : new VersionChoice(
+            { nextVersion, nextHash },
+            () => this.#members.ids,
+            this.#thread,
+            (reason) => this.#report(upgradeFailed(this.#core.service, reason)),
           );
   }
 
   /** On the leader: begins the switch when the digests show that all members are ready for it. */
   #chooseVersion(digest: Digest, { isLeader, nowMs, position }: LogEntry): void {
     const choice = this.#versionChoice;
+    if (isLeader && choice !== undefined) {
+      // A member that has just been added needs the next version as well.
+      this.#readMembers();
+    }
     if (!isLeader || !choice?.hear(digest, position) || this.#core.pausedAt !== 0) {
       return;
     }
@@ -546,7 +565,7 @@ export class KitService implements ClusteredService {
     }
     if (core !== this.#core) {
       this.useCore(core);
-      this.#isSnapshotDue = this.#ingressEndpoints.length > 0;
+      this.#isSnapshotDue = this.#members.given.length > 0;
     }
     if (entry.isLeader) {
       this.#forEachClient(({ id, applied }, session) => {

@@ -1,3 +1,4 @@
+import { readNotedMembers } from '../../cluster/protocol/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import type { LogFormat } from '../encoding/mod.ts';
 
@@ -13,13 +14,21 @@ export interface MemberCount {
 
 export const memberCountFile = (directory: string) => `${directory}/member-count`;
 
-/** Returns undefined if the file is missing or invalid. */
+/** Returns undefined if the file is missing or invalid. Once the members have changed, their number is that of the log. */
 export function readMemberCount(directory: string, { files }: Platform): MemberCount | undefined {
   const file = memberCountFile(directory);
   const [members = 0, format = 1] = files.exists(file)
     ? new TextDecoder().decode(files.readWhole(file)).trim().split('.').map(Number)
     : [];
-  return members > 0 ? { members, format: format as LogFormat } : undefined;
+
+  return members > 0
+    ? { members: changedMemberCount(directory, { files }) ?? members, format: format as LogFormat }
+    : undefined;
+}
+
+/** The number of members in the log; undefined unless members were added or removed. */
+export function changedMemberCount(directory: string, { files }: Pick<Platform, 'files'>): number | undefined {
+  return readNotedMembers(files, `${directory}/cluster`)?.split('|').length;
 }
 
 /** Writes the file durably, so that it cannot be lost in a power failure while the data remains. */

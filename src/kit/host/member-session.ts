@@ -1,5 +1,6 @@
 import type { AtomicBuffer } from '../../agrona/internal.ts';
 import { AeronCluster, type AsyncConnect, AuthenticationError, type Cluster } from '../../cluster/mod.ts';
+import type { KnownMembers } from './known-members.ts';
 
 const KEEP_ALIVE_INTERVAL_NS = 1_000_000_000;
 const RETRY_NS = 1_000_000_000;
@@ -12,16 +13,15 @@ export class MemberSession {
   /** Whether the cluster requires credentials, which this session does not have. */
   isRefused = false;
   readonly #cluster: Cluster;
-  readonly #ingressEndpoints: readonly string[];
+  readonly #members: KnownMembers;
   #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
   #retryNs = -Infinity;
   #keepAliveNs = -Infinity;
 
-  /** @param ingressEndpoints the client endpoints of the members, in the order of their ids */
-  constructor(cluster: Cluster, ingressEndpoints: readonly string[]) {
+  constructor(cluster: Cluster, members: KnownMembers) {
     this.#cluster = cluster;
-    this.#ingressEndpoints = ingressEndpoints;
+    this.#members = members;
   }
 
   /** Keeps the session open, and reopens it when it is lost. Returns whether messages can be sent. */
@@ -61,11 +61,11 @@ export class MemberSession {
   }
 
   #connect(): AsyncConnect {
-    const own = this.#ingressEndpoints[this.#cluster.memberId]!;
+    const own = this.#members.given[this.#cluster.memberId]!;
     return AeronCluster.asyncConnect({
       aeron: this.#cluster.aeron,
       ingressChannel: 'aeron:udp',
-      ingressEndpoints: this.#ingressEndpoints.map((endpoint, id) => `${id}=${endpoint}`).join(','),
+      ingressEndpoints: this.#members.ingressEndpoints,
       egressChannel: `aeron:udp?endpoint=${own.slice(0, own.lastIndexOf(':'))}:0`,
       egressListener: { onMessage() {} },
       clientName: `member ${this.#cluster.memberId}`,

@@ -4,6 +4,7 @@ import { type Cluster, ClusterRole } from '../../cluster/mod.ts';
 import { DigestEncoder, MessageHeaderEncoder } from '../codecs/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { Comparison, type Digest, START_AGAIN } from './comparison.ts';
+import type { KnownMembers } from './known-members.ts';
 import { MemberSession } from './member-session.ts';
 
 /** The type id of the counter with the log position at which a member was found to differ. */
@@ -46,16 +47,11 @@ export class MemberWatch {
   #counterId: number | undefined;
   #counter: Counter | undefined;
 
-  constructor(
-    cluster: Cluster,
-    service: AnyService,
-    ingressEndpoints: readonly string[],
-    report: (error: AeronError) => void,
-  ) {
+  constructor(cluster: Cluster, service: AnyService, members: KnownMembers, report: (error: AeronError) => void) {
     this.#cluster = cluster;
     this.#service = service;
-    this.#comparison = new Comparison(service.name, ingressEndpoints.length, report);
-    this.#session = new MemberSession(cluster, ingressEndpoints);
+    this.#comparison = new Comparison(service.name, () => members.ids, report);
+    this.#session = new MemberSession(cluster, members);
   }
 
   /** Whether the state of this member, and thus its snapshots, could be wrong. */

@@ -26,7 +26,7 @@ export { HandlerContext, type LogEntry } from './handler-context.ts';
 export { initialStateOf, run } from './handlers.ts';
 export { CHECK_TIMER_ID, KitService } from './kit-service.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
-export { memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
+export { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
 export { isResult, rejectionOf, resultOf } from './outcome-encoding.ts';
 export type { OutcomeList } from './outcome-list.ts';
 export { type Answers, type Sender, ServiceCore } from './service-core.ts';

@@ -24,7 +24,7 @@ export class Statistics {
   /** The definition, with handlers that count their runs. */
   readonly service: AnyService;
   readonly clients = new ClientStatistics();
-  readonly #memberCount: number;
+  readonly #memberCount: () => number;
   readonly #handlers = new Map<string, HandlerStatistics>();
   readonly #topics = new Map<string, Tally>();
   #cluster!: Cluster;
@@ -37,7 +37,7 @@ export class Statistics {
   #estimateNs = 0;
   #stateLength = 0;
 
-  constructor(service: AnyService, memberCount: number) {
+  constructor(service: AnyService, memberCount: () => number) {
     const counted = (kind: string, handlers: AnyService['commands']) =>
       Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, this.#counted(kind, name, handler)]));
     this.#memberCount = memberCount;
@@ -125,7 +125,7 @@ export class Statistics {
       pid: this.#cluster.aeron.context.platform.processes.pid,
       name: this.service.name,
       version: core.service.version,
-      memberCount: this.#memberCount,
+      memberCount: this.#memberCount(),
       stateLength: this.#stateLength,
       timers: core.timers.size,
       handlers: namesOf(core.service).map((name) => this.#handlers.get(name)!.report(nowNs)),

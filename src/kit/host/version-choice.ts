@@ -29,7 +29,8 @@ export class VersionChoice {
   readonly #thread: ServiceThread | undefined;
   readonly #onFailure: (reason: string) => void;
   /** The latest digest of each member, by its id. */
-  readonly #digests: Array<Digest | undefined>;
+  readonly #digests = new Map<number, Digest>();
+  readonly #memberIds: () => readonly number[];
   /** The positions of the recent comparisons. */
   #checks: number[] = [];
   /** The position at which all members had first shown the version. Only later comparisons show that all run at the same time. */
@@ -48,12 +49,12 @@ export class VersionChoice {
    */
   constructor(
     next: NextVersion,
-    memberCount: number,
+    memberIds: () => readonly number[],
     thread: ServiceThread | undefined,
     onFailure: (reason: string) => void,
   ) {
     this.next = next;
-    this.#digests = new Array(memberCount).fill(undefined);
+    this.#memberIds = memberIds;
     this.#thread = thread;
     this.#onFailure = onFailure;
   }
@@ -105,7 +106,7 @@ export class VersionChoice {
     if (this.#hasFailed || !this.#checks.includes(digest.position)) {
       return false;
     }
-    this.#digests[digest.memberId] = digest;
+    this.#digests.set(digest.memberId, digest);
     const difference = this.#difference;
     if (difference !== undefined) {
       if (!this.#hasToldDifference) {
@@ -182,7 +183,8 @@ export class VersionChoice {
 
   /** Returns the ids of some members. The condition gets the digest of a member if that is recent, and has the next version. */
   #membersWith(holds: (digest: Digest | undefined) => boolean): number[] {
-    return this.#digests.flatMap((digest, id) => {
+    return this.#memberIds().flatMap((id) => {
+      const digest = this.#digests.get(id);
       const counts = digest?.nextVersion === this.next.nextVersion && this.#checks.includes(digest.position);
       return holds(counts ? digest : undefined) ? [id] : [];
     });

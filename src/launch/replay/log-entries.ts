@@ -3,6 +3,7 @@ import { SegmentFiles } from '../../archive/server/mod.ts';
 import { ImageFragmentAssembler } from '../../client/internal.ts';
 import {
   ClusterActionRequestDecoder,
+  MemberListDecoder,
   MessageHeaderDecoder,
   NewLeadershipTermEventDecoder,
   SessionCloseEventDecoder,
@@ -26,6 +27,7 @@ const TIMED = new Map(
     SessionCloseEventDecoder,
     ClusterActionRequestDecoder,
     NewLeadershipTermEventDecoder,
+    MemberListDecoder,
   ].map((Decoder) => [Decoder.TEMPLATE_ID as number, new Decoder()] as const),
 );
 

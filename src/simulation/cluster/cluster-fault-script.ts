@@ -1,13 +1,15 @@
 import { MILLISECOND_NS } from '../../agrona/internal.ts';
+import type { Change } from '../../cluster/consensus/mod.ts';
 import type { Link } from '../../platform/simulated/mod.ts';
 import { Draw } from '../draw.ts';
+import { endpointsOf } from '../member-components.ts';
 import type { ClusterClientProgram } from './cluster-client-program.ts';
 import type { ClusterStage } from './cluster-stage.ts';
 import { describeClusterFault } from './describe-cluster-scenario.ts';
 import type { OperatedMember } from './operated-member.ts';
 import type { ClusterFault, Edge, LeftOut, Whom } from './scenario.ts';
 
-/** The interval at which the operator tries to resume a cluster that has no leader. */
+/** The interval at which the operator repeats a request. */
 const RETRY_NS = 100 * MILLISECOND_NS;
 
 /** Executes the faults of a scenario. */
@@ -20,6 +22,7 @@ export class ClusterFaultScript {
   #waiting: ClusterFault[] = [];
   #underWay = 0;
   #changeId = 0n;
+  #isReplacing = false;
 
   constructor(stage: ClusterStage, members: readonly OperatedMember[], clients: readonly ClusterClientProgram[]) {
     this.#stage = stage;
@@ -144,6 +147,9 @@ export class ClusterFaultScript {
       case 'hand-over':
         this.#leader?.askForChange(++this.#changeId, { type: 'handOver', memberId: fault.successor });
         break;
+      case 'replace':
+        this.#replace(this.#member(fault.member, atEdge), fault.restartAfterNs);
+        break;
       case 'suspend':
         if (this.#leader?.request('SUSPEND') === true) {
           this.#for(fault.forNs, () => this.#resume());
@@ -213,6 +219,41 @@ export class ClusterFaultScript {
         const resume = this.#clients[fault.client]!.pause();
         this.#for(fault.forNs, resume);
       }
+    }
+  }
+
+  /** Does nothing while another member is being replaced. */
+  #replace(member: OperatedMember, restartAfterNs: number): void {
+    if (this.#isReplacing) {
+      return;
+    }
+    this.#isReplacing = true;
+    const memberId = this.#members.indexOf(member);
+    const add = () => {
+      if (member.hasDiskTrouble) {
+        this.#for(RETRY_NS, add);
+        return;
+      }
+      member.renew(restartAfterNs);
+      this.#insist({ type: 'addMember', memberId, endpoints: endpointsOf(member.scenario.address) }, () => {
+        this.#isReplacing = false;
+      });
+    };
+    this.#insist({ type: 'removeMember', memberId }, add);
+  }
+
+  /** Asks all members for a change until it is done, also after a refusal. */
+  #insist(change: Change, then: () => void, id = ++this.#changeId): void {
+    const answers = this.#members.map((member) => member.askForChange(id, change));
+    const last =
+      answers.find((answer) => answer?.status === 'DONE') ?? answers.find((answer) => answer?.status === 'REFUSED');
+    if (last !== undefined) {
+      this.#stage.story.tell(`${last.status}: ${last.text}`);
+    }
+    if (last?.status === 'DONE') {
+      then();
+    } else {
+      this.#for(RETRY_NS, () => this.#insist(change, then, last === undefined ? id : undefined));
     }
   }
 

@@ -141,7 +141,9 @@ export class ClusterRun implements ClusterStage {
     this.#script.begin();
     const areFaultsOver = () => this.world.now >= this.scenario.faultsNs && this.#script.isOver;
     if (!this.#runUntil(areFaultsOver, this.scenario.faultsNs + RECOVERY_NS)) {
-      this.fail('the faults do not end: a suspended cluster has no leader that could resume it');
+      this.fail(
+        'the faults do not end: a suspended cluster has no leader that could resume it, or a member is not replaced',
+      );
     }
     this.#becomeCalm();
     this.#awaitProgress();

@@ -10,7 +10,16 @@ import { COPIED_SNAPSHOT } from './operated-member.ts';
 import { type ClusterFault, type ClusterScenario, REQUEST_KINDS } from './scenario.ts';
 
 /** All kinds of faults, including named variants. */
-const FAULTS = new Set<ClusterFault['kind']>([...KINDS, 'kill-all', 'wipe', 'busy', 'fill', 'restore', 'hand-over']);
+const FAULTS = new Set<ClusterFault['kind']>([
+  ...KINDS,
+  'kill-all',
+  'wipe',
+  'busy',
+  'fill',
+  'restore',
+  'hand-over',
+  'replace',
+]);
 const REQUESTS = [...REQUEST_KINDS, 'snapshot', 'goodbye', 'get', 'put', 'swap'];
 /** All election states except INIT, in which elections start and to which they never return. */
 const STATES = Object.keys(ElectionState).filter((state) => state !== 'INIT');

@@ -64,6 +64,8 @@ export function describeClusterFault(fault: ClusterFault): string {
       return `the cluster is shut down ${fault.hasSnapshot ? 'with a snapshot' : 'without a snapshot'}`;
     case 'hand-over':
       return `the leader is asked to hand over to ${fault.successor < 0 ? 'any member' : whom(fault.successor)}`;
+    case 'replace':
+      return `${whom(fault.member)} is removed, and a new one with its id is started after ${time(fault.restartAfterNs)} and added`;
     case 'suspend':
       return `the cluster is suspended for ${time(fault.forNs)}`;
     case 'disk':

@@ -120,11 +120,24 @@ export function drawChanges(draw: Draw, range: FaultRange, faults: readonly Clus
     draw.chance(0.5)
       ? draw.pick(faults).atNs - draw.magnitude(MILLISECOND_NS, 200 * MILLISECOND_NS)
       : draw.between(2 * SECOND_NS, range.faultsNs);
-  return Array.from({ length: draw.chance(0.5) ? draw.between(1, 8) : 0 }, () => ({
-    kind: 'hand-over',
-    atNs: at(),
-    successor: draw.between(-1, range.memberCount - 1),
-  }));
+  const handOvers = Array.from(
+    { length: draw.chance(0.5) ? draw.between(1, 8) : 0 },
+    (): ClusterFault => ({
+      kind: 'hand-over',
+      atNs: at(),
+      successor: draw.between(-1, range.memberCount - 1),
+    }),
+  );
+  const replacements = Array.from(
+    { length: draw.chance(0.4) ? draw.between(1, 3) : 0 },
+    (): ClusterFault => ({
+      kind: 'replace',
+      atNs: at(),
+      member: drawWhom(draw, range),
+      restartAfterNs: outageNs(draw),
+    }),
+  );
+  return [...handOvers, ...replacements];
 }
 
 /** Draws disks that fill, and members that are restored. */

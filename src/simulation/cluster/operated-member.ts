@@ -204,6 +204,12 @@ export class OperatedMember {
     this.#end(() => this.#member.wipe(), restartAfterNs);
   }
 
+  /** Replaces a member that was removed by a new one, which waits until it is added. */
+  renew(restartAfterNs: number): void {
+    this.#member.joinsCluster = true;
+    this.wipe(restartAfterNs);
+  }
+
   /** Replaces its files by copies of those of a member that is not running. */
   restoreFrom(source: OperatedMember, restartAfterNs: number): void {
     this.#end(() => this.#member.wipe(), restartAfterNs);

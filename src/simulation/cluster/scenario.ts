@@ -139,6 +139,8 @@ type What =
   | { readonly kind: 'shut-down'; readonly hasSnapshot: boolean }
   /** The operator asks the leader to hand over to a member; -1 for any. */
   | { readonly kind: 'hand-over'; readonly successor: number }
+  /** The operator removes a member, deletes its files, and adds it again after a while. */
+  | { readonly kind: 'replace'; readonly member: Whom; readonly restartAfterNs: number }
   /** The operator suspends the cluster, and resumes it later. */
   | { readonly kind: 'suspend'; readonly forNs: number }
   /** The disk has errors or is full. The member is restarted afterwards. */

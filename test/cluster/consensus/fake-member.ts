@@ -22,6 +22,7 @@ export function contextOfThree(options: ConsensusModuleOptions = {}): ConsensusM
 export class FakeView implements MemberView {
   readonly memberId = 0;
   readonly role = 0;
+  readonly changeProgress = '';
   readonly isLeader = false;
   readonly isInElection = false;
   readonly leadershipTermId = 0;

@@ -10,7 +10,11 @@ class Script {
   readonly comparison: Comparison;
 
   constructor(memberCount: number) {
-    this.comparison = new Comparison('ledger', memberCount, ({ message }) => this.reports.push(message));
+    this.comparison = new Comparison(
+      'ledger',
+      () => [...Array(memberCount).keys()],
+      ({ message }) => this.reports.push(message),
+    );
   }
 
   take(position = 100, digest: Partial<Digest> = {}): void {

@@ -5,6 +5,7 @@ import { AeronCluster, AuthenticationError, type Cluster, ClusterRole } from '..
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import type { Digest } from '../../../src/kit/host/comparison.ts';
+import { KnownMembers } from '../../../src/kit/host/known-members.ts';
 import { MemberWatch } from '../../../src/kit/host/member-watch.ts';
 import { decodeMessage } from '../../../src/kit/host/mod.ts';
 
@@ -64,8 +65,11 @@ class Watched {
       },
     };
     const service = { name: 'notes', version: 4 } as AnyService;
-    this.watch = new MemberWatch(this.cluster as unknown as Cluster, service, ENDPOINTS, ({ code }: AeronError) =>
-      tell(code),
+    this.watch = new MemberWatch(
+      this.cluster as unknown as Cluster,
+      service,
+      new KnownMembers(ENDPOINTS),
+      ({ code }: AeronError) => tell(code),
     );
   }
 

@@ -15,7 +15,12 @@ function choiceWithCopy(hasRoomForCopy = true) {
   const events: string[] = [];
   const copy = { ask: () => events.push('asked'), take: () => messages.shift(), close: () => events.push('closed') };
   const thread = { hasRoomForCopy, openCopy: () => copy } as unknown as ServiceThread;
-  const choice = new VersionChoice(NEXT, 2, thread, (reason) => events.push(reason));
+  const choice = new VersionChoice(
+    NEXT,
+    () => [0, 1],
+    thread,
+    (reason) => events.push(reason),
+  );
   let position = 0;
   const hear = (memberId: number, at = position) =>
     choice.hear({ ...NEXT, memberId, position: at } as Digest, position);
@@ -47,7 +52,7 @@ describe('The leader that chooses the version', () => {
   });
 
   it('needs a comparison from after all members have shown the version, since one may have ended before the other began', () => {
-    const choice = new VersionChoice(NEXT, 2, undefined, assert.fail);
+    const choice = new VersionChoice(NEXT, () => [0, 1], undefined, assert.fail);
     const hear = (memberId: number, position: number) => choice.hear({ ...NEXT, memberId, position } as Digest, 25);
     choice.onCheck(10);
     choice.onCheck(20);

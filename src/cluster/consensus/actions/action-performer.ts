@@ -5,12 +5,14 @@ import type { ClientPause } from '../clients/client-pause.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionExecutor } from '../core/action-queue.ts';
 import type { ActionOf, ConsensusAction } from '../core/actions.ts';
+import type { ConsensusEvent } from '../core/events.ts';
 import type { MemberLog } from '../log/member-log.ts';
 import type { ChangeRequests } from '../member/change-requests.ts';
 import type { Failures } from '../member/failures.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { ModuleState } from '../member/module-state.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
+import type { Roster } from '../member/roster.ts';
 import type { ModuleCounters } from '../module-counters.ts';
 import type { CatchupReplays } from '../peers/catchup-replays.ts';
 import type { ConsensusEvents } from '../peers/consensus-events.ts';
@@ -37,6 +39,9 @@ export interface ActionPerformerParts {
   readonly logActions: LogActions;
   readonly pause: ClientPause;
   readonly changes: ChangeRequests;
+  readonly roster: Roster;
+  /** Passes an event to the core. */
+  readonly step: (event: ConsensusEvent) => void;
   /** The procedures that elections have started. */
   readonly procedures: ProcedureQueue;
   /** undefined when actions are not logged. */
@@ -97,6 +102,15 @@ export class ActionPerformer implements ActionExecutor {
       case 'terminate':
         parts.state.set(ConsensusModuleState.CLOSED, 'expected termination');
         throw new AgentTerminationError('the cluster was shut down', { isExpected: true });
+      case 'appendMemberList':
+        this.#appendMemberList(action);
+        return true;
+      case 'leaveCluster':
+        parts.report(
+          new ClusterEvent('this member was removed from the cluster, and ends. Its directories can be deleted'),
+        );
+        parts.state.set(ConsensusModuleState.CLOSED, 'removed from the cluster');
+        throw new AgentTerminationError('the member was removed from the cluster', { isExpected: true });
       case 'pauseClients':
         parts.pause.begin();
         return true;
@@ -188,6 +202,25 @@ export class ActionPerformer implements ActionExecutor {
       timeUnit: context.clock.timeUnit,
       appVersion: context.appVersion,
     });
+  }
+
+  #appendMemberList({ origin, members }: ActionOf<'appendMemberList'>): void {
+    const { log, replicated, roster, step, view } = this.#p;
+    const refusal = log.publisher.refusalOf(members);
+    if (refusal !== undefined) {
+      step({ type: 'changeAbandoned', reason: refusal });
+      return;
+    }
+    // A single member without the note does not search its log when it starts.
+    roster.note(members);
+    const list = log.publisher.appendMemberList(
+      { leadershipTermId: view.leadershipTermId, origin, members },
+      view.time,
+    );
+    if (list !== undefined) {
+      replicated.onOwnMemberList(list);
+      step({ type: 'memberList', list });
+    }
   }
 
   #setCommitPosition(position: number): void {

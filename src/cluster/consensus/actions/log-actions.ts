@@ -1,8 +1,13 @@
-import { AeronError, type AtomicCounter, NULL_VALUE, type Procedure } from '../../../agrona/internal.ts';
-import { ClusterControlToggle, ClusterRole, ConsensusModuleState, NodeControlToggle } from '../../protocol/mod.ts';
+import { AeronError, type AtomicCounter, messageOf, NULL_VALUE, type Procedure } from '../../../agrona/internal.ts';
+import {
+  ClusterControlToggle,
+  ClusterEvent,
+  ClusterRole,
+  ConsensusModuleState,
+  NodeControlToggle,
+} from '../../protocol/mod.ts';
 import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { IngressChannels } from '../clients/ingress-channels.ts';
-import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionOf } from '../core/actions.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { MemberLog } from '../log/member-log.ts';
@@ -11,6 +16,7 @@ import type { Failures } from '../member/failures.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { ModuleState } from '../member/module-state.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
+import type { Roster } from '../member/roster.ts';
 import type { CatchupReplays } from '../peers/catchup-replays.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { SnapshotTaker } from '../snapshots/snapshot-taker.ts';
@@ -35,7 +41,7 @@ export type LogAction = ActionOf<
 
 export interface LogActionsParts {
   readonly view: MemberView;
-  readonly context: ConsensusModuleContext;
+
   readonly state: ModuleState;
   readonly controlToggle: AtomicCounter;
   readonly nodeControlToggle: AtomicCounter;
@@ -45,6 +51,7 @@ export interface LogActionsParts {
   readonly sessions: ClientSessions;
   readonly ingress: IngressChannels;
   readonly catchups: CatchupReplays;
+  readonly roster: Roster;
   readonly snapshots: SnapshotTaker;
   /** Runs the procedures that take more than one duty cycle. */
   readonly procedures: ProcedureQueue;
@@ -127,7 +134,22 @@ export class LogActions {
     if (restored !== undefined && !state.is(ConsensusModuleState.CLOSED)) {
       state.set(restored, 'rollback');
     }
-    step({ type: 'prepared', logPosition: appliedPosition, appendPosition });
+    const isUnread = appendPosition !== NULL_VALUE && !(yield* this.#searchLists(appliedPosition, appendPosition));
+    step({ type: 'prepared', logPosition: appliedPosition, appendPosition, isUnread });
+  }
+
+  /** Returns whether the log could be read. A member that cannot read it still votes. */
+  *#searchLists(appliedPosition: number, appendPosition: number): Procedure<boolean> {
+    const { failures, log } = this.#p;
+    try {
+      yield* log.lists.searchTo(log.recording.recordingId, appliedPosition, appendPosition);
+      return true;
+    } catch (cause) {
+      failures.report(
+        new ClusterEvent(`this member could not read its log, and lets others lead: ${messageOf(cause)}`, { cause }),
+      );
+      return false;
+    }
   }
 
   /**
@@ -174,8 +196,8 @@ export class LogActions {
   }
 
   *#startReplication(action: ActionOf<'startReplication'>): Procedure<void> {
-    const { context, log, view } = this.#p;
-    const { archive, archiveResponse } = context.members.find(({ id }) => id === action.leaderMemberId)!.endpoints;
+    const { log, roster, view } = this.#p;
+    const { archive, archiveResponse } = roster.find(action.leaderMemberId)!.endpoints;
     const source = {
       archiveEndpoint: archive,
       archiveResponseEndpoint: archiveResponse,

@@ -502,6 +502,7 @@ export class ClientSessions {
       return 0;
     }
     session.hasNewLeaderEventPending = false;
+    session.toldEndpoints = ingressEndpoints;
     return 1;
   }
 

@@ -68,6 +68,8 @@ export class ClusterSession {
   responseDetail = '';
   hasOpenEventPending = true;
   hasNewLeaderEventPending = false;
+  /** The ingress endpoints that this leader has sent to the client last. */
+  toldEndpoints: string | undefined = undefined;
   #state: SessionState = 'INIT';
   readonly #onStateChange: SessionStateListener | undefined;
 

@@ -6,6 +6,7 @@ import {
   AdminResponseEncoder,
   ChallengeEncoder,
   EventCode,
+  MembersEventEncoder,
   MessageHeaderEncoder,
   NewLeaderEventEncoder,
   PauseIngressEncoder,
@@ -69,6 +70,15 @@ export class EgressPublisher {
       .leadershipTermId(leadershipTermId)
       .clusterSessionId(session.id)
       .leaderMemberId(leaderMemberId)
+      .ingressEndpoints(ingressEndpoints);
+    return this.#offered(session, encoder.encodedLength());
+  }
+
+  members(session: ClusterSession, leadershipTermId: number, ingressEndpoints: string): boolean {
+    const encoder = new MembersEventEncoder()
+      .wrapAndApplyHeader(this.#buffer, 0, this.#header)
+      .leadershipTermId(leadershipTermId)
+      .clusterSessionId(session.id)
       .ingressEndpoints(ingressEndpoints);
     return this.#offered(session, encoder.encodedLength());
   }

@@ -5,7 +5,7 @@ import { timeUnitName } from '../member/cluster-clock.ts';
 import { type ClusterSession, closeReasonName, type SessionStateListener } from './cluster-session.ts';
 
 /** The purpose of a session. Upstream: `ClusterSession.Action`. */
-export type SessionAction = 'CLIENT' | 'BACKUP' | 'HEARTBEAT' | 'STANDBY_SNAPSHOT';
+export type SessionAction = 'CLIENT' | 'BACKUP' | 'HEARTBEAT' | 'STANDBY_SNAPSHOT' | 'CHANGE';
 
 /** Writes the events of sessions to the event log, with upstream's names. */
 export class SessionEvents {

@@ -274,11 +274,25 @@ export interface ChangeEnded {
   readonly text: string;
 }
 
+/** Append a list of members to the log. Answer, at once: `memberList`. Without one, the core retries. */
+interface AppendMemberList {
+  readonly type: 'appendMemberList';
+  readonly origin: number;
+  readonly members: string;
+}
+
+/** Terminate this member, which was removed from the cluster. */
+interface LeaveCluster {
+  readonly type: 'leaveCluster';
+}
+
 export type ConsensusAction =
   | RestartFromSnapshot
   | PauseClients
   | ResumeClients
   | ChangeEnded
+  | AppendMemberList
+  | LeaveCluster
   | Send
   | SetCommitPosition
   | SetLeadershipTermId

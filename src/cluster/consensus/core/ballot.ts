@@ -88,7 +88,12 @@ export class Ballot {
   }
 
   get #isAbstaining(): boolean {
-    return this.#record.core.nowNs < this.#abstentionDeadlineNs;
+    return this.#record.core.nowNs < this.#abstentionDeadlineNs || !this.#mayLead;
+  }
+
+  get #mayLead(): boolean {
+    const { commitPosition, membership } = this.#record.core;
+    return membership.mayLead(commitPosition);
   }
 
   /** Called when this member has won the ballot, or is the only member. */
@@ -111,6 +116,9 @@ export class Ballot {
     // The leader that this member follows is looking for a leader itself, so it no longer leads.
     if (follower === record.leader && message.leadershipTermId >= record.electionTermId) {
       return fail(`leader has begun another election: leaderMemberId=${follower.id}`);
+    }
+    if (core.isLeader && !core.members.includes(follower)) {
+      return undefined;
     }
     const isLooking = record.state === ElectionState.CANVASS || record.state === ElectionState.NOMINATE;
     if (isLooking && !follower.isHeard) {
@@ -272,13 +280,16 @@ export class Ballot {
   #canvass(): Transition | undefined {
     const { core, gracefulClosedLeaderId, timeOfLastStateChangeNs } = this.#record;
     const { config, nowNs, members, thisMember } = core;
-    if (this.#isSuccessor) {
+    if (this.#isSuccessor && this.#mayLead) {
       // It has the whole log of the last leader, so there is nothing to compare.
       this.#nominationDeadlineNs = nowNs;
       return enter(ElectionState.NOMINATE, 'the leader hands over to this member');
     }
     this.#canvassOnInterval();
-    if (this.#isOtherAppointed) {
+    if (core.membership.isUncertain && this.#record.isStateOlderThan(2 * config.leaderHeartbeatTimeoutNs)) {
+      return fail('there is no leader, and this member cannot lead before it has read its log');
+    }
+    if (this.#isOtherAppointed || !this.#mayLead) {
       return undefined;
     }
     // A member that has failed to lead would probably fail again. It waits as long as another member could win.
@@ -358,18 +369,19 @@ export class Ballot {
       return undefined;
     }
     record.candidateTermId = core.proposeCandidateTermId(record.candidateTermId + 1, record.logPosition);
-    becomeCandidate(core.members, record.candidateTermId, core.thisMember.id);
+    becomeCandidate([core.thisMember, ...core.membership.peers], record.candidateTermId, core.thisMember.id);
     return enter(ElectionState.CANDIDATE_BALLOT);
   }
 
   #candidateBallot(): Transition | undefined {
     const record = this.#record;
     const { candidateTermId, core } = record;
-    if (isUnanimousLeader(core.members, candidateTermId)) {
+    // A member that may not lead asks for votes only to bring the others into a newer term: see `challenge`.
+    if (this.#mayLead && isUnanimousLeader(core.members, candidateTermId)) {
       return this.win('unanimous leader');
     }
     const isOver = record.isStateOlderThan(core.config.electionTimeoutNs);
-    if (isOver && isQuorumLeader(core.members, candidateTermId)) {
+    if (this.#mayLead && isOver && isQuorumLeader(core.members, candidateTermId)) {
       return this.win('quorum leader');
     }
     if (isOver || hasVeto(core.members, candidateTermId)) {
@@ -382,7 +394,7 @@ export class Ballot {
 
   #requestVotes(): void {
     const { appendPosition, candidateTermId, core, logTermId } = this.#record;
-    for (const member of core.members) {
+    for (const member of core.membership.peers) {
       if (!member.isBallotSent) {
         member.isBallotSent = true;
         core.send(member, {

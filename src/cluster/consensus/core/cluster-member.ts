@@ -26,7 +26,8 @@ export interface MemberEndpoints {
  */
 export class ClusterMember {
   readonly id: number;
-  readonly endpoints: MemberEndpoints;
+  /** They change when the id is used again for another machine. */
+  endpoints: MemberEndpoints;
   isLeader = false;
   /** Whether the member has acknowledged the end of the cluster. */
   hasTerminated = false;

@@ -8,8 +8,11 @@ import type { ElectionRecord } from './election-record.ts';
 import type { Change, ConsensusEvent, LocalEvent, LogImageClosed, LogRecordingStopped, Tick } from './events.ts';
 import { Followership } from './followership.ts';
 import { HandOver } from './hand-over.ts';
+import { Introductions } from './introductions.ts';
 import { Invariants } from './invariants.ts';
 import { Leadership } from './leadership.ts';
+import { MemberChange } from './member-change.ts';
+import type { Membership } from './membership.ts';
 import type { TakeOver } from './messages.ts';
 import {
   type AppendPosition,
@@ -24,6 +27,8 @@ import {
 import { hasQuorumRoom } from './quorum.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { Termination } from './termination.ts';
+
+const LEFT_ALONE = 'this leader has become the only member';
 
 /** How a leader treats new work. */
 export type Intake = 'take' | 'hold' | 'refuse';
@@ -80,6 +85,10 @@ export class ConsensusCore {
   readonly #termination: Termination;
   readonly #snapshots: SnapshotSchedule;
   readonly #handOver: HandOver;
+  readonly #memberChange: MemberChange;
+  readonly #introductions: Introductions;
+  /** Whether this leader was elected as the only member. Only then does its log advance without a receiver. */
+  #wasElectedAlone = false;
   /** The last message of a leader that steps down, until this follower has applied its log. */
   #takeOver: TakeOver | undefined = undefined;
   #election: Election | undefined = undefined;
@@ -99,6 +108,8 @@ export class ConsensusCore {
     this.#followership = new Followership(this.#state);
     this.#termination = new Termination(this.#state);
     this.#handOver = new HandOver(this.#state);
+    this.#memberChange = new MemberChange(this.#state, this.#leadership);
+    this.#introductions = new Introductions(this.#state);
     this.#snapshots = new SnapshotSchedule(this.#state, recovered.commitPosition);
   }
 
@@ -158,6 +169,16 @@ export class ConsensusCore {
     return this.#handOver.isUnderWay;
   }
 
+  /** Who the members are. The agent connects to them whenever its `version` has changed. */
+  get membership(): Membership {
+    return this.#state.membership;
+  }
+
+  /** What the addition or the removal of a member waits for; '' when there is none. */
+  get changeProgress(): string {
+    return this.#memberChange.progress;
+  }
+
   get #intakeByRoom(): Intake {
     const { config, members, nowNs, thisMember } = this.#state;
     if (!hasQuorumRoom(members, nowNs, config.leaderHeartbeatTimeoutNs)) {
@@ -176,7 +197,7 @@ export class ConsensusCore {
    * election may need that member to end.
    */
   get offersCopies(): boolean {
-    return this.#election === undefined || this.#leadership.hasReferred;
+    return (this.#election === undefined || this.#leadership.hasReferred) && !this.membership.needsList;
   }
 
   /** See `Leadership.keepsLog`. */
@@ -242,6 +263,7 @@ export class ConsensusCore {
       case 'catchupPosition':
       case 'stopCatchup':
       case 'takeOver':
+      case 'hello':
       case 'terminationPosition':
       case 'terminationAck':
         if (this.#isOfPossibleTerm(event)) {
@@ -316,6 +338,10 @@ export class ConsensusCore {
         return;
       case 'takeOver':
         this.#onTakeOver(event);
+        return;
+      case 'hello':
+        this.#memberChange.onHello(event);
+        this.#introductions.onHello(event, this.#election !== undefined);
         return;
       case 'terminationPosition':
         if (this.#termination.onTerminationPosition(event)) {
@@ -402,7 +428,18 @@ export class ConsensusCore {
         this.#snapshots.onSnapshotEnded(event.logPosition);
         return;
       case 'handOver':
+      case 'addMember':
+      case 'removeMember':
         this.#onChange(event);
+        return;
+      case 'changeAbandoned':
+        this.#memberChange.end('REFUSED', event.reason);
+        return;
+      case 'memberList':
+        if (this.#state.isLeader && this.#election === undefined) {
+          this.#invariants.onOwnList(event.list);
+        }
+        this.membership.add(event.list, this.#state.nowNs);
         return;
       case 'clientsPaused':
         this.#handOver.onClientsPaused();
@@ -426,10 +463,19 @@ export class ConsensusCore {
     const state = this.#state;
     if (!state.isLeader || this.#election !== undefined) {
       state.endChange('NOT_LEADER', `member ${state.thisMember.id} does not lead`);
-    } else if (this.#handOver.isUnderWay) {
+    } else if (this.#handOver.isUnderWay || this.#memberChange.isUnderWay) {
       state.endChange('REFUSED', 'another change is under way');
-    } else {
+    } else if (change.type === 'handOver') {
       this.#handOver.begin(change.memberId);
+    } else {
+      const refusal = this.#memberChange.refusal(change);
+      if (refusal !== undefined) {
+        state.endChange('REFUSED', refusal);
+      } else if (change.type === 'removeMember' && change.memberId === state.thisMember.id) {
+        this.#handOver.begin(NULL_VALUE, 'NOT_LEADER');
+      } else {
+        this.#memberChange.begin(change);
+      }
     }
   }
 
@@ -475,6 +521,7 @@ export class ConsensusCore {
     const takeOver = this.#takeOver;
     this.#takeOver = undefined;
     this.#handOver.onElectionStarted();
+    this.#memberChange.end('NOT_LEADER', 'an election has begun meanwhile');
     state.setRole(ClusterRole.FOLLOWER);
     state.actions.push({
       type: 'electionStarted',
@@ -483,7 +530,7 @@ export class ConsensusCore {
       appendPosition,
       reason,
       isNodeStartup,
-      ...((takeOver !== undefined || this.#handOver.isUnderWay) && { isPlanned: true }),
+      ...((takeOver !== undefined || this.#handOver.isUnderWay || reason === LEFT_ALONE) && { isPlanned: true }),
     });
     this.#election = new Election(
       {
@@ -505,6 +552,8 @@ export class ConsensusCore {
     const state = this.#state;
     state.setLeadershipTermId(electionTermId);
     state.setLeader(leader!);
+    this.#wasElectedAlone = state.membership.isAlone;
+    state.membership.onElectionComplete(state.nowNs);
     state.proposeCommitPosition(logPosition);
     this.#leadership.onElectionComplete();
     this.#followership.onElectionComplete(logPosition);
@@ -532,6 +581,7 @@ export class ConsensusCore {
     } else {
       this.#follow(tick);
     }
+    this.#introductions.onTick(this.#election !== undefined);
     this.#termination.onTick();
   }
 
@@ -546,7 +596,23 @@ export class ConsensusCore {
       this.#enterElection('this leader hands over');
       this.#election?.abstain();
     } else {
+      this.#changeMembers();
       this.#leaveLeadWithoutRoom();
+    }
+  }
+
+  #changeMembers(): void {
+    const { members, membership, moduleState, thisMember } = this.#state;
+    if (this.#handOver.isUnderWay) {
+      return;
+    }
+    this.#memberChange.onTick();
+    const isLeftAlone = membership.isAlone && !this.#wasElectedAlone;
+    if (!isLeftAlone && members.includes(thisMember)) {
+      return;
+    }
+    if (moduleState === ConsensusModuleState.ACTIVE && this.#memberChange.isSettled && !this.#memberChange.isUnderWay) {
+      isLeftAlone ? this.#enterElection(LEFT_ALONE) : this.#handOver.begin(NULL_VALUE);
     }
   }
 
@@ -556,7 +622,7 @@ export class ConsensusCore {
    */
   #leaveLeadWithoutRoom(): void {
     const { config, moduleState, nowNs } = this.#state;
-    if (this.#intakeByRoom !== 'hold') {
+    if (this.#intakeByRoom !== 'hold' || this.isInElection) {
       this.#heldSinceNs = undefined;
       return;
     }

@@ -5,14 +5,16 @@ import type { ChangeEnded } from './actions.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { determineMember } from './cluster-members.ts';
 import type { Tick } from './events.ts';
-import type { ConsensusMessage } from './messages.ts';
+import type { MemberList } from './member-list.ts';
+import { Membership } from './membership.ts';
+import type { ConsensusMessage, Hello } from './messages.ts';
 import { quorumPosition, quorumThreshold } from './quorum.ts';
 import { type TermEntry, TermLog } from './term-log.ts';
 
 /** The options of the core, named like those of the consensus module. All times are in nanoseconds. */
 export interface ConsensusConfig {
   readonly memberId: number;
-  /** All members, including this one. The core updates them when messages arrive. */
+  /** All members, including this one, until the log has a list of them. The core updates them when messages arrive. */
   readonly members: readonly ClusterMember[];
   /** The only member that may become a candidate; -1 when every member may. */
   readonly appointedLeaderId: number;
@@ -53,6 +55,12 @@ export interface RecoveredState {
   readonly candidateTermId: number;
   /** The valid terms of the recording log. */
   readonly terms: readonly TermEntry[];
+  /** The list of members in the loaded snapshot, and those in the log after it. */
+  readonly memberLists?: readonly MemberList[];
+  /** Set when the log could not be searched for them. */
+  readonly isUnread?: boolean;
+  /** The last term of the cluster from which the files were restored. Its lists of members do not count. */
+  readonly restoredTermId?: number | undefined;
 }
 
 /** A time before all others. With it, periodic work is due at once. */
@@ -61,7 +69,7 @@ export const LONG_AGO_NS = Number.MIN_SAFE_INTEGER;
 /** The state that elections, leaders and followers share, and the queue of their actions. */
 export class CoreState {
   readonly config: ConsensusConfig;
-  readonly members: readonly ClusterMember[];
+  readonly membership: Membership;
   readonly thisMember: ClusterMember;
   readonly actions = new ActionQueue();
   readonly terms: TermLog;
@@ -92,17 +100,19 @@ export class CoreState {
   hasLiveDestination = false;
   /** The timestamp for terms that are being added to the recording log. */
   #termTimestamp: bigint | undefined = undefined;
-  readonly #byId: ReadonlyMap<number, ClusterMember>;
-  readonly #ranked: number[];
+  #ranked: number[] = [];
   /** Reused for all steps: the commit position changes too often for a new object each time. */
   readonly #setCommitPosition = { type: 'setCommitPosition' as const, position: 0 };
 
   constructor(config: ConsensusConfig, recovered: RecoveredState) {
     this.config = config;
-    this.members = config.members;
-    this.#byId = new Map(config.members.map((member) => [member.id, member]));
+
     this.thisMember = determineMember(config.members, config.memberId, '');
-    this.#ranked = new Array<number>(quorumThreshold(config.members.length)).fill(0);
+    this.membership = new Membership(config.members, this.thisMember, recovered.restoredTermId ?? NULL_VALUE);
+    for (const list of recovered.memberLists ?? []) {
+      this.membership.add(list, LONG_AGO_NS);
+    }
+    this.membership.isUncertain = recovered.isUnread === true;
     this.appliedTermId = recovered.snapshotLeadershipTermId;
     this.recoveredTermBaseLogPosition = recovered.termBaseLogPosition;
     this.candidateTermId = recovered.candidateTermId;
@@ -123,8 +133,19 @@ export class CoreState {
     });
   }
 
+  /** The members that count for a quorum. This one need not be among them. */
+  get members(): readonly ClusterMember[] {
+    return this.membership.voters;
+  }
+
+  /** This member or one of its peers. */
   member(id: number): ClusterMember | undefined {
-    return this.#byId.get(id);
+    return this.membership.find(id);
+  }
+
+  /** Whether an entry of the applied term is committed. */
+  get hasCommittedOwnTerm(): boolean {
+    return this.commitPosition > (this.terms.find(this.appliedTermId)?.termBaseLogPosition ?? Number.POSITIVE_INFINITY);
   }
 
   get isLeader(): boolean {
@@ -150,15 +171,36 @@ export class CoreState {
     this.earlySnapshotLength = tick.earlySnapshotLength;
   }
 
+  sendHello(to: ClusterMember, kind: Hello['kind']): void {
+    const { commitPosition, membership, thisMember } = this;
+    const list = membership.latest ?? {
+      leadershipTermId: NULL_VALUE,
+      logPosition: 0,
+      origin: membership.origin,
+      members: '',
+    };
+    this.send(to, {
+      type: 'hello',
+      kind,
+      memberId: thisMember.id,
+      endpoints: membership.ownEndpoints,
+      receiverMemberId: to.id,
+      ...list,
+      isCommitted: membership.isCommitted(commitPosition),
+    });
+  }
+
   send(to: ClusterMember, message: ConsensusMessage): void {
+    if (message.type === 'canvassPosition' && this.membership.latest !== undefined) {
+      // The receiver may not know this member.
+      this.sendHello(to, 'NEWS');
+    }
     this.actions.push({ type: 'send', to: to.id, message });
   }
 
   sendToOthers(message: ConsensusMessage): void {
-    for (const member of this.members) {
-      if (member !== this.thisMember) {
-        this.send(member, message);
-      }
+    for (const member of this.membership.peers) {
+      this.send(member, message);
     }
   }
 
@@ -186,7 +228,7 @@ export class CoreState {
 
   setLeader(leader: ClusterMember): void {
     this.leader = leader;
-    for (const member of this.members) {
+    for (const member of this.membership.known) {
       member.isLeader = member === leader;
     }
   }
@@ -246,6 +288,10 @@ export class CoreState {
    */
   boundedQuorumPosition(leaderAppendPosition: number): number {
     const { leaderHeartbeatTimeoutNs } = this.config;
+    const quorum = quorumThreshold(this.members.length);
+    if (this.#ranked.length !== quorum) {
+      this.#ranked = new Array<number>(quorum).fill(0);
+    }
     const position = quorumPosition(
       this.members,
       this.#ranked,

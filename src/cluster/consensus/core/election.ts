@@ -302,7 +302,7 @@ export class Election {
   #stepDown(): void {
     const { core, state } = this.#record;
     const isReplaying = state === ElectionState.LEADER_REPLAY || state === ElectionState.FOLLOWER_REPLAY;
-    if (isReplaying && !this.#isReplayFailureReported && core.members.length > 1) {
+    if (isReplaying && !this.#isReplayFailureReported && !core.membership.isAlone) {
       this.#isReplayFailureReported = true;
       core.report(
         'this member could not replay its log, and lets others lead for now. If it cannot after a restart' +
@@ -359,7 +359,7 @@ export class Election {
     core.actions.push({ type: 'prepareForNewLeadership', logPosition: this.#record.logPosition });
   }
 
-  #onPrepared({ appendPosition, logPosition }: Prepared): void {
+  #onPrepared({ appendPosition, isUnread, logPosition }: Prepared): void {
     if (!this.#isPreparing) {
       return;
     }
@@ -372,7 +372,9 @@ export class Election {
       record.appendPosition = appendPosition;
       core.recordingStopPosition = appendPosition;
       followership.onLogJoined(appendPosition);
+      core.membership.truncate(appendPosition, core.nowNs);
     }
+    core.membership.isUncertain = isUnread === true;
     record.logSessionId = undefined;
     this.#asLeader.stopReplay();
     this.#asFollower.closeSubscription();
@@ -395,7 +397,7 @@ export class Election {
     record.notifiedCommitPosition = 0;
     record.logTermId = core.terms.last?.leadershipTermId ?? record.logTermId;
     record.candidateTermId = Math.max(core.candidateTermId, record.electionTermId);
-    if (core.members.length === 1) {
+    if (core.membership.isAlone) {
       record.candidateTermId = core.proposeCandidateTermId(record.candidateTermId + 1, record.logPosition);
       this.#switch(this.#ballot.win('single-node cluster leader'));
     } else {
@@ -485,8 +487,8 @@ export class Election {
   /** Clears the state of the members from earlier elections, which must not influence this canvass. */
   #forgetMembers(): void {
     const record = this.#record;
-    const { members, thisMember } = record.core;
-    for (const member of members) {
+    const { membership, thisMember } = record.core;
+    for (const member of membership.known) {
       member.reset();
     }
     thisMember.logTermId = record.logTermId;

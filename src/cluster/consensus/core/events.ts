@@ -1,4 +1,5 @@
 import type { ConsensusModuleState } from '../../protocol/mod.ts';
+import type { MemberList } from './member-list.ts';
 import type { ConsensusMessage } from './messages.ts';
 
 /**
@@ -43,6 +44,8 @@ export interface Prepared {
   readonly logPosition: number;
   /** The position at which the recording of the log has stopped; -1 when there is no recording. */
   readonly appendPosition: number;
+  /** Set when the log after `logPosition` could not be searched for lists of members. */
+  readonly isUnread?: boolean;
 }
 
 /** Answers the action `addLogPublication`. */
@@ -174,10 +177,39 @@ interface ServicesTerminated {
 }
 
 /** A change that an operator asks a leader for. Answer: the action `changeEnded`. */
-export interface Change {
+export type Change = HandOverTo | AddMember | RemoveMember;
+
+interface HandOverTo {
   readonly type: 'handOver';
   /** The member that is to lead; -1 for any. */
   readonly memberId: number;
+}
+
+export interface AddMember {
+  readonly type: 'addMember';
+  readonly memberId: number;
+  /** The endpoints, in the format of the option `memberEndpoints`. */
+  readonly endpoints: string;
+}
+
+export interface RemoveMember {
+  readonly type: 'removeMember';
+  readonly memberId: number;
+}
+
+/** The addition or the removal of a member cannot continue, or is no longer wanted. */
+interface ChangeAbandoned {
+  readonly type: 'changeAbandoned';
+  readonly reason: string;
+}
+
+/**
+ * The log has a list of members. The agent passes all lists in their order: when it appends or applies one, and, for those
+ * that are only recorded, before the events `prepared` and `replicationDone`.
+ */
+interface MemberListFound {
+  readonly type: 'memberList';
+  readonly list: MemberList;
 }
 
 /** Answers the action `pauseClients`: their last messages are in the log, or they have had time to send them. */
@@ -207,6 +239,8 @@ export type LocalEvent =
   | TerminateCluster
   | Change
   | ClientsPaused
+  | ChangeAbandoned
+  | MemberListFound
   | ServicesTerminating
   | ServicesTerminated;
 

@@ -1,10 +1,11 @@
 import { formatDuration, NULL_VALUE } from '../../../agrona/internal.ts';
 import { ConsensusModuleState } from '../../protocol/mod.ts';
+import type { ChangeEnded } from './actions.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import type { CoreState } from './core-state.ts';
 
 /** Says why a member takes no part in changes. */
-const IS_STATIC = "is one of Java's, or of an earlier release";
+export const IS_STATIC = "is one of Java's, or of an earlier release";
 
 type Phase = 'catching up' | 'pausing' | 'draining' | 'electing';
 
@@ -26,6 +27,8 @@ export class HandOver {
   #deadlineNs = 0;
   /** The commit position at the request. Clients do not wait for a member that lacks even that. */
   #startPosition = 0;
+  /** How the change ends when the successor leads. */
+  #status: ChangeEnded['status'] = 'DONE';
 
   constructor(state: CoreState) {
     this.#state = state;
@@ -40,8 +43,12 @@ export class HandOver {
     return this.#phase === 'draining';
   }
 
-  /** Called on a leader. @param memberId the successor; -1 for any */
-  begin(memberId: number): void {
+  /**
+   * Called on a leader.
+   * @param memberId the successor; -1 for any
+   * @param status NOT_LEADER when this is the first step of a change that the successor has to complete
+   */
+  begin(memberId: number, status: ChangeEnded['status'] = 'DONE'): void {
     const state = this.#state;
     const refusal = this.#refusal(memberId);
     if (memberId === state.thisMember.id) {
@@ -50,6 +57,7 @@ export class HandOver {
       state.endChange('REFUSED', refusal);
     } else {
       this.#phase = 'catching up';
+      this.#status = status;
       this.#named = state.member(memberId);
       this.#deadlineNs = state.nowNs + state.config.leaderHeartbeatTimeoutNs;
       this.#startPosition = state.commitPosition;
@@ -160,7 +168,7 @@ export class HandOver {
       this.#phase = undefined;
       const isWanted = this.#named === undefined ? leader !== this.#state.thisMember : leader === this.#named;
       this.#state.endChange(
-        isWanted ? 'DONE' : 'REFUSED',
+        isWanted ? this.#status : 'REFUSED',
         isWanted ? `member ${leader.id} leads` : `member ${leader.id} was elected instead of the successor: try again`,
       );
     }

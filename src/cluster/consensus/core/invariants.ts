@@ -1,8 +1,10 @@
 import { AgentTerminationError } from '../../../agrona/internal.ts';
 import { ClusterRole, ElectionState, electionStateName } from '../../protocol/mod.ts';
 import type { ClusterMember } from './cluster-member.ts';
+import { parseClusterMembers } from './cluster-members.ts';
 import type { CoreState } from './core-state.ts';
 import type { ElectionRecord } from './election-record.ts';
+import type { MemberList } from './member-list.ts';
 import { quorumThreshold } from './quorum.ts';
 
 const S = ElectionState;
@@ -84,6 +86,21 @@ export class Invariants {
     this.#hold(candidateTermId > this.#votedTermId, 'a member votes for one candidate in a term');
     this.#hold(candidateTermId <= this.#core.candidateTermId, 'a vote is on the disk before it is sent');
     this.#votedTermId = candidateTermId;
+  }
+
+  /** Called before a list counts that this leader has appended. */
+  onOwnList(list: MemberList): void {
+    const { commitPosition, hasCommittedOwnTerm, members, membership, thisMember } = this.#core;
+    const before = members.map(({ id }) => id);
+    const after = parseClusterMembers(list.members).map(({ id }) => id);
+    const changed = [...before, ...after].filter((id) => before.includes(id) !== after.includes(id));
+    this.#hold(changed.length <= 1, 'one member is added or removed at a time');
+    this.#hold(!changed.includes(thisMember.id), 'a leader hands over before it is removed');
+    this.#hold(
+      membership.isCommitted(commitPosition),
+      'a list of members is committed before the next one is appended',
+    );
+    this.#hold(hasCommittedOwnTerm, 'a leader commits an entry of its term before it changes the members');
   }
 
   onTransition(from: ElectionState, to: ElectionState): void {

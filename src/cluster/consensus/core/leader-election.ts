@@ -28,14 +28,15 @@ export class LeaderElection {
     const { core, appendPosition, logPosition } = this.#record;
     this.#lastPublishedCommitPosition = 0;
     this.#isJoining = false;
-    if (core.members.length > 1) {
+    if (!core.membership.isAlone) {
       // The others may enter the term as soon as it is announced.
       this.#enterTermAlone();
     }
     // Applied entries were committed. When all members have voted for this log, none of them can win without the rest
     // of it.
-    this.#isTailSafe =
-      logPosition >= appendPosition || this.#isOnlyCandidate || core.members.every(({ vote }) => vote === true);
+    // But once members change, one that is not listed here may.
+    const isUnanimous = core.membership.latest === undefined && core.members.every(({ vote }) => vote === true);
+    this.#isTailSafe = logPosition >= appendPosition || this.#isOnlyCandidate || isUnanimous;
     core.actions.push({ type: 'addLogPublication', position: appendPosition });
   }
 
@@ -174,8 +175,8 @@ export class LeaderElection {
   }
 
   get #isOnlyCandidate(): boolean {
-    const { config, members, thisMember } = this.#record.core;
-    return members.length === 1 || config.appointedLeaderId === thisMember.id;
+    const { config, membership, thisMember } = this.#record.core;
+    return membership.isAlone || config.appointedLeaderId === thisMember.id;
   }
 
   #noteOwnPosition(): void {

@@ -19,7 +19,9 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 export class Leadership {
   readonly #state: CoreState;
   readonly #commitPosition: Mutable<CommitPosition>;
-  readonly #sends: readonly Send[];
+  #sends: readonly Send[] = [];
+  /** The members for which `#sends` was made. */
+  #peers: readonly ClusterMember[] | undefined;
   /** The members that were told to copy a snapshot and have not caught up since, with the time of that. */
   readonly #referred = new Map<ClusterMember, number>();
   #timeOfLastCommitPositionNs = LONG_AGO_NS;
@@ -38,9 +40,6 @@ export class Leadership {
       logPosition: 0,
       leaderMemberId: state.thisMember.id,
     };
-    this.#sends = state.members
-      .filter((member) => member !== state.thisMember)
-      .map(({ id }): Send => ({ type: 'send', to: id, message: this.#commitPosition }));
   }
 
   /** The time at which the next commit position is due if nothing new is committed. */
@@ -104,6 +103,10 @@ export class Leadership {
       state.sendToOthers({ type: 'commitPosition', leadershipTermId, logPosition, leaderMemberId });
       return;
     }
+    if (this.#peers !== state.membership.peers) {
+      this.#peers = state.membership.peers;
+      this.#sends = this.#peers.map(({ id }): Send => ({ type: 'send', to: id, message: this.#commitPosition }));
+    }
     this.#commitPosition.leadershipTermId = leadershipTermId;
     this.#commitPosition.logPosition = logPosition;
     for (const send of this.#sends) {
@@ -113,8 +116,8 @@ export class Leadership {
 
   /** Whether a quorum of members has sent its position within the heartbeat timeout. */
   hasActiveQuorum(): boolean {
-    const { members, nowNs, config } = this.#state;
-    return members.length === 1 || hasActiveQuorum(members, nowNs, config.leaderHeartbeatTimeoutNs);
+    const { members, membership, nowNs, config } = this.#state;
+    return membership.isAlone || hasActiveQuorum(members, nowNs, config.leaderHeartbeatTimeoutNs);
   }
 
   /**
@@ -122,7 +125,7 @@ export class Leadership {
    */
   onCanvassPosition(message: CanvassPosition, logSessionId: number): void {
     const state = this.#state;
-    const follower = state.member(message.followerMemberId);
+    const follower = state.membership.findFollower(message.followerMemberId);
     if (follower === undefined) {
       return;
     }
@@ -264,7 +267,7 @@ export class Leadership {
   /** Called when a follower requests a replay of the missing part of its log. */
   onCatchupPosition(message: CatchupPosition): void {
     const state = this.#state;
-    const follower = state.member(message.followerMemberId);
+    const follower = state.membership.findFollower(message.followerMemberId);
     if (
       follower === undefined ||
       follower.isCatchingUp ||
@@ -293,8 +296,19 @@ export class Leadership {
     }
   }
 
+  /** Ends the replay to a member that no longer follows. */
+  stopCatchup(memberId: number): void {
+    for (const member of this.#state.membership.known) {
+      if (member.id === memberId) {
+        this.#stopCatchupReplay(member);
+        member.isCatchingUp = false;
+        this.#referred.delete(member);
+      }
+    }
+  }
+
   stopAllCatchups(): void {
-    for (const member of this.#state.members) {
+    for (const member of this.#state.membership.known) {
       this.#stopCatchupReplay(member);
       member.isCatchingUp = false;
       member.isLogReplayed = false;

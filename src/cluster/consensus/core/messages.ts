@@ -1,3 +1,5 @@
+import type { MemberList } from './member-list.ts';
+
 /**
  * The messages between members on the consensus stream, in the form that the core uses. The agent encodes and decodes
  * them (`aeron-cluster-codecs.xml`), and adds the fields that the core does not need: the versions of protocol and
@@ -144,6 +146,20 @@ export interface TakeOver {
   readonly successorMemberId: number;
 }
 
+/**
+ * Introduces a member, with the latest list of members in its log; `members` is empty when it has none. Upstream has no such
+ * message, and ignores it.
+ */
+export interface Hello extends MemberList {
+  readonly type: 'hello';
+  /** INVITATION comes from a leader that wants to add the receiver; JOINING is the answer of a member without data. */
+  readonly kind: 'NEWS' | 'INVITATION' | 'JOINING';
+  readonly memberId: number;
+  readonly endpoints: string;
+  readonly receiverMemberId: number;
+  readonly isCommitted: boolean;
+}
+
 export type ConsensusMessage =
   | CanvassPosition
   | RequestVote
@@ -155,6 +171,7 @@ export type ConsensusMessage =
   | CatchupPosition
   | StopCatchup
   | TakeOver
+  | Hello
   | TerminationPosition
   | TerminationAck;
 
@@ -190,6 +207,7 @@ export function senderOf(message: ConsensusMessage): number | undefined {
     case 'takeOver':
       return message.leaderMemberId;
     case 'terminationAck':
+    case 'hello':
       return message.memberId;
     case 'stopCatchup':
     case 'terminationPosition':

@@ -2,11 +2,12 @@ import { type ErrorHandler, messageOf, printable } from '../../../agrona/interna
 import type { Header } from '../../../client/internal.ts';
 import { ClusterError, ClusterEvent, ConsensusModuleState } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
-import type { ConsensusEvent } from '../core/events.ts';
+import type { Change, ConsensusEvent } from '../core/events.ts';
 import { type ConsensusMessage, senderOf } from '../core/messages.ts';
 import { refineResponseChannel } from '../member/channels.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { MemberView } from '../member/member-view.ts';
+import type { Roster } from '../member/roster.ts';
 import type { BackupRequests } from '../peers/backup-requests.ts';
 import type { BackupRequest, ConsensusListener, StandbySnapshot } from '../peers/consensus-adapter.ts';
 import type { ConsensusEvents, LeaderContext } from '../peers/consensus-events.ts';
@@ -18,6 +19,7 @@ export interface ConsensusHandlerParts {
   readonly compatibility: Compatibility;
   readonly addresses: MemberAddresses;
   readonly backups: BackupRequests;
+  readonly roster: Roster;
   /** undefined when messages are not logged. */
   readonly events: ConsensusEvents | undefined;
   /** Passes an event to the core. */
@@ -36,8 +38,18 @@ export class ConsensusHandler implements ConsensusListener {
   }
 
   onConsensusMessage(message: ConsensusMessage, extra: number, { image }: Header, leader?: LeaderContext): void {
-    const { addresses, events, step } = this.#p;
-    if (image === undefined || !addresses.isHeard(senderOf(message), image)) {
+    const { addresses, events, roster, step } = this.#p;
+    if (message.type === 'hello') {
+      // It may come from a member that is not known here yet.
+      step(message);
+      return;
+    }
+    const sender = senderOf(message);
+    if (
+      image === undefined ||
+      (sender !== undefined && sender === roster.invited?.id) ||
+      !addresses.isHeard(sender, image)
+    ) {
       return;
     }
     events?.onMessage(message, extra, leader);
@@ -76,6 +88,19 @@ export class ConsensusHandler implements ConsensusListener {
     }
   }
 
+  /** The default authorisation allows the machines of members, which could also send in the name of a member. */
+  onChangeRequest(request: BackupRequest, change: Change): void {
+    const { addresses, backups, context } = this.#p;
+    const { image } = request.header;
+    if (this.#canAnswer() && image !== undefined) {
+      backups.onChangeRequest(
+        this.#refined(request),
+        change,
+        context.hasDefaultAuthorisation && addresses.isOfMemberHost(image),
+      );
+    }
+  }
+
   onStandbySnapshot(request: BackupRequest, version: number, snapshots: readonly StandbySnapshot[]): void {
     if (this.#canAnswer()) {
       this.#p.backups.onStandbySnapshot(this.#refined(request), version, snapshots);
@@ -87,8 +112,9 @@ export class ConsensusHandler implements ConsensusListener {
   }
 
   onMemberClock(memberId: number, epochMs: number, { image }: Header): void {
-    const { addresses, context } = this.#p;
-    if (image !== undefined && addresses.isHeard(memberId, image)) {
+    const { addresses, context, roster } = this.#p;
+    const isVoter = roster.voters.some(({ id }) => id === memberId);
+    if (image !== undefined && isVoter && addresses.isHeard(memberId, image)) {
       context.agreedClock?.hear(memberId, epochMs);
     }
   }

@@ -6,6 +6,7 @@ import { ClusterActionFlags, ConsensusModuleState } from '../../protocol/mod.ts'
 import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ConsensusEvent } from '../core/events.ts';
+import type { MemberList } from '../core/member-list.ts';
 import type { LogListener } from '../log/log-adapter.ts';
 import { timeUnitName } from '../member/cluster-clock.ts';
 import type { Compatibility } from '../member/compatibility.ts';
@@ -148,6 +149,11 @@ export class LogHandler implements LogListener, SnapshotListener {
     readonly responseChannel: string;
   }): void {
     this.#p.sessions.onLoad(session);
+  }
+
+  onMemberList(list: MemberList): void {
+    this.#p.replicated.memberList = list;
+    this.#p.step({ type: 'memberList', list });
   }
 
   onLoadTimer(correlationId: bigint, deadline: bigint): void {

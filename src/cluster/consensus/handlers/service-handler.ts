@@ -8,6 +8,7 @@ import type { Change, ConsensusEvent } from '../core/events.ts';
 import type { ChangeRequests } from '../member/change-requests.ts';
 import { timeUnitName } from '../member/cluster-clock.ts';
 import type { MemberView } from '../member/member-view.ts';
+import type { Roster } from '../member/roster.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { ServiceListener } from '../services/consensus-module-adapter.ts';
 import type { ServiceProxy } from '../services/service-proxy.ts';
@@ -20,6 +21,7 @@ export interface ServiceHandlerParts {
   readonly services: Services;
   readonly proxy: Pick<ServiceProxy, 'clusterMembersResponse' | 'clusterMembersExtendedResponse' | 'changeResponse'>;
   readonly changes: ChangeRequests;
+  readonly roster: Roster;
   readonly replicated: ReplicatedState;
   readonly sessions: ClientSessions;
   readonly snapshots: SnapshotTaker;
@@ -98,7 +100,8 @@ export class ServiceHandler implements ServiceListener {
   onClusterMembersQuery(correlationId: bigint, isExtended: boolean): void {
     const { context, proxy, view } = this.#p;
     const { leaderMemberId, memberId, nowNs } = view;
-    const { members, platform } = context;
+    const { platform } = context;
+    const members = this.#p.roster.voters;
     if (!isExtended) {
       proxy.clusterMembersResponse(correlationId, leaderMemberId, encodeClusterMembers(members));
       return;

@@ -12,6 +12,7 @@ import {
   type ClusterAction,
   ClusterActionRequestDecoder,
   type ClusterTimeUnit,
+  MemberListDecoder,
   MessageHeaderDecoder,
   NewLeadershipTermEventDecoder,
   SessionCloseEventDecoder,
@@ -20,6 +21,8 @@ import {
   TimerEventDecoder,
 } from '../../codecs/mod.ts';
 import { ClusterActionFlags, ClusterError } from '../../protocol/mod.ts';
+import type { MemberList } from '../core/member-list.ts';
+import { readMemberList } from './member-list-entry.ts';
 
 const { BREAK, CONTINUE } = ControlledFragmentAction;
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
@@ -43,6 +46,7 @@ export interface LogListener {
     readonly responseChannel: string;
   }): void;
   onReplaySessionClose(clusterSessionId: number, closeReason: CloseReason): void;
+  onMemberList?(list: MemberList): void;
   onReplayClusterAction(
     leadershipTermId: number,
     logPosition: number,
@@ -212,6 +216,11 @@ export class LogAdapter {
         this.#listener.onReplaySessionClose(decoder.clusterSessionId(), decoder.closeReason());
         return CONTINUE;
       }
+      case MemberListDecoder.TEMPLATE_ID:
+        this.#listener.onMemberList?.(
+          readMemberList(new MemberListDecoder().wrap(event, HEADER_LENGTH, blockLength, version)),
+        );
+        return CONTINUE;
       case ClusterActionRequestDecoder.TEMPLATE_ID: {
         const decoder = this.#action.wrap(event, HEADER_LENGTH, blockLength, version);
         const flags = decoder.flags();

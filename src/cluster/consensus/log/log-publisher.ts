@@ -14,6 +14,8 @@ import {
   TimerEventEncoder,
 } from '../../codecs/mod.ts';
 import { ClusterError, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
+import type { MemberList } from '../core/member-list.ts';
+import { encodeMemberList, memberListLength } from './member-list-entry.ts';
 
 const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
 const attempts = new SendAttempts({
@@ -51,6 +53,8 @@ export class LogPublisher {
   readonly #action = new ClusterActionRequestEncoder();
   readonly #newTerm = new NewLeadershipTermEventEncoder();
   #publication: ExclusivePublication | undefined;
+  /** The endpoints to which the publication sends. */
+  #destinations: readonly string[] = [];
 
   /** @param destinationChannel the log channel, whose parameters the destinations get */
   constructor(destinationChannel: string) {
@@ -61,6 +65,7 @@ export class LogPublisher {
   set publication(publication: ExclusivePublication) {
     this.#publication?.close();
     this.#publication = publication;
+    this.#destinations = [];
   }
 
   get isConnected(): boolean {
@@ -81,10 +86,38 @@ export class LogPublisher {
     this.#publication = undefined;
   }
 
-  addDestination(followerLogEndpoint: string): void {
-    this.#publication?.asyncAddDestination(
-      ChannelUri.createDestinationUri(this.#destinationChannel, followerLogEndpoint),
-    );
+  /** Sends the log to these endpoints, and no longer to any others. */
+  setDestinations(endpoints: readonly string[]): void {
+    const channelOf = (endpoint: string) => ChannelUri.createDestinationUri(this.#destinationChannel, endpoint);
+    const wanted = [...new Set(endpoints)];
+    for (const endpoint of this.#destinations.filter((each) => !wanted.includes(each))) {
+      this.#publication?.asyncRemoveDestination(channelOf(endpoint));
+    }
+    for (const endpoint of wanted.filter((each) => !this.#destinations.includes(each))) {
+      this.#publication?.asyncAddDestination(channelOf(endpoint));
+    }
+    this.#destinations = wanted;
+  }
+
+  /** Returns why a list of members cannot be appended; undefined when it can. */
+  refusalOf(members: string): string | undefined {
+    const length = memberListLength(members);
+    const { maxPayloadLength } = this.#open();
+    return length > maxPayloadLength
+      ? `the list of members has ${length} bytes, and a frame of the log ${maxPayloadLength}: use shorter host names`
+      : undefined;
+  }
+
+  /** Appends a list of members. Returns it with its position; undefined when it could not be appended now. */
+  appendMemberList(entry: Omit<MemberList, 'logPosition'>, timestamp: bigint): MemberList | undefined {
+    const logPosition = this.#tryClaim(memberListLength(entry.members));
+    if (logPosition <= 0) {
+      return undefined;
+    }
+    const list = { ...entry, logPosition };
+    encodeMemberList(this.#claim.buffer, this.#claim.offset, list, timestamp);
+    this.#claim.commit();
+    return list;
   }
 
   appendMessage(

@@ -10,8 +10,10 @@ import type { ClusterEventLog } from '../../../events/mod.ts';
 import { ChannelUri } from '../../../protocol/internal.ts';
 import { ClusterEvent, ClusterRole } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
-import type { ConsensusEvent, LocalEvent } from '../core/events.ts';
+import type { ConsensusEvent } from '../core/events.ts';
 import { putControlEndpoint } from '../member/channels.ts';
+import type { ProcedureQueue } from '../member/procedure-queue.ts';
+import type { Roster } from '../member/roster.ts';
 import type { Services } from '../services/services.ts';
 import { LogAdapter, type LogListener } from './log-adapter.ts';
 import type { LogPublisher } from './log-publisher.ts';
@@ -19,6 +21,7 @@ import type { LogRecording } from './log-recording.ts';
 import { LocalReplay } from './log-replay.ts';
 import { RecordingReplication } from './log-replication.ts';
 import { LogSubscription } from './log-subscription.ts';
+import { MemberListSearch } from './member-list-search.ts';
 import type { RecoveryPlanner } from './recovery-planner.ts';
 
 export interface MemberLogParameters {
@@ -30,6 +33,9 @@ export interface MemberLogParameters {
   readonly planner: RecoveryPlanner;
   readonly services: Services;
   readonly listener: LogListener;
+  readonly roster: Roster;
+  /** Runs the procedures that end with the attempt of an election. */
+  readonly procedures: ProcedureQueue;
   /** undefined when events are not logged. */
   readonly events: ClusterEventLog | undefined;
   /** Passes an event to the core. */
@@ -45,6 +51,7 @@ export class MemberLog {
   readonly publisher: LogPublisher;
   readonly adapter: LogAdapter;
   readonly recording: LogRecording;
+  readonly lists: MemberListSearch;
   readonly #p: MemberLogParameters;
   readonly #subscription: LogSubscription;
   #channelTag = 0;
@@ -60,6 +67,8 @@ export class MemberLog {
     this.adapter = new LogAdapter(listener, context.logFragmentLimit);
     this.recording = parameters.recording;
     this.#subscription = new LogSubscription(aeron, context);
+    this.lists = new MemberListSearch(parameters);
+    parameters.roster.watch(() => this.#sendToFollowers());
   }
 
   /** The position up to which the log is applied; -1 while no log is read. */
@@ -112,6 +121,11 @@ export class MemberLog {
   *leave(): Procedure<number> {
     this.stopAwaiting();
     yield* this.#p.services.settle();
+    if (this.adapter.image !== undefined) {
+      this.lists.peek(this.adapter.image);
+    }
+    // A leader knows the lists that it has appended.
+    this.lists.position = Math.max(this.lists.position, this.publishedPosition);
     this.adapter.disconnect();
     this.publisher.disconnect();
     yield* this.recording.stop();
@@ -129,7 +143,7 @@ export class MemberLog {
    */
   *addPublication(position: number): Procedure<number> {
     const { aeron, context } = this.#p;
-    const { members, thisMember, isLogMdc, logStreamId } = context;
+    const { thisMember, isLogMdc, logStreamId } = context;
     const uri = ChannelUri.parse(context.logChannel);
     this.#channelTag = aeron.nextCorrelationId();
     uri.put('alias', 'log');
@@ -141,18 +155,12 @@ export class MemberLog {
           putControlEndpoint(uri, thisMember.endpoints.log);
         }
       }
-      uri.put('ssc', String(members.length === 1));
+      uri.put('ssc', String(this.#p.roster.isAlone));
     }
     this.#putPosition(uri, position);
     const publication = yield* Adding.exclusivePublication(aeron, uri.toString(), logStreamId);
     this.publisher.publication = publication;
-    if (isLogMdc) {
-      for (const { id: memberId, endpoints } of members) {
-        if (memberId !== thisMember.id) {
-          this.publisher.addDestination(endpoints.log);
-        }
-      }
-    }
+    this.#sendToFollowers();
     return publication.sessionId;
   }
 
@@ -325,6 +333,13 @@ export class MemberLog {
     this.#replay?.source.closeSubscription();
   }
 
+  #sendToFollowers(): void {
+    const { context, roster } = this.#p;
+    if (context.isLogMdc && this.publisher.isConnected) {
+      this.publisher.setDestinations(roster.logReceivers.map(({ endpoints }) => endpoints.log));
+    }
+  }
+
   #putPosition(uri: ChannelUri, position: number): void {
     const log = this.#p.planner.plan?.log;
     if (log === undefined) {
@@ -387,9 +402,17 @@ export class MemberLog {
       return 0;
     }
     this.#reportedReplicationPosition = position;
-    const type: LocalEvent['type'] = isDone ? 'replicationDone' : 'replicationProgress';
-    this.#p.step({ type, recordingId, position });
+    if (isDone) {
+      this.#p.procedures.add(this.#completeReplication(recordingId, position));
+    } else {
+      this.#p.step({ type: 'replicationProgress', recordingId, position });
+    }
     return 1;
+  }
+
+  *#completeReplication(recordingId: number, position: number): Procedure<void> {
+    yield* this.lists.searchTo(recordingId, this.adapter.position, position);
+    this.#p.step({ type: 'replicationDone', recordingId, position });
   }
 }
 

@@ -19,7 +19,7 @@ export class AgreedClock implements ClusterClock {
   readonly timeUnit: ClusterTimeUnit;
   readonly #own: ClusterClock;
   readonly #monotonic: NanoClock;
-  readonly #quorum: number;
+  #quorum: number;
   readonly #unitsPerMs: number;
   /**
    * The milliseconds by which the clock of each member is ahead of the monotonic clock. A delayed message makes the
@@ -86,6 +86,16 @@ export class AgreedClock implements ClusterClock {
     this.#last = time;
     this.#timeMs = Number(time) / this.#unitsPerMs;
     this.#sinceMs = this.#nowMs;
+  }
+
+  /** Called when the members have changed. The clocks of former ones no longer count. */
+  setMembers(memberIds: readonly number[]): void {
+    this.#quorum = majorityOf(memberIds.length);
+    for (const id of this.#clocks.keys()) {
+      if (!memberIds.includes(id)) {
+        this.#clocks.delete(id);
+      }
+    }
   }
 
   /** Updates the clock of a member. @param epochMs its current value, in milliseconds since 1970 */

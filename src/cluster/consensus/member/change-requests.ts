@@ -1,15 +1,12 @@
-import { type AtomicBuffer, NULL_VALUE } from '../../../agrona/internal.ts';
-import {
-  ChangeKind,
-  type ChangeRequestDecoder,
-  ChangeResponseEncoder,
-  ChangeStatus,
-  MessageHeaderEncoder,
-} from '../../codecs/mod.ts';
-import { ClusterError } from '../../protocol/mod.ts';
+import { NULL_VALUE, printable, SECOND_NS } from '../../../agrona/internal.ts';
 import type { ChangeEnded } from '../core/actions.ts';
 import type { Change, ConsensusEvent } from '../core/events.ts';
 import type { MemberView } from './member-view.ts';
+
+/** The addition or the removal of a member is abandoned when it has not been requested again for this long. */
+const PATIENCE_NS = 5 * SECOND_NS;
+/** The maximum length of the endpoints of a member. */
+const MAX_ENDPOINTS_LENGTH = 2048;
 
 /** How far a change has got, with its result, the reason of a refusal, or what it waits for. */
 export interface ChangeAnswer {
@@ -33,6 +30,7 @@ export class ChangeRequests {
   #current: Request | undefined;
   #isStarted = false;
   #last: { readonly id: bigint | undefined; readonly answer: ChangeAnswer } | undefined;
+  #timeOfLastRequestNs = 0;
 
   constructor(view: MemberView, step: (event: ConsensusEvent) => void) {
     this.#view = view;
@@ -50,7 +48,14 @@ export class ChangeRequests {
    * @param onEnd called with the last answer, if this one is UNDER_WAY
    */
   ask(id: bigint | undefined, change: Change, onEnd?: (answer: ChangeAnswer) => void): ChangeAnswer {
-    const { isInElection, isLeader, leaderMemberId, memberId } = this.#view;
+    const { isInElection, isLeader, leaderMemberId, memberId, nowNs } = this.#view;
+    if (change.type === 'addMember' && change.endpoints.length > MAX_ENDPOINTS_LENGTH) {
+      return { status: 'REFUSED', text: `the endpoints have more than ${MAX_ENDPOINTS_LENGTH} characters` };
+    }
+    if (id !== undefined && this.#current?.id !== undefined && describe(this.#current.change) === describe(change)) {
+      // The operator has begun the same change again.
+      this.#current = { ...this.#current, id };
+    }
     if (id !== undefined && this.#last?.id === id) {
       return this.#last.answer;
     }
@@ -65,12 +70,16 @@ export class ChangeRequests {
       this.#current = { id, change, onEnd };
       this.#isStarted = false;
     }
-    return { status: 'UNDER_WAY', text: describe(change) };
+    this.#timeOfLastRequestNs = nowNs;
+    return { status: 'UNDER_WAY', text: this.#view.changeProgress || describe(change) };
   }
 
   /** Passes a new request to the core. Returns the amount of work done. */
   poll(): number {
     if (!this.isDue) {
+      if (this.#current !== undefined && this.#view.nowNs - this.#timeOfLastRequestNs > PATIENCE_NS) {
+        this.#step({ type: 'changeAbandoned', reason: 'the change was not requested again in time' });
+      }
       return 0;
     }
     this.#isStarted = true;
@@ -80,8 +89,8 @@ export class ChangeRequests {
 
   onEnded({ status, text }: ChangeEnded): void {
     const request = this.#current;
-    this.#current = undefined;
-    if (request !== undefined) {
+    if (request !== undefined && this.#isStarted) {
+      this.#current = undefined;
       // This member may lead again when the request is repeated.
       this.#last = status === 'NOT_LEADER' ? undefined : { id: request.id, answer: { status, text } };
       request.onEnd?.({ status, text });
@@ -89,24 +98,10 @@ export class ChangeRequests {
   }
 }
 
-function describe({ memberId }: Change): string {
-  return `the leadership is handed to ${memberId === NULL_VALUE ? 'another member' : `member ${memberId}`}`;
-}
-
-/** @throws ClusterError MALFORMED_MESSAGE */
-export function readChange(request: ChangeRequestDecoder): Change {
-  if (request.kind() !== ChangeKind.HAND_OVER) {
-    throw new ClusterError('MALFORMED_MESSAGE', `a change of kind ${request.kind()} is unknown to this release`);
+function describe(change: Change): string {
+  const member = change.memberId === NULL_VALUE ? 'another member' : `member ${change.memberId}`;
+  if (change.type === 'handOver') {
+    return `the leadership is handed to ${member}`;
   }
-  return { type: 'handOver', memberId: request.memberId() };
-}
-
-/** Encodes an answer at the beginning of a buffer. Returns its length without the message header. */
-export function encodeChangeAnswer(buffer: AtomicBuffer, correlationId: bigint, answer: ChangeAnswer): number {
-  return new ChangeResponseEncoder()
-    .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-    .correlationId(correlationId)
-    .status(ChangeStatus[answer.status])
-    .text(answer.text)
-    .encodedLength();
+  return change.type === 'addMember' ? `${member} is added at ${printable(change.endpoints)}` : `${member} is removed`;
 }

@@ -1,15 +1,15 @@
 import { NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
-import type { ConsensusModuleContext } from '../context.ts';
 import { quorumThreshold } from '../core/quorum.ts';
 import type { ChangeRequests } from './change-requests.ts';
 import type { MemberView } from './member-view.ts';
+import type { Roster } from './roster.ts';
 
 /** The longest time by which handing over delays the end of a leader. */
 const FAREWELL_NS = SECOND_NS;
 
 export interface FarewellParts {
   readonly view: MemberView;
-  readonly context: ConsensusModuleContext;
+  readonly roster: Roster;
   readonly changes: ChangeRequests;
   readonly links: { isConnected(memberId: number): boolean };
 }
@@ -41,8 +41,7 @@ export class Farewell {
 
   /** Whether a quorum remains without this member. It does not when the whole cluster is closed. */
   get #canOthersContinue(): boolean {
-    const { context, links } = this.#p;
-    const { members } = context;
-    return members.filter(({ id }) => links.isConnected(id)).length >= quorumThreshold(members.length);
+    const { links, roster } = this.#p;
+    return roster.voters.filter(({ id }) => links.isConnected(id)).length >= quorumThreshold(roster.voters.length);
   }
 }

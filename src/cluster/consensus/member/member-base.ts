@@ -5,6 +5,7 @@ import type { ConsensusEvent } from '../core/events.ts';
 import type { ChangeRequests } from './change-requests.ts';
 import type { MemberView } from './member-view.ts';
 import type { ModuleState } from './module-state.ts';
+import type { Roster } from './roster.ts';
 
 /** The services that all components of a member share. */
 export interface MemberBase {
@@ -13,6 +14,7 @@ export interface MemberBase {
   /** undefined when events are not logged. */
   readonly events: ClusterEventLog | undefined;
   readonly report: ErrorHandler;
+  readonly roster: Roster;
   readonly state: ModuleState;
   /** Passes an event to the core. */
   readonly step: (event: ConsensusEvent) => void;

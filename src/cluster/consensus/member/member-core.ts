@@ -3,11 +3,11 @@ import type { ConsensusModuleState } from '../../protocol/mod.ts';
 import { ClusterRole } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionExecutor } from '../core/action-queue.ts';
-import { encodeIngressEndpoints } from '../core/cluster-members.ts';
 import type { ConsensusCore, Intake } from '../core/consensus-core.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { MemberView } from './member-view.ts';
 import type { ModuleState } from './module-state.ts';
+import type { Roster } from './roster.ts';
 
 /**
  * Connects the pure consensus core to this member: passes events to it with the current time, and performs its actions.
@@ -15,17 +15,18 @@ import type { ModuleState } from './module-state.ts';
  */
 export class MemberCore implements MemberView {
   readonly memberId: number;
-  readonly ingressEndpoints: string;
+
   /** Receives the events that arrive before the core has started. */
   onEarlyEvent: ((event: ConsensusEvent) => void) | undefined;
   readonly #context: ConsensusModuleContext;
   readonly #state: ModuleState;
+  readonly #roster: Roster;
   #core: ConsensusCore | undefined;
   #executor: ActionExecutor | undefined;
 
-  constructor(context: ConsensusModuleContext, state: ModuleState) {
+  constructor(context: ConsensusModuleContext, state: ModuleState, roster: Roster) {
     this.memberId = context.thisMember.id;
-    this.ingressEndpoints = encodeIngressEndpoints(context.members);
+    this.#roster = roster;
     this.#context = context;
     this.#state = state;
   }
@@ -44,6 +45,7 @@ export class MemberCore implements MemberView {
     }
     this.#core.step(this.nowNs, event);
     this.#core.perform(this.#executor!);
+    this.#roster.follow(this.#core.membership, this.#core.leaderMemberId);
   };
 
   /**
@@ -57,6 +59,14 @@ export class MemberCore implements MemberView {
   /** See `ConsensusCore.nextDeadlineNs`. */
   get nextDeadlineNs(): number {
     return this.#core!.nextDeadlineNs;
+  }
+
+  get ingressEndpoints(): string {
+    return this.#roster.ingressEndpoints;
+  }
+
+  get changeProgress(): string {
+    return this.#core?.changeProgress ?? '';
   }
 
   get role(): ClusterRole {

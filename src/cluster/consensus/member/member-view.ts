@@ -14,6 +14,8 @@ export interface MemberView {
   readonly leaderMemberId: number;
   /** The ingress endpoints of all members, in the format for clients: `0=host0:9002,1=host1:9002`. */
   readonly ingressEndpoints: string;
+  /** What the addition or the removal of a member waits for. */
+  readonly changeProgress: string;
   /** How this member treats new work when it is the leader. */
   readonly intake: Intake;
   /** Whether this member has to take a snapshot by itself when it is the leader. */

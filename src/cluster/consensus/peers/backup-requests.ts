@@ -7,7 +7,12 @@ import {
   SemanticVersion,
 } from '../../../agrona/internal.ts';
 import type { Header } from '../../../client/internal.ts';
-import { BackupQueryDecoder, HeartbeatRequestDecoder, StandbySnapshotDecoder } from '../../codecs/mod.ts';
+import {
+  BackupQueryDecoder,
+  ChangeRequestDecoder,
+  HeartbeatRequestDecoder,
+  StandbySnapshotDecoder,
+} from '../../codecs/mod.ts';
 import { type Entry, RecordingLog, type Snapshot } from '../../files/mod.ts';
 import {
   CLIENT_PROTOCOL_MAJOR_VERSION,
@@ -23,6 +28,8 @@ import type { SessionEvents } from '../clients/session-events.ts';
 import { hostOf } from '../clients/session-ingress.ts';
 import type { SessionResponse } from '../clients/session-response.ts';
 import { WaitingSessions } from '../clients/waiting-sessions.ts';
+import type { Change } from '../core/events.ts';
+import type { ChangeAnswer } from '../member/change-requests.ts';
 import type { BackupRequest, StandbySnapshot } from './consensus-adapter.ts';
 import type { ConsensusPublisher } from './consensus-publisher.ts';
 
@@ -38,15 +45,17 @@ const REQUEST_GRACE_NS = SECOND_NS;
 const MAX_NOTIFIED = 64;
 const SCHEMA_ID = BackupQueryDecoder.SCHEMA_ID;
 
-/** The requests of a backup or a standby. */
+/** The requests of a backup, a standby or an operator. */
 type Wish =
   | { readonly kind: 'backup'; readonly logPosition: number }
   | { readonly kind: 'heartbeat' }
+  | { readonly kind: 'change'; readonly id: bigint; readonly change: Change; readonly isAuthorised: boolean }
   | { readonly kind: 'standbySnapshot'; readonly snapshots: readonly StandbySnapshot[] };
 
 const WISHES = {
   backup: { actionId: BackupQueryDecoder.TEMPLATE_ID, name: 'BackupQuery', action: 'BACKUP' },
   heartbeat: { actionId: HeartbeatRequestDecoder.TEMPLATE_ID, name: 'Heartbeat', action: 'HEARTBEAT' },
+  change: { actionId: ChangeRequestDecoder.TEMPLATE_ID, name: 'a change of members', action: 'CHANGE' },
   standbySnapshot: {
     actionId: StandbySnapshotDecoder.TEMPLATE_ID,
     name: 'StandbySnapshot',
@@ -67,7 +76,8 @@ class RequestSession extends ClusterSession {
 export interface BackupRequestsParameters {
   readonly memberId: number;
   readonly serviceCount: number;
-  readonly clusterMembers: string;
+  readonly clusterMembers: () => string;
+  readonly askForChange: (id: bigint, change: Change) => ChangeAnswer;
   readonly commitPositionCounterId: number;
   readonly sessionTimeoutNs: number;
   readonly acceptStandbySnapshots: boolean;
@@ -118,6 +128,11 @@ export class BackupRequests {
 
   onHeartbeatRequest(request: BackupRequest): void {
     this.#add(request, PROTOCOL_SEMANTIC_VERSION, { kind: 'heartbeat' });
+  }
+
+  /** @param isAuthorised whether the request needs no permission of the authorisation service */
+  onChangeRequest(request: BackupRequest, change: Change, isAuthorised: boolean): void {
+    this.#add(request, PROTOCOL_SEMANTIC_VERSION, { kind: 'change', id: request.correlationId, change, isAuthorised });
   }
 
   onStandbySnapshot(request: BackupRequest, version: number, snapshots: readonly StandbySnapshot[]): void {
@@ -256,13 +271,19 @@ export class BackupRequests {
       session.reject('ERROR', 'Not configured to accept StandbySnapshot');
       return false;
     }
-    if (!this.#p.authorisationService.isAuthorised(SCHEMA_ID, actionId, undefined, session.encodedPrincipal)) {
+    const isAuthorised = wish.kind === 'change' && wish.isAuthorised;
+    if (
+      !isAuthorised &&
+      !this.#p.authorisationService.isAuthorised(SCHEMA_ID, actionId, undefined, session.encodedPrincipal)
+    ) {
       session.reject('AUTHENTICATION_REJECTED', `Not authorised for ${name}`);
       return false;
     }
     switch (wish.kind) {
       case 'backup':
         return this.#answerBackup(session, wish.logPosition, leaderMemberId);
+      case 'change':
+        return this.#p.publisher.changeResponse(session, wish.id, this.#p.askForChange(wish.id, wish.change));
       case 'heartbeat':
         return this.#p.publisher.heartbeatResponse(session);
       case 'standbySnapshot':
@@ -299,7 +320,7 @@ export class BackupRequests {
       leaderMemberId,
       memberId,
       lastTerm,
-      clusterMembers,
+      clusterMembers: clusterMembers(),
       snapshots,
     });
   }

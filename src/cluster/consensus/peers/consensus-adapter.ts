@@ -8,8 +8,11 @@ import {
   CanvassPositionDecoder,
   CatchupPositionDecoder,
   ChallengeResponseDecoder,
+  ChangeRequestDecoder,
   CommitPositionDecoder,
   HeartbeatRequestDecoder,
+  HelloDecoder,
+  HelloKind,
   LogPurgedDecoder,
   MemberClockDecoder,
   MessageHeaderDecoder,
@@ -23,7 +26,10 @@ import {
   VoteDecoder,
 } from '../../codecs/mod.ts';
 import type { Snapshot } from '../../files/mod.ts';
-import type { ConsensusMessage } from '../core/messages.ts';
+import { parseClusterMembers, parseMemberEndpoints } from '../core/cluster-members.ts';
+import type { Change } from '../core/events.ts';
+import type { ConsensusMessage, Hello } from '../core/messages.ts';
+import { readChange } from '../member/change-messages.ts';
 import { readBytes, readLooseInteger, readSnapshot } from '../member/wire.ts';
 import type { LeaderContext } from './consensus-events.ts';
 
@@ -62,6 +68,7 @@ export interface ConsensusListener {
   /** @param logPosition the highest position of the snapshots; undefined for the latest snapshots */
   onBackupQuery(request: BackupRequest, version: number, logPosition: number | undefined): void;
   onHeartbeatRequest(request: BackupRequest): void;
+  onChangeRequest(request: BackupRequest, change: Change): void;
   onStandbySnapshot(request: BackupRequest, version: number, snapshots: readonly StandbySnapshot[]): void;
   /** Called when a backup has answered a challenge. Clients answer theirs on the ingress. */
   onConsensusChallengeResponse(correlationId: bigint, encodedCredentials: Uint8Array, header: Header): void;
@@ -236,6 +243,8 @@ export class ConsensusAdapter {
           followerMemberId: message.followerMemberId(),
         });
       }
+      case HelloDecoder.TEMPLATE_ID:
+        return messageOf(readHello(new HelloDecoder().wrap(buffer, offset, blockLength, version)));
       case TakeOverDecoder.TEMPLATE_ID: {
         const message = new TakeOverDecoder().wrap(buffer, offset, blockLength, version);
         return messageOf({
@@ -314,6 +323,12 @@ export class ConsensusAdapter {
         );
         return () => listener.onHeartbeatRequest(request);
       }
+      case ChangeRequestDecoder.TEMPLATE_ID: {
+        const decoder = new ChangeRequestDecoder().wrap(buffer, offset, blockLength, version);
+        const request = readBackupRequest(decoder, header);
+        const change = readChange(decoder);
+        return () => listener.onChangeRequest(request, change);
+      }
       case StandbySnapshotDecoder.TEMPLATE_ID: {
         const notification = new StandbySnapshotDecoder().wrap(buffer, offset, blockLength, version);
         const protocolVersion = notification.version();
@@ -357,8 +372,30 @@ function backupLogPosition(buffer: SbeBuffer, offset: number, version: number): 
   return logPosition < 0 ? undefined : logPosition;
 }
 
+/** @throws ClusterError INVALID_CLUSTER_MEMBERS, so that the core gets only texts that it can parse */
+function readHello(message: HelloDecoder): Hello {
+  const endpoints = message.endpoints();
+  const members = message.members();
+  parseMemberEndpoints(endpoints);
+  if (members !== '') {
+    parseClusterMembers(members);
+  }
+  return {
+    type: 'hello',
+    kind: (['INVITATION', 'JOINING'] as const).find((name) => HelloKind[name] === message.kind()) ?? 'NEWS',
+    memberId: message.memberId(),
+    endpoints,
+    receiverMemberId: message.receiverMemberId(),
+    leadershipTermId: message.leadershipTermId(),
+    logPosition: message.logPosition(),
+    origin: message.origin(),
+    members,
+    isCommitted: message.isCommitted() === BooleanType.TRUE,
+  };
+}
+
 function readBackupRequest(
-  decoder: BackupQueryDecoder | HeartbeatRequestDecoder | StandbySnapshotDecoder,
+  decoder: BackupQueryDecoder | HeartbeatRequestDecoder | StandbySnapshotDecoder | ChangeRequestDecoder,
   header: Header,
 ): BackupRequest {
   const responseChannel = decoder.responseChannel();

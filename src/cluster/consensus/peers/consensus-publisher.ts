@@ -9,6 +9,8 @@ import {
   CatchupPositionEncoder,
   CommitPositionEncoder,
   HeartbeatResponseEncoder,
+  HelloEncoder,
+  HelloKind,
   LogPurgedEncoder,
   MessageHeaderEncoder,
   NewLeadershipTermEncoder,
@@ -24,6 +26,8 @@ import { ClusterError, CONSENSUS_PROTOCOL_VERSION } from '../../protocol/mod.ts'
 import type { ClusterSession } from '../clients/cluster-session.ts';
 import type { SessionResponse } from '../clients/session-response.ts';
 import type { ConsensusMessage, NewLeadershipTerm } from '../core/messages.ts';
+import { encodeChangeAnswer } from '../member/change-messages.ts';
+import type { ChangeAnswer } from '../member/change-requests.ts';
 
 /** The maximum length of a message. The longest one is the answer to a backup, which contains all members. */
 const MAX_LENGTH = 65 * 1024;
@@ -73,6 +77,10 @@ export class ConsensusPublisher {
       return false;
     }
     const length = HEADER_LENGTH + this.#encode(message);
+    if (message.type === 'hello') {
+      // It may be longer than a frame.
+      return attempts.offer(publication, this.#buffer, 0, length) > 0;
+    }
     if (attempts.tryClaim(publication, length, this.#claim) < 0) {
       return false;
     }
@@ -135,6 +143,11 @@ export class ConsensusPublisher {
       .wrapAndApplyHeader(this.#buffer, 0, this.#header)
       .correlationId(session.correlationId);
     return this.#respond(session, encoder.encodedLength());
+  }
+
+  /** Answers an operator who has asked for a change. */
+  changeResponse(session: ClusterSession, correlationId: bigint, answer: ChangeAnswer): boolean {
+    return this.#respond(session, encodeChangeAnswer(this.#buffer, correlationId, answer));
   }
 
   #respond(session: ClusterSession, encodedLength: number): boolean {
@@ -215,6 +228,19 @@ export class ConsensusPublisher {
           .wrapAndApplyHeader(this.#buffer, 0, this.#header)
           .leadershipTermId(message.leadershipTermId)
           .followerMemberId(message.followerMemberId)
+          .encodedLength();
+      case 'hello':
+        return new HelloEncoder()
+          .wrapAndApplyHeader(this.#buffer, 0, this.#header)
+          .leadershipTermId(message.leadershipTermId)
+          .logPosition(message.logPosition)
+          .origin(message.origin)
+          .kind(HelloKind[message.kind])
+          .memberId(message.memberId)
+          .receiverMemberId(message.receiverMemberId)
+          .isCommitted(message.isCommitted ? BooleanType.TRUE : BooleanType.FALSE)
+          .endpoints(message.endpoints)
+          .members(message.members)
           .encodedLength();
       case 'takeOver':
         return new TakeOverEncoder()

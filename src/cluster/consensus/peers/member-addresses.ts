@@ -40,8 +40,9 @@ interface Speaker {
 export class MemberAddresses {
   readonly #network: Pick<Network, 'lookUp'>;
   readonly #report: ErrorHandler;
-  readonly #hosts: readonly MemberHost[];
-  readonly #otherIds: ReadonlySet<number>;
+  readonly #ownId: number;
+  #hosts: readonly MemberHost[] = [];
+  #otherIds: ReadonlySet<number> = new Set();
   readonly #speakers = new WeakMap<Image, Speaker>();
   /** The time at which each member last sent from a known address. */
   readonly #settledNs = new Map<number, number>();
@@ -58,10 +59,32 @@ export class MemberAddresses {
   ) {
     this.#network = network;
     this.#report = report;
-    this.#otherIds = new Set(members.map(({ id }) => id).filter((id) => id !== ownId));
+    this.#ownId = ownId;
+    this.setMembers(members);
+  }
+
+  /** Called with this member and its peers whenever they have changed. */
+  setMembers(members: readonly ClusterMember[]): void {
+    this.#otherIds = new Set(members.map(({ id }) => id).filter((id) => id !== this.#ownId));
     const endpoints = members.flatMap((member) => Object.values<string | undefined>({ ...member.endpoints }));
     const hosts = new Set(endpoints.filter((endpoint) => endpoint !== undefined).map(withoutPort));
-    this.#hosts = [...hosts].map((endpoint) => ({ endpoint, lookUp: undefined, addresses: [] }));
+    const before = this.#hosts;
+    this.#hosts = [...hosts].map(
+      (endpoint) => before.find((host) => host.endpoint === endpoint) ?? { endpoint, lookUp: undefined, addresses: [] },
+    );
+    this.#known = new Set(this.#hosts.flatMap((each) => each.addresses));
+    if (this.#hosts.some((host) => !before.includes(host))) {
+      this.#isLookUpWanted = true;
+      this.#nextLookUpNs = Number.NEGATIVE_INFINITY;
+      // The id of a member may now be that of another machine.
+      this.#settledNs.clear();
+    }
+  }
+
+  /** Whether an image comes from this machine, or from that of another member. */
+  isOfMemberHost(image: Image): boolean {
+    const { host } = this.#speakerOf(image);
+    return host === LOOPBACK || this.#known.has(host);
   }
 
   /** Continues to resolve host names. */

@@ -1,8 +1,8 @@
 import { AtomicBuffer, type AtomicCounter, type ErrorHandler, SECOND_NS } from '../../../agrona/internal.ts';
 import { MemberClockEncoder, MessageHeaderEncoder } from '../../codecs/mod.ts';
 import { ClusterEvent, describeClockDifference, describeTimeAhead } from '../../protocol/mod.ts';
-import type { ClusterMember } from '../core/cluster-member.ts';
 import type { AgreedClock } from '../member/agreed-clock.ts';
+import type { Roster } from '../member/roster.ts';
 import type { MemberLinks } from './member-links.ts';
 
 const INTERVAL_NS = SECOND_NS;
@@ -16,7 +16,7 @@ const LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + MemberClockEncoder.BLOCK_LE
 export interface MemberClocksParts {
   readonly clock: AgreedClock;
   readonly memberId: number;
-  readonly members: readonly ClusterMember[];
+  readonly roster: Pick<Roster, 'peers'>;
   readonly links: Pick<MemberLinks, 'offer'>;
   /** Shows the difference between the clock of this member and the others. */
   readonly difference: AtomicCounter | undefined;
@@ -57,12 +57,10 @@ export class MemberClocks {
       this.#timesAhead = 0;
     }
     this.#nextNs = nowNs + INTERVAL_NS;
-    const { clock, memberId, members } = this.#p;
+    const { clock, memberId, roster } = this.#p;
     clock.hear(memberId, clock.ownMs);
-    for (const { id } of members) {
-      if (id !== memberId) {
-        this.tell(id);
-      }
+    for (const { id } of roster.peers) {
+      this.tell(id);
     }
     this.#compare();
   }

@@ -3,11 +3,14 @@ import type { Aeron, ExclusivePublication } from '../../../client/internal.ts';
 import { ChannelUri } from '../../../protocol/internal.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
+import type { ClusterMember } from '../core/cluster-member.ts';
 import type { ConsensusMessage } from '../core/messages.ts';
 import { putControlEndpoint } from '../member/channels.ts';
 import type { ConsensusPublisher } from './consensus-publisher.ts';
 
 const RETRY_INTERVAL_NS = 100_000_000;
+
+type LinkingAeron = Pick<Aeron, 'asyncAddExclusivePublication' | 'getExclusivePublication' | 'asyncRemovePublication'>;
 
 interface Link {
   readonly memberId: number;
@@ -19,14 +22,15 @@ interface Link {
 
 /** The publications to the consensus endpoints of the other members. A publication that fails is added again. */
 export class MemberLinks {
-  readonly #aeron: Pick<Aeron, 'asyncAddExclusivePublication' | 'getExclusivePublication'>;
+  readonly #aeron: LinkingAeron;
+  readonly #context: ConsensusModuleContext;
   readonly #publisher: Pick<ConsensusPublisher, 'send'>;
   readonly #streamId: number;
   readonly #report: ErrorHandler;
-  readonly #links: Link[];
+  #links: readonly Link[] = [];
 
   constructor(
-    aeron: Pick<Aeron, 'asyncAddExclusivePublication' | 'getExclusivePublication'>,
+    aeron: LinkingAeron,
     publisher: Pick<ConsensusPublisher, 'send'>,
     context: ConsensusModuleContext,
     report: ErrorHandler,
@@ -35,15 +39,32 @@ export class MemberLinks {
     this.#publisher = publisher;
     this.#streamId = context.consensusStreamId;
     this.#report = report;
-    this.#links = context.members
-      .filter(({ id }) => id !== context.thisMember.id)
-      .map(({ id, endpoints }) => ({
-        memberId: id,
-        channel: channelTo(endpoints.consensus, context),
-        registrationId: undefined,
-        publication: undefined,
-        retryDeadlineNs: Number.NEGATIVE_INFINITY,
-      }));
+    this.#context = context;
+    this.setMembers(context.members.filter(({ id }) => id !== context.thisMember.id));
+  }
+
+  /** Keeps the publications to these members, begins to add the missing ones, and closes all others. */
+  setMembers(others: readonly ClusterMember[]): void {
+    const before = this.#links;
+    this.#links = others.map(({ id, endpoints }) => {
+      const channel = channelTo(endpoints.consensus, this.#context);
+      return (
+        before.find((link) => link.memberId === id && link.channel === channel) ?? {
+          memberId: id,
+          channel,
+          registrationId: undefined,
+          publication: undefined,
+          retryDeadlineNs: Number.NEGATIVE_INFINITY,
+        }
+      );
+    });
+    for (const { publication, registrationId } of before.filter((link) => !this.#links.includes(link))) {
+      if (publication !== undefined) {
+        publication.close();
+      } else if (registrationId !== undefined) {
+        this.#aeron.asyncRemovePublication(registrationId);
+      }
+    }
   }
 
   /**

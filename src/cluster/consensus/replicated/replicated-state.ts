@@ -3,6 +3,7 @@ import type { ConsensusModuleState } from '../../protocol/mod.ts';
 import { ClusterError, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
 import type { ClusterSession } from '../clients/cluster-session.ts';
 import type { SessionTable } from '../clients/session-table.ts';
+import type { MemberList } from '../core/member-list.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
 import { type ClusterClock, nsUntil } from '../member/cluster-clock.ts';
 import {
@@ -19,6 +20,7 @@ export interface ConsensusModuleContent {
   readonly sessions: readonly ClusterSession[];
   readonly forEachTimer: (consumer: (correlationId: bigint, deadline: bigint) => void) => void;
   readonly pendingMessages: readonly PendingServiceMessages[];
+  readonly memberList?: MemberList | undefined;
 }
 
 /**
@@ -30,6 +32,8 @@ export class ReplicatedState {
   /** The sessions in the log. `ClientSessions` has what each member does for their clients. */
   readonly sessions: SessionTable;
   readonly timers = new ReplicatedTimers();
+  /** The last list of members; undefined while they are those of the options. */
+  memberList: MemberList | undefined = undefined;
   readonly #pendingMessages: readonly PendingServiceMessages[];
   readonly #uncommitted = new Uncommitted();
   #leading: { log: LogPublisher; leadershipTermId: number; now: bigint } | undefined;
@@ -49,6 +53,7 @@ export class ReplicatedState {
       sessions: this.sessions.sessions,
       forEachTimer: (consumer) => this.timers.pending.forEach(consumer),
       pendingMessages: this.#pendingMessages,
+      memberList: this.memberList,
     };
   }
 
@@ -101,6 +106,15 @@ export class ReplicatedState {
     this.#uncommitted.onAction(logPosition, previousState);
   }
 
+  /** Called when this leader has appended a list of members. */
+  onOwnMemberList(list: MemberList): void {
+    const before = this.memberList;
+    this.memberList = list;
+    this.#uncommitted.onChange(list.logPosition, () => {
+      this.memberList = before;
+    });
+  }
+
   /** Called when this leader has committed the log up to a position. */
   onCommitted(commitPosition: number): void {
     for (const messages of this.#pendingMessages) {
@@ -134,7 +148,7 @@ export class ReplicatedState {
     const { log, leadershipTermId, now } = this.#leading!;
     const position = log.appendTimer(correlationId, leadershipTermId, now);
     if (position > 0) {
-      this.#uncommitted.onTimer(position, this.timers.onExpiry(correlationId, now, position));
+      this.#uncommitted.onChange(position, this.timers.onExpiry(correlationId, now, position));
     }
     return position > 0;
   };

@@ -32,15 +32,15 @@ class AppendedQueue<T> {
 
 /**
  * The changes that a leader has made by appending to its log, and must revert if the log loses the entries: expired
- * timers, and states of the module that cluster actions have ended.
+ * timers, lists of members, and states of the module that cluster actions have ended.
  */
 export class Uncommitted {
-  readonly #timers = new AppendedQueue<() => void>();
+  readonly #reverts = new AppendedQueue<() => void>();
   readonly #previousStates = new AppendedQueue<ConsensusModuleState>();
 
-  /** Called when a timer has expired by an entry that ends at this position of the log. */
-  onTimer(logPosition: number, revert: () => void): void {
-    this.#timers.add(logPosition, revert);
+  /** Called when a timer has expired, or the members have changed, by an entry that ends at this position of the log. */
+  onChange(logPosition: number, revert: () => void): void {
+    this.#reverts.add(logPosition, revert);
   }
 
   /** Called when a cluster action, which ends at this position of the log, has ended `previousState`. */
@@ -49,13 +49,13 @@ export class Uncommitted {
   }
 
   onCommitted(commitPosition: number): void {
-    this.#timers.dropTo(commitPosition);
+    this.#reverts.dropTo(commitPosition);
     this.#previousStates.dropTo(commitPosition);
   }
 
-  /** Called when this member no longer leads. Reverts the timers, and returns the state to restore, if there is one. */
+  /** Called when this member no longer leads. Reverts the changes, and returns the state to restore, if there is one. */
   restore(commitPosition: number): ConsensusModuleState | undefined {
-    for (const revert of this.#timers.takeBeyond(commitPosition).reverse()) {
+    for (const revert of this.#reverts.takeBeyond(commitPosition).reverse()) {
       revert();
     }
     return this.#previousStates.takeBeyond(commitPosition)[0];

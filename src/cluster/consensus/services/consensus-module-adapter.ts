@@ -13,7 +13,6 @@ import {
 } from '../../codecs/mod.ts';
 import { ClusterError, getTimerOrigin, SESSION_HEADER_LENGTH, type TimerOrigin } from '../../protocol/mod.ts';
 import type { Change } from '../core/events.ts';
-import { readChange } from '../member/change-requests.ts';
 
 const { BREAK, CONTINUE } = ControlledFragmentAction;
 const FRAGMENT_LIMIT = 25;
@@ -134,7 +133,8 @@ export class ConsensusModuleAdapter {
       }
       case ChangeRequestDecoder.TEMPLATE_ID: {
         const request = new ChangeRequestDecoder().wrap(buffer, bodyOffset, blockLength, version);
-        this.#listener.onChangeRequest(request.correlationId(), readChange(request));
+        // Tools on this machine only ask for a successor.
+        this.#listener.onChangeRequest(request.correlationId(), { type: 'handOver', memberId: request.memberId() });
         return CONTINUE;
       }
       default:

@@ -2,14 +2,17 @@ import { type ErrorHandler, formatDuration } from '../../../agrona/internal.ts';
 import { ClusterError, ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { MemberView } from '../member/member-view.ts';
+import type { Roster } from '../member/roster.ts';
 
 /** Handles services that do not start or join a log in time. */
 export class LateServices {
   readonly #view: MemberView;
   readonly #context: ConsensusModuleContext;
   readonly #report: ErrorHandler;
+  readonly #roster: Roster;
 
-  constructor(view: MemberView, context: ConsensusModuleContext, report: ErrorHandler) {
+  constructor(view: MemberView, context: ConsensusModuleContext, report: ErrorHandler, roster: Roster) {
+    this.#roster = roster;
     this.#view = view;
     this.#context = context;
     this.#report = report;
@@ -33,8 +36,8 @@ export class LateServices {
    * @throws ClusterError SERVICE_LATE on a leader that can be replaced
    */
   onLateJoin(serviceIds: readonly number[], logPosition: number): void {
-    const { joinTimeoutNs, members } = this.#context;
-    const stepsDown = this.#view.isLeader && members.length > 1;
+    const { joinTimeoutNs } = this.#context;
+    const stepsDown = this.#view.isLeader && !this.#roster.isAlone;
     const error = new ClusterError(
       'SERVICE_LATE',
       `service=${serviceIds.join(',')} has not joined the log at logPosition=${logPosition} within` +

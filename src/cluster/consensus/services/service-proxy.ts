@@ -9,7 +9,8 @@ import {
   ServiceTerminationPositionEncoder,
 } from '../../codecs/mod.ts';
 import { ClusterError } from '../../protocol/mod.ts';
-import { type ChangeAnswer, encodeChangeAnswer } from '../member/change-requests.ts';
+import { encodeChangeAnswer } from '../member/change-messages.ts';
+import type { ChangeAnswer } from '../member/change-requests.ts';
 
 const SEND_ATTEMPTS = 5;
 const MAX_LENGTH = 64 * 1024;

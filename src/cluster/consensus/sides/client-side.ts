@@ -73,8 +73,26 @@ export class ClientSide {
     let workCount = this.ingress.poll(nowNs) + sessions.processTurnedAway(nowNs, view);
     if (!view.isInElection && view.isLeader && state.is(ConsensusModuleState.ACTIVE)) {
       workCount += sessions.processPending(nowNs, view.leadershipTermId) + sessions.check(nowNs, view);
+      if (this.#base.roster.hasChanged) {
+        this.#tellMembers();
+      }
     }
     return workCount;
+  }
+
+  /** Sends the members to the clients that may have other ones. They need them for their next session. */
+  #tellMembers(): void {
+    const { ingressEndpoints, leadershipTermId } = this.#base.view;
+    for (const session of this.sessions.table.sessions) {
+      const isReady = session.isOpen && !session.hasOpenEventPending && !session.hasNewLeaderEventPending;
+      if (
+        isReady &&
+        session.toldEndpoints !== ingressEndpoints &&
+        this.requests.egress.members(session, leadershipTermId, ingressEndpoints)
+      ) {
+        session.toldEndpoints = ingressEndpoints;
+      }
+    }
   }
 
   close(): void {

@@ -80,7 +80,7 @@ export class LogSide {
       state,
     });
     this.replicated = new ReplicatedState(clients.sessions.table, serviceCount);
-    const lateServices = new LateServices(core, context, report);
+    const lateServices = new LateServices(core, context, report, base.roster);
     this.services = new Services({
       serviceCount,
       proxy: this.#proxy,
@@ -128,6 +128,7 @@ export class LogSide {
       planner,
       services,
       listener: this.handler,
+      procedures,
     });
   }
 

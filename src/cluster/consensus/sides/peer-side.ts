@@ -35,7 +35,7 @@ export class PeerSide {
     requests: ClientSide['requests'],
     compatibility: Compatibility,
   ) {
-    const { context, events, report, step } = base;
+    const { changes, context, events, report, roster, step } = base;
     const { agreedClock, clock, members, platform } = context;
     const { aeron, counters, recordingLog } = resources;
     const memberId = context.thisMember.id;
@@ -54,7 +54,7 @@ export class PeerSide {
         : new MemberClocks({
             clock: agreedClock,
             memberId,
-            members,
+            roster,
             links: this.links,
             difference: counters.clockDifference,
             report,
@@ -66,7 +66,8 @@ export class PeerSide {
     this.#backups = new BackupRequests({
       ...requests,
       serviceCount: context.serviceCount,
-      clusterMembers: encodeClusterMembers(members),
+      clusterMembers: () => encodeClusterMembers(roster.voters),
+      askForChange: (id, change) => changes.ask(id, change),
       commitPositionCounterId: counters.commitPosition.id,
       acceptStandbySnapshots: context.acceptStandbySnapshots,
       standbySnapshotNotificationProcessingDelayNs: context.standbySnapshotNotificationProcessingDelayNs,
@@ -91,6 +92,12 @@ export class PeerSide {
         backups: this.#backups,
       }),
     );
+    roster.watch(() => {
+      const { invited, peers, voters } = roster;
+      this.links.setMembers(invited === undefined ? peers : [...peers, invited]);
+      this.#addresses.setMembers([context.thisMember, ...peers]);
+      agreedClock?.setMembers(voters.map(({ id }) => id));
+    });
   }
 
   slowTick(nowNs: number): number {

@@ -11,6 +11,8 @@ import {
 } from '../../codecs/mod.ts';
 import { encodeSnapshotMark, type SnapshotMarks, SnapshotType } from '../../protocol/mod.ts';
 import type { ClusterSession } from '../clients/cluster-session.ts';
+import type { MemberList } from '../core/member-list.ts';
+import { encodeMemberList, memberListLength } from '../log/member-list-entry.ts';
 import type { PendingServiceMessages } from '../replicated/pending-service-messages.ts';
 import type { ConsensusModuleContent } from '../replicated/replicated-state.ts';
 
@@ -46,7 +48,7 @@ export interface OpenSnapshot {
 /**
  * Encodes the snapshot of a consensus module in one step. The messages can then be written while the state changes:
  *
- *     marker BEGIN · state · sessions · timers · for each service: its counts, its pending messages
+ *     marker BEGIN · state · sessions · timers · for each service: its counts, its pending messages · members, if changed
  *     checksums of all this, and of the services' snapshots · marker END
  *
  * Upstream: `io.aeron.cluster.ConsensusModuleSnapshotTaker`, which has no checksums. Its loader ignores them.
@@ -63,6 +65,9 @@ export function encodeSnapshot(marks: SnapshotMarks, content: ConsensusModuleCon
   content.forEachTimer((correlationId, deadline) => encoder.timer(correlationId, deadline));
   for (const messages of content.pendingMessages) {
     encoder.pendingMessages(messages);
+  }
+  if (content.memberList !== undefined) {
+    encoder.memberList(content.memberList);
   }
   return {
     end: (services) => {
@@ -149,6 +154,11 @@ class SnapshotEncoder implements EncodedMessages {
       this.buffer.putBytes(this.#end, buffer, 0, buffer.capacity);
       this.#moveEnd(buffer.capacity);
     });
+  }
+
+  memberList(list: MemberList): void {
+    this.#ensure(memberListLength(list.members));
+    this.#added(encodeMemberList(this.buffer, this.#end, list, NO_TIME));
   }
 
   checksums(services: readonly ServiceChecksum[]): void {

@@ -6,6 +6,7 @@ import {
   ClusterSessionDecoder,
   type ClusterTimeUnit,
   ConsensusModuleDecoder,
+  MemberListDecoder,
   MessageHeaderDecoder,
   PendingMessageTrackerDecoder,
   SessionMessageHeaderDecoder,
@@ -15,6 +16,8 @@ import {
   TimerDecoder,
 } from '../../codecs/mod.ts';
 import { ClusterError, SnapshotMarkReader, SnapshotType } from '../../protocol/mod.ts';
+import type { MemberList } from '../core/member-list.ts';
+import { readMemberList } from '../log/member-list-entry.ts';
 import { serviceIdOfLogMessage } from '../replicated/pending-service-messages.ts';
 import type { ServiceChecksum } from './snapshot-encoder.ts';
 
@@ -44,6 +47,7 @@ export interface SnapshotListener {
     readonly responseChannel: string;
   }): void;
   onLoadTimer(correlationId: bigint, deadline: bigint): void;
+  onMemberList?(list: MemberList): void;
   onLoadPendingMessageTracker(tracker: {
     readonly serviceId: number;
     readonly nextServiceSessionId: bigint;
@@ -129,6 +133,11 @@ export class SnapshotLoader {
         });
         return CONTINUE;
       }
+      case MemberListDecoder.TEMPLATE_ID:
+        this.#listener.onMemberList?.(
+          readMemberList(new MemberListDecoder().wrap(entry, HEADER_LENGTH, blockLength, version)),
+        );
+        return CONTINUE;
       case TimerDecoder.TEMPLATE_ID: {
         const timer = new TimerDecoder().wrap(entry, HEADER_LENGTH, blockLength, version);
         this.#listener.onLoadTimer(timer.correlationId(), timer.deadline());

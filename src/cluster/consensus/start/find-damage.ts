@@ -2,14 +2,15 @@ import { AeronError, messageOf, type Procedure } from '../../../agrona/internal.
 import { ArchiveError, ArchiveErrorCode } from '../../../archive/client/mod.ts';
 import type { RecoveryLog, Snapshot } from '../../files/mod.ts';
 import { ClusterError } from '../../protocol/mod.ts';
-import { type ReadingParts, readRecording } from '../log/log-replay.ts';
+import type { ReadingParts } from '../log/log-replay.ts';
+import type { MemberListSearch } from '../log/member-list-search.ts';
 import type { RecoveryPlanner } from '../log/recovery-planner.ts';
 import type { Failures } from '../member/failures.ts';
+import type { Roster } from '../member/roster.ts';
 import type { ServiceChecksum } from '../snapshots/snapshot-encoder.ts';
 import type { SnapshotListener } from '../snapshots/snapshot-loader.ts';
 import type { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
 
-const IGNORE = () => {};
 /** The archive errors that mean damage. All others mean that the archive is temporarily unavailable. */
 const CODES_OF_DAMAGE: readonly number[] = [
   ArchiveErrorCode.GENERIC,
@@ -30,6 +31,8 @@ export const IGNORING_SNAPSHOT: SnapshotListener = {
 export interface DamageParts extends ReadingParts {
   readonly planner: RecoveryPlanner;
   readonly snapshotRecording: SnapshotRecording;
+  readonly lists: MemberListSearch;
+  readonly roster: Roster;
 }
 
 /**
@@ -39,10 +42,7 @@ export interface DamageParts extends ReadingParts {
  * The only member of a cluster has nobody to copy from, so it saves the time for reading what it is about to replay, and
  * calls `terminateIfDamaged` when the replay fails.
  */
-export function* findDamage(
-  parts: DamageParts,
-  skipsReplay = parts.context.members.length === 1,
-): Procedure<Error | undefined> {
+export function* findDamage(parts: DamageParts, skipsReplay = parts.roster.isAlone): Procedure<Error | undefined> {
   // A replay may also end because this process was paused. Damaged files are still damaged when they are read again.
   return (yield* readFiles(parts, skipsReplay)) && (yield* readFiles(parts, skipsReplay));
 }
@@ -124,7 +124,7 @@ function* readLog(parts: DamageParts, log: RecoveryLog): Procedure<void> {
     position = Math.max(position, yield* parts.archive.getStartPosition(recordingId));
   }
   try {
-    yield* readRecording(parts, recordingId, position, stopPosition, IGNORE);
+    yield* parts.lists.read(recordingId, position, stopPosition);
   } catch (cause) {
     if (!isDamage(cause)) {
       throw cause;

@@ -1,9 +1,11 @@
 import { NULL_VALUE, type Procedure } from '../../../agrona/internal.ts';
 import type { RecordingLog } from '../../files/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
+import { memberIn } from '../core/membership.ts';
 import { type CanvassPosition, MAX_MISSED_TERMS, type NewLeadershipTerm, newestTermOf } from '../core/messages.ts';
 import { quorumThreshold } from '../core/quorum.ts';
 import type { MemberCore } from '../member/member-core.ts';
+import type { Roster } from '../member/roster.ts';
 import type { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 
@@ -23,11 +25,12 @@ export function* findLeader(parts: {
   readonly links: Pick<MemberLinks, 'poll' | 'send'>;
   readonly consensus: Pick<ConsensusAdapter, 'poll'>;
   readonly recordingLog: Pick<RecordingLog, 'findLastTerm'>;
+  readonly roster: Roster;
 }): Procedure<FoundLeader | undefined> {
-  const { consensus, context, core, links, recordingLog } = parts;
+  const { consensus, context, core, links, recordingLog, roster } = parts;
   const lastTermId = recordingLog.findLastTerm()?.leadershipTermId ?? NULL_VALUE;
   const { memberId } = core;
-  const others = context.members.filter(({ id }) => id !== memberId);
+
   const withoutLog = new Set([memberId]);
   const canvass: CanvassPosition = {
     type: 'canvassPosition',
@@ -44,12 +47,21 @@ export function* findLeader(parts: {
       leader = isPossible ? event : leader;
     } else if (event.type === 'canvassPosition' && event.logPosition === 0) {
       withoutLog.add(event.followerMemberId);
+    } else if (event.type === 'hello' && event.kind === 'NEWS') {
+      // The leader may have been added since the options of this member were written.
+      const listed = memberIn(event, event.memberId);
+      if (
+        listed !== undefined &&
+        memberIn(event, memberId)?.endpoints.consensus === context.thisMember.endpoints.consensus
+      ) {
+        roster.meet(listed);
+      }
     }
   };
   try {
     const deadlineNs = core.nowNs + context.joinTimeoutNs;
     let canvassNs = core.nowNs;
-    while (withoutLog.size < quorumThreshold(context.members.length) && core.nowNs < deadlineNs) {
+    while (withoutLog.size < quorumThreshold(roster.voters.length) && core.nowNs < deadlineNs) {
       links.poll(core.nowNs);
       consensus.poll();
       if (leader !== undefined) {
@@ -57,7 +69,7 @@ export function* findLeader(parts: {
       }
       if (core.nowNs >= canvassNs) {
         canvassNs = core.nowNs + context.electionStatusIntervalNs;
-        for (const { id } of others) {
+        for (const { id } of roster.peers) {
           links.send(id, canvass);
         }
       }

@@ -1,13 +1,10 @@
 import { NULL_VALUE, type Procedure } from '../../../agrona/internal.ts';
 import type { FragmentHandler } from '../../../client/internal.ts';
-import { FrameDescriptor } from '../../../protocol/internal.ts';
-import type { SbeBuffer } from '../../../sbe/mod.ts';
-import { MessageHeaderDecoder, NewLeadershipTermEventDecoder } from '../../codecs/mod.ts';
+import { NewLeadershipTermEventDecoder } from '../../codecs/mod.ts';
 import { type EntryFields, EntryType, type Snapshot } from '../../files/mod.ts';
 import { TermLog } from '../core/term-log.ts';
 import { type ReadingParts, readRecording } from '../log/log-replay.ts';
-
-const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
+import { messageReader } from '../log/message-reader.ts';
 
 /**
  * Collects the recording log entries of the terms that begin in a copy of the log. With them, a member can report the
@@ -89,37 +86,4 @@ export function* readTerms(
   }
   yield* readRecording(parts, recordingId, snapshotPosition, end, onFragment);
   return terms.entries;
-}
-
-/** The generated decoder of a message. */
-interface MessageDecoder<T> {
-  new (): T & { wrap(buffer: SbeBuffer, offset: number, blockLength: number, version: number): unknown };
-  readonly TEMPLATE_ID: number;
-  readonly SCHEMA_ID: number;
-}
-
-/**
- * Finds the messages of one type in a recording. `onMessage` receives each of them with the position at which it ends.
- */
-export function messageReader<T>(
-  Decoder: MessageDecoder<T>,
-  onMessage: (message: T, position: number) => void,
-): FragmentHandler {
-  const header = new MessageHeaderDecoder();
-  const message = new Decoder();
-  return (buffer, offset, length, { flags, position }) => {
-    if (length < HEADER_LENGTH || (flags & FrameDescriptor.UNFRAGMENTED) !== FrameDescriptor.UNFRAGMENTED) {
-      return;
-    }
-    header.wrap(buffer, offset);
-    const blockLength = header.blockLength();
-    if (
-      header.templateId() === Decoder.TEMPLATE_ID &&
-      header.schemaId() === Decoder.SCHEMA_ID &&
-      length >= HEADER_LENGTH + blockLength
-    ) {
-      message.wrap(buffer, offset + HEADER_LENGTH, blockLength, header.version());
-      onMessage(message, position);
-    }
-  };
 }

@@ -1,12 +1,15 @@
 import { MILLISECOND_NS, NULL_VALUE, type Procedure, until } from '../../../agrona/internal.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import { EntryType, type NodeStateFile, type RecordingLog, type RecoveryPlan } from '../../files/mod.ts';
-import { asyncAddRecoveryStateCounter, ClusterError } from '../../protocol/mod.ts';
+import { asyncAddRecoveryStateCounter, ClusterError, readRestoredTermId } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { ConsensusCore } from '../core/consensus-core.ts';
+import type { RecoveredState } from '../core/core-state.ts';
 import type { LogRecording } from '../log/log-recording.ts';
+import type { MemberListSearch } from '../log/member-list-search.ts';
 import type { RecoveryPlanner } from '../log/recovery-planner.ts';
 import { unitNs } from '../member/cluster-clock.ts';
+import type { Roster } from '../member/roster.ts';
 import type { ModuleCounters } from '../module-counters.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { Services } from '../services/services.ts';
@@ -27,6 +30,8 @@ export interface RecoveryParts {
   readonly replicated: ReplicatedState;
   readonly services: Services;
   readonly counters: ModuleCounters;
+  readonly lists: MemberListSearch;
+  readonly roster: Roster;
 }
 
 /**
@@ -42,6 +47,7 @@ export function* recover(parts: RecoveryParts): Procedure<ConsensusCore> {
   recording.recordingId = plan.log?.recordingId ?? NULL_VALUE;
   recording.stopPosition = plan.appendedLogPosition;
   const logPosition = yield* loadSnapshot(parts, plan);
+  const members = yield* findMembers(parts, logPosition, plan.appendedLogPosition);
   const counterId = asyncAddRecoveryStateCounter(aeron, context.clusterId, plan.snapshots);
   try {
     yield* until(() => aeron.getCounter(counterId));
@@ -51,7 +57,7 @@ export function* recover(parts: RecoveryParts): Procedure<ConsensusCore> {
       aeron.asyncRemoveCounter(counterId);
     }
   }
-  const core = createCore(parts, plan);
+  const core = createCore(parts, plan, members);
   counters.leadershipTermId.setRelease(core.leadershipTermId);
   return core;
 }
@@ -79,7 +85,37 @@ function* loadSnapshot(parts: RecoveryParts, plan: RecoveryPlan): Procedure<numb
   return snapshot.logPosition;
 }
 
-function createCore({ context, nodeState, recording, recordingLog }: RecoveryParts, plan: RecoveryPlan): ConsensusCore {
+type RecoveredMembers = Pick<RecoveredState, 'memberLists' | 'isUnread' | 'restoredTermId'>;
+
+/** Collects the lists of members: that of the loaded snapshot, and those of the log from there to its end. */
+function* findMembers(parts: RecoveryParts, from: number, to: number): Procedure<RecoveredMembers> {
+  const { context, lists, recording, replicated, roster } = parts;
+  if (from === 0) {
+    // `seed-recording-log-from-snapshot` has made the snapshot the beginning of a new cluster.
+    replicated.memberList = undefined;
+  }
+  const restoredTermId = readRestoredTermId(context.platform.files, context.clusterDir);
+  const memberLists = replicated.memberList === undefined ? [] : [replicated.memberList];
+  lists.position = from;
+  if (from < to && (roster.hasChanged || !roster.isAlone)) {
+    try {
+      memberLists.push(
+        ...(lists.recall(recording.recordingId, from, to) ?? (yield* lists.read(recording.recordingId, from, to))),
+      );
+    } catch {
+      // The replay of the election reports what is wrong with the log.
+      return { memberLists, restoredTermId, isUnread: true };
+    }
+  }
+  lists.position = to;
+  return { memberLists, restoredTermId };
+}
+
+function createCore(
+  { context, nodeState, recording, recordingLog }: RecoveryParts,
+  plan: RecoveryPlan,
+  recoveredMembers: RecoveredMembers,
+): ConsensusCore {
   const { platform, members, thisMember } = context;
   const [snapshot] = plan.snapshots;
   return new ConsensusCore(
@@ -108,6 +144,7 @@ function createCore({ context, nodeState, recording, recordingLog }: RecoveryPar
       logRecordingId: recording.recordingId,
       candidateTermId: nodeState.candidateTermId(),
       terms: recordingLog.entries.filter(({ type, isValid }) => isValid && type === EntryType.TERM),
+      ...recoveredMembers,
     },
   );
 }

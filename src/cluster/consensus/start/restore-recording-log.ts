@@ -12,9 +12,10 @@ import { ClusterError, ClusterEvent, SnapshotType } from '../../protocol/mod.ts'
 import { listRecordings } from '../../purge/mod.ts';
 import { stopLeftRecording } from '../log/log-recording.ts';
 import { type ReadingParts, readRecording } from '../log/log-replay.ts';
+import { messageReader } from '../log/message-reader.ts';
 import type { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
 import { IGNORING_SNAPSHOT, isDamage } from './find-damage.ts';
-import { messageReader, readTerms } from './read-terms.ts';
+import { readTerms } from './read-terms.ts';
 
 /** Services record their snapshots on this stream, unless the property of the consensus module's stream is set. */
 const SERVICE_SNAPSHOT_STREAM_ID = 106;

@@ -18,8 +18,10 @@ import type { RecordingCopier } from '../log/recording-copier.ts';
 import type { RecoveryPlanner } from '../log/recovery-planner.ts';
 import type { MemberCore } from '../member/member-core.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
+import type { Roster } from '../member/roster.ts';
 import type { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
+import { awaitInvitation } from './await-invitation.ts';
 import { type FoundLeader, findLeader } from './find-leader.ts';
 import { type BackupOffer, queryBackup } from './query-backup.ts';
 import { readTerms } from './read-terms.ts';
@@ -37,6 +39,7 @@ export interface StartFromLeaderParts {
   readonly links: MemberLinks;
   readonly consensus: ConsensusAdapter;
   readonly copier: RecordingCopier;
+  readonly roster: Roster;
   /** Runs the procedures that remove failed copies. */
   readonly background: ProcedureQueue;
   readonly report: ErrorHandler;
@@ -67,8 +70,15 @@ export interface StartFromLeaderParts {
 export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   const { context, core, recordingLog, report } = parts;
   const isEmpty = recordingLog.entries.length === 0;
+  if (isEmpty && context.joinsCluster) {
+    while (!(yield* tryToCopy(parts, yield* awaitInvitation(parts)))) {
+      const retryNs = core.nowNs + RETRY_INTERVAL_NS;
+      yield* untilTrue(() => core.nowNs >= retryNs);
+    }
+    return;
+  }
   const damage = isEmpty ? undefined : yield* parts.findDamage();
-  const isAlone = context.members.length === 1;
+  const { isAlone } = parts.roster;
   const isCopied = isEmpty && !isAlone && (yield* tryToCopy(parts, yield* findLeader(parts)));
   if (!isCopied && damage === undefined) {
     yield* copyAsNoted(parts);
@@ -103,7 +113,11 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
 function* copyAsNoted(parts: StartFromLeaderParts): Procedure<void> {
   const { context, planner, report } = parts;
   const note = readLagNote(context.platform.files, context.clusterDir);
-  const isOfMember = context.members.some(({ id }) => id === note?.leaderMemberId);
+  if (note !== undefined && parts.roster.find(note.leaderMemberId) === undefined && !parts.roster.isAlone) {
+    // A member that was added while this one was away introduces itself.
+    yield* findLeader(parts);
+  }
+  const isOfMember = note !== undefined && parts.roster.find(note.leaderMemberId) !== undefined;
   if (
     isOfMember &&
     note?.followerLogPosition === (yield* planner.refresh()).appendedLogPosition &&
@@ -145,7 +159,7 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Proc
       `the leader has snapshots of ${snapshots.length - 1} services, this member has serviceCount=${context.serviceCount}`,
     );
   }
-  const { archive: endpoint } = context.members.find(({ id }) => id === leader.leaderMemberId)!.endpoints;
+  const { archive: endpoint } = parts.roster.find(leader.leaderMemberId)!.endpoints;
   const replaced = recordingLog.entries.filter(({ isValid, type }) => isValid && type !== EntryType.STANDBY_SNAPSHOT);
   const stopPosition = Math.max(leader.logPosition, snapshots[0]?.logPosition ?? 0);
   const log = { recordingId: logRecordingId, stopPosition };

@@ -9,6 +9,7 @@ import { FrameDescriptor } from '../../../protocol/internal.ts';
 import { type SbeBuffer, sbeBuffer } from '../../../sbe/mod.ts';
 import {
   ClusterActionRequestDecoder,
+  MemberListDecoder,
   MessageHeaderDecoder,
   NewLeadershipTermEventDecoder,
   SessionCloseEventDecoder,
@@ -177,6 +178,9 @@ export class BoundedLogAdapter {
         return handler.onSessionOpen(header.position, this.openEvent.wrap(event, HEADER_LENGTH, blockLength, version));
       case SessionCloseEventDecoder.TEMPLATE_ID:
         handler.onSessionClose(header.position, this.closeEvent.wrap(event, HEADER_LENGTH, blockLength, version));
+        return CONTINUE;
+      case MemberListDecoder.TEMPLATE_ID:
+        handler.onMemberList(header.position);
         return CONTINUE;
       case ClusterActionRequestDecoder.TEMPLATE_ID:
         handler.onServiceAction(this.actionRequest.wrap(event, HEADER_LENGTH, blockLength, version));

@@ -172,6 +172,11 @@ export class ServiceLogHandler {
     cluster.promisedCallbacks.check('onSessionClose', result);
   }
 
+  /** A list of members is not for services. But the log may end with it, and they terminate at that position. */
+  onMemberList(logPosition: number): void {
+    this.cluster.logPosition = logPosition;
+  }
+
   onServiceAction(event: ClusterActionRequestDecoder): void {
     const { cluster } = this;
     cluster.logPosition = event.logPosition();

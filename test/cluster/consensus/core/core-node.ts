@@ -8,7 +8,7 @@ import type { ConsensusEvent, Tick } from '../../../../src/cluster/consensus/cor
 import type { ConsensusMessage } from '../../../../src/cluster/consensus/core/messages.ts';
 import type { TermEntry } from '../../../../src/cluster/consensus/core/term-log.ts';
 import { ClusterRole, ConsensusModuleState } from '../../../../src/cluster/protocol/mod.ts';
-import { ENTRY_LENGTH, type LogEntry } from './log-entry.ts';
+import { ENTRY_LENGTH, endpointsOf, idsOf, type LogEntry, listsIn } from './log-entry.ts';
 import { MemberState } from './member-state.ts';
 
 /** How many entries are sent, applied or replayed in one round. */
@@ -54,6 +54,8 @@ export interface NodeWorld {
   /** How many rounds the driver of a member needs until it receives at another address. */
   readonly roundsToReceive: number;
   nodes: readonly Node[];
+  /** The members with which the cluster has begun. */
+  readonly founders: readonly number[];
   isRunning(id: number): boolean;
   areLinked(a: number, b: number): boolean;
   /** Sends a message. Returns whether that was possible. */
@@ -121,7 +123,7 @@ export class Node implements ActionExecutor {
     }
     const last = disk.terms.at(-1);
     const members = parseClusterMembers(
-      world.nodes.map((_, member) => `${member},i${member},c${member},l${member},u${member},a${member}`).join('|'),
+      [...new Set([...world.founders, id])].map((member) => `${member},${endpointsOf(member)}`).join('|'),
     );
     this.core = new ConsensusCore(
       { ...config, memberId: id, members },
@@ -135,6 +137,7 @@ export class Node implements ActionExecutor {
         logRecordingId: disk.hasRecording ? RECORDING_ID : -1,
         candidateTermId: disk.candidateTermId,
         terms: disk.terms,
+        memberLists: [...listsIn(this.applied).slice(-1), ...listsIn(disk.log.slice(this.applied.length))],
       },
     );
   }
@@ -235,7 +238,8 @@ export class Node implements ActionExecutor {
 
   #availableFrom(leader: Node, destinations: ReadonlySet<LogDestination>): number | undefined {
     const replayed = destinations.has('catchup') ? leader.catchups.get(this.id) : undefined;
-    const live = destinations.has('live') ? leader.publication!.log.length : undefined;
+    const isReceiver = leader.core.membership.logReceivers.some(({ id }) => id === this.id);
+    const live = isReceiver && destinations.has('live') ? leader.publication!.log.length : undefined;
     return replayed ?? live;
   }
 
@@ -298,6 +302,9 @@ export class Node implements ActionExecutor {
     this.disk.log.push(...leader.disk.log.slice(from, Math.min(stopIndex, from + ENTRIES_A_ROUND)));
     const position = this.disk.log.length * ENTRY_LENGTH;
     const isDone = this.disk.log.length >= stopIndex;
+    if (isDone) {
+      this.#searchLists();
+    }
     this.step({ type: isDone ? 'replicationDone' : 'replicationProgress', recordingId: RECORDING_ID, position });
   }
 
@@ -323,6 +330,9 @@ export class Node implements ActionExecutor {
       this.#world.onApplied(this, this.applied.length, entry);
       this.applied.push(entry);
       this.state.apply(entry, this.applied.length * ENTRY_LENGTH, this.isElectedLeader);
+      if (entry.list !== undefined && !this.isElectedLeader) {
+        this.step({ type: 'memberList', list: entry.list });
+      }
       if (entry.term !== undefined && this.core.role !== ClusterRole.LEADER) {
         const logPosition = this.applied.length * ENTRY_LENGTH;
         this.step({ type: 'termReplayed', ...entry.term, logPosition, timestamp: 0n });
@@ -434,14 +444,30 @@ export class Node implements ActionExecutor {
         this.tick.moduleState = ConsensusModuleState.TERMINATING;
         this.step({ type: 'servicesTerminated', logPosition: action.logPosition });
         break;
+      case 'leaveCluster':
       case 'terminate':
         this.isTerminated = true;
         break;
+      case 'appendMemberList': {
+        const { log } = this.publication!;
+        const { leadershipTermId } = this.core;
+        const { origin, members } = action;
+        const list = { leadershipTermId, logPosition: (log.length + 1) * ENTRY_LENGTH, origin, members };
+        log.push({ id: `M${leadershipTermId}.${log.length}=${idsOf(list)}`, list });
+        this.step({ type: 'memberList', list });
+        break;
+      }
       case 'pauseClients':
         this.step({ type: 'clientsPaused' });
         break;
     }
     return true;
+  }
+
+  #searchLists(): void {
+    for (const list of listsIn(this.disk.log.slice(this.applied.length))) {
+      this.step({ type: 'memberList', list });
+    }
   }
 
   #startRecording(): void {
@@ -467,6 +493,7 @@ export class Node implements ActionExecutor {
     this.state.sessions.clearAfter(logPosition, this.core.leadershipTermId);
     this.state.replicated.restoreUncommitted(logPosition);
     const appendPosition = this.disk.hasRecording ? this.disk.log.length * ENTRY_LENGTH : -1;
+    this.#searchLists();
     this.step({ type: 'prepared', logPosition, appendPosition });
   }
 }

@@ -4,12 +4,13 @@ import { ConsensusModuleState, clusterRoleName, electionStateName } from '../../
 import { formatAction } from './core-format.ts';
 import type { Node } from './core-node.ts';
 import { CoreWorld } from './core-world.ts';
-import { ENTRY_LENGTH } from './log-entry.ts';
+import { ENTRY_LENGTH, endpointsOf } from './log-entry.ts';
 
 /*
  *     script  = *( comment | block )
  *     block   = 1*command "----" output blank line
  *     command = cluster SIZE [appointed=ID] [random=R,R,...]     members, and the nomination delay of each (0 to 1)
+ *                 [founders=COUNT]                             the others wait until they are added
  *             | start ID... | crash ID... | close ID... | wipe ID...
  *             | pause ID... | continue ID...
  *             | cut A B | heal
@@ -24,7 +25,11 @@ import { ENTRY_LENGTH } from './log-entry.ts';
  *             | terminate ID [SECONDS]                           a leader ends the cluster; its last snapshot takes that long
  *             | announce ID                                      a leader tells where the cluster ends: an entry further on
  *             | transfer [ID]                                    the leader is asked to hand over, to that member or to any
- *             | static ID...                                     members are like those of upstream
+ *             | add ID | remove ID | abandon                     the leader is asked to change the members, or no longer is
+ *             | renew ID...                                      a member that is down starts without data, to be added
+ *             | members                                          the voters of each member, and what its change waits for
+ 
+*             | static ID...                                     members are like those of upstream
  
 *             | fail ID REASON                                   something that an election has begun fails
  *             | quiet | tell                                     what comes is not shown, or shown
@@ -84,6 +89,7 @@ class Story {
       case 'crash':
       case 'close':
       case 'wipe':
+      case 'renew':
         for (const id of ids) {
           this.#lastSent.clear();
           this.world[command](id);
@@ -151,6 +157,22 @@ class Story {
       case 'transfer':
         this.world.leader!.step({ type: 'handOver', memberId: ids[0] ?? -1 });
         break;
+      case 'add':
+        this.world.leader!.step({ type: 'addMember', memberId: ids[0]!, endpoints: endpointsOf(ids[1] ?? ids[0]!) });
+        break;
+      case 'remove':
+        this.world.leader!.step({ type: 'removeMember', memberId: ids[0]! });
+        break;
+      case 'abandon':
+        this.world.leader!.step({ type: 'changeAbandoned', reason: 'abandoned' });
+        break;
+      case 'members':
+        for (const { id, core } of this.world.nodes.filter(
+          ({ id }) => this.world.isRunning(id) && !this.world.isJoining(id),
+        )) {
+          this.#say(`${id}: voters ${core.membership.voters.map((voter) => voter.id)} ${core.changeProgress}`.trim());
+        }
+        break;
       case 'static':
         for (const id of ids) {
           this.world.staticIds.add(id);
@@ -176,6 +198,7 @@ class Story {
     const delays = options.get('random')?.split(',').map(Number) ?? [];
     this.#world = new CoreWorld({
       size: Number(args[0]),
+      founders: Number(options.get('founders') ?? args[0]),
       appointedLeaderId: Number(options.get('appointed') ?? -1),
       random: (id) => delays[id] ?? 0,
       onAction: (node, action) => this.#tell(node, action),
@@ -242,7 +265,7 @@ class Story {
       }
       this.#lastSent.set(key, text);
     }
-    if (!this.#isQuiet || action.type === 'changeEnded') {
+    if (!this.#isQuiet || ['changeEnded', 'leaveCluster'].includes(action.type)) {
       this.#say(`${this.#time()} ${node.id}: ${text}`);
     }
   }

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import type { ConsensusAction } from '../../../../src/cluster/consensus/core/actions.ts';
 import type { ConsensusMessage } from '../../../../src/cluster/consensus/core/messages.ts';
+import { senderOf } from '../../../../src/cluster/consensus/core/messages.ts';
 import { electionStateName } from '../../../../src/cluster/protocol/mod.ts';
 import { Disk, Node, type NodeWorld } from './core-node.ts';
 import type { LogEntry } from './log-entry.ts';
+import { ENTRY_LENGTH, endpointsOf, idsOf } from './log-entry.ts';
 
 const MILLISECOND = 1_000_000;
 /** The time of one round of all members. */
@@ -24,6 +26,8 @@ export const TIMES = {
 
 export interface CoreWorldOptions {
   readonly size: number;
+  /** How many of them are members at first; all by default. The others wait until they are added. */
+  readonly founders?: number;
   readonly appointedLeaderId?: number;
   /** Changes of the timeouts and intervals. */
   readonly times?: Partial<typeof TIMES>;
@@ -50,6 +54,7 @@ export class CoreWorld implements NodeWorld {
   nowNs = 0;
   readonly nodes: Node[] = [];
   readonly disks: Disk[];
+  readonly founders: readonly number[];
   /** The entries that leaders have committed. */
   readonly committed: LogEntry[] = [];
   readonly leadersOfTerms = new Map<number, number>();
@@ -59,6 +64,8 @@ export class CoreWorld implements NodeWorld {
   readonly #options: CoreWorldOptions;
   readonly #running = new Set<number>();
   readonly #paused = new Set<number>();
+  /** The members without data that wait until they are added, with the leader that has invited each. */
+  readonly #joining = new Map<number, number | undefined>();
   readonly #cuts = new Set<string>();
   #flights: Flight[] = [];
   /** What has come to members that stand still. */
@@ -70,6 +77,10 @@ export class CoreWorld implements NodeWorld {
   constructor(options: CoreWorldOptions) {
     this.#options = options;
     this.roundsToReceive = options.roundsToReceive ?? 0;
+    this.founders = Array.from({ length: options.founders ?? options.size }, (_, id) => id);
+    for (let id = this.founders.length; id < options.size; id++) {
+      this.#joining.set(id, undefined);
+    }
     this.disks = Array.from({ length: options.size }, () => new Disk());
     for (let id = 0; id < options.size; id++) {
       this.nodes.push(undefined as unknown as Node);
@@ -98,7 +109,75 @@ export class CoreWorld implements NodeWorld {
     assert.ok(!this.isRunning(id), `member ${id} is running`);
     this.nodes[id] = this.#create(id);
     this.#running.add(id);
-    this.nodes[id]!.step({ type: 'started' });
+    if (!this.#joining.has(id)) {
+      this.nodes[id]!.step({ type: 'started' });
+    }
+  }
+
+  /** Replaces a member that is down by one without data, which waits until it is added. */
+  renew(id: number): void {
+    this.wipe(id);
+    this.#joining.set(id, undefined);
+    this.start(id);
+  }
+
+  isJoining(id: number): boolean {
+    return this.#joining.has(id);
+  }
+
+  /** The members by the last list of a log. */
+  votersOf(log: readonly LogEntry[]): readonly number[] {
+    const list = log.findLast((entry) => entry.list !== undefined)?.list;
+    return list === undefined ? this.founders : idsOf(list);
+  }
+
+  /** Passes a message to a member as its consensus module does, which ignores unknown senders. */
+  #deliver(to: number, message: ConsensusMessage): void {
+    const node = this.nodes[to]!;
+    const sender = senderOf(message);
+    if (this.#joining.has(to)) {
+      this.#join(to, message);
+    } else if (message.type === 'hello' || sender === undefined || node.core.membership.find(sender) !== undefined) {
+      node.step(message);
+    }
+  }
+
+  /** A new member answers an invitation, copies the log of that leader, and starts. */
+  #join(id: number, message: ConsensusMessage): void {
+    if (message.type === 'hello' && message.kind === 'INVITATION') {
+      const { memberId } = message;
+      const nothing = { leadershipTermId: -1, logPosition: 0 };
+      this.#joining.set(id, memberId);
+      this.send(id, memberId, {
+        ...message,
+        ...nothing,
+        kind: 'JOINING',
+        memberId: id,
+        endpoints: endpointsOf(id),
+        receiverMemberId: memberId,
+        origin: 0,
+        members: '',
+      });
+      this.send(id, memberId, { type: 'canvassPosition', ...nothing, logLeadershipTermId: -1, followerMemberId: id });
+    } else if (message.type === 'newLeadershipTerm' && message.leaderMemberId === this.#joining.get(id)) {
+      const { core, disk } = this.nodes[message.leaderMemberId]!;
+      const log = disk.log.slice(0, message.logPosition / ENTRY_LENGTH);
+      if (
+        !core.isInElection &&
+        core.leadershipTermId === message.leadershipTermId &&
+        log.length * ENTRY_LENGTH === message.logPosition
+      ) {
+        Object.assign(this.disks[id]!, {
+          log,
+          terms: [...disk.terms],
+          hasRecording: true,
+          candidateTermId: message.leadershipTermId,
+        });
+        this.#joining.delete(id);
+        this.#running.delete(id);
+        this.start(id);
+      }
+    }
   }
 
   /** Ends a member at once. Only its files survive. */
@@ -131,7 +210,9 @@ export class CoreWorld implements NodeWorld {
     this.#paused.delete(id);
     this.#flights = [...this.#unread.filter(({ to }) => to === id), ...this.#flights];
     this.#unread = this.#unread.filter(({ to }) => to !== id);
-    this.nodes[id]!.doWork();
+    if (!this.#joining.has(id)) {
+      this.nodes[id]!.doWork();
+    }
   }
 
   wipe(id: number): void {
@@ -198,11 +279,9 @@ export class CoreWorld implements NodeWorld {
     // What the leader has applied before is compared there.
     for (let i = Math.min(this.committed.length, node.applied.length); i < index; i++) {
       if (this.committed[i] === undefined) {
-        const owners = this.disks.filter((disk) => disk.log[i]?.id === log[i]!.id).length;
-        assert.ok(
-          owners > this.disks.length / 2,
-          `leader ${node.id} commits entry ${i}, which ${owners} have recorded`,
-        );
+        const voters = this.votersOf(log);
+        const owners = voters.filter((id) => this.disks[id]!.log[i]?.id === log[i]!.id).length;
+        assert.ok(owners > voters.length / 2, `leader ${node.id} commits entry ${i}, which ${owners} have recorded`);
       }
       const known = (this.committed[i] ??= log[i]!);
       assert.equal(log[i]!.id, known.id, `leader ${node.id} has another entry at ${i} than was committed`);
@@ -222,7 +301,7 @@ export class CoreWorld implements NodeWorld {
       if (dueNs <= this.nowNs && this.#paused.has(to)) {
         this.#unread.push(flight);
       } else if (dueNs <= this.nowNs && (this.areLinked(from, to) || this.#isLastWord(from, to))) {
-        this.nodes[to]!.step(message);
+        this.#deliver(to, message);
       }
     }
     for (const node of this.#alive()) {
@@ -259,7 +338,7 @@ export class CoreWorld implements NodeWorld {
   }
 
   #alive(): Node[] {
-    return this.nodes.filter(({ id }) => this.isRunning(id));
+    return this.nodes.filter(({ id }) => this.isRunning(id) && !this.#joining.has(id));
   }
 
   /** The member that leads and has finished its election, of the newest term. */
@@ -272,15 +351,19 @@ export class CoreWorld implements NodeWorld {
   /** There is a leader, every other running member follows it, and has applied what the leader has. */
   get isSettled(): boolean {
     const { leader } = this;
+    const voters = this.votersOf(leader?.publication?.log ?? []);
     return (
       leader !== undefined &&
-      this.#alive().every(
-        ({ core, applied }) =>
-          !core.isInElection &&
-          core.leaderMemberId === leader.id &&
-          core.leadershipTermId === leader.core.leadershipTermId &&
-          applied.length === leader.publication!.log.length,
-      )
+      voters.includes(leader.id) &&
+      this.#alive()
+        .filter(({ id }) => voters.includes(id))
+        .every(
+          ({ core, applied }) =>
+            !core.isInElection &&
+            core.leaderMemberId === leader.id &&
+            core.leadershipTermId === leader.core.leadershipTermId &&
+            applied.length === leader.publication!.log.length,
+        )
     );
   }
 }

@@ -8,7 +8,7 @@ import { Story } from '../../../../src/simulation/story.ts';
 import type { Node } from './core-node.ts';
 import { CoreWorld, ROUND_NS } from './core-world.ts';
 import { missingEffects, openSessions } from './log-effects.ts';
-import { ENTRY_LENGTH } from './log-entry.ts';
+import { ENTRY_LENGTH, endpointsOf, idsOf, listsIn } from './log-entry.ts';
 
 const SECOND_NS = 1_000_000_000;
 /** Enough time for a canvass at the start, a few ballots, and catching up. */
@@ -44,6 +44,8 @@ export type Step =
   | Deposition
   /** The leader is asked to hand over to a member; -1 for any. */
   | { readonly what: 'transfer'; readonly successor: number }
+  /** The leader is asked to add a member, which starts without data or with that from before its removal; or to remove one. */
+  | { readonly what: 'add' | 'add again' | 'remove'; readonly id: number }
   | { readonly what: 'offer'; readonly count: number }
   | { readonly what: 'run'; readonly rounds: number }
   /** Runs until a member is in this state of an election, so that the next step comes at that moment. */
@@ -71,6 +73,8 @@ export interface Deposition {
 export interface ElectionScenario {
   readonly seed: number;
   readonly size: number;
+  /** How many of the machines are members at first; all by default. */
+  readonly founders?: number;
   /** Whether messages between two members may change places. */
   readonly isReordering: boolean;
   /** The fraction of messages that are lost. */
@@ -109,6 +113,7 @@ export class ElectionRun {
     this.#requests = Draw.seeded(seed, 'requests');
     this.world = new CoreWorld({
       size,
+      founders: scenario.founders ?? size,
       isReordering,
       times: { leaderHeartbeatTimeoutNs, startupCanvassTimeoutNs: 2 * leaderHeartbeatTimeoutNs },
       random: () => draw.real(1),
@@ -129,7 +134,7 @@ export class ElectionRun {
       }
     } else if (action.type === 'changeEnded') {
       this.story.tell(`m${id} ${action.status}: ${action.text}`);
-      this.story.visit(`change: ${action.status}`);
+      this.story.visit(`change: ${/added|removed$/.exec(action.text)?.[0] ?? action.status}`);
     } else if (action.type === 'send' && action.message.type === 'takeOver') {
       const { length } = node.publication?.log ?? [];
       assert.equal(node.applied.length, length, `leader ${id} hands over before its log is committed`);
@@ -196,6 +201,14 @@ export class ElectionRun {
       case 'heal':
         world.heal();
         break;
+      case 'add':
+      case 'add again':
+        this.#add(step.id, step.what === 'add');
+        break;
+      case 'remove':
+        world.leader?.step({ type: 'changeAbandoned', reason: 'the next one comes' });
+        world.leader?.step({ type: 'removeMember', memberId: step.id });
+        break;
       case 'transfer':
         world.leader?.step({ type: 'handOver', memberId: step.successor });
         break;
@@ -225,6 +238,25 @@ export class ElectionRun {
         }
       }
     }
+  }
+
+  #add(id: number, isNew: boolean): void {
+    const { world } = this;
+    // Its data may be deleted when its removal is committed, and no later list has it.
+    const committed = listsIn(world.committed).at(-1);
+    const logs = world.nodes.map(({ disk, publication }) => publication?.log ?? disk.log);
+    const isListed = logs
+      .flatMap(listsIn)
+      .some((list) => list.logPosition >= (committed?.logPosition ?? 0) && idsOf(list).includes(id));
+    const isAdmitted = world.nodes.some(({ core }) => core.membership.newcomer?.member.id === id);
+    if (isNew && committed !== undefined && !isListed && !isAdmitted) {
+      world.crash(id);
+      world.renew(id);
+    } else if (!world.isRunning(id)) {
+      world.start(id);
+    }
+    world.leader?.step({ type: 'changeAbandoned', reason: 'the next one comes' });
+    world.leader?.step({ type: 'addMember', memberId: id, endpoints: endpointsOf(id) });
   }
 
   #depose({ once, afterRounds, meanwhile, heard }: Deposition): void {
@@ -273,7 +305,7 @@ export class ElectionRun {
         world.crash(member);
       }
       world.start(member);
-    } else if (world.isRunning(member)) {
+    } else if (world.isRunning(member) && !world.isJoining(member)) {
       node.isRecordingStalled = what === 'stall' || (what !== 'continue' && node.isRecordingStalled);
       if (what === 'fail') {
         node.step({ type: 'failed', reason: 'something' });
@@ -302,10 +334,13 @@ export class ElectionRun {
     this.#lastKept = last;
     const logs = disks.map(({ log, terms }) => ({ log, lastTermId: terms.at(-1)?.leadershipTermId ?? -1 }));
     for (const [id, own] of logs.entries()) {
-      const voters = logs.filter(
-        ({ lastTermId, log }) => compareLog(lastTermId, log.length, own.lastTermId, own.log.length) <= 0,
+      const members = this.world.votersOf(own.log);
+      const voters = members.filter(
+        (voter) =>
+          !this.world.isJoining(voter) &&
+          compareLog(logs[voter]!.lastTermId, logs[voter]!.log.length, own.lastTermId, own.log.length) <= 0,
       );
-      const isKept = own.log[last]?.id === applied[last]!.id || voters.length <= logs.length / 2;
+      const isKept = own.log[last]?.id === applied[last]!.id || voters.length <= members.length / 2;
       assert.ok(isKept, `member ${id} lacks entry ${last}, which is applied elsewhere, and could be elected`);
     }
   }
@@ -348,6 +383,9 @@ export class ElectionRun {
     const { world } = this;
     this.#isCalm = true;
     this.story.tell('faults stop');
+    for (const node of world.nodes.filter(({ id }) => world.isRunning(id) && !world.isJoining(id))) {
+      node.step({ type: 'changeAbandoned', reason: 'faults stop' });
+    }
     world.heal();
     for (const { id } of world.nodes) {
       if (!world.isRunning(id)) {
@@ -359,7 +397,7 @@ export class ElectionRun {
     this.#offer(3);
     this.#settle();
     const ids = world.leader!.disk.log.map(({ id }) => id);
-    for (const node of world.nodes) {
+    for (const node of world.votersOf(world.committed).map((id) => world.nodes[id]!)) {
       assert.deepEqual(
         node.disk.log.map(({ id }) => id),
         ids,

@@ -49,6 +49,8 @@ export const electionSuite: Suite = newSuite({
   description:
     'consensus cores alone: one leader per term, equal logs and sessions, nothing committed is lost, a leader in the end',
   visitable: STATES.map((state) => `election: ${electionStateName(state)}`).concat(
+    'change: added',
+    'change: removed',
     'change: DONE',
     'change: REFUSED',
     'change: NOT_LEADER',
@@ -93,11 +95,24 @@ function drawElection(seed: number): ElectionScenario {
 /** Adds requests of an operator, each of which has some time before the next step. */
 function withChanges(draw: Draw, scenario: ElectionScenario): ElectionScenario {
   const share = draw.real(0.5);
+  const { size } = scenario;
+  const kinds =
+    size > 1 && draw.chance(0.8) ? (['transfer', 'add', 'add', 'add again', 'remove', 'remove'] as const) : undefined;
+  const request = (): Step => {
+    const what = kinds === undefined ? 'transfer' : draw.pick(kinds);
+    return what === 'transfer'
+      ? { what, successor: draw.between(-1, size - 1) }
+      : { what, id: draw.between(0, size - 1) };
+  };
   const change = (): Step[] => [
-    { what: 'transfer', successor: draw.between(-1, scenario.size - 1) },
-    { what: 'run', rounds: draw.magnitude(1, 100) },
+    request(),
+    { what: 'run', rounds: draw.chance(0.5) ? draw.magnitude(1, 100) : draw.between(200, 500) },
   ];
-  return { ...scenario, steps: scenario.steps.flatMap((step) => (draw.chance(share) ? [...change(), step] : [step])) };
+  return {
+    ...scenario,
+    founders: kinds === undefined ? size : draw.between(1, size),
+    steps: scenario.steps.flatMap((step) => (draw.chance(share) ? [...change(), step] : [step])),
+  };
 }
 
 function drawSteps(draw: Draw, size: number): readonly Step[] {

@@ -11,6 +11,7 @@ it("the consensus module ignores messages with the id of a member from an addres
   const senders: (number | undefined)[] = [];
   // There is nothing else that the handler could use.
   const parts = {
+    roster: {},
     addresses: {
       isHeard: (memberId: number | undefined) => {
         senders.push(memberId);

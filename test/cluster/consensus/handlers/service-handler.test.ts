@@ -6,6 +6,7 @@ import { ServiceHandler } from '../../../../src/cluster/consensus/handlers/servi
 import { ChangeRequests } from '../../../../src/cluster/consensus/member/change-requests.ts';
 import { ModuleState } from '../../../../src/cluster/consensus/member/module-state.ts';
 import { ProcedureQueue } from '../../../../src/cluster/consensus/member/procedure-queue.ts';
+import { Roster } from '../../../../src/cluster/consensus/member/roster.ts';
 import { ReplicatedState } from '../../../../src/cluster/consensus/replicated/replicated-state.ts';
 import type { ServiceAck } from '../../../../src/cluster/consensus/services/service-acks.ts';
 import type { JoinLog } from '../../../../src/cluster/consensus/services/service-proxy.ts';
@@ -69,6 +70,7 @@ class FollowerInSnapshot {
       ...common,
       proxy: { clusterMembersResponse: () => {}, clusterMembersExtendedResponse: () => {}, changeResponse: () => {} },
       changes: new ChangeRequests(common.view, common.step),
+      roster: new Roster(common.context, report),
       snapshots,
       events: undefined,
     });

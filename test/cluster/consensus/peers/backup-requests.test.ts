@@ -30,7 +30,8 @@ class RequestsUnderTest {
     this.requests = new BackupRequests({
       memberId: 2,
       serviceCount: 1,
-      clusterMembers: '',
+      clusterMembers: () => '',
+      askForChange: () => assert.fail('asks for no change'),
       commitPositionCounterId: 0,
       sessionTimeoutNs: 1000,
       acceptStandbySnapshots: true,

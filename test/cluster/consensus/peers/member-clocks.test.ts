@@ -15,7 +15,7 @@ function reports(pauseMs: number, errorMs: number): string[] {
   const clocks = new MemberClocks({
     clock,
     memberId: 0,
-    members: [0, 1, 2].map((id) => ({ id })) as unknown as MemberClocksParts['members'],
+    roster: { peers: [{ id: 1 }, { id: 2 }] } as unknown as MemberClocksParts['roster'],
     links: { offer: () => true } as unknown as MemberClocksParts['links'],
     difference: undefined,
     report: (error) => found.push(String(error)),

@@ -8,7 +8,11 @@ describe('the consensus publications to the other members', () => {
     const closed = new Error('publication to another member is closed');
     const reports: unknown[] = [];
     const links = new MemberLinks(
-      { asyncAddExclusivePublication: () => 1, getExclusivePublication: () => undefined },
+      {
+        asyncAddExclusivePublication: () => 1,
+        getExclusivePublication: () => undefined,
+        asyncRemovePublication: () => {},
+      },
       {
         send: () => {
           throw closed;

@@ -83,6 +83,10 @@ class Heard implements ConsensusListener {
   onBackupQuery(): void {
     this.requests++;
   }
+  onChangeRequest(): void {
+    this.requests++;
+  }
+
   onHeartbeatRequest(): void {
     this.requests++;
   }

@@ -4,6 +4,7 @@ import type { AtomicCounter } from '../../../../src/agrona/mod.ts';
 import type { NewLeadershipTerm } from '../../../../src/cluster/consensus/core/messages.ts';
 import { MemberCore } from '../../../../src/cluster/consensus/member/member-core.ts';
 import { ModuleState } from '../../../../src/cluster/consensus/member/module-state.ts';
+import { Roster } from '../../../../src/cluster/consensus/member/roster.ts';
 import { findLeader } from '../../../../src/cluster/consensus/start/find-leader.ts';
 import type { Entry } from '../../../../src/cluster/files/mod.ts';
 import { contextOfThree } from '../fake-member.ts';
@@ -11,7 +12,8 @@ import { contextOfThree } from '../fake-member.ts';
 describe('a member that looks for the leader to copy from', () => {
   it('ignores replaced leaders, and impossible term ids', () => {
     const context = contextOfThree();
-    const core = new MemberCore(context, new ModuleState(0, { isClosed: true } as AtomicCounter, undefined));
+    const roster = new Roster(context, assert.ifError);
+    const core = new MemberCore(context, new ModuleState(0, { isClosed: true } as AtomicCounter, undefined), roster);
     const heard = (leadershipTermId: number) => {
       const message = {
         type: 'newLeadershipTerm',
@@ -29,6 +31,7 @@ describe('a member that looks for the leader to copy from', () => {
         context,
         links: { poll: () => 0, send: () => true },
         consensus: { poll },
+        roster,
         recordingLog: { findLastTerm: () => ({ leadershipTermId: 5 }) as Entry },
       }).next();
       return step.done === true ? step.value : undefined;

@@ -1,0 +1,117 @@
+import { type ErrorHandler, messageOf } from '../../../agrona/internal.ts';
+import { ClusterEvent, noteMembers, readNotedMembers } from '../../protocol/mod.ts';
+import type { ConsensusModuleContext } from '../context.ts';
+import type { ClusterMember } from '../core/cluster-member.ts';
+import { encodeIngressEndpoints, parseClusterMembers } from '../core/cluster-members.ts';
+import type { Membership } from '../core/membership.ts';
+
+/** The members that this one is connected to: those that the core knows, and until it runs, those of the options and notes. */
+export class Roster {
+  /** The members that count for a quorum. */
+  voters: readonly ClusterMember[];
+  /** See `Membership`. */
+  peers: readonly ClusterMember[];
+  logReceivers: readonly ClusterMember[] = [];
+  /** The member that this leader has invited, and does not listen to yet. */
+  invited: ClusterMember | undefined = undefined;
+  /** The ingress endpoints of the voters and of the leader, in the format for clients. */
+  ingressEndpoints: string;
+
+  readonly #context: ConsensusModuleContext;
+  readonly #report: ErrorHandler;
+  readonly #listeners: (() => void)[] = [];
+  #noted: string | undefined;
+  #version = 0;
+
+  constructor(context: ConsensusModuleContext, report: ErrorHandler) {
+    this.#context = context;
+    this.#report = report;
+    this.#noted = readNotedMembers(context.platform.files, context.clusterDir);
+
+    this.voters = this.#readNote() ?? context.members;
+    this.peers = this.#othersOf([...context.members, ...this.voters]);
+    this.ingressEndpoints = encodeIngressEndpoints(this.voters);
+  }
+
+  /** Whether the members have changed, as far as is known. */
+  get hasChanged(): boolean {
+    return this.#noted !== undefined;
+  }
+
+  /** Whether this member is the only voter. */
+  get isAlone(): boolean {
+    return this.voters.length === 1 && this.voters[0]!.id === this.#context.thisMember.id;
+  }
+
+  find(memberId: number): ClusterMember | undefined {
+    return this.peers.find(({ id }) => id === memberId);
+  }
+
+  /** Calls a listener now, and after each change. */
+  watch(listener: () => void): void {
+    this.#listeners.push(listener);
+    listener();
+  }
+
+  /** Connects to a member that has introduced itself before the core runs. */
+  meet(member: ClusterMember): void {
+    if (this.find(member.id)?.endpoints.consensus !== member.endpoints.consensus) {
+      this.peers = this.#othersOf([...this.peers, member]);
+      this.#tell();
+    }
+  }
+
+  /** Takes over what the core knows, if that has changed. */
+  follow(membership: Membership, leaderMemberId: number): void {
+    if (membership.version === this.#version) {
+      return;
+    }
+    const { latest, logReceivers, newcomer, peers, version, voters } = membership;
+    this.#version = version;
+    this.voters = voters;
+    this.peers = peers;
+    this.logReceivers = logReceivers;
+    this.invited = newcomer?.isAdmitted === false ? newcomer.member : undefined;
+
+    const leader = membership.find(leaderMemberId);
+    this.ingressEndpoints = encodeIngressEndpoints([...new Set(leader === undefined ? voters : [...voters, leader])]);
+    this.#tell();
+    try {
+      if (!membership.isUncertain) {
+        this.note(latest?.members);
+      }
+    } catch (cause) {
+      this.#report(new ClusterEvent(`the list of members could not be noted: ${messageOf(cause)}`, { cause }));
+    }
+  }
+
+  /** Writes a list of members to the cluster directory. @throws PlatformError */
+  note(members: string | undefined): void {
+    if (members !== this.#noted) {
+      noteMembers(this.#context.platform.files, this.#context.clusterDir, members);
+      this.#noted = members;
+    }
+  }
+
+  #readNote(): readonly ClusterMember[] | undefined {
+    try {
+      return this.#noted === undefined ? undefined : parseClusterMembers(this.#noted);
+    } catch {
+      // The note is written again from the log.
+      return undefined;
+    }
+  }
+
+  /** Leaves out this member. Of two members with the same id, the later one counts. */
+  #othersOf(members: readonly ClusterMember[]): ClusterMember[] {
+    const byId = new Map(members.map((member) => [member.id, member]));
+    byId.delete(this.#context.thisMember.id);
+    return [...byId.values()];
+  }
+
+  #tell(): void {
+    for (const listener of this.#listeners) {
+      listener();
+    }
+  }
+}
