@@ -209,7 +209,8 @@ export class KitService implements ClusteredService {
       this.useCore(this.restore(header, bytes, report));
       this.#formatChoice.isLogUsed = true;
       this.noteFormat();
-      this.#timerMs = this.#core.timers.nextDeadlineMs;
+      // In the pause of a switch, the cluster timer may have expired: it is set again at its end.
+      this.#timerMs = this.#core.pausedAt === 0 ? this.#core.timers.nextDeadlineMs : undefined;
       this.#versionInLog = versionInLogOf(header.serviceVersion);
       this.#isHashKnown = header.serviceVersion === this.version;
       if (this.#isHashKnown) {
@@ -755,7 +756,7 @@ export class KitService implements ClusteredService {
       this.#followers.publish(published, this.#core.topics);
     }
     const { nextDeadlineMs } = this.#core.timers;
-    if (nextDeadlineMs !== undefined && nextDeadlineMs < (this.#timerMs ?? Infinity)) {
+    if (nextDeadlineMs !== undefined && nextDeadlineMs < (this.#timerMs ?? Infinity) && this.#core.pausedAt === 0) {
       this.#timerMs = nextDeadlineMs;
       this.#schedule(this.#idOf(TIMER_ID), nextDeadlineMs);
     }

@@ -279,6 +279,20 @@ describe('A member that is away in a switch', () => {
     );
   });
 
+  it('runs a timer that has expired in the pause, after a start from a snapshot of that time', async () => {
+    const { cluster, client } = await started(first, { memberCount: 1 });
+    await cluster.simulated.settled(client.remind(900));
+    const goOn = await paused(cluster, second);
+    await cluster.run(500);
+    assert(cluster.simulated.cluster.leader!.takeSnapshot());
+    await cluster.run(100);
+    assert.deepEqual([cluster.snapshots, (cluster.stateOf(0) as State).rings], [[[1]], 0]);
+    goOn();
+    await cluster.replace(second);
+    await cluster.untilVersion(2);
+    assert.equal((cluster.stateOf(0) as State).rings, 1);
+  });
+
   it('starts from a snapshot that was taken in the middle of it', async () => {
     const { cluster, client } = await started();
     const goOn = await paused(cluster, second);

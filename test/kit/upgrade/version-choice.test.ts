@@ -92,6 +92,11 @@ describe('The version of a term', () => {
     assert.deepEqual([otherVersion(first, appVersionOf(second)), (appVersionOf(second) >> 16) & 0xff], [undefined, 0]);
   });
 
+  it('is that of the log if the leader has several, and its newest one in a new log', () => {
+    assert.equal(versionInTerm(versionInLogOf(1), appVersionOf(second), first), versionInLogOf(1));
+    assert.equal(versionInTerm(0, appVersionOf(second), undefined), versionInLogOf(2));
+  });
+
   it('stays the new one under a leader that was elected without it, and ends at the switch', () => {
     assert.equal(versionInTerm(versionInLogOf(2), appVersionOf(first), second), versionInLogOf(2));
     assert.equal(versionInTerm(versionInLogOf(2), appVersionOf(first), undefined), versionInLogOf(1));
