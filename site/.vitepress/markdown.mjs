@@ -1,5 +1,5 @@
-/** Any other text in angle brackets is a placeholder, such as `<cluster dir>`. */
-const TAG = /^\s*<(?:!--|\/?(?:a|br|details|div|iframe|img|kbd|p|picture|source|sub|summary|sup)[\s/>])/;
+/** Text in angle brackets, such as `<cluster dir>`, that is neither a comment nor one of the tags that pages use. */
+const PLACEHOLDER = /^\s*<(?!!--|\/?(?:a|br|details|div|iframe|img|kbd|p|sub|summary|sup)(?:\s*\/?>|\s+[\w-]+=))/;
 const COMMAND =
   /^(?:[A-Z_]+=\S|(?:aeron|cd|cp|curl|docker|git|java|kubectl|node|npm|npx|pkill|source|ssh|sudo|systemctl) )/;
 
@@ -13,7 +13,7 @@ export function asOnGitHost(markdown) {
     const render = rules[name];
     rules[name] = (tokens, index, ...rest) => {
       const { content } = tokens[index];
-      return TAG.test(content) ? render(tokens, index, ...rest) : markdown.utils.escapeHtml(content);
+      return PLACEHOLDER.test(content) ? markdown.utils.escapeHtml(content) : render(tokens, index, ...rest);
     };
   }
   for (const name of ['text', 'code_inline']) {
