@@ -75,7 +75,8 @@ export function Embedded({ player, addressBar }: Props) {
       <footer>
         <PlayButton player={player} />
         <span>
-          This is <Source of="consensus module" text="production code" /> on simulated machines.
+          This is <Source of="consensus module" text="production code" />
+          <span class="word"> on simulated machines</span>.
         </span>
         <a href={`index.html${addressBar.hash}`} target="_top">
           Open the playground

@@ -91,7 +91,7 @@ function headlineOf({ scene, canAct, timeMs }: Player): [mood: 'fine' | 'warning
     return ['idle', canAct ? 'The members start' : 'Nothing runs'];
   }
   if (!canAct) {
-    return ['idle', timeMs >= LAST_MS ? 'The story ends here' : 'The story cannot continue'];
+    return ['idle', timeMs >= LAST_MS ? 'The story ends here' : 'The story has stopped'];
   }
   const leader = leaderOf(scene);
   const majority = (scene.members.length + 1) / 2;
@@ -101,7 +101,7 @@ function headlineOf({ scene, canAct, timeMs }: Player): [mood: 'fine' | 'warning
   }
   if (leader === undefined) {
     const isElecting = scene.members.some(({ role }) => !['follower', 'dead', 'paused'].includes(role));
-    return ['warning', isElecting ? 'The members elect a leader' : 'The leader is silent'];
+    return ['warning', isElecting ? 'Electing a leader' : 'The leader is silent'];
   }
   return reaches[leader]! < majority ? ['warning', `Member ${leader} is cut off`] : ['fine', `Member ${leader} leads`];
 }

@@ -70,7 +70,7 @@ export class MessagePainter {
       return;
     }
     const [x, y] = pointAt(share);
-    const [tailX, tailY] = pointAt(Math.max(0, share - TAIL));
+    const [tailX, tailY] = pointAt(Math.max(hiddenBy(from), share - TAIL));
     const { radius, colour } = LOOKS[kind];
     const context = this.#context;
     context.save();

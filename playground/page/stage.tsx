@@ -9,7 +9,7 @@ import { usePlayer } from './use-player.ts';
 /** What a click does to a link. */
 export type Tool = 'cut' | 'slow';
 
-/** The machines and their links, with the messages on a canvas between the two. */
+/** The machines and their links, with the messages on a canvas above them. */
 export function Stage({ player, tool }: { readonly player: Player; readonly tool: Tool }) {
   const canvas = useRef<HTMLCanvasElement>(null);
   useEffect(() => {

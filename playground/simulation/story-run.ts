@@ -163,7 +163,7 @@ export class StoryRun {
       }
       if (role === 'leader' && earlier.role !== 'leader') {
         this.#note('leader', `Member ${id} leads, in term ${this.#cluster.members[id]!.leadershipTermId}.`);
-      } else if (role === 'electing' && earlier.role === 'leader') {
+      } else if (earlier.role === 'leader' && !['leader', 'dead', 'paused'].includes(role)) {
         this.#note('news', `Member ${id} no longer leads.`);
       }
       if (log.length < earlier.log.length) {

@@ -8,7 +8,7 @@ const { page, visit, close } = await openPlayground();
 try {
   const startMs = performance.now();
   await visit('#members=5');
-  await page.getByText('electing').first().waitFor();
+  await page.getByText('{coins:').first().waitFor();
   console.log(`the members run ${Math.round(performance.now() - startMs)} ms after the page was asked for`);
   for (const speed of ['⅕ speed', 'real time']) {
     await press(page, speed);

@@ -52,6 +52,7 @@ describe('A story of the playground', () => {
     assert.ok(log.length > log.committed, JSON.stringify(log));
     assert.ok(recording.messagesAt(1290).some(({ kind, isLost }) => kind === 'entry' && isLost));
     assert.ok(recording.notes.some(({ text }) => text === `Member ${leader} drops entries that were never committed.`));
+    assert.ok(recording.notes.some(({ text }) => text === `Member ${leader} no longer leads.`));
     checkCounts(recording, 10);
   });
 
