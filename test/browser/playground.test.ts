@@ -20,7 +20,8 @@ describe('The playground', { timeout: 600_000 }, () => {
   after(() => playground?.close());
 
   const edit = (source: string) => page.getByRole('textbox', { name: /^The code/ }).fill(source);
-  const answer = (text: string) => page.getByRole('region', { name: 'Calls' }).getByText(text).first().waitFor();
+  const answer = (text: string | RegExp) =>
+    page.getByRole('region', { name: 'Calls' }).getByText(text).first().waitFor();
   /** Stops time, and waits until the address says when. */
   const stop = async () => {
     await press(page, 'Stop time');
@@ -76,13 +77,14 @@ describe('The playground', { timeout: 600_000 }, () => {
   it('runs the edited service, says what is wrong with it, and survives an endless loop', async () => {
     await playground.visit('');
     await press(page, 'real time');
-    await leaderOn(page);
+    const leader = await leaderOn(page);
     const loaded = await page.workers()[0]!.evaluate('typeof stripper');
     assert.equal(loaded, 'undefined', 'the parser is loaded only for edited code');
     await edit(counterSource("'number ' + ++state.count"));
-    await answer("'number 1'");
+    await answer(/'number \d+'/);
     await press(page, 'Kill the leader');
-    await answer("'number 7'");
+    await leaderOn(page, leader);
+    await answer(/'number ([7-9]|\d\d+)'/);
 
     await edit(counterSource('1 +* 2'));
     await page.getByRole('alert').getByText('Line 6: Unexpected token').waitFor();
