@@ -13,9 +13,8 @@ const MAX_ROUNDS = 20;
 
 /** What a member says about itself. */
 interface Answer {
-  readonly memberId: number;
   readonly memberCount: number;
-  readonly leader: number;
+  readonly leaderId: number;
   /** The position up to which it has recorded the log. */
   readonly position: number;
 }
@@ -23,22 +22,28 @@ interface Answer {
 /** The leader of a cluster whose members all have its log, or a sentence that says why it is not such a cluster. */
 export type Look = { readonly leader: number; readonly doubt?: undefined } | { readonly doubt: string };
 
-/** Asks the members of a cluster over the network how far they have the log, in the way of a backup. */
+/**
+ * Asks the members of a cluster over the network how far they have the log, in the way of a backup. It names a member by its index in
+ * the list, which is not its id when members have been removed.
+ */
 export class MemberLogs implements AsyncDisposable {
   readonly #endpoints: readonly string[];
   readonly #driver: MediaDriver;
   readonly #aeron: Aeron;
   readonly #signal: AbortSignal;
+  /** The id of each member, as far as it has answered. */
+  readonly #ids: number[];
   readonly #archives = new Map<number, MemberArchive>();
 
   private constructor(endpoints: readonly string[], driver: MediaDriver, aeron: Aeron, signal: AbortSignal) {
     this.#endpoints = endpoints;
+    this.#ids = [...endpoints.keys()];
     this.#driver = driver;
     this.#aeron = aeron;
     this.#signal = signal;
   }
 
-  /** @param endpoints the consensus endpoints of the members, in the order of their ids */
+  /** @param endpoints the consensus endpoints of the members */
   static async open(endpoints: readonly string[], signal: AbortSignal): Promise<MemberLogs> {
     const platform = nativePlatform();
     const driver = await MediaDriver.launchEmbedded({}, { platform });
@@ -58,6 +63,10 @@ export class MemberLogs implements AsyncDisposable {
     }
   }
 
+  idOf(member: number): number {
+    return this.#ids[member]!;
+  }
+
   /**
    * Looks whether all members follow one leader, and have what its log had a moment ago.
    * @throws UsageError if the endpoints are not those of all members
@@ -67,14 +76,15 @@ export class MemberLogs implements AsyncDisposable {
     if (typeof before === 'string') {
       return { doubt: before };
     }
-    const { leader } = before[0]!;
+    const { leaderId } = before[0]!;
+    const leader = this.#ids.indexOf(leaderId);
     for (let round = 1; ; round++) {
       await setTimeout(POLL_MS, undefined, { signal: this.#signal });
       const after = await this.#askAll();
       if (typeof after === 'string') {
         return { doubt: after };
       }
-      if ([...before, ...after].some((answer) => answer.leader !== leader)) {
+      if (leader < 0 || [...before, ...after].some((answer) => answer.leaderId !== leaderId)) {
         return { doubt: 'the members are electing a leader' };
       }
       const late = after.findIndex(({ position }) => position < before[leader]!.position);
@@ -82,7 +92,7 @@ export class MemberLogs implements AsyncDisposable {
         return { leader };
       }
       if (round === MAX_ROUNDS) {
-        return { doubt: `member ${late} has not caught up with the log of the leader` };
+        return { doubt: `member ${this.idOf(late)} has not caught up with the log of the leader` };
       }
     }
   }
@@ -107,48 +117,49 @@ export class MemberLogs implements AsyncDisposable {
   /** Returns the answers of all members, or what is wrong with one. */
   async #askAll(): Promise<readonly Answer[] | string> {
     const endpoints = this.#endpoints;
-    const answers = await Promise.all(endpoints.map((_, id) => this.#run(id, this.#ask(id))));
-    for (const [id, answer] of answers.entries()) {
+    const answers = await Promise.all(endpoints.map((_, index) => this.#run(index, this.#ask(index))));
+    for (const [index, answer] of answers.entries()) {
       if (answer === undefined || answer.position === NULL_POSITION) {
-        return `member ${id} does not answer at ${endpoints[id]}: it is not running, is still catching up, or has no leader`;
+        return `no member answers at ${endpoints[index]}: it is not running, is still catching up, or has no leader`;
       }
-      if (answer.memberId !== id || answer.memberCount !== endpoints.length) {
-        throw new UsageError(
-          `${endpoints[id]} is member ${answer.memberId} of ${answer.memberCount}, not ${id} of ${endpoints.length}: list all members, ` +
-            'in the order of their ids',
-        );
-      }
+    }
+    const { memberCount } = answers[0]!;
+    if (new Set(this.#ids).size !== memberCount || endpoints.length !== memberCount) {
+      throw new UsageError(
+        `the cluster has ${memberCount} members, and the list has the members ${this.#ids.join(', ')}: list each member once`,
+      );
     }
     return answers as Answer[];
   }
 
-  *#ask(id: number): Procedure<Answer> {
-    let member = this.#archives.get(id);
+  *#ask(index: number): Procedure<Answer> {
+    let member = this.#archives.get(index);
     if (member === undefined) {
       const context = createStandbyContext({
         platform: nativePlatform(),
-        clusterConsensusEndpoints: this.#endpoints[id]!,
+        clusterConsensusEndpoints: this.#endpoints[index]!,
         clusterBackupResponseTimeoutNs: ANSWER_TIMEOUT_NS,
       });
       const asking = { aeron: this.#aeron, context };
       member = yield* MemberArchive.connect(asking, yield* findSource(asking));
-      this.#archives.set(id, member);
+      this.#archives.set(index, member);
     } else {
       yield* member.query();
     }
-    const { memberId, clusterMembers, leaderMemberId: leader, logRecordingId } = member.offer;
+    const { memberId, clusterMembers, leaderMemberId: leaderId, logRecordingId } = member.offer;
+    this.#ids[index] = memberId;
     const position = yield* member.archive.getRecordingPosition(logRecordingId);
-    return { memberId, memberCount: clusterMembers.split('|').length, leader, position };
+    return { memberCount: clusterMembers.split('|').length, leaderId, position };
   }
 
   /** Returns undefined, and ends the connection, if the member does not answer. */
-  async #run<T>(id: number, question: Procedure<T>): Promise<T | undefined> {
+  async #run<T>(index: number, question: Procedure<T>): Promise<T | undefined> {
     try {
       return await complete(question, new Wait(nativePlatform(), this.#signal));
     } catch {
       this.#signal.throwIfAborted();
-      this.#archives.get(id)?.[Symbol.dispose]();
-      this.#archives.delete(id);
+      this.#archives.get(index)?.[Symbol.dispose]();
+      this.#archives.delete(index);
       return undefined;
     }
   }

@@ -53,7 +53,7 @@ export async function rollout({ flags, words }: CommandLine): Promise<number> {
       if (look.doubt !== undefined) {
         throw new UsageError(look.doubt);
       }
-      sayWell(look.leader);
+      sayWell(logs.idOf(look.leader));
     } else {
       await new Rollout(members, logs, timeoutMs, signal).run(wanted, flags);
     }
@@ -86,7 +86,7 @@ class Rollout {
 
   /** @param wanted the new version, if the user has named it */
   async run(wanted: Service | undefined, flags: CommandLine['flags']): Promise<void> {
-    sayWell(await this.#untilWell());
+    sayWell(this.#logs.idOf(await this.#untilWell()));
     if (wanted !== undefined && !isDue(wanted, await this.#facts(() => undefined))) {
       console.log(`Version ${wanted.version} of service '${wanted.name}' is active already.`);
       return;
@@ -96,12 +96,12 @@ class Rollout {
     }
     let leader = await this.#untilWell();
     while (this.#replaced.length < this.#members.length) {
-      const left = [...this.#members.keys()].filter((id) => !this.#replaced.includes(id));
-      const member = left.find((id) => id !== leader) ?? leader;
+      const left = [...this.#members.keys()].filter((each) => !this.#replaced.includes(each));
+      const member = left.find((each) => each !== leader) ?? leader;
       await this.#replace(member, member === leader ? 'the leader' : 'a follower', flags.get('--replace'));
       leader = await this.#untilWell();
       this.#replaced.push(member);
-      console.log(`Member ${member} has caught up.`);
+      console.log(`Member ${this.#logs.idOf(member)} has caught up.`);
     }
     const { service, version, upgrade } = await this.#facts(({ upgrade }) =>
       upgrade?.stage === 'stuck' ? undefined : upgrade?.reason,
@@ -120,19 +120,20 @@ class Rollout {
   /** Lets the command, or the user, replace a member, and waits until its old process has ended. */
   async #replace(member: number, role: string, template: string | undefined): Promise<void> {
     const host = this.#members[member]!.replace(/:\d+$/, '');
+    const id = this.#logs.idOf(member);
     if (template === undefined) {
-      console.log(`Replace member ${member} on ${host} now, ${role}.`);
+      console.log(`Replace member ${id} on ${host} now, ${role}.`);
     } else {
-      const command = template.replaceAll('{member}', String(member)).replaceAll('{host}', host);
-      console.log(`Replacing member ${member}, ${role}: ${command}`);
+      const command = template.replaceAll('{member}', String(id)).replaceAll('{host}', host);
+      console.log(`Replacing member ${id}, ${role}: ${command}`);
       const options = { shell: true, stdio: 'inherit', signal: this.#signal, timeout: this.#timeoutMs } as const;
       const [code, signal] = await once(spawn(command, options), 'exit');
       if (code !== 0) {
-        throw this.#stop(`the command for member ${member} has ended with ${signal ?? `exit code ${code}`}`);
+        throw this.#stop(`the command for member ${id} has ended with ${signal ?? `exit code ${code}`}`);
       }
     }
     await this.#until(async () =>
-      (await this.#logs.isSameProcess(member)) ? `the old process of member ${member} has not ended` : undefined,
+      (await this.#logs.isSameProcess(member)) ? `the old process of member ${id} has not ended` : undefined,
     );
   }
 
@@ -182,7 +183,7 @@ class Rollout {
 
   #stop(reason: string): UsageError {
     return new UsageError(
-      `${printable(reason)}. Members replaced: ${this.#replaced.join(', ') || 'none'}. Correct that and start the rollout again, or go ` +
+      `${printable(reason)}. Members replaced: ${this.#replaced.map((member) => this.#logs.idOf(member)).join(', ') || 'none'}. Correct that and start the rollout again, or go ` +
         'back with the old program',
     );
   }

@@ -93,7 +93,7 @@ describe('aeron rollout', () => {
       let count = 0n;
       while (!isOver) {
         assert.deepEqual(await client.deposit({ account, amount: 1n }), { balance: ++count });
-        await new Promise((resolve) => setTimeout(resolve, 5));
+        await new Promise((resolve) => setTimeout(resolve, 20));
       }
       return count;
     };
@@ -107,7 +107,11 @@ describe('aeron rollout', () => {
       await Promise.all([
         expect(rollout, 1, /another rollout for .* is running: process \d+/),
         runBlock('check'),
-        expect(`npx aeron rollout ${members.slice(0, 2)} --check`, 1, /is member 0 of 3, not 0 of 2: list all members/),
+        expect(
+          `npx aeron rollout ${members[2]},${members[0]} --check`,
+          1,
+          /the cluster has 3 members, and the list has the members 2, 0: list each/,
+        ),
       ]);
       assert.equal(await byHand.kill('SIGINT'), 1);
       assert.match(byHand.output, /The rollout was stopped/);
