@@ -109,6 +109,11 @@ describe('The page of the console', { timeout: 540_000 }, () => {
     await page.getByRole('progressbar').waitFor({ state: 'detached' });
   });
 
+  it('has the logo in its header and its tab', async () => {
+    assert.match((await page.locator('.logo').getAttribute('style')) ?? '', /url\("data:image\/svg/);
+    assert.match((await page.locator('link[rel=icon]').getAttribute('href')) ?? '', /^data:image\/svg/);
+  });
+
   it('shows a standby as such', async () => {
     await showPage(page, 'Cluster');
     await page

@@ -76,7 +76,7 @@ export function App() {
       </button>
       <header class={page === 'state' || page === 'history' ? 'compact' : undefined}>
         <nav aria-label="Pages">
-          <span class="logo" style={{ backgroundImage: `url("${logo}")` }} />
+          <span class="logo" style={{ backgroundImage: `url("${CSS.escape(logo)}")` }} />
           {[...(services.length > 0 || hasLogs || isOfServices ? OF_SERVICES : []), ...OF_CLUSTERS].map((name) =>
             link([name]),
           )}
