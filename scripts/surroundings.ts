@@ -40,6 +40,7 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       use: '(position: number) => void',
     },
   },
+  'docs/change-members.md': { names: { module: 'URL' } },
   'docs/clustered-service.md': {
     names: {
       CounterService: `typeof ${built('samples/counter/counter-service')}.CounterService`,
