@@ -10,6 +10,7 @@ import { consoleBlocks, patternOf } from '../samples/console-blocks.ts';
 import { PACKAGE, PackedProject } from './packed-project.ts';
 
 const LONG_MS = 120_000;
+const DEFAULT_MEMBERS = 'localhost:9000,localhost:9010,localhost:9020';
 const guide = readFileSync(join(ROOT, 'docs', 'first-service.md'), 'utf8');
 
 describe('`aeron new`, from the package', () => {
@@ -23,9 +24,10 @@ describe('`aeron new`, from the package', () => {
     place.remove();
   });
 
+  const members = () => [0, 10, 20].map((offset) => `localhost:${ownPorts() + offset}`).join();
   const start = (folder: string, command: string, ...words: readonly string[]): Child => {
     const environment = {
-      MEMBERS: [0, 10, 20].map((offset) => `localhost:${ownPorts() + offset}`).join(),
+      MEMBERS: members(),
       // Otherwise Node.js runs no tests in a process of a test.
       NODE_TEST_CONTEXT: undefined,
       PATH: [join(ROOT, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
@@ -51,6 +53,15 @@ describe('`aeron new`, from the package', () => {
   it('writes a project in which the commands of docs/first-service.md work', { timeout: 300_000 }, async () => {
     mkdirSync(join(place.directory, 'clone'));
     const running = new Map<string, Child>();
+    const curl = async (command: string) => {
+      const [, address] = /http:\/\/(\S+)/.exec(await running.get('gateway')!.line(/The gateway is at/))!;
+      return start(
+        'my-service',
+        'sh',
+        '-c',
+        `${command.replace('localhost:8080', address!)} --silent --write-out '\\n'`,
+      );
+    };
     let leader = '';
     for (const { label, command = '', output } of consoleBlocks(guide)) {
       const words = command.replace('<leader>', leader).split(' ');
@@ -62,6 +73,17 @@ describe('`aeron new`, from the package', () => {
         const [, id] = new RegExp(`member ${leader} has started: process (\\d+)`).exec(running.get('members')!.output)!;
         process.kill(Number(id), 'SIGKILL');
         continue;
+      } else if (label === 'gateway') {
+        const options = command.replace(DEFAULT_MEMBERS, members()).split(' ').slice(2);
+        const program = join(place.folder, PACKAGE.bin.aeron);
+        child = start('my-service', process.execPath, program, ...options, '--listen', 'localhost:0');
+      } else if (words[0] === 'curl') {
+        child = await curl(command);
+      } else if (command === 'npm test') {
+        // The guide promises that a second file of tests runs too.
+        writeFileSync(join(place.directory, 'my-service', 'src', 'own.test.ts'), "console.log('own tests run');\n");
+        child = start('my-service', 'npm', 'test');
+        await child.line(/own tests run/, LONG_MS);
       } else if (words[0] === 'npx') {
         child = start('clone', process.execPath, join(place.folder, PACKAGE.bin.aeron), ...words.slice(2));
       } else if (command !== '') {
@@ -75,15 +97,24 @@ describe('`aeron new`, from the package', () => {
         assert.equal(await child!.exit(LONG_MS), 0, child!.output);
       }
     }
+    const http = readFileSync(join(ROOT, 'docs', 'http.md'), 'utf8');
+    assert(guide.includes(/^ {4}(npx aeron gateway .*)$/m.exec(http)![1]!));
+    const calls = [...http.matchAll(/^ {4}(curl .*)\n {4}(.*)$/gm)];
+    assert.equal(calls.length, 2);
+    // The second time, the key of the deposit keeps it from being applied.
+    for (const [, command, answer] of [...calls, ...calls]) {
+      assert.equal(await (await curl(command!)).line(/./, LONG_MS), answer);
+    }
+    assert.equal(await running.get('gateway')!.kill('SIGTERM', LONG_MS), 0);
     const { output } = running.get('client')!;
     const [, sent, received] = /^(\d+) transfers of 1, and bob has (\d+) more$/m.exec(output)!;
     assert.equal(received, sent);
     assert.match(output, new RegExp(`^member ${leader} is lost$[^]*^member [^${leader}] leads$`, 'm'));
-    for (const members of [running.get('again')!, running.get('members')!]) {
-      for (const [, id] of members.output.matchAll(/^member \d has started: process (\d+)$/gm)) {
+    for (const started of [running.get('again')!, running.get('members')!]) {
+      for (const [, id] of started.output.matchAll(/^member \d has started: process (\d+)$/gm)) {
         endMember(Number(id));
       }
-      assert.equal(await members.exit(LONG_MS), 0, members.output);
+      assert.equal(await started.exit(LONG_MS), 0, started.output);
     }
   });
 

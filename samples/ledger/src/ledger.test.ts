@@ -18,6 +18,14 @@ describe('The ledger', () => {
     assert.equal(bank.balance('bob'), 0n);
   });
 
+  it('rejects an amount that is not a bigint above zero', () => {
+    const bank = mockCluster(ledger);
+    for (const amount of [-5n, 0n, 5, '5'] as bigint[]) {
+      assert.throws(() => bank.deposit({ account: 'ada', amount }), { code: 'INVALID_AMOUNT' });
+      assert.throws(() => bank.transfer({ from: 'ada', to: 'bob', amount }), { code: 'INVALID_AMOUNT' });
+    }
+  });
+
   it('has no account below zero, whichever members fail', async () => {
     await simulate(ledger, {
       seeds: 1, // more of them find more, and take longer

@@ -12,11 +12,13 @@ export const ledger = defineService({
   state: () => ({ accounts: new Map<string, bigint>() }),
   commands: {
     deposit(state, { account, amount }: { account: string; amount: bigint }) {
+      checkAmount(amount);
       const balance = (state.accounts.get(account) ?? 0n) + amount;
       state.accounts.set(account, balance);
       return { balance };
     },
     transfer(state, { from, to, amount }: Transfer, ctx) {
+      checkAmount(amount);
       const balance = state.accounts.get(from) ?? 0n;
       if (balance < amount) throw new Rejection('INSUFFICIENT_FUNDS', { balance });
       state.accounts.set(from, balance - amount);
@@ -29,3 +31,8 @@ export const ledger = defineService({
   },
   topics: { transfers: topic<Transfer>() },
 });
+
+/** Types are gone when the program runs, and a client may send anything. */
+function checkAmount(amount: unknown): void {
+  if (typeof amount !== 'bigint' || amount <= 0n) throw new Rejection('INVALID_AMOUNT', 'must be a bigint above 0');
+}
