@@ -72,7 +72,7 @@ let calls = 0;
 async function run(size: number, changes: (bank: ChangingBank) => Promise<void>): Promise<void> {
   const place = new Place();
   try {
-    const bank = new ChangingBank(place, size);
+    await using bank = new ChangingBank(place, size);
     await changes(bank);
     await bank.end();
     for (const [kind, times] of bank.longestMs) {

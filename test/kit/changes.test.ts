@@ -14,7 +14,7 @@ describe('docs/change-members.md', () => {
   afterEach(() => place.clear());
 
   it('changes the leader and the members of a bank, which answers each call once', { timeout: 400_000 }, async () => {
-    const bank = new ChangingBank(place, 4);
+    await using bank = new ChangingBank(place, 4);
     const { cluster } = bank;
     const local = (text: string) =>
       text

@@ -27,7 +27,6 @@ export class ChangingBank {
   constructor(place: Place, size: number) {
     this.#place = place;
     this.cluster = new MemberProcesses(place, size);
-    place.onClear(() => this.#client?.close());
   }
 
   /** Connects a client that knows these members, and lets it call. */
@@ -117,6 +116,12 @@ export class ChangingBank {
     this.#isCalling = false;
     await this.#callers;
     assert.ifError(this.#failure);
+  }
+
+  /** Ends the client and the members, before their files are removed. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#client?.close();
+    await Promise.all(this.cluster.processes.map((member) => member.kill('SIGKILL')));
   }
 
   async #answers(): Promise<void> {

@@ -173,13 +173,14 @@ describe('the members of a simulated cluster', () => {
     site.members[0]!.kill();
     world.heal();
 
-    // They are a majority of the list before.
+    // They are a majority of the list before, and must not win a ballot.
+    const roles = () => site.members.map((member) => member.describe()).join();
     await site.three.settle(2 * SECOND_NS);
-    assert.equal(site.leader, undefined);
+    assert.doesNotMatch(roles(), /role 2/);
     site.restart(1);
     site.restart(2);
     await site.three.settle(2 * SECOND_NS);
-    assert.equal(site.leader, undefined);
+    assert.doesNotMatch(roles(), /role 2/);
     site.restart(0);
     await site.three.until(() =>
       site.errors.some((error) => /^2: .* not in the list of members, and waits/.test(error)),
