@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Child } from '../interop/child.ts';
 import type { Stage } from '../interop/stage.ts';
 import { type Benchmark, forEachWanted, onStage } from './compare.ts';
 import { cpuTimeNs } from './cpu-time.ts';
@@ -9,11 +10,12 @@ import { aeronTs } from './peers/aeron.ts';
 import { etcd } from './peers/etcd.ts';
 import { nats } from './peers/nats.ts';
 import type { Peer, PeerCluster } from './peers/peer.ts';
+import { postgres } from './peers/postgres.ts';
 import { redis } from './peers/redis.ts';
 import { cpuTimeOfMessage } from './program.ts';
 import { median, spread } from './table.ts';
 
-const PEERS: readonly Peer[] = [...aeronTs, etcd, ...nats, redis];
+const PEERS: readonly Peer[] = [...aeronTs, etcd, ...nats, postgres, redis];
 const OUTSTANDING = 1000;
 const FAIL_OVER_LIMIT_MS = 60_000;
 const ATTEMPT_INTERVAL_MS = 10;
@@ -57,7 +59,7 @@ export const peers: Benchmark = {
     const peer = PEERS.find((each) => each.name === name);
     const cells = Object.keys(COLUMNS).map((key) => {
       const sorted = sides[name]!.map((each) => each[key]!).sort((a, b) => a - b);
-      return spread(key, [median(sorted)]);
+      return sorted[0] === undefined ? '' : spread(key, [median(sorted)]);
     });
     return `| ${[name, peer?.syncs, ...cells, peer?.timeout].join(' | ')} |`;
   },
@@ -81,7 +83,7 @@ async function measure(stage: Stage, peer: Peer, program: string, seconds: numbe
       cpu: one.cpu,
       'many-rate': many.rate,
       'many-cpu': many.cpu,
-      'fail-over': await failOver(cluster),
+      ...(cluster.leader && { 'fail-over': await failOver(cluster, await cluster.leader()) }),
     };
   } finally {
     await cluster.close();
@@ -98,7 +100,6 @@ export async function underLoad(
   batch: number,
   seconds: number,
 ): Promise<{ timesNs: Float64Array; rate: number; cpu: number; clientCpu: number }> {
-  const pids = cluster.members.map(({ pid }) => pid);
   const writeFor = async (durationMs: number): Promise<number[]> => {
     const timesNs: number[] = [];
     const endMs = performance.now() + durationMs;
@@ -112,6 +113,7 @@ export async function underLoad(
     return timesNs;
   };
   await writeFor(seconds * 1000);
+  const pids = cluster.pids?.() ?? cluster.members.map(({ pid }) => pid);
   const before = cpuTimeNs(pids);
   const usage = process.cpuUsage();
   const fromMs = performance.now();
@@ -127,8 +129,7 @@ export async function underLoad(
 }
 
 /** Kills the leader. Returns the time until a write succeeds that began later, with one attempt after another. */
-async function failOver(cluster: PeerCluster): Promise<number> {
-  const leader = await cluster.leader();
+async function failOver(cluster: PeerCluster, leader: Child): Promise<number> {
   const killedMs = performance.now();
   await leader.kill('SIGKILL');
   let answeredMs: number | undefined;

@@ -25,7 +25,10 @@ export interface PeerCluster {
   readonly batch?: number;
   /** Resolves when `count` writes of 32 bytes are committed. */
   write(count: number): Promise<unknown>;
-  leader(): Promise<Child>;
+  /** The processes that do the work, if they are not those of the members. */
+  pids?(): number[];
+  /** Missing if nothing replaces a dead leader. */
+  leader?(): Promise<Child>;
   /** Closes the client. The members are killed later. */
   close(): Promise<unknown>;
 }
