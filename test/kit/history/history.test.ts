@@ -205,8 +205,8 @@ describe('The history of a service', { timeout: 240_000 }, () => {
     using replay = new Replay(log, await loadCode(old, log.platform), 0);
     const purging = await served(place, club2, moduleOf('club-2'), dir, { purgeLog: true });
     purging.snapshot();
-    await until('a purge', () => describeLog(source).first.position > 0 || undefined);
     await until('the end of the purge', () => !existsSync(join(source.directory, 'archive', '0-0.rec')) || undefined);
+    assert(describeLog(source).first.position > 0);
     assert.throws(() => replay.advance(log.last.position, () => {}), {
       code: 'LOG_PURGED',
       message: /while it was being read/,

@@ -463,6 +463,8 @@ export class ConsensusCore {
     const state = this.#state;
     if (!state.isLeader || this.#election !== undefined) {
       state.endChange('NOT_LEADER', `member ${state.thisMember.id} does not lead`);
+    } else if (change.type !== 'handOver' && !state.members.includes(state.thisMember)) {
+      state.endChange('NOT_LEADER', `member ${state.thisMember.id} is not listed, and hands over`);
     } else if (this.#handOver.isUnderWay || this.#memberChange.isUnderWay) {
       state.endChange('REFUSED', 'another change is under way');
     } else if (change.type === 'handOver') {
@@ -554,6 +556,10 @@ export class ConsensusCore {
     state.setLeader(leader!);
     this.#wasElectedAlone = state.membership.isAlone;
     state.membership.onElectionComplete(state.nowNs);
+    if (state.membership.latest === undefined) {
+      // The log of the leader has no list, so this member has missed none.
+      state.membership.expire(Number.POSITIVE_INFINITY, leader);
+    }
     state.proposeCommitPosition(logPosition);
     this.#leadership.onElectionComplete();
     this.#followership.onElectionComplete(logPosition);

@@ -17,6 +17,8 @@ export class Introductions {
   readonly #state: CoreState;
   #timeOfLastHelloNs = LONG_AGO_NS;
   #wasCommitted = true;
+  /** The time since which this member is in an election; Infinity while it has a leader. */
+  #leaderlessNs = Number.POSITIVE_INFINITY;
   /** The time since which this member is neither listed nor invited; Infinity after that was reported. */
   #unlistedNs: number | undefined = undefined;
   /** The position of the last list that was looked at for `#place`. */
@@ -38,6 +40,7 @@ export class Introductions {
   onTick(isInElection: boolean): void {
     const state = this.#state;
     const { commitPosition, config, membership, nowNs } = state;
+    this.#leaderlessNs = isInElection ? Math.min(this.#leaderlessNs, nowNs) : Number.POSITIVE_INFINITY;
     if (membership.latest === undefined) {
       return;
     }
@@ -91,9 +94,9 @@ export class Introductions {
 
   /** Whether this member may have been away since before the first list: it has long had no leader, and the list has it. */
   #mayHaveMissed(hello: Hello): boolean {
-    const { config, nowNs, thisMember, timeOfLastLeaderUpdateNs } = this.#state;
+    const { config, nowNs, thisMember } = this.#state;
     return (
-      nowNs - timeOfLastLeaderUpdateNs >= config.leaderHeartbeatTimeoutNs &&
+      nowNs - this.#leaderlessNs >= config.leaderHeartbeatTimeoutNs &&
       memberIn(hello, thisMember.id)?.endpoints.consensus === thisMember.endpoints.consensus
     );
   }
@@ -102,11 +105,14 @@ export class Introductions {
     const { commitPosition, thisMember } = this.#state;
     this.#notePlace(commitPosition);
     const place = this.#place;
+    const listed = memberIn(hello, thisMember.id)?.endpoints.consensus;
     return (
       hello.isCommitted &&
       place !== undefined &&
       hello.logPosition > place.logPosition &&
-      memberIn(hello, thisMember.id)?.endpoints.consensus !== place.endpoint
+      listed !== place.endpoint &&
+      // The place may be that of an earlier member with this id, as long as this one lacks the later lists.
+      listed !== thisMember.endpoints.consensus
     );
   }
 

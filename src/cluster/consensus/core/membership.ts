@@ -38,6 +38,8 @@ export class Membership {
   ownEndpoints: string;
   readonly #thisMember: ClusterMember;
   readonly #configured: readonly ClusterMember[];
+  /** The endpoints of the options. An introduction may replace those of the members themselves. */
+  readonly #configuredEndpoints: readonly MemberEndpoints[];
   /** Lists up to this term are those of the cluster from which the data was restored, and do not count. */
   readonly #restoredTermId: number;
   #hasVoidList = false;
@@ -52,6 +54,7 @@ export class Membership {
   constructor(configured: readonly ClusterMember[], thisMember: ClusterMember, restoredTermId: number) {
     this.voters = configured;
     this.#configured = configured;
+    this.#configuredEndpoints = configured.map(({ endpoints }) => endpoints);
     this.#thisMember = thisMember;
     this.ownEndpoints = encodeMemberEndpoints(thisMember.endpoints);
     this.#restoredTermId = restoredTermId;
@@ -202,6 +205,11 @@ export class Membership {
   #onListChange(nowNs: number): void {
     const { latest } = this;
     const before = this.voters;
+    if (latest === undefined) {
+      this.#configured.forEach((member, index) => {
+        member.endpoints = this.#configuredEndpoints[index]!;
+      });
+    }
     this.voters =
       latest === undefined
         ? this.#configured

@@ -86,6 +86,8 @@ export class IngressHandler implements IngressListener {
       this.#intake = view.intake;
     }
     if (this.#intake === 'hold') {
+      // The keep-alives of the client wait behind this message.
+      session.timeOfLastActivityNs = this.#nowNs;
       return ABORT;
     }
     if (this.#intake === 'refuse') {

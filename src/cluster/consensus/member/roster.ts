@@ -3,6 +3,7 @@ import { ClusterEvent, noteMembers, readNotedMembers } from '../../protocol/mod.
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ClusterMember } from '../core/cluster-member.ts';
 import { encodeIngressEndpoints, parseClusterMembers } from '../core/cluster-members.ts';
+import { MAX_MEMBERS } from '../core/member-list.ts';
 import type { Membership } from '../core/membership.ts';
 
 /** The members that this one is connected to: those that the core knows, and until it runs, those of the options and notes. */
@@ -20,6 +21,10 @@ export class Roster {
   readonly #context: ConsensusModuleContext;
   readonly #report: ErrorHandler;
   readonly #listeners: (() => void)[] = [];
+  /** The peers of the options and the note. */
+  readonly #given: readonly ClusterMember[];
+  /** Those that have introduced themselves last. Any sender can, so their number is limited. */
+  #met: readonly ClusterMember[] = [];
   #noted: string | undefined;
   #version = 0;
 
@@ -29,7 +34,8 @@ export class Roster {
     this.#noted = readNotedMembers(context.platform.files, context.clusterDir);
 
     this.voters = this.#readNote() ?? context.members;
-    this.peers = this.#othersOf([...context.members, ...this.voters]);
+    this.#given = this.#othersOf([...context.members, ...this.voters]);
+    this.peers = this.#given;
     this.ingressEndpoints = encodeIngressEndpoints(this.voters);
   }
 
@@ -56,7 +62,8 @@ export class Roster {
   /** Connects to a member that has introduced itself before the core runs. */
   meet(member: ClusterMember): void {
     if (this.find(member.id)?.endpoints.consensus !== member.endpoints.consensus) {
-      this.peers = this.#othersOf([...this.peers, member]);
+      this.#met = [...this.#met, member].slice(-MAX_MEMBERS);
+      this.peers = this.#othersOf([...this.#given, ...this.#met]);
       this.#tell();
     }
   }

@@ -26,6 +26,7 @@ import {
   VoteDecoder,
 } from '../../codecs/mod.ts';
 import type { Snapshot } from '../../files/mod.ts';
+import { ClusterError } from '../../protocol/mod.ts';
 import { parseClusterMembers, parseMemberEndpoints } from '../core/cluster-members.ts';
 import type { Change } from '../core/events.ts';
 import type { ConsensusMessage, Hello } from '../core/messages.ts';
@@ -372,10 +373,16 @@ function backupLogPosition(buffer: SbeBuffer, offset: number, version: number): 
   return logPosition < 0 ? undefined : logPosition;
 }
 
-/** @throws ClusterError INVALID_CLUSTER_MEMBERS, so that the core gets only texts that it can parse */
+/** No member can send longer texts in a `Hello`. The time for parsing a list grows with the square of its length. */
+const MAX_HELLO_TEXT_LENGTH = 65 * 1024;
+
+/** @throws ClusterError MALFORMED_MESSAGE, INVALID_CLUSTER_MEMBERS, so that the core gets only texts that it can parse */
 function readHello(message: HelloDecoder): Hello {
   const endpoints = message.endpoints();
   const members = message.members();
+  if (message.memberId() < 0 || endpoints.length + members.length > MAX_HELLO_TEXT_LENGTH) {
+    throw new ClusterError('MALFORMED_MESSAGE', 'a Hello has a negative member id, or texts that are too long');
+  }
   parseMemberEndpoints(endpoints);
   if (members !== '') {
     parseClusterMembers(members);

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import type { ConsensusAction } from '../../../../src/cluster/consensus/core/actions.ts';
 import type { ConsensusMessage } from '../../../../src/cluster/consensus/core/messages.ts';
 import { CoreWorld } from './core-world.ts';
+import { endpointsOf } from './log-entry.ts';
 
 const SECOND_NS = 1_000_000_000;
 const MINUTE_NS = 60 * SECOND_NS;
@@ -128,5 +129,46 @@ describe('a forged message in the name of another member', () => {
     const catchupEndpoint = 'stranger.example:4711';
     leader.step({ type: 'catchupPosition', leadershipTermId, logPosition: 0, followerMemberId, catchupEndpoint });
     assert.deepEqual(endpoints, [`u${followerMemberId}:4711`]);
+  });
+});
+
+describe('an introduction without the origin of the cluster', () => {
+  /** Claims that member 9 was added, and that the others have moved. */
+  const introduce = (world: CoreWorld, receiverMemberId: number) =>
+    world.nodes[receiverMemberId]!.step({
+      type: 'hello',
+      kind: 'NEWS',
+      memberId: 9,
+      endpoints: endpointsOf(9),
+      receiverMemberId,
+      leadershipTermId: 0,
+      logPosition: 64,
+      origin: 4711,
+      members: [0, 1, 2, 9].map((id) => `${id},${endpointsOf(id === receiverMemberId ? id : id + 10)}`).join('|'),
+      isCommitted: true,
+    });
+  const peersOfFirst = (world: CoreWorld) =>
+    world.nodes[0]!.core.membership.peers.map((peer) => peer.endpoints.consensus);
+  const firstAlone = (durationNs: number) => {
+    const world = new CoreWorld({ size: 3, random: (id) => id / 3 });
+    world.start(0);
+    world.runUntil(() => false, durationNs);
+    return world;
+  };
+
+  it('is ignored by a member that has just started', () => {
+    const world = firstAlone(SECOND_NS);
+    introduce(world, 0);
+    assert.deepEqual(peersOfFirst(world), ['c1', 'c2']);
+  });
+
+  it('counts for a member that has long had no leader, until it has one whose log has no list', () => {
+    const world = firstAlone(20 * SECOND_NS);
+    introduce(world, 0);
+    assert.deepEqual(peersOfFirst(world), ['c11', 'c12', 'c19']);
+    world.start(1);
+    world.start(2);
+    settle(world);
+    assert.deepEqual(peersOfFirst(world), ['c1', 'c2']);
   });
 });
