@@ -17,6 +17,7 @@ import {
   AppendPositionEncoder,
   CanvassPositionEncoder,
   ChallengeResponseEncoder,
+  HelloEncoder,
   MessageHeaderEncoder,
   RequestVoteEncoder,
   SessionCloseRequestEncoder,
@@ -46,11 +47,6 @@ class Captured {
       const buffer = AtomicBuffer.allocate(32 + length);
       claim.wrap(buffer, 0, 32 + length);
       this.message = buffer;
-      return 1;
-    },
-    offer: (buffer: AtomicBuffer, offset: number, length: number): number => {
-      this.message = AtomicBuffer.allocate(32 + length);
-      this.message.u8.set(buffer.u8.subarray(offset, offset + length), 32);
       return 1;
     },
   } as unknown as ExclusivePublication;
@@ -233,13 +229,18 @@ describe('consensus messages', () => {
   it('are malformed when an introduction has a negative id, or a list that would take seconds to parse', () => {
     const endpoints = 'a:1,a:2,a:3,a:4,a:5';
     const members = Array.from({ length: 5000 }, (_, id) => `${id},${endpoints}`).join('|');
-    const list = { leadershipTermId: 0, logPosition: 64, origin: 7, members: '', isCommitted: true };
-    const hello = { type: 'hello', kind: 'NEWS', memberId: 1, endpoints, receiverMemberId: 0, ...list } as const;
-    const malformed = [hello, { ...hello, memberId: -1 }, { ...hello, members }].map((sent) => {
-      const captured = new Captured();
-      new ConsensusPublisher({ appVersion: 258, time: () => 1n }).send(captured.publication, sent);
+    const malformed = (
+      [
+        [1, ''],
+        [-1, ''],
+        [1, members],
+      ] as const
+    ).map(([memberId, list]) => {
+      const buffer = AtomicBuffer.allocate(200_000);
+      const hello = new HelloEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+      hello.memberId(memberId).endpoints(endpoints).members(list);
       const heard = new Heard();
-      new ConsensusAdapter(subscriptionTo(captured.message, 32, captured.message.capacity - 32), heard).poll();
+      new ConsensusAdapter(subscriptionTo(buffer, 0, 8 + hello.encodedLength()), heard).poll();
       return heard.malformed.length;
     });
     assert.deepEqual(malformed, [0, 1, 1]);
