@@ -81,6 +81,8 @@ const CHECK_DELAY_MS = 250;
  * drops offers of a member that has made fewer than earlier leaders, for example because it had an earlier release.
  */
 const OFFER_AGAIN_MS = 1000;
+/** The first log format that can switch to another version of the service. */
+const SWITCH_FORMAT: LogFormat = 4;
 /** The messages that only the service of the leader offers to the log. */
 const OF_LEADER = new Set<ClientMessage['kind']>(['useFormat', 'limitGrowth', 'prepareVersion', 'useVersion']);
 
@@ -98,6 +100,8 @@ export class KitService implements ClusteredService {
   /** The hashes of the definitions to which this member can switch, by their versions. */
   readonly #hashes: ReadonlyMap<number, number>;
   #core!: ServiceCore;
+  /** The service before a migration that a term has caused, until the new version answers a call: the cluster can still go back. */
+  #beforeMigration: ServiceCore | undefined;
   readonly #switch: VersionSwitch;
   /** Undefined unless this is a member, and has a version after the one in use. */
   #versionChoice: VersionChoice | undefined;
@@ -341,6 +345,9 @@ export class KitService implements ClusteredService {
   }
 
   onNewLeadershipTermEvent({ appVersion, timestamp }: NewLeadershipTerm): void {
+    if (otherVersion(this.#core.service, appVersion) !== undefined) {
+      this.#undoMigration();
+    }
     const { isLogUsed } = this.#formatChoice;
     this.#versionInLog = versionInTerm(this.#versionInLog, appVersion, isLogUsed ? this.#core.service : undefined);
     if (!isLogUsed) {
@@ -464,13 +471,13 @@ export class KitService implements ClusteredService {
       return;
     }
     if (this.#formatChoice.isTimeForNewest(nowMs, this.#watch?.knownFormat ?? NEWEST_FORMAT)) {
-      this.#offerNewestFormat(nowMs);
+      this.#offerFormat(NEWEST_FORMAT, nowMs);
     }
   }
 
-  #offerNewestFormat(nowMs: number): void {
+  #offerFormat(format: LogFormat, nowMs: number): void {
     this.#tellServices(nowMs, (buffer) =>
-      new UseFormatEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).format(NEWEST_FORMAT),
+      new UseFormatEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).format(format),
     );
   }
 
@@ -519,9 +526,9 @@ export class KitService implements ClusteredService {
     if (!isLeader || !choice?.hear(digest, position) || this.#core.pausedAt !== 0) {
       return;
     }
-    if (this.format < NEWEST_FORMAT) {
+    if (this.format < SWITCH_FORMAT) {
       // A release that does not know the switch ends at this entry, instead of going on with the old version.
-      this.#offerNewestFormat(nowMs);
+      this.#offerFormat(SWITCH_FORMAT, nowMs);
       return;
     }
     this.#tellServices(nowMs, (buffer) =>
@@ -657,6 +664,16 @@ export class KitService implements ClusteredService {
     if (other !== undefined) {
       throw answeredByOther(this.#core.service, other);
     }
+    this.#beforeMigration = undefined;
+  }
+
+  /** Returns to the version that has answered the last call. Clients that were opened since then stay. */
+  #undoMigration(): void {
+    if (this.#beforeMigration !== undefined) {
+      const { service, state, stateLength } = this.#beforeMigration;
+      this.#beforeMigration = undefined;
+      this.useCore(continueIn(new ServiceCore(service, state.raw, this.#report, this.format, stateLength), this.#core));
+    }
   }
 
   /**
@@ -677,6 +694,7 @@ export class KitService implements ClusteredService {
     if (named === undefined || named.version < this.version) {
       return namesVersion(this.#cluster.context.appVersion) ? other : undefined;
     }
+    this.#beforeMigration ??= this.#core;
     try {
       this.useCore(continueIn(migratedCore(this.#core, named, this.#report), this.#core));
     } catch (error) {
@@ -727,7 +745,7 @@ export class KitService implements ClusteredService {
 
   /** Comparisons drive an upgrade, so they go on until its end, also when no call changes the state. */
   #checkWhileUpgrading({ nowMs }: LogEntry): void {
-    if (this.#versionChoice?.hasFailed === false || this.#isSnapshotDue) {
+    if (this.#versionChoice?.hasFailed === false || this.#isSnapshotDue || this.#core.pausedAt !== 0) {
       this.#scheduleCheck(nowMs);
     }
   }

@@ -237,6 +237,29 @@ describe('A service whose members are replaced one by one', () => {
     await cluster.assertAlike();
     assert.deepEqual(cluster.errors, []);
   });
+
+  it('replays an upgrade with a stop that was taken back before any call with the old version', async () => {
+    const { cluster, client } = await started();
+    await cluster.simulated.settled(client.close());
+    await cluster.run(500);
+    assert(cluster.simulated.cluster.leader!.takeSnapshot());
+    await cluster.run(300);
+    const restartAll = async (program: Service) => {
+      for (const start of [0, 1, 2].map((id) => cluster.kill(id))) {
+        start(program);
+      }
+      await cluster.run(10);
+      await cluster.untilActive();
+      return connectTo(cluster);
+    };
+    await cluster.simulated.settled((await restartAll(version(2))).close());
+    const again = await restartAll(first);
+    assert.deepEqual(await add(cluster, again), [1, 2]);
+    await cluster.replace(second, [cluster.followers[0]!]);
+    assert.deepEqual(await add(cluster, again), [1, 3]);
+    await cluster.assertAlike();
+    assert.deepEqual(cluster.versions, [1, 1, 1]);
+  });
 });
 
 describe('A member that is away in a switch', () => {
