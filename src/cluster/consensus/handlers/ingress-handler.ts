@@ -86,7 +86,7 @@ export class IngressHandler implements IngressListener {
       this.#intake = view.intake;
     }
     if (this.#intake === 'hold') {
-      // The keep-alives of the client wait behind this message.
+      // The keep-alives of the client come after this message, and cannot be read.
       session.timeOfLastActivityNs = this.#nowNs;
       return ABORT;
     }
