@@ -55,7 +55,7 @@ async function grow(bank: ChangingBank, round: number): Promise<void> {
   );
   await cluster.start(victim);
   await sleep(SETTLE_MS);
-  await bank.members('lead', '0');
+  await bank.transfer(0);
   await bank.measure('the leader is removed', () => bank.remove(0));
   const follower = 1 + ((await bank.leader()) % 4);
   if (round % 2 === 0) {
