@@ -119,7 +119,7 @@ describe('serve()', () => {
       assert.match(error.message, text);
     };
     await fails({ member: 1 }, 'CONFIGURATION', /option member = 1 must be from 0 to 0, because there are 1 members/);
-    await fails({ directory: 'data' }, 'CONFIGURATION', /^serve has no 'directory', but: member, members, dir, /);
+    await fails({ directory: 'data' }, 'CONFIGURATION', /^serve has no 'directory', but: member, members, join, /);
     await fails({ members: ['localhost'] }, 'CONFIGURATION', /'localhost' must have a host and a port/);
     await fails({ members: ['a:9000', 'a:9001'] }, 'CONFIGURATION', /'a:9000' and 'a:9001' share ports/);
     await fails({ members: ['192.0.2.1:9000'] }, 'EADDRNOTAVAIL', /start each member on the machine/);

@@ -158,6 +158,7 @@ describe('A query that is answered after later calls', () => {
     const askedAtS: number[] = [];
     const session = {
       state: SessionState.CONNECTED,
+      session: { isPaused: false },
       closed: new Promise(() => {}),
       on: () => () => {},
       async close() {},

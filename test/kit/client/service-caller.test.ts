@@ -22,6 +22,7 @@ class Session {
   state: SessionState = SessionState.CONNECTED;
   leaderMemberId = 0;
   isClosed = false;
+  readonly session = { isPaused: false };
   readonly events = new EventEmitter();
   #end!: (reason: unknown) => void;
   readonly closed = new Promise((resolve) => (this.#end = resolve));
@@ -239,6 +240,15 @@ describe('a client', () => {
     const calls = [1, 254, 255, 256].map((depth) => stage.call(nested(depth)));
     assert.deepEqual(await stage.sent(), ['2 from 1, has 0']);
     assert.deepEqual(await Promise.all(calls.slice(2)), Array(2).fill('NOT_PLAIN_DATA, not applied'));
+  });
+
+  it('holds its calls while the leader hands over, and sends them once if that leader continues', async () => {
+    const stage = await Stage.opened();
+    stage.session.session.isPaused = true;
+    void stage.call();
+    assert.deepEqual(await stage.sent(300), []);
+    stage.session.session.isPaused = false;
+    assert.deepEqual(await stage.sent(600), ['1 from 1, has 0']);
   });
 
   it('sends any number of long messages unchanged', async () => {
