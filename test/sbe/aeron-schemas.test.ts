@@ -38,7 +38,10 @@ interface Fixture {
 }
 
 /** Messages that upstream does not have and ignores. */
-const OURS: readonly string[] = ['SnapshotChecksums', 'MemberClock', 'LogPurged'];
+const OURS: readonly string[] = [
+  ...['SnapshotChecksums', 'MemberClock', 'LogPurged', 'TakeOver', 'PauseIngress', 'IngressPaused'],
+  ...['ChangeRequest', 'ChangeResponse', 'MemberList', 'Hello', 'MembersEvent'],
+];
 
 const present = (of: { sinceVersion: number }, version: number) => of.sinceVersion <= version;
 
