@@ -4,8 +4,10 @@ import type { EntryFields } from '../cluster/files/mod.ts';
 export interface SurvivingLog {
   /** The position after its last entry. */
   readonly position: number;
-  /** The leadership terms since its latest snapshot, in order. */
+  /** The leadership terms, in order. */
   readonly terms: readonly Pick<EntryFields, 'leadershipTermId' | 'termBaseLogPosition'>[];
+  /** The term of its latest snapshot; 0 without one. The positions of earlier terms are not known. */
+  readonly snapshotTermId: number;
   /** Whether all of it is known to be committed. The log of a member may end with entries that are not. */
   readonly isCommitted: boolean;
 }
@@ -20,9 +22,10 @@ export function mostComplete<Log extends SurvivingLog>(logs: readonly Log[]): Lo
   return ranked.find((log) => committed.every((other) => commonEnd(other, log) === other.position)) ?? ranked[0]!;
 }
 
-/** Returns the position up to which the entries of a log are also in another one, whose last term is not earlier. */
+/** Returns the position up to which the entries of a log may also be in another one, whose last term is not earlier. */
 export function commonEnd(log: SurvivingLog, later: SurvivingLog): number {
-  const nextTerm = later.terms.find(({ leadershipTermId }) => leadershipTermId > lastTermOf(log));
+  const nextTermId = Math.max(lastTermOf(log) + 1, later.snapshotTermId);
+  const nextTerm = later.terms.find(({ leadershipTermId }) => leadershipTermId >= nextTermId);
   return Math.min(log.position, nextTerm?.termBaseLogPosition ?? later.position);
 }
 

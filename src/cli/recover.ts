@@ -53,11 +53,11 @@ export async function recover({ flags, words }: CommandLine): Promise<number> {
 function readSurvivor(name: string): Survivor {
   const platform = nativePlatform();
   const directory = chooseBackup(name, {});
-  const { files, log } = readState(platform, directory);
+  const { files, log, snapshots } = readState(platform, directory);
   try {
     // Standbys and backups have no vote, and get only what is committed.
     const isCommitted = !platform.files.exists(join(files.clusterDir, NodeStateFile.FILENAME));
-    return { ...log, name, directory, isCommitted };
+    return { ...log, name, directory, isCommitted, snapshotTermId: snapshots.at(-1)?.leadershipTermId ?? 0 };
   } finally {
     files.close();
   }
@@ -65,7 +65,13 @@ function readSurvivor(name: string): Survivor {
 
 /** Compares the last entry that two logs should have in common, unless one of them has purged it. */
 function isOfOtherCluster(survivor: Survivor, best: Survivor): boolean {
+  if (!survivor.isCommitted && lastTermOf(survivor) + 1 < best.snapshotTermId) {
+    return false; // A term in between may have replaced that entry.
+  }
   const common = commonEnd(survivor, best);
+  if (common === 0) {
+    return survivor.position > 0;
+  }
   const [own, other] = [survivor, best].map(({ directory }) => {
     const files = new MemberFiles(nativePlatform(), directory);
     try {

@@ -6,6 +6,7 @@ import { commonEnd, mostComplete } from '../../src/cli/most-complete.ts';
 const log = (bases: number[], position: number, isCommitted = false) => ({
   position,
   isCommitted,
+  snapshotTermId: 0,
   terms: bases.map((termBaseLogPosition, leadershipTermId) => ({ leadershipTermId, termBaseLogPosition })),
 });
 
@@ -24,6 +25,12 @@ describe('the most complete log of a lost cluster', () => {
     const [deposed, later] = [log([0], 900), log([0, 200], 300)];
     chooses(later, deposed, log([0], 200, true));
     assert.equal(commonEnd(deposed, later), 200);
+  });
+
+  it('is a member with a snapshot of a later term rather than an old backup', () => {
+    // The terms before a snapshot are listed as empty ones.
+    const member = { ...log([0, 0, 0, 700], 900), snapshotTermId: 3 };
+    chooses(member, log([0, 200], 300, true));
   });
 
   it('is not one of a later term that lacks what a standby knows to be committed', () => {
