@@ -8,6 +8,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, serve } from 'aeron-ts/kit';
@@ -33,7 +34,9 @@ try {
   const members = [`localhost:${ownPorts()}`];
   const module = new URL('./ledger.js', import.meta.url);
   const node = { consensusModule: { purgeLog: false } };
-  place.onClear((await serve(ledger, { member: 0, members, dir, module, fileSyncLevel: 0, node })).close);
+  const member = await serve(ledger, { member: 0, members, dir, module, fileSyncLevel: 0, node });
+  place.undoWhateverHappens(() => rmSync(member.aeronDirectoryName, { recursive: true, force: true }));
+  place.onClear(member.close);
   const client = await connect<typeof ledger>({ members });
   place.onClear(client.close);
   const source = { directory: join(dir, 'ledger-0') };
