@@ -1,7 +1,18 @@
 import { AeronError, AtomicBuffer, releaseFence } from '../agrona/internal.ts';
-import { DataHeaderFlyweight, HeaderFlyweight, LogBufferDescriptor } from '../protocol/internal.ts';
+import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight, LogBufferDescriptor } from '../protocol/internal.ts';
 
 const { LOG_DEFAULT_FRAME_HEADER_OFFSET } = LogBufferDescriptor;
+const { HEADER_LENGTH } = DataHeaderFlyweight;
+const { alignFrameLength } = FrameDescriptor;
+
+/** A range of a buffer: one part of a message for `offerVector`, or one message for `offerMany`. */
+export interface DirectBufferVector {
+  readonly buffer: AtomicBuffer;
+  /** The offset of the range in the buffer, in bytes; 0 by default. */
+  readonly offset?: number;
+  /** The length of the range, in bytes; by default the rest of the buffer. */
+  readonly length?: number;
+}
 
 /**
  * Writes the headers of a publication's frames. The driver and other publishers rely on the order: first the negated
@@ -37,6 +48,34 @@ export class FrameWriter {
     words[index + 5] = termId;
   }
 
+  /**
+   * Writes a frame for each message. The first one claims the whole run, and is published last. So a subscriber that waits
+   * there does not take memory away from this core meanwhile, and the driver discards all of them if this process dies.
+   */
+  writeRun(
+    termBuffer: AtomicBuffer,
+    termOffset: number,
+    framedLength: number,
+    termId: number,
+    messages: readonly DirectBufferVector[],
+  ): void {
+    let frameOffset = termOffset;
+    let firstLength = 0;
+    for (let i = 0; i < messages.length; i++) {
+      const { buffer, offset = 0, length = buffer.capacity - offset } = messages[i]!;
+      const frameLength = length + HEADER_LENGTH;
+      this.begin(termBuffer, frameOffset, i === 0 ? framedLength : frameLength, termId);
+      termBuffer.putBytesUnchecked(frameOffset + HEADER_LENGTH, buffer, offset, length);
+      if (i === 0) {
+        firstLength = frameLength;
+      } else {
+        publish(termBuffer, frameOffset, frameLength);
+      }
+      frameOffset += alignFrameLength(frameLength);
+    }
+    publish(termBuffer, termOffset, firstLength);
+  }
+
   /** Writes a whole padding frame. */
   pad(termBuffer: AtomicBuffer, termOffset: number, frameLength: number, termId: number): void {
     this.begin(termBuffer, termOffset, frameLength, termId);
@@ -56,6 +95,33 @@ export function checkRange(buffer: AtomicBuffer, offset: number, length: number)
   if (!(offset >= 0 && length >= 0 && offset + length <= buffer.capacity && (length | 0) === length)) {
     throw outOfRange(buffer, offset, length);
   }
+}
+
+/** Checks the messages of `offerMany`, and returns the number of bytes that they take in the log. */
+export function framedLengthOfRun(
+  messages: readonly DirectBufferVector[],
+  maxPayloadLength: number,
+  maxFramedLength: number,
+): number {
+  let framedLength = 0;
+  for (let i = 0; i < messages.length; i++) {
+    const { buffer, offset = 0, length = buffer.capacity - offset } = messages[i]!;
+    checkRange(buffer, offset, length);
+    if (length > maxPayloadLength) {
+      throw new AeronError(
+        'MESSAGE_TOO_LONG',
+        `message ${i} has ${length} bytes, and offerMany takes at most ${maxPayloadLength} (the MTU without the header); use offer for longer messages`,
+      );
+    }
+    framedLength += alignFrameLength(length + HEADER_LENGTH);
+  }
+  if (framedLength > maxFramedLength) {
+    throw new AeronError(
+      'MESSAGE_TOO_LONG',
+      `${messages.length} messages take ${framedLength} bytes of the log, and offerMany at most ${maxFramedLength}; offer fewer at a time, or use a longer term-length`,
+    );
+  }
+  return framedLength;
 }
 
 function outOfRange(buffer: unknown, offset: number, length: number): AeronError {

@@ -28,6 +28,7 @@ export {
   type RawBlockHandler,
   type ReservedValueSupplier,
 } from './fragment-handler.ts';
+export type { DirectBufferVector } from './frame-writer.ts';
 export type {
   AvailableCounterHandler,
   AvailableImageHandler,
@@ -36,7 +37,6 @@ export type {
   UnavailableImageHandler,
 } from './handlers.ts';
 export { type ControlledFragmentHandler, type FragmentHandler, Header, Image } from './image.ts';
-export type { DirectBufferVector } from './message-parts.ts';
 export { type Message, type MessagesOptions, messages } from './messages.ts';
 export { Publication } from './publication.ts';
 export { type SendOptions, send } from './send.ts';

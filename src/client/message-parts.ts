@@ -1,15 +1,6 @@
 import type { AtomicBuffer } from '../agrona/internal.ts';
 import { checkRange } from './frame-writer.ts';
 
-/** One part of a message for `offerVector`. */
-export interface DirectBufferVector {
-  readonly buffer: AtomicBuffer;
-  /** The offset of the part in the buffer, in bytes; 0 by default. */
-  readonly offset?: number;
-  /** The length of the part, in bytes; by default the rest of the buffer. */
-  readonly length?: number;
-}
-
 /**
  * The parts of one message in order, and the position up to which they were copied. One object is reused for all
  * offers.

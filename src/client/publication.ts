@@ -12,8 +12,8 @@ import {
 } from '../protocol/internal.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import type { ReservedValueSupplier } from './fragment-handler.ts';
-import { checkRange, FrameWriter, publish } from './frame-writer.ts';
-import { type DirectBufferVector, MessageParts } from './message-parts.ts';
+import { checkRange, type DirectBufferVector, FrameWriter, framedLengthOfRun, publish } from './frame-writer.ts';
+import { MessageParts } from './message-parts.ts';
 import type { ResourceClient } from './resource-client.ts';
 
 const HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
@@ -283,6 +283,26 @@ export abstract class Publication {
       parts.add(buffer, offset, length);
     }
     return this.offerParts(reservedValueSupplier);
+  }
+
+  /**
+   * Offers several messages with one claim, which is faster for short ones: all of them are taken, or none. They follow each
+   * other in the stream, and subscribers get them as if each had been offered by itself. Returns like `offer`.
+   *
+   * @throws AeronError OUT_OF_BOUNDS; MESSAGE_TOO_LONG if one is longer than `maxPayloadLength`, or if all take more than
+   * `maxFramedLength` bytes of the log, where each has a header of 32 bytes and is rounded up to a multiple of 32.
+   */
+  offerMany(messages: readonly DirectBufferVector[]): number {
+    if (messages.length === 0) {
+      return this.position;
+    }
+    const framedLength = framedLengthOfRun(messages, this.maxPayloadLength, this.maxFramedLength);
+    const termOffset = this.claimFrames(framedLength, framedLength - HEADER_LENGTH);
+    if (termOffset < 0) {
+      return termOffset;
+    }
+    this.frames.writeRun(this.claimedTermBuffer, termOffset, framedLength, this.claimedTermId, messages);
+    return this.claimedEndPosition;
   }
 
   /**

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError, AtomicBuffer } from '../../src/agrona/mod.ts';
+import type { DirectBufferVector } from '../../src/client/internal.ts';
 import { BufferClaim, Publication } from '../../src/client/mod.ts';
 import { FrameDescriptor, LogBufferDescriptor } from '../../src/protocol/mod.ts';
+import { unblock } from '../../src/protocol/term-unblocker.ts';
 import {
   collector,
   MTU_LENGTH,
@@ -115,6 +117,63 @@ for (const { name, add } of kinds) {
           assert.deepEqual(many.stream.log.termBuffers[0]!.u8, whole.stream.log.termBuffers[0]!.u8);
         }
       }
+    });
+
+    it('writes the same log for many messages at once as for one after the other', () => {
+      const buffer = payload(2000);
+      const messages = [0, 1, 32, 33, MAX_PAYLOAD_LENGTH, 0].map((length, offset) => ({ buffer, offset, length }));
+      for (const run of [messages, messages.slice(3), [{ buffer: payload(7) }], [{ buffer, offset: 1990 }], []]) {
+        const [single, many] = [open(), open()];
+        for (const each of run as DirectBufferVector[]) {
+          single.publication.offer(each.buffer, each.offset, each.length);
+        }
+        assert.equal(many.publication.offerMany(run), single.publication.position);
+        assert.equal(many.publication.position, single.publication.position);
+        assert.deepEqual(many.stream.log.termBuffers[0]!.u8, single.stream.log.termBuffers[0]!.u8);
+      }
+    });
+
+    it('takes all of many messages or none, at its limit and at the end of a term', () => {
+      const { stream, publication } = open();
+      const image = stream.image();
+      const { received, handler } = collector();
+      const statuses = new Set<number>();
+      let sent = 0;
+      while (sent < 700) {
+        const result = publication.offerMany(Array.from({ length: 7 }, (_, i) => ({ buffer: payload(200, sent + i) })));
+        sent += result < 0 ? 0 : 7;
+        statuses.add(Math.min(result, 0));
+        if (result === Publication.BACK_PRESSURED || sent === 700) {
+          while (image.poll(handler, 1000) + image.poll(handler, 1000) > 0) {}
+          stream.advance();
+        }
+      }
+      assert.deepEqual(statuses, new Set([0, Publication.BACK_PRESSURED, Publication.ADMIN_ACTION]));
+      assert.deepEqual(
+        received.map(({ bytes }) => bytes),
+        Array.from({ length: sent }, (_, i) => payload(200, i).u8),
+      );
+    });
+
+    it('leaves nothing of many messages when one of them is refused, or when it dies among them', () => {
+      const { stream, publication } = open();
+      const good = { buffer: payload(100) };
+      throwsCode('OUT_OF_BOUNDS', () => publication.offerMany([good, { ...good, offset: 1, length: 100 }]));
+      throwsCode('MESSAGE_TOO_LONG', () => publication.offerMany([good, { buffer: payload(MAX_PAYLOAD_LENGTH + 1) }]));
+      throwsCode('MESSAGE_TOO_LONG', () => publication.offerMany(new Array(53).fill(good)));
+      assert.equal(publication.position, 0);
+
+      const term = stream.log.termBuffers[0]!;
+      const fatal = {
+        get buffer() {
+          assert.equal(publication.position, 0, 'it dies');
+          return good.buffer;
+        },
+      };
+      assert.throws(() => publication.offerMany([good, good, fatal]), /it dies/);
+      unblock(stream.log.metaData, term, 0, publication.position, 7);
+      const image = stream.image();
+      assert.deepEqual([image.poll(() => {}, 10), image.position], [0, 3 * 160]);
     });
 
     it('claims space in the log to write in place', () => {
