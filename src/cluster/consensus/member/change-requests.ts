@@ -7,6 +7,8 @@ import type { MemberView } from './member-view.ts';
 const PATIENCE_NS = 5 * SECOND_NS;
 /** The maximum length of the endpoints of a member. */
 const MAX_ENDPOINTS_LENGTH = 2048;
+/** The number of answers that are kept for requests that are repeated. Several operators may ask in turn. */
+const KEPT_ANSWERS = 64;
 
 /** How far a change has got, with its result, the reason of a refusal, or what it waits for. */
 export interface ChangeAnswer {
@@ -29,7 +31,8 @@ export class ChangeRequests {
   readonly #step: (event: ConsensusEvent) => void;
   #current: Request | undefined;
   #isStarted = false;
-  #last: { readonly id: bigint | undefined; readonly answer: ChangeAnswer } | undefined;
+  /** The answers to the requests that have ended last, by their ids, oldest first. */
+  readonly #answers = new Map<bigint, ChangeAnswer>();
   #timeOfLastRequestNs = 0;
 
   constructor(view: MemberView, step: (event: ConsensusEvent) => void) {
@@ -52,12 +55,12 @@ export class ChangeRequests {
     if (change.type === 'addMember' && change.endpoints.length > MAX_ENDPOINTS_LENGTH) {
       return { status: 'REFUSED', text: `the endpoints have more than ${MAX_ENDPOINTS_LENGTH} characters` };
     }
+    if (id !== undefined && this.#answers.has(id)) {
+      return this.#answers.get(id)!;
+    }
     if (id !== undefined && this.#current?.id !== undefined && describe(this.#current.change) === describe(change)) {
       // The operator has begun the same change again.
       this.#current = { ...this.#current, id };
-    }
-    if (id !== undefined && this.#last?.id === id) {
-      return this.#last.answer;
     }
     if (id === undefined || this.#current?.id !== id) {
       if (isInElection || !isLeader) {
@@ -92,7 +95,12 @@ export class ChangeRequests {
     if (request !== undefined && this.#isStarted) {
       this.#current = undefined;
       // This member may lead again when the request is repeated.
-      this.#last = status === 'NOT_LEADER' ? undefined : { id: request.id, answer: { status, text } };
+      if (request.id !== undefined && status !== 'NOT_LEADER') {
+        this.#answers.set(request.id, { status, text });
+      }
+      if (this.#answers.size > KEPT_ANSWERS) {
+        this.#answers.delete(this.#answers.keys().next().value!);
+      }
       request.onEnd?.({ status, text });
     }
   }
