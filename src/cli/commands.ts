@@ -276,13 +276,14 @@ export const COMMANDS: readonly Command[] = [
   {
     names: ['members'],
     group: 'cluster',
-    words: '<members> [add <id> <address> | remove <id> | lead <id>]',
+    words: '<members> [add <id> <address> | remove <id> | lead <id> | steps <members>]',
     summary: 'lists the members of a running cluster, adds or removes one, or lets one lead',
     example: 'members a:9000,b:9000,c:9000 add 3 d:9000',
     details:
       'The members are listed as for serve(), and one that runs is enough. For other clusters, give the value of ' +
       'aeron.cluster.members in quotes, and the five endpoints of a new member. Start a new member with the option to join. ' +
-      'By default, changes are accepted only from the machine of a member. See docs/change-members.md.',
+      'By default, changes are accepted only from the machine of a member. Beside members of Java, the list is changed by ' +
+      'restarts: steps takes the new list, checks the members, and names the next restart. See docs/change-members.md.',
     run: async (line) => (await import('./members.ts')).members(line),
   },
   {

@@ -13,7 +13,8 @@ const MAX_ROUNDS = 20;
 
 /** What a member says about itself. */
 interface Answer {
-  readonly memberCount: number;
+  /** Its list of members, in the format of `clusterMembers`. */
+  readonly members: string;
   readonly leaderId: number;
   /** The position up to which it has recorded the log. */
   readonly position: number;
@@ -97,6 +98,12 @@ export class MemberLogs implements AsyncDisposable {
     }
   }
 
+  /** Resolves with undefined unless the member follows a leader, and records its log. */
+  async ask(member: number): Promise<Answer | undefined> {
+    const answer = await this.#run(member, this.#ask(member));
+    return answer?.position === NULL_POSITION ? undefined : answer;
+  }
+
   /** Whether the process that has answered for a member at the last look still answers. */
   async isSameProcess(member: number): Promise<boolean> {
     const connected = this.#archives.get(member);
@@ -117,13 +124,13 @@ export class MemberLogs implements AsyncDisposable {
   /** Returns the answers of all members, or what is wrong with one. */
   async #askAll(): Promise<readonly Answer[] | string> {
     const endpoints = this.#endpoints;
-    const answers = await Promise.all(endpoints.map((_, index) => this.#run(index, this.#ask(index))));
+    const answers = await Promise.all(endpoints.map((_, index) => this.ask(index)));
     for (const [index, answer] of answers.entries()) {
-      if (answer === undefined || answer.position === NULL_POSITION) {
+      if (answer === undefined) {
         return `no member answers at ${endpoints[index]}: it is not running, is still catching up, or has no leader`;
       }
     }
-    const { memberCount } = answers[0]!;
+    const memberCount = answers[0]!.members.split('|').length;
     if (new Set(this.#ids).size !== memberCount || endpoints.length !== memberCount) {
       throw new UsageError(
         `the cluster has ${memberCount} members, and the list has the members ${this.#ids.join(', ')}: list each member once`,
@@ -149,7 +156,7 @@ export class MemberLogs implements AsyncDisposable {
     const { memberId, clusterMembers, leaderMemberId: leaderId, logRecordingId } = member.offer;
     this.#ids[index] = memberId;
     const position = yield* member.archive.getRecordingPosition(logRecordingId);
-    return { memberCount: clusterMembers.split('|').length, leaderId, position };
+    return { members: clusterMembers, leaderId, position };
   }
 
   /** Returns undefined, and ends the connection, if the member does not answer. */

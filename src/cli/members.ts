@@ -5,20 +5,25 @@ import { ClusterOperator, type ListedMembers, ShutdownSignalBarrier } from '../l
 import { nativePlatform } from '../platform/native/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { consensusEndpoints } from './backup.ts';
+import { RestartSteps } from './restart-steps.ts';
 
 /** What a change waits for is shown when it has taken this long, and then at most once in this time, in milliseconds. */
 const PROGRESS_MS = 1000;
 
-/** `aeron members <members> [add <id> <address> | remove <id> | lead <id>]`: lists the members of a cluster, or changes them. */
+/** `aeron members <members> [add <id> <address> | remove <id> | lead <id> | steps <members>]`: lists the members of a cluster, or changes them. */
 export async function members({ words }: CommandLine): Promise<number> {
   const [addresses, ...request] = words;
   if (addresses === undefined) {
     throw new UsageError('needs the address of at least one member, as in: aeron members a:9000,b:9000');
   }
-  const change = parseChange(request);
+  const steps = request[0] === 'steps' && request.length === 2 ? new RestartSteps(addresses, request[1]!) : undefined;
+  const change = steps === undefined ? parseChange(request) : undefined;
   const endpoints = consensusEndpoints(addresses);
   const barrier = new ShutdownSignalBarrier();
   try {
+    if (steps !== undefined) {
+      return await steps.check(barrier.abortSignal);
+    }
     await using operator = await ClusterOperator.connect(nativePlatform(), endpoints, barrier.abortSignal);
     const listed = await operator.list();
     if (change === undefined) {
@@ -60,7 +65,9 @@ function parseChange([verb, id, ...rest]: readonly string[]): Change | undefined
     return { type: verb === 'remove' ? 'removeMember' : 'handOver', memberId };
   }
   const given = [verb, id, ...rest].join(' ').trim();
-  throw new UsageError(`'${given}' must be like 'add 3 d:9000', 'remove 3' or 'lead 3', with the number of a member`);
+  throw new UsageError(
+    `'${given}' must be like 'add 3 d:9000', 'remove 3' or 'lead 3', with the number of a member, or 'steps' with the new list of members`,
+  );
 }
 
 /** The endpoints of a member of `serve`, which uses five consecutive ports. */

@@ -16,4 +16,15 @@ describe('a leader beside members of Java', () => {
       throw new Error(`${error}\n${cluster.describe()}`, { cause: error });
     }
   });
+
+  it('gets another member and loses it again, by restarts that a command checks', { timeout: 600_000 }, async () => {
+    const cluster = new MixedCluster(stage, ['java', 'typescript', 'java', 'java']);
+    try {
+      cluster.start(3);
+      await cluster.changeByRestarts(3, 4);
+      await cluster.changeByRestarts(4, 3);
+    } catch (error) {
+      throw new Error(`${error}\n${cluster.describe()}`, { cause: error });
+    }
+  });
 });

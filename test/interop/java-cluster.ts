@@ -54,7 +54,7 @@ export class JavaMember {
   readonly aeronDirectory: string;
   readonly clusterDirectory: string;
   readonly #stage: Stage;
-  readonly #properties: Options;
+  #properties: Options;
   readonly #version: AeronVersion | undefined;
   readonly #isWhole: boolean;
   /** Language of the consensus module. */
@@ -96,6 +96,11 @@ export class JavaMember {
       'aeron.cluster.replication.channel': 'aeron:udp?endpoint=localhost:0',
       ...options.properties,
     };
+  }
+
+  /** Gives it another list of members for its next start. */
+  list(clusterMembers: string): void {
+    this.#properties = { ...this.#properties, 'aeron.cluster.members': clusterMembers };
   }
 
   start(): Child {

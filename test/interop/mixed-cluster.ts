@@ -47,10 +47,16 @@ export class MixedCluster {
     return this.#members[this.leaderId]!;
   }
 
-  start(): void {
-    for (const { id } of this.#members) {
-      this.#startMember(id);
+  /** @param count the number of members that start, and are in their lists */
+  start(count = this.#members.length): void {
+    for (const member of this.#members.slice(0, count)) {
+      member.list(this.#listOf(count));
+      this.#startMember(member.id);
     }
+  }
+
+  #listOf(count: number): string {
+    return this.#cluster.clusterMembers.split('|').slice(0, count).join('|');
   }
 
   #startMember(id: number): void {
@@ -75,6 +81,11 @@ export class MixedCluster {
   /** Opens a session for a new client, after all members have joined. */
   async connect(): Promise<void> {
     await Promise.all(this.#services.map((service) => service.line(/^TERM /, PATIENCE_MS)));
+    await this.#openSession();
+  }
+
+  async #openSession(): Promise<void> {
+    await this.#session?.kill();
     this.#session = this.#client();
     await this.#session.line(/^CONNECTED/, PATIENCE_MS);
     this.leaderId = this.#leaderOfSession();
@@ -170,6 +181,38 @@ export class MixedCluster {
     await this.#isSucceeded();
     assert.equal(this.#session, session, 'the session stays');
     await assert.rejects(this.#findLeader().ourTool('transfer-leadership'), /A member of Java's.* cannot hand over/);
+  }
+
+  /** Adds the last member or removes it, by the steps that `aeron members` names. In the end, all must have the same sum. */
+  async changeByRestarts(from: number, to: number): Promise<void> {
+    const lists = { old: this.#listOf(from), new: this.#listOf(to) };
+    for (const deadlineMs = Date.now() + 2 * PATIENCE_MS; ; ) {
+      const check = this.#stage.aeron(['members', lists.old, 'steps', lists.new]);
+      const isReady = (await check.exit(PATIENCE_MS)) === 0;
+      assert.match(check.output, isReady ? /^(Next|Done): /m : /^Wait: /m);
+      assert(Date.now() < deadlineMs, check.output);
+      if (isReady) {
+        // When members that have just started elect a leader, they end all sessions.
+        await this.#openSession();
+        await this.add();
+      }
+      for (const [, verb, id, list] of check.output.matchAll(/\b(start|restart) member (\d).*? the (old|new) list/g)) {
+        const member = this.#members[Number(id)]!;
+        if (verb === 'restart') {
+          await this.#kill(member.id);
+          member.forgetOwners();
+        }
+        member.list(lists[list as keyof typeof lists]);
+        this.#startMember(member.id);
+      }
+      if (/^Done: /m.test(check.output)) {
+        if (to < from) {
+          await this.#kill(to);
+          this.#services.pop();
+        }
+        return this.snapshot();
+      }
+    }
   }
 
   /** Takes a snapshot, followed by one more message in the log. */

@@ -66,7 +66,7 @@ export { SessionTable } from './clients/session-table.ts';
 export { ConsensusModuleAgent } from './consensus-module-agent.ts';
 export { ConsensusModuleEngine } from './consensus-module-engine.ts';
 export { type ConsensusModuleContext, createContext as createConsensusModuleContext } from './context.ts';
-export { parseClusterMembers } from './core/cluster-members.ts';
+export { encodeClusterMembers, parseClusterMembers } from './core/cluster-members.ts';
 export type { Change } from './core/events.ts';
 export type { MemberList } from './core/member-list.ts';
 export { ConsensusModule } from './deprecated.ts';
