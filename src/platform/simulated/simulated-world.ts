@@ -210,16 +210,25 @@ export class SimulatedWorld {
     return true;
   }
 
-  /** Steps like `runUntil`, for programs that `await`: pending promises continue between the steps. */
+  /**
+   * Steps like `runUntil`, for programs that `await`: pending promises continue between the steps. What they change in
+   * shared memory is noticed within `idleNs`.
+   */
   async settleUntil(condition: () => boolean, withinNs: number): Promise<boolean> {
     const deadlineNs = this.now + withinNs;
+    let wakeNs = this.now;
     await turns();
     while (!condition()) {
       if (this.now >= deadlineNs) {
         return false;
       }
-      this.#loop.wakeAll();
-      this.#loop.step(deadlineNs);
+      if (this.now < wakeNs) {
+        this.#loop.step(Math.min(wakeNs, deadlineNs));
+      } else {
+        wakeNs = this.now + this.#idleNs;
+        this.#loop.wakeAll();
+        this.#loop.step(deadlineNs);
+      }
       await turns();
     }
     return true;

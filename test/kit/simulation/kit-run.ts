@@ -5,11 +5,18 @@ import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { decodeMessage, HandlerContext, KitService } from '../../../src/kit/host/mod.ts';
 import { disturb } from '../../../src/kit/testing/disturb.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
-import { Draw, SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../../src/simulation/internal.ts';
+import {
+  Draw,
+  SimulatedCluster,
+  SimulatedMediaDriver,
+  type SimulatedMember,
+  SimulatedWorld,
+} from '../../../src/simulation/internal.ts';
 import { Story } from '../../../src/simulation/story.ts';
 import type { SuiteOptions } from '../../../src/simulation/suite.ts';
 import { Model } from './model.ts';
 import { defineNotebook, type Observer, type Release, summaryOf } from './notebook.ts';
+import { Operator } from './operator.ts';
 import { CLEAR, type Stage, User } from './user.ts';
 
 // `connect` loads it when it is called. In a simulated world no real time passes for that.
@@ -17,8 +24,9 @@ await import('../../../src/kit/open-client.ts');
 
 export const FAULTS = [
   ...(['kill', 'pause', 'cut off', 'separate', 'kill all', 'busy', 'snapshot'] as const),
-  ...(['clients cut off', 'answers lost', 'upgrade', 'rollout'] as const),
+  ...(['clients cut off', 'answers lost', 'upgrade', 'rollout', 'shrink'] as const),
 ];
+export type Fault = (typeof FAULTS)[number];
 /** The virtual time within which users must be done, and within which all must be well after the last fault. */
 const PATIENCE_NS = 300 * SECOND_NS;
 const RECOVERY_MS = 30_000;
@@ -34,7 +42,11 @@ export interface KitScenario {
   readonly loss: number;
   /** Whether copies of the service answer some queries, and take the snapshots. */
   readonly hasCopies: boolean;
-  readonly faults: readonly (typeof FAULTS)[number][];
+  readonly faults: readonly Fault[];
+  /** Faults that come first, in this order, however soon the users would be done. */
+  readonly due: readonly Fault[];
+  /** The longest time between two requests to hand the leadership over; 0 if there are none. */
+  readonly handOverMs: number;
   /** The first version of the service, and those that upgrades bring. */
   readonly releases: readonly Release[];
 }
@@ -57,8 +69,9 @@ export class KitRun implements Stage {
   readonly #services: KitService[] = [];
   /** Called when a member has begun a switch to the next version. */
   #onPrepare: (() => void) | undefined;
+  readonly #operator: Operator;
   /** While it is set, users continue beyond their number of acts. */
-  #isRollingOut = false;
+  #isFaultDue = false;
   #failure: unknown;
 
   constructor(scenario: KitScenario, options: SuiteOptions) {
@@ -77,6 +90,7 @@ export class KitRun implements Stage {
       variables: { AERON_TIMEOUTS: 'local-network', AERON_CLUSTER_SNAPSHOTS_IN_BACKGROUND: String(hasCopies) },
       onError: (id, component, error) => this.#onError(id, component, error),
     });
+    this.#operator = new Operator(this.world, this.#cluster, this.story);
   }
 
   get history(): number {
@@ -132,12 +146,16 @@ export class KitRun implements Stage {
       for (let act = 0; act < acts; act++) {
         await user.act();
       }
-      while (this.#isRollingOut) {
+      while (this.#isFaultDue) {
         await user.act();
         await this.sleep(50 * count);
       }
     };
-    await Promise.all([Promise.all(users.map(work)).then(() => (isOver = true)), this.#disturb(() => isOver)]);
+    await Promise.all([
+      Promise.all(users.map(work)).then(() => (isOver = true)),
+      this.#disturb(() => isOver),
+      this.#handOver(() => isOver),
+    ]);
 
     await this.#untilSwitched();
     const [last] = users as [User];
@@ -157,16 +175,16 @@ export class KitRun implements Stage {
 
   async #disturb(isOver: () => boolean): Promise<void> {
     const { faults } = this.#scenario;
-    // Many runs have time for only one or two faults.
-    this.#isRollingOut = faults.includes('rollout') && this.#draw.chance(0.5);
-    while (faults.length > 0 && !isOver()) {
+    const due = [...this.#scenario.due];
+    this.#isFaultDue = due.length > 0;
+    while (this.#isFaultDue || (faults.length > 0 && !isOver())) {
       await this.sleep(this.#draw.magnitude(20, 2000));
-      const fault = this.#isRollingOut ? 'rollout' : this.#draw.pick(faults);
-      this.#isRollingOut = fault === 'rollout';
+      const fault = due.shift() ?? this.#draw.pick(faults);
+      this.#isFaultDue ||= fault === 'rollout';
       await this.#until('a member leads', () => this.#cluster.leader !== undefined);
       this.visit(`fault: ${fault}`);
       const restore = await this.#cause(fault);
-      this.#isRollingOut = false;
+      this.#isFaultDue = due.length > 0;
       await this.sleep(this.#draw.magnitude(10, 4000));
       this.tell('the fault is over');
       restore();
@@ -174,8 +192,18 @@ export class KitRun implements Stage {
     }
   }
 
+  /** Asks for hand-overs, whatever else is going on. */
+  async #handOver(isOver: () => boolean): Promise<void> {
+    const { seed, members, handOverMs } = this.#scenario;
+    const draw = Draw.seeded(seed, 'hand-overs');
+    while (handOverMs > 0 && !isOver()) {
+      await this.sleep(draw.between(1, handOverMs));
+      this.#operator.handOver(draw.between(-1, members - 1));
+    }
+  }
+
   /** Returns a function that ends the fault. */
-  async #cause(fault: (typeof FAULTS)[number]): Promise<() => void> {
+  async #cause(fault: Fault): Promise<() => void> {
     const { world } = this;
     const cluster = this.#cluster;
     const leader = cluster.leader!;
@@ -205,6 +233,9 @@ export class KitRun implements Stage {
         return (await this.#shutDown()) ? killAll() : () => {};
       case 'rollout':
         return this.#rollOut();
+      case 'shrink':
+        await this.#untilWell();
+        return this.#operator.remove(this.#someButNotAll());
       default:
         return disturb(world, cluster, member, fault);
     }
@@ -230,7 +261,7 @@ export class KitRun implements Stage {
 
   /**
    * Gives the next release to one member after the other, whether or not the last switch is over, and often kills some in the
-   * middle of the switch. Otherwise the switch falls among the next faults.
+   * middle of the switch, or removes them. Otherwise the switch falls among the next faults.
    */
   async #rollOut(): Promise<() => void> {
     const { world } = this;
@@ -241,7 +272,11 @@ export class KitRun implements Stage {
       return () => {};
     }
     this.#releases.push(next);
-    for (const member of draw.some(cluster.members, cluster.members.length)) {
+    // The switch does not wait for members that are still to be added, so they come first.
+    const isOutside = ({ id }: SimulatedMember) => Number(this.#operator.outside.has(id));
+    for (const member of draw
+      .some(cluster.members, cluster.members.length)
+      .sort((a, b) => isOutside(b) - isOutside(a))) {
       await (draw.chance(0.7) ? this.#untilWell() : this.sleep(draw.magnitude(1, 1000)));
       this.tell(`member ${member.id} gets version ${next.version}`);
       this.#programs[member.id] = [...this.#programs[member.id]!, next];
@@ -260,19 +295,31 @@ export class KitRun implements Stage {
       };
       this.#until('a switch begins', () => hasBegun).catch(reject);
     });
+    if (this.#scenario.faults.includes('shrink') && this.#operator.outside.size === 0 && draw.chance(0.3)) {
+      this.visit('switch: a removal in it');
+      return this.#operator.remove(this.#someButNotAll());
+    }
     const victims = draw.some(cluster.members, draw.between(1, cluster.members.length));
-    this.visit('kill in a switch');
+    this.visit('switch: a kill in it');
     this.tell(`members ${victims.map(({ id }) => id)} are killed in the switch`);
     const restores = victims.map((each) => disturb(world, cluster, each, 'kill'));
     return () => restores.forEach((restore) => void restore());
   }
 
+  #someButNotAll(): SimulatedMember[] {
+    const { members } = this.#cluster;
+    return this.#draw.some(members, Math.min(this.#draw.between(1, 2), members.length - 1));
+  }
+
   #untilWell(): Promise<void> {
     const cluster = this.#cluster;
-    return this.#until('all members are active', () =>
-      cluster.members.every(
-        (member) => member.isActive && member.leadershipTermId === cluster.leader?.leadershipTermId,
-      ),
+    return this.#until(
+      'all members are active',
+      () =>
+        this.#operator.outside.size === 0 &&
+        cluster.members.every(
+          (member) => member.isActive && member.leadershipTermId === cluster.leader?.leadershipTermId,
+        ),
     );
   }
 
@@ -314,7 +361,7 @@ export class KitRun implements Stage {
         this.#onPrepare?.();
         this.#onPrepare = undefined;
       } else if (kind === 'useVersion') {
-        this.visit('switch');
+        this.visit('switch: done');
         this.tell(`member ${id} uses version ${service.version}`);
       }
     };
@@ -343,7 +390,10 @@ export class KitRun implements Stage {
     const code = AeronError.is(error) ? error.code : undefined;
     if (code !== 'HANDLER_FAILED') {
       this.tell(`${component} of member ${id}: ${String(error).slice(0, 200)}`);
-      if (code !== 'CLUSTER_EVENT') {
+      const isRemoved = code === 'CONSENSUS_MODULE_GONE' && this.#operator.outside.has(id);
+      // A member that is back at once may ask for a replay while its last one is still there. It asks again.
+      const isBackEarly = component === 'archive' && /clashing sessionId.*alias=catchup/.test(String(error));
+      if (code !== 'CLUSTER_EVENT' && !isRemoved && !isBackEarly) {
         this.fail(error);
       }
     }

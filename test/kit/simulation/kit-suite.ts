@@ -1,33 +1,49 @@
 import { Draw, type SeedOutcome } from '../../../src/simulation/internal.ts';
 import { type SuiteOptions, withoutOne } from '../../../src/simulation/suite.ts';
-import { FAULTS, KitRun, type KitScenario } from './kit-run.ts';
+import { FAULTS, type Fault, KitRun, type KitScenario } from './kit-run.ts';
 import type { Release } from './notebook.ts';
 
 const FAILURES = ['HANDLER_FAILED', 'RESULT_TOO_LONG', 'STATE_TOO_LARGE', 'TOO_MANY_TIMERS', 'TOO_MANY_TOPICS'];
 
 /** Services of the kit in whole clusters. Its users wait for promises, so a run is asynchronous, unlike those of other suites. */
-export const kitSuite = {
-  name: 'kit',
-  description: 'a defined service against a model: calls, timers, topics, limits, and upgrades with and without a stop',
-  visitable: [
-    ...FAULTS.map((fault) => `fault: ${fault}`),
-    ...['command', 'timer', 'NO', ...FAILURES].map((outcome) => `outcome: ${outcome}`),
-    ...['CANCELLED', 'CLOSED', 'CLIENT_FORGOTTEN', 'RESULT_FORGOTTEN'].map((code) => `call: ${code} unknown`),
-    ...['topic: message', 'topic: gap', 'switch', 'kill in a switch'],
-  ],
-  run: (seed: number, options: SuiteOptions = {}) => play(drawScenario(seed), options),
-  async simplify(seed: number): Promise<SeedOutcome> {
-    let scenario = drawScenario(seed);
-    let outcome = await play(scenario, {});
-    for (let way = 0; way < simpler(scenario).length; way++) {
-      const next = await play(simpler(scenario)[way]!, {});
-      if (next.failure !== undefined) {
-        [scenario, outcome, way] = [simpler(scenario)[way]!, next, -1];
+export const kitSuite = suiteOf(
+  'kit',
+  'a defined service against a model: calls, timers, topics, limits, and upgrades with and without a stop',
+  drawScenario,
+);
+
+/** The same with few users, where every seed has an upgrade, hand-overs, and members that leave and join. */
+export const changesSuite = suiteOf(
+  'changes',
+  'a defined service whose version, leader and members change at the same time',
+  drawChanges,
+);
+
+function suiteOf(name: string, description: string, scenarioOf: (seed: number) => KitScenario) {
+  return {
+    name,
+    description,
+    visitable: [
+      ...FAULTS.map((fault) => `fault: ${fault}`),
+      ...['handOver', 'removeMember', 'addMember'].map((change) => `change: ${change}`),
+      ...['command', 'timer', 'NO', ...FAILURES].map((outcome) => `outcome: ${outcome}`),
+      ...['CANCELLED', 'CLOSED', 'CLIENT_FORGOTTEN', 'RESULT_FORGOTTEN'].map((code) => `call: ${code} unknown`),
+      ...['topic: message', 'topic: gap', 'switch: done', 'switch: a kill in it', 'switch: a removal in it'],
+    ],
+    run: (seed: number, options: SuiteOptions = {}) => play(scenarioOf(seed), options),
+    async simplify(seed: number): Promise<SeedOutcome> {
+      let scenario = scenarioOf(seed);
+      let outcome = await play(scenario, {});
+      for (let way = 0; way < simpler(scenario).length; way++) {
+        const next = await play(simpler(scenario)[way]!, {});
+        if (next.failure !== undefined) {
+          [scenario, outcome, way] = [simpler(scenario)[way]!, next, -1];
+        }
       }
-    }
-    return outcome;
-  },
-};
+      return outcome;
+    },
+  };
+}
 
 async function play(scenario: KitScenario, options: SuiteOptions): Promise<SeedOutcome> {
   const { releases, ...rest } = scenario;
@@ -46,9 +62,11 @@ async function play(scenario: KitScenario, options: SuiteOptions): Promise<SeedO
 }
 
 function simpler(scenario: KitScenario): KitScenario[] {
-  const { users, acts, faults } = scenario;
+  const { users, acts, faults, due, handOverMs } = scenario;
   return [
     ...withoutOne(faults).map((fewer) => ({ ...scenario, faults: fewer })),
+    ...withoutOne(due).map((fewer) => ({ ...scenario, due: fewer })),
+    ...(handOverMs > 0 ? [{ ...scenario, handOverMs: 0 }] : []),
     ...(users > 1 ? [{ ...scenario, users: users >> 1 }] : []),
     ...(acts > 1 ? [{ ...scenario, acts: acts >> 1 }] : []),
   ];
@@ -57,6 +75,7 @@ function simpler(scenario: KitScenario): KitScenario[] {
 function drawScenario(seed: number): KitScenario {
   const draw = Draw.seeded(seed, 'kit');
   const users = draw.magnitude(1, 12);
+  const faults = draw.some(FAULTS, draw.between(0, FAULTS.length));
   return {
     seed,
     members: draw.pick([1, 3, 3]),
@@ -64,8 +83,25 @@ function drawScenario(seed: number): KitScenario {
     acts: Math.ceil(draw.between(30, 80) / Math.sqrt(users) / 2),
     loss: draw.pick([0, 0.01, 0.05]),
     hasCopies: draw.chance(0.5),
-    faults: draw.some(FAULTS, draw.between(0, FAULTS.length)),
+    faults,
+    // Many runs have time for only one or two faults.
+    due: faults.includes('rollout') && draw.chance(0.5) ? ['rollout'] : [],
+    handOverMs: draw.pick([0, 0, 5000]),
     releases: [1, 2, 3].map((version) => drawRelease(draw, version)),
+  };
+}
+
+function drawChanges(seed: number): KitScenario {
+  const draw = Draw.seeded(seed, 'changes');
+  const faults: Fault[] = ['rollout', 'shrink', draw.pick(['kill', 'kill all', 'separate', 'snapshot'])];
+  return {
+    ...drawScenario(seed),
+    members: 3,
+    users: draw.between(1, 2),
+    acts: 1,
+    faults,
+    due: draw.some(faults, faults.length),
+    handOverMs: draw.magnitude(1500, 6000),
   };
 }
 
