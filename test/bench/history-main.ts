@@ -27,6 +27,7 @@ const CALLS = Number(process.argv[2] ?? 10_000_000);
 const ACCOUNTS = 10_000;
 const IN_FLIGHT = 2000;
 const CALM_MS = 3000;
+const TURN_MS = 500;
 
 const place = new Place();
 try {
@@ -74,10 +75,9 @@ try {
         `all ${calls.length} after ${endMs} ms`,
     );
   };
-  const ofAccount = (title: string) => history(title, 'accounts.get("account 7")', 1_000_000);
   await sleep(CALM_MS); // A snapshot may still be under way.
   console.log(`plain replay: ${await timeOf(() => replay(source.directory, to.position))} ms`);
-  await ofAccount('history of one account');
+  await history('history of one account', 'accounts.get("account 7")', 1_000_000);
   const firstLines: number[] = [];
   while (firstLines.length < 5) {
     firstLines.push(await firstLineOfCommand(source.directory));
@@ -87,37 +87,45 @@ try {
   console.log(`latest state: ${await timeOf(async () => (await openState(source)).close())} ms`);
   console.log(`what if, with the same code: ${await timeOf(() => whatIf(source, { other: module.href, to }))} ms`);
 
-  const callsDuring = async (work: Promise<unknown>) => {
-    let isDone = false;
-    const done = work.finally(() => {
-      isDone = true;
-    });
-    const times: number[] = [];
-    while (!isDone) {
-      const startMs = performance.now();
-      await client.deposit({ account: 'another', amount: 1n });
-      times.push(performance.now() - startMs);
-      await sleep(1);
-    }
-    await done;
-    times.sort((a, b) => a - b);
-    const at = (share: number) => times[Math.floor(share * (times.length - 1))]!.toFixed(2);
-    return `p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, longest ${at(1)} ms`;
-  };
-  const startMs = performance.now();
-  console.log(`calls to the member during that: ${await callsDuring(ofAccount('history beside calls'))}`);
-  console.log(`calls to the member alone, for as long: ${await callsDuring(sleep(performance.now() - startMs))}`);
+  await compareCalls(source.directory, () => client.deposit({ account: 'another', amount: 1n }));
 } finally {
   await place.clear();
 }
 process.exit();
 
+/** Times calls while `aeron history` runs. It is paused for every other half second, so that both figures are of the same minute. */
+async function compareCalls(directory: string, call: () => Promise<unknown>): Promise<void> {
+  const words = [...historyCommand(directory), '--limit', '1000000'];
+  const child = spawn(process.execPath, words, { detached: true, stdio: 'ignore' });
+  const isRunning = () => child.exitCode === null && child.signalCode === null;
+  place.undoWhateverHappens(() => isRunning() && process.kill(-child.pid!, 'SIGKILL'));
+  const times = { SIGSTOP: [] as number[], SIGCONT: [] as number[] };
+  for (let turn = 0; isRunning(); turn++) {
+    const signal = turn % 2 === 0 ? 'SIGCONT' : 'SIGSTOP';
+    process.kill(-child.pid!, signal);
+    for (const endMs = performance.now() + TURN_MS; performance.now() < endMs; await sleep(1)) {
+      const startMs = performance.now();
+      await call();
+      times[signal].push(performance.now() - startMs);
+    }
+  }
+  for (const [signal, each] of Object.entries(times)) {
+    each.sort((a, b) => a - b);
+    const at = (share: number) => each[Math.floor(share * (each.length - 1))]!.toFixed(2);
+    const when = signal === 'SIGCONT' ? 'runs' : 'is paused';
+    console.log(`calls while aeron history ${when}: p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, longest ${at(1)} ms`);
+  }
+}
+
+function historyCommand(directory: string): string[] {
+  return [join(ROOT, 'build/dist/aeron.js'), 'history', directory, 'accounts.get("account 7")'];
+}
+
 /** Returns the time until `aeron history` shows a call. It shows provisional ones only on a terminal. */
 async function firstLineOfCommand(directory: string): Promise<number> {
   const startMs = performance.now();
   const asTerminal = '--import=data:text/javascript,process.stderr.isTTY=true';
-  const command = [join(ROOT, 'build/dist/aeron.js'), 'history', directory, 'accounts.get("account 7")'];
-  const child = spawn(process.execPath, [asTerminal, ...command]);
+  const child = spawn(process.execPath, [asTerminal, ...historyCommand(directory)]);
   let timeMs = Number.NaN;
   for (const output of [child.stdout, child.stderr]) {
     output.on('data', (text) => {

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { parentPort } from 'node:worker_threads';
 import { AeronError, messageOf } from '../../agrona/internal.ts';
-import { lowerThreadPriority, threadFile } from '../../platform/native/internal.ts';
+import { lowerProcessPriority, threadFile } from '../../platform/native/internal.ts';
 import { type CrossingError, describeError, errorOf } from './crossing.ts';
 import type { ThreadFailure } from './task-relay.ts';
 
@@ -164,7 +164,7 @@ function memoryFull(how: string): AeronError {
 export function serveTasks(tasks: Tasks): void {
   const say = (message: Reply) => parentPort!.postMessage(message);
   const now = performance.now.bind(performance); // Stored before the determinism guard replaces it.
-  lowerThreadPriority();
+  lowerProcessPriority();
   // The normal console would collect its lines for as long as a task blocks the event loop.
   globalThis.console = new Proxy({} as Console, { get: () => () => {} });
   const run = async ({ id, name, request }: Request) => {

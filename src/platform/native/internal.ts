@@ -6,7 +6,7 @@ import { NativePlatform } from './native-platform.ts';
 export { placeDoorbell } from './native-doorbell.ts';
 export { findPathMtu } from './route.ts';
 export { threadFile } from './thread-file.ts';
-export { lowerThreadPriority } from './thread-priority.ts';
+export { lowerProcessPriority, lowerThreadPriority } from './thread-priority.ts';
 
 let instance: NativePlatform | undefined;
 
