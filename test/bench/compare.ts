@@ -15,6 +15,8 @@ export interface Settings {
 export interface Benchmark {
   /** The names of all rows, in their order. */
   readonly names: readonly string[];
+  /** Other values than the usual ones for `--rounds` and `--seconds`. */
+  readonly defaults?: Pick<Settings, 'rounds' | 'seconds'>;
   /** Measures one row after another. Returns how many have failed. */
   readonly run: (settings: Settings, onResult: (result: Result) => void) => Promise<number>;
   /** The first two lines of the table. */
@@ -22,24 +24,18 @@ export interface Benchmark {
   readonly rows: (result: Result) => string;
 }
 
+let isJavaPrepared = false;
+
 /** A benchmark that measures all sides in turn, `rounds` times, with fresh processes each time. */
 export function comparison(measurements: readonly Measurement[]): Benchmark {
   return {
     names: measurements.map(({ name }) => name),
-    run: (settings, onResult) => {
-      if (settings.sides.includes('java')) {
-        prepareJava();
-      }
-      return forEachWanted(measurements, settings, async ({ name, command, run }) => {
-        const sides = new Map<Side, Measure[]>(settings.sides.map((side) => [side, []]));
-        for (let round = 0; round < settings.rounds; round++) {
-          for (const [side, measures] of sides) {
-            measures.push(await onStage((stage) => run(stage, side, settings.seconds)));
-          }
-        }
-        onResult({ name, sides: Object.fromEntries(sides), ...(command === undefined ? {} : { command }) });
-      });
-    },
+    run: (settings, onResult) =>
+      forEachWanted(measurements, settings, async (measurement) => {
+        const { name, command } = measurement;
+        const sides = await measureInTurn(measurement, settings);
+        onResult({ name, sides, ...(command === undefined ? {} : { command }) });
+      }),
     heading: (sides) =>
       heading(
         sides,
@@ -47,6 +43,21 @@ export function comparison(measurements: readonly Measurement[]): Benchmark {
       ),
     rows,
   };
+}
+
+/** Returns the measures of all rounds, by side. */
+export async function measureInTurn({ run }: Measurement, settings: Settings): Promise<Result['sides']> {
+  if (settings.sides.includes('java') && !isJavaPrepared) {
+    prepareJava();
+    isJavaPrepared = true;
+  }
+  const sides = new Map<Side, Measure[]>(settings.sides.map((side) => [side, []]));
+  for (let round = 0; round < settings.rounds; round++) {
+    for (const [side, measures] of sides) {
+      measures.push(await onStage((stage) => run(stage, side, settings.seconds)));
+    }
+  }
+  return Object.fromEntries(sides);
 }
 
 /** Measures the rows that are wanted. One that fails does not end a long run. Returns how many have failed. */

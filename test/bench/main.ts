@@ -7,10 +7,13 @@ import { archive } from './archive.ts';
 import { cluster } from './cluster.ts';
 import { type Benchmark, comparison, type Settings } from './compare.ts';
 import { watching } from './console.ts';
+import { drivers } from './drivers.ts';
 import { growth } from './growth.ts';
 import { kit } from './kit.ts';
 import type { Side } from './measurement.ts';
+import { overview } from './overview.ts';
 import { peers } from './peers.ts';
+import { beginProfiles, takeProfile } from './profile.ts';
 import { report } from './report.ts';
 import { keeper } from './results.ts';
 import { prepareBaseline } from './start-program.ts';
@@ -18,9 +21,11 @@ import { summary } from './summary.ts';
 import { ipc, udp } from './transport.ts';
 
 const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
+  overview,
   summary: comparison(summary),
   ipc: comparison(ipc),
   udp: comparison(udp),
+  drivers,
   archive: comparison(archive),
   cluster: comparison(cluster),
   growth: comparison(growth),
@@ -31,11 +36,13 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
 
 const USAGE = `usage: npm run bench -- [benchmark ...] [options]
        npm run bench -- report    fills docs/benchmarks.md with the latest results, which may come from several runs
-benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which has the most important rows of all
+benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which takes about a minute
   --only <text>     only rows whose names contain this text; given several times, all of them
-  --rounds <count>  how often each side has its turn; 3 by default
-  --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default
+  --rounds <count>  how often each side has its turn; 3 by default, and 1 in the overview
+  --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default, and 1 in the overview
   --side <side>     one side alone: typescript, java or baseline
+  --profile         our side alone, in one round, with the share of each component in its time
+AERONMD=<path> names upstream's C driver
 BENCH_BASELINE=<folder> compares with another clone of this project, which must be built, instead of Java's Aeron`;
 
 try {
@@ -52,9 +59,12 @@ async function main(args: string[]): Promise<number> {
     return 0;
   }
   const baseline = process.env['BENCH_BASELINE'];
-  const { benchmarks, ...settings } = parse(args, baseline === undefined ? 'java' : 'baseline');
+  const { benchmarks, isProfiled, ...settings } = parse(args, baseline === undefined ? 'java' : 'baseline');
   if (baseline !== undefined) {
     prepareBaseline(baseline);
+  }
+  if (isProfiled) {
+    beginProfiles();
   }
   const variable = baseline === undefined ? '' : `BENCH_BASELINE=${baseline} `;
   const keep = keeper(`${variable}npm run bench -- ${args.map(quoted).join(' ')}`, settings);
@@ -67,7 +77,11 @@ async function main(args: string[]): Promise<number> {
       console.log(isFirst ? `\n## ${name}\n\n${heading(Object.keys(result.sides))}\n${rows(result)}` : rows(result));
       isFirst = false;
       measured++;
-      keep(name, result);
+      if (isProfiled) {
+        console.log(takeProfile());
+      } else {
+        keep(name, result);
+      }
     });
   }
   if (measured + failed === 0) {
@@ -77,25 +91,34 @@ async function main(args: string[]): Promise<number> {
 }
 
 /** @throws Error when the command line has a mistake */
-function parse(args: string[], second: Side): Settings & { readonly benchmarks: readonly string[] } {
+function parse(
+  args: string[],
+  second: Side,
+): Settings & { readonly benchmarks: readonly string[]; readonly isProfiled: boolean } {
   const { values, positionals } = parseArgs({
     args,
     allowPositionals: true,
     options: {
       only: { type: 'string', multiple: true, default: [] },
-      rounds: { type: 'string', default: '3' },
-      seconds: { type: 'string', default: '4' },
+      rounds: { type: 'string' },
+      seconds: { type: 'string' },
       side: { type: 'string' },
+      profile: { type: 'boolean', default: false },
     },
   });
   const sides: readonly Side[] = ['typescript', second];
   const all = Object.keys(BENCHMARKS);
+  const benchmarks =
+    positionals.length === 0 ? all.slice(0, 1) : positionals.map((name) => oneOf('benchmark', name, all));
+  const { rounds, seconds } = BENCHMARKS[benchmarks[0]!]!.defaults ?? { rounds: values.profile ? 1 : 3, seconds: 4 };
+  const side = values.profile ? 'typescript' : values.side;
   return {
-    benchmarks: positionals.length === 0 ? all.slice(0, 1) : positionals.map((name) => oneOf('benchmark', name, all)),
+    benchmarks,
+    isProfiled: values.profile,
     only: values.only,
-    rounds: positive('--rounds', values.rounds),
-    seconds: positive('--seconds', values.seconds),
-    sides: values.side === undefined ? sides : [oneOf('--side', values.side, sides)],
+    rounds: positive('--rounds', values.rounds ?? String(rounds)),
+    seconds: positive('--seconds', values.seconds ?? String(seconds)),
+    sides: side === undefined ? sides : [oneOf('--side', side, sides)],
   };
 }
 

@@ -1,10 +1,10 @@
 import type { Stage } from '../interop/stage.ts';
 
 /**
- * Whose programs are measured: this clone's, upstream's, or those of the clone that BENCH_BASELINE names. Only the benchmark of the
+ * Whose programs are measured: this clone's, upstream's, or those of the clone that BENCH_BASELINE names; or the C driver. Only the benchmark of the
  * kit has the others: its calls, and beside them our echo service, etcd and NATS.
  */
-export type Side = 'typescript' | 'java' | 'baseline' | 'kit' | 'echo' | 'etcd' | 'nats';
+export type Side = 'typescript' | 'java' | 'baseline' | 'c' | 'kit' | 'echo' | 'etcd' | 'nats';
 
 /**
  * What one run has measured, by name: names that end with `rate` are messages per second, those that end with `share` are
@@ -19,6 +19,15 @@ export interface Measurement {
   readonly command?: string;
   /** @param seconds how long to measure, after a warm-up of the same length */
   readonly run: (stage: Stage, side: Side, seconds: number) => Promise<Measure>;
+}
+
+/** @throws Error when there is no such row */
+export function named(measurements: readonly Measurement[], name: string): Measurement {
+  const measurement = measurements.find((each) => each.name === name);
+  if (measurement === undefined) {
+    throw new Error(`no benchmark has the row '${name}'`);
+  }
+  return measurement;
 }
 
 /** Parses `RESULT name=value ...`, the last line of all benchmark programs. */

@@ -4,6 +4,7 @@ import { ROOT } from '../../scripts/run.ts';
 import type { Child } from '../interop/child.ts';
 import type { Options, Stage } from '../interop/stage.ts';
 import type { Side } from './measurement.ts';
+import { profileOptions } from './profile.ts';
 
 /** The folder for results. It is on a disk, where /tmp often is not, and also holds the archives that sync. */
 export const DISK = join(ROOT, '.cache', 'bench');
@@ -36,7 +37,7 @@ export function prepareBaseline(clone: string): void {
 /** Starts one of our benchmark programs, with the modules of `side`; those of this clone if that is Java's. */
 export function startScript(stage: Stage, side: Side, script: string, options: Options): Child {
   const folder = side === 'baseline' ? join(BASELINE, 'test', 'bench') : PROGRAMS;
-  return stage.node(`${side} ${script}`, [join(folder, `${script}.js`), ...wordsOf(options)]);
+  return stage.node(`${side} ${script}`, [...profileOptions(), join(folder, `${script}.js`), ...wordsOf(options)]);
 }
 
 /** Starts one of the classes in test/bench/java. */

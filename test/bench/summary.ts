@@ -1,7 +1,7 @@
 import { archive } from './archive.ts';
 import { cluster } from './cluster.ts';
 import { calls } from './kit.ts';
-import type { Measurement } from './measurement.ts';
+import { type Measurement, named } from './measurement.ts';
 import { ipc, udp } from './transport.ts';
 
 /** The rows that matter most to users, from all benchmarks, each with the command that repeats it alone. */
@@ -29,11 +29,5 @@ export const summary: readonly Measurement[] = [
 ];
 
 function pick(benchmark: string, from: readonly Measurement[], names: readonly string[]): Measurement[] {
-  return names.map((name) => {
-    const measurement = from.find((each) => each.name === name);
-    if (measurement === undefined) {
-      throw new Error(`benchmark ${benchmark} has no row '${name}'`);
-    }
-    return { ...measurement, command: `npm run bench -- ${benchmark} --only '${name}'` };
-  });
+  return names.map((name) => ({ ...named(from, name), command: `npm run bench -- ${benchmark} --only '${name}'` }));
 }

@@ -14,6 +14,7 @@ export const TITLES: Readonly<Record<string, string>> = {
   typescript: 'TypeScript',
   java: 'Java',
   baseline: 'baseline',
+  c: 'C driver',
   kit: 'aeron-ts/kit',
   echo: 'echo service',
   etcd: 'etcd',

@@ -2,15 +2,19 @@ import { parentPort, workerData } from 'node:worker_threads';
 import type { AtomicBuffer as Buffer } from '../../src/agrona/internal.ts';
 import { Aeron, type ExclusivePublication, type Subscription } from '../../src/client/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
-import { cpuTimeOfMessage, percentiles } from './program.ts';
+import { cpuTimeNs } from './cpu-time.ts';
+import { percentiles } from './program.ts';
 
 interface Options {
   readonly dir: string;
+  readonly driverPid?: string;
   readonly channel: string;
   readonly replyChannel: string;
   readonly length: string;
   readonly clientIdle: string;
   readonly publication?: string;
+  /** The number of messages for each call of `offerMany`; by default, `offer` is called. */
+  readonly run?: string;
   /** How long to measure, after a warm-up of the same length. */
   readonly seconds: string;
   /** The number of round trips that are measured for each of the seconds. */
@@ -52,26 +56,19 @@ switch (role) {
 aeron.close();
 
 function publish(): void {
-  if (options.publication === 'concurrent') {
-    const publication = added(
-      () => aeron.asyncAddPublication(options.channel, 1001),
-      (id) => aeron.getPublication(id),
-    );
-    const buffer = AtomicBuffer.allocate(length);
-    while (Atomics.load(stop, 0) === 0) {
-      conductor.invoke();
-      for (let i = 0; i < 1000; i++) {
-        idle.idle(publication.offer(buffer, 0, length) < 0 ? 0 : 1);
-      }
-    }
-    return;
-  }
-  const publication = exclusive(options.channel, 1001);
+  const publication =
+    options.publication === 'concurrent'
+      ? added(
+          () => aeron.asyncAddPublication(options.channel, 1001),
+          (id) => aeron.getPublication(id),
+        )
+      : exclusive(options.channel, 1001);
   const buffer = AtomicBuffer.allocate(length);
+  const run = options.run === undefined ? undefined : Array.from({ length: Number(options.run) }, () => ({ buffer }));
   while (Atomics.load(stop, 0) === 0) {
     conductor.invoke();
     for (let i = 0; i < 1000; i++) {
-      if (publication.offer(buffer, 0, length) < 0) {
+      if ((run === undefined ? publication.offer(buffer, 0, length) : publication.offerMany(run)) < 0) {
         idle.idle(0);
       } else {
         idle.reset();
@@ -104,11 +101,11 @@ function subscribe(): void {
   const durationNs = Number(options.seconds) * 1e9;
   const from = pollUntil(platform.clock.nanoTime() + durationNs);
   const before = received;
-  const cpuBefore = process.cpuUsage();
+  const cpuBefore = usedNs();
   const to = pollUntil(from + durationNs);
   const count = received - before;
   const rate = Math.round((count * 1e9) / (to - from));
-  parentPort!.postMessage(`RESULT rate=${rate} cpu=${cpuTimeOfMessage(cpuBefore, count)}`);
+  parentPort!.postMessage(`RESULT rate=${rate} cpu=${Math.round((usedNs() - cpuBefore) / count)}`);
   Atomics.store(stop, 0, 1);
 }
 
@@ -141,10 +138,10 @@ function ping(): void {
   };
   const count = Number(options.countPerSecond) * Number(options.seconds);
   const samples = new Float64Array(count);
-  let cpuBefore = process.cpuUsage();
+  let cpuBefore = usedNs();
   for (let i = -count; i < count; i++) {
     if (i === 0) {
-      cpuBefore = process.cpuUsage();
+      cpuBefore = usedNs();
     }
     const sentNs = platform.clock.nanoTime();
     while (publication.offer(buffer, 0, length) < 0) {
@@ -161,9 +158,15 @@ function ping(): void {
       conductor.invoke();
     }
   }
-  const cpu = cpuTimeOfMessage(cpuBefore, count);
+  const cpu = Math.round((usedNs() - cpuBefore) / count);
   Atomics.store(stop, 0, 1);
   parentPort!.postMessage(`RESULT ${percentiles(samples)} cpu=${cpu}`);
+}
+
+/** The CPU time of both clients and the driver. */
+function usedNs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) * 1000 + cpuTimeNs(options.driverPid === undefined ? [] : [Number(options.driverPid)]);
 }
 
 function exclusive(channel: string, streamId: number): ExclusivePublication {
