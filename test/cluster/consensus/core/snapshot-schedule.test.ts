@@ -35,6 +35,14 @@ describe('the schedule of snapshots', () => {
     assert.equal(schedule.isDue, false);
   });
 
+  it('has one early while the disk is short of space', () => {
+    const { state, schedule } = leader({ snapshotLogLength: 1e9 });
+    state.earlySnapshotLength = 501;
+    assert.equal(schedule.isDue, false);
+    state.earlySnapshotLength = 500;
+    assert.equal(schedule.isDue, true);
+  });
+
   it('counts the time before a restart, and ignores a clock that was set back', () => {
     assert.equal(leader({ snapshotIntervalNs: DAY_NS }, 2 * DAY_NS).schedule.isDue, true);
     const { state, schedule } = leader({ snapshotIntervalNs: DAY_NS }, -1000 * DAY_NS);
