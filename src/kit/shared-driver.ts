@@ -28,8 +28,11 @@ interface Place {
   readonly aeronDirectoryName: string | undefined;
 }
 
-/** The shared drivers in use in this thread. Those of one place differ only in their clients. */
-const shared: SharedDriver[] = [];
+/**
+ * The shared drivers in use in this thread. Those of one place differ only in their clients. A simulated world can be
+ * collected although its clients were not closed.
+ */
+const shared = new WeakMap<Platform, Set<SharedDriver>>();
 
 /**
  * The media driver and the Aeron client that service clients in this thread share. With a separate Aeron client for
@@ -62,11 +65,13 @@ export class SharedDriver {
    * @throws as `MediaDriver.launchEmbedded`
    */
   static async enter(place: Place): Promise<SharedDriver> {
-    const drivers = shared.filter((each) => each.#isAt(place));
+    const ofPlatform = shared.get(place.platform) ?? new Set();
+    shared.set(place.platform, ofPlatform);
+    const drivers = [...ofPlatform].filter((each) => each.#isAt(place));
     let driver = drivers.find((each) => each.#hasRoom);
     if (driver === undefined) {
       driver = new SharedDriver(place, drivers[0]?.openings ?? new Openings());
-      shared.push(driver);
+      ofPlatform.add(driver);
     }
     driver.#users++;
     try {
@@ -100,14 +105,9 @@ export class SharedDriver {
     return this.#place.aeronDirectoryName !== undefined || this.#users < MAX_CLIENTS;
   }
 
-  #isAt({ platform, members, timeouts, aeronDirectoryName }: Place): boolean {
+  #isAt({ members, timeouts, aeronDirectoryName }: Place): boolean {
     const own = this.#place;
-    return (
-      own.platform === platform &&
-      own.members === members &&
-      own.timeouts === timeouts &&
-      own.aeronDirectoryName === aeronDirectoryName
-    );
+    return own.members === members && own.timeouts === timeouts && own.aeronDirectoryName === aeronDirectoryName;
   }
 
   /** Returns the Aeron client, or a new one if the last has closed, for instance after a pause of this thread. */
@@ -147,7 +147,7 @@ export class SharedDriver {
     if (this.#users > 0) {
       return false;
     }
-    shared.splice(shared.indexOf(this), 1);
+    shared.get(this.#place.platform)!.delete(this);
     return true;
   }
 }

@@ -3,6 +3,9 @@ import { readdirSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { SharedDriver } from '../../src/kit/shared-driver.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { collectGarbage } from '../collect-garbage.ts';
+import { SimulatedService } from './simulated-service.ts';
+import { tally } from './tally.ts';
 
 const place = {
   platform: nativePlatform(),
@@ -13,6 +16,17 @@ const place = {
 const { signal } = new AbortController();
 
 describe('The clients of a service in one process', () => {
+  it('do not keep a simulated world alive in which they were never closed', async () => {
+    const world = await (async () => {
+      const simulated = new SimulatedService(tally, { seed: 1, memberCount: 1 });
+      await simulated.connect();
+      return new WeakRef(simulated.world);
+    })();
+    await new Promise(setImmediate);
+    collectGarbage();
+    assert(world.deref() === undefined);
+  });
+
   it('share a media driver and an Aeron client, which close with the last of them', async () => {
     const [driver, same, other] = await Promise.all([
       SharedDriver.enter(place),
