@@ -130,8 +130,8 @@ export class FollowedTopics {
     topic.isQuiet = false;
     for (const follower of topic.followers) {
       if (follower.number === undefined) {
-        // This follower wants only new messages, so it starts after the newest one before these.
-        follower.number = newest - messages.length;
+        // This follower wants only new messages. These may be a page of the history that another one has asked for.
+        follower.number = newest;
         follower.start?.(follower.number);
       }
       if (oldest > follower.number + 1) {

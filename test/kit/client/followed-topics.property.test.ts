@@ -120,6 +120,22 @@ const step = fc.oneof(
 );
 
 describe('The topics of a service', () => {
+  it('give a reader of new messages nothing of the history that another reader has asked for', async () => {
+    for (const published of [1, PAGE, PAGE + 1, HISTORY + PAGE]) {
+      const world = new World();
+      for (let i = 0; i < published; i++) {
+        world.publish();
+      }
+      world.follow(0);
+      world.send();
+      world.follow(undefined);
+      await world.settle();
+      world.publish();
+      await world.settle();
+      assert.deepEqual(world.readers[1]!.read, [published + 1]);
+    }
+  });
+
   it('deliver all messages to each reader in order and once, or report which ones are gone', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 150 }), async (steps) => {
