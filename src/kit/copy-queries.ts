@@ -1,10 +1,10 @@
 import { type AeronError, MILLISECOND_NS } from '../agrona/internal.ts';
 import type { Wait } from '../client/internal.ts';
 import type { Clock } from '../platform/mod.ts';
-import { type Outcome, settle } from './client/mod.ts';
+import { type Outcome, settle, type TopicMessages } from './client/mod.ts';
 import { CallError } from './definition/mod.ts';
 import { decode } from './encoding/mod.ts';
-import type { Copy, CopyQuestion } from './host/mod.ts';
+import type { Copy, CopyQuestion, PageQuestion, TopicPage } from './host/mod.ts';
 
 /** The caller of a query that has not come through the cluster. */
 const NO_CALLER = { clientId: 0, principal: new Uint8Array() };
@@ -38,13 +38,14 @@ export class CopyQueries {
       question: { name, input, caller: NO_CALLER, sequence: 0 },
       entry: { position, nowMs: 0, isLeader: true },
     };
-    // The first copy may have lost its log, when the standby began again with a snapshot.
-    const first = await this.#ask(asked, wait);
-    const answer = first instanceof Uint8Array ? first : await this.#ask(asked, wait);
-    if (!(answer instanceof Uint8Array)) {
-      throw answer;
-    }
+    const answer = await this.#answer(asked, position, wait);
     return new Promise((resolve, reject) => settle({ isQuery: true, resolve, reject }, decode(answer) as Outcome));
+  }
+
+  /** Reads a page of a topic, at a position of the log or at a later one. @throws as `run` */
+  async page(asked: PageQuestion, position: number, wait: Wait): Promise<TopicMessages> {
+    const page = decode(await this.#answer(asked, position, wait)) as TopicPage;
+    return { ...page, messages: page.messages.map((message) => decode(message)) };
   }
 
   close(): void {
@@ -52,9 +53,18 @@ export class CopyQueries {
     this.#copy = undefined;
   }
 
-  /** Returns the encoded outcome, or the error with which the copy has ended. */
-  async #ask(question: CopyQuestion, wait: Wait): Promise<Uint8Array | AeronError> {
-    const { position } = question.entry;
+  async #answer(asked: CopyQuestion | PageQuestion, position: number, wait: Wait): Promise<Uint8Array> {
+    // The first copy may have lost its log, when the standby began again with a snapshot.
+    const first = await this.#ask(asked, position, wait);
+    const answer = first instanceof Uint8Array ? first : await this.#ask(asked, position, wait);
+    if (!(answer instanceof Uint8Array)) {
+      throw answer;
+    }
+    return answer;
+  }
+
+  /** Returns the encoded answer, or the error with which the copy has ended. */
+  async #ask(question: CopyQuestion | PageQuestion, position: number, wait: Wait): Promise<Uint8Array | AeronError> {
     this.follow(position);
     const copy = this.#copy!;
     copy.ask({ position, question });
@@ -69,7 +79,7 @@ export class CopyQueries {
       }
       if (message?.kind === 'begins') {
         deadlineNs = this.#clock.nanoTime() + this.#timeoutMs * MILLISECOND_NS;
-      } else if (this.#clock.nanoTime() >= deadlineNs) {
+      } else if ('question' in question && this.#clock.nanoTime() >= deadlineNs) {
         this.close();
         throw new CallError(
           'QUERY_TIMEOUT',

@@ -3,6 +3,7 @@ import { Wait } from '../client/internal.ts';
 import { launchStandbyIn, moduleUrl, ServiceCopy, watchStandby } from '../launch/internal.ts';
 import { defaultPlatform } from '../platform/mod.ts';
 import { CopyQueries } from './copy-queries.ts';
+import { CopyTopics } from './copy-topics.ts';
 import {
   type AnyService,
   CallError,
@@ -11,6 +12,7 @@ import {
   durationMs,
   type QueriesOf,
   type Service,
+  type ServiceClient,
 } from './definition/mod.ts';
 import { decode, encode } from './encoding/mod.ts';
 import { appVersionOf, writeServiceNote } from './host/mod.ts';
@@ -44,8 +46,9 @@ const OPTIONS: Readonly<Record<keyof StandbyOptions, true>> = {
   giveUpAfter: true,
 };
 
-/** A standby of a service, with a method for each query. */
+/** A standby of a service, with a method for each query, and `follow` for its topics. */
 export type ServiceStandby<Defined> = QueriesOf<Defined> &
+  Pick<ServiceClient<Defined>, 'follow' & keyof ServiceClient<Defined>> &
   AsyncDisposable & {
     /** Ends the standby. Queries that have not been answered are rejected. */
     close(): Promise<void>;
@@ -89,33 +92,49 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   const queries = new CopyQueries(() => new ServiceCopy(copied), clock, limits.queryTimeoutMs);
   const ending = new AbortController();
   const wait = new Wait(platform, ending.signal);
-  const follow = () => {
-    const { position = 0 } = watch;
-    if (position > 0) {
-      queries.follow(position);
-    }
-    timer = scheduler.after(FOLLOW_INTERVAL_MS, follow);
-  };
-  let timer = scheduler.after(FOLLOW_INTERVAL_MS, follow);
-  /** Settles when the queries so far have been answered. */
+  /** Settles when the copy has answered all questions so far. */
   let turn: Promise<unknown> = Promise.resolve();
-
-  const query = async (query: string, given: unknown): Promise<unknown> => {
-    const nowNs = clock.nanoTime();
-    const input = decode(encode(given, 'input'));
-    const result = turn.then(async () => {
+  const inTurn = <T>(ask: () => Promise<T>): Promise<T> => {
+    const result = turn.then(() => {
       ending.signal.throwIfAborted();
-      const position = await watch.catchUp(nowNs - maxLagNs, nowNs + patienceNs, wait).catch((cause) => {
-        throw AeronError.hasCode(cause, 'STANDBY_LATE') ? late(options, cause) : cause;
-      });
-      return queries.run(query, input, position, wait);
+      return ask();
     });
     turn = result.catch(() => {});
     return result;
   };
+  /** Resolves with a position that is no older than `maxLag` at the given time. */
+  const recentAt = (nowNs: number) =>
+    watch.catchUp(nowNs - maxLagNs, nowNs + patienceNs, wait).catch((cause) => {
+      throw AeronError.hasCode(cause, 'STANDBY_LATE') ? late(options, cause) : cause;
+    });
+  const query = async (query: string, given: unknown): Promise<unknown> => {
+    const nowNs = clock.nanoTime();
+    const input = decode(encode(given, 'input'));
+    return inTurn(async () => queries.run(query, input, await recentAt(nowNs), wait));
+  };
+  let position = 0;
+  // Which messages are new depends on the present state. The others are taken as they come.
+  const topics = new CopyTopics((asked) =>
+    inTurn(async () =>
+      queries.page(asked, asked.number < 0 || position === 0 ? await recentAt(clock.nanoTime()) : position, wait),
+    ),
+  );
+  const follow = () => {
+    const before = position;
+    position = watch.position ?? 0;
+    if (position > 0) {
+      queries.follow(position);
+    }
+    if (position > before) {
+      topics.onLog();
+    }
+    timer = scheduler.after(FOLLOW_INTERVAL_MS, follow);
+  };
+  let timer = scheduler.after(FOLLOW_INTERVAL_MS, follow);
   const release = async (reason: unknown) => {
     ending.abort(reason);
     timer.cancel();
+    topics.close(AeronError.hasCode(reason, 'CLOSED') ? undefined : reason);
     await turn;
     queries.close();
     watch.close();
@@ -127,7 +146,13 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     await closed;
   };
   const methods = Object.keys(handlers).map((each) => [each, (input: unknown) => query(each, input)]);
-  return { ...Object.fromEntries(methods), close, closed, [Symbol.asyncDispose]: close };
+  return {
+    ...Object.fromEntries(methods),
+    follow: topics.follow.bind(topics),
+    close,
+    closed,
+    [Symbol.asyncDispose]: close,
+  };
 }
 
 function late({ giveUpAfter = '30s', maxLag = 0 }: StandbyOptions, cause: Error): CallError {

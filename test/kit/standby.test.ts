@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { connect, type StandbyOptions, serve, standby } from 'aeron-ts/kit';
+import { connect, type FollowOptions, type StandbyOptions, serve, standby } from 'aeron-ts/kit';
 import { ownPorts } from '../ports.ts';
 import { Place } from '../robustness/place.ts';
 import { tally } from './tally.ts';
@@ -39,12 +39,27 @@ describe('standby', () => {
     assert.equal(await exact.atLeast(1), 19);
     assert.equal('add' in exact, false);
 
+    const read = async (count: number, options: FollowOptions, got: number[] = []) => {
+      for await (const message of exact.follow('counts', options)) {
+        if (got.push(message) === count) {
+          break;
+        }
+      }
+      return got;
+    };
+    await assert.rejects(read(1, { after: 3 }), { code: 'TOPIC_GAP', message: /messages 4 to 9 / });
+    const slow = read(5, { after: 16, maxQueued: 1 });
+    const fresh = read(Infinity, { onStart: () => void client.add().then(() => client.add()) });
+    assert.deepEqual(await slow, [17, 18, 19, 20, 21]);
+
     await client.close();
     await member.close();
     assert((await late.count()) >= 1);
     const waiting = assert.rejects(exact.count(), { code: 'CLOSED' });
     await exact.close();
     await waiting;
+    assert.deepEqual(await fresh, [20, 21]);
+    await assert.rejects(read(1, {}), { code: 'CLOSED' });
     assert.equal(await exact.closed, undefined);
     const impatient = await open('exact', { giveUpAfter: 0 });
     await assert.rejects(impatient.count(), { code: 'STANDBY_LATE', message: /giveUpAfter = 0 .* maxLag = 0/ });

@@ -1,13 +1,14 @@
-import { defineService, Rejection } from '../../src/kit/mod.ts';
+import { defineService, Rejection, topic } from '../../src/kit/mod.ts';
 
 /** A count, with queries that succeed, reject, and never return. */
 export const tally = defineService({
   name: 'tally',
   state: () => ({ count: 0 }),
   limits: { queryTimeoutMs: 2000 },
+  topics: { counts: topic<number>({ history: 10 }) },
   commands: {
-    add(state) {
-      state.count++;
+    add(state, _: undefined, context) {
+      context.publish('counts', ++state.count);
     },
   },
   queries: {

@@ -2,7 +2,7 @@ import {
   AeronError,
   AeronEvent,
   AgentTerminationError,
-  AtomicBuffer,
+  type AtomicBuffer,
   block,
   messageOf,
 } from '../../agrona/internal.ts';
@@ -12,21 +12,14 @@ import {
   type Cluster,
   type ClusteredService,
   ClusterRole,
-  ClusterTimeUnit,
   type NewLeadershipTerm,
 } from '../../cluster/mod.ts';
 import { answerLater, type CopiedState, continueDuringSnapshots, nameHandlers } from '../../cluster/service/mod.ts';
 import { guarded, unguarded } from '../../platform/guard/mod.ts';
-import {
-  LimitGrowthEncoder,
-  MessageHeaderEncoder,
-  PrepareVersionEncoder,
-  UseFormatEncoder,
-  UseVersionEncoder,
-} from '../codecs/mod.ts';
 import { type AnyService, versionsOf } from '../definition/mod.ts';
 import {
   checkEncoded,
+  encode,
   hashOf,
   type LogFormat,
   NEWEST_FORMAT,
@@ -35,16 +28,18 @@ import {
 } from '../encoding/mod.ts';
 import { type ClientMessage, decodeMessage } from './client-messages.ts';
 import type { Client } from './clients.ts';
+import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
 import type { Digest } from './comparison.ts';
 import { copiedState, type EncodedState, WHOLE_STATE } from './copied-state.ts';
 import { hashOfDefinition } from './definition-hash.ts';
-import { Egress } from './egress.ts';
+import { Egress, MAX_BATCH_LENGTH } from './egress.ts';
 import { Followers } from './followers.ts';
 import { FormatChoice } from './format-choice.ts';
 import type { LogEntry } from './handler-context.ts';
 import { initialStateOf } from './handlers.ts';
 import { HeapWatch } from './heap-watch.ts';
 import { KnownMembers } from './known-members.ts';
+import { LeaderMessages } from './leader-messages.ts';
 import { readMemberCount, writeMemberCount } from './member-count.ts';
 import { MemberWatch } from './member-watch.ts';
 import { OutcomeList } from './outcome-list.ts';
@@ -55,6 +50,7 @@ import { type CopyQuestion, type ServiceThread, SlowQueries } from './slow-queri
 import { continueIn, decodeSnapshot, encodeSnapshot, migratedCore, type SnapshotHeader } from './snapshot.ts';
 import { readSnapshot, writeSnapshot } from './snapshot-stream.ts';
 import { Statistics } from './statistics.ts';
+import type { PageQuestion } from './topics.ts';
 import { NO_NEXT_VERSION, TRY_MIGRATION, upgradeFailed, VersionChoice } from './version-choice.ts';
 import {
   answeredByOther,
@@ -66,25 +62,12 @@ import {
 } from './version-in-log.ts';
 import { VersionSwitch } from './version-switch.ts';
 
-/** The id of the single cluster timer that serves all timers of a service: 'KIT', followed by the id of the service. */
-const TIMER_ID = 0x4b49_5400_0000_0000n;
-/** The id of the timer that triggers a comparison of the members, followed by the id of the service as well. */
-export const CHECK_TIMER_ID = TIMER_ID + 0x100n;
-/** The maximum deadline of a cluster timer, in nanoseconds: a date in the year 2262. */
-const LAST_TIME = 2n ** 63n - 1n;
 /** The correlation id of a service description that answers a heartbeat of a client. */
 const NO_OPENING = 0;
 /** The delay between a change and the comparison of the members, in milliseconds. */
 const CHECK_DELAY_MS = 250;
-/**
- * The time after which the leader repeats an offer that has not appeared in the log, in milliseconds. The consensus module
- * drops offers of a member that has made fewer than earlier leaders, for example because it had an earlier release.
- */
-const OFFER_AGAIN_MS = 1000;
 /** The first log format that can switch to another version of the service. */
 const SWITCH_FORMAT: LogFormat = 4;
-/** The messages that only the service of the leader offers to the log. */
-const OF_LEADER = new Set<ClientMessage['kind']>(['useFormat', 'limitGrowth', 'prepareVersion', 'useVersion']);
 
 /**
  * Adapts a service of `defineService` to the interface of a clustered service:
@@ -122,8 +105,7 @@ export class KitService implements ClusteredService {
   /** The last snapshot that was taken or loaded. */
   #snapshot = { snapshotPosition: -1, snapshotHash: 0 };
   readonly #formatChoice = new FormatChoice();
-  /** The cluster time at which this member has offered a format, limit or version that has not appeared in the log yet. */
-  #offeredMs = -Infinity;
+  #leaderMessages!: LeaderMessages;
   readonly #thread: ServiceThread | undefined;
   #slowQueries: SlowQueries | undefined;
   readonly #heap: HeapWatch | undefined;
@@ -196,6 +178,7 @@ export class KitService implements ClusteredService {
     this.#statistics?.start(cluster);
     this.#cluster = cluster;
     this.#egress = new Egress(cluster);
+    this.#leaderMessages = new LeaderMessages(cluster);
     this.#followers = new Followers(this.#egress, this.#service.limits.maxTopics);
     const thread = this.#thread;
     if (thread !== undefined) {
@@ -241,16 +224,10 @@ export class KitService implements ClusteredService {
       return;
     }
     if (session === undefined) {
-      if (message === undefined || !OF_LEADER.has(message.kind)) {
-        return; // A message of another service.
+      // Other services offer messages as well.
+      if (message !== undefined && this.#leaderMessages.hear(message, buffer, offset, length)) {
+        this.#onLeaderMessage(message, this.#entry(timestamp));
       }
-      if (this.#cluster.role !== ClusterRole.LEADER) {
-        // The leader has offered it, and the consensus module expects as many offers from each member: otherwise, it would
-        // drop the next one that this member makes as the leader. It drops this one, because the log has it already.
-        this.#offer(buffer, offset, length);
-      }
-      this.#offeredMs = -Infinity;
-      this.#onLeaderMessage(message, this.#entry(timestamp));
       return;
     }
     const entry = this.#entry(timestamp);
@@ -292,13 +269,13 @@ export class KitService implements ClusteredService {
   }
 
   onTimerEvent(correlationId: bigint, timestamp: bigint): void {
-    if (correlationId === this.#idOf(TIMER_ID)) {
+    if (correlationId === timerIdOf(this.#cluster, TIMER_ID)) {
       this.#checkVersion();
       const entry = this.#entry(timestamp);
       this.#timerMs = undefined;
       this.#core.expireTimers(entry);
       this.#conclude(entry);
-    } else if (correlationId === this.#idOf(CHECK_TIMER_ID)) {
+    } else if (correlationId === timerIdOf(this.#cluster, CHECK_TIMER_ID)) {
       this.#check(this.#entry(timestamp));
     }
   }
@@ -323,16 +300,21 @@ export class KitService implements ClusteredService {
   }
 
   /** Answers a question of another thread, in a copy of the service. */
-  answer(asked: CopyQuestion): Uint8Array;
+  answer(asked: CopyQuestion | PageQuestion): Uint8Array;
   answer(asked: typeof WHOLE_STATE): EncodedState;
   answer(asked: typeof TRY_MIGRATION): string | undefined;
-  answer(asked: CopyQuestion | typeof WHOLE_STATE | typeof TRY_MIGRATION): unknown {
+  answer(asked: CopyQuestion | PageQuestion | typeof WHOLE_STATE | typeof TRY_MIGRATION): unknown {
     this.#followVersion();
     if (asked === TRY_MIGRATION) {
       const migrated = guarded('migrate', () => this.#switch.migrate(this.#core))();
       return typeof migrated === 'string' ? migrated : undefined;
     }
-    return asked === WHOLE_STATE ? this.encodeState() : this.answerQuery(asked);
+    if (asked === WHOLE_STATE) {
+      return this.encodeState();
+    }
+    return 'topic' in asked
+      ? encode(this.#core.topics.page(asked.topic, asked.number, MAX_BATCH_LENGTH), 'page')
+      : this.answerQuery(asked);
   }
 
   /**
@@ -353,7 +335,7 @@ export class KitService implements ClusteredService {
     if (!isLogUsed) {
       this.#followVersion();
     }
-    this.#offeredMs = -Infinity;
+    this.#leaderMessages.onTerm();
     // Another member may lead now, and start comparisons.
     this.#readMembers();
     this.#watch?.startTerm();
@@ -471,14 +453,8 @@ export class KitService implements ClusteredService {
       return;
     }
     if (this.#formatChoice.isTimeForNewest(nowMs, this.#watch?.knownFormat ?? NEWEST_FORMAT)) {
-      this.#offerFormat(NEWEST_FORMAT, nowMs);
+      this.#leaderMessages.useFormat(nowMs, NEWEST_FORMAT);
     }
-  }
-
-  #offerFormat(format: LogFormat, nowMs: number): void {
-    this.#tellServices(nowMs, (buffer) =>
-      new UseFormatEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).format(format),
-    );
   }
 
   #onLeaderMessage(message: ClientMessage, entry: LogEntry): void {
@@ -528,14 +504,10 @@ export class KitService implements ClusteredService {
     }
     if (this.format < SWITCH_FORMAT) {
       // A release that does not know the switch ends at this entry, instead of going on with the old version.
-      this.#offerFormat(SWITCH_FORMAT, nowMs);
+      this.#leaderMessages.useFormat(nowMs, SWITCH_FORMAT);
       return;
     }
-    this.#tellServices(nowMs, (buffer) =>
-      new PrepareVersionEncoder()
-        .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-        .serviceVersion(choice.next.nextVersion),
-    );
+    this.#leaderMessages.prepareVersion(nowMs, choice.next.nextVersion);
   }
 
   #prepareVersion(version: number, entry: LogEntry): void {
@@ -557,12 +529,7 @@ export class KitService implements ClusteredService {
   #endPause({ isLeader, nowMs }: LogEntry): void {
     const { pausedAt } = this.#core;
     if (pausedAt !== 0 && isLeader) {
-      this.#tellServices(nowMs, (buffer) =>
-        new UseVersionEncoder()
-          .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-          .preparedAt(pausedAt)
-          .serviceVersion(this.#switch.preparedVersion),
-      );
+      this.#leaderMessages.useVersion(nowMs, this.#switch.preparedVersion, pausedAt);
     }
   }
 
@@ -607,25 +574,7 @@ export class KitService implements ClusteredService {
   #limitGrowth({ isLeader, nowMs }: LogEntry): void {
     const isFull = this.#heap?.isFull === true;
     if (isLeader && isFull !== this.#core.isGrowthLimited && this.format > 1) {
-      this.#tellServices(nowMs, (buffer) =>
-        new LimitGrowthEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).isLimited(isFull ? 1 : 0),
-      );
-    }
-  }
-
-  /** Offers a message to the log for the services of all members, unless the last one may still be on the way there. */
-  #tellServices(nowMs: number, encode: (buffer: AtomicBuffer) => { readonly limit: number }): void {
-    if (nowMs - this.#offeredMs < OFFER_AGAIN_MS) {
-      return;
-    }
-    this.#offeredMs = nowMs;
-    const buffer = AtomicBuffer.allocate(32);
-    this.#offer(buffer, 0, encode(buffer).limit);
-  }
-
-  #offer(buffer: AtomicBuffer, offset: number, length: number): void {
-    while (this.#cluster.offer(buffer, offset, length) < 0) {
-      this.#cluster.idleStrategy.idle(0);
+      this.#leaderMessages.limitGrowth(nowMs, isFull);
     }
   }
 
@@ -752,15 +701,7 @@ export class KitService implements ClusteredService {
 
   #scheduleCheck(nowMs: number): void {
     this.#isCheckSet = true;
-    this.#schedule(this.#idOf(CHECK_TIMER_ID), nowMs + CHECK_DELAY_MS);
-  }
-
-  #schedule(correlationId: bigint, deadlineMs: number): void {
-    const time = BigInt(Math.max(0, deadlineMs)) * this.#unitsPerMs;
-    const deadline = time < LAST_TIME ? time : LAST_TIME;
-    while (!this.#cluster.scheduleTimer(correlationId, deadline)) {
-      this.#cluster.idleStrategy.idle(0);
-    }
+    setTimer(this.#cluster, CHECK_TIMER_ID, nowMs + CHECK_DELAY_MS);
   }
 
   /** Sends published messages, and updates the cluster timers. */
@@ -776,25 +717,10 @@ export class KitService implements ClusteredService {
     const { nextDeadlineMs } = this.#core.timers;
     if (nextDeadlineMs !== undefined && nextDeadlineMs < (this.#timerMs ?? Infinity) && this.#core.pausedAt === 0) {
       this.#timerMs = nextDeadlineMs;
-      this.#schedule(this.#idOf(TIMER_ID), nextDeadlineMs);
+      setTimer(this.#cluster, TIMER_ID, nextDeadlineMs);
     }
     if (this.#watch !== undefined && !this.#isCheckSet && this.#core.state.hash !== 0) {
       this.#scheduleCheck(nowMs);
-    }
-  }
-
-  #idOf(timer: bigint): bigint {
-    return timer + BigInt(this.#cluster.context.serviceId);
-  }
-
-  get #unitsPerMs(): bigint {
-    switch (this.#cluster.timeUnit) {
-      case ClusterTimeUnit.NANOS:
-        return 1_000_000n;
-      case ClusterTimeUnit.MICROS:
-        return 1000n;
-      default:
-        return 1n;
     }
   }
 
@@ -802,7 +728,7 @@ export class KitService implements ClusteredService {
     const { logPosition, role } = this.#cluster;
     return {
       position: logPosition,
-      nowMs: Number(timestamp / this.#unitsPerMs),
+      nowMs: Number(timestamp / unitsPerMs(this.#cluster)),
       isLeader: role === ClusterRole.LEADER,
     };
   }

@@ -21,10 +21,11 @@
  */
 export { type ClientMessage, decodeMessage } from './client-messages.ts';
 export type { Client } from './clients.ts';
+export { CHECK_TIMER_ID } from './cluster-timers.ts';
 export { type EncodedState, WHOLE_STATE } from './copied-state.ts';
 export { HandlerContext, type LogEntry } from './handler-context.ts';
 export { initialStateOf, run } from './handlers.ts';
-export { CHECK_TIMER_ID, KitService } from './kit-service.ts';
+export { KitService } from './kit-service.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
 export { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
 export { isResult, rejectionOf, resultOf } from './outcome-encoding.ts';
@@ -36,6 +37,7 @@ export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './slow-quer
 export { decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './snapshot.ts';
 export { snapshotOf } from './snapshot-stream.ts';
 export type { Timer } from './timers.ts';
+export type { PageQuestion, TopicPage } from './topics.ts';
 export { TRY_MIGRATION } from './version-choice.ts';
 export { appVersionOf } from './version-in-log.ts';
 export { VersionSwitch } from './version-switch.ts';

@@ -11,6 +11,12 @@ export interface TopicPage {
   readonly messages: readonly Uint8Array[];
 }
 
+/** The question to a copy of a service for the page after a number. It answers with the encoded `TopicPage`. */
+export interface PageQuestion {
+  readonly topic: string;
+  readonly number: number;
+}
+
 /** The most recent messages of a topic, numbered from 1. */
 export class History {
   /** The number of the newest message; 0 if there is none. */
