@@ -8,4 +8,4 @@ try {
   console.error(error instanceof Error ? error.message : error);
   process.exit(1);
 }
-process.exit(runNodeTests(builtTests('test/interop', [], process.argv[2]), 2));
+process.exit(runNodeTests(builtTests('test/interop', [], process.argv[2])));

@@ -12,6 +12,9 @@ export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
  */
 export const AERON_MAIN = process.env['IS_WHOLE_RUN'] === undefined ? 'src/cli/main.js' : 'dist/aeron.js';
 
+/** How many test files run at a time. They often wait for timeouts and for other processes, so three keep two cores busy. */
+const CONCURRENCY = 3;
+
 /** Runs a program in this terminal and waits for it. Returns its exit code, or 1 when a signal ended it. */
 export function run(command: string, args: readonly string[], environment: NodeJS.ProcessEnv = process.env): number {
   const result = spawnSync(command, args, { cwd: ROOT, stdio: 'inherit', env: environment });
@@ -55,7 +58,7 @@ function isCurrent(folder: string, name: string): boolean {
 }
 
 /** Runs the files with Node's test runner, `concurrency` at a time, each with a time limit. Returns the exit code. */
-export function runNodeTests(files: readonly string[], concurrency: number): number {
+export function runNodeTests(files: readonly string[], concurrency = CONCURRENCY): number {
   if (files.length === 0) {
     console.error('no matching tests');
     return 1;

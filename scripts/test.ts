@@ -1,13 +1,12 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import { builtTests, ROOT, runNodeTests } from './run.ts';
+import { builtTests, runNodeTests } from './run.ts';
 
-/** `npm test [-- filter] [--except folder,...]`: all tests that need nothing but Node. */
-const { positionals, values } = parseArgs({ allowPositionals: true, options: { except: { type: 'string' } } });
-const except = ['interop', 'bench', 'browser', ...(values.except?.split(',') ?? [])];
-const unknown = except.find((folder) => !existsSync(join(ROOT, 'test', folder)));
-if (unknown !== undefined) {
-  throw new Error(`--except names ${unknown}, and there is no folder test/${unknown}`);
-}
-process.exit(runNodeTests(builtTests('test', except, positionals[0]), 2));
+/** `npm test [-- filter ...]`: all tests that need nothing but Node, or those whose paths contain one of the filters. */
+const filters = process.argv.length > 2 ? process.argv.slice(2) : [''];
+const files = filters.flatMap((filter) => {
+  const found = builtTests('test', ['interop', 'bench', 'browser'], filter);
+  if (found.length === 0) {
+    throw new Error(`no test has '${filter}' in its path`);
+  }
+  return found;
+});
+process.exit(runNodeTests([...new Set(files)]));
