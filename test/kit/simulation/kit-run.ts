@@ -32,6 +32,8 @@ const PATIENCE_NS = 300 * SECOND_NS;
 const RECOVERY_MS = 30_000;
 /** The time without faults after which no timer may be late any more. The longest chain of timers takes a second. */
 const TIMERS_MS = 5000;
+/** Requests for replays that meet the end of an earlier replay, or of their own session. Members ask again if they need to. */
+const RETRIED = /clashing sessionId.*alias=catchup|control request for unknown session/;
 
 export interface KitScenario {
   readonly seed: number;
@@ -391,9 +393,8 @@ export class KitRun implements Stage {
     if (code !== 'HANDLER_FAILED') {
       this.tell(`${component} of member ${id}: ${String(error).slice(0, 200)}`);
       const isRemoved = code === 'CONSENSUS_MODULE_GONE' && this.#operator.outside.has(id);
-      // A member that is back at once may ask for a replay while its last one is still there. It asks again.
-      const isBackEarly = component === 'archive' && /clashing sessionId.*alias=catchup/.test(String(error));
-      if (code !== 'CLUSTER_EVENT' && !isRemoved && !isBackEarly) {
+      const isRetried = component === 'archive' && RETRIED.test(String(error));
+      if (code !== 'CLUSTER_EVENT' && !isRemoved && !isRetried) {
         this.fail(error);
       }
     }
