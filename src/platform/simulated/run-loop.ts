@@ -64,6 +64,8 @@ const MAX_READS_WITHOUT_PROGRESS = 20_000_000;
  * passes, and the events that are due are processed.
  */
 export class RunLoop {
+  /** Set when a callback of an event loop or of a script has run, which may have settled a promise. */
+  hasCalledBack = false;
   readonly #random: Prng;
   readonly #cycleNs: number;
   readonly #idleNs: number;

@@ -287,6 +287,7 @@ export class SimulatedProcess implements Runner {
       callback();
       return 1;
     });
+    this.#world.loop.hasCalledBack = true;
     this.host.hasNews = true;
     this.#runDeferred();
   }

@@ -12,6 +12,8 @@ const DEFAULT_START_EPOCH_MS = 1_767_225_600_000;
 const ADDRESS_ALIGNMENT = 4096;
 /** How many times pending promises may continue between two rounds. */
 const MICROTASK_TURNS = 20;
+/** To wait for a value instead would make one more promise for each turn. */
+const SETTLED = Promise.resolve();
 
 export interface WorldOptions {
   /** The seed of everything random in the world. */
@@ -162,6 +164,7 @@ export class SimulatedWorld {
       run: () => {
         if (!isCancelled) {
           callback();
+          this.#loop.hasCalledBack = true;
           this.#loop.wakeAll();
         }
       },
@@ -211,8 +214,8 @@ export class SimulatedWorld {
   }
 
   /**
-   * Steps like `runUntil`, for programs that `await`: pending promises continue between the steps. What they change in
-   * shared memory is noticed within `idleNs`.
+   * Steps like `runUntil`, for programs that `await`: pending promises continue after each step in which a callback has
+   * run, and otherwise within `idleNs`. What they change in shared memory is noticed within that time as well.
    */
   async settleUntil(condition: () => boolean, withinNs: number): Promise<boolean> {
     const deadlineNs = this.now + withinNs;
@@ -222,14 +225,17 @@ export class SimulatedWorld {
       if (this.now >= deadlineNs) {
         return false;
       }
-      if (this.now < wakeNs) {
-        this.#loop.step(Math.min(wakeNs, deadlineNs));
-      } else {
+      const isWaking = this.now >= wakeNs;
+      if (isWaking) {
         wakeNs = this.now + this.#idleNs;
         this.#loop.wakeAll();
-        this.#loop.step(deadlineNs);
       }
-      await turns();
+      this.#loop.hasCalledBack = false;
+      this.#loop.step(isWaking ? deadlineNs : Math.min(wakeNs, deadlineNs));
+      // Test runners follow each promise, which would take most of the time if there were turns after every step.
+      if (isWaking || this.#loop.hasCalledBack) {
+        await turns();
+      }
     }
     return true;
   }
@@ -267,6 +273,6 @@ export class SimulatedWorld {
 
 async function turns(): Promise<void> {
   for (let i = 0; i < MICROTASK_TURNS; i++) {
-    await undefined;
+    await SETTLED;
   }
 }

@@ -24,7 +24,7 @@ const EXPECTED: Readonly<Record<keyof typeof SITUATIONS, Expected>> = {
   },
   'split vote': {
     leadership: 'There is no leader; members 0, 1 and 2 look for one.',
-    sentence: /^The votes were split: members 0 and 1 were candidates for term 0 at the same time/,
+    sentence: /^The votes were split: members 0, 1 and 2 were candidates for term 0 at the same time/,
     fromLogs: ['split vote'],
   },
   'one-way link': {
