@@ -12,7 +12,7 @@ const DEFAULT_START_EPOCH_MS = 1_767_225_600_000;
 const ADDRESS_ALIGNMENT = 4096;
 /** How many times pending promises may continue between two rounds. */
 const MICROTASK_TURNS = 20;
-/** To wait for a value instead would make one more promise for each turn. */
+/** Each turn waits for this. A plain value would make one more promise for each. */
 const SETTLED = Promise.resolve();
 
 export interface WorldOptions {
