@@ -1,9 +1,12 @@
 /*
- * How long calls wait while three members of aeron-ts/kit take a snapshot:
+ * How long calls wait while three members of aeron-ts/kit take a snapshot, and how fast a state is encoded and decoded,
+ * beside the serializer that V8 has in C++:
  *
  *     npm run bundle && node build/test/bench/snapshot-main.js [number of rows ...]
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { deserialize, serialize } from 'node:v8';
+import { decode, encode } from '../../src/kit/encoding/mod.ts';
 import { connect } from '../../src/kit/mod.ts';
 import { MemberProcesses } from '../kit/member-processes.ts';
 import type { reports } from '../kit/reports.ts';
@@ -11,6 +14,22 @@ import { Place } from '../robustness/place.ts';
 
 const ROWS_IN_CALL = 10_000;
 const CALM_MS = 5000;
+
+printRates('1,000,000 rows of one number', new Map(Array.from({ length: 1e6 }, (_, id) => [id, [id]])));
+printRates(
+  '200,000 objects with five fields',
+  Array.from({ length: 2e5 }, (_, id) => ({
+    id,
+    name: `customer ${id}`,
+    balance: id + 0.5,
+    isOpen: true,
+    tags: ['a'],
+  })),
+);
+printRates(
+  '20,000 texts of 1 KB',
+  Array.from({ length: 2e4 }, (_, id) => JSON.stringify(String(id).repeat(200))),
+);
 
 const place = new Place();
 const cluster = new MemberProcesses(place, 3);
@@ -54,3 +73,20 @@ try {
   await place.clear();
 }
 process.exit();
+
+/** Both rates count the bytes of our encoding. Each is the best of three. */
+function printRates(what: string, state: unknown): void {
+  const [ours, ofV8] = [encode(state, 'state').slice(), serialize(state)];
+  const rate = (work: () => unknown) => {
+    const times = [1, 2, 3].map(() => {
+      const startMs = performance.now();
+      work();
+      return performance.now() - startMs;
+    });
+    return `${Math.round(ours.length / 1000 / Math.min(...times))} MB/s`;
+  };
+  console.log(
+    `${what}, ${Math.round(ours.length / 1e6)} MB: encoded at ${rate(() => encode(state, 'state'))}, ` +
+      `decoded at ${rate(() => decode(ours))}; by V8 at ${rate(() => serialize(state))} and ${rate(() => deserialize(ofV8))}`,
+  );
+}
