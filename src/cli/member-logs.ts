@@ -113,6 +113,12 @@ export class MemberLogs implements AsyncDisposable {
     return connected !== undefined && (await this.#run(member, ask(connected))) !== undefined;
   }
 
+  /** Ends the connection to a member. The next question makes a new one. */
+  disconnect(member: number): void {
+    this.#archives.get(member)?.[Symbol.dispose]();
+    this.#archives.delete(member);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const archive of this.#archives.values()) {
       archive[Symbol.dispose]();
@@ -165,8 +171,7 @@ export class MemberLogs implements AsyncDisposable {
       return await complete(question, new Wait(nativePlatform(), this.#signal));
     } catch {
       this.#signal.throwIfAborted();
-      this.#archives.get(index)?.[Symbol.dispose]();
-      this.#archives.delete(index);
+      this.disconnect(index);
       return undefined;
     }
   }

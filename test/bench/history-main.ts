@@ -83,11 +83,10 @@ try {
     firstLines.push(await firstLineOfCommand(source.directory));
   }
   console.log(`aeron history on a terminal, from its start to its first call: ${firstLines.join(', ')} ms`);
+  await compareCalls(source.directory, () => client.deposit({ account: 'another', amount: 1n }));
   await history('last changes of all accounts', 'accounts', 100);
   console.log(`latest state: ${await timeOf(async () => (await openState(source)).close())} ms`);
   console.log(`what if, with the same code: ${await timeOf(() => whatIf(source, { other: module.href, to }))} ms`);
-
-  await compareCalls(source.directory, () => client.deposit({ account: 'another', amount: 1n }));
 } finally {
   await place.clear();
 }

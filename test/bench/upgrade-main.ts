@@ -16,7 +16,7 @@ import { ownPorts } from '../ports.ts';
 import { Place, until } from '../robustness/place.ts';
 import type { tally } from './upgraded-tally.ts';
 
-const CALLERS = 16;
+const CALLERS = 4;
 const PAUSE_MS = 5;
 const PATIENCE_MS = 120_000;
 const IDS = [0, 1, 2];
@@ -89,7 +89,7 @@ async function run(): Promise<void> {
       left = left.filter((each) => each !== id);
       phase = id === leader ? 'the leader is replaced' : 'a follower is replaced';
       await restart(id, version);
-      await logs.isSameProcess(id);
+      logs.disconnect(id);
       leader = await untilWell(logs);
     }
     phase = 'the switch';
@@ -98,7 +98,7 @@ async function run(): Promise<void> {
       const id = draw.pick(IDS);
       phase = id === leader ? 'the leader is killed' : 'a follower is killed';
       await restart(id, version, 'SIGKILL');
-      await logs.isSameProcess(id);
+      logs.disconnect(id);
     }
     await until(`version ${version}`, () => active === version, PATIENCE_MS);
   };
