@@ -7,6 +7,8 @@ import type { FileSystem } from '../../platform/mod.ts';
 const MEMBERS = 'members';
 /** The last term of the cluster from which a directory was restored. */
 const RESTORED = 'restored-term';
+/** Exists while a new member has not finished its first copy of the log. */
+const JOINING = 'joining';
 
 /** Returns undefined when the members are those of the options. */
 export function readNotedMembers(files: FileSystem, clusterDir: string): string | undefined {
@@ -34,6 +36,19 @@ export function readRestoredTermId(files: FileSystem, clusterDir: string): numbe
 /** Makes a member start with the members of its options, and not with those that its log has up to a term. */
 export function noteRestoredTermId(files: FileSystem, clusterDir: string, leadershipTermId: number): void {
   writeDurably(files, clusterDir, RESTORED, String(leadershipTermId));
+}
+
+export function isJoining(files: FileSystem, clusterDir: string): boolean {
+  return files.exists(`${clusterDir}/${JOINING}`);
+}
+
+/** @throws PlatformError */
+export function noteJoining(files: FileSystem, clusterDir: string, isUnfinished: boolean): void {
+  if (isUnfinished) {
+    writeDurably(files, clusterDir, JOINING, '');
+  } else if (isJoining(files, clusterDir)) {
+    files.remove(`${clusterDir}/${JOINING}`);
+  }
 }
 
 function read(files: FileSystem, path: string): string | undefined {

@@ -30,7 +30,15 @@ export { discardRecording, type RecordingRemover } from './discard-recording.ts'
 export { ElectionState, electionStateName } from './election-state.ts';
 export { ClusterError, ClusterEvent } from './errors.ts';
 export { LATER_ACK_ID, SNAPSHOT_FOLLOWS } from './later-snapshots.ts';
-export { noteMembers, noteRestoredTermId, readNotedMembers, readRestoredTermId, writeDurably } from './member-notes.ts';
+export {
+  isJoining,
+  noteJoining,
+  noteMembers,
+  noteRestoredTermId,
+  readNotedMembers,
+  readRestoredTermId,
+  writeDurably,
+} from './member-notes.ts';
 export {
   ClusterActionFlags,
   ClusterControlToggle,

@@ -8,7 +8,7 @@ import {
   type NodeStateFile,
   RecordingLog,
 } from '../../files/mod.ts';
-import { ClusterError, ClusterEvent, SnapshotType } from '../../protocol/mod.ts';
+import { ClusterError, ClusterEvent, isJoining, SnapshotType } from '../../protocol/mod.ts';
 import { listRecordings } from '../../purge/mod.ts';
 import { stopLeftRecording } from '../log/log-recording.ts';
 import { type ReadingParts, readRecording } from '../log/log-replay.ts';
@@ -46,12 +46,15 @@ interface SnapshotRequest {
  * Restores the recording log from the archive if the file is missing or empty although the archive has a log: a script
  * may have emptied all files named `*.log`. The restored file has the terms of the log, and the latest snapshot. A
  * member without a log is new, and so is one that was told to delete its directory (`deleteDirOnStart`).
+ * So is one that was interrupted while it joined: a part of the log may end with a list in which an earlier member with its id could
+ * lead.
  *
  * @throws ClusterError LOST_RECORDING_LOG when the archive lacks some of the data
  */
 export function* restoreRecordingLog(parts: RestoreParts): Procedure<void> {
   const { context, nodeState, recordingLog, report } = parts;
-  if (recordingLog.entries.length === 0 && !context.deleteDirOnStart) {
+  const isNew = context.deleteDirOnStart || isJoining(context.platform.files, context.clusterDir);
+  if (recordingLog.entries.length === 0 && !isNew) {
     const entries = yield* findEntries(parts);
     if (entries.length > 0) {
       recordingLog.replaceAll(entries);

@@ -11,7 +11,7 @@ import {
 import type { AeronArchive } from '../../../archive/client/mod.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import { EntryType, type NodeStateFile, type RecordingLog, readLagNote, removeLagNote } from '../../files/mod.ts';
-import { ClusterError, ClusterEvent } from '../../protocol/mod.ts';
+import { ClusterError, ClusterEvent, noteJoining } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { awaitStopPosition } from '../log/log-recording.ts';
 import type { RecordingCopier } from '../log/recording-copier.ts';
@@ -70,11 +70,15 @@ export interface StartFromLeaderParts {
 export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   const { context, core, recordingLog, report } = parts;
   const isEmpty = recordingLog.entries.length === 0;
+  const { files } = context.platform;
+  noteJoining(files, context.clusterDir, isEmpty && context.joinsCluster);
   if (isEmpty && context.joinsCluster) {
     while (!(yield* tryToCopy(parts, yield* awaitInvitation(parts)))) {
       const retryNs = core.nowNs + RETRY_INTERVAL_NS;
       yield* untilTrue(() => core.nowNs >= retryNs);
     }
+    recordingLog.force(context.fileSyncLevel);
+    noteJoining(files, context.clusterDir, false);
     return;
   }
   const damage = isEmpty ? undefined : yield* parts.findDamage();
@@ -83,7 +87,7 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   if (!isCopied && damage === undefined) {
     yield* copyAsNoted(parts);
   }
-  removeLagNote(context.platform.files, context.clusterDir);
+  removeLagNote(files, context.clusterDir);
   if (damage === undefined) {
     return;
   }
