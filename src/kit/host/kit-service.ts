@@ -343,6 +343,10 @@ export class KitService implements ClusteredService {
     this.#followers.clear();
     this.#chooseAgain();
     const entry = this.#entry(timestamp);
+    if (!isLogUsed && this.#core.clients.size > 0) {
+      // The last leader may have answered the first client, and lost its offer of the format.
+      this.#chooseFormat(entry);
+    }
     this.#endPause(entry);
     this.#checkWhileUpgrading(entry);
   }

@@ -7,7 +7,10 @@ import { changesSuite, kitSuite } from './kit-suite.ts';
 const SEEDS = [
   [kitSuite, 11],
   [kitSuite, 39],
-  [changesSuite, 31],
+  // The first leader hands over just after it has answered the first client.
+  [changesSuite, 821],
+  // A new member is killed while it copies a log in which its id was once the only one.
+  [changesSuite, 848],
 ] as const;
 
 describe('a service of the kit under faults does what its model does', () => {
