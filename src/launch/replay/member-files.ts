@@ -9,7 +9,7 @@ export class MemberFiles {
   readonly archiveDir: string;
   readonly clusterDir: string;
   readonly catalog: Catalog;
-  /** The entries of the recording log, in the order of the log. */
+  /** The entries of the recording log, in the order of the log, without those of snapshots that a purge has deleted. */
   readonly entries: readonly Entry[];
 
   /**
@@ -21,8 +21,9 @@ export class MemberFiles {
     this.files = platform.files;
     this.archiveDir = directoryWith(platform, directory, CATALOG_FILE_NAME);
     this.clusterDir = directoryWith(platform, clusterDirectory, RecordingLog.FILE_NAME);
-    this.entries = RecordingLog.read(platform, this.clusterDir);
+    const entries = RecordingLog.read(platform, this.clusterDir);
     this.catalog = Catalog.openForTool({ platform, archiveDir: this.archiveDir, isWritable: false });
+    this.entries = withoutPurged(entries, this.catalog);
   }
 
   /**
@@ -51,6 +52,15 @@ export class MemberFiles {
   close(): void {
     this.catalog.close();
   }
+}
+
+/** A purge deletes recordings before it removes their entries. It never deletes the latest snapshot: that would be damage. */
+function withoutPurged(entries: readonly Entry[], catalog: Catalog): Entry[] {
+  const snapshots = entries.filter(isValidSnapshot);
+  const purged = snapshots.filter(({ recordingId }) => !catalog.hasRecording(recordingId));
+  const positions = new Set(purged.map(({ logPosition }) => logPosition));
+  positions.delete(snapshots.at(-1)?.logPosition ?? 0);
+  return entries.filter((entry) => !(isValidSnapshot(entry) && positions.has(entry.logPosition)));
 }
 
 function directoryWith(platform: Platform, directory: string, fileName: string): string {
