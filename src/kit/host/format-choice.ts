@@ -14,6 +14,30 @@ export class FormatChoice {
   /** Whether a handler has run. */
   isLogUsed = false;
   #knownSinceMs: number | undefined;
+  #waiting: Array<() => void> = [];
+
+  /**
+   * Answers a client that opens, but in a new log only when that has the newest format. Clients send no calls before this answer,
+   * so none is applied by the rules of format 1, even if the leader changes.
+   */
+  whenChosen(format: number, answer: () => void): void {
+    if (this.isLogUsed || format === NEWEST_FORMAT) {
+      answer();
+    } else {
+      this.#waiting.push(answer);
+    }
+  }
+
+  onChosen(): void {
+    for (const answer of this.#waiting.splice(0)) {
+      answer();
+    }
+  }
+
+  /** Clients that have no answer ask the new leader again. */
+  onTerm(): void {
+    this.#waiting = [];
+  }
 
   /**
    * @param nowMs cluster time

@@ -245,9 +245,10 @@ export class KitService implements ClusteredService {
       case 'openClient':
         this.#followVersion();
         this.#core.clients.open(entry.position, session.id, session.encodedPrincipal, entry.nowMs);
-        // The client waits for this response before it sends calls, so the log has the format before the calls.
         this.#chooseFormat(entry);
-        this.#describe(message.correlationId, entry.position, session);
+        this.#formatChoice.whenChosen(this.format, () =>
+          this.#describe(message.correlationId, entry.position, session),
+        );
         break;
       case 'follow':
         if (entry.isLeader) {
@@ -336,6 +337,7 @@ export class KitService implements ClusteredService {
       this.#followVersion();
     }
     this.#leaderMessages.onTerm();
+    this.#formatChoice.onTerm();
     // Another member may lead now, and start comparisons.
     this.#readMembers();
     this.#watch?.startTerm();
@@ -343,10 +345,6 @@ export class KitService implements ClusteredService {
     this.#followers.clear();
     this.#chooseAgain();
     const entry = this.#entry(timestamp);
-    if (!isLogUsed && this.#core.clients.size > 0) {
-      // The last leader may have answered the first client, and lost its offer of the format.
-      this.#chooseFormat(entry);
-    }
     this.#endPause(entry);
     this.#checkWhileUpgrading(entry);
   }
@@ -592,6 +590,7 @@ export class KitService implements ClusteredService {
     }
     this.#core.useFormat(format as LogFormat);
     this.noteFormat();
+    this.#formatChoice.onChosen();
   }
 
   /** Stores the log format in the member's directory, for earlier releases. A replay may begin with an older format. */

@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Image } from '../../../src/client/mod.ts';
-import type { Cluster } from '../../../src/cluster/mod.ts';
 import { decode } from '../../../src/kit/encoding/mod.ts';
-import { decodeMessage, KitService } from '../../../src/kit/host/mod.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { ledger } from '../ledger.ts';
 import { SimulatedService } from '../simulated-service.ts';
 import { ScriptedService } from './core-script.ts';
+import { EarlierService } from './earlier-service.ts';
 
 const counter = defineService({
   name: 'counter',
@@ -121,14 +119,6 @@ describe('the option idempotencyKey of a call', () => {
   });
 
   it('fails, and is not applied, while the log has an earlier format', async () => {
-    class EarlierService extends KitService {
-      override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
-        const offer = cluster.offer.bind(cluster);
-        cluster.offer = (buffer, offset = 0, length = buffer.capacity) =>
-          decodeMessage(buffer, offset, length)?.kind === 'useFormat' ? 1 : offer(buffer, offset, length);
-        super.onStart(cluster, snapshotImage);
-      }
-    }
     const service = new SimulatedService(ledger, { seed: 2, memberCount: 1, Host: EarlierService });
     const bank = await service.connect<typeof ledger>();
     await assert.rejects(service.settled(bank.deposit(deposit, { idempotencyKey: 'a' })), {

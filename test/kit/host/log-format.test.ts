@@ -3,10 +3,12 @@ import { describe, it } from 'node:test';
 import type { Image } from '../../../src/client/mod.ts';
 import type { Cluster } from '../../../src/cluster/mod.ts';
 import { decode, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
-import { decodeMessage, KitService } from '../../../src/kit/host/mod.ts';
+import { KitService } from '../../../src/kit/host/mod.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { SimulatedService } from '../simulated-service.ts';
 import { ScriptedService } from './core-script.ts';
+import { EarlierService, loseFormatOffers } from './earlier-service.ts';
 import { RawClient } from './raw-client.ts';
 
 const anything = defineService({
@@ -72,16 +74,6 @@ interface Replicated {
   readonly state: unknown;
 }
 
-/** The service of an earlier release, as far as its log goes. */
-class EarlierService extends KitService {
-  override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
-    const offer = cluster.offer.bind(cluster);
-    cluster.offer = (buffer, offset = 0, length = buffer.capacity) =>
-      decodeMessage(buffer, offset, length)?.kind === 'useFormat' ? 1 : offer(buffer, offset, length);
-    super.onStart(cluster, snapshotImage);
-  }
-}
-
 /** A member whose service is made again when it starts. */
 function launch(newService: () => KitService) {
   const world = new SimulatedWorld({ seed: 3 });
@@ -100,6 +92,20 @@ describe('the log format of the kit', () => {
     const client = new RawClient(world, cluster);
     await client.open();
     assert.equal(await client.call(1, [['logout'], ['session']]), 'results 1: [[0,null],[0,"none"]]');
+  });
+
+  it('is the newest one before the first call also when its first offers are lost', async () => {
+    let offers = 0;
+    class Unlucky extends KitService {
+      override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
+        loseFormatOffers(cluster, () => ++offers <= 2);
+        super.onStart(cluster, snapshotImage);
+      }
+    }
+    const service = new SimulatedService(anything, { seed: 2, memberCount: 1, Host: Unlucky });
+    const client = await service.connect<typeof anything>();
+    await service.settled(client.logout());
+    assert.equal(await service.settled(client.session()), 'none');
   });
 
   it('changes to the newest one an hour after an update, and both releases replay the log', async () => {

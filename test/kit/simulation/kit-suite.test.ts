@@ -7,9 +7,7 @@ import { changesSuite, kitSuite } from './kit-suite.ts';
 const SEEDS = [
   [kitSuite, 11],
   [kitSuite, 39],
-  // The first leader hands over just after it has answered the first client.
   [changesSuite, 821],
-  // A new member is killed while it copies a log in which its id was once the only one.
   [changesSuite, 848],
 ] as const;
 

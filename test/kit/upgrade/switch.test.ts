@@ -147,10 +147,10 @@ describe('A service whose members are replaced one by one', () => {
 
   it('gives the log the newest format first, at which earlier releases end', async () => {
     const cluster = new UpgradedCluster(first, { memberCount: 1 });
-    cluster.isLost = (message) => message?.kind === 'useFormat';
+    cluster.isEarlierRelease = true;
     await add(cluster, await connectTo(cluster));
     const kinds: string[] = [];
-    cluster.isLost = undefined;
+    cluster.isEarlierRelease = false;
     cluster.onMessage = (_member, { kind }) => void kinds.push(kind);
     await cluster.replace(second);
     await cluster.untilVersion(2);

@@ -3,10 +3,11 @@ import type { Image } from '../../../src/client/mod.ts';
 import type { Cluster, NewLeadershipTerm } from '../../../src/cluster/mod.ts';
 import type { AnyService, Service } from '../../../src/kit/definition/mod.ts';
 import { decode } from '../../../src/kit/encoding/mod.ts';
-import { appVersionOf, type ClientMessage, decodeMessage, KitService } from '../../../src/kit/host/mod.ts';
+import { appVersionOf, type ClientMessage, decodeMessage, type KitService } from '../../../src/kit/host/mod.ts';
 import { disturb } from '../../../src/kit/testing/disturb.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
+import { EarlierService } from '../host/earlier-service.ts';
 import { SimulatedService } from '../simulated-service.ts';
 
 const MILLISECOND_NS = 1_000_000;
@@ -29,6 +30,8 @@ export class UpgradedCluster {
   onMessage: ((member: number, message: ClientMessage) => void) | undefined;
   /** Decides whether a message that a service offers is lost. */
   isLost: ((message: ClientMessage | undefined) => boolean) | undefined;
+  /** Whether the members keep the log in format 1. */
+  isEarlierRelease = false;
   readonly #programs: Service[];
   readonly #started = new WeakSet<KitService>();
   /** The application version of each term. */
@@ -127,7 +130,11 @@ export class UpgradedCluster {
     const nowNs = () => this.simulated.world.now;
     const thread = hasCopies ? new SimulatedThread(Draw.seeded(1, 'copies'), nowNs, () => service) : undefined;
     // All members of a simulated cluster have the same options, so this stands in for their application versions.
-    const service: KitService = new (class extends KitService {
+    const service: KitService = new (class extends EarlierService {
+      protected override get isEarlier(): boolean {
+        return test.isEarlierRelease;
+      }
+
       override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
         Object.defineProperty(cluster, 'context', { value: { ...cluster.context, appVersion: appVersionOf(program) } });
         const offer = cluster.offer.bind(cluster);

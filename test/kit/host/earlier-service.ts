@@ -1,0 +1,37 @@
+import type { Image } from '../../../src/client/mod.ts';
+import type { Cluster } from '../../../src/cluster/mod.ts';
+import { type LogFormat, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
+import { decodeMessage, KitService } from '../../../src/kit/host/mod.ts';
+
+/** Loses the offers of a format, while `isLost` says so. */
+export function loseFormatOffers(cluster: Cluster, isLost: () => boolean): void {
+  const offer = cluster.offer.bind(cluster);
+  cluster.offer = (buffer, offset = 0, length = buffer.capacity) =>
+    decodeMessage(buffer, offset, length)?.kind === 'useFormat' && isLost() ? 1 : offer(buffer, offset, length);
+}
+
+/** The service of an earlier release, as far as its log goes: it offers no format, and lets no client wait for one. */
+export class EarlierService extends KitService {
+  #isOpening = false;
+
+  /** False makes it a service of this release. */
+  protected get isEarlier(): boolean {
+    return true;
+  }
+
+  override get format(): LogFormat {
+    return this.#isOpening && this.isEarlier ? NEWEST_FORMAT : super.format;
+  }
+
+  override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
+    loseFormatOffers(cluster, () => this.isEarlier);
+    super.onStart(cluster, snapshotImage);
+  }
+
+  override onSessionMessage(...message: Parameters<KitService['onSessionMessage']>): void {
+    const [, , buffer, offset, length] = message;
+    this.#isOpening = decodeMessage(buffer, offset, length)?.kind === 'openClient';
+    super.onSessionMessage(...message);
+    this.#isOpening = false;
+  }
+}
