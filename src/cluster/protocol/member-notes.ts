@@ -7,7 +7,7 @@ import type { FileSystem } from '../../platform/mod.ts';
 const MEMBERS = 'members';
 /** The last term of the cluster from which a directory was restored. */
 const RESTORED = 'restored-term';
-/** Exists while a new member has not finished its first copy of the log. */
+/** Exists while a member that had no log has not finished its copy. */
 const JOINING = 'joining';
 
 /** Returns undefined when the members are those of the options. */

@@ -46,8 +46,8 @@ interface SnapshotRequest {
  * Restores the recording log from the archive if the file is missing or empty although the archive has a log: a script
  * may have emptied all files named `*.log`. The restored file has the terms of the log, and the latest snapshot. A
  * member without a log is new, and so is one that was told to delete its directory (`deleteDirOnStart`).
- * So is one that was interrupted while it joined: a part of the log may end with a list in which an earlier member with its id could
- * lead.
+ * So is one that was interrupted in its first copy: a part of the log may lack what this member had acknowledged, or end with an
+ * old list of members.
  *
  * @throws ClusterError LOST_RECORDING_LOG when the archive lacks some of the data
  */

@@ -71,14 +71,13 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   const { context, core, recordingLog, report } = parts;
   const isEmpty = recordingLog.entries.length === 0;
   const { files } = context.platform;
-  noteJoining(files, context.clusterDir, isEmpty && context.joinsCluster);
-  if (isEmpty && context.joinsCluster) {
+  if (!isEmpty) {
+    noteJoining(files, context.clusterDir, false);
+  } else if (context.joinsCluster) {
     while (!(yield* tryToCopy(parts, yield* awaitInvitation(parts)))) {
       const retryNs = core.nowNs + RETRY_INTERVAL_NS;
       yield* untilTrue(() => core.nowNs >= retryNs);
     }
-    recordingLog.force(context.fileSyncLevel);
-    noteJoining(files, context.clusterDir, false);
     return;
   }
   const damage = isEmpty ? undefined : yield* parts.findDamage();
@@ -137,15 +136,17 @@ function* copyAsNoted(parts: StartFromLeaderParts): Procedure<void> {
 
 /** Returns whether there was a leader, and this member has copied everything that it offers. */
 function* tryToCopy(parts: StartFromLeaderParts, leader: FoundLeader | undefined): Procedure<boolean> {
-  const { context, nodeState, report } = parts;
+  const { context, nodeState, recordingLog, report } = parts;
+  const { clusterDir, platform } = context;
   if (leader === undefined) {
     return false;
   }
   // Before it lost its files, this member may have voted in any term up to this one. It must not vote in them again.
-  const nowMs = context.platform.clock.epochTimeMs();
-  nodeState.proposeMaxCandidateTermId(leader.leadershipTermId, 0, nowMs);
+  nodeState.proposeMaxCandidateTermId(leader.leadershipTermId, 0, platform.clock.epochTimeMs());
   try {
+    noteJoining(platform.files, clusterDir, recordingLog.entries.length === 0);
     yield* copyFromLeader(parts, leader);
+    noteJoining(platform.files, clusterDir, false);
     return true;
   } catch (cause) {
     const why = messageOf(cause);
