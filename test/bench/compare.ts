@@ -1,4 +1,3 @@
-import { prepareJava } from '../../scripts/java.ts';
 import { Stage } from '../interop/stage.ts';
 import type { Measure, Measurement, Side } from './measurement.ts';
 import { heading, type Result, rows } from './table.ts';
@@ -24,8 +23,6 @@ export interface Benchmark {
   readonly rows: (result: Result) => string;
 }
 
-let isJavaPrepared = false;
-
 /** A benchmark that measures all sides in turn, `rounds` times, with fresh processes each time. */
 export function comparison(measurements: readonly Measurement[]): Benchmark {
   return {
@@ -47,10 +44,6 @@ export function comparison(measurements: readonly Measurement[]): Benchmark {
 
 /** Returns the measures of all rounds, by side. */
 export async function measureInTurn({ run }: Measurement, settings: Settings): Promise<Result['sides']> {
-  if (settings.sides.includes('java') && !isJavaPrepared) {
-    prepareJava();
-    isJavaPrepared = true;
-  }
   const sides = new Map<Side, Measure[]>(settings.sides.map((side) => [side, []]));
   for (let round = 0; round < settings.rounds; round++) {
     for (const [side, measures] of sides) {

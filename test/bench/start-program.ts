@@ -1,5 +1,6 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { prepareJava } from '../../scripts/java.ts';
 import { ROOT } from '../../scripts/run.ts';
 import type { Child } from '../interop/child.ts';
 import type { Options, Stage } from '../interop/stage.ts';
@@ -40,8 +41,14 @@ export function startScript(stage: Stage, side: Side, script: string, options: O
   return stage.node(`${side} ${script}`, [...profileOptions(), join(folder, `${script}.js`), ...wordsOf(options)]);
 }
 
+let isJavaPrepared = false;
+
 /** Starts one of the classes in test/bench/java. */
 export function startClass(stage: Stage, name: string, options: Options, properties: Options = {}): Child {
+  if (!isJavaPrepared) {
+    prepareJava();
+    isJavaPrepared = true;
+  }
   return stage.java(name, wordsOf(options), { ...properties, 'agrona.disable.bounds.checks': true });
 }
 
