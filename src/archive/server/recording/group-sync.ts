@@ -3,8 +3,11 @@ import type { Clock, OpenFile } from '../../../platform/mod.ts';
 import { BlockHash } from '../segments/block-hash.ts';
 import type { SegmentNoteWriter } from '../segments/segment-note.ts';
 
-/** The length at which a group takes no further blocks. It limits how much recovery has to read at once. */
-const FULL_GROUP_LENGTH = 1024 * 1024;
+/**
+ * The length at which a group takes no further blocks. It limits how much recovery has to read at once, and how long a sync takes.
+ * Shorter groups leave the device idle between syncs for a larger part of the time.
+ */
+const FULL_GROUP_LENGTH = 4 * 1024 * 1024;
 
 export interface GroupSyncOptions {
   readonly clock: Clock;
