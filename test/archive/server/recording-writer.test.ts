@@ -138,6 +138,18 @@ describe('RecordingWriter', () => {
     );
   });
 
+  it('writes frames of the longest MTU, which the reader returns whole when they begin before its limit', () => {
+    const it = archive();
+    const catalog = it.open();
+    const id = catalog.addNewRecording(newRecording());
+    record(new Stream(), it.writer(id), [65_472, 100]);
+    const payloads = readAll(new RecordingReader(it.platform.files, DIR, catalog.recordingSummary(id), 0, 1));
+    assert.deepEqual(
+      payloads.map((payload) => payload.length),
+      [65_472],
+    );
+  });
+
   const SYNC_NS = 1_000_000;
 
   /** A recording of ten messages that are on the device, with a disk on which a sync takes `SYNC_NS` from now on. */

@@ -7,6 +7,8 @@ import { isFrameLength, isHeaderOf, SegmentReader } from '../segments/segment-re
 const { HEADER_LENGTH } = DataHeaderFlyweight;
 const NULL_LENGTH = -1;
 const CHUNK_LENGTH = 1024 * 1024;
+/** No MTU is longer. The last frame that is read may end this far beyond the limit. */
+const MAX_FRAME_LENGTH = 64 * 1024;
 
 /**
  * Called for one frame, with `length` bytes of payload at `offset` of `buffer`. The payload of a padding frame may lie
@@ -28,7 +30,7 @@ export class RecordingReader {
   private readonly segments: SegmentReader;
   private readonly limit: number;
   private readonly termLength: number;
-  private readonly buffer = AtomicBuffer.allocate(CHUNK_LENGTH);
+  private readonly buffer: AtomicBuffer;
   private bufferPosition = 0;
   private bufferLength = 0;
   private done = false;
@@ -56,6 +58,7 @@ export class RecordingReader {
         `position ${from} is not between ${startPosition} and ${end}, the positions of recording ${recording.recordingId}`,
       );
     }
+    this.buffer = AtomicBuffer.allocate(Math.min(CHUNK_LENGTH, this.limit - from + MAX_FRAME_LENGTH));
     this.termLength = recording.termBufferLength;
     this.segments = new SegmentReader(files, archiveDir, recording, from);
     this.done = from === this.limit;
