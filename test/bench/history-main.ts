@@ -6,22 +6,21 @@
  * A single member makes the log, with the snapshots that `serve` takes by itself, and keeps running. The library is loaded from
  * single files here, which takes longer than from the bundle; one row is for the real command.
  */
-import { spawn } from 'node:child_process';
+import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { connect, serve } from 'aeron-ts/kit';
 import { ROOT } from '../../scripts/run.ts';
-import type { AnyService } from '../../src/kit/definition/mod.ts';
 import { describeLog, historyOf, openState, whatIf } from '../../src/kit/history/mod.ts';
-import { KitService } from '../../src/kit/host/mod.ts';
-import { LogCopy } from '../../src/launch/internal.ts';
-import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { temporaryDirectory } from '../kit/history/served.ts';
 import { ownPorts } from '../ports.ts';
 import { Place } from '../robustness/place.ts';
 import { ledger } from './ledger.ts';
+import { findProgram } from './peers.ts';
 
 const CALLS = Number(process.argv[2] ?? 10_000_000);
 const ACCOUNTS = 10_000;
@@ -76,14 +75,25 @@ try {
     );
   };
   await sleep(CALM_MS); // A snapshot may still be under way.
-  console.log(`plain replay: ${await timeOf(() => replay(source.directory, to.position))} ms`);
-  await history('history of one account', 'accounts.get("account 7")', 1_000_000);
+  for (let round = 0; round < 3; round++) {
+    console.log(`plain replay: ${await timeOf(() => replay(source.directory, to.position))} ms`);
+    await history('history of one account', 'accounts.get("account 7")', 1_000_000);
+  }
   const firstLines: number[] = [];
   while (firstLines.length < 5) {
     firstLines.push(await firstLineOfCommand(source.directory));
   }
   console.log(`aeron history on a terminal, from its start to its first call: ${firstLines.join(', ')} ms`);
-  await compareCalls(source.directory, () => client.deposit({ account: 'another', amount: 1n }));
+  const call = () => client.deposit({ account: 'another', amount: 1n });
+  await compareCalls('on the same cores', source.directory, call);
+  const cores = availableParallelism();
+  if (cores > 1 && findProgram('taskset') !== undefined) {
+    pin(process.pid, `0-${cores - 2}`);
+    await compareCalls('on a core of its own', source.directory, call, ['taskset', '--cpu-list', `${cores - 1}`]);
+    pin(process.pid, `0-${cores - 1}`);
+  } else {
+    console.log('not measured: aeron history on a core of its own, which needs two cores and taskset');
+  }
   await history('last changes of all accounts', 'accounts', 100);
   console.log(`latest state: ${await timeOf(async () => (await openState(source)).close())} ms`);
   console.log(`what if, with the same code: ${await timeOf(() => whatIf(source, { other: module.href, to }))} ms`);
@@ -93,9 +103,14 @@ try {
 process.exit();
 
 /** Times calls while `aeron history` runs. It is paused for every other half second, so that both figures are of the same minute. */
-async function compareCalls(directory: string, call: () => Promise<unknown>): Promise<void> {
-  const words = [...historyCommand(directory), '--limit', '1000000'];
-  const child = spawn(process.execPath, words, { detached: true, stdio: 'ignore' });
+async function compareCalls(
+  where: string,
+  directory: string,
+  call: () => Promise<unknown>,
+  prefix: readonly string[] = [],
+): Promise<void> {
+  const [program, ...words] = [...prefix, process.execPath, ...historyCommand(directory), '--limit', '1000000'];
+  const child = spawn(program!, words, { detached: true, stdio: 'ignore' });
   const isRunning = () => child.exitCode === null && child.signalCode === null;
   place.undoWhateverHappens(() => isRunning() && process.kill(-child.pid!, 'SIGKILL'));
   const times = { SIGSTOP: [] as number[], SIGCONT: [] as number[] };
@@ -112,8 +127,14 @@ async function compareCalls(directory: string, call: () => Promise<unknown>): Pr
     each.sort((a, b) => a - b);
     const at = (share: number) => each[Math.floor(share * (each.length - 1))]!.toFixed(2);
     const when = signal === 'SIGCONT' ? 'runs' : 'is paused';
-    console.log(`calls while aeron history ${when}: p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, longest ${at(1)} ms`);
+    console.log(
+      `aeron history ${where}, calls while it ${when}: p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, longest ${at(1)} ms`,
+    );
   }
+}
+
+function pin(pid: number, cores: string): void {
+  execFileSync('taskset', ['--all-tasks', '--cpu-list', '--pid', cores, `${pid}`]);
 }
 
 function historyCommand(directory: string): string[] {
@@ -139,14 +160,13 @@ async function firstLineOfCommand(directory: string): Promise<number> {
   return timeMs;
 }
 
-/** Applies the log from its beginning, as the copy of a service does. */
-function replay(directory: string, position: number): void {
-  const files = { archiveDir: join(directory, 'archive'), clusterDir: join(directory, 'cluster') };
-  const clusteredService = new KitService(ledger as AnyService);
-  const options = { clusteredService, clusterDir: files.clusterDir, determinismGuard: true };
-  const copy = new LogCopy(nativePlatform(), files, options, console.error, 0);
-  copy.follow(position);
-  copy.close();
+/** Runs a plain replay in a new process, as a history does: in this one, the code of the service is already compiled. */
+async function replay(directory: string, position: number): Promise<void> {
+  await promisify(execFile)(process.execPath, [
+    join(ROOT, 'build/test/bench/replay-main.js'),
+    directory,
+    String(position),
+  ]);
 }
 
 async function timeOf(work: () => unknown): Promise<number> {

@@ -14,7 +14,7 @@ const STARTING_MS = 10_000;
 const PEERS: Partial<Record<Side, Peer>> = { etcd, nats: natsRequests };
 
 /**
- * Calls of a service of aeron-ts/kit, by `connect`. Beside them, for the sides `echo` and `java`: messages to an echo service, by
+ * Calls of a service of aeron-ts/kit, by `connect`. Beside them, for the side `echo`: messages to an echo service, by
  * `ClusterClient`. Both clients are in programs with an event loop. Other systems are measured with their own clients.
  */
 function callsOf(count: 1 | 3, syncLevel: 0 | 1, window: 1 | 1000): Measurement {
@@ -26,7 +26,7 @@ function callsOf(count: 1 | 3, syncLevel: 0 | 1, window: 1 | 1000): Measurement 
       if (peer !== undefined) {
         return measurePeer(stage, peer, count, window, seconds);
       }
-      const isLedger = side !== 'echo' && side !== 'java';
+      const isLedger = side !== 'echo';
       const options: MemberOptions = { count, syncLevel, isLedger };
       const cluster = new Members(stage, side, options);
       if (isLedger) {
@@ -54,7 +54,7 @@ async function measurePeer(stage: Stage, peer: Peer, count: number, window: numb
   }
 }
 
-export const calls: readonly Measurement[] = (
+const calls: readonly Measurement[] = (
   [
     [3, 1],
     [3, 0],

@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 /** The components, by their folders. Code that they share counts for the one that has called it. */
 const COMPONENTS: readonly (readonly [folder: RegExp, name: string])[] = [
   [/src\/driver\/(sender|streams\/network)\//, 'driver: sender'],
-  [/src\/driver\/receiver\//, 'driver: receiver'],
+  [/src\/driver\/(receiver\/|media\/data-transport-poller)/, 'driver: receiver'],
   [/src\/driver\/conductor\//, 'driver: conductor'],
   [/src\/archive\/server\//, 'archive'],
   [/src\/cluster\/consensus\//, 'consensus module'],

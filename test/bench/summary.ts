@@ -1,6 +1,5 @@
 import { archive } from './archive.ts';
 import { cluster } from './cluster.ts';
-import { calls } from './kit.ts';
 import { type Measurement, named } from './measurement.ts';
 import { ipc, udp } from './transport.ts';
 
@@ -18,12 +17,13 @@ export const summary: readonly Measurement[] = [
     '3 members, leader killed, heartbeat timeout 1s, interval 50ms, election 200ms,',
     '3 members, leader killed, timeouts of a local network,',
   ]),
-  ...pick('kit', calls, [
-    'calls of aeron-ts/kit, 3 members, sync level 1, window 1000',
-    'calls of aeron-ts/kit, 3 members, sync level 1, one outstanding',
+  ...pick('udp', udp, ['throughput 32 B', 'round trip 32 B, yielding']),
+  ...pick('ipc', ipc, [
+    'throughput, exclusive, 32 B',
+    'throughput, concurrent, 32 B',
+    'throughput, exclusive, 32 B, offerMany of 32',
+    'throughput, concurrent, 32 B, offerMany of 32',
   ]),
-  ...pick('udp', udp, ['round trip 32 B, yielding']),
-  ...pick('ipc', ipc, ['throughput, concurrent, 32 B']),
   ...pick('archive', archive, ['sync level 0, 32 B,', 'sync level 1, 32 B,']),
   ...pick('cluster', cluster, ['1 member restarted, 2 M messages of 32 B in its log,', '1 member at rest,']),
 ];
