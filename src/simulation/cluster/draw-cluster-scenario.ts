@@ -75,8 +75,11 @@ export function drawClusterScenario(seed: number): ClusterScenario {
 /** Makes the log grow so fast, and snapshots so frequent, that a member falls behind the purged log within a few seconds. */
 function withShortLog(draw: Draw, scenario: ClusterScenario): ClusterScenario {
   const thinkNs = draw.magnitude(10 * MILLISECOND_NS, 40 * MILLISECOND_NS);
+  // A new member is added when it has caught up. With a slower disk, these snapshots would take all of its time.
+  const longestSyncNs = scenario.faults.some(({ kind }) => kind === 'replace') ? 2 * MILLISECOND_NS : Infinity;
   return {
     ...scenario,
+    members: scenario.members.map((each) => ({ ...each, syncLatencyNs: Math.min(each.syncLatencyNs, longestSyncNs) })),
     clients: scenario.clients.map((client, i) => (i === 0 ? { ...client, thinkNs } : client)),
     longQuestions: 0.9,
     stateLength: Math.min(scenario.stateLength, 20_000),
