@@ -10,5 +10,5 @@
  *     const plan = planPurge(recordingLog.entries, yield* listRecordings(archive), KEPT_SNAPSHOTS);
  *     const { startPosition, heldRecordingId } = yield* purge(archive, plan);
  */
-export { listRecordings, type Purged, purge } from './purge.ts';
+export { listRecordings, type Purged, purge, purgeUnlessReplayed } from './purge.ts';
 export { KEPT_SNAPSHOTS, type PurgePlan, planPurge, startFor } from './purge-plan.ts';

@@ -38,7 +38,7 @@ export function* listRecordings(archive: AeronArchive): Procedure<RecordingDescr
 export function* purge(archive: AeronArchive, { log, neededPosition, snapshots }: PurgePlan): Procedure<Purged> {
   const deleted: OldSnapshot[] = [];
   for (const snapshot of snapshots) {
-    if (yield* isRefused(archive.purgeRecording(snapshot.recordingId))) {
+    if (!(yield* purgeUnlessReplayed(archive, snapshot.recordingId))) {
       break;
     }
     deleted.push(snapshot);
@@ -65,6 +65,11 @@ export function* purge(archive: AeronArchive, { log, neededPosition, snapshots }
     startPosition,
     heldRecordingId: startPosition < wanted ? log.recordingId : held?.recordingId,
   };
+}
+
+/** Deletes a recording. Returns false when a replay keeps it. @throws ArchiveError */
+export function* purgeUnlessReplayed(archive: AeronArchive, recordingId: number): Procedure<boolean> {
+  return !(yield* isRefused(archive.purgeRecording(recordingId)));
 }
 
 /** Whether the archive refuses a request because of a replay. A recording that is gone already needs no request. */

@@ -1,11 +1,12 @@
 import { NULL_POSITION, type Procedure } from '../../agrona/internal.ts';
 import { EntryType } from '../files/mod.ts';
-import { listRecordings, planPurge, purge } from '../purge/mod.ts';
+import { listRecordings, planPurge, purge, purgeUnlessReplayed } from '../purge/mod.ts';
 import type { StandbyLog } from './standby-log.ts';
 
 /**
  * Deletes the snapshots before the last `snapshotsKept`, the log before those, and the recordings that the recording log
- * does not list: unfinished copies, and a log that was replaced. No snapshot may be in progress meanwhile.
+ * does not list: unfinished copies, and a log that was replaced. What a member is copying stays until the next call. No snapshot may
+ * be in progress meanwhile.
  * @param snapshotsKept 0 for all
  * @throws ArchiveError; PlatformError
  */
@@ -20,7 +21,7 @@ export function* trim({ archive, recordingLog }: StandbyLog, snapshotsKept: numb
   yield* purge(archive, plan);
   for (const { recordingId, stopPosition, streamId } of recordings) {
     if (!listed.has(recordingId) && streamIds.has(streamId) && stopPosition !== NULL_POSITION) {
-      yield* archive.purgeRecording(recordingId);
+      yield* purgeUnlessReplayed(archive, recordingId);
     }
   }
 }

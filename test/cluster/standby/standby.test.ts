@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError, SECOND_NS } from '../../../src/agrona/mod.ts';
+import { AeronArchive } from '../../../src/archive/client/mod.ts';
 import type { ConsensusModuleOptions } from '../../../src/cluster/mod.ts';
 import { connectAeron } from '../../../src/cluster/protocol/mod.ts';
 import { readFollowedMembers, writeFollowedMembers } from '../../../src/cluster/standby/followed-members.ts';
@@ -8,6 +9,7 @@ import { CommitBound, createStandbyContext } from '../../../src/cluster/standby/
 import { readState } from '../../../src/launch/backup/saved-state.ts';
 import { RegisterService } from '../../../src/simulation/cluster/register-service.ts';
 import { Draw } from '../../../src/simulation/draw.ts';
+import { AERON_DIRECTORY } from '../../../src/simulation/member-components.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../../src/simulation/mod.ts';
 import { onHost, SimulatedStandby, snapshotsOn } from '../../../src/simulation/standby/simulated-standby.ts';
 import { stepUntil } from '../../../src/simulation/standby/step-until.ts';
@@ -188,6 +190,31 @@ describe('a standby', () => {
     assert.deepEqual([has('0-0.rec'), has('0-131072.rec'), has('1-0.rec')], [false, true, false]);
     assert.equal(snapshotsOn(standby.host).length, 1);
     assert.deepEqual(snapshotsOn(cluster.leader!.host), []);
+  });
+
+  it('keeps an old snapshot while it is replayed, takes new ones meanwhile, and deletes it afterwards', () => {
+    const { world, cluster, standby, members, until } = setUp(1);
+    standby.start(members, [newService()], { snapshotsKept: 1 });
+    const snapshot = () => {
+      const before = snapshotsOn(standby.host).at(-1);
+      until(() => cluster.leader?.takeSnapshot() === true);
+      until(() => snapshotsOn(standby.host).at(-1) !== before);
+      world.run(SECOND_NS / 5);
+    };
+    until(() => standby.position > 1000);
+    snapshot();
+    const { platform } = standby.host.process('reader');
+    const ipc = { controlRequestChannel: 'aeron:ipc', controlResponseChannel: 'aeron:ipc' };
+    const archive = AeronArchive.connectBlocking({ platform, aeronDirectoryName: AERON_DIRECTORY, ...ipc });
+    // Without a subscriber, it waits for some seconds.
+    archive.startReplay(1, 'aeron:ipc', 77).block();
+    snapshot();
+    snapshot();
+    assert(platform.files.exists('/archive/1-0.rec'));
+    archive.stopAllReplays(1).block();
+    snapshot();
+    assert(!platform.files.exists('/archive/1-0.rec'));
+    assert.deepEqual(standby.errors, []);
   });
 
   it('can be restored with all that it has reported, after a power failure or a full disk', () => {

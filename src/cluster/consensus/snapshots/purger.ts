@@ -2,7 +2,7 @@ import { type AtomicCounter, messageOf, type Procedure, SECOND_NS } from '../../
 import type { AeronArchive } from '../../../archive/client/mod.ts';
 import { EntryType, type RecordingLog } from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
-import { KEPT_SNAPSHOTS, listRecordings, planPurge, purge } from '../../purge/mod.ts';
+import { KEPT_SNAPSHOTS, listRecordings, planPurge, purge, purgeUnlessReplayed } from '../../purge/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { LogRecording } from '../log/log-recording.ts';
 import { type DiskRoom, Room } from '../member/disk-room.ts';
@@ -82,7 +82,7 @@ export class Purger {
         type !== EntryType.TERM && logPosition < plan.neededPosition && !left.has(recordingId),
     );
     for (const recordingId of context.purgeUnlistedRecordings ? plan.unlisted : []) {
-      yield* archive.purgeRecording(recordingId);
+      yield* purgeUnlessReplayed(archive, recordingId);
     }
     if (heldRecordingId !== undefined) {
       yield* this.#stopReplaysIfScarce(heldRecordingId);
