@@ -24,6 +24,12 @@ const ELECTION_CLOSED = 17;
 /** Matches the label of the counter with the recording position of the log, whose stream id is 100. */
 const RECORDING_LABEL_OF_LOG = /^rec-pos: \d+ -?\d+ 100 /;
 
+/**
+ * The number of components with a process of their own that are on the call stack. One that waits there, for its disk for example,
+ * cannot continue before all code that was called meanwhile has returned.
+ */
+let componentsInTurn = 0;
+
 export interface SimulatedMemberOptions {
   readonly id: number;
   readonly settings: ClusterSettings;
@@ -353,6 +359,9 @@ export class SimulatedMember {
   }
 
   #compute({ clock, park }: Platform): void {
+    if (componentsInTurn > 0) {
+      return; // They would stand still as well.
+    }
     const untilNs = clock.nanoTime() + this.#workNs;
     while (this.#workNs > 0 && clock.nanoTime() < untilNs) {
       park(untilNs - clock.nanoTime());
@@ -375,7 +384,15 @@ export class SimulatedMember {
       this.#invokers.push(invoker);
       this.#endings.push({ of: component, close: () => invoker.close() });
       invoker.start();
-      component.run(() => invoker.invoke(), sleepUntilDue(invoker.agent, component.platform.clock));
+      const takeTurn = () => {
+        componentsInTurn++;
+        try {
+          return invoker.invoke();
+        } finally {
+          componentsInTurn--;
+        }
+      };
+      component.run(takeTurn, sleepUntilDue(invoker.agent, component.platform.clock));
     }
   }
 

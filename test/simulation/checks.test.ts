@@ -93,7 +93,7 @@ describe('the comparison of the disks of simulated members', () => {
     }
     // The position at which the first term begins.
     flipBit(b, '/cluster/recording.log', 16);
-    assert.throws(compare, /the beginning of term 0 differs/);
+    assert.throws(compare, /term 0 begins at 0 in the log, and member-1 lists 1/);
   });
 });
 

@@ -4,6 +4,7 @@ import {
   ClusterSessionDecoder,
   ConsensusModuleDecoder,
   MessageHeaderDecoder,
+  NewLeadershipTermEventDecoder,
   SnapshotChecksumsDecoder,
   TimerDecoder,
 } from '../../cluster/codecs/mod.ts';
@@ -20,12 +21,15 @@ import { ARCHIVE_DIRECTORY, CLUSTER_DIRECTORY } from '../member-components.ts';
 
 type Frame = (buffer: AtomicBuffer, offset: number, length: number, flags: number, position: number) => void;
 
+const HEADER = new MessageHeaderDecoder();
+const TERM_EVENT = new NewLeadershipTermEventDecoder();
+
 /** Snapshot messages that differ between members. */
 const CHECKSUMS = SnapshotChecksumsDecoder.TEMPLATE_ID;
 
 /**
- * Compares the disks of the members at the end of a run. If two of them have the same part of the log, the same
- * leadership term, or a snapshot at the same position, these must be equal.
+ * Compares the disks of the members at the end of a run. If two of them have the same part of the log, or a snapshot at the same
+ * position, these must be equal. Each must list the terms of its log where they begin.
  */
 export class DiskComparison {
   readonly #fail: (message: string) => never;
@@ -58,13 +62,21 @@ export class DiskComparison {
     };
     const terms = entries.filter(isValidTerm);
     const startPosition = catalog.startPosition(terms.at(-1)!.recordingId);
-    // A member that has copied a purged log does not know where the terms before it began.
-    for (const entry of terms.filter((term) => startPosition === 0 || term.termBaseLogPosition > startPosition)) {
-      this.#compare(host.name, `the beginning of term ${entry.leadershipTermId}`, String(entry.termBaseLogPosition));
-    }
     read(terms.at(-1)!.recordingId, (buffer, offset, length, flags, position) => {
-      if (position < endPosition) {
-        this.#compare(host.name, `the log at ${position}`, `${flags}:${summaryOf(buffer, offset, length)}`);
+      if (position >= endPosition) {
+        return;
+      }
+      this.#compare(host.name, `the log at ${position}`, `${flags}:${summaryOf(buffer, offset, length)}`);
+      // A term without entries may begin elsewhere for a member that has followed its leader: the next leader can have more of
+      // the term before it.
+      if ((flags & FrameDescriptor.BEGIN_FRAG_FLAG) !== 0 && TERM_EVENT.wrapAndApplyHeader(buffer, offset, HEADER)) {
+        const id = TERM_EVENT.leadershipTermId();
+        const listed = terms.find(({ leadershipTermId }) => leadershipTermId === id)?.termBaseLogPosition;
+        if (listed !== TERM_EVENT.termBaseLogPosition()) {
+          this.#fail(
+            `term ${id} begins at ${TERM_EVENT.termBaseLogPosition()} in the log, and ${host.name} lists ${listed}`,
+          );
+        }
       }
     });
     const snapshots = entries.filter(isValidSnapshot);
