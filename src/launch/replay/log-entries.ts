@@ -1,6 +1,5 @@
-import { AeronError, type AtomicBuffer, NULL_POSITION, rethrowingErrorHandler } from '../../agrona/internal.ts';
-import { SegmentFiles } from '../../archive/server/mod.ts';
-import { ImageFragmentAssembler } from '../../client/internal.ts';
+import { AeronError, AtomicBuffer, NULL_POSITION } from '../../agrona/internal.ts';
+import { RecordingReader, SegmentFiles } from '../../archive/server/mod.ts';
 import {
   ClusterActionRequestDecoder,
   MemberListDecoder,
@@ -12,10 +11,9 @@ import {
   TimerEventDecoder,
 } from '../../cluster/codecs/mod.ts';
 import { timestampMs } from '../../cluster/files/mod.ts';
+import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../protocol/internal.ts';
 import type { MemberFiles } from './member-files.ts';
-import { RecordedStream } from './recorded-stream.ts';
 
-const FRAGMENT_LIMIT = 100;
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 const messageHeader = new MessageHeaderDecoder();
 /** The messages of a log with the time at which the leader has written them. */
@@ -60,24 +58,38 @@ export function timeOfEntry(buffer: AtomicBuffer, offset: number, length: number
  * @throws AeronError INVALID_POSITION, MISSING_SEGMENT; what the handler throws
  */
 export function readEntries(member: MemberFiles, from: number, onEntry: EntryHandler): void {
+  const { files, archiveDir, catalog, logRecordingId } = member;
+  const reader = new RecordingReader(files, archiveDir, catalog.recordingSummary(logRecordingId), from);
   let isWanted = true;
-  const assembler = new ImageFragmentAssembler((buffer, offset, length, { position }) => {
-    const timeMs = isWanted ? timeOfEntry(buffer, offset, length) : undefined;
-    if (timeMs !== undefined) {
-      isWanted = onEntry({ position, timeMs }, buffer, offset, length);
+  /** The fragments so far of an entry whose beginning was read. */
+  let fragments: Uint8Array[] | undefined;
+  const onWhole = (buffer: AtomicBuffer, offset: number, length: number, position: number) => {
+    const timeMs = timeOfEntry(buffer, offset, length);
+    isWanted = timeMs === undefined || onEntry({ position, timeMs }, buffer, offset, length);
+  };
+  const onFrame = (buffer: AtomicBuffer, offset: number, length: number, type: number, flags: number) => {
+    if (type === HeaderFlyweight.HDR_TYPE_PAD) {
+      return;
     }
-  });
-  const stream = new RecordedStream(member, member.logRecordingId, from, rethrowingErrorHandler);
-  const { image } = stream;
+    const end = reader.replayPosition + FrameDescriptor.alignFrameLength(DataHeaderFlyweight.HEADER_LENGTH + length);
+    const place = flags & FrameDescriptor.UNFRAGMENTED;
+    if (place === FrameDescriptor.UNFRAGMENTED) {
+      onWhole(buffer, offset, length, end);
+      return;
+    }
+    fragments = place === FrameDescriptor.BEGIN_FRAG_FLAG ? [] : fragments;
+    fragments?.push(buffer.copyBytes(offset, length));
+    if (place === FrameDescriptor.END_FRAG_FLAG && fragments !== undefined) {
+      const entry = Buffer.concat(fragments);
+      onWhole(AtomicBuffer.copyOf(entry), 0, entry.length, end);
+    }
+  };
   try {
-    while (isWanted && stream.feed(FRAGMENT_LIMIT) > 0) {
-      for (let position = -1; position !== image.position; ) {
-        position = image.position;
-        image.poll(assembler.onFragment, FRAGMENT_LIMIT);
-      }
+    while (isWanted && !reader.isDone) {
+      reader.poll(onFrame, 1);
     }
   } finally {
-    stream.close();
+    reader.close();
   }
 }
 

@@ -8,8 +8,6 @@ const { HEADER_LENGTH } = DataHeaderFlyweight;
 
 /** Streams a recording from the directory of an archive, reading its files only as fast as the stream is consumed. */
 export class RecordedStream {
-  /** The content of the last frame, ignoring padding. */
-  lastFrame: Uint8Array = new Uint8Array();
   readonly #stream: MemoryStream;
   readonly #newReader: (from: number, length?: number) => RecordingReader;
   readonly #isContinued: boolean;
@@ -48,8 +46,8 @@ export class RecordedStream {
     return this.#stream.image;
   }
 
-  /** Reads up to `limit` more frames. Returns the number of frames read. */
-  feed(limit: number): number {
+  /** Reads up to `limit` more frames, and gives a handler a copy of the content of each, except padding. Returns their number. */
+  feed(limit: number, onContent?: (content: Uint8Array) => void): number {
     const { publication } = this.#stream;
     this.#stream.release();
     let frames = 0;
@@ -64,7 +62,7 @@ export class RecordedStream {
         const frameOffset = offset - HEADER_LENGTH;
         // Archives with checksums store them in the session id field.
         buffer.putInt32(frameOffset + DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET, MemoryStream.SESSION_ID);
-        this.lastFrame = buffer.copyBytes(offset, length);
+        onContent?.(buffer.copyBytes(offset, length));
         publication.offerBlock(buffer, frameOffset, FrameDescriptor.alignFrameLength(length + HEADER_LENGTH));
       }, 1);
     }

@@ -145,12 +145,16 @@ class MemberReplay {
     const positions: number[] = [];
     const inputs: number[] = [];
     const outputs: number[] = [];
-    while (log.image.position < endPosition && log.feed(1) > 0) {
+    let lastInput: Uint8Array = new Uint8Array();
+    const onContent = (content: Uint8Array) => {
+      lastInput = content;
+    };
+    while (log.image.position < endPosition && log.feed(1, onContent) > 0) {
       this.#outputs = new Digest();
       this.#replay.poll();
       this.#takeOutputs();
       positions.push(log.image.position);
-      inputs.push(checksumOf(log.lastFrame));
+      inputs.push(checksumOf(lastInput));
       outputs.push(this.#outputs.checksum);
     }
     const lastOutputs = this.#outputs.kept;
@@ -161,7 +165,6 @@ class MemberReplay {
     const recordedStates = snapshots
       .filter(({ logPosition }) => logPosition > startPosition && logPosition <= end)
       .map(({ recordingId, logPosition }) => ({ logPosition, checksum: this.#recordedState(recordingId) }));
-    const { lastFrame: lastInput } = log;
     return {
       startPosition,
       positions,

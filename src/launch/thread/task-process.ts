@@ -12,7 +12,7 @@ import type { ThreadFailure } from './task-relay.ts';
  * long messages, or notice that its parent has gone, while a task blocks its event loop.
  */
 
-/** The minimum interval between two reports of a task. */
+/** The interval between two reports of a task. It is shorter in the first second, so that the first results do not wait. */
 const REPORT_INTERVAL_MS = 100;
 /** The signals that end a process whose memory is full: from V8, and from the system. */
 const MEMORY_SIGNALS: ReadonlySet<unknown> = new Set(['SIGABRT', 'SIGTRAP', 'SIGILL', 'SIGKILL']);
@@ -168,11 +168,12 @@ export function serveTasks(tasks: Tasks): void {
   // The normal console would collect its lines for as long as a task blocks the event loop.
   globalThis.console = new Proxy({} as Console, { get: () => () => {} });
   const run = async ({ id, name, request }: Request) => {
+    const startMs = now();
     let dueMs = 0;
     const report: Report<unknown> = (progress) => {
       if (now() >= dueMs) {
         say({ id, progress: progress() });
-        dueMs = now() + REPORT_INTERVAL_MS;
+        dueMs = now() + Math.min(REPORT_INTERVAL_MS, (now() - startMs) / 10);
       }
     };
     try {
