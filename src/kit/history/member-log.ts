@@ -6,6 +6,9 @@ import { AeronError, type Platform } from '../../platform/mod.ts';
 import { readMemberCount } from '../host/mod.ts';
 import type { Moment, Range, When } from './results.ts';
 
+/** A running member may purge what its catalog has listed a moment ago. Then the catalog is read again. */
+const MAX_ATTEMPTS = 3;
+
 /** A part of the log between two positions, with no snapshot in between. */
 export type Stretch = readonly [from: number, to: number];
 
@@ -30,23 +33,28 @@ export class MemberLog implements Disposable {
   constructor(platform: Platform, directory: string) {
     this.platform = platform;
     this.directory = absolutePath(platform, directory);
-    const files = new MemberFiles(platform, directory);
-    this.files = files;
-    try {
-      this.snapshots = files.snapshotsOf(0).map(({ logPosition, timestamp, recordingId }) => ({
-        position: logPosition,
-        timeMs: timestampMs(timestamp),
-        length: files.catalog.recordingSummary(recordingId).stopPosition,
-      }));
-      const committed = this.#readCommitted();
-      this.isCommitted = committed !== undefined;
-      this.first = this.#findFirst();
-      // A member that starts has a commit position of 0 for a moment, and a snapshot has only committed entries.
-      const end = Math.max(committed ?? Infinity, this.snapshots.at(-1)?.position ?? 0);
-      this.last = this.#lastWhere(({ position }) => position <= end);
-    } catch (error) {
-      files.close();
-      throw error;
+    for (let attempt = 1; ; attempt++) {
+      const files = new MemberFiles(platform, directory);
+      this.files = files;
+      try {
+        this.snapshots = files.snapshotsOf(0).map(({ logPosition, timestamp, recordingId }) => ({
+          position: logPosition,
+          timeMs: timestampMs(timestamp),
+          length: files.catalog.recordingSummary(recordingId).stopPosition,
+        }));
+        const committed = this.#readCommitted();
+        this.isCommitted = committed !== undefined;
+        this.first = this.#findFirst();
+        // A member that starts has a commit position of 0 for a moment, and a snapshot has only committed entries.
+        const end = Math.max(committed ?? Infinity, this.snapshots.at(-1)?.position ?? 0);
+        this.last = this.#lastWhere(({ position }) => position <= end);
+        return;
+      } catch (error) {
+        files.close();
+        if (attempt === MAX_ATTEMPTS) {
+          throw error;
+        }
+      }
     }
   }
 

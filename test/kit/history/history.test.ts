@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { after, before, describe, it, mock } from 'node:test';
 import { loadCode } from '../../../src/kit/history/code.ts';
 import { MemberLog } from '../../../src/kit/history/member-log.ts';
 import {
@@ -203,10 +203,22 @@ describe('The history of a service', { timeout: 240_000 }, () => {
 
     using log = new MemberLog(nativePlatform(), source.directory);
     using replay = new Replay(log, await loadCode(old, log.platform), 0);
+    const catalog = join(source.directory, 'archive', 'archive.catalog');
+    copyFileSync(catalog, `${dir}/before-purge`);
     const purging = await served(place, club2, moduleOf('club-2'), dir, { purgeLog: true });
     purging.snapshot();
     await until('the end of the purge', () => !existsSync(join(source.directory, 'archive', '0-0.rec')) || undefined);
     assert(describeLog(source).first.position > 0);
+    // This reader has opened the catalog just before the purge.
+    const { files } = log.platform;
+    const original = files.open.bind(files);
+    const stale = [`${dir}/before-purge`];
+    const open = mock.method(files, 'open', (path: string, mode: 'r') =>
+      original((path === catalog && stale.pop()) || path, mode),
+    );
+    using raced = new MemberLog(log.platform, source.directory);
+    open.mock.restore();
+    assert.deepEqual([stale, raced.first.position > 0], [[], true]);
     assert.throws(() => replay.advance(log.last.position, () => {}), {
       code: 'LOG_PURGED',
       message: /while it was being read/,
