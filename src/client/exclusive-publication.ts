@@ -16,6 +16,8 @@ const { PARTITION_COUNT } = LogBufferDescriptor;
 /** The index of the active term count in the metadata, in units of 4 bytes. */
 const TAILS_INDEX = LogBufferDescriptor.TERM_TAIL_COUNTERS_OFFSET / 4;
 const { ADMIN_ACTION, CLOSED, MAX_POSITION_EXCEEDED } = Publication;
+/** The pages for a block of this length are mapped by one system call, which is faster than a page fault for each. */
+const MIN_POPULATED_LENGTH = 64 * 1024;
 
 /** A publication with a session and a log of its own, which has no other writer. Only one thread may use it. */
 export class ExclusivePublication extends Publication {
@@ -26,6 +28,8 @@ export class ExclusivePublication extends Publication {
   private termBuffer: AtomicBuffer;
   /** The index of the partition's tail in the metadata, in units of 4 bytes. */
   private tailIndex: number;
+  /** The position from which this publication writes to pages that it has written before. */
+  private readonly secondPassPosition: number;
 
   constructor(parameters: PublicationParameters) {
     super(parameters);
@@ -40,6 +44,7 @@ export class ExclusivePublication extends Publication {
       this.positionBitsToShift,
       this.initialTermId,
     );
+    this.secondPassPosition = this.termBeginPosition + this.currentTermOffset + PARTITION_COUNT * this.termBufferLength;
   }
 
   /** The id of the term to which the next message goes. */
@@ -111,6 +116,9 @@ export class ExclusivePublication extends Publication {
 
     const termOffset = this.currentTermOffset;
     const termBuffer = this.termBuffer;
+    if (length >= MIN_POPULATED_LENGTH && position < this.secondPassPosition) {
+      this.logBuffers.memory.prefault?.(this.partition * this.termBufferLength + termOffset, length);
+    }
     this.moveTail(termOffset + length);
     termBuffer.putBytes(termOffset + 4, buffer, offset + 4, length - 4);
     publish(termBuffer, termOffset, buffer.getInt32(offset));

@@ -88,6 +88,8 @@ export interface MappedFile extends Memory {
    * @throws PlatformError ENOSPC, and then nothing was changed
    */
   populate(offset: number, length: number): void;
+  /** Tells the system that all of a range is about to be written, so that it can map its pages in one step. It may do nothing. */
+  prefault?(offset: number, length: number): void;
   unmap(): void;
 }
 

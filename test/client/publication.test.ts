@@ -490,6 +490,24 @@ describe('ExclusivePublication', () => {
     throwsCode('OUT_OF_BOUNDS', () => publication.offerBlock(block, 0, 31));
   });
 
+  it('has the pages for long blocks mapped in one step, until it has written to all of its terms', () => {
+    const stream = new Stream({ termCount: 1 });
+    const hints: number[][] = [];
+    stream.log.memory.prefault = (...range) => hints.push(range);
+    const publication = stream.exclusive();
+    for (let termCount = 1; termCount <= 4; termCount++) {
+      const other = new Stream({ termCount });
+      other.exclusive().offer(payload(40));
+      stream.limit = (termCount + 1) * TERM_LENGTH;
+      const block = other.log.termBuffers[termCount % 3]!;
+      assert.equal(publication.offerBlock(block, 0, TERM_LENGTH), stream.limit);
+    }
+    assert.deepEqual(
+      hints,
+      [1, 2, 0].map((partition) => [partition * TERM_LENGTH, TERM_LENGTH]),
+    );
+  });
+
   it('rotates the log when a block does not fit the term', () => {
     const stream = new Stream({ termOffset: TERM_LENGTH - 64 });
     const publication = stream.exclusive();

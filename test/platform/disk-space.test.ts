@@ -28,6 +28,21 @@ describe('space reserved for a file', () => {
     file.unmap();
   });
 
+  it('is taken by a hint that pages will be written, which does not fail on a full file system or a deleted file', (test) => {
+    const mountPoint = place.mountTmpfs(2 * MIB);
+    if (mountPoint === undefined) {
+      return test.skip(ONLY_ROOT);
+    }
+    const file = files.createMapped(join(mountPoint, 'file'), 3 * MIB, { sparse: true });
+    files.remove(file.path);
+    file.prefault!(MIB + 32, MIB - 32);
+    // Linux before 5.14 ignores the hint.
+    assert([MIB, 2 * MIB].includes(files.usableSpace(mountPoint)));
+    file.prefault!(0, 3 * MIB);
+    assert.throws(() => file.prefault!(1, 3 * MIB), { code: 'EINVAL' });
+    file.unmap();
+  });
+
   it('is allocated once where the system can only add to the end of a file, as on macOS', (test) => {
     const { fallocate, fcntl } = libc();
     if (fallocate === undefined) {

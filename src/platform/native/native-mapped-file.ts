@@ -76,6 +76,16 @@ export class NativeMappedFile implements MappedFile {
     }
   }
 
+  prefault(offset: number, length: number): void {
+    this.#checkMapped('prefault');
+    checkRange('prefault', this.path, offset, length, this.length);
+    const start = offset - (offset % pageLength());
+    if (system.populateWrite !== 0) {
+      // If it fails, the pages are mapped as they are written.
+      libc().madvise(this.address + start, offset + length - start, system.populateWrite);
+    }
+  }
+
   populate(offset: number, length: number): void {
     this.#checkMapped('populate');
     checkRange('populate', this.path, offset, length, this.length);
