@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rm, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { ROOT } from './run.ts';
 
 const LEFT_OUT: ReadonlySet<string> = new Set(['.git', '.cache', 'node_modules']);
@@ -58,7 +59,10 @@ export class Copies {
 
   /** Runs a built test file in a copy until its first test fails, with the same random inputs each time. */
   runTest(copy: string, test: string, limitMs: number, environment: NodeJS.ProcessEnv = {}): Promise<Result> {
-    const args = ['--import=./build/scripts/test-seed.js', '--test-reporter=tap', `build/${test}`];
+    const imports = ['test-seed', 'test-cases'].map(
+      (name) => `--import=${pathToFileURL(join(copy, 'build/scripts', name))}.js`,
+    );
+    const args = [...imports, '--test-reporter=tap', `build/${test}`];
     return this.run(copy, args, limitMs, { environment, end: FAILURE });
   }
 

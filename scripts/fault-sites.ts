@@ -36,11 +36,15 @@ const CONFUSED: Readonly<Record<string, string>> = {
   '-=': '+=',
 };
 
+/** The beginnings of the code that the compiler adds for `using` and for imports. */
+const OF_THE_COMPILER = /^(?:var __\w+ =|const env_\d+ =|catch \(e_\d+\))/;
+
 /** Returns all places of a JavaScript file where a fault can be planted. Errors and their texts are left alone. */
 export function faultSitesOf(source: string): FaultSite[] {
   const sites: FaultSite[] = [];
   const visit = (node: Node) => {
-    if (!['ThrowStatement', 'ImportDeclaration', 'TemplateLiteral'].includes(node.type)) {
+    const isLeftAlone = ['ThrowStatement', 'ImportDeclaration', 'TemplateLiteral'].includes(node.type);
+    if (!isLeftAlone && !OF_THE_COMPILER.test(source.slice(node.start, node.start + 30))) {
       sites.push(...sitesAt(node, source));
       childrenOf(node).forEach(visit);
     }

@@ -4,9 +4,11 @@ import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Draw } from '../src/simulation/mod.ts';
 import { Copies } from './copies.ts';
+import { readBuilt } from './coverage.ts';
 import { type FaultSite, faultSitesOf } from './fault-sites.ts';
 import { builtFiles, ROOT } from './run.ts';
-import { type RecordedTest, readBuilt, TestRecords } from './test-records.ts';
+import { type Choice, chooseTests } from './test-choice.ts';
+import { TestRecords } from './test-records.ts';
 
 /*
  *     npm run mutants -- --draw 200 --seed 7                    plants 200 small slips in the code, one at a time, and runs tests that execute it
@@ -17,7 +19,7 @@ import { type RecordedTest, readBuilt, TestRecords } from './test-records.ts';
  * Prints those that no test has found, first of all those in code that no test executes, then the share that was found, by
  * folder. The same seed draws the same slips at the same commit.
  *
- * The first run records what each test file executes, which takes somewhat longer than `npm test`. Later ones only record
+ * The first run records what each test case executes, which takes somewhat longer than `npm test`. Later ones only record
  * tests that are new or have changed. `--record` records all of them again, which new code without new tests needs.
  */
 
@@ -27,7 +29,7 @@ const LEFT_OUT = /codecs\/|deprecated|native-processes|\/(?:mod|internal)\.js$|^
 const BUDGET_MS = 15_000;
 /** A test that takes this many times as long as usual, and at least the shortest limit, hangs. */
 const PATIENCE = 5;
-const SHORTEST_LIMIT_MS = 10_000;
+const SHORTEST_LIMIT_MS = 5000;
 
 interface Fault extends FaultSite {
   /** The built file, such as 'src/kit/host/timers.js'. */
@@ -60,9 +62,10 @@ process.on('exit', () => {
   // 'NO TEST RUNS THIS' comes before 'NOT FOUND'.
   console.log([...survivors.sort(), ...shares.sort()].join('\n'));
 });
+copies.paths.forEach(avoidBundle);
 await records.update(copies, options.record);
 await copies.each(faults, async (fault, copy) => {
-  const tests = records.choose(fault.file, fault.start, BUDGET_MS);
+  const tests = chooseTests(records, fault.file, fault.start, BUDGET_MS);
   const isFound = await search(fault, tests, copy);
   if (!isFound) {
     const reason = tests.length > 0 ? 'NOT FOUND' : records.has(fault.file) ? 'NO TEST RUNS THIS' : 'NOT RECORDED';
@@ -93,24 +96,30 @@ function choose(): Fault[] {
   return all.filter((fault) => described.has(`${sourceOf(fault)}\n${changeOf(fault)}`));
 }
 
+/** Lets `import 'aeron-ts'` in a copy load the single files, in which faults are planted. */
+function avoidBundle(copy: string): void {
+  const path = join(copy, 'package.json');
+  const manifest: { exports: Record<string, { types?: string; default: string }> } = JSON.parse(readFileSync(path, 'utf8'));
+  for (const entry of Object.values(manifest.exports).filter(({ types }) => types !== undefined)) {
+    entry.default = entry.types!.replace('.d.ts', '.js');
+  }
+  writeFileSync(path, JSON.stringify(manifest));
+}
+
 /** Returns whether one of the tests fails with the fault. */
-async function search({ file, start, end, text }: Fault, tests: readonly RecordedTest[], copy: string): Promise<boolean> {
+async function search({ file, start, end, text }: Fault, choices: readonly Choice[], copy: string): Promise<boolean> {
   const place = join(copy, 'build', file);
   const sound = readBuilt(file);
-  writeFileSync(place, sound.slice(0, start) + text + sound.slice(end));
+  const faulty = sound.slice(0, start) + text + sound.slice(end);
   try {
-    for (const test of tests) {
-      const limitMs = Math.max(SHORTEST_LIMIT_MS, PATIENCE * test.durationMs);
-      const { isGood, durationMs } = await copies.runTest(copy, test.file, limitMs);
-      if (isGood) {
-        // It may have been recorded when the machine had other work to do.
-        test.durationMs = Math.min(test.durationMs, durationMs);
-        continue;
-      }
-      // Tests fail now and then without a fault, and a busy machine is slow: it has to fail again, or to be in time without the fault.
-      const hangs = durationMs >= limitMs;
-      const second = await copies.runTest(hangs ? ROOT : copy, test.file, limitMs);
-      if (second.isGood === hangs) {
+    for (const { test, ids, durationMs } of choices) {
+      const passes = async (code: string) => {
+        writeFileSync(place, code);
+        const limitMs = Math.max(SHORTEST_LIMIT_MS, PATIENCE * durationMs);
+        return (await copies.runTest(copy, test.file, limitMs, { TEST_CASES: ids.join() })).isGood;
+      };
+      // A case may need those before it, or fail now and then: the same cases have to pass without the fault, and fail again with it.
+      if (!(await passes(faulty)) && (await passes(sound)) && !(await passes(faulty))) {
         test.finds[file] = (test.finds[file] ?? 0) + 1;
         return true;
       }
