@@ -34,6 +34,10 @@ class Stage {
     this.resent.push([termId, termOffset, length]);
   };
 
+  get isActive(): boolean {
+    return this.#handler.isActive;
+  }
+
   nak(termId: number, termOffset: number, length: number): void {
     this.#handler.onNak(termId, termOffset, length, TERM_LENGTH, MTU_LENGTH, this.#flowControl, this, this.nowNs);
   }
@@ -139,5 +143,18 @@ describe('retransmit handler', () => {
         assert.equal(stage.resent.length, isGroup ? 3 : 1);
       }),
     );
+  });
+
+  it('is active from a NAK until its last retransmission has lingered, so that the sender does not sleep through it', () => {
+    const stage = new Stage(DELAY_NS, true);
+    const isActiveAfter = (durationNs: number) => {
+      stage.pass(durationNs);
+      return stage.isActive;
+    };
+    for (let round = 0; round < 2; round++) {
+      stage.nak(0, 0, 100);
+      stage.nak(0, 4096, 100);
+      assert.deepEqual([0, DELAY_NS + 1, LINGER_NS + 1].map(isActiveAfter), [true, true, false]);
+    }
   });
 });

@@ -31,3 +31,13 @@ it('Warnings that differ only in numbers are printed once in ten seconds', () =>
   }
   assert.deepEqual(printed, ['consensus module: ClusterEvent: WARN - client at localhost:40000 was rejected']);
 });
+
+it('The printer remembers at most 1000 kinds of errors', () => {
+  let printed = 0;
+  const printer = new ErrorPrinter({ epochTimeMs: () => 1000 }, () => printed++);
+  const countAfter = (...components: number[]) => {
+    components.forEach((component) => void printer.print(`service ${component}`, 'WARN - slow'));
+    return printed;
+  };
+  assert.deepEqual([countAfter(...Array(1000).keys(), 0), countAfter(1000, 0)], [1000, 1002]);
+});

@@ -71,6 +71,15 @@ function withSegment(change: (frames: DataView) => void): Platform {
 }
 
 describe('runArchiveTool on damaged files', () => {
+  it('deletes the segment files before the start of a recording and beyond its end, and no others', () => {
+    const platform = place();
+    const detached = ['4-0.rec', '4-65536.rec'];
+    const kept = platform.files.list('/archive').filter((name) => !detached.includes(name));
+    platform.files.writeWhole(`/archive/0-${2 ** 30}.rec`, new Uint8Array(32));
+    assert.equal(run(platform, 'delete-orphaned-segments').exitCode, 0);
+    assert.deepEqual(platform.files.list('/archive').sort(), kept.sort());
+  });
+
   it('reports an empty frame before the stop position', () => {
     // An empty frame in the middle: zeros in place of the header and of what follows it.
     const platform = withSegment((frames) => {

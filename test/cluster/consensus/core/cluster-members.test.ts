@@ -90,6 +90,9 @@ describe('the list of cluster members', () => {
     assert.equal(determineMember(members, 1, own), members[1]);
     assert.throws(() => determineMember(members, 7, ''), { message: /clusterMemberId 7 is not listed/ });
     assert.throws(() => determineMember(members, 0, own), { message: /memberEndpoints '.*20111.*' are not '.*20110/ });
+    for (const endpoint of own.split(',')) {
+      assert.throws(() => determineMember(members, 1, own.replace(endpoint, 'other:1')), /memberEndpoints/, endpoint);
+    }
   });
 });
 

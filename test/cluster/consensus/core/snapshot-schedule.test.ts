@@ -71,4 +71,21 @@ describe('the schedule of snapshots', () => {
     state.publicationPosition = 1600;
     assert.equal(schedule.isDue, true);
   });
+
+  it('forgets failures, and counts the interval again, when a snapshot has succeeded', () => {
+    const { state, schedule } = leader({ snapshotIntervalNs: DAY_NS, snapshotLogLength: 100 }, DAY_NS);
+    const minutesUntilDue = () => {
+      const startNs = state.nowNs;
+      while (!schedule.isDue) {
+        state.nowNs += MINUTE_NS;
+      }
+      return (state.nowNs - startNs) / MINUTE_NS;
+    };
+    const minutesAfter = (...ends: number[]) => {
+      ends.forEach((position) => void schedule.onSnapshotEnded(position));
+      return minutesUntilDue();
+    };
+    const first = minutesAfter(FAILED);
+    assert.deepEqual([minutesAfter(FAILED, 1400), minutesAfter(FAILED), minutesAfter(1499)], [0, first, 24 * 60]);
+  });
 });

@@ -1,0 +1,271 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { ConsensusEvent } from '../../../../src/cluster/consensus/core/events.ts';
+import type { MemberList } from '../../../../src/cluster/consensus/core/member-list.ts';
+import type { Hello, TakeOver } from '../../../../src/cluster/consensus/core/messages.ts';
+import { ConsensusModuleState } from '../../../../src/cluster/protocol/mod.ts';
+import { append, canvass, commit, END, LoneMember, requestVote } from './lone-member.ts';
+import { endpointsAt, listOf, ORIGIN } from './member-lists.ts';
+
+const TERM_END = END + 96;
+const FAILED = { type: 'failed', reason: 'an error' } as const;
+const found = (list: MemberList) => ({ type: 'memberList', list }) as const;
+const hello = (memberId: number, list: MemberList, rest: Partial<Hello> = {}): Hello => ({
+  type: 'hello',
+  kind: 'NEWS',
+  memberId,
+  endpoints: endpointsAt(memberId),
+  receiverMemberId: 0,
+  isCommitted: true,
+  ...list,
+  ...rest,
+});
+const own = (ids: readonly number[], logPosition = 64) => ({ ...listOf(ids, logPosition), leadershipTermId: 0 });
+const followersAt = (position: number) => [1, 2].map((id) => append(id, position, { isStatic: false }));
+
+/** A leader that has committed the entry with which its term begins. */
+function leader(): LoneMember {
+  const member = LoneMember.in('LEADING');
+  member.tick.appendPosition = member.tick.publicationPosition = TERM_END;
+  member.run(20, ...followersAt(TERM_END)).did();
+  return member;
+}
+
+/** The leader appends a list. */
+function appendList(member: LoneMember, ids: readonly number[]): number {
+  const position = member.tick.publicationPosition + 128;
+  member.tick.appendPosition = member.tick.publicationPosition = position;
+  member.step(found(listOf(ids, position)));
+  return position;
+}
+
+const endsOf = (member: LoneMember) => member.did(/status=/).map((line) => line.replace(/^\w+ status=/, ''));
+
+describe('a member that hears an introduction', () => {
+  const leaves = (lists: readonly MemberList[], message: Hello) =>
+    new LoneMember({ memberLists: lists })
+      .run()
+      .step(message)
+      .did(/^leaveCluster/).length > 0;
+
+  it('leaves only for a committed list of its own cluster that is newer than its place, and does not have it', () => {
+    const lists = [own([0, 1, 2])];
+    const without = listOf([1, 2], 128);
+    assert(leaves(lists, hello(1, without)));
+    assert(leaves(lists, hello(1, listOf([0, 1, 2], 128, { 0: 'successor' }))));
+    const harmless = [
+      hello(1, without, { isCommitted: false }),
+      hello(1, without, { origin: ORIGIN + 1 }),
+      hello(1, without, { kind: 'JOINING' }),
+      hello(1, without, { receiverMemberId: 2 }),
+      hello(0, without),
+      hello(1, listOf([1, 2], 64)),
+      hello(1, listOf([0, 1], 128)),
+    ];
+    assert.deepEqual(
+      harmless.filter((message) => leaves(lists, message)),
+      [],
+    );
+  });
+
+  it('does not leave for a list from before it was added', () => {
+    const lists = [own([0, 1, 2], 64), own([1, 2], 128), own([0, 1, 2], 192)];
+    assert(!leaves(lists, hello(1, lists[1]!)));
+    assert(!leaves(lists.slice(0, 2), hello(1, lists[1]!)), 'the first list may mean another machine');
+  });
+
+  it('says once that it is not listed, after five heartbeat timeouts without an invitation', () => {
+    const member = new LoneMember({ memberLists: [own([1, 2])] });
+    const news = hello(1, own([1, 2]));
+    const reportsIn = (ms: number) => member.run(ms, news).did(/not in the list of members/).length;
+    assert.equal(reportsIn(30_000), 0);
+    assert.match(
+      member
+        .step({ ...news, kind: 'INVITATION' })
+        .did()
+        .join(),
+      /-> 1 hello kind=NEWS memberId=0/,
+    );
+    assert.deepEqual([reportsIn(50_000), reportsIn(10), reportsIn(60_000)], [0, 1, 0]);
+  });
+
+  it('does not say so when it is listed', () => {
+    const member = new LoneMember({ memberLists: [own([0, 1, 2])] });
+    assert.deepEqual(member.run(51_000, hello(1, own([0, 1, 2]))).did(/not in the list/), []);
+  });
+
+  it('accepts an unknown member, while its own log has no list, only after a heartbeat timeout without a leader', () => {
+    const member = new LoneMember().run(5000);
+    const accepts = (message: Hello) => member.step(message).core.membership.find(message.memberId) !== undefined;
+    const list = listOf([0, 3, 4], 128);
+    member.run(5000);
+    assert(!accepts(hello(3, list)));
+    member.run(10);
+    assert(!accepts(hello(3, list, { kind: 'INVITATION' })));
+    assert(!accepts(hello(3, listOf([0, 3, 4], 128, { 0: 'elsewhere' }))));
+    assert(accepts(hello(3, list)));
+    assert.equal(LoneMember.in('FOLLOWING').step(hello(3, list)).core.membership.find(3), undefined);
+  });
+
+  it('forgets a contact after five heartbeat timeouts of silence, unless it has no leader', () => {
+    const options = { memberLists: [own([0, 1, 2])] };
+    const news = hello(7, own([0, 1, 2]));
+    const knowsAfter = (member: LoneMember, ms: number, ...events: ConsensusEvent[]) =>
+      member.run(ms, ...events).core.membership.find(7) !== undefined;
+    const follower = LoneMember.in('FOLLOWING', options).step(news);
+    assert.deepEqual([knowsAfter(follower, 49_000, commit()), knowsAfter(follower, 2100, commit())], [true, false]);
+    assert(knowsAfter(new LoneMember(options).step(news), 52_000));
+  });
+
+  it('introduces itself before each position that it sends in an election', () => {
+    const member = new LoneMember({ memberLists: [own([0, 1, 2])] }).reach('CANVASS');
+    member.run(300).did();
+    assert.deepEqual(
+      member
+        .run(100)
+        .did(/^-> 1/)
+        .map((line) => line.split(' ')[2]),
+      ['hello', 'canvassPosition'],
+    );
+  });
+});
+
+describe('a leader that is asked for a change', () => {
+  const HAND_OVER = { type: 'handOver', memberId: -1 } as const;
+  const ADD = { type: 'addMember', memberId: 3, endpoints: endpointsAt(3) } as const;
+
+  it('refuses it before its election is complete, as a follower does', () => {
+    for (const state of ['LEADER_READY', 'FOLLOWING', 'CANVASS'] as const) {
+      assert.match(endsOf(LoneMember.in(state).step(HAND_OVER)).join(), /^NOT_LEADER .*member 0 does not lead/, state);
+    }
+  });
+
+  it('ends it when an election begins', () => {
+    for (const change of [HAND_OVER, ADD]) {
+      const member = leader().step(change, requestVote({ candidateTermId: 5, logPosition: 2 * END }), FAILED);
+      assert.match(endsOf(member.run()).join('\n'), /^NOT_LEADER .*an election has begun meanwhile"$/);
+    }
+  });
+
+  it('names a successor only when clients have paused, all is committed, and no snapshot is being taken', () => {
+    const member = leader().step(HAND_OVER);
+    const names = (position: number) => member.run(20, ...followersAt(position)).did(/takeOver/).length > 0;
+    assert(!names(TERM_END));
+    member.step({ type: 'clientsPaused' });
+    member.tick.publicationPosition += 64;
+    assert(!names(TERM_END + 64), 'its own recording lacks an entry');
+    member.tick.appendPosition += 64;
+    member.tick.moduleState = ConsensusModuleState.SNAPSHOT;
+    assert(!names(TERM_END + 64));
+    member.tick.moduleState = ConsensusModuleState.ACTIVE;
+    assert(names(TERM_END + 64));
+  });
+
+  it('lets clients continue when it gives up, if it had paused them', () => {
+    const actionsFor = (memberId: number) =>
+      leader()
+        .step({ type: 'handOver', memberId })
+        .run(10_010, append(1, TERM_END), append(2, TERM_END, { lacksRoom: true }))
+        .did(/Clients|status=REFUSED/)
+        .map((line) => line.replace(/.* status=(\w+).*/, '$1'));
+    assert.deepEqual(actionsFor(1), ['pauseClients', 'resumeClients', 'REFUSED']);
+    assert.deepEqual(actionsFor(2), ['REFUSED']);
+  });
+
+  it('appends the list that it has, then the new one, and reports success only when that is committed', () => {
+    const member = leader().step({ type: 'removeMember', memberId: 2 });
+    const listsAfter = (position: number) => member.run(10, ...followersAt(position)).did(/^appendMemberList|status=/);
+    assert.match(listsAfter(TERM_END).join('\n'), /^appendMemberList origin=[1-9]\d{14,15} members=0,.*\|2,[^|]*$/);
+    const first = appendList(member, [0, 1, 2]);
+    assert.deepEqual(listsAfter(TERM_END), []);
+    assert.match(
+      [...listsAfter(first), ...listsAfter(first)][0]!,
+      /^appendMemberList origin=77 members=0,[^|]*\|1,[^|]*$/,
+    );
+    const second = appendList(member, [0, 1]);
+    assert.deepEqual(listsAfter(first), []);
+    const lines = member.run(20, ...followersAt(second)).did(/status=|hello/);
+    assert.match(lines.join('\n'), /status=DONE .*member 2 is removed/);
+    assert.match(lines.join('\n'), /-> 2 hello kind=NEWS .*isCommitted=true/);
+  });
+
+  it('invites a newcomer with an empty list while its log has none', () => {
+    const [invitation] = leader().step(ADD).run().did(/hello/);
+    assert.match(
+      invitation!,
+      /^-> 3 hello kind=INVITATION .* leadershipTermId=-1 logPosition=0 origin=0 members= isCommitted=true$/,
+    );
+  });
+
+  it('stops before a list counts that would break a rule of single changes', () => {
+    assert.throws(() => appendList(leader(), [0, 1, 3]), /one member is added or removed at a time/);
+    assert.throws(() => appendList(leader(), [1, 2]), /hands over before it is removed/);
+    assert.throws(() => appendList(LoneMember.in('LEADING'), [0, 1]), /commits an entry of its term/);
+    const member = leader();
+    appendList(member, [0, 1]);
+    assert.throws(() => appendList(member, [0]), /is committed before the next one/);
+  });
+});
+
+describe('a member that could not read all of its log', () => {
+  it('does not ask for votes, and prepares again after two heartbeat timeouts without a leader', () => {
+    const member = new LoneMember({ isUnread: true });
+    const others = [canvass(1), canvass(2)];
+    assert.deepEqual(member.run(19_900, ...others).did(/requestVote|^prepare/), []);
+    assert.equal(member.run(200, ...others).did(/^prepare/).length, 1);
+    const prepared = { type: 'prepared', logPosition: 0, appendPosition: END } as const;
+    assert.deepEqual(
+      member
+        .step({ ...prepared, isUnread: true })
+        .run(21_000, ...others)
+        .did(/requestVote/),
+      [],
+    );
+    assert.notDeepEqual(
+      member
+        .step(prepared)
+        .run(2000, ...others)
+        .did(/requestVote/),
+      [],
+    );
+  });
+});
+
+describe('a member whose recording ends before a list that it has seen', () => {
+  it('no longer counts that list in the next election', () => {
+    const member = LoneMember.in('FOLLOWING').step(found(listOf([0, 1], END + 128)));
+    assert.equal(member.core.membership.voters.length, 2);
+    member.step({ type: 'logImageClosed', isEndOfStream: true }).reach('CANVASS');
+    assert.equal(member.core.membership.voters.length, 3);
+  });
+});
+
+describe('a follower that hears who is to take over', () => {
+  const asksAtOnce = (rest: Partial<TakeOver>, isBeforeEnd: boolean) => {
+    const message = {
+      type: 'takeOver',
+      leadershipTermId: 1,
+      logPosition: END,
+      leaderMemberId: 1,
+      successorMemberId: 0,
+      ...rest,
+    } as const;
+    const end = { type: 'logImageClosed', isEndOfStream: true } as const;
+    const member = LoneMember.in('FOLLOWING');
+    member.answers = [];
+    isBeforeEnd ? member.step(message, end) : member.step(end).run().step(message);
+    member.run(20).step(...member.answers.filter(({ type }) => type === 'prepared'));
+    return member.run(30).did(/requestVote/).length > 0;
+  };
+
+  it('asks for votes at once if it is named by the leader of its term, before or after the end of the log', () => {
+    for (const isBeforeEnd of [true, false]) {
+      const messages = [{}, { successorMemberId: 2 }, { leadershipTermId: 0 }, { leadershipTermId: 2 }];
+      assert.deepEqual(
+        messages.map((rest) => asksAtOnce(rest, isBeforeEnd)),
+        [true, false, false, false],
+      );
+    }
+    assert(!asksAtOnce({ leaderMemberId: 2 }, true));
+  });
+});

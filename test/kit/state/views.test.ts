@@ -1,0 +1,144 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { inspect } from 'node:util';
+import { roughLength } from '../../../src/kit/encoding/mod.ts';
+import { TrackedState } from '../../../src/kit/state/mod.ts';
+
+const first = () => ({
+  list: [{ n: 3 }, { n: 1 }, { n: 2 }] as { n: unknown }[],
+  values: [0, undefined, Number.NaN, 'text'] as unknown[],
+  names: { a: { n: 1 }, b: 'text' } as Record<string, unknown>,
+  map: new Map<unknown, unknown>([['a', 'a long text']]),
+});
+type State = ReturnType<typeof first>;
+type Handler = (state: State) => unknown;
+
+function refusalOf(handler: Handler, access: 'readable' | 'writable' = 'writable'): string {
+  const tracked = new TrackedState(first());
+  try {
+    handler(tracked[access]);
+    tracked.commit();
+    return 'none';
+  } catch (error) {
+    return `${(error as { code?: string }).code} ${/state[.[][\w.[\]]*[\w\]]/.exec((error as Error).message)?.[0]}`;
+  }
+}
+
+describe('the views of a state', () => {
+  it('give a handler what plain data gives it, and account for what it adds and removes', () => {
+    const handlers: Handler[] = [
+      ({ values }) => [0, undefined, Number.NaN, 'text', 'other'].map((value) => values.includes(value)),
+      ({ values }) => [values.includes(0, -9), values.includes(0, 1), values.indexOf(0, -9), values.slice(-9, 9)],
+      ({ values }) => [values.splice(9, 1, 'end'), values.splice(-9, 1), values.splice(2), values.pop(), values.pop()],
+      ({ values }) => [(values.length = 4), (values.length = 0), values.pop()],
+      ({ values }) => [(values[5] = 'last'), (values[4] = 'between'), values.length],
+      ({ values }) => [delete values[3], delete values[9], (values[3] = 'again')],
+      ({ list }) => [delete list[0], (list[0] = { n: 'again' })],
+      ({ list }) => list.sort((a, b) => Number(a.n) - Number(b.n)).map(({ n }) => n),
+      ({ list }) => [list.push({ n: 0 }), list.sort((a, b) => Number(a.n) - Number(b.n)).map(({ n }) => n)],
+      ({ list }) => [Object.getOwnPropertyDescriptor(list, 1)!.value === list[1], inspect(list)],
+      ({ names }) => Object.getOwnPropertyDescriptor(names, 'b'),
+      ({ names }) => Object.getOwnPropertyDescriptors(Object.assign(Object.create(names), { b: 'own' })),
+      ({ map }) => [map.delete('b'), map.set('a', 'short').size, map.delete('a'), map.size],
+      ({ map }) => [map.keys().next(), map.delete('a'), map.keys().next()],
+      ({ values }) => {
+        const iterator = values.values();
+        return [iterator.next(), [...iterator].length, values.push(1), iterator.next()];
+      },
+    ];
+    for (const handler of handlers) {
+      const [tracked, plain] = [new TrackedState(first()), first()];
+      assert.deepEqual(handler(tracked.writable), handler(plain), String(handler));
+      tracked.rollback();
+      assert.deepEqual(tracked.raw, first(), String(handler));
+      handler(tracked.writable);
+      assert.equal(tracked.commit(), roughLength(plain) - roughLength(first()), String(handler));
+      assert.deepEqual(tracked.raw, plain, String(handler));
+    }
+  });
+
+  it('name the place of what they refuse', () => {
+    const bad = Symbol() as never;
+    const refusals: [Handler, string][] = [
+      [({ values }) => values.push(1, bad), 'NOT_PLAIN_DATA state.values[5]'],
+      [({ values }) => values.splice(1, 0, 1, bad), 'NOT_PLAIN_DATA state.values[2]'],
+      [({ values }) => delete values[0], 'NOT_PLAIN_DATA state.values[0]'],
+      [({ values }) => (values[5] = 1), 'NOT_PLAIN_DATA state.values[4]'],
+      [({ values }) => (values.length = -1), 'NOT_PLAIN_DATA state.values[length]'],
+      [({ values }) => (values.length = 1.5), 'NOT_PLAIN_DATA state.values[length]'],
+      [({ values }) => Object.assign(values, { name: 1 }), 'NOT_PLAIN_DATA state.values[name]'],
+      [({ list }) => (list.shift()!.n = bad), 'NOT_PLAIN_DATA state.list[0].n'],
+      [({ list }) => (list.splice(1, 2)[1]!.n = bad), 'NOT_PLAIN_DATA state.list[2].n'],
+      [({ list }) => (list.reduce((kept) => kept).n = bad), 'NOT_PLAIN_DATA state.list[0].n'],
+      [({ list }) => (list.reduceRight((kept) => kept).n = bad), 'NOT_PLAIN_DATA state.list[2].n'],
+    ];
+    assert.deepEqual(
+      refusals.map(([handler]) => refusalOf(handler)),
+      refusals.map(([, refusal]) => refusal),
+    );
+  });
+
+  it('cannot be sorted or reversed by a query', () => {
+    for (const query of [({ list }: State) => list.sort(() => -1), ({ list }: State) => list.reverse()]) {
+      assert.equal(refusalOf(query, 'readable'), 'READ_ONLY_STATE state.list[0]');
+    }
+  });
+
+  it('refuse every way to read them after their call', () => {
+    const tracked = new TrackedState(first());
+    const { list, names, map } = tracked.writable;
+    tracked.commit();
+    const reads = [
+      () => Reflect.ownKeys(list),
+      () => Reflect.ownKeys(names),
+      () => Object.hasOwn(names, 'b'),
+      () => map.has('a'),
+    ];
+    for (const read of reads) {
+      assert.throws(read, { code: 'STALE_STATE' }, String(read));
+    }
+  });
+
+  it('report an insertion into an array with the inserted elements', () => {
+    const tracked = new TrackedState(first());
+    tracked.writable.values.splice(1, 2, 'x');
+    assert.deepEqual(tracked.changes(), new Map([['state.values.splice(1, 2)', ['x']]]));
+  });
+
+  it('hash calls differently that write another value, key or place, or that follow other calls', () => {
+    const calls: Handler[] = [
+      ({ names }) => (names['b'] = 1),
+      ({ names }) => (names['b'] = 2),
+      ({ names }) => (names['c'] = 1),
+      ({ map }) => map.set('b', 1),
+      ({ map }) => map.set('b', 1).delete('a'),
+      ({ map }) => [map.delete('a'), map.set('a', 1)],
+      ({ map }) => [map.delete('a'), map.set('a', 1).delete('a')],
+    ];
+    const hashes = calls.flatMap((call) => {
+      const tracked = new TrackedState(first());
+      return [call, ({ values }: State) => values.pop()].map((handler) => {
+        handler(tracked.writable);
+        tracked.commit();
+        return tracked.hash;
+      });
+    });
+    assert.equal(new Set(hashes).size, hashes.length);
+  });
+
+  it('move what remains of a filtered array, and copy what would be in two places or was changed', () => {
+    const tracked = new TrackedState({
+      list: [{ tags: ['a', null], inner: { n: 1 } }, { n: 2 }, { at: { date: new Date(0) } }, { n: 4 }] as object[],
+      other: [{ n: 5 }] as object[],
+    });
+    const before = [...tracked.raw.list, ...tracked.raw.other];
+    const state = tracked.writable;
+    Object.assign(state.list[1]!, { n: 3 });
+    state.list = [...state.list, state.list[3]!, state.other[0]!];
+    tracked.commit();
+    assert.deepEqual(
+      tracked.raw.list.map((each) => before.indexOf(each)),
+      [0, -1, -1, 3, -1, -1],
+    );
+  });
+});
