@@ -52,7 +52,7 @@ const code = {
     // Threads are started from files beside the code that starts them.
     'node-thread': 'src/launch/thread/node-thread.ts',
     'stand-in-thread': 'src/launch/thread/stand-in-thread.ts',
-    'task-relay': 'src/launch/thread/task-relay.ts',
+    'task-relay': 'src/threads/task-relay.ts',
     'replay-thread': 'src/launch/replay/replay-thread.ts',
     'copy-thread': 'src/launch/copy/copy-thread.ts',
     'history-thread': 'src/kit/history/history-thread.ts',

@@ -50,6 +50,7 @@ const ALLOWED: Record<string, readonly string[]> = {
   'cluster/purge': CLUSTER,
   'cluster/consensus': [...CLUSTER, 'cluster/purge'],
   'cluster/tool': [...CLUSTER, 'cluster/purge'],
+  threads: ['agrona', 'platform/native'],
   observe: ['platform', 'agrona', 'protocol', 'archive/client', 'archive/server', 'cluster/files', 'cluster/protocol'],
   'console/view': ['observe'],
   'console/page': ['observe', 'console/view'],
@@ -62,7 +63,7 @@ const ALLOWED: Record<string, readonly string[]> = {
   'kit/codecs': ['sbe'],
   'kit/host': [...KIT, 'platform/guard', 'protocol', 'cluster/protocol'],
   'kit/client': KIT,
-  'kit/history': [...KIT, 'cluster/codecs', 'cluster/files', 'observe', 'launch', 'kit/host'],
+  'kit/history': [...KIT, 'cluster/codecs', 'cluster/files', 'observe', 'threads', 'launch', 'kit/host'],
   'kit/http': ['platform', 'kit/definition', 'kit/encoding'],
   'kit/testing': [...KIT, 'platform/guard', 'simulation', 'kit/host', 'kit/client'],
   kit: [...KIT, 'protocol', 'launch', 'kit/host', 'kit/client'],
@@ -81,7 +82,7 @@ const PARENTS = ['platform', 'archive', 'cluster', 'kit', 'console'];
 
 /** Modules that may import every other module. */
 const TOP = ['launch', 'simulation', 'cli', ''];
-const MAY_IMPORT_NODE = ['platform/native', 'launch', 'console', 'cli', ''];
+const MAY_IMPORT_NODE = ['platform/native', 'threads', 'launch', 'console', 'cli', ''];
 /** The guard names what it refuses, the page of the console runs in browsers alone, and HTTP is never simulated. */
 const MAY_NAME_THE_WORLD = [...MAY_IMPORT_NODE, 'platform/guard', 'platform/timers', 'console/page', 'kit/http'];
 
@@ -117,7 +118,7 @@ function importViolation(source: string, module: string, path: string, specifier
   if (specifier.startsWith('node:')) {
     return MAY_IMPORT_NODE.includes(module)
       ? undefined
-      : `only platform/native, launch, console and cli may import ${specifier}`;
+      : `only platform/native, threads, launch, console and cli may import ${specifier}`;
   }
   if (!specifier.startsWith('.')) {
     return LIBRARIES[specifier] === module ? undefined : `${module} may not import '${specifier}'`;

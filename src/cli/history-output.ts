@@ -10,9 +10,11 @@ import {
   type Source,
 } from '../kit/history/mod.ts';
 import { toJson } from '../kit/http/mod.ts';
-import { defaultPlatform } from '../platform/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { exactTime, parseMoment } from './moments.ts';
+
+export const DEFAULT_LIMIT = 100;
 
 /** What `aeron state`, `history` and `what-if` have in common: their arguments, and how they print calls and values. */
 
@@ -32,7 +34,7 @@ export function sourceOf({ words, flags }: CommandLine, maxWords: number): Sourc
 
 /** Says which code is about to run. A directory from elsewhere may name any file. */
 export function announceCode(source: Source): void {
-  const module = moduleOf(source, defaultPlatform());
+  const module = moduleOf(source, nativePlatform());
   if (module !== undefined) {
     const origin = source.module === undefined ? ', which service.json in that directory names' : '';
     note(

@@ -1,4 +1,4 @@
-import { type Call, callAt, historyOf, type LoggedMessage, messagesOf, type Source } from '../kit/history/mod.ts';
+import { type Call, callAt, historyOf, type Source } from '../kit/history/mod.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import {
   announceCode,
@@ -6,24 +6,22 @@ import {
   callText,
   changeLines,
   countOf,
+  DEFAULT_LIMIT,
   jsonLine,
   note,
   printLines,
   rangeOf,
   sourceOf,
 } from './history-output.ts';
-import { exactTime } from './moments.ts';
 import { ProgressBar } from './progress-bar.ts';
-import { schemaIn } from './sbe.ts';
-import { printAll } from './terminal.ts';
-
-const DEFAULT_LIMIT = 100;
 
 /** `aeron history <dir> [path]`: prints the calls that changed a value, one call, or the messages of any service. */
 export async function history(line: CommandLine): Promise<number> {
   const { flags } = line;
   if (flags.has('--messages') || flags.has('--schema')) {
     refuse(line, '--messages or --schema', ['--service', '--call', '--before']);
+    // Only this reads the log in this process, and needs the engine.
+    const { printMessages } = await import('./history-messages.ts');
     await printMessages(sourceOf(line, 1), line);
   } else if (flags.has('--call')) {
     refuse(line, '--call', ['--from', '--to', '--before', '--limit', '--session']);
@@ -97,32 +95,4 @@ async function printCalls(source: Source, line: CommandLine): Promise<void> {
       `These are the last ${calls.length} calls. For earlier ones, raise --limit, or add --before ${calls.at(-1)!.id}`,
     );
   }
-}
-
-async function printMessages(source: Source, line: CommandLine): Promise<void> {
-  const schemaPath = line.flags.get('--schema');
-  const limit = countOf(line, '--limit') ?? DEFAULT_LIMIT;
-  const messages = messagesOf(source, {
-    ...rangeOf(line),
-    schema: schemaPath === undefined ? undefined : schemaIn(schemaPath),
-    sessionId: countOf(line, '--session'),
-    onWarning: note,
-  });
-  function* lines(): Generator<string> {
-    let count = 0;
-    for (const message of messages) {
-      if (count++ === limit) {
-        note(`These are the last ${limit} entries. For earlier ones, raise --limit, or add --to ${message.position}`);
-        return;
-      }
-      yield `${source.withData ? jsonLine(message) : messageText(message)}\n`;
-    }
-  }
-  await printAll(lines());
-}
-
-function messageText({ timeMs, position, kind, sessionId, name, content, problem }: LoggedMessage): string {
-  const sender = sessionId === undefined ? (kind === 'timer' ? 'cluster' : 'service') : `session ${sessionId}`;
-  const remark = problem === undefined ? '' : `  (not decoded: ${problem})`;
-  return `${exactTime(timeMs)}  ${position}  ${sender}  ${name ?? kind} ${content.text}${remark}`;
 }

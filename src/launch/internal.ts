@@ -4,6 +4,7 @@ import { setDefaultPlatform } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 
 export { FALLEN_BEHIND } from '../cluster/protocol/mod.ts';
+export { moduleUrl } from '../threads/mod.ts';
 export { Archive } from './archive.ts';
 export { ArchivingMediaDriver } from './archiving-media-driver.ts';
 export { copyFromCluster } from './backup/copy-from-cluster.ts';
@@ -32,9 +33,8 @@ export { lastEntry, readEntries } from './replay/log-entries.ts';
 export { MemberFiles } from './replay/member-files.ts';
 export { replayInThread } from './replay/replay-in-thread.ts';
 export type { ReplayReport } from './replay/replay-member.ts';
-export { moduleUrl, type ServiceModule } from './service-module.ts';
+export type { ServiceModule } from './service-module.ts';
 export { ShutdownSignalBarrier } from './shutdown-signal-barrier.ts';
 export { launchStandbyIn, watchStandby } from './standby-directory.ts';
-export { type Report, serveTasks, TaskProcess } from './thread/task-process.ts';
 
 setDefaultPlatform(nativePlatform);

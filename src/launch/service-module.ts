@@ -1,7 +1,6 @@
-import { existsSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
 import { AeronError } from '../agrona/internal.ts';
 import type { ClusteredService, GivenServiceOptions } from '../cluster/service/mod.ts';
+import { moduleUrl } from '../threads/mod.ts';
 
 /** A service given as a module, which can be loaded in another thread, with the options of its container. */
 export interface ServiceModule extends Omit<GivenServiceOptions, 'clusteredService'> {
@@ -12,18 +11,6 @@ export interface ServiceModule extends Omit<GivenServiceOptions, 'clusteredServi
   readonly serviceModule: string | URL;
   /** Arguments for the constructor or function: any values that `structuredClone` accepts. */
   readonly serviceArguments?: readonly unknown[];
-}
-
-/**
- * Converts the URL or path of a module to a URL that other threads can import. Relative paths are resolved
- * against the working directory.
- */
-export function moduleUrl(module: string | URL): string {
-  const location = String(module);
-  // `file://${path}` is not the URL of a path that has a '#', '?' or '%'.
-  const path = location.replace(/^file:\/\//, '');
-  const isUrl = /^[a-z][a-z\d+.-]*:/i.test(location);
-  return isUrl && !existsSync(path) ? location : pathToFileURL(path).href;
 }
 
 /** Replaces the path of the module with its URL. */

@@ -1,5 +1,5 @@
-import { moduleUrl } from '../../launch/internal.ts';
 import { AeronError, type Platform } from '../../platform/mod.ts';
+import { moduleUrl } from '../../threads/mod.ts';
 import { type AnyService, versionsOf } from '../definition/mod.ts';
 import { hashOfModule, loadDefinition, readServiceNote } from '../host/mod.ts';
 import type { Source } from './results.ts';

@@ -1,6 +1,6 @@
 import { printable } from '../../agrona/internal.ts';
-import type { Report } from '../../launch/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
+import type { Report } from '../../threads/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
 import { type AppliedCall, BRIEF, FULL } from './applied-call.ts';
 import type { Code } from './code.ts';

@@ -1,5 +1,5 @@
-import { type Report, serveTasks } from '../../launch/internal.ts';
 import { defaultPlatform } from '../../platform/mod.ts';
+import { type Report, serveTasks } from '../../threads/mod.ts';
 import { loadCode } from './code.ts';
 import { CallSearch, findCall } from './find-calls.ts';
 import { MemberLog } from './member-log.ts';

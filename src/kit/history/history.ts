@@ -1,15 +1,12 @@
-import { TaskProcess } from '../../launch/internal.ts';
-import { AeronError, defaultPlatform } from '../../platform/mod.ts';
-import { moduleOf } from './code.ts';
+import { AeronError } from '../../platform/mod.ts';
+import { TaskProcess } from '../../threads/mod.ts';
 import type { HistoryTasks } from './history-thread.ts';
-import { MemberLog } from './member-log.ts';
 import { parsePath } from './path.ts';
 import type {
   Call,
   History,
   HistoryOptions,
   HistoryProgress,
-  LogDescription,
   LookOptions,
   Moment,
   Page,
@@ -51,16 +48,6 @@ export interface StateView extends AsyncDisposable {
    */
   follow(): Promise<Moment>;
   close(): Promise<void>;
-}
-
-/**
- * Returns what a directory has, and which code would be loaded for it, without loading any.
- * @throws AeronError CONFIGURATION if it has no log; LOG_PURGED, DAMAGED_LOG
- */
-export function describeLog(source: Source): LogDescription {
-  const platform = defaultPlatform();
-  using log = new MemberLog(platform, source.directory);
-  return { module: moduleOf(source, platform), first: log.first, last: log.last, isCommitted: log.isCommitted };
 }
 
 /**

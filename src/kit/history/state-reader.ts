@@ -1,5 +1,5 @@
-import type { Report } from '../../launch/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
+import type { Report } from '../../threads/mod.ts';
 import type { Code } from './code.ts';
 import { look } from './look.ts';
 import { MemberLog } from './member-log.ts';

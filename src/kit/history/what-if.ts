@@ -1,4 +1,4 @@
-import type { Report } from '../../launch/internal.ts';
+import type { Report } from '../../threads/mod.ts';
 import { versionsOf } from '../definition/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';

@@ -1,8 +1,8 @@
 import { Console } from 'node:console';
 import { receiveMessageOnPort, Worker, workerData } from 'node:worker_threads';
 import { lowerThreadPriority, nativePlatform, threadFile } from '../../platform/native/internal.ts';
+import { type CrossingError, describeError } from '../../threads/mod.ts';
 import { loadService } from '../service-module.ts';
-import { type CrossingError, describeError } from '../thread/crossing.ts';
 import { DirectOutput } from '../thread/direct-output.ts';
 import { type AnsweringService, LogCopy } from './log-copy.ts';
 import { CopyWord, type FromCopy, POSITION_INDEX, type Question, type ToCopy } from './service-copy.ts';

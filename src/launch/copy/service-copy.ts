@@ -1,8 +1,8 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { AeronError } from '../../agrona/internal.ts';
 import { threadFile } from '../../platform/native/internal.ts';
+import { type CrossingError, errorOf } from '../../threads/mod.ts';
 import { withLocation } from '../service-module.ts';
-import { type CrossingError, errorOf } from '../thread/crossing.ts';
 import type { CopiedMember } from './log-copy.ts';
 
 /** The data that the thread of a copy receives when it starts. */

@@ -1,9 +1,9 @@
 import { Worker } from 'node:worker_threads';
 import { AeronError } from '../../agrona/internal.ts';
 import { threadFile } from '../../platform/native/internal.ts';
+import { type CrossingError, errorOf } from '../../threads/mod.ts';
 import type { Properties } from '../properties.ts';
 import { withLocation } from '../service-module.ts';
-import { type CrossingError, errorOf } from '../thread/crossing.ts';
 import type { ReplayReport, ReplayRequest } from './replay-member.ts';
 
 /** The data that the thread of a replay receives when it starts. */

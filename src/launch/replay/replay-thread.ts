@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { nativePlatform } from '../../platform/native/internal.ts';
+import { describeError } from '../../threads/mod.ts';
 import { withProperties } from '../properties.ts';
-import { describeError } from '../thread/crossing.ts';
 import type { FromReplay, ToReplay } from './replay-in-thread.ts';
 import { replayMember } from './replay-member.ts';
 

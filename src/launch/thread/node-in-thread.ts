@@ -2,10 +2,10 @@ import { Worker } from 'node:worker_threads';
 import { AeronError } from '../../agrona/internal.ts';
 import type { StandInNotes } from '../../platform/mod.ts';
 import { nativePlatform, placeDoorbell, threadFile } from '../../platform/native/internal.ts';
+import { type Callback, type CrossingError, errorOf, sendable } from '../../threads/mod.ts';
 import { endedBeforeStart, type NodeFacts, type NodeReports, type RunningNode } from '../node-loop.ts';
 import type { NodeParts } from '../node-parts.ts';
 import type { Properties } from '../properties.ts';
-import { type Callback, type CrossingError, errorOf, sendable } from './crossing.ts';
 
 /** A node, with the functions that it calls in the launching thread. */
 export interface NodeInThread {

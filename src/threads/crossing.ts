@@ -1,5 +1,5 @@
 import { types } from 'node:util';
-import { AeronError, type AeronErrorCode } from '../../agrona/internal.ts';
+import { AeronError, type AeronErrorCode } from '../agrona/internal.ts';
 
 /** Options that are functions without a result. Other threads can call them by sending a message. */
 const CALLBACKS: ReadonlySet<string> = new Set(['errorHandler', 'logger', 'terminationHook', 'warn']);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { moduleUrl } from '../../src/launch/internal.ts';
+import { moduleUrl } from '../../src/threads/mod.ts';
 
 describe('The option serviceModule', () => {
   const directory = mkdtempSync(join(tmpdir(), 'aeron-module-'));

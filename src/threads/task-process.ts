@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { parentPort } from 'node:worker_threads';
-import { AeronError, messageOf } from '../../agrona/internal.ts';
-import { lowerProcessPriority, threadFile } from '../../platform/native/internal.ts';
+import { AeronError, messageOf } from '../agrona/internal.ts';
+import { lowerProcessPriority, threadFile } from '../platform/native/internal.ts';
 import { type CrossingError, describeError, errorOf } from './crossing.ts';
 import type { ThreadFailure } from './task-relay.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import vm from 'node:vm';
 import { AeronError } from '../../src/agrona/mod.ts';
-import { type Callback, describeError, errorOf, received, sendable } from '../../src/launch/thread/crossing.ts';
+import { type Callback, describeError, errorOf, received, sendable } from '../../src/threads/mod.ts';
 
 /** Makes a value as a test in Jest does: its classes are not those of this file. */
 const foreign = (expression: string) => vm.runInNewContext(`(${expression})`, { URL, structuredClone });

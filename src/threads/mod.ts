@@ -1,0 +1,9 @@
+/**
+ * # threads
+ *
+ * Passes options, errors and the locations of modules to other threads, and runs long tasks in a process of their own. It loads
+ * nothing of the engine, so a command can start such a process at once.
+ */
+export { type Callback, type CrossingError, describeError, errorOf, received, sendable } from './crossing.ts';
+export { moduleUrl } from './module-url.ts';
+export { type Report, serveTasks, TaskProcess } from './task-process.ts';
