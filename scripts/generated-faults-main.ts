@@ -19,7 +19,7 @@ import { TestRecords } from './test-records.ts';
  * Prints those that no test has found, first of all those in code that no test executes, then the share that was found, by
  * folder. The same seed draws the same slips at the same commit.
  *
- * The first run records what each test case executes, which takes somewhat longer than `npm test`. Later ones only record
+ * The first run records what each test case executes, which takes longer than `npm test`. Later ones only record
  * tests that are new or have changed. `--record` records all of them again, which new code without new tests needs.
  */
 

@@ -197,6 +197,21 @@ describe('the files of a catalog', () => {
     assert.equal(damaged(TERM_LENGTH, 0).open().hasRefusals, true);
   });
 
+  it('are not synced at sync level 0 while the archive runs', () => {
+    const { platform, host } = new Machine();
+    const options = {
+      platform,
+      archiveDir: DIR,
+      catalogFileSyncLevel: 0,
+      catalogCapacity: 256,
+      errorHandler: assert.ifError,
+    };
+    const catalog = Catalog.open(options);
+    host.disk(DIR).set({ syncError: 1 });
+    [0, 64].forEach((start) => void catalog.addNewRecording(stopped(start, start + 64)));
+    assert.deepEqual([rangesIn(catalog), catalog.capacity > 256], [['0-64', '64-128'], true]);
+  });
+
   it('are refused when an id is negative, repeats or falls', () => {
     for (const ids of [[-1], [0, 5, 5], [0, 5, 3]]) {
       const index = new CatalogIndex();

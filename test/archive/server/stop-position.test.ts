@@ -91,6 +91,7 @@ describe('the end of a recording that was never stopped', () => {
       [MIDDLE_PAGE, { by: 1 }, `damaged at ${LAST}: the last blocks are not what was written`],
       [GARBAGE_AFTER, { by: 0 }, `damaged at ${END}: there is no valid frame, although one was written`],
       [LAST_HEADER, { by: 0 }, `damaged at ${LAST}: there are zeros, although data follows`],
+      [[END + 32, 4, 0x55], { by: 0 }, `damaged at ${END}: there are zeros, although data follows`],
       [PAYLOAD, { by: 0, checksum }, `damaged at ${LAST}: the checksum of a frame is wrong`],
     ]);
   });

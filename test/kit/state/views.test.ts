@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import { roughLength } from '../../../src/kit/encoding/mod.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
 
@@ -124,6 +124,18 @@ describe('the views of a state', () => {
       });
     });
     assert.equal(new Set(hashes).size, hashes.length);
+  });
+
+  it('are replaced by frozen copies in a long pass of a query, unless they contain other objects', () => {
+    const tracked = new TrackedState({
+      list: Array.from({ length: 200 }, (_, n) => (n % 2 === 0 ? { n } : { n, inner: {} })),
+    });
+    const frozenAtEnd = () => {
+      const result = tracked.query(({ list }) => list.map((each) => !types.isProxy(each)).slice(-2));
+      tracked.rollback();
+      return result;
+    };
+    assert.deepEqual([frozenAtEnd(), frozenAtEnd()][1], [true, false]);
   });
 
   it('move what remains of a filtered array, and copy what would be in two places or was changed', () => {

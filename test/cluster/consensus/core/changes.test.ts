@@ -189,6 +189,15 @@ describe('a leader that is asked for a change', () => {
     assert.match(lines.join('\n'), /-> 2 hello kind=NEWS .*isCommitted=true/);
   });
 
+  it('gives it up when a follower turns out to be one of upstream', () => {
+    const member = leader().step(ADD);
+    assert.deepEqual(endsOf(member.run()), []);
+    assert.match(
+      endsOf(member.run(10, append(1, TERM_END, { isStatic: true }))).join(),
+      /^REFUSED .*member 1 is one of Java's/,
+    );
+  });
+
   it('invites a newcomer with an empty list while its log has none', () => {
     const [invitation] = leader().step(ADD).run().did(/hello/);
     assert.match(
@@ -267,5 +276,14 @@ describe('a follower that hears who is to take over', () => {
       );
     }
     assert(!asksAtOnce({ leaderMemberId: 2 }, true));
+  });
+});
+
+describe('a leader', () => {
+  it('takes a snapshot early when its disk asks for that', () => {
+    const member = leader();
+    assert.equal(member.core.isSnapshotDue, false);
+    member.tick.earlySnapshotLength = TERM_END;
+    assert.equal(member.run().core.isSnapshotDue, true);
   });
 });
