@@ -76,8 +76,7 @@ function executedBy(scripts: readonly ScriptCoverage[], copy: string): Map<strin
   const executed = new Map<string, Uint8Array>();
   for (const { url, functions } of scripts) {
     const file = url.replace(`file://${copy}/build/`, '').replace(/\?.*/, '');
-    // Some tests write modules and load them.
-    if (/^(?:src|test)\//.test(file) && existsSync(join(ROOT, 'build', file))) {
+    if (file.startsWith('src/')) {
       const ofProcess = new Uint8Array(readBuilt(file).length + 1);
       for (const { startOffset, endOffset, count } of functions.flatMap(({ ranges }) => ranges)) {
         ofProcess.fill(Math.min(count, 1), startOffset, endOffset);

@@ -15,7 +15,6 @@ import { join } from 'node:path';
 /** A line of `cases.jsonl` in the folder of records. What other threads and processes have executed is in the folder `case-<id>`. */
 export interface CaseRecord {
   readonly id: string;
-  readonly title: string;
   readonly durationMs: number;
   readonly result: unknown;
 }
@@ -55,8 +54,8 @@ if (wanted !== undefined || folder !== undefined) {
   const test: Record<'describe' | 'it' | 'before', Body> = createRequire(import.meta.url)('node:test');
   const { describe, it, before } = test;
   test.describe = (...args) => declare(describe, args, inSuite);
-  test.it = (...args) => declare(it, args, (id, body) => recorded(id, String(args[0]), body));
-  test.before = (body, ...rest) => before(recorded(suite, 'before', body as Body), ...rest);
+  test.it = (...args) => declare(it, args, recorded);
+  test.before = (body, ...rest) => before(recorded(suite, body as Body), ...rest);
   syncBuiltinESMExports();
 }
 
@@ -77,26 +76,26 @@ function inSuite(id: string, body: Body): Body {
   };
 }
 
-function recorded(id: string, title: string, body: Body): Body {
+function recorded(id: string, body: Body): Body {
   if (folder === undefined) {
     return body;
   }
   return async (context) => {
     if (isLoading) {
       isLoading = false;
-      write(folder, '', 'load', performance.now());
+      write(folder, '', performance.now());
     }
     mkdirSync((process.env['NODE_V8_COVERAGE'] = join(folder, `case-${id}`)), { recursive: true });
     const startMs = performance.now();
     await body(context);
-    write(folder, id, title, performance.now() - startMs);
+    write(folder, id, performance.now() - startMs);
   };
 }
 
 /** Writes what was executed since the last call. */
-function write(folder: string, id: string, title: string, durationMs: number): void {
+function write(folder: string, id: string, durationMs: number): void {
   session.post('Profiler.takePreciseCoverage', (_, coverage) => {
     const result = coverage.result.filter(({ url }) => url.includes('/build/'));
-    appendFileSync(join(folder, 'cases.jsonl'), `${JSON.stringify({ id, title, durationMs, result })}\n`);
+    appendFileSync(join(folder, 'cases.jsonl'), `${JSON.stringify({ id, durationMs, result })}\n`);
   });
 }

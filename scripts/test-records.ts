@@ -13,7 +13,6 @@ const LIMIT_MS = 600_000;
 /** A test case, the hooks before a suite, or with the id '' the loading of the file. */
 export interface RecordedCase {
   readonly id: string;
-  readonly title: string;
   readonly durationMs: number;
   /** How many characters of code it executes. */
   readonly length: number;
@@ -119,15 +118,15 @@ export class TestRecords {
     if (!isGood) {
       console.error(`${test} fails without a fault: ${firstFailure(output)}`);
     }
-    const cases = readCoverage(folder, copy).map(({ id, title, durationMs, executed }, index) => {
+    const cases = readCoverage(folder, copy).map(({ id, durationMs, executed }, index) => {
       let length = 0;
-      for (const [file, changes] of [...executed].filter(([name]) => name.startsWith('src/'))) {
+      for (const [file, changes] of executed) {
         length += changes.reduce((sum, change, i) => sum + (i % 2 === 0 ? -change : change), 0);
         const groups = (this.#versionOf(file).executed[test] ??= []);
         const same = groups.find(([others]) => others.join() === changes.join());
         same === undefined ? groups.push([changes, [index]]) : same[1].push(index);
       }
-      return { id, title, durationMs: Math.ceil(durationMs * shareOfRunning), length };
+      return { id, durationMs: Math.ceil(durationMs * shareOfRunning), length };
     });
     rmSync(folder, { recursive: true, force: true });
     this.#tests[test] = { file: test, cases, finds: {}, hash: hashOf(test) };

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, fstatSync, statfsSync } from 'node:fs';
+import { release } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { libc } from '../../src/platform/native/libc.ts';
@@ -36,8 +37,8 @@ describe('space reserved for a file', () => {
     const file = files.createMapped(join(mountPoint, 'file'), 3 * MIB, { sparse: true });
     files.remove(file.path);
     file.prefault!(MIB + 32, MIB - 32);
-    // Linux before 5.14 ignores the hint.
-    assert([MIB, 2 * MIB].includes(files.usableSpace(mountPoint)));
+    const isIgnored = release().localeCompare('5.14', 'en', { numeric: true }) < 0;
+    assert.equal(files.usableSpace(mountPoint), isIgnored ? 2 * MIB : MIB);
     file.prefault!(0, 3 * MIB);
     assert.throws(() => file.prefault!(1, 3 * MIB), { code: 'EINVAL' });
     file.unmap();

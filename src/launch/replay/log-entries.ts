@@ -1,5 +1,6 @@
-import { AeronError, AtomicBuffer, NULL_POSITION } from '../../agrona/internal.ts';
+import { AeronError, type AtomicBuffer, NULL_POSITION } from '../../agrona/internal.ts';
 import { RecordingReader, SegmentFiles } from '../../archive/server/mod.ts';
+import { BufferBuilder } from '../../client/internal.ts';
 import {
   ClusterActionRequestDecoder,
   MemberListDecoder,
@@ -62,7 +63,7 @@ export function readEntries(member: MemberFiles, from: number, onEntry: EntryHan
   const reader = new RecordingReader(files, archiveDir, catalog.recordingSummary(logRecordingId), from);
   let isWanted = true;
   /** The fragments so far of an entry whose beginning was read. */
-  let fragments: Uint8Array[] | undefined;
+  const entry = new BufferBuilder();
   const onWhole = (buffer: AtomicBuffer, offset: number, length: number, position: number) => {
     const timeMs = timeOfEntry(buffer, offset, length);
     isWanted = timeMs === undefined || onEntry({ position, timeMs }, buffer, offset, length);
@@ -75,13 +76,14 @@ export function readEntries(member: MemberFiles, from: number, onEntry: EntryHan
     const place = flags & FrameDescriptor.UNFRAGMENTED;
     if (place === FrameDescriptor.UNFRAGMENTED) {
       onWhole(buffer, offset, length, end);
-      return;
-    }
-    fragments = place === FrameDescriptor.BEGIN_FRAG_FLAG ? [] : fragments;
-    fragments?.push(buffer.copyBytes(offset, length));
-    if (place === FrameDescriptor.END_FRAG_FLAG && fragments !== undefined) {
-      const entry = Buffer.concat(fragments);
-      onWhole(AtomicBuffer.copyOf(entry), 0, entry.length, end);
+    } else if (place === FrameDescriptor.BEGIN_FRAG_FLAG) {
+      entry.reset().append(buffer, offset, length);
+    } else if (entry.limit > 0) {
+      entry.append(buffer, offset, length);
+      if (place === FrameDescriptor.END_FRAG_FLAG) {
+        onWhole(entry.buffer, 0, entry.limit, end);
+        entry.reset();
+      }
     }
   };
   try {
