@@ -353,6 +353,8 @@ export function describeOperations(title: string, language: Language, version?: 
       assert.equal(await archive.getStartPosition(recordingId), 0);
       await archive.detachSegments(recordingId, SEGMENT_LENGTH);
       assert.equal(await archive.deleteDetachedSegments(recordingId), 1);
+      // An archive answers before it deletes, and Java's would attach the file meanwhile.
+      await signalled(recordingId, RecordingSignal.DELETE);
       assert.equal(await archive.attachSegments(recordingId), 0);
       assert.equal(await archive.purgeSegments(recordingId, 2 * SEGMENT_LENGTH), 1);
       assert.equal(await archive.getStartPosition(recordingId), 2 * SEGMENT_LENGTH);
@@ -366,6 +368,7 @@ export function describeOperations(title: string, language: Language, version?: 
       const [descriptor] = await listOne(archive, recordingId);
       const joinPosition = 2 * SEGMENT_LENGTH;
       await archive.truncateRecording(recordingId, joinPosition);
+      await signalled(recordingId, RecordingSignal.DELETE);
       const uri = ChannelUri.parse('aeron:ipc');
       uri.initialPosition(joinPosition, descriptor!.initialTermId, descriptor!.termBufferLength);
       uri.put('session-id', String(first.sessionId));

@@ -194,14 +194,14 @@ public final class ArchiveScenario {
         for (final long position : new long[]{ -32, 16, 1L << 40 }) {
             print("truncate to " + position, () -> archive.truncateRecording(id, position));
         }
-        print("truncate", () -> archive.truncateRecording(id, 10 * FRAME_LENGTH));
+        printDeleting("truncate", () -> archive.truncateRecording(id, 10 * FRAME_LENGTH));
         print("truncated", () -> archive.getStopPosition(id));
-        print("truncate to where it ends", () -> archive.truncateRecording(id, 10 * FRAME_LENGTH));
+        printDeleting("truncate to where it ends", () -> archive.truncateRecording(id, 10 * FRAME_LENGTH));
         printReplay("replay of what was truncated", id, 0, Long.MAX_VALUE, 10);
-        print("truncate to nothing", () -> archive.truncateRecording(id, 0));
+        printDeleting("truncate to nothing", () -> archive.truncateRecording(id, 0));
         print("replay of nothing", () -> startReplay(id, 0, Long.MAX_VALUE));
         print("truncate unknown", () -> archive.truncateRecording(UNKNOWN, 0));
-        print("purge", () -> archive.purgeRecording(id));
+        printDeleting("purge", () -> archive.purgeRecording(id));
         print("purge twice", () -> archive.purgeRecording(id));
         print("list what was purged", () -> archive.listRecording(id, this::printDescriptor));
         printSignals();
@@ -219,11 +219,11 @@ public final class ArchiveScenario {
         print("attach", () -> archive.attachSegments(id));
         print("start", () -> archive.getStartPosition(id));
         print("attach again", () -> archive.attachSegments(id));
-        print("delete when nothing is detached", () -> archive.deleteDetachedSegments(id));
+        printDeleting("delete when nothing is detached", () -> archive.deleteDetachedSegments(id));
         print("detach", () -> { archive.detachSegments(id, SEGMENT_LENGTH); return "done"; });
-        print("delete", () -> archive.deleteDetachedSegments(id));
+        printDeleting("delete", () -> archive.deleteDetachedSegments(id));
         print("attach when nothing is there", () -> archive.attachSegments(id));
-        print("purge segments", () -> archive.purgeSegments(id, 2 * SEGMENT_LENGTH));
+        printDeleting("purge segments", () -> archive.purgeSegments(id, 2 * SEGMENT_LENGTH));
         print("purge segments to where they begin", () -> archive.purgeSegments(id, 2 * SEGMENT_LENGTH));
         print("purge segments of unknown", () -> archive.purgeSegments(UNKNOWN, SEGMENT_LENGTH));
         print("detach of unknown", () -> { archive.detachSegments(UNKNOWN, SEGMENT_LENGTH); return "done"; });
@@ -370,6 +370,19 @@ public final class ArchiveScenario {
             result = describe(ex);
         }
         System.out.println(what + ": " + result);
+    }
+
+    /** An archive answers before it deletes. What it says to the next request depends on whether it has finished. */
+    private void printDeleting(final String what, final Callable<?> action) {
+        print(what, () -> {
+            final int earlier = signals.size();
+            final Object result = action.call();
+            await(() -> {
+                archive.pollForRecordingSignals();
+                return signals.stream().skip(earlier).anyMatch(signal -> signal.contains("DELETE"));
+            });
+            return result;
+        });
     }
 
     private static String describe(final Throwable error) {
