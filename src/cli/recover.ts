@@ -1,7 +1,8 @@
 import { join, resolve } from 'node:path';
 import { NodeStateFile } from '../cluster/files/mod.ts';
-import { lastEntry, MemberFiles, readState } from '../launch/internal.ts';
+import { readState } from '../launch/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
+import { lastEntry, MemberFiles } from '../replay/mod.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { commonEnd, lastTermOf, mostComplete, type SurvivingLog } from './most-complete.ts';
 import { chooseBackup, refuseData, restoreFrom } from './restore.ts';

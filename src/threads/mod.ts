@@ -1,9 +1,10 @@
 /**
  * # threads
  *
- * Passes options, errors and the locations of modules to other threads, and runs long tasks in a process of their own. It loads
- * nothing of the engine, so a command can start such a process at once.
+ * Passes options, errors and the locations of modules to other threads, runs long tasks in a process of their own, and measures
+ * the heap. It loads nothing of the engine, so a command can start such a process at once.
  */
 export { type Callback, type CrossingError, describeError, errorOf, received, sendable } from './crossing.ts';
+export { heap } from './heap.ts';
 export { moduleUrl } from './module-url.ts';
 export { type Report, serveTasks, TaskProcess } from './task-process.ts';

@@ -6,6 +6,7 @@
  * A single member makes the log, with the snapshots that `serve` takes by itself, and keeps running. The library is loaded from
  * single files here, which takes longer than from the bundle; one row is for the real command.
  */
+
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -15,8 +16,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { connect, serve } from 'aeron-ts/kit';
 import { ROOT } from '../../scripts/run.ts';
-import { describeLog, historyOf, openState, whatIf } from '../../src/kit/history/mod.ts';
-import { temporaryDirectory } from '../kit/history/served.ts';
+import { historyOf, openState, whatIf } from '../../src/kit/history/mod.ts';
+import { describeLog, temporaryDirectory } from '../kit/history/served.ts';
 import { ownPorts } from '../ports.ts';
 import { Place } from '../robustness/place.ts';
 import { ledger } from './ledger.ts';

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
-import { LogCopy } from '../../src/launch/internal.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { LogCopy } from '../../src/replay/mod.ts';
 import { ledger } from './ledger.ts';
 
 const [directory, position] = process.argv.slice(2);

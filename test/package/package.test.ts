@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { codeBlocksOf } from '../../scripts/code-blocks.ts';
@@ -14,13 +14,16 @@ const ENTRIES = Object.keys(exports)
 
 describe('the package in an empty project', () => {
   let project: PackedProject;
+  let dist: string;
   before(() => {
     project = new PackedProject();
+    dist = join(project.folder, 'build/dist');
   });
   after(() => project.remove());
 
   const node = (...args: string[]) =>
     execFileSync(process.execPath, args, { cwd: project.directory, encoding: 'utf8', timeout: 240_000 });
+  const sourcesOf = (map: string): string[] => JSON.parse(readFileSync(join(dist, map), 'utf8')).sources;
 
   it('has entry points that can be imported', () => {
     const program = ENTRIES.map((entry) => `await import('${entry}');`).join('\n');
@@ -69,20 +72,34 @@ describe('the package in an empty project', () => {
   });
 
   it('contains code of other packages nowhere else', () => {
-    const dist = join(project.folder, 'build/dist');
     const foreign = readdirSync(dist)
       .filter((name) => name.endsWith('.map'))
-      .flatMap((name) => (JSON.parse(readFileSync(join(dist, name), 'utf8')) as { sources: string[] }).sources)
+      .flatMap(sourcesOf)
       .filter((source) => source.includes('node_modules'));
     assert.deepEqual(foreign, []);
   });
 
   it('loads the descriptions of error codes only with the entry point that exports them', () => {
-    const dist = join(project.folder, 'build/dist');
     const loading = readdirSync(dist)
       .filter((name) => name.endsWith('.js'))
       .filter((name) => /from "\.\/error-codes-/.test(readFileSync(join(dist, name), 'utf8')));
     assert.deepEqual(loading, ['platform.js']);
+  });
+
+  it('starts a history and a copy of a service without loading the media driver or the consensus module', () => {
+    const loadsEngine = (entry: string) => {
+      const files = new Set([entry]);
+      for (const file of files) {
+        for (const [, name] of readFileSync(join(dist, file), 'utf8').matchAll(/^import (?:.* from )?"\.\/(.+)";$/gm)) {
+          files.add(name!);
+        }
+      }
+      const sources = [...files].flatMap((file) =>
+        existsSync(join(dist, `${file}.map`)) ? sourcesOf(`${file}.map`) : [],
+      );
+      return sources.some((source) => /\/src\/(driver|cluster\/consensus)\//.test(source));
+    };
+    assert.deepEqual(['history-thread.js', 'copy-thread.js', 'launch.js'].filter(loadsEngine), ['launch.js']);
   });
 
   it('shows source lines in stack traces with --enable-source-maps', () => {

@@ -1,4 +1,4 @@
-import { defaultPlatform } from '../../platform/mod.ts';
+import { nativePlatform } from '../../platform/native/internal.ts';
 import { type Report, serveTasks } from '../../threads/mod.ts';
 import { loadCode } from './code.ts';
 import { CallSearch, findCall } from './find-calls.ts';
@@ -16,7 +16,7 @@ import type {
 import { StateReader } from './state-reader.ts';
 import { compareVersions } from './what-if.ts';
 
-const platform = defaultPlatform();
+const platform = nativePlatform();
 let reader: StateReader | undefined;
 
 const tasks = {

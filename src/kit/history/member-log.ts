@@ -1,8 +1,8 @@
 import { absolutePath, dateAndTime, messageOf } from '../../agrona/internal.ts';
 import { NodeStateFile, timestampMs } from '../../cluster/files/mod.ts';
-import { lastEntry, MemberFiles, readEntries } from '../../launch/internal.ts';
 import { Observer } from '../../observe/mod.ts';
 import { AeronError, type Platform } from '../../platform/mod.ts';
+import { lastEntry, MemberFiles, readEntries } from '../../replay/mod.ts';
 import { readMemberCount } from '../host/mod.ts';
 import type { Moment, Range, When } from './results.ts';
 

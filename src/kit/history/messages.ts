@@ -7,8 +7,8 @@ import {
   SessionOpenEventDecoder,
   TimerEventDecoder,
 } from '../../cluster/codecs/mod.ts';
-import { readEntries } from '../../launch/internal.ts';
-import { defaultPlatform } from '../../platform/mod.ts';
+import { nativePlatform } from '../../platform/native/internal.ts';
+import { readEntries } from '../../replay/mod.ts';
 import { type Schema, sbeBuffer } from '../../sbe/mod.ts';
 import { MemberLog } from './member-log.ts';
 import type { LoggedMessage, Moment, Range, Shown, Source } from './results.ts';
@@ -35,7 +35,7 @@ export interface MessageOptions extends Range {
  * @throws AeronError CONFIGURATION if the directory has no log; LOG_PURGED, INVALID_POSITION, DAMAGED_LOG
  */
 export function* messagesOf(source: Source, options: MessageOptions = {}): Generator<LoggedMessage> {
-  using log = new MemberLog(defaultPlatform(), source.directory);
+  using log = new MemberLog(nativePlatform(), source.directory);
   const { from, to, warnings } = log.resolve(options);
   const values = new Values([], source.withData);
   const { termBufferLength } = log.files.catalog.recordingSummary(log.files.logRecordingId);

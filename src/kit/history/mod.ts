@@ -26,7 +26,6 @@
  * `messagesOf` (messages.ts, sbe-message.ts) lists the messages of any clustered service, without its code.
  */
 export { moduleOf } from './code.ts';
-export { describeLog } from './describe-log.ts';
 export { callAt, historyOf, openState, type StateView, type Watch, whatIf } from './history.ts';
 export { type MessageOptions, messagesOf } from './messages.ts';
 export { parsePath } from './path.ts';

@@ -1,13 +1,12 @@
 import { MIB } from '../../agrona/internal.ts';
-import type { ClusteredService } from '../../cluster/mod.ts';
-import { heap, LogCopy } from '../../launch/internal.ts';
+import type { ClusteredService } from '../../cluster/service/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
+import { LogCopy } from '../../replay/mod.ts';
+import { heap } from '../../threads/mod.ts';
 import type { Code } from './code.ts';
 import type { MemberLog } from './member-log.ts';
 import { WatchedService } from './watched-service.ts';
 
-/** The length of log that is applied between two reports of progress. */
-const STEP_LENGTH = MIB / 8;
 /** A snapshot is in memory as a whole while it is decoded, and its state takes at least as much again. */
 const MIN_MEMORY_FACTOR = 2;
 
@@ -50,7 +49,7 @@ export class Replay implements Disposable {
       appVersionValidator: () => true,
     };
     this.#copy = this.#reading(
-      snapshot?.position ?? 0,
+      () => snapshot?.position ?? 0,
       () => new LogCopy(log.platform, log.files, options, (error) => service.onError(error), position),
     );
   }
@@ -67,11 +66,13 @@ export class Replay implements Disposable {
   advance(to: number, onStep: () => void): void {
     while (this.position < to) {
       const { position } = this;
-      this.#reading(position, () => this.#copy.advance(Math.min(to, position + STEP_LENGTH)));
+      this.#reading(
+        () => this.position,
+        () => this.#copy.advance(to, onStep),
+      );
       if (this.position === position) {
         throw this.#log.unreadable(position);
       }
-      onStep();
     }
   }
 
@@ -79,13 +80,13 @@ export class Replay implements Disposable {
     this.#copy.close();
   }
 
-  #reading<T>(position: number, read: () => T): T {
+  #reading<T>(position: () => number, read: () => T): T {
     try {
       return read();
     } catch (error) {
       const isOfFiles =
         AeronError.is(error) && /^(MISSING_SEGMENT|INVALID_POSITION|UNKNOWN_RECORDING|ENOENT)$/.test(error.code);
-      throw isOfFiles ? this.#log.unreadable(position, error) : error;
+      throw isOfFiles ? this.#log.unreadable(position(), error) : error;
     }
   }
 }

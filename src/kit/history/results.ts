@@ -25,20 +25,6 @@ export interface Range {
   readonly to?: When | undefined;
 }
 
-/** What a directory has. */
-export interface LogDescription {
-  /** The URL of the module that would be loaded; undefined if none was given or noted. */
-  readonly module: string | undefined;
-  /** The earliest moment whose state is available. Its position is 0 unless the log was purged. */
-  readonly first: Moment;
-  readonly last: Moment;
-  /**
-   * Whether the cluster has certainly committed everything up to `last`. False for one of several members that is not
-   * running: an election may have removed its last entries.
-   */
-  readonly isCommitted: boolean;
-}
-
 /** How much of the log has been applied, in bytes. */
 export interface Progress {
   readonly done: number;

@@ -1,7 +1,7 @@
 import type { AtomicBuffer } from '../../agrona/internal.ts';
 import type { Image } from '../../client/internal.ts';
 import { timestampMs } from '../../cluster/files/mod.ts';
-import type { ClientSession, Cluster } from '../../cluster/mod.ts';
+import type { ClientSession, Cluster } from '../../cluster/service/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { sbeBuffer } from '../../sbe/mod.ts';
 import { type Caller, versionsOf } from '../definition/mod.ts';
@@ -144,6 +144,7 @@ export class WatchedService extends KitService {
 
   protected override useCore(core: ServiceCore): void {
     super.useCore(core);
+    core.state.isHashed = false;
     core.state.beforeCommit = () => {
       this.#notes = this.watcher && core.state.notesAbout(this.watcher.path ?? []);
     };

@@ -1,5 +1,5 @@
-import type { ClientSession } from '../../cluster/mod.ts';
 import type { ClientReport } from '../../cluster/protocol/mod.ts';
+import type { ClientSession } from '../../cluster/service/mod.ts';
 import { clientNameIn } from '../encoding/mod.ts';
 import { entryOf, Tally } from './tally.ts';
 

@@ -1,4 +1,4 @@
-import { type Cluster, ClusterTimeUnit } from '../../cluster/mod.ts';
+import { type Cluster, ClusterTimeUnit } from '../../cluster/service/mod.ts';
 
 /** The id of the single cluster timer that serves all timers of a service: 'KIT', followed by the id of the service. */
 export const TIMER_ID = 0x4b49_5400_0000_0000n;

@@ -1,5 +1,5 @@
 import { AeronError, AtomicBuffer } from '../../agrona/internal.ts';
-import { type ClientSession, type Cluster, ClusterRole } from '../../cluster/mod.ts';
+import { type ClientSession, type Cluster, ClusterRole } from '../../cluster/service/mod.ts';
 import {
   ClientOpenedEncoder,
   ClientUnknownEncoder,

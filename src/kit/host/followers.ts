@@ -1,4 +1,4 @@
-import type { ClientSession } from '../../cluster/mod.ts';
+import type { ClientSession } from '../../cluster/service/mod.ts';
 import { type Egress, MAX_BATCH_LENGTH } from './egress.ts';
 import type { Topics } from './topics.ts';
 

@@ -8,13 +8,16 @@ import {
 } from '../../agrona/internal.ts';
 import type { ExclusivePublication, Image } from '../../client/internal.ts';
 import {
+  answerLater,
   type ClientSession,
   type Cluster,
   type ClusteredService,
   ClusterRole,
+  type CopiedState,
+  continueDuringSnapshots,
   type NewLeadershipTerm,
-} from '../../cluster/mod.ts';
-import { answerLater, type CopiedState, continueDuringSnapshots, nameHandlers } from '../../cluster/service/mod.ts';
+  nameHandlers,
+} from '../../cluster/service/mod.ts';
 import { guarded, unguarded } from '../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../definition/mod.ts';
 import {

@@ -1,5 +1,5 @@
 import { AtomicBuffer } from '../../agrona/internal.ts';
-import { type Cluster, ClusterRole } from '../../cluster/mod.ts';
+import { type Cluster, ClusterRole } from '../../cluster/service/mod.ts';
 import {
   LimitGrowthEncoder,
   MessageHeaderEncoder,

@@ -1,5 +1,6 @@
 import type { AtomicBuffer } from '../../agrona/internal.ts';
-import { AeronCluster, type AsyncConnect, AuthenticationError, type Cluster } from '../../cluster/mod.ts';
+import { AeronCluster, type AsyncConnect, AuthenticationError } from '../../cluster/client/mod.ts';
+import type { Cluster } from '../../cluster/service/mod.ts';
 import type { KnownMembers } from './known-members.ts';
 
 const KEEP_ALIVE_INTERVAL_NS = 1_000_000_000;

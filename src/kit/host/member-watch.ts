@@ -1,6 +1,6 @@
 import { type AeronError, AgentTerminationError, AtomicBuffer } from '../../agrona/internal.ts';
 import type { Counter } from '../../client/internal.ts';
-import { type Cluster, ClusterRole } from '../../cluster/mod.ts';
+import { type Cluster, ClusterRole } from '../../cluster/service/mod.ts';
 import { DigestEncoder, MessageHeaderEncoder } from '../codecs/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { Comparison, type Digest, START_AGAIN } from './comparison.ts';

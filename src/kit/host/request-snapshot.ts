@@ -1,6 +1,6 @@
 import { AtomicCounter } from '../../agrona/internal.ts';
-import type { Cluster } from '../../cluster/mod.ts';
 import { ClusterControlToggle, findClusterCounter } from '../../cluster/protocol/mod.ts';
+import type { Cluster } from '../../cluster/service/mod.ts';
 import { AeronCounters } from '../../protocol/internal.ts';
 
 /** Asks the consensus module of this member for a snapshot, as `cluster-tool` does. Returns false unless it leads and is free. */

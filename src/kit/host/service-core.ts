@@ -329,7 +329,9 @@ export class ServiceCore implements Effects {
       const room = (this.isGrowthLimited ? freed : this.#room()) - context.length;
       this.stateLength += this.state.commit(context.length === 0 ? Math.max(0, room) : room);
       context.commit();
-      this.state.hash = outcomes.hashOfLast(hashOf(context.hash, this.state.hash));
+      if (this.state.isHashed) {
+        this.state.hash = outcomes.hashOfLast(hashOf(context.hash, this.state.hash));
+      }
     } catch (error) {
       if (this.format > 1) {
         removeInheritedKeys(inherited);

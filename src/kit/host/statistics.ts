@@ -1,6 +1,6 @@
 import { AeronError, machineClock, SECOND_NS } from '../../agrona/internal.ts';
-import type { Cluster } from '../../cluster/mod.ts';
 import { type ServiceReport, serviceReportPath, type TopicReport } from '../../cluster/protocol/mod.ts';
+import type { Cluster } from '../../cluster/service/mod.ts';
 import type { Clock } from '../../platform/mod.ts';
 import { type AnyHandler, type AnyService, type Context, mapVersions, Rejection } from '../definition/mod.ts';
 import { decode, OutcomeCode } from '../encoding/mod.ts';

@@ -16,6 +16,8 @@ export class TrackedState<S> {
   readonly raw: S;
   /** A hash of all committed changes, and of the values that the service adds. Members compare it. */
   hash = 0;
+  /** False in a copy that is compared with no member. It saves the time, and `hash` means nothing. */
+  isHashed = true;
   /** The format of the log whose entries change the state. */
   format: LogFormat;
   /** Called before each commit, which may still fail. It must not throw. */
@@ -75,7 +77,7 @@ export class TrackedState<S> {
       return 0;
     }
     this.beforeCommit?.();
-    const { growth, hash } = this.#transaction.commit(room, this.hash);
+    const { growth, hash } = this.#transaction.commit(room, this.hash, this.isHashed);
     this.hash = hash;
     this.#isOpen = false;
     return growth;

@@ -403,10 +403,11 @@ export class Transaction {
    * Commits the changes, and ends the call.
    *
    * @param hash the hash of all earlier changes
+   * @param isHashed false if nobody reads the hash
    * @returns the estimated growth of the state in bytes, and the hash including all changed paths and their new values
    * @throws AeronError NOT_PLAIN_DATA, STATE_TOO_LARGE if it has grown by more than `room`. Call `rollback` after an error.
    */
-  commit(room: number, hash: number): { readonly growth: number; readonly hash: number } {
+  commit(room: number, hash: number, isHashed: boolean): { readonly growth: number; readonly hash: number } {
     for (const node of this.unfinished ?? []) {
       node.check();
     }
@@ -427,7 +428,7 @@ export class Transaction {
     for (const node of this.unfinished ?? []) {
       written = hashOf(node.finish(), node.hashOfPlace(written));
     }
-    for (let note = this.lastNote; note !== undefined; note = note.before) {
+    for (let note = this.lastNote; isHashed && note !== undefined; note = note.before) {
       written = hashOf(note.stored, hashOf(note.key, note.node.hashOfPlace(written)));
     }
     this.end();

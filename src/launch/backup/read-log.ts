@@ -4,9 +4,8 @@ import { TermCollector } from '../../cluster/consensus/mod.ts';
 import { type EntryFields, type Snapshot, timestampMs } from '../../cluster/files/mod.ts';
 import { ClusterError } from '../../cluster/protocol/mod.ts';
 import { FrameDescriptor } from '../../protocol/internal.ts';
-import { timeOfEntry } from '../replay/log-entries.ts';
-import type { MemberFiles } from '../replay/member-files.ts';
-import { RecordedStream } from '../replay/recorded-stream.ts';
+import type { MemberFiles } from '../../replay/mod.ts';
+import { RecordedStream, timeOfEntry } from '../../replay/mod.ts';
 
 const { BEGIN_FRAG_FLAG, END_FRAG_FLAG } = FrameDescriptor;
 export const FRAGMENT_LIMIT = 1000;

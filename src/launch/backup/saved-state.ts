@@ -2,7 +2,7 @@ import { AeronError, NULL_POSITION } from '../../agrona/internal.ts';
 import { CATALOG_JOURNAL_NAME, SegmentFiles, SegmentSumsReader } from '../../archive/server/mod.ts';
 import { type EntryFields, isValidSnapshot, RecordingLog, timestampMs } from '../../cluster/files/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
-import { MemberFiles } from '../replay/member-files.ts';
+import { MemberFiles } from '../../replay/mod.ts';
 import { ArchiveCopy } from './archive-copy.ts';
 import { checkSnapshots } from './check-snapshots.ts';
 import { type ArchiveFiles, type EntryFilter, type LogContent, readLog } from './read-log.ts';

@@ -1,11 +1,18 @@
 import { Console } from 'node:console';
 import { receiveMessageOnPort, Worker, workerData } from 'node:worker_threads';
 import { lowerThreadPriority, nativePlatform, threadFile } from '../../platform/native/internal.ts';
+import { LogCopy } from '../../replay/mod.ts';
 import { type CrossingError, describeError } from '../../threads/mod.ts';
 import { loadService } from '../service-module.ts';
 import { DirectOutput } from '../thread/direct-output.ts';
-import { type AnsweringService, LogCopy } from './log-copy.ts';
-import { CopyWord, type FromCopy, POSITION_INDEX, type Question, type ToCopy } from './service-copy.ts';
+import {
+  type AnsweringService,
+  CopyWord,
+  type FromCopy,
+  POSITION_INDEX,
+  type Question,
+  type ToCopy,
+} from './service-copy.ts';
 
 /** The interval at which an idle copy reads new log entries, in milliseconds. */
 const INTERVAL_MS = 100;

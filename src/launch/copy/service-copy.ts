@@ -1,9 +1,25 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { AeronError } from '../../agrona/internal.ts';
+import type { ClusteredService } from '../../cluster/service/mod.ts';
 import { threadFile } from '../../platform/native/internal.ts';
 import { type CrossingError, errorOf } from '../../threads/mod.ts';
-import { withLocation } from '../service-module.ts';
-import type { CopiedMember } from './log-copy.ts';
+import { type ServiceModule, withLocation } from '../service-module.ts';
+
+/** The member whose service is copied. It may be running. */
+export interface CopiedMember {
+  /** An `AnsweringService`, with the container options that it has in the member. */
+  readonly service: ServiceModule;
+  readonly archiveDir: string;
+  readonly clusterDir: string;
+}
+
+/**
+ * A clustered service that can answer questions about its state. If an answer has the field `bytes`, a Uint8Array, its memory moves
+ * to the member instead of being copied.
+ */
+export interface AnsweringService extends ClusteredService {
+  answer(question: unknown): unknown;
+}
 
 /** The data that the thread of a copy receives when it starts. */
 export interface ToCopy {

@@ -16,10 +16,8 @@ import {
   ServiceReplay,
 } from '../../cluster/service/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
+import { MemberFiles, MemoryStream, RecordedStream } from '../../replay/mod.ts';
 import { loadService, type ServiceModule } from '../service-module.ts';
-import { MemberFiles } from './member-files.ts';
-import { MemoryStream } from './memory-stream.ts';
-import { RecordedStream } from './recorded-stream.ts';
 
 /**
  * The stream that receives the messages of the service, with the default term length of IPC. Its memory

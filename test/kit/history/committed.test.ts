@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { describeLog, historyOf } from '../../../src/kit/history/mod.ts';
+import { historyOf } from '../../../src/kit/history/mod.ts';
 import { connect, standby } from '../../../src/kit/mod.ts';
-import { MemberFiles, readEntries } from '../../../src/launch/internal.ts';
 import { nativePlatform } from '../../../src/platform/native/mod.ts';
+import { MemberFiles, readEntries } from '../../../src/replay/mod.ts';
 import { Place, until } from '../../robustness/place.ts';
 import { ledger } from '../ledger.ts';
 import { MemberProcesses } from '../member-processes.ts';
+import { describeLog } from './served.ts';
 
 /** The leader must keep taking calls for a while after it has lost its follower. */
 const PATIENT = { AERON_CLUSTER_LEADER_HEARTBEAT_TIMEOUT: '60s', AERON_CLUSTER_STARTUP_CANVASS_TIMEOUT: '120s' };

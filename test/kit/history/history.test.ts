@@ -4,21 +4,13 @@ import { join } from 'node:path';
 import { after, before, describe, it, mock } from 'node:test';
 import { loadCode } from '../../../src/kit/history/code.ts';
 import { MemberLog } from '../../../src/kit/history/member-log.ts';
-import {
-  type Call,
-  callAt,
-  describeLog,
-  historyOf,
-  type Moment,
-  openState,
-  whatIf,
-} from '../../../src/kit/history/mod.ts';
+import { type Call, callAt, historyOf, type Moment, openState, whatIf } from '../../../src/kit/history/mod.ts';
 import { Replay } from '../../../src/kit/history/replay.ts';
 import { nativePlatform } from '../../../src/platform/native/mod.ts';
 import { Place, until } from '../../robustness/place.ts';
 import { club } from './club.ts';
 import { club as club2 } from './club-2.ts';
-import { served, temporaryDirectory } from './served.ts';
+import { describeLog, served, temporaryDirectory } from './served.ts';
 
 const moduleOf = (name: string) => new URL(`./${name}.js`, import.meta.url);
 const ADA = 'members.get("ada")';

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runClusterTool } from '../../../src/cluster/tool/mod.ts';
+import { MemberLog } from '../../../src/kit/history/member-log.ts';
 import { connect, type ServeOptions, type Service, serve } from '../../../src/kit/mod.ts';
 import { nativePlatform } from '../../../src/platform/native/mod.ts';
 import { ownPorts } from '../../ports.ts';
@@ -13,6 +14,11 @@ export function temporaryDirectory(place: Place): string {
   const directory = mkdtempSync(join(tmpdir(), 'aeron-history-'));
   place.undoWhateverHappens(() => rmSync(directory, { recursive: true, force: true }));
   return directory;
+}
+
+export function describeLog({ directory }: { directory: string }) {
+  using log = new MemberLog(nativePlatform(), directory);
+  return { first: log.first, last: log.last, isCommitted: log.isCommitted };
 }
 
 /** Serves a service as a single member with short terms, and connects a client. */

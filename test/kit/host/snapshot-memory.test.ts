@@ -4,7 +4,7 @@ import { hashOf } from '../../../src/kit/encoding/mod.ts';
 import { ServiceCore } from '../../../src/kit/host/service-core.ts';
 import { decodeSnapshot, encodeSnapshot } from '../../../src/kit/host/snapshot.ts';
 import { defineService } from '../../../src/kit/mod.ts';
-import { heap } from '../../../src/launch/copy/heap.ts';
+import { heap } from '../../../src/threads/mod.ts';
 
 function heapLength(): number {
   heap.collect();

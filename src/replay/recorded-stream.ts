@@ -1,7 +1,7 @@
-import { type Catalog, RecordingReader } from '../../archive/server/mod.ts';
-import { type Image, Publication } from '../../client/internal.ts';
-import type { FileSystem } from '../../platform/mod.ts';
-import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../protocol/internal.ts';
+import { type Catalog, RecordingReader } from '../archive/server/mod.ts';
+import { type Image, Publication } from '../client/internal.ts';
+import type { FileSystem } from '../platform/mod.ts';
+import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../protocol/internal.ts';
 import { MemoryStream } from './memory-stream.ts';
 
 const { HEADER_LENGTH } = DataHeaderFlyweight;

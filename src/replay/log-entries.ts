@@ -1,6 +1,6 @@
-import { AeronError, type AtomicBuffer, NULL_POSITION } from '../../agrona/internal.ts';
-import { RecordingReader, SegmentFiles } from '../../archive/server/mod.ts';
-import { BufferBuilder } from '../../client/internal.ts';
+import { AeronError, type AtomicBuffer, NULL_POSITION } from '../agrona/internal.ts';
+import { RecordingReader, SegmentFiles } from '../archive/server/mod.ts';
+import { BufferBuilder } from '../client/internal.ts';
 import {
   ClusterActionRequestDecoder,
   MemberListDecoder,
@@ -10,9 +10,9 @@ import {
   SessionMessageHeaderDecoder,
   SessionOpenEventDecoder,
   TimerEventDecoder,
-} from '../../cluster/codecs/mod.ts';
-import { timestampMs } from '../../cluster/files/mod.ts';
-import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../protocol/internal.ts';
+} from '../cluster/codecs/mod.ts';
+import { timestampMs } from '../cluster/files/mod.ts';
+import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../protocol/internal.ts';
 import type { MemberFiles } from './member-files.ts';
 
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;

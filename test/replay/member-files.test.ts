@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isValidSnapshot, RecordingLog } from '../../src/cluster/files/mod.ts';
-import { MemberFiles } from '../../src/launch/internal.ts';
+import { MemberFiles } from '../../src/replay/mod.ts';
 import { CLUSTER_DIRECTORY } from '../../src/simulation/member-components.ts';
 import { PurgingMembers, snapshotsOf } from '../cluster/consensus/purging-members.ts';
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { MessageHeaderEncoder, SessionMessageHeaderEncoder } from '../../src/cluster/codecs/mod.ts';
-import { lastEntry, type MemberFiles, readEntries } from '../../src/launch/internal.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
 import { FrameDescriptor } from '../../src/protocol/mod.ts';
+import { lastEntry, type MemberFiles, readEntries } from '../../src/replay/mod.ts';
 import { newRecording, payloadOf, Stream, writerOf } from '../archive/server/recorded.ts';
 
 const FRAGMENT_LENGTH = 1376;

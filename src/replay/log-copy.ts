@@ -5,18 +5,12 @@ import {
   NULL_POSITION,
   NULL_VALUE,
   SECOND_NS,
-} from '../../agrona/internal.ts';
-import {
-  type ClusteredService,
-  ClusterRole,
-  type GivenServiceOptions,
-  ServiceReplay,
-} from '../../cluster/service/mod.ts';
-import type { Platform } from '../../platform/mod.ts';
-import { MemberFiles } from '../replay/member-files.ts';
-import { MemoryStream } from '../replay/memory-stream.ts';
-import { RecordedStream } from '../replay/recorded-stream.ts';
-import type { ServiceModule } from '../service-module.ts';
+} from '../agrona/internal.ts';
+import { ClusterRole, type GivenServiceOptions, ServiceReplay } from '../cluster/service/mod.ts';
+import type { Platform } from '../platform/mod.ts';
+import { MemberFiles } from './member-files.ts';
+import { MemoryStream } from './memory-stream.ts';
+import { RecordedStream } from './recorded-stream.ts';
 
 /** The stream that receives the messages of the copy to the cluster, such as its timers. They are discarded. */
 const OUTBOX = { termLength: 64 * 1024, initialTermId: 0, streamId: 1, position: 0 };
@@ -24,22 +18,6 @@ const FRAGMENT_LIMIT = 100;
 /** The interval and the time limit for retries when the member has committed entries but not recorded them yet. */
 const RETRY_NS = 1_000_000;
 const PATIENCE_NS = 10 * SECOND_NS;
-
-/** The member whose service is copied. It may be running. */
-export interface CopiedMember {
-  /** An `AnsweringService`, with the container options that it has in the member. */
-  readonly service: ServiceModule;
-  readonly archiveDir: string;
-  readonly clusterDir: string;
-}
-
-/**
- * A clustered service that can answer questions about its state. If an answer has the field `bytes`, a Uint8Array, its memory moves
- * to the member instead of being copied.
- */
-export interface AnsweringService extends ClusteredService {
-  answer(question: unknown): unknown;
-}
 
 /**
  * Runs a copy of a service on the log of a running member, starting from its latest snapshot. It only reads
@@ -56,7 +34,7 @@ export class LogCopy {
    */
   constructor(
     platform: Platform,
-    { archiveDir, clusterDir }: Omit<CopiedMember, 'service'>,
+    { archiveDir, clusterDir }: { readonly archiveDir: string; readonly clusterDir: string },
     service: GivenServiceOptions,
     report: ErrorHandler,
     maxPosition = Infinity,
@@ -132,7 +110,7 @@ export class LogCopy {
           throw error;
         }
       }
-      this.#apply();
+      this.#apply(ignore);
       if (this.#log.image.position < position) {
         this.#platform.park(RETRY_NS);
       }
@@ -146,11 +124,12 @@ export class LogCopy {
 
   /**
    * Applies the entries that begin before this position, as far as the member has recorded them. It does not wait.
+   * @param onStep called after each hundred frames; it may throw to end the replay
    * @throws AeronError INVALID_POSITION, MISSING_SEGMENT; what the service throws
    */
-  advance(position: number): void {
+  advance(position: number, onStep: () => void): void {
     this.#log.continueTo(position);
-    this.#apply();
+    this.#apply(onStep);
   }
 
   close(): void {
@@ -158,13 +137,14 @@ export class LogCopy {
     this.#replay.close();
   }
 
-  #apply(): void {
+  #apply(onStep: () => void): void {
     let frames: number;
     do {
       frames = this.#log.feed(FRAGMENT_LIMIT);
       while (this.#replay.poll() > 0) {
         // One fragment at a time. At the end of a term there is none, and more after it.
       }
+      onStep();
     } while (frames > 0);
   }
 }

@@ -1,6 +1,6 @@
-import { AtomicBuffer } from '../../agrona/internal.ts';
-import { ExclusivePublication, Image } from '../../client/internal.ts';
-import { DataHeaderFlyweight, LogBufferDescriptor, LogBuffers } from '../../protocol/internal.ts';
+import { AtomicBuffer } from '../agrona/internal.ts';
+import { ExclusivePublication, Image } from '../client/internal.ts';
+import { DataHeaderFlyweight, LogBufferDescriptor, LogBuffers } from '../protocol/internal.ts';
 
 const PAGE_SIZE = 4096;
 const LIMIT_OFFSET = 0;

@@ -1,7 +1,7 @@
-import { AeronError, absolutePath } from '../../agrona/internal.ts';
-import { CATALOG_FILE_NAME, Catalog } from '../../archive/server/mod.ts';
-import { type Entry, isValidSnapshot, isValidTerm, RecordingLog } from '../../cluster/files/mod.ts';
-import type { FileSystem, Platform } from '../../platform/mod.ts';
+import { AeronError, absolutePath } from '../agrona/internal.ts';
+import { CATALOG_FILE_NAME, Catalog } from '../archive/server/mod.ts';
+import { type Entry, isValidSnapshot, isValidTerm, RecordingLog } from '../cluster/files/mod.ts';
+import type { FileSystem, Platform } from '../platform/mod.ts';
 
 /** The files of a member, which may be running: its recording log, and the recordings of its archive. Access is read-only. */
 export class MemberFiles {
