@@ -20,7 +20,10 @@ export interface Platform {
    * thread.
    */
   readonly standIn?: StandInNotes | undefined;
-  /** Allocates zeroed memory, aligned to 16 bytes, which sockets can send from and receive into without copying. */
+  /**
+   * Allocates zeroed memory, which sockets can send from and receive into without copying. It is aligned to 16 bytes, and to 64
+   * if it has 4 KiB or more.
+   */
   allocate(length: number): Memory;
   /**
    * Suspends the thread for about `durationNs`, or, when that is 0, lets other threads that are ready run first. On the

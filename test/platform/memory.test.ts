@@ -94,3 +94,17 @@ it('the native platform frees memory in a thread whose event loop never runs', (
   const grown = process.memoryUsage().rss - before;
   assert(grown < 8 * length, `32 blocks of ${length} bytes were used one after the other, and ${grown} bytes are left`);
 });
+
+it('the native platform aligns long blocks to cache lines, and keeps them while their array buffer is in use', () => {
+  const lengths = [4096, 5000, 65_536, 2 ** 20];
+  const kept = lengths.map((length) => {
+    const { address, arrayBuffer } = nativePlatform().allocate(length);
+    assert.deepEqual([address % 64, arrayBuffer.byteLength], [0, length]);
+    return new Uint8Array(arrayBuffer).fill(1);
+  });
+  collectGarbage();
+  for (const length of lengths) {
+    new Uint8Array(nativePlatform().allocate(length).arrayBuffer).fill(2);
+  }
+  assert(kept.every((bytes) => bytes.every((byte) => byte === 1)));
+});

@@ -1,6 +1,15 @@
 import { type Memory, PlatformError } from '../mod.ts';
 import { libc, MAX_VIEW_LENGTH } from './libc.ts';
 
+/**
+ * Long blocks begin at a cache line. V8's begin 16 bytes after a page, and on AMD's processors the kernel takes five times as
+ * long to copy a file into those.
+ */
+const ALIGNMENT = 64;
+const MIN_ALIGNED_LENGTH = 4096;
+/** The array buffer that owns the memory of each aligned view. */
+const owners = new WeakMap<ArrayBuffer, ArrayBuffer>();
+
 /** Keeps the latest block alive, because a caller may hold only its address while the C library uses it. */
 const latest: { arrayBuffer?: ArrayBuffer } = {};
 
@@ -43,13 +52,20 @@ export class NativeMemory implements Memory {
         `cannot allocate ${length} bytes: length must be 0 to ${MAX_VIEW_LENGTH} (EINVAL)`,
       );
     }
+    const isAligned = length >= MIN_ALIGNED_LENGTH && length + ALIGNMENT <= MAX_VIEW_LENGTH;
     try {
-      this.arrayBuffer = new ArrayBuffer(length);
+      this.arrayBuffer = new ArrayBuffer(isAligned ? length + ALIGNMENT : length);
     } catch {
       throw new PlatformError('ENOMEM', 'allocate', `cannot allocate ${length} bytes: not enough memory (ENOMEM)`);
     }
     this.length = length;
     this.address = libc().addressOf(this.arrayBuffer);
+    if (isAligned) {
+      const owner = this.arrayBuffer;
+      this.address += ALIGNMENT - (this.address % ALIGNMENT);
+      this.arrayBuffer = libc().view(this.address, length);
+      owners.set(this.arrayBuffer, owner);
+    }
     latest.arrayBuffer = this.arrayBuffer;
   }
 }
