@@ -17,17 +17,26 @@ export const summary: readonly Measurement[] = [
     '3 members, leader killed, heartbeat timeout 1s, interval 50ms, election 200ms,',
     '3 members, leader killed, timeouts of a local network,',
   ]),
-  ...pick('udp', udp, ['throughput 32 B', 'round trip 32 B, yielding']),
-  ...pick('ipc', ipc, [
-    'throughput, exclusive, 32 B',
-    'throughput, concurrent, 32 B',
-    'throughput, exclusive, 32 B, offerMany of 32',
-    'throughput, concurrent, 32 B, offerMany of 32',
-  ]),
-  ...pick('archive', archive, ['sync level 0, 32 B,', 'sync level 1, 32 B,']),
+  ...pick('udp', udp, ['throughput 32 B', 'round trip 32 B, yielding'], 'UDP '),
+  ...pick(
+    'ipc',
+    ipc,
+    [
+      'throughput, exclusive, 32 B',
+      'throughput, concurrent, 32 B',
+      'throughput, exclusive, 32 B, offerMany of 32',
+      'throughput, concurrent, 32 B, offerMany of 32',
+    ],
+    'IPC ',
+  ),
+  ...pick('archive', archive, ['sync level 0, 32 B,', 'sync level 1, 32 B,'], 'archive, '),
   ...pick('cluster', cluster, ['1 member restarted, 2 M messages of 32 B in its log,', '1 member at rest,']),
 ];
 
-function pick(benchmark: string, from: readonly Measurement[], names: readonly string[]): Measurement[] {
-  return names.map((name) => ({ ...named(from, name), command: `npm run bench -- ${benchmark} --only '${name}'` }));
+function pick(benchmark: string, from: readonly Measurement[], names: readonly string[], prefix = ''): Measurement[] {
+  return names.map((name) => ({
+    ...named(from, name),
+    name: prefix + name,
+    command: `npm run bench -- ${benchmark} --only '${name}'`,
+  }));
 }

@@ -24,7 +24,8 @@ type Redis = new (
 ) => Client;
 
 const TIMEOUT_MS = 1000;
-const WAIT_MS = 100;
+/** A replica may be this late while it rewrites its file. */
+const WAIT_MS = 5000;
 
 /** A primary with two replicas. WAIT 1 returns when one of them has the write, and Sentinel replaces a dead primary. */
 export const redis: Peer = {
