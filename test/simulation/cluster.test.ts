@@ -24,7 +24,7 @@ describe('simulated clusters', () => {
   });
 
   it('lose none when members are restored, and one falls behind the purged log', () => {
-    const story = passes(27)
+    const story = passes(39)
       .story.map(({ text }) => text)
       .join('\n');
     assert.match(story, /is restored from/);

@@ -69,7 +69,7 @@ export class ArchiveConductor extends SessionWorker<Session> implements Agent {
   private readonly replayerInvoker: AgentInvoker;
   private readonly closeHandlerId: number;
   private nextSessionId: number;
-  private clientWorkTimeMs = 0;
+  private tickDeadlineNs = Number.NEGATIVE_INFINITY;
   private readonly scrubbing: Generator | undefined;
   private scrubTimeMs = 0;
 
@@ -125,21 +125,22 @@ export class ArchiveConductor extends SessionWorker<Session> implements Agent {
     const { context } = this;
     const { clock } = context.platform;
     this.checkDriver();
-    context.counters.dutyCycleTracker.measureAndUpdate(clock.nanoTime());
+    const nowNs = clock.nanoTime();
+    context.counters.dutyCycleTracker.measureAndUpdate(nowNs);
     let workCount = 0;
-    const nowMs = clock.epochTimeMs();
-    if (nowMs !== this.clientWorkTimeMs) {
-      this.clientWorkTimeMs = nowMs;
-      workCount += this.onTime(nowMs);
+    if (nowNs >= this.tickDeadlineNs) {
+      this.tickDeadlineNs = nowNs + MILLISECOND_NS;
+      workCount += this.onTime(clock.epochTimeMs());
     }
     workCount += this.adapter.poll();
     workCount += this.invokeDriver();
     workCount += this.recordings.doWork();
     workCount += super.doWork();
     workCount += this.replayerInvoker.invoke();
-    workCount += this.invokeClient() + this.invokeDriver();
+    workCount += this.invokeDriver();
     workCount += this.recorderInvoker.invoke();
     workCount += this.invokeClient() + this.invokeDriver();
+    const nowMs = context.clock.epochTimeMs();
     if (workCount === 0 && nowMs >= this.scrubTimeMs) {
       this.scrubTimeMs = nowMs + SCRUB_INTERVAL_MS;
       this.scrubbing?.next();

@@ -13,6 +13,9 @@ const ZEROS_LENGTH = 1024 * 1024;
 /** At least as long as the structure on any system. */
 const STATVFS_LENGTH = 256;
 
+/** The file system that was asked for last. A member asks for the same one a hundred times per second. */
+let latest: { readonly path: string; readonly totalBlocks: number; readonly blockLength: number } | undefined;
+
 /** Number of bytes that an ordinary process can still use on the file system of `path`. */
 export function usableSpace(path: string): number {
   const { bavail, blocks } = statfs(path);
@@ -35,7 +38,7 @@ function statfs(path: string) {
 
 /** File systems without any blocks, such as ramfs, do not report their size. */
 function lengthOf(path: string, blocks: number, totalBlocks: number): number {
-  return totalBlocks === 0 ? Number.MAX_SAFE_INTEGER : blocks * blockLengthOf(path);
+  return totalBlocks === 0 ? Number.MAX_SAFE_INTEGER : blocks * blockLengthOf(path, totalBlocks);
 }
 
 /**
@@ -46,12 +49,16 @@ function lengthOf(path: string, blocks: number, totalBlocks: number): number {
  *                       +--------+---------+---
  *                       | bsize  | frsize  | blocks ...
  */
-function blockLengthOf(path: string): number {
+function blockLengthOf(path: string, totalBlocks: number): number {
+  if (latest?.path === path && latest.totalBlocks === totalBlocks) {
+    return latest.blockLength;
+  }
   const memory = new NativeMemory(STATVFS_LENGTH);
   if (libc().statvfs(path, memory.address) !== 0) {
     throw systemError('get the free space of', path);
   }
-  return Number(new DataView(memory.arrayBuffer).getBigUint64(8, true));
+  latest = { path, totalBlocks, blockLength: Number(new DataView(memory.arrayBuffer).getBigUint64(8, true)) };
+  return latest.blockLength;
 }
 
 /**

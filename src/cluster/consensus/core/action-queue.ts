@@ -42,7 +42,9 @@ export class ActionQueue {
         onPerformed(action, executor.execute(action));
       }
     } finally {
-      this.#actions.length = 0;
+      while (this.#actions.pop() !== undefined) {
+        // Setting the length is a call into the runtime, and would free the memory of the list in each duty cycle.
+      }
       this.#next = 0;
       this.#isPerforming = false;
     }

@@ -68,7 +68,7 @@ export class Membership {
   }
 
   get latest(): MemberList | undefined {
-    return this.#lists[this.#lists.length - 1];
+    return this.#lists.at(-1); // V8 would look for the index -1 of an empty list as a property, in each duty cycle.
   }
 
   get origin(): number {

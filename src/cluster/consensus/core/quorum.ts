@@ -42,7 +42,9 @@ export function quorumPosition(
   nowNs: number,
   timeoutNs: number,
 ): number {
-  ranked.fill(0);
+  for (let i = 0; i < ranked.length; i++) {
+    ranked[i] = 0; // `fill` is a call into the runtime.
+  }
   for (const member of members) {
     if (member.isActive(nowNs, timeoutNs)) {
       insertRanked(ranked, positionOf(member));

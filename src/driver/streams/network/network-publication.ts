@@ -137,7 +137,7 @@ export class NetworkPublication implements Stream {
     this.log.revoke();
   }
 
-  /** Updates the publishers' limit; called in each duty cycle of the conductor. Returns 1 when it has changed. */
+  /** Updates the publishers' limit; called in each duty cycle of the conductor. Returns 1 when that may matter to one. */
   updatePublisherLimit(): number {
     if (this.currentState !== 'ACTIVE') {
       return 0;
@@ -187,14 +187,17 @@ export class NetworkPublication implements Stream {
     spies.readPositions();
     const minPosition = Math.min(senderPosition, spies.minPosition);
     const newLimit = limitBySpace(this.rawLog, producerPosition, minPosition + this.params.publicationWindowLength);
-    if (newLimit <= log.publisherLimit.get()) {
+    const limit = log.publisherLimit.get();
+    if (newLimit <= limit) {
       return 0;
     }
     log.cleanTo(minPosition - this.rawLog.termLength);
-    if (log.isCleanUpTo(newLimit)) {
-      log.publisherLimit.setRelease(newLimit);
+    if (!log.isCleanUpTo(newLimit)) {
+      return 1;
     }
-    return 1;
+    log.publisherLimit.setRelease(newLimit);
+    // While half of the window is free, nobody waits for the limit. To count it as work would cost a duty cycle for each message.
+    return limit - producerPosition > this.params.publicationWindowLength >> 1 ? 0 : 1;
   }
 
   private checkActive(nowNs: number, notices: SubscriberNotices): StreamCheck {
