@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { KIB } from '../../src/agrona/internal.ts';
+import { AtomicBuffer, KIB } from '../../src/agrona/internal.ts';
 import {
   type AeronArchive,
   type ArchiveError,
@@ -196,6 +196,27 @@ describe('the replication of a recording', () => {
     source.ok(request(), 5);
     complain();
     endsWithComplaint();
+  });
+
+  it('continues while the replay lasts, although the control session has ended before it', () => {
+    const replicationChannel = 'aeron:udp?endpoint=10.0.0.1:8012';
+    const { world, source, request } = place({ replicationChannel });
+    const hasSeen = (wanted: RecordingSignal) => () => {
+      world.client.pollForRecordingSignals();
+      return world.signals.some(({ signal }) => signal === wanted);
+    };
+    source.descriptor(request().correlationId, 0);
+    const start = request();
+    const channel = `${replicationChannel}|session-id=9|init-term-id=-5|term-id=-5|term-offset=0|term-length=64k|mtu=1408`;
+    const replayId = source.aeron.asyncAddExclusivePublication(channel, 10);
+    source.ok(start, 9);
+    world.until(hasSeen(EXTEND));
+    source.publication!.close();
+    const laterNs = world.platform.clock.nanoTime() + 15e9;
+    world.until(() => world.platform.clock.nanoTime() > laterNs);
+    assert.equal(source.aeron.getExclusivePublication(replayId)!.offer(AtomicBuffer.allocate(32)), 64);
+    world.until(hasSeen(SYNC));
+    assert.deepEqual(world.clientErrors, []);
   });
 
   it('ends with an error that the source sends instead of a response', () => {

@@ -22,9 +22,8 @@ export const SITUATIONS = {
     const stage = new Stage({ links: { latencyNs: 450_000_000 } });
     const hasLostBallot = ({ host }: Stage['members'][number]) => {
       const { platform } = host.process('reader');
-      return new TextDecoder()
-        .decode(platform.files.readWhole(EVENT_LOG))
-        .includes('=CANDIDATE_BALLOT newState=CANVASS');
+      const events = platform.files.exists(EVENT_LOG) ? platform.files.readWhole(EVENT_LOG) : undefined;
+      return new TextDecoder().decode(events).includes('=CANDIDATE_BALLOT newState=CANVASS');
     };
     await stage.until(() => stage.members.filter(hasLostBallot).length > 1, 'two candidates lose');
     return stage;

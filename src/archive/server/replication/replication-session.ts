@@ -4,6 +4,7 @@ import { ChannelUri } from '../../../protocol/internal.ts';
 import {
   AeronArchive,
   type AeronArchiveOptions,
+  ArchiveClientState,
   ArchiveError,
   ArchiveErrorCode,
   ArchiveTimeoutError,
@@ -393,7 +394,10 @@ export class ReplicationSession implements Session {
         });
         return;
       }
-      yield this.pollSource(source);
+      // When the network fails, the control session may time out before the replay. That is no other end: the copy can be continued.
+      const isHeard =
+        source.state === ArchiveClientState.CONNECTED && source.controlResponsePoller.subscription.isConnected;
+      yield isHeard ? this.pollSource(source) : 0;
     }
   }
 
