@@ -7,28 +7,25 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AeronCounters, DataHeaderFlyweight, FrameDescriptor } from '../../src/protocol/mod.ts';
 import type { Child } from '../interop/child.ts';
-import { counterOf, environmentOf, type Options, type Stage } from '../interop/stage.ts';
+import { counterOf, type Options, type Stage } from '../interop/stage.ts';
 import { until } from '../robustness/place.ts';
 import { type Benchmark, comparison } from './compare.ts';
 import { cpuTimeNs } from './cpu-time.ts';
 import { type Measurement, measureOf, type Side } from './measurement.ts';
 import { findProgram } from './peers.ts';
-import { startScript } from './start-program.ts';
+import { commandOf, startScript } from './start-program.ts';
 import { udpChannel, udpRate, udpRoundTrip } from './transport.ts';
 
 export const aeronmd = process.env['AERONMD'] ?? findProgram('aeronmd');
 const ENDLESS = String(10 ** 15);
 
-/** Starts the C driver or ours. Clients wait until it is ready. */
+/** Starts the C driver, ours, or that of the baseline. Clients wait until it is ready. */
 function startDriver(stage: Stage, side: Side, directory: string, idle: string): Child {
   const properties = { 'aeron.dir': directory, 'aeron.threading.mode': 'SHARED', 'aeron.shared.idle.strategy': idle };
+  const words = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
   return side === 'c'
-    ? startInstalled(
-        stage,
-        aeronmd!,
-        Object.entries(properties).map(([name, value]) => `-D${name}=${value}`),
-      )
-    : stage.aeron(['media-driver'], environmentOf(properties));
+    ? startInstalled(stage, aeronmd!, words)
+    : stage.program(`${side} driver`, process.execPath, [commandOf(side), 'media-driver', ...words]);
 }
 
 /** @throws Error if there is no such program */
@@ -94,7 +91,7 @@ export const drivers: Benchmark = {
     if (aeronmd === undefined) {
       throw new Error("the benchmark 'drivers' needs upstream's C driver: name it with AERONMD=<path of aeronmd>");
     }
-    const sides = settings.sides.map((side) => (side === 'typescript' ? side : 'c'));
+    const sides = settings.sides.map((side) => (side === 'java' ? 'c' : side));
     return inTurn.run({ ...settings, sides }, onResult);
   },
 };

@@ -41,6 +41,11 @@ export function startScript(stage: Stage, side: Side, script: string, options: O
   return stage.node(`${side} ${script}`, [...profileOptions(), join(folder, `${script}.js`), ...wordsOf(options)]);
 }
 
+/** The file of the command `aeron` of a side. */
+export function commandOf(side: Side): string {
+  return join(side === 'baseline' ? BASELINE : ROOT, 'build', 'dist', 'aeron.js');
+}
+
 let isJavaPrepared = false;
 
 /** Starts one of the classes in test/bench/java. */
