@@ -394,7 +394,7 @@ export class ReplicationSession implements Session {
         });
         return;
       }
-      // When the network fails, the control session may time out before the replay. That is no other end: the copy can be continued.
+      // When the network fails, the control session may time out before the replay. Only the replay decides when the copy ends.
       const isHeard =
         source.state === ArchiveClientState.CONNECTED && source.controlResponsePoller.subscription.isConnected;
       yield isHeard ? this.pollSource(source) : 0;
