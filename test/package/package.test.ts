@@ -50,6 +50,13 @@ describe('the package in an empty project', () => {
     assert.equal(node(join(project.folder, PACKAGE.bin.aeron), '--version'), `${name} ${version}\n`);
   });
 
+  it('has an executable command after each build, since npx sets the mode only when it first links a clone', () => {
+    assert.equal(
+      execFileSync(join(ROOT, PACKAGE.bin.aeron), ['--version'], { encoding: 'utf8' }),
+      `${name} ${version}\n`,
+    );
+  });
+
   it('contains the sources for its source maps, working samples, and no tests', () => {
     assert.ok(readdirSync(join(project.folder, 'src')).includes('mod.ts'));
     assert.deepEqual(readdirSync(join(project.folder, 'build')), ['dist', 'samples', 'src']);
