@@ -4,8 +4,7 @@ import { TermCollector } from '../../cluster/consensus/mod.ts';
 import { type EntryFields, type Snapshot, timestampMs } from '../../cluster/files/mod.ts';
 import { ClusterError } from '../../cluster/protocol/mod.ts';
 import { FrameDescriptor } from '../../protocol/internal.ts';
-import type { MemberFiles } from '../../replay/mod.ts';
-import { RecordedStream, timeOfEntry } from '../../replay/mod.ts';
+import { type MemberFiles, RecordedStream, timeOfEntry } from '../../replay/mod.ts';
 
 const { BEGIN_FRAG_FLAG, END_FRAG_FLAG } = FrameDescriptor;
 export const FRAGMENT_LIMIT = 1000;

@@ -2,7 +2,7 @@ import { type Memory, PlatformError } from '../mod.ts';
 import { libc, MAX_VIEW_LENGTH } from './libc.ts';
 
 /**
- * Long blocks begin at a cache line. V8's begin 16 bytes after a page, and on AMD's processors the kernel takes five times as
+ * Long blocks begin at a cache line. V8's begin 16 bytes after a page, and on an AMD EPYC the kernel takes five times as
  * long to copy a file into those.
  */
 const ALIGNMENT = 64;

@@ -24,7 +24,7 @@ type Redis = new (
 ) => Client;
 
 const TIMEOUT_MS = 1000;
-/** A replica may be this late while it rewrites its file. */
+/** Under load, a replica is sometimes more than 100 ms late. */
 const WAIT_MS = 5000;
 
 /** A primary with two replicas. WAIT 1 returns when one of them has the write, and Sentinel replaces a dead primary. */
