@@ -295,6 +295,23 @@ describe('the native platform', () => {
     assert.equal(status, 0);
   });
 
+  it('resolves a known name every time, also when the result arrives while it is being read', () => {
+    const program = `
+      const { NativePlatform } = await import(${JSON.stringify(NATIVE_PLATFORM_URL)});
+      const { network } = new NativePlatform();
+      let failures = 0;
+      for (let i = 0, endMs = Date.now() + 2_000; i < 10_000 && Date.now() < endMs; i++) {
+        const question = network.lookUp('localhost');
+        let addresses;
+        while ((addresses = question.addresses()) === undefined);
+        if (addresses.length === 0) failures++;
+      }
+      console.log(failures);`;
+    // Optimised code reads a word at once, whatever the source says.
+    const options = ['--no-opt', '--no-maglev', '--input-type=module', '-e', program];
+    assert.equal(spawnSync(process.execPath, options, { encoding: 'utf8', timeout: 50_000 }).stdout, '0\n');
+  });
+
   it('knows the MTU of a path', { skip: process.platform !== 'linux' }, () => {
     const mtu = Number(readFileSync('/sys/class/net/lo/mtu', 'utf8'));
     assert.equal(findPathMtu(SocketAddress.of('127.0.0.1', 0)), Math.min(mtu, IPV4_MTU_MAX));

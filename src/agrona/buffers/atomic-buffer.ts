@@ -13,7 +13,8 @@ const utf8Encoder = new TextEncoder();
  * A bounds-checked, little-endian view of shared or private memory, with the ordered accesses that Aeron's shared data
  * structures need.
  *
- * - `get*` and `put*` are plain accesses with any alignment.
+ * - `get*` and `put*` are plain accesses with any alignment. Unlike Java's, they may be torn even when they are aligned,
+ * so do not use them for a value that another thread reads or writes at the same time.
  * - `*Volatile`, `*Release`, `getAndAdd*` and `compareAndSet*` need an index that is a multiple of 4, or of 8 for 64
  * bits. The buffer itself must start at a multiple of 8.
  * - 64-bit accesses use `number`, and throw when the value is not a safe integer. Those with `BigInt64` use `bigint`.

@@ -38,7 +38,7 @@ export function read(buffer: AtomicBuffer, consumer: ErrorConsumer, sinceTimesta
     if (lastMs >= sinceTimestampMs) {
       entries++;
       consumer(
-        buffer.getInt32(offset + OBSERVATION_COUNT_OFFSET),
+        buffer.getInt32Volatile(offset + OBSERVATION_COUNT_OFFSET),
         Number(buffer.getBigInt64(offset + FIRST_OBSERVATION_TIMESTAMP_OFFSET)),
         lastMs,
         buffer.getStringWithoutLength(offset + ENCODED_ERROR_OFFSET, length - ENCODED_ERROR_OFFSET),

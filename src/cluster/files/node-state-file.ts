@@ -92,7 +92,7 @@ export class NodeStateFile {
 
   /** Writes the term in which the member votes or is a candidate. */
   updateCandidateTermId(candidateTermId: number, logPosition: number, timestampMs: number): void {
-    this.buffer.putInt64(COPY_OFFSET, candidateTermId + 1);
+    this.buffer.putInt64Release(COPY_OFFSET, candidateTermId + 1);
     this.buffer.putInt64(this.candidateTermOffset + LOG_POSITION_OFFSET, logPosition);
     this.buffer.putInt64(this.candidateTermOffset + TIMESTAMP_OFFSET, timestampMs);
     this.buffer.putInt64Release(this.candidateTermOffset + CANDIDATE_TERM_ID_OFFSET, candidateTermId);

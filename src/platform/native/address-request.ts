@@ -41,7 +41,8 @@ const underWay = new Set<AddressRequest>();
 export class AddressRequest implements LookUpAttempt {
   isWorthRepeating = false;
   readonly #address: number;
-  readonly #view: DataView;
+  readonly #result: BigUint64Array;
+  readonly #status: Int32Array;
   #addresses: readonly SocketAddress[] | undefined;
 
   private constructor(host: string) {
@@ -55,7 +56,8 @@ export class AddressRequest implements LookUpAttempt {
     putPointer(LIST_OFFSET, 0);
     new Uint8Array(memory.arrayBuffer).set(name, NAME_OFFSET);
     this.#address = memory.address;
-    this.#view = view;
+    this.#result = new BigUint64Array(memory.arrayBuffer, RESULT_OFFSET, 1);
+    this.#status = new Int32Array(memory.arrayBuffer, STATUS_OFFSET, 1);
   }
 
   static begin(host: string): AddressRequest {
@@ -75,8 +77,8 @@ export class AddressRequest implements LookUpAttempt {
 
   addresses(): readonly SocketAddress[] | undefined {
     if (this.#addresses === undefined) {
-      const status = this.#view.getInt32(STATUS_OFFSET, true);
-      const result = pointerAt(this.#view, RESULT_OFFSET);
+      const status = Atomics.load(this.#status, 0);
+      const result = Number(Atomics.load(this.#result, 0));
       // The two are written without a memory barrier, so the status may be visible before the result.
       if (status !== IN_PROGRESS && (status !== 0 || result !== 0)) {
         underWay.delete(this);
