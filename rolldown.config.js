@@ -53,7 +53,7 @@ const code = {
     'node-thread': 'src/launch/thread/node-thread.ts',
     'stand-in-thread': 'src/launch/thread/stand-in-thread.ts',
     'task-relay': 'src/threads/task-relay.ts',
-    'replay-thread': 'src/launch/replay/replay-thread.ts',
+    'replay-thread': 'src/launch/determinism/replay-thread.ts',
     'copy-thread': 'src/launch/copy/copy-thread.ts',
     'history-thread': 'src/kit/history/history-thread.ts',
     'name-thread': 'src/platform/native/name-thread.ts',
@@ -70,6 +70,8 @@ const code = {
     chunkFileNames: nameOfChunk,
     // Texts that no code reads. Only programs that import them from 'aeron-ts/platform' load this file.
     codeSplitting: { groups: [{ name: 'error-codes', test: /\/platform\/error-codes\.ts$/ }] },
+    // Node.js would scan them at each start, and keep them in each thread. Declarations and source maps have them.
+    comments: { jsdoc: false },
     sourcemap: true,
     banner: licencesOf,
   },

@@ -51,8 +51,9 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'clients',
     'conductor',
   ],
-  launch: ['loop', 'thread', 'replay', 'copy', 'backup'],
+  launch: ['loop', 'thread', 'determinism', 'copy'],
   observe: ['explain'],
+  operations: ['backup'],
   protocol: ['status', 'frames', 'commands'],
   simulation: ['transport', 'archive', 'cluster', 'standby'],
 };

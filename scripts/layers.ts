@@ -76,7 +76,7 @@ const ALLOWED: Record<string, readonly string[]> = {
   ],
   'kit/http': ['platform', 'kit/definition', 'kit/encoding'],
   'kit/testing': [...KIT, 'platform/guard', 'simulation', 'kit/host', 'kit/client'],
-  kit: [...KIT, 'protocol', 'launch', 'kit/host', 'kit/client'],
+  kit: [...KIT, 'protocol', 'cluster/files', 'launch', 'kit/host', 'kit/client'],
 };
 
 /** The only module that may import each library. */
@@ -91,7 +91,7 @@ const LIBRARIES: Record<string, string> = {
 const PARENTS = ['platform', 'archive', 'cluster', 'kit', 'console'];
 
 /** Modules that may import every other module. */
-const TOP = ['launch', 'simulation', 'cli', ''];
+const TOP = ['launch', 'operations', 'simulation', 'cli', ''];
 const MAY_IMPORT_NODE = ['platform/native', 'threads', 'launch', 'console', 'cli', ''];
 /** The guard names what it refuses, the page of the console runs in browsers alone, and HTTP is never simulated. */
 const MAY_NAME_THE_WORLD = [...MAY_IMPORT_NODE, 'platform/guard', 'platform/timers', 'console/page', 'kit/http'];

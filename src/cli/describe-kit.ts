@@ -3,7 +3,7 @@ import type { FragmentHandler, Image } from '../client/internal.ts';
 import { MessageHeaderDecoder, SnapshotBeginDecoder } from '../kit/codecs/mod.ts';
 import { decode, difference, isKeyedName, show } from '../kit/encoding/mod.ts';
 import { decodeMessage, snapshotOf } from '../kit/host/mod.ts';
-import { readRecording, type SavedState } from '../launch/internal.ts';
+import { readRecording, type SavedState } from '../operations/mod.ts';
 
 /** Formats the calls in a message to an aeron-ts/kit service as source code; undefined if there are none. */
 export function callsIn(message: Uint8Array): string | undefined {

@@ -1,7 +1,8 @@
 import { NULL_VALUE, printable } from '../agrona/internal.ts';
 import type { Change } from '../cluster/consensus/mod.ts';
 
-import { ClusterOperator, type ListedMembers, ShutdownSignalBarrier } from '../launch/internal.ts';
+import { ShutdownSignalBarrier } from '../launch/internal.ts';
+import { ClusterOperator, type ListedMembers } from '../operations/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { consensusEndpoints } from './backup.ts';

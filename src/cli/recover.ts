@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
 import { NodeStateFile } from '../cluster/files/mod.ts';
-import { readState } from '../launch/internal.ts';
+import { readState } from '../operations/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { lastEntry, MemberFiles } from '../replay/mod.ts';
 import { type CommandLine, UsageError } from './arguments.ts';

@@ -2,7 +2,8 @@ import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 
 import { basename, join, resolve } from 'node:path';
 import { readFollowedMembers } from '../cluster/standby/mod.ts';
 import { readMemberCount, writeMemberCount } from '../kit/host/mod.ts';
-import { readState, replayInThread, type SavedState, writeMember } from '../launch/internal.ts';
+import { replayInThread } from '../launch/internal.ts';
+import { readState, type SavedState, writeMember } from '../operations/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { unpack } from './backup-file.ts';

@@ -8,7 +8,7 @@ import {
   SECOND_NS,
 } from '../agrona/internal.ts';
 import { Wait } from '../client/internal.ts';
-import { ClusterMarkFile } from '../cluster/mod.ts';
+import { ClusterMarkFile } from '../cluster/files/mod.ts';
 import {
   ClusterNode,
   type ClusterNodeOptions,

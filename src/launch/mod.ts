@@ -15,9 +15,8 @@
  * several loops, each in its own thread. A loop runs in the launching thread (`loop/`) if its options cannot be sent to
  * another thread, such as a service that is an object, or if the caller drives it (`threadingMode` INVOKER).
  *
- * `replay/` runs a service on the files of a member, to check that it is deterministic. `copy/` keeps a copy of a service in a
- * thread, beside the running member. `backup/` copies a running cluster into a directory like that of a stopped member, and
- * makes new members out of one.
+ * `determinism/` runs a service on the files of a member, to check that it is deterministic. `copy/` keeps a copy of a service in a
+ * thread, beside the running member.
  *
  * Importing this module makes the native platform the default. The import works on every system; on those without a
  * native platform, `launch` and `connect` throw NO_NATIVE_PLATFORM.

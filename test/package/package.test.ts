@@ -93,8 +93,8 @@ describe('the package in an empty project', () => {
     assert.deepEqual(loading, ['platform.js']);
   });
 
-  it('starts a history and a copy of a service without loading the media driver or the consensus module', () => {
-    const loadsEngine = (entry: string) => {
+  it('loads the media driver, the archive and the consensus module only in threads that run or read them', () => {
+    const loads = (folders: RegExp) => (entry: string) => {
       const files = new Set([entry]);
       for (const file of files) {
         for (const [, name] of readFileSync(join(dist, file), 'utf8').matchAll(/^import (?:.* from )?"\.\/(.+)";$/gm)) {
@@ -104,9 +104,11 @@ describe('the package in an empty project', () => {
       const sources = [...files].flatMap((file) =>
         existsSync(join(dist, `${file}.map`)) ? sourcesOf(`${file}.map`) : [],
       );
-      return sources.some((source) => /\/src\/(driver|cluster\/consensus)\//.test(source));
+      return sources.some((source) => folders.test(source));
     };
-    assert.deepEqual(['history-thread.js', 'copy-thread.js', 'launch.js'].filter(loadsEngine), ['launch.js']);
+    const entries = ['index.js', 'kit.js', 'launch.js', 'history-thread.js', 'copy-thread.js', 'cluster.js'];
+    assert.deepEqual(entries.filter(loads(/\/src\/(driver|cluster\/consensus)\//)), ['cluster.js']);
+    assert.deepEqual(entries.filter(loads(/\/src\/archive\/server\//)), ['history-thread.js', 'copy-thread.js']);
   });
 
   it('shows source lines in stack traces with --enable-source-maps', () => {

@@ -6,7 +6,7 @@ import type { ConsensusModuleOptions } from '../../../src/cluster/mod.ts';
 import { connectAeron } from '../../../src/cluster/protocol/mod.ts';
 import { readFollowedMembers, writeFollowedMembers } from '../../../src/cluster/standby/followed-members.ts';
 import { CommitBound, createStandbyContext } from '../../../src/cluster/standby/mod.ts';
-import { readState } from '../../../src/launch/backup/saved-state.ts';
+import { readState } from '../../../src/operations/backup/saved-state.ts';
 import { RegisterService } from '../../../src/simulation/cluster/register-service.ts';
 import { Draw } from '../../../src/simulation/draw.ts';
 import { AERON_DIRECTORY } from '../../../src/simulation/member-components.ts';

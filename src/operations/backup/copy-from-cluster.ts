@@ -10,9 +10,8 @@ import {
   MemberArchive,
   positionOf,
 } from '../../cluster/standby/mod.ts';
+import { complete, MediaDriver } from '../../launch/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
-import { complete } from '../complete.ts';
-import { MediaDriver } from '../media-driver.ts';
 import { ArchiveCopy } from './archive-copy.ts';
 import { checkSnapshots } from './check-snapshots.ts';
 import { type LogContent, readLog } from './read-log.ts';

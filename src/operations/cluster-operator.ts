@@ -2,9 +2,8 @@ import { type Procedure, rethrowingErrorHandler, SECOND_NS } from '../agrona/int
 import { Aeron, Wait } from '../client/internal.ts';
 import { type Change, type ChangeAnswer, parseClusterMembers } from '../cluster/consensus/mod.ts';
 import { type Asking, createStandbyContext, findSource, requestChange } from '../cluster/standby/mod.ts';
+import { complete, MediaDriver } from '../launch/internal.ts';
 import type { Platform } from '../platform/mod.ts';
-import { complete } from './complete.ts';
-import { MediaDriver } from './media-driver.ts';
 
 /** Longer than an election with upstream's timeouts. */
 const PATIENCE_NS = 20 * SECOND_NS;
