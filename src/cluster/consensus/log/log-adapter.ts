@@ -20,13 +20,16 @@ import {
   SessionOpenEventDecoder,
   TimerEventDecoder,
 } from '../../codecs/mod.ts';
-import { ClusterActionFlags, ClusterError } from '../../protocol/mod.ts';
+import { ClusterActionFlags, ClusterError, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
 import type { MemberList } from '../core/member-list.ts';
 import { readMemberList } from './member-list-entry.ts';
 
 const { BREAK, CONTINUE } = ControlledFragmentAction;
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 const SCHEMA_ID = SessionMessageHeaderDecoder.SCHEMA_ID;
+const SCHEMA_ID_OFFSET = 4;
+/** Block length and template id of a session message, read as one word. */
+const SESSION_MESSAGE_WORD = SessionMessageHeaderDecoder.BLOCK_LENGTH | (SessionMessageHeaderDecoder.TEMPLATE_ID << 16);
 /** The offset of the session id in the session header. */
 const SESSION_ID_OFFSET = 8;
 /** The offset of the timestamp. In all entries except `SessionOpenEvent`, it follows two ids or positions. */
@@ -147,7 +150,24 @@ export class LogAdapter {
     return subscription?.registrationId;
   }
 
+  /** Handles the messages of clients, which nearly all entries are. It is short enough for V8 to inline it. */
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledFragmentAction {
+    const { view } = buffer;
+    const bodyOffset = offset + HEADER_LENGTH;
+    const isOfClient =
+      length >= SESSION_HEADER_LENGTH &&
+      view.getInt32(offset, true) === SESSION_MESSAGE_WORD &&
+      view.getUint16(offset + SCHEMA_ID_OFFSET, true) === SCHEMA_ID &&
+      view.getInt32(bodyOffset + SESSION_ID_OFFSET + 4, true) >= 0;
+    if (!isOfClient) {
+      return this.#onOtherMessage(buffer, offset, length, header);
+    }
+    this.#timeLow = view.getInt32(bodyOffset + TIMESTAMP_OFFSET, true);
+    this.#timeHigh = view.getInt32(bodyOffset + TIMESTAMP_OFFSET + 4, true);
+    return CONTINUE;
+  }
+
+  #onOtherMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledFragmentAction {
     const messageHeader = this.#header.wrap(buffer, offset);
     const schemaId = messageHeader.schemaId();
     const blockLength = messageHeader.blockLength();

@@ -44,6 +44,10 @@ export class BoundedLogAdapter {
   maxLogPosition = 0;
   /** The position up to which the opening sessions were connected in advance. */
   private lookedAheadPosition = 0;
+  /** The timestamp of the last session message, and its two halves. */
+  private timestamp = 0n;
+  private timestampLow = 0;
+  private timestampHigh = 0;
   private readonly handler: ServiceLogHandler;
   private readonly fragmentLimit: number;
   private readonly messageHeader = new MessageHeaderDecoder();
@@ -129,7 +133,7 @@ export class BoundedLogAdapter {
       this.handler.onSessionMessage(
         header.position,
         view.getInt32(idOffset + 4, true) * TWO_32 + view.getUint32(idOffset, true),
-        view.getBigInt64(offset + TIMESTAMP_OFFSET, true),
+        this.timestampAt(view, offset + TIMESTAMP_OFFSET),
         buffer,
         offset + SESSION_HEADER_LENGTH,
         length - SESSION_HEADER_LENGTH,
@@ -138,6 +142,18 @@ export class BoundedLogAdapter {
       return CONTINUE;
     }
     return this.onOtherMessage(buffer, offset, length, header);
+  }
+
+  /** Reads a timestamp. Under load, hundreds of consecutive messages have the same, and share one bigint. */
+  private timestampAt(view: DataView, offset: number): bigint {
+    const low = view.getInt32(offset, true);
+    const high = view.getInt32(offset + 4, true);
+    if (low !== this.timestampLow || high !== this.timestampHigh) {
+      this.timestampLow = low;
+      this.timestampHigh = high;
+      this.timestamp = view.getBigInt64(offset, true);
+    }
+    return this.timestamp;
   }
 
   private onOtherMessage(

@@ -7,12 +7,18 @@ export class OpenSessions {
   /** The sessions. Only this class may change the list. */
   readonly list: ContainerClientSession[] = [];
   private readonly byId = new Map<number, ContainerClientSession>();
+  /** The result of the last `get`: the next message is often of the same session. */
+  private last: ContainerClientSession | undefined;
 
   get(id: number): ContainerClientSession | undefined {
-    return this.byId.get(id);
+    if (this.last?.id !== id) {
+      this.last = this.byId.get(id);
+    }
+    return this.last;
   }
 
   add(session: ContainerClientSession): void {
+    this.last = session;
     this.byId.set(session.id, session);
     let index = this.list.length;
     while (index > 0 && this.list[index - 1]!.id > session.id) {
@@ -25,6 +31,7 @@ export class OpenSessions {
   remove(id: number): ContainerClientSession | undefined {
     const session = this.byId.get(id);
     if (session !== undefined) {
+      this.last = undefined;
       this.byId.delete(id);
       this.list.splice(this.list.indexOf(session), 1);
     }
