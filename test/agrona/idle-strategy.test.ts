@@ -101,18 +101,18 @@ describe('SocketWaitIdleStrategy', () => {
     assert.deepEqual(waits, [500_000, 1_000_000, 4_000_000, 500_000, 4_000_000]);
   });
 
-  it('after a datagram only yields and checks its sockets, and then sleeps until something is due', () => {
+  it('after a datagram yields instead of spinning, and then sleeps until something is due', () => {
     const { platform, poller, parks, waits, readable } = recorder();
     const quiet = { parkNs: () => 16_000_000, isAlone: () => true, receivedCount: () => 0 };
     const strategy = new SocketWaitIdleStrategy(platform, poller, { maxSpins: 3 }, quiet);
     readable.count = 1;
-    idleTimes(strategy, 1);
-    assert.deepEqual(waits.splice(0), [0], 'the next datagram ends the idle call');
-    assert.deepEqual(parks.splice(0), [0]);
+    idleTimes(strategy, 4);
+    assert.deepEqual(waits.splice(0), [1_000_000]);
+    assert.deepEqual(parks.splice(0), [0, 0, 0]);
     strategy.idle(1);
     readable.count = 0;
-    idleTimes(strategy, 3);
-    assert.deepEqual(waits.splice(0), [0, 0, 0, 1_000_000, 16_000_000, 16_000_000]);
+    idleTimes(strategy, 6);
+    assert.deepEqual(waits.splice(0), [1_000_000, 16_000_000, 16_000_000]);
     assert.deepEqual(parks.splice(0), [0, 0, 0]);
     strategy.idle(1);
     idleTimes(strategy, 2);

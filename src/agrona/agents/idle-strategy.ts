@@ -208,8 +208,7 @@ const BUSY_WORK = 4096;
 /**
  * A `BackoffIdleStrategy` that sleeps on the sockets of a poller. It wakes at the first datagram, so the longest sleep
  * only limits the latency of shared memory, and can be long. If all clients run in the same thread, it yields instead of
- * spinning, and then sleeps directly: the process that sends the next datagram may be waiting for this core. Between the
- * yields it only checks the sockets, which costs a fraction of a duty cycle.
+ * spinning, and then sleeps directly: the process that sends the next datagram may be waiting for this core.
  *
  * After a millisecond without work, such a thread becomes quiet: it sleeps until the next deadline, and continues
  * to do so after a heartbeat.
@@ -253,11 +252,9 @@ export class SocketWaitIdleStrategy implements IdleStrategy {
       this.wait(Math.max(QUIET_FROM_NS, this.quiet.parkNs()));
       return;
     }
-    while (this.hasNews && this.backoff.spin()) {
+    if (this.hasNews && this.backoff.spin()) {
       this.platform.park(0);
-      if (this.poller.wait(0) > 0) {
-        return;
-      }
+      return;
     }
     // The first sleep is short, because some components poll for messages only once per millisecond.
     this.wait(QUIET_FROM_NS);

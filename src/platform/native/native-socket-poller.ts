@@ -68,7 +68,7 @@ export class NativeSocketPoller implements SocketPoller {
       throw new PlatformError('EBADF', 'wait', 'cannot wait with a poller that was closed (EBADF)');
     }
     let count: number;
-    let leftNs = timeoutNs > 0 && hasSyncEnded() ? 0 : timeoutNs;
+    let leftNs = timeoutNs;
     do {
       const sleepNs = Math.min(leftNs, longestSleepNs());
       count = this.poll(sleepNs);
