@@ -141,10 +141,10 @@ export class ArchiveWorld {
   }
 
   /** Records `count` published messages and stops the recording. */
-  record(count: number, from = 0, length = 0): Recorded {
+  record(count: number, from = 0, length = 0, channel = IPC): Recorded {
     const { client } = this;
     client.startRecording(IPC, STREAM_ID, SourceLocation.LOCAL).block();
-    const publication = this.addPublication();
+    const publication = this.addPublication(channel);
     this.publish(publication, count, from, length);
     const { initialTermId, position, sessionId, termBufferLength } = publication;
     const recordingId = this.recordingOf(sessionId);

@@ -2,7 +2,15 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ArchiveErrorCode, RecordingSignal, SourceLocation } from '../../src/archive/client/mod.ts';
 import { SegmentFiles } from '../../src/archive/server/mod.ts';
-import { ArchiveWorld, IPC, messagesOf, REPLAY_STREAM_ID, refusedWith, STREAM_ID } from './archive-world.ts';
+import {
+  ArchiveWorld,
+  IPC,
+  messagesOf,
+  REPLAY_STREAM_ID,
+  type Recorded,
+  refusedWith,
+  STREAM_ID,
+} from './archive-world.ts';
 
 /** A segment has two terms of 64 KiB, with 62 messages of 1000 bytes in each. */
 const LENGTH = 1000;
@@ -28,6 +36,10 @@ describe('an archive that truncates, purges or migrates recordings', () => {
     );
     world.until(() => world.signalsOf(recordingId).at(-1) === RecordingSignal.DELETE);
   };
+
+  /** Makes a new recording of the same stream, which begins where another one ends. */
+  const recordFrom = (world: ArchiveWorld, before: Recorded, count: number) =>
+    world.record(count, 0, LENGTH, world.continuing(before));
 
   it('truncates at a frame, and stops active replays', () => {
     const world = new ArchiveWorld({ recordHashes: true });
@@ -68,6 +80,98 @@ describe('an archive that truncates, purges or migrates recordings', () => {
     assert.ok(segment.subarray(5 * FRAME).every((byte) => byte === 0));
     assert.equal(truncate(SEGMENT), 1);
     awaitDeleted(world, recordingId, ['0.rec']);
+    world.close();
+  });
+
+  it('changes nothing when it truncates a recording at its end, and still signals that it is done', () => {
+    const world = new ArchiveWorld();
+    const { recordingId, position } = world.record(200, 0, LENGTH);
+    assert.equal(world.client.truncateRecording(recordingId, position).block(), 0);
+    awaitDeleted(world, recordingId, ['0.rec', `${SEGMENT}.rec`]);
+    assert.equal(world.client.getMaxRecordedPosition(recordingId).block(), position);
+    assert.deepEqual(world.replay(recordingId, 200), messagesOf(200, 0, LENGTH));
+    world.close();
+  });
+
+  it('neither truncates a recording before its start, nor purges segments beyond its end or within one', () => {
+    const world = new ArchiveWorld();
+    const { client } = world;
+    const { recordingId, position } = world.record(400, 0, LENGTH);
+    client.detachSegments(recordingId, SEGMENT).block();
+    assert.throws(
+      () => client.truncateRecording(recordingId, FRAME).block(),
+      refusedWith(ArchiveErrorCode.INVALID_POSITION, /start=131072/),
+    );
+    for (const [start, reason] of [
+      [SEGMENT, /lowerBound=262144/],
+      [2 * SEGMENT + FRAME, /invalid segment start/],
+      [4 * SEGMENT, /upperBound=393216/],
+    ] as const) {
+      assert.throws(
+        () => client.purgeSegments(recordingId, start).block(),
+        refusedWith(ArchiveErrorCode.GENERIC, reason),
+      );
+    }
+    assert.equal(client.getStartPosition(recordingId).block(), SEGMENT);
+    assert.equal(client.getStopPosition(recordingId).block(), position);
+    assert.equal(segmentsOf(world, recordingId).length, 4);
+    world.close();
+  });
+
+  it('refuses each request about an unknown recording', () => {
+    const world = new ArchiveWorld();
+    const { client } = world;
+    const { recordingId } = world.record(1);
+    for (const request of [
+      () => client.getRecordingPosition(7),
+      () => client.getMaxRecordedPosition(7),
+      () => client.truncateRecording(7, 0),
+      () => client.detachSegments(7, SEGMENT),
+      () => client.deleteDetachedSegments(7),
+      () => client.purgeSegments(7, SEGMENT),
+      () => client.attachSegments(7),
+      () => client.migrateSegments(7, recordingId),
+      () => client.migrateSegments(recordingId, 7),
+    ]) {
+      assert.throws(() => request().block(), refusedWith(ArchiveErrorCode.UNKNOWN_RECORDING, /7/), String(request));
+    }
+    world.close();
+  });
+
+  it('attaches segments back to a start within a term, and refuses one of another stream', () => {
+    const world = new ArchiveWorld();
+    const { client, platform } = world;
+    const other = world.record(3, 0, LENGTH);
+    const { recordingId } = recordFrom(world, other, 400);
+    client.detachSegments(recordingId, 3 * SEGMENT).block();
+    assert.equal(client.attachSegments(recordingId).block(), 3);
+    assert.equal(client.getStartPosition(recordingId).block(), 3 * FRAME);
+    assert.deepEqual(world.replay(recordingId, 400), messagesOf(400, 0, LENGTH));
+
+    client.detachSegments(recordingId, 2 * SEGMENT).block();
+    const foreign = world.record(3, 0, LENGTH).recordingId;
+    platform.files.rename(`/archive/${foreign}-0.rec`, `/archive/${recordingId}-0.rec`);
+    assert.throws(
+      () => client.attachSegments(recordingId).block(),
+      refusedWith(ArchiveErrorCode.GENERIC, /fragment is not valid in segment .*-0.rec/),
+    );
+    assert.equal(client.getStartPosition(recordingId).block(), SEGMENT, 'the valid segment is attached');
+    world.close();
+  });
+
+  it('migrates segments only within one stream, and only at the boundary of a segment', () => {
+    const world = new ArchiveWorld();
+    const first = world.record(3, 0, LENGTH);
+    const refuses = (source: number, reason: RegExp) =>
+      assert.throws(
+        () => world.client.migrateSegments(source, first.recordingId).block(),
+        refusedWith(ArchiveErrorCode.GENERIC, reason),
+      );
+    refuses(world.record(3).recordingId, /srcInitialTermId=-?\d+ dstInitialTermId=/);
+    refuses(recordFrom(world, first, 3).recordingId, /not on segment boundary of src/);
+    const aligned = recordFrom(world, { ...first, position: SEGMENT }, 3);
+    refuses(aligned.recordingId, /not contiguous/);
+    assert.deepEqual(world.replay(first.recordingId, 3), messagesOf(3, 0, LENGTH));
     world.close();
   });
 

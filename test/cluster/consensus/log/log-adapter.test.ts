@@ -53,6 +53,26 @@ describe('the log adapter of a member', () => {
     assert.deepEqual(heard, [id]);
   });
 
+  it("takes the time of a client's message, and leaves the message to the services", () => {
+    const listener = new Proxy({} as LogListener, { get: (_, name) => () => assert.fail(String(name)) });
+    const message = AtomicBuffer.allocate(32);
+    const time = 2n ** 40n + 2n ** 31n + 7n;
+    new SessionMessageHeaderEncoder()
+      .wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
+      .clusterSessionId(0n)
+      .timestamp(time);
+    const adapter = new LogAdapter(listener, 10);
+    const poll = (length: number) => {
+      adapter.image = imageOf(64, BEGIN_FRAG_FLAG | END_FRAG_FLAG, message.u8, length);
+      adapter.poll(1000);
+    };
+    poll(32);
+    assert.equal(adapter.time, time);
+    assert.throws(() => poll(31), /it has 31 bytes/);
+    message.putInt16(4, 7);
+    assert.throws(() => poll(32), { code: 'UNKNOWN_SCHEMA' });
+  });
+
   it('refuses truncated entries, whatever their lengths say', () => {
     const listener = new Proxy({} as LogListener, { get: (_, name) => () => assert.fail(String(name)) });
     const message = AtomicBuffer.allocate(512);
