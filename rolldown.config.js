@@ -70,7 +70,7 @@ const code = {
     chunkFileNames: nameOfChunk,
     // Texts that no code reads. Only programs that import them from 'aeron-ts/platform' load this file.
     codeSplitting: { groups: [{ name: 'error-codes', test: /\/platform\/error-codes\.ts$/ }] },
-    // Node.js would scan them at each start, and keep them in each thread. Declarations and source maps have them.
+    // Node.js would scan doc comments at each start, and keep them in each thread. Declarations and source maps have them.
     comments: { jsdoc: false },
     sourcemap: true,
     banner: licencesOf,

@@ -150,7 +150,7 @@ export class LogAdapter {
     return subscription?.registrationId;
   }
 
-  /** Handles the messages of clients, which nearly all entries are. It is short enough for V8 to inline it. */
+  /** Handles the messages of clients, which nearly all entries are. */
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledFragmentAction {
     const { view } = buffer;
     const bodyOffset = offset + HEADER_LENGTH;
