@@ -4,8 +4,8 @@
  * after a warm-up of the same length. Prints BEGIN after the warm-up, and a RESULT line. ClusterLoad.java does the same
  * with upstream's client.
  *
- * With `what=fail-over` it prints the leader, waits for the time at which that was killed, and measures how long it took
- * until messages were answered again. With `timeouts=local-network` its driver and clients have the timeouts of members
+ * With `what=fail-over` it sends a message each millisecond, prints the leader after a warm-up of `seconds`, waits for the time at
+ * which that was killed, and measures how long it took until messages were answered again. With `timeouts=local-network` its driver and clients have the timeouts of members
  * with `aeron.timeouts=local-network`.
  */
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
@@ -213,14 +213,15 @@ async function measureFailOver(client: Client): Promise<void> {
   });
   let nextSendNs = 0;
   let sentWhenLed = Number.POSITIVE_INFINITY;
-  console.log(`LEADER ${leader}`);
+  // Until then, V8's threads that compile this program would take more than a core from the election.
+  setTimeout(() => console.log(`LEADER ${leader}`), Number(options['seconds']) * 1000);
   for (;;) {
     const nowNs = clock.nanoTime();
     if (nowNs > nextSendNs && client.send()) {
       nextSendNs = nowNs + 1e6;
     }
     const { state } = client.cluster;
-    turn();
+    idleStrategy.idle(turn());
     if (client.cluster.isClosed) {
       throw new Error(`the session was closed: ${client.lastEvent}; the client was ${state}`);
     }

@@ -69,11 +69,11 @@ function failOver(...given: [timeout: string, interval: string, election: string
   const timeouts = isLocal ? 'local-network' : 'upstream';
   return {
     name: `3 members, leader killed, ${what},`,
-    run: async (stage, side) => {
+    run: async (stage, side, seconds) => {
       const properties = isLocal && side !== 'java' ? { 'aeron.timeouts': timeouts } : explicit;
       const cluster = new Members(stage, side, { count: 3, properties });
       await cluster.start();
-      const load = cluster.load('typescript', { what: 'fail-over', length: 32, timeouts });
+      const load = cluster.load('typescript', { what: 'fail-over', length: 32, seconds, timeouts });
       const leader = Number(/\d+/.exec(await load.line(/^LEADER/))![0]);
       const killedMs = Date.now();
       await cluster.nodes[leader]!.kill('SIGKILL');
