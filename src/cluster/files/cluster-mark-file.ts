@@ -343,7 +343,7 @@ function decodeHeader(content: Content, headerOffset: number): ClusterMarkFileHe
     version: decoder.version(),
     componentType: decoder.componentType(),
     // A component that takes over the file writes a time there that is not a safe integer.
-    activityTimestamp: Number(buffer.getBigInt64(headerOffset + ACTIVITY_TIMESTAMP_OFFSET)),
+    activityTimestamp: Number(buffer.getBigInt64Volatile(headerOffset + ACTIVITY_TIMESTAMP_OFFSET)),
     startTimestamp: decoder.startTimestamp(),
     pid: decoder.pid(),
     candidateTermId: decoder.candidateTermId(),
