@@ -124,8 +124,16 @@ class Verifier {
       }
     }
     const hashedEnd = end instanceof Error || !this.hasHashes ? 0 : this.endOfHashes(recording, segments, end);
+    const recorded = { ...recording, stopPosition: Math.max(recording.stopPosition, end instanceof Error ? 0 : end) };
+    // Earlier releases of upstream leave a purged recording as an invalid one without files.
+    const isPurged = !entry.isValid && segments.length === 0;
+    const missing = this.options.isOfAllFiles && !isPurged ? findMissingSegment(recorded, segments) : undefined;
+    if (missing !== undefined) {
+      const path = SegmentFiles.segmentFilePath(this.context.archiveDir, recordingId, missing);
+      return `(recordingId=${recordingId}, file=${path}) ERR: file is missing`;
+    }
     for (const basePosition of this.options.isOfAllFiles ? segments : segments.slice(-1)) {
-      const fault = this.findSegmentFault(recording, basePosition, hashedEnd);
+      const fault = this.findSegmentFault(recorded, basePosition, hashedEnd);
       if (fault !== undefined) {
         return fault;
       }
@@ -235,6 +243,16 @@ function findPositionFault(recording: RecordingSummary, segments: readonly numbe
     : undefined;
 }
 
+/** Returns the base position of the first file that a recording needs and does not have. */
+function findMissingSegment(recording: RecordingSummary, segments: readonly number[]): number | undefined {
+  const present = new Set(segments);
+  let basePosition = SegmentFiles.segmentBaseOf(recording, recording.startPosition);
+  while (present.has(basePosition)) {
+    basePosition += recording.segmentFileLength;
+  }
+  return Math.max(basePosition, recording.startPosition) < recording.stopPosition ? basePosition : undefined;
+}
+
 /** Checks the frames of one file up to the first empty one. Returns the first fault. */
 function findFrameFault(
   recording: RecordingSummary,
@@ -249,6 +267,11 @@ function findFrameFault(
   const header = AtomicBuffer.allocate(HEADER_LENGTH);
   const data = AtomicBuffer.allocate(64 * 1024);
   let offset = basePosition === startPosition - startTermOffset ? startTermOffset : 0;
+  /** The end of the frames is a fault only within the recording: a detached file may begin with zeros. */
+  const faultOfEnd = (what: string) =>
+    basePosition + offset >= startPosition && basePosition + offset < stopPosition
+      ? `${what} at position=${basePosition + offset} (offset=${offset}), before stopPosition=${stopPosition}`
+      : undefined;
   do {
     if (file.read(header.u8, 0, HEADER_LENGTH, offset) !== HEADER_LENGTH) {
       return 'failed to read fragment header';
@@ -256,9 +279,7 @@ function findFrameFault(
     const frameLength = FrameDescriptor.frameLength(header, 0);
     const position = basePosition + offset;
     if (frameLength === 0) {
-      return position < stopPosition
-        ? `empty fragment at position=${position} (offset=${offset}), before stopPosition=${stopPosition}`
-        : undefined;
+      return faultOfEnd('empty fragment');
     }
     const termId = LogBufferDescriptor.computeTermIdFromPosition(position, bits, initialTermId);
     const termOffset = position % termBufferLength;
@@ -291,7 +312,7 @@ function findFrameFault(
     }
     offset += aligned;
   } while (offset < limit);
-  return undefined;
+  return offset < segmentFileLength ? faultOfEnd('file ends') : undefined;
 }
 
 function isAligned(position: number): boolean {

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { runArchiveTool } from '../../../src/archive/tool/mod.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
 import { ArchiveWorld } from '../archive-world.ts';
+import { runTool } from './run-tool.ts';
 
 const COMMANDS = [
   'capacity 2097152',
@@ -13,19 +14,6 @@ const COMMANDS = [
   'mark-valid 0',
   'migrate',
 ];
-
-function run(world: ArchiveWorld, line: string): { output: string; exitCode: number } {
-  let output = '';
-  const print = (text: string) => {
-    output += text;
-  };
-  const exitCode = runArchiveTool(world.platform, ['/archive', ...line.split(' ')], {
-    print,
-    err: print,
-    readLine: () => 'y',
-  });
-  return { output, exitCode };
-}
 
 describe('runArchiveTool with an invalid command line', () => {
   const { platform } = new SimulatedWorld({ seed: 1 }).host('a', { addresses: ['10.0.0.1'] }).process('tool');
@@ -86,27 +74,28 @@ describe('runArchiveTool beside a running archive', () => {
     const world = new ArchiveWorld();
     world.record(10);
     for (const line of COMMANDS) {
-      assert.deepEqual(run(world, line), {
-        output: 'ERROR - an archive is running in /archive: stop it first',
+      assert.deepEqual(runTool(world.platform, line), {
+        out: '',
+        err: 'ERROR - an archive is running in /archive: stop it first\n',
         exitCode: 1,
       });
     }
     world.archive.close();
-    assert.equal(run(world, 'mark-invalid 0').exitCode, 0);
+    assert.equal(runTool(world.platform, 'mark-invalid 0').exitCode, 0);
     world.driver.close();
   });
 
   it('verifies the recordings, but does not mark any as invalid', () => {
     const world = new ArchiveWorld();
     const { recordingId } = world.record(10);
-    assert.match(run(world, 'verify').output, /\(recordingId=0\) OK/);
+    assert.match(runTool(world.platform, 'verify').out, /\(recordingId=0\) OK/);
     const catalog = () => world.platform.files.readWhole('/archive/archive.catalog');
     const before = catalog();
     const file = world.platform.files.open('/archive/0-0.rec', 'r+');
     file.write(new Uint8Array(8).fill(0x55), 0, 8, 64 + 8);
     file.close();
-    const { output, exitCode } = run(world, 'verify');
-    assert.match(output, /ERR: fragment termOffset/);
+    const { out, exitCode } = runTool(world.platform, 'verify');
+    assert.match(out, /ERR: fragment termOffset/);
     assert.equal(exitCode, 255);
     assert.deepEqual(catalog(), before);
     assert.ok(world.client.getStopPosition(recordingId).block() > 0);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { runArchiveTool } from '../../../src/archive/tool/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
 import { damage, damaged } from '../../damage.ts';
 import { FIXTURE_VERSIONS, fixtureFiles } from '../fixtures.ts';
+import { runTool } from './run-tool.ts';
 
 const FILES = fixtureFiles(FIXTURE_VERSIONS.at(-1)!, 'plain');
 const NAMES = [...FILES.keys()];
@@ -41,26 +41,6 @@ function place(): Platform {
   return platform;
 }
 
-interface Told {
-  readonly exitCode: number;
-  readonly out: string;
-  readonly err: string;
-}
-
-function run(platform: Platform, line: string): Told {
-  const told = { out: '', err: '' };
-  const exitCode = runArchiveTool(platform, ['/archive', ...line.split(' ')], {
-    print: (text) => {
-      told.out += text;
-    },
-    err: (text) => {
-      told.err += `${text}\n`;
-    },
-    readLine: () => 'y',
-  });
-  return { exitCode, ...told };
-}
-
 /** A platform on which the first segment file of a recording was changed. */
 function withSegment(change: (frames: DataView) => void): Platform {
   const platform = place();
@@ -76,7 +56,7 @@ describe('runArchiveTool on damaged files', () => {
     const detached = ['4-0.rec', '4-65536.rec'];
     const kept = platform.files.list('/archive').filter((name) => !detached.includes(name));
     platform.files.writeWhole(`/archive/0-${2 ** 30}.rec`, new Uint8Array(32));
-    assert.equal(run(platform, 'delete-orphaned-segments').exitCode, 0);
+    assert.equal(runTool(platform, 'delete-orphaned-segments').exitCode, 0);
     assert.deepEqual(platform.files.list('/archive').sort(), kept.sort());
   });
 
@@ -87,7 +67,7 @@ describe('runArchiveTool on damaged files', () => {
       new Uint8Array(frames.buffer).fill(0, second, second + 4096);
     });
     for (const command of ['verify 0', 'verify 0 -a']) {
-      const { exitCode, out, err } = run(platform, command);
+      const { exitCode, out, err } = runTool(platform, command);
       assert.equal(exitCode, 255);
       assert.match(out, /0-0\.rec\) ERR: empty fragment at position=\d+ \(offset=\d+\), before stopPosition=\d+/);
       assert.match(err, /restore the file/);
@@ -96,29 +76,29 @@ describe('runArchiveTool on damaged files', () => {
 
   it('reports an impossible frame length', () => {
     const platform = withSegment((frames) => frames.setInt32(0, 0x7fff_ffff, true));
-    const verified = run(platform, 'verify 0 -a');
+    const verified = runTool(platform, 'verify 0 -a');
     assert.equal(verified.exitCode, 255);
     assert.match(verified.out, /ERR: fragment of length=2147483647 at offset=0 extends beyond its term of 65536 bytes/);
-    assert.match(run(platform, 'checksum CRC-32 0 -a').out, /ERR: invalid frame length 2147483647 at offset 0/);
+    assert.match(runTool(platform, 'checksum CRC-32 0 -a').out, /ERR: invalid frame length 2147483647 at offset 0/);
   });
 
   it('dumps all intact recordings, and names the damaged one', () => {
     const platform = withSegment((frames) => frames.setInt32(0, 0x7fff_ffff, true));
-    const count = Number(run(platform, 'count-entries').out);
-    const { exitCode, out } = run(platform, 'dump 1');
+    const count = Number(runTool(platform, 'count-entries').out);
+    const { exitCode, out } = runTool(platform, 'dump 1');
     assert.equal(exitCode, 255);
     assert.equal(out.match(/^Recording \d+$/gm)?.length, count);
     assert.match(out, /\(recordingId=0\) ERR: no frame at position=0, before stopPosition=\d+; restore the file/);
 
     const incomplete = place();
     incomplete.files.remove('/archive/1-0.rec');
-    const all = run(incomplete, 'dump 1');
+    const all = runTool(incomplete, 'dump 1');
     assert.equal(all.exitCode, 255);
     assert.equal(all.out.match(/^Recording \d+$/gm)?.length, count);
     assert.match(all.out, /\(recordingId=1\) ERR: failed to open recording segment file 1-0\.rec/);
 
-    run(incomplete, 'mark-invalid 1');
-    const others = run(incomplete, 'dump 1');
+    runTool(incomplete, 'mark-invalid 1');
+    const others = runTool(incomplete, 'dump 1');
     assert.equal(others.exitCode, 0);
     assert.equal(others.out.match(/^Recording \d+$/gm)?.length, count - 1);
   });
@@ -128,7 +108,7 @@ describe('runArchiveTool on damaged files', () => {
       fc.property(fc.constantFrom(...NAMES), damage, fc.constantFrom(...COMMANDS), (name, harm, command) => {
         const platform = place();
         platform.files.writeWhole(`/archive/${name}`, damaged(FILES.get(name)!, harm));
-        const { exitCode, out, err } = run(platform, command);
+        const { exitCode, out, err } = runTool(platform, command);
         assert([0, 1, 255].includes(exitCode), `exit code ${exitCode}`);
         assert(exitCode === 0 || err !== '' || out.includes('ERR'), `${command} fails without a message`);
         assert.doesNotMatch(err, /RangeError|TypeError|undefined|NaN|read -\d+ byte/);
