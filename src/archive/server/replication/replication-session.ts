@@ -111,8 +111,8 @@ export class ReplicationSession implements Session {
       return 0;
     }
     try {
-      // The replication was aborted, or its recording was stopped by a client or has ended.
-      if (this.isOver || (this.recording !== undefined && this.recording.state !== 'ACTIVE')) {
+      // Its recording was stopped by a client, or has ended.
+      if (this.recording !== undefined && this.recording.state !== 'ACTIVE') {
         this.isOver = true;
         return 1;
       }
@@ -269,7 +269,7 @@ export class ReplicationSession implements Session {
     const { mtuLength, startPosition, startTimestamp } = descriptor;
     if (fileIoMaxLength > 0 && fileIoMaxLength < mtuLength) {
       throw new ArchiveError(
-        `Replication fileIoMaxLength (${fileIoMaxLength}) is less than than the recording mtuLength (${mtuLength})`,
+        `Replication fileIoMaxLength (${fileIoMaxLength}) is less than the recording mtuLength (${mtuLength})`,
       );
     }
     const recording = { ...descriptor, stopPosition: startPosition, stopTimestamp: startTimestamp };

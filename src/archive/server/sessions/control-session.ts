@@ -420,8 +420,7 @@ export class ControlSession implements Session, SessionProxy {
   private addPublication(): ExclusivePublication | undefined {
     const { aeron, nameLimit } = this.context;
     const { responseChannel } = this.parameters;
-    const host = this.image.sourceIdentity.replace(/:\d+$/, '');
-    if (this.publicationRegistrationId === undefined && !nameLimit.isAdmitted(this, responseChannel, host)) {
+    if (this.publicationRegistrationId === undefined && !nameLimit.isAdmitted(this, responseChannel, this.host)) {
       return undefined;
     }
     this.publicationRegistrationId ??= aeron.asyncAddExclusivePublication(
