@@ -80,7 +80,7 @@ describe('a client of an archive that reads slowly', () => {
     assert.deepEqual(world.archive.errors(), []);
   });
 
-  it('is told five times a second that it is connected, until it sends a request', () => {
+  it('is told five times per second that it is connected, until it sends a request', () => {
     const { ask, wait, readAll } = plainClient();
     wait(0.7);
     assert.deepEqual(readAll(), [1, 1, 1]);
