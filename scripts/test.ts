@@ -1,4 +1,5 @@
 import { builtTests, runNodeTests } from './run.ts';
+import { groupTests } from './test-groups.ts';
 
 /** `npm test [-- filter ...]`: all tests that need nothing but Node, or those whose paths contain one of the filters. */
 const filters = process.argv.length > 2 ? process.argv.slice(2) : [''];
@@ -9,4 +10,4 @@ const files = filters.flatMap((filter) => {
   }
   return found;
 });
-process.exit(runNodeTests([...new Set(files)]));
+process.exit(runNodeTests(groupTests([...new Set(files)])));
