@@ -49,7 +49,7 @@ export function faultSitesOf(source: string): FaultSite[] {
       childrenOf(node).forEach(visit);
     }
   };
-  visit(parseAst(source) as unknown as Node);
+  childrenOf(parseAst(source) as unknown as Node).forEach(visit);
   return sites;
 }
 

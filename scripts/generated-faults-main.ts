@@ -3,7 +3,7 @@ import { SourceMap } from 'node:module';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Draw } from '../src/simulation/mod.ts';
-import { Copies } from './copies.ts';
+import { Copies, firstFailure } from './copies.ts';
 import { readBuilt } from './coverage.ts';
 import { type FaultSite, faultSitesOf } from './fault-sites.ts';
 import { builtFiles, ROOT } from './run.ts';
@@ -73,8 +73,14 @@ await copies.each(faults, async (fault, copy) => {
     console.error(survivors.at(-1));
   }
   const folder = folders.find((name) => fault.file.startsWith(`src/${name}`)) ?? fault.file.split('/')[1]!;
-  const { found, all } = counts.get(folder) ?? { found: 0, all: 0 };
-  counts.set(folder, { found: found + Number(isFound), all: all + 1 });
+  for (const name of [folder, 'total']) {
+    const { found, all } = counts.get(name) ?? { found: 0, all: 0 };
+    counts.set(name, { found: found + Number(isFound), all: all + 1 });
+  }
+  const { found, all } = counts.get('total')!;
+  if (all % 50 === 0) {
+    console.error(`planted ${all} of ${faults.length} faults, ${found} were found`);
+  }
 });
 
 function allFaults(): Fault[] {
@@ -113,13 +119,17 @@ async function search({ file, start, end, text }: Fault, choices: readonly Choic
   const faulty = sound.slice(0, start) + text + sound.slice(end);
   try {
     for (const { test, ids, durationMs } of choices) {
-      const passes = async (code: string) => {
+      const run = (code: string, cases: string) => {
         writeFileSync(place, code);
         const limitMs = Math.max(SHORTEST_LIMIT_MS, PATIENCE * durationMs);
-        return (await copies.runTest(copy, test.file, limitMs, { TEST_CASES: ids.join() })).isGood;
+        return copies.runTest(copy, test.file, limitMs, { TEST_CASES: cases });
       };
       // A case may need those before it, or fail now and then: the same cases have to pass without the fault, and fail again with it.
-      if (!(await passes(faulty)) && (await passes(sound)) && !(await passes(faulty))) {
+      const confirm = async (cases: string | undefined) =>
+        cases !== undefined && (await run(sound, cases)).isGood && !(await run(faulty, cases)).isGood;
+      const { isGood, output } = await run(faulty, ids.join());
+      const failedCase = /^[\d.]+/.exec(firstFailure(output))?.[0];
+      if (!isGood && ((await confirm(failedCase)) || (await confirm(ids.join())))) {
         test.finds[file] = (test.finds[file] ?? 0) + 1;
         return true;
       }

@@ -59,11 +59,11 @@ if (wanted !== undefined || folder !== undefined) {
   syncBuiltinESMExports();
 }
 
-/** Declares a suite or a case, whose body is the last argument, if it is wanted. */
+/** Declares a suite or a case, whose body is the last argument, if it is wanted. Its title begins with its id. */
 function declare(original: Body, args: unknown[], wrap: (id: string, body: Body) => Body): unknown {
   const id = `${suite}${count++}.`;
   const isWanted = wanted?.split(',').some((each) => each.startsWith(id) || id.startsWith(each)) ?? true;
-  return isWanted ? original(...args.slice(0, -1), wrap(id, args.at(-1) as Body)) : undefined;
+  return isWanted ? original(`${id} ${args[0]}`, ...args.slice(1, -1), wrap(id, args.at(-1) as Body)) : undefined;
 }
 
 function inSuite(id: string, body: Body): Body {
