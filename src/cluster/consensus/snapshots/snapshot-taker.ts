@@ -128,7 +128,9 @@ export class SnapshotTaker {
       if (this.#later?.open === open) {
         this.#later = undefined;
       }
+      // Either request begins a snapshot in the background.
       this.#p.controlToggle.compareAndSet(ClusterControlToggle.SNAPSHOT, ClusterControlToggle.NEUTRAL);
+      this.#p.controlToggle.compareAndSet(ClusterControlToggle.STANDBY_SNAPSHOT, ClusterControlToggle.NEUTRAL);
     }
   }
 

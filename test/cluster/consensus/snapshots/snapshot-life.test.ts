@@ -15,6 +15,7 @@ import {
   TimerEncoder,
 } from '../../../../src/cluster/codecs/mod.ts';
 import { SessionTable } from '../../../../src/cluster/consensus/clients/session-table.ts';
+import { ControlToggles } from '../../../../src/cluster/consensus/handlers/control-toggles.ts';
 import { LogHandler } from '../../../../src/cluster/consensus/handlers/log-handler.ts';
 import { RecordingCopier } from '../../../../src/cluster/consensus/log/recording-copier.ts';
 import { validateRecordingLog } from '../../../../src/cluster/consensus/log/validate-recording-log.ts';
@@ -115,6 +116,23 @@ describe('a snapshot of two services', () => {
     drain(procedures);
     calls.expect(...taken, ...ended, ['terminate', 900, true], { type: 'servicesTerminating' });
     assert.equal(state.value, TERMINATING);
+  });
+
+  it('is taken once in the background when an operator asks for one of the standbys', () => {
+    const member = setUp();
+    const { ack, background, controlToggle, procedures, snapshots, status } = member;
+    ack(800, 1, 2);
+    drain(procedures);
+    const log = { position: 900, appendClusterAction: () => true };
+    const toggles = new ControlToggles({ ...member, log } as never);
+    controlToggle.set(Toggle.STANDBY_SNAPSHOT);
+    toggles.checkCluster();
+    assert.equal(member.state.value, SNAPSHOT);
+    ack(900, SNAPSHOT_FOLLOWS, 4);
+    snapshots.onLaterRecording(0, 900, 3);
+    drain(background);
+    toggles.checkCluster();
+    assert.deepEqual(status(), [ACTIVE, Toggle.NEUTRAL]);
   });
 
   it('is discarded when one of them fails', () => {
