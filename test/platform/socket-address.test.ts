@@ -3,6 +3,8 @@ import { isIP } from 'node:net';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { AeronError, parseIp, SocketAddress } from '../../src/platform/mod.ts';
+import { encodeAddress } from '../../src/platform/native/native-socket-address.ts';
+import { SourceCache } from '../../src/platform/native/source-cache.ts';
 
 const port = fc.integer({ min: 0, max: 65_535 });
 const ipv4Bytes = fc.uint8Array({ minLength: 4, maxLength: 4 });
@@ -120,5 +122,18 @@ describe('a socket address', () => {
       assert.throws(() => SocketAddress.of('1.2.3.4', badPort), /port must be 0 to 65535/);
     }
     assert.throws(() => SocketAddress.fromBytes(new Uint8Array(5), 1), /4 or 16 bytes, not 5/);
+  });
+});
+
+describe('the cache of the sources of datagrams', () => {
+  it('keeps many peers of one subnet that use the same port', () => {
+    const cache = new SourceCache();
+    const bytes = new Uint8Array(32);
+    const sourceOf = (peer: SocketAddress) => {
+      encodeAddress(bytes, 0, peer, 4);
+      return cache.get(new Int32Array(bytes.buffer), bytes, 0);
+    };
+    const sources = Array.from({ length: 254 }, (_, i) => sourceOf(SocketAddress.of(`192.0.2.${i + 1}`, 9000)));
+    assert(sources.every((source) => sourceOf(source) === source));
   });
 });

@@ -2,7 +2,8 @@ import { AeronError, type SocketAddress } from '../mod.ts';
 import { decodeAddress, FAMILY_IPV4 } from './native-socket-address.ts';
 import { system } from './system.ts';
 
-const SETS = 128;
+const SET_BITS = 7;
+const SETS = 1 << SET_BITS;
 const WAYS = 4;
 /** Number of 32-bit words in struct sockaddr_in6: family and port, flow, four for the address, scope. */
 const WORDS = 7;
@@ -67,7 +68,8 @@ function hash(words: Int32Array, word: number): number {
     value = Math.imul(value ^ words[word + i]!, 0x9e37_79b1);
     value ^= value >>> 15;
   }
-  return value & (SETS - 1);
+  // Only the highest bits of a product depend on the last byte of an address.
+  return value >>> (32 - SET_BITS);
 }
 
 function decode(bytes: Uint8Array, offset: number): SocketAddress {
