@@ -191,4 +191,13 @@ describe('AtomicBuffer', () => {
     buffer.slice(8, 16).putInt32Release(4, 5);
     assert.equal(buffer.getInt32Volatile(12), 5);
   });
+
+  it('moves bytes within itself to a range that overlaps them, however few they are', () => {
+    for (const length of [16, 32, 33]) {
+      const bytes = Uint8Array.from({ length: 64 }, (_, i) => i);
+      const buffer = AtomicBuffer.copyOf(bytes);
+      buffer.putBytes(8, buffer, 0, length);
+      assert.deepEqual(buffer.u8, bytes.copyWithin(8, 0, length));
+    }
+  });
 });

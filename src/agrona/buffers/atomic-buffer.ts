@@ -252,7 +252,8 @@ export class AtomicBuffer {
   }
 
   private copyBytesFrom(source: Uint8Array, offset: number, sourceOffset: number, length: number): void {
-    if (length <= COPY_BYTES_MAX) {
+    // Within one buffer, the loop could overwrite bytes before it has read them.
+    if (length <= COPY_BYTES_MAX && source !== this.u8) {
       const to = this.u8;
       for (let i = 0; i < length; i++) {
         to[offset + i] = source[sourceOffset + i]!;
