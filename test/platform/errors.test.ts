@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { AeronError, ERROR_CODES } from '../../src/platform/mod.ts';
+import { AeronError, ERROR_CODES, PlatformError } from '../../src/platform/mod.ts';
 
 describe('error codes', () => {
   it('begin with the adjective, as in INVALID_SNAPSHOT', () => {
@@ -39,5 +40,20 @@ describe('error codes', () => {
     assert(!AeronError.hasCode(new Error('in use'), 'ACTIVE_MARK_FILE'));
     // @ts-expect-error
     assert(!AeronError.hasCode(error, 'toString'));
+  });
+
+  it('can be looked up by a program with the cause and the remedy that the manual has', () => {
+    const page = readFileSync(new URL('../../../docs/errors.md', import.meta.url), 'utf8');
+    const rows = [...page.matchAll(/^\| `(\w+)` \| (.+) \| (.+) \|$/gm)];
+    assert.deepEqual(ERROR_CODES, Object.fromEntries(rows.map(([, code, ...texts]) => [code, texts])));
+  });
+
+  it('tell a full disk from other errors of the system, and no other value has one', () => {
+    const errors = ['ENOSPC', 'EDQUOT', 'EIO'].map((code) => new PlatformError(code, 'write', ''));
+    assert.deepEqual(
+      errors.map(({ name, isDiskFull }) => `${name} ${isDiskFull}`),
+      ['PlatformError true', 'PlatformError true', 'PlatformError false'],
+    );
+    assert.deepEqual([null, undefined, 'EIO', { code: 'EIO' }].filter(AeronError.is), []);
   });
 });
