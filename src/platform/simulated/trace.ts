@@ -20,7 +20,6 @@ export class Trace {
   readonly #listener: ((event: TraceEvent) => void) | undefined;
   #low = 0x811c9dc5 | 0;
   #high = 0x6c62272e | 0;
-  #count = 0;
 
   constructor(listener: ((event: TraceEvent) => void) | undefined) {
     this.#listener = listener;
@@ -31,12 +30,7 @@ export class Trace {
     return hex(this.#high) + hex(this.#low);
   }
 
-  get count(): number {
-    return this.#count;
-  }
-
   record(timeNs: number, kind: string, host: string, detail: string, bytes?: Uint8Array): void {
-    this.#count++;
     this.#mix((timeNs % 4294967296) | 0);
     this.#mix((timeNs / 4294967296) | 0);
     this.#mixText(kind);
