@@ -156,12 +156,20 @@ describe('the mark file of a component', () => {
     });
   }
 
+  it('is judged by its heartbeat when an owner without a lock has left the seal of an earlier one in it', () => {
+    const { platform } = machine();
+    const old = Component.claim(platform).ready();
+    old.header.putInt64(16, START_MS + 1);
+    old.close();
+    assert.throws(() => Component.claim(platform), /was updated 0 ms ago/);
+  });
+
   it('stays with an owner in another container, which cannot be seen but has a heartbeat', () => {
     const { world, unsealed, platform } = machine();
     const old = Component.claim(unsealed).ready();
     old.header.putInt64(24, 1);
     world.after(2e9, () => old.keepAlive(START_MS + 2000));
-    assert.throws(() => Component.claim(platform), { code: 'ACTIVE_MARK_FILE' });
+    assert.throws(() => Component.claim(platform), /was updated 0 ms ago/);
   });
 
   it('is read and taken over in the older layout without a message header', () => {

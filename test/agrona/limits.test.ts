@@ -98,6 +98,15 @@ describe('a ring buffer of 128 bytes', () => {
     ]);
   });
 
+  it('sees the room that the consumer has made since a producer last looked', () => {
+    const ring = ringWith(16, 16);
+    for (let i = 0; i < 14; i++) {
+      ring.commit(ring.tryClaim(1, 0));
+    }
+    ring.read(() => {}, 3);
+    assert.deepEqual([ring.tryClaim(1, 16), ring.size()], [8, 128]);
+  });
+
   for (const read of ['read', 'controlledRead'] as const) {
     it(`gives ${read} the messages up to the limit, and never reads its trailer`, () => {
       const ring = ringWith(10, 10);

@@ -91,6 +91,21 @@ describe('a simulated link', () => {
     assert(early > 30 && early < 70, `${early}`);
   });
 
+  it('delivers what was sent, however much is in flight, unless it damages it', () => {
+    const { world, a, b } = twoHosts(1);
+    const memory = a.platform.allocate(60_000);
+    for (let value = 1; value <= 6; value++) {
+      new Float64Array(memory.arrayBuffer)[0] = value;
+      a.socket.send(memory, 0, memory.length, b.address);
+    }
+    world.setLinks({ damage: 1 });
+    sendNumber(a.platform, a.socket, b.address, 7);
+    world.advance(ONE_MS_NS);
+    const numbers = receiveNumbers(b.platform, b.socket);
+    assert.notEqual(numbers.pop(), 7);
+    assert.deepEqual(numbers, [1, 2, 3, 4, 5, 6]);
+  });
+
   it('keeps the order when its latency ends, and then delivers at once', () => {
     const { world, a, b } = twoHosts(1);
     const link = world.link('a', 'b');
@@ -465,6 +480,32 @@ describe('a simulated process', () => {
     assert.equal(poller.isReadable(b.socket), false);
   });
 
+  it('runs callbacks while one of its duty cycles parks, but only afterwards when its main code does', () => {
+    const { world, platform, running } = oneHost();
+    const timesNs: number[] = [];
+    const park = () => {
+      platform.scheduler.soon(() => timesNs.push(world.now));
+      platform.park(ONE_MS_NS);
+      return 0;
+    };
+    park();
+    world.advance(0);
+    running.run(park);
+    world.step();
+    assert.deepEqual(timesNs, [ONE_MS_NS, ONE_MS_NS + 10_000]);
+  });
+
+  it('keeps its lock when another one closes the file, until it is killed after its last operation', () => {
+    const { host, platform, running } = oneHost();
+    const { files } = host.process('other').platform;
+    running.killAfter(2);
+    assert(platform.files.open('f', 'w+').tryLock());
+    files.open('f', 'r').close();
+    assert.equal(files.open('f', 'r').tryLock(), false);
+    throwsCode('DEAD_PROCESS', () => platform.files.exists('f'));
+    assert.equal(files.open('f', 'r').tryLock(), true);
+  });
+
   it('is ended by the error of a callback, which the code that lets time pass gets once', () => {
     for (const how of ['advance', 'park']) {
       const { world, a, b } = twoHosts(1);
@@ -561,6 +602,23 @@ describe('a simulated world', () => {
     assert.equal(await world.settleUntil(() => timesNs.length === 2, 1e7), true);
     assert.equal(await world.settleUntil(() => false, 15_000), false);
     assert.deepEqual([...timesNs, world.now], [100_000, 300_000, 315_000]);
+  });
+
+  it('wakes sleeping duty cycles once per millisecond while it waits for promises, also beside a busy host', async () => {
+    const { world, a, b } = twoHosts(1);
+    const turnsNs: number[] = [];
+    const look = () => {
+      turnsNs.push(world.now);
+      return 0;
+    };
+    a.running.run(look, () => 1e9);
+    b.running.run(() => 1);
+    await world.settleUntil(() => false, 3 * ONE_MS_NS);
+    assert.deepEqual(turnsNs, [0, ONE_MS_NS, 2 * ONE_MS_NS]);
+    assert.equal(
+      world.runUntil(() => false, 1),
+      false,
+    );
   });
 
   it('has a trace whose hash depends on every part of an event, but not on the address of its bytes', () => {
