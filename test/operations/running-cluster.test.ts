@@ -1,0 +1,236 @@
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { Aeron, Wait } from '../../src/client/internal.ts';
+import { isValidSnapshot, RecordingLog } from '../../src/cluster/files/mod.ts';
+import { asyncAddClusterCounter } from '../../src/cluster/protocol/mod.ts';
+import { CommitBound } from '../../src/cluster/standby/mod.ts';
+import { runClusterTool } from '../../src/cluster/tool/mod.ts';
+import { MediaDriver, watchStandby } from '../../src/launch/internal.ts';
+import { checkSnapshots } from '../../src/operations/backup/check-snapshots.ts';
+import { ClusterOperator, copyFromCluster, readState } from '../../src/operations/mod.ts';
+import { AeronCounters } from '../../src/protocol/mod.ts';
+import { MemberFiles } from '../../src/replay/mod.ts';
+import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
+import { outcomeOf, SECOND, watchFiles } from '../client/manual-platform.ts';
+import { FakeAeron } from '../cluster/client/fake-aeron.ts';
+
+const ENDPOINTS = ['10.0.0.1:9003'];
+
+/** A cluster of one member. Its log has a term and some snapshots, each an entry of 96 bytes. */
+function running(snapshotCount: number) {
+  const world = new SimulatedWorld({ seed: 1 });
+  const cluster = SimulatedCluster.launch(world, { memberCount: 1, newService: () => ({ onSessionMessage() {} }) });
+  assert(world.runUntil(() => cluster.leader !== undefined, 10 * SECOND));
+  const { platform } = cluster.leader!.host.process('tool');
+  const tool = (...words: string[]) => {
+    const lines: string[] = [];
+    assert.equal(runClusterTool(platform, ['/cluster', ...words], { out: (line) => lines.push(line) }), 0);
+    return lines;
+  };
+  for (let count = 0; count < snapshotCount; count++) {
+    tool('snapshot');
+  }
+  const snapshots = () => RecordingLog.read(platform, '/cluster').filter(isValidSnapshot);
+  return { world, tool, snapshots, files: new MemberFiles(platform, '/') };
+}
+
+/** The machine of an operator, whose embedded driver is a simulated one. */
+function operatorIn(t: TestContext, world: SimulatedWorld) {
+  const { host, aeronDirectoryName } = SimulatedMediaDriver.launch(
+    world.host('operator', { addresses: ['10.0.0.9'] }),
+    { aeronDirectoryName: '/dev/shm/embedded' },
+  );
+  const { platform, openFiles } = watchFiles(host.process('command').platform);
+  const close = t.mock.fn(async () => {});
+  t.mock.method(MediaDriver, 'launchEmbedded', async (_: unknown, settings: object) => {
+    assert.deepEqual(settings, { platform });
+    return { aeronDirectoryName, close, [Symbol.asyncDispose]: close };
+  });
+  const settle = async <T>(promise: Promise<T>) => {
+    const outcome = outcomeOf(promise);
+    assert(await world.settleUntil(() => Object.keys(outcome).length > 0, 5 * SECOND));
+    return promise;
+  };
+  return { platform, openFiles, close, settle, signal: new AbortController().signal };
+}
+
+describe('An operator of a running cluster', () => {
+  it('copies the latest snapshot, and for a later backup also the log since the last one', async (t) => {
+    const { world, tool } = running(3);
+    const { platform, openFiles, settle, signal } = operatorIn(t, world);
+    tool('suspend');
+    for (const [since, start, positions] of [
+      [undefined, 384, [384]],
+      [192, 192, [192, 384]],
+      [96, 0, [384]],
+    ] as const) {
+      const directory = `/since-${since}`;
+      const { offer, startPosition, log } = await settle(
+        copyFromCluster({ platform, endpoints: ENDPOINTS, directory, since, signal }),
+      );
+      assert.deepEqual([offer.memberId, startPosition, log.position, openFiles], [0, start, 480, []]);
+      const { files } = readState(platform, directory);
+      assert.deepEqual(
+        [files.catalog.startPosition(0), files.snapshotsOf(0).map(({ logPosition }) => logPosition)],
+        [start, positions],
+      );
+      files.close();
+    }
+  });
+
+  it('lists the members, learns why a change is refused, and closes its driver', async (t) => {
+    const { platform, openFiles, close, settle, signal } = operatorIn(t, running(0).world);
+    const operator = await settle(ClusterOperator.connect(platform, ENDPOINTS, signal));
+    const listed = await settle(operator.list());
+    assert.deepEqual(
+      [listed.leaderMemberId, listed.members.map(({ endpoints }) => endpoints.consensus)],
+      [0, ENDPOINTS],
+    );
+    assert.match((await settle(operator.change(listed, { type: 'removeMember', memberId: 0 }, () => {}))).text, /\w/);
+    await operator[Symbol.asyncDispose]();
+    assert.deepEqual([openFiles, close.mock.callCount()], [[], 1]);
+    const aborted = await settle(ClusterOperator.connect(platform, ENDPOINTS, AbortSignal.abort()));
+    await assert.rejects(settle(aborted.list()), { name: 'AbortError' });
+    t.mock.method(Aeron, 'connect', () => Promise.reject(new Error('no client')));
+    await assert.rejects(ClusterOperator.connect(platform, ENDPOINTS, signal), /no client/);
+    assert.equal(close.mock.callCount(), 2);
+  });
+
+  it('sees the recovery plan and the latest snapshot', () => {
+    const { tool, snapshots, files } = running(1);
+    const { initialTermId, sessionId } = files.catalog.recordingSummary(0);
+    const described = snapshots()
+      .reverse()
+      .map(
+        ({ recordingId, timestamp, serviceId }) =>
+          `Snapshot[recordingId=${recordingId}, leadershipTermId=0, termBaseLogPosition=0, logPosition=192, timestamp=${timestamp}, serviceId=${serviceId}]`,
+      );
+    assert.deepEqual(tool('recovery-plan', '1'), [
+      `RecoveryPlan[lastLeadershipTermId=0, lastTermBaseLogPosition=0, appendedLogPosition=-1, committedLogPosition=192, snapshots=[${described.join(', ')}], ` +
+        `log=Log[recordingId=0, leadershipTermId=0, termBaseLogPosition=0, logPosition=-1, startPosition=192, stopPosition=-1, initialTermId=${initialTermId}, termBufferLength=65536, mtuLength=1408, sessionId=${sessionId}]]`,
+    ]);
+    assert.doesNotMatch(tool('recovery-plan', '0').join(), /serviceId=0/);
+    assert.throws(() => tool('recovery-plan', '1.5'), { code: 'CONFIGURATION' });
+    const lines = tool('describe-latest-cm-snapshot');
+    assert.deepEqual(
+      [lines[0], lines.at(-1)],
+      [
+        'Snapshot: appVersion=1 timeUnit=MILLISECONDS',
+        `Consensus Module Snapshot End: memberId=0 recordingId=2 length=${files.catalog.recordingSummary(2).stopPosition}`,
+      ],
+    );
+    assert.deepEqual(tool('purge'), [
+      'Nothing to delete.',
+      'The log from position 0 is kept until there are 2 snapshots after its start.',
+    ]);
+  });
+
+  it('purges all but two snapshots, unless it is a dry run', () => {
+    const { tool, snapshots, files } = running(3);
+    const gone = `the snapshot at position 192: ${files.catalog.recordingSummary(1).stopPosition + files.catalog.recordingSummary(2).stopPosition} bytes.`;
+    const kept = 'The log from position 0 is kept for the snapshots at 288 and 384, in whole files of 131072 bytes.';
+    assert.throws(() => tool('purge', 'all'), { code: 'CONFIGURATION' });
+    assert.deepEqual(tool('purge', '--dry-run'), [
+      `Would delete ${gone}`,
+      kept,
+      'A replay that runs during the purge keeps what it still has to read.',
+    ]);
+    assert.deepEqual(tool('purge'), [
+      `Deleted ${gone}`,
+      kept,
+      'Member [0]: VALIDATE_RECORDING_LOG applied successfully',
+    ]);
+    assert.deepEqual([tool('purge', '--dry-run'), snapshots().length], [['Nothing to delete.', kept], 4]);
+  });
+
+  it('is told when the snapshot of a service does not belong to that of the consensus module', () => {
+    const { snapshots, files } = running(2);
+    const [service, module, laterService] = snapshots();
+    checkSnapshots(files, [service!, module!]);
+    assert.throws(
+      () => checkSnapshots(files, [laterService!, module!]),
+      /the snapshot of service 0 at position 288 .* is damaged/,
+    );
+  });
+});
+
+describe('A program that waits for its standby', () => {
+  /** @param bounds what the members answer, one after the other, when they are asked how far their log goes */
+  async function watching(t: TestContext, bounds: number[]) {
+    const aeron = new FakeAeron();
+    const { time, client } = aeron;
+    const position = client.getCounter(
+      asyncAddClusterCounter(client, AeronCounters.CLUSTER_BACKUP_LIVE_LOG_POSITION_TYPE_ID, 'log', 0),
+    )!;
+    const options = { platform: time.platform, aeronDirectoryName: '/standby' };
+    const connect = t.mock.method(Aeron, 'connect', async ({ platform, aeronDirectoryName }: typeof options) => {
+      assert.deepEqual({ platform, aeronDirectoryName }, options);
+      return Object.assign(aeron, { isClosed: false });
+    });
+    t.mock.method(CommitBound.prototype, 'read', function* () {
+      yield 1;
+      return bounds.shift() ?? assert.fail('no majority');
+    });
+    const watch = await watchStandby({ ...options, clusterConsensusEndpoints: ENDPOINTS.join() });
+    const catchUp = async (sinceNs: number, timeoutNs: number) => {
+      const outcome = outcomeOf(watch.catchUp(sinceNs, time.nowNs + timeoutNs, new Wait(time.platform, undefined)));
+      await time.turn();
+      return outcome;
+    };
+    return { aeron, time, position, watch, connect, catchUp };
+  }
+
+  it('asks the members every second, and waits for the lowest position that they have named', async (t) => {
+    const bounds = [300, 200, 200, 400];
+    const { time, position, catchUp } = await watching(t, bounds);
+    const startNs = time.nowNs;
+    const outcome = await catchUp(startNs, 10 * SECOND);
+    position.set(199);
+    for (const [durationNs, left] of [
+      [SECOND - 1, 3],
+      [1, 2],
+      [SECOND, 1],
+      [SECOND, 0],
+    ] as const) {
+      await time.turn(durationNs);
+      assert.deepEqual([bounds.length, outcome], [left, {}]);
+    }
+    position.set(200);
+    await time.turn();
+    assert.deepEqual([outcome, await catchUp(startNs + 2 * SECOND, 0)], [{ value: 200 }, { value: 200 }]);
+    assert.equal((await catchUp(startNs + 2 * SECOND + 1, 0)).error?.code, 'STANDBY_LATE');
+  });
+
+  it('says at its deadline what it has waited for', async (t) => {
+    const { time, catchUp } = await watching(t, [300]);
+    for (const reason of [
+      'the members have the log up to position 300, and the standby had it up to 0',
+      'no majority',
+    ]) {
+      const outcome = await catchUp(time.nowNs, 5);
+      await time.turn(5);
+      assert.equal(outcome.error?.message, reason);
+    }
+  });
+
+  it('forgets a position from before a change of the members', async (t) => {
+    const bounds = [100, 300];
+    const { time, position, catchUp } = await watching(t, bounds);
+    t.mock.getter(CommitBound.prototype, 'isCurrent', () => bounds.length === 0);
+    position.set(100);
+    const outcome = await catchUp(time.nowNs, SECOND);
+    position.set(300);
+    await time.turn();
+    assert.deepEqual(outcome, { value: 300 });
+  });
+
+  it('connects again only after it has lost its driver', async (t) => {
+    const { aeron, watch, connect } = await watching(t, []);
+    const closeBound = t.mock.method(await watch.connect(), 'close');
+    assert.deepEqual([watch.position, connect.mock.callCount()], [0, 1]);
+    watch.close();
+    assert.deepEqual([watch.position, aeron.isClosed, closeBound.mock.callCount()], [undefined, true, 1]);
+    await watch.connect();
+    assert.equal(watch.position, 0);
+  });
+});
