@@ -104,7 +104,7 @@ export class LogCopy {
     const deadlineNs = clock.nanoTime() + PATIENCE_NS;
     while (this.#log.image.position < position) {
       try {
-        this.#log.continueTo(position);
+        this.#log.continueTo(position, true);
       } catch (error) {
         if (clock.nanoTime() >= deadlineNs) {
           throw error;

@@ -1,3 +1,4 @@
+import { NULL_POSITION } from '../agrona/internal.ts';
 import { type Catalog, RecordingReader } from '../archive/server/mod.ts';
 import { type Image, Publication } from '../client/internal.ts';
 import type { FileSystem } from '../platform/mod.ts';
@@ -9,7 +10,7 @@ const { HEADER_LENGTH } = DataHeaderFlyweight;
 /** Streams a recording from the directory of an archive, reading its files only as fast as the stream is consumed. */
 export class RecordedStream {
   readonly #stream: MemoryStream;
-  readonly #newReader: (from: number, length?: number) => RecordingReader;
+  readonly #newReader: (from: number, length?: number, isActive?: boolean) => RecordingReader;
   readonly #isContinued: boolean;
   #reader: RecordingReader;
 
@@ -28,7 +29,14 @@ export class RecordedStream {
   ) {
     const { files, archiveDir, catalog } = archive;
     const recording = catalog.recordingSummary(recordingId);
-    this.#newReader = (from, length) => new RecordingReader(files, archiveDir, recording, from, length);
+    this.#newReader = (from, length, isActive) =>
+      new RecordingReader(
+        files,
+        archiveDir,
+        isActive ? { ...recording, stopPosition: NULL_POSITION } : recording,
+        from,
+        length,
+      );
     this.#isContinued = end !== undefined;
     this.#reader = this.#newReader(position, end && end - position);
     this.#stream = new MemoryStream(
@@ -72,11 +80,14 @@ export class RecordedStream {
     return frames;
   }
 
-  /** Continues up to `end`, or as far as an active recording has got. */
-  continueTo(end: number): void {
+  /**
+   * Continues up to `end`, or as far as an active recording has got.
+   * @param isActive whether the recording may have been extended, if it was stopped when the stream was opened
+   */
+  continueTo(end: number, isActive = false): void {
     const { replayPosition } = this.#reader;
     this.#reader.close();
-    this.#reader = this.#newReader(replayPosition, end - replayPosition);
+    this.#reader = this.#newReader(replayPosition, end - replayPosition, isActive);
   }
 
   close(): void {

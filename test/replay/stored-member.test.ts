@@ -16,7 +16,7 @@ import { readState, writeMember } from '../../src/operations/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { LogCopy, lastEntry, MemberFiles, MemoryStream, RecordedStream } from '../../src/replay/mod.ts';
 import { newRecording } from '../archive/server/recorded.ts';
-import { ManualPlatform, MS, partOf } from '../client/manual-platform.ts';
+import { ManualPlatform, MS, partOf, SECOND } from '../client/manual-platform.ts';
 import { encoded } from '../cluster/client/fake-aeron.ts';
 import { loadAgain, replace } from '../launch/replace.ts';
 
@@ -376,6 +376,31 @@ describe('A copy of a service', () => {
     ];
     assert.deepEqual(said, [...answered('first a'), ...answered('second a,b'), 'ended in a sleep of 100 ms']);
     assert.equal(new Int32Array(control)[CopyWord.MESSAGES], 5);
+  });
+
+  it('follows a log that was not being recorded when it started, as during an election', () => {
+    const { platform, time } = stored();
+    const { catalog } = new ArchiveCopy(platform, '/member/archive');
+    const { service, texts } = listing();
+    catalog.recordingStopped(4, 576, 0);
+    const copy = new LogCopy(platform, DIRECTORIES, { clusteredService: service }, rethrowingErrorHandler);
+    catalog.recordingStopped(4, 768, 0);
+    time.onPark = () => assert.fail('it need not wait');
+    copy.follow(768);
+    assert.deepEqual(texts, ['a', 'b', 'c']);
+  });
+
+  it('reports errors of its container, and waits ten seconds for entries that are not recorded', () => {
+    const { platform, time } = stored();
+    const errors: unknown[] = [];
+    const copy = new LogCopy(platform, DIRECTORIES, { clusteredService: { async onSessionMessage() {} } }, (error) =>
+      errors.push(error),
+    );
+    const startNs = time.nowNs;
+    time.minParkNs = 500 * MS;
+    time.onPark = () => assert(time.nowNs < startNs + 20 * SECOND, 'it gives up');
+    assert.throws(() => copy.follow(800), { code: 'INVALID_POSITION' });
+    assert.deepEqual([time.nowNs - startNs, copy.position, errors.length], [10 * SECOND, 768, 1]);
   });
 });
 
