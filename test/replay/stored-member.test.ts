@@ -544,4 +544,20 @@ describe('The comparison of two replays', () => {
     }
     assert.equal(await compare({}, {}, 0), undefined);
   });
+
+  it('compares only the part of the log that both have', async () => {
+    for (const [a, b, expected] of [
+      [{ end: 10 }, { state: 11, answers: 11 }, undefined],
+      [{ start: 4 }, {}, undefined],
+      [{ start: 4 }, { end: 10 }, undefined],
+      [{ start: 4 }, { answers: 5 }, 'answers 5'],
+      [{ start: 4 }, { log: 16 }, 'log 16'],
+      [{ start: 4 }, { state: 10 }, 'state 10'],
+      [{ start: 8 }, { state: 10 }, 'state 10'],
+      [{ start: 8 }, { end: 6 }, undefined],
+      [{ start: 8 }, { end: 8 }, undefined],
+    ] as const) {
+      assert.deepEqual([await compare(a, b, 10), await compare(b, a, 10)], [expected, expected]);
+    }
+  });
 });

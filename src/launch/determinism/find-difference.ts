@@ -55,7 +55,10 @@ export class ReplayComparison {
     limit: number,
   ): Promise<number | undefined> {
     const end = Math.min(endOf(a), endOf(b));
-    const positions = a.positions.filter((position) => position <= end && position < limit);
+    // A replay has no state from before the snapshot at which it starts.
+    const positions = a.positions.filter(
+      (position) => position >= b.startPosition && position <= end && position < limit,
+    );
     const last = positions.at(-1) ?? 0;
     const known = a.states.filter(({ logPosition }) => logPosition <= last && stateAt(logPosition, b) !== undefined);
     const different = known.find(({ logPosition, checksum }) => stateAt(logPosition, b)!.checksum !== checksum);
