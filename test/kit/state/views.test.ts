@@ -41,6 +41,16 @@ describe('the views of a state', () => {
       ({ names }) => Object.getOwnPropertyDescriptors(Object.assign(Object.create(names), { b: 'own' })),
       ({ map }) => [map.delete('b'), map.set('a', 'short').size, map.delete('a'), map.size],
       ({ map }) => [map.keys().next(), map.delete('a'), map.keys().next()],
+      ({ values }) => [(values[4] = 'next'), Reflect.get(values, '__proto__') === Array.prototype],
+      ({ values }) => [delete values[3], values.includes(undefined, 2), (values[3] = 1)],
+      ({ values }) => [...values.sort((a, b) => String(b).localeCompare(String(a)))],
+      ({ list }) => list.sort().map(({ n }) => n),
+      ({ names }) => [delete names['a'], (names['a'] = 1), (names['0'] = 2), Object.keys(names)],
+      ({ map }) => [map.set('b', undefined).set('b', 1).size, map.constructor === Map, inspect(map)],
+      ({ map }) => {
+        const key = { id: 1 };
+        return [map.set(key, 1).delete(key), map.set(key, 2).size];
+      },
       ({ values }) => {
         const iterator = values.values();
         return [iterator.next(), [...iterator].length, values.push(1), iterator.next()];
@@ -75,6 +85,94 @@ describe('the views of a state', () => {
     assert.deepEqual(
       refusals.map(([handler]) => refusalOf(handler)),
       refusals.map(([, refusal]) => refusal),
+    );
+  });
+
+  it('have the same hash whether a handler calls their methods, or a library those of Array.prototype', () => {
+    const change = (row: { n: unknown }) => Object.assign(row, { n: 0 });
+    for (const name of ['reduce', 'reduceRight', 'find', 'findLast', 'filter', 'map'] as const) {
+      for (const length of [1, 3]) {
+        const [own, borrowed] = [undefined, Array.prototype].map((methods) => {
+          const tracked = new TrackedState(first().list.slice(0, length));
+          const list = tracked.writable;
+          assert.throws(() => Reflect.apply(list[name], list, []), TypeError);
+          tracked.rollback();
+          change([Reflect.apply((methods ?? tracked.writable)[name], tracked.writable, [change])].flat()[0]);
+          tracked.commit();
+          return [tracked.raw, tracked.hash];
+        });
+        assert.deepEqual(own, borrowed, `${name} of ${length}`);
+      }
+    }
+  });
+
+  it('sort a hole to the end, without comparing it', () => {
+    const { list } = new TrackedState(first()).writable;
+    delete list[1];
+    assert.deepEqual([...list.sort((a, b) => Number(a.n) - Number(b.n))], [{ n: 2 }, { n: 3 }, undefined]);
+  });
+
+  it('follow the rules of format 1 only in that format', () => {
+    const rules: [Handler, inFormat1: unknown, inFormat2: unknown][] = [
+      [({ values }) => (values[4] = 1), 1, 1],
+      [({ values }) => (values[5] = 1), 'NOT_PLAIN_DATA', 1],
+      [({ values }) => Reflect.set(values, Symbol(), 1), 'NOT_PLAIN_DATA', 'NOT_PLAIN_DATA'],
+      [({ names }) => Reflect.get(names, '__proto__'), Object.prototype, undefined],
+      [({ names }) => Reflect.preventExtensions(names), false, 'NOT_PLAIN_DATA'],
+      [({ names }) => typeof Object.assign(names, { a: undefined })['a'], 'object', 'undefined'],
+    ];
+    for (const [handler, ...expected] of rules) {
+      for (const format of [1, 2] as const) {
+        let result: unknown;
+        try {
+          result = handler(new TrackedState(first(), format).writable);
+        } catch (error) {
+          result = (error as { code?: string }).code;
+        }
+        assert.equal(result, expected[format - 1], `${handler} in format ${format}`);
+      }
+    }
+  });
+
+  it('track an object under the key __proto__ like any other', () => {
+    const tracked = new TrackedState(JSON.parse('{"__proto__":{"n":1}}'));
+    Reflect.get(tracked.writable, '__proto__').n++;
+    tracked.rollback();
+    assert.equal(JSON.stringify(tracked.raw), '{"__proto__":{"n":1}}');
+  });
+
+  it('may fill the room for the state to the last byte, and are seen before each commit', () => {
+    for (const format of [1, 2] as const) {
+      const tracked = new TrackedState({ text: 'a' }, format);
+      const seen: unknown[] = [];
+      tracked.beforeCommit = () => seen.push(...tracked.changes().values());
+      tracked.writable.text = 'abc';
+      assert.equal(tracked.commit(2), 2);
+      tracked.writable.text = 'abcdef';
+      assert.throws(() => tracked.commit(2), { code: 'STATE_TOO_LARGE' });
+      assert.deepEqual(seen, ['abc', 'abcdef']);
+    }
+  });
+
+  it('have notes about a state that is nothing but bytes', () => {
+    const tracked = new TrackedState(Uint8Array.of(1));
+    tracked.writable.fill(2);
+    assert.deepEqual(tracked.notesAbout([])?.copies.get(tracked.raw), Uint8Array.of(1));
+  });
+
+  it('copy a removed object from which a part was moved elsewhere', () => {
+    const tracked = new TrackedState({ list: [{ inner: {} }] as Array<{ inner?: object }> });
+    const [old] = tracked.writable.list;
+    tracked.writable.list = [old!.inner!, old!];
+    tracked.commit();
+    const [inner, outer] = tracked.raw.list;
+    assert.notEqual(outer!.inner, inner);
+  });
+
+  it('tell a query that it cannot add an entry, whatever the key is', () => {
+    assert.match(
+      refusalOf(({ map }) => map.set(/key/, 1), 'readable'),
+      /^READ_ONLY_STATE state.map/,
     );
   });
 
