@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError } from '../../../src/agrona/mod.ts';
 import { durationMs, isHidden } from '../../../src/kit/definition/mod.ts';
-import { defineService, Rejection } from '../../../src/kit/mod.ts';
+import { defineService, Rejection, topic } from '../../../src/kit/mod.ts';
 import { ledger } from '../ledger.ts';
 
 const counter = { name: 'counter', state: () => ({ count: 0 }), commands: {} };
@@ -91,5 +91,43 @@ describe('the class Rejection', () => {
   it('distinguishes rejections by their code', () => {
     assert.ok(Rejection.is(new Rejection('FULL'), 'FULL'));
     assert.ok(!Rejection.is(new Rejection('FULL'), 'EMPTY'));
+  });
+});
+
+describe('a definition with only a name, a state and commands', () => {
+  it('has the documented limits, and nothing else', () => {
+    const limits = {
+      maxClients: 10_000,
+      clientTimeoutMs: durationMs('1d'),
+      maxInFlight: 4096,
+      keyTimeoutMs: durationMs('1h'),
+      maxKeysLength: 268_435_456,
+      maxResultLength: 122_880,
+      maxTimers: 1_000_000,
+      maxTopics: 1000,
+      maxStateLength: 1_073_741_824,
+      queryTimeoutMs: durationMs('1m'),
+    };
+    assert.deepEqual(defineService(counter), {
+      ...counter,
+      version: 1,
+      queries: {},
+      timers: {},
+      topics: {},
+      migrate: {},
+      hidden: [],
+      limits,
+    });
+    assert.deepEqual([topic(), durationMs(0)], [{ history: 1000 }, 0]);
+  });
+
+  it('needs a text for its name, and functions for its state and its steps', () => {
+    refuses({ name: 5 }, /name is 5/);
+    refuses({ state: {} }, /state of service 'counter' is not a function/);
+    refuses({ timers: { ring: 1 } }, /timers\.ring/);
+    refuses({ version: 2, migrate: { 1: 'step' } }, /migrate\[1\]/);
+    refuses({ version: 2, migrate: { 0() {} } }, /migrate\[0\]/);
+    refuses({ version: 2, previous: { ...counter, version: 1 } }, /is not a service/);
+    refuses({ hidden: [1] }, /^hidden of/);
   });
 });

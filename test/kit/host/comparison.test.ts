@@ -220,3 +220,54 @@ describe('the comparison of state hashes between members', () => {
     assert.equal(script.comparison.takeUnsent(0).length, 300);
   });
 });
+
+describe('the verdict of member 0', () => {
+  const digestWith = (hash: number, memberId: number) =>
+    ({ position: 64, token: 1, memberId, serviceVersion: 1, hash, snapshotPosition: -1 }) as Digest;
+
+  function judged(...hashes: number[]) {
+    const verdicts: string[] = [];
+    const comparison = new Comparison(
+      's',
+      () => [...hashes.keys()],
+      ({ message }) => verdicts.push(/is wrong|wrong members|no majority/.exec(message)![0]),
+    );
+    comparison.take(digestWith(hashes[0]!, 0));
+    for (const digest of hashes.map(digestWith)) {
+      comparison.hear(digest, digest.memberId === 0);
+    }
+    return { comparison, verdicts };
+  }
+
+  it('needs more than half of the members, and reports after 500 ms that they are too few', () => {
+    const seen = [
+      [1, 1, 1, 2],
+      [1, 2, 2, 2],
+      [1, 1, 2, 2],
+    ].map((hashes) => {
+      const { comparison, verdicts } = judged(...hashes);
+      return [1e9, 1.5e9 - 1, 1.5e9].map((nowNs) => {
+        comparison.report(nowNs);
+        return verdicts.splice(0).join();
+      });
+    });
+    assert.deepEqual(seen, [
+      ['wrong members', '', ''],
+      ['is wrong', '', ''],
+      ['', '', 'no majority'],
+    ]);
+  });
+
+  it('ends the exchange about a wrong member, unless that has not spoken in the present term', () => {
+    const seen = [false, true].map((isNewTerm) => {
+      const { comparison, verdicts } = judged(1, 1, 2);
+      if (isNewTerm) comparison.startTerm();
+      comparison.report(0);
+      return [verdicts, comparison.hasNews];
+    });
+    assert.deepEqual(seen, [
+      [['wrong members'], false],
+      [[], true],
+    ]);
+  });
+});

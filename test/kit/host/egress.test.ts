@@ -7,7 +7,7 @@ import { receive, type ServiceMessages } from '../../../src/kit/client/messages.
 import { MessageHeaderDecoder, ResultsDecoder } from '../../../src/kit/codecs/mod.ts';
 import { decode, encode } from '../../../src/kit/encoding/mod.ts';
 import { Egress } from '../../../src/kit/host/egress.ts';
-import { failureOf, rejectionOf, resultOf } from '../../../src/kit/host/outcome-encoding.ts';
+import { failureOf, rejectionOf, resultOf, shortened } from '../../../src/kit/host/outcome-encoding.ts';
 import { OutcomeList } from '../../../src/kit/host/outcome-list.ts';
 import { AeronError } from '../../../src/platform/mod.ts';
 
@@ -140,5 +140,49 @@ describe('topic messages to clients', () => {
     short.egress.sendTopicMessages(page, [short.session, long.session]);
     assert.deepEqual(long.received, ['5 of 2..7: a,b,c']);
     assert.deepEqual(short.received, ['5 of 2..7: a', '6 of 2..7: ?', '7 of 2..7: c']);
+  });
+});
+
+describe('a message to a client', () => {
+  /** Each idle step takes a millisecond. The session refuses the first offers. */
+  function sending(refusals = 0) {
+    let nowNs = 1e9;
+    const offers: Uint8Array[] = [];
+    const idleStrategy = { idle: (workCount: number) => (nowNs += workCount === 0 ? 1e6 : 1e3) };
+    const aeron = { context: { platform: { clock: { nanoTime: () => nowNs } } } };
+    const egress = new Egress({ role: ClusterRole.LEADER, idleStrategy, aeron } as never);
+    const offer = (buffer: AtomicBuffer, offset: number, length: number) =>
+      offers.push(buffer.copyBytes(offset, length)) > refusals ? 1 : -2;
+    const send = (...lengths: number[]) => {
+      const outcomes = new OutcomeList();
+      for (const length of lengths) {
+        outcomes.add(new Uint8Array(length));
+      }
+      egress.sendResults(1, 1, outcomes, { offer } as never);
+      return offers;
+    };
+    return { egress, offer, offers, send };
+  }
+
+  it('is offered again unchanged, and is followed by the next one only if it was taken', () => {
+    const [first, second] = sending().send(65_535, 1, 1);
+    assert.deepEqual(sending(2).send(65_535, 1, 1), [first, first, first, second]);
+    assert.deepEqual(sending(3).send(65_535, 1, 1), [first, first, first]);
+    assert.equal(sending().send(65_535, 1).length, 1);
+  });
+
+  it('is complete with any length, also that with the names of a large service', () => {
+    assert(sending().send(4090)[0]!.length > 4096);
+    const { egress, offer, offers } = sending();
+    egress.sendOpened(1, 1, { commands: { ['x'.repeat(9000)]: 1 }, queries: {} } as never, { offer } as never);
+    assert(offers[0]!.length > 9000);
+  });
+
+  it('keeps the beginning of a failure that is too long, and the length of a result', () => {
+    assert.deepEqual(decode(shortened(failureOf('C'.repeat(200), 't'.repeat(792)))), [
+      2,
+      ['C'.repeat(100), `${'t'.repeat(300)}... (1000 bytes, more than this client takes)`],
+    ]);
+    assert.deepEqual(decode(shortened(resultOf('abc'))), [3, 6]);
   });
 });

@@ -55,3 +55,24 @@ describe('A heap', () => {
     assert.equal(heap.collections, 1);
   });
 });
+
+describe('the watch over the heap', () => {
+  it('looks every 50 ms, collects above 90 % or a change by a tenth, and finds it full above 80 %', () => {
+    let dataShare = 0;
+    const heap = { share: 0, collect: () => (heap.share = dataShare) };
+    const watch = new HeapWatch(heap);
+    const steps = [
+      [1e9, 100, 0.9, 0.9, false],
+      [1.05e9 - 1, 100, 0.91, 0.81, false],
+      [1.05e9, 100, 0.91, 0.81, true],
+      [2e9, 90, 0.81, 0.8, true],
+      [3e9, 89, 0.81, 0.8, false],
+    ] as const;
+    for (const [nowNs, length, share, afterCollection, isFull] of steps) {
+      heap.share = share;
+      dataShare = afterCollection;
+      watch.poll(nowNs, length);
+      assert.equal(watch.isFull, isFull, `at ${nowNs} ns`);
+    }
+  });
+});

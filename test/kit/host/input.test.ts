@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
+import * as Messages from '../../../src/kit/client/messages.ts';
 import { openClient } from '../../../src/kit/client/messages.ts';
 import { CallsEncoder, FollowEncoder, MessageHeaderEncoder, UnfollowEncoder } from '../../../src/kit/codecs/mod.ts';
-import { encode } from '../../../src/kit/encoding/mod.ts';
+import { type CallBatch, encode, encodeCall } from '../../../src/kit/encoding/mod.ts';
 import { decodeMessage } from '../../../src/kit/host/client-messages.ts';
 import { defineService, type Validator } from '../../../src/kit/mod.ts';
 import { sbeBuffer } from '../../../src/sbe/mod.ts';
@@ -122,4 +123,19 @@ it('a message of another schema, or whose header claims fewer fields than it nee
   };
   assert.equal(decodeMessage(sbeBuffer(bytes.with(4, 0)), 0, bytes.length), undefined);
   assert.deepEqual([0, bytes[0]!, bytes[0]! + 1].map(kindWith), [undefined, 'openClient', undefined]);
+});
+
+describe('the input in a message of a client', () => {
+  const arrived = (input: unknown, missing = 0) => {
+    const bytes = Messages.calls({ clientId: 1, firstSequence: 1, acknowledged: 0, calls: [encodeCall('a', input)] });
+    return (decodeMessage(sbeBuffer(bytes), 0, bytes.length - missing) as CallBatch).calls[0];
+  };
+
+  it('may be long, but neither reach beyond the message nor have keys whose hashes collide', () => {
+    assert.deepEqual([arrived('x'.repeat(100_000)), arrived('abc', 1)], [['a', 'x'.repeat(100_000)], undefined]);
+    assert.match(
+      `${arrived(new Map(Array.from({ length: 64 }, (_, n) => [BigInt(n) << 64n, n])))}`,
+      /too many keys like/,
+    );
+  });
 });

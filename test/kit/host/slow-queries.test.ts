@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { decode } from '../../../src/kit/encoding/mod.ts';
+import { resultOf } from '../../../src/kit/host/mod.ts';
 import type { Question } from '../../../src/kit/host/service-core.ts';
 import { type Copy, type CopyMessage, type CopyQuestion, SlowQueries } from '../../../src/kit/host/slow-queries.ts';
 import { defineService } from '../../../src/kit/mod.ts';
+import { AeronError } from '../../../src/platform/mod.ts';
 
 const SECOND_NS = 1e9;
 const service = defineService({
@@ -193,5 +195,85 @@ describe('queries of a service', () => {
     assert(threads.copies[0]!.isClosed);
     threads.ask(2);
     assert.equal(threads.copies.length, 2);
+  });
+});
+
+describe('the limits for slow queries', () => {
+  const answerAfter = (elapsedMs: number): CopyMessage => ({
+    kind: 'answer',
+    answer: resultOf(1),
+    elapsedMs,
+    errors: [],
+  });
+  const times = (count: number, ms: number): number[] => new Array(count).fill(ms);
+
+  /** Asks queries that take these times, here or in the copy. Returns whether the last one has run here. */
+  function runsHere(...durationsMs: number[]): boolean {
+    const threads = Object.assign(new Threads(), { nowNs: SECOND_NS });
+    return durationsMs.reduce((_, ms, index) => {
+      threads.queryMs = ms;
+      const isHere = threads.ask(index + 1);
+      if (!isHere) threads.hear(answerAfter(ms));
+      return isHere;
+    }, false);
+  }
+
+  it('are 80 ms for the first run, 20 ms for the next ones, and none after twenty short ones', () => {
+    assert.deepEqual([runsHere(80), runsHere(81), runsHere(1, 20), runsHere(1, 21)], [true, false, true, false]);
+    assert.deepEqual(
+      [19, 20].map((count) => runsHere(...times(count, 20), 99)),
+      [false, true],
+    );
+  });
+
+  it('are ten runs in a row of up to 2 ms in the copy, after which a query is watched like a new one', () => {
+    assert.deepEqual(
+      [times(9, 2), times(10, 3), times(10, 2)].map((runs) => runsHere(99, ...runs, 1)),
+      [false, false, true],
+    );
+    assert.equal(runsHere(99, ...times(10 + 19, 2), 99), false);
+  });
+
+  it('are a thousand that wait, and a hundred answers for repetitions, which end with the leadership', () => {
+    const threads = Object.assign(new Threads(), { queryMs: 99 });
+    for (let sequence = 1; sequence <= 1001; sequence++) {
+      threads.ask(sequence);
+    }
+    assert.match(threads.sent.join(';'), /^1,1001,2,QUERY_FAILED,1000 queries/);
+    threads.hear(...times(101, 99).map(answerAfter));
+    assert.deepEqual(
+      [1, 2, 500].map((sequence) => threads.ask(sequence)),
+      [false, false, false],
+    );
+    threads.queries.clear();
+    threads.ask(2);
+    threads.ask(500);
+    assert.deepEqual(
+      threads.copies.map(({ asked }) => asked.slice(-2)),
+      [
+        [1000, 1],
+        [2, 500],
+      ],
+    );
+  });
+
+  it('count the timeout for each query by itself, and ten idle minutes from the last answer', () => {
+    const threads = Object.assign(new Threads(), { queryMs: 99 });
+    threads.ask(1);
+    threads.ask(2);
+    threads.hear({ kind: 'begins' }, answerAfter(99));
+    threads.pass(60 * SECOND_NS);
+    threads.hear(answerAfter(99));
+    threads.pass(600 * SECOND_NS - 1);
+    assert.deepEqual([threads.errors, threads.copies[0]!.isClosed], [[], false]);
+    threads.pass(1);
+    assert(threads.copies[0]!.isClosed);
+    threads.ask(3);
+    threads.hear({ kind: 'begins' });
+    threads.pass(5 * SECOND_NS);
+    assert.equal(threads.copies.length, 2);
+    threads.ask(4);
+    threads.hear({ kind: 'failed', errors: [new AeronError('LOG_PURGED', '')] });
+    assert.deepEqual(threads.errors, ['QUERY_TIMEOUT', 'QUERY_FAILED']);
   });
 });

@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { serviceReportPath } from '../../../src/cluster/protocol/mod.ts';
+import { noteMembers, serviceReportPath } from '../../../src/cluster/protocol/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { clientNameIn, roughLength, withClientName } from '../../../src/kit/encoding/mod.ts';
 import { ClientStatistics } from '../../../src/kit/host/client-statistics.ts';
 import { HandlerStatistics } from '../../../src/kit/host/handler-statistics.ts';
 import { KitService, rejectionOf } from '../../../src/kit/host/mod.ts';
+import { failureOf, resultOf } from '../../../src/kit/host/outcome-encoding.ts';
 import { sampledLength } from '../../../src/kit/host/sampled-length.ts';
-import { defineService } from '../../../src/kit/mod.ts';
+import { Tally } from '../../../src/kit/host/tally.ts';
+import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { Observer, type ServiceReport } from '../../../src/observe/mod.ts';
 import { shop } from '../shop.ts';
 import { SimulatedService } from '../simulated-service.ts';
+import { HostedService, PlayedThread } from './hosted-service.ts';
 
 const faultyShop = defineService({
   ...shop,
@@ -199,5 +202,208 @@ describe('the name of a client', () => {
     assert.equal(clientNameIn('aeron:udp?endpoint=a:1'), undefined);
     assert.equal(clientNameIn('aeron:udp?alias=100%|endpoint=a:1'), '100%');
     assert.equal(clientNameIn(withClientName('aeron:udp?a=b', 'half \ud83d')), 'half \ufffd');
+  });
+});
+
+const PATH = serviceReportPath('/data', 7, 2);
+const range = (length: number) => Array.from({ length }, (_, index) => index);
+
+function reporting(thread?: PlayedThread) {
+  const service = defineService({
+    name: 'desk',
+    version: 3,
+    state: () => ({ text: '' }),
+    commands: {
+      work(state, ns: number, context) {
+        member.nowNs += Math.abs(ns);
+        if (ns < 0) throw new Rejection('NO');
+        state.text += 'x';
+        context.after(ns, 'fail');
+      },
+      say: (_state, topic: string, context) => context.publish(topic, 1),
+    },
+    queries: { text: ({ text }) => text },
+    timers: { fail: () => assert.fail() },
+  });
+  const member: HostedService = new HostedService(service, ['a:1'], thread, true);
+  member.session(5, withClientName('aeron:udp?a=b', 'till'));
+  member.begin();
+  const reportAt = (nowNs: number): ServiceReport => {
+    member.work(nowNs - member.nowNs);
+    return JSON.parse(new TextDecoder().decode(member.platform.files.readWhole(PATH)));
+  };
+  return { member, reportAt };
+}
+
+describe('the file with the report of a service', () => {
+  it('has the counts, rates and times of its handlers, topics and clients', () => {
+    const { member, reportAt } = reporting();
+    member.call(['say', 'news']);
+    reportAt(1e9);
+    member.follow(5, 'news');
+    member.call(['work', 300], ['work', -100], ['work', 200], ['say', 'news'], ['say', 'quiet']);
+    member.expire('handlers');
+    assert.deepEqual(reportAt(3e9), {
+      pid: 77,
+      name: 'desk',
+      version: 3,
+      memberCount: 1,
+      stateLength: roughLength({ text: 'xx' }),
+      timers: 1,
+      handlers: [
+        {
+          kind: 'command',
+          name: 'work',
+          count: 3,
+          perSecond: 1.5,
+          p50Ns: 200,
+          p99Ns: 300,
+          rejections: [{ code: 'NO', count: 1, perSecond: 0 }],
+        },
+        { kind: 'command', name: 'say', count: 3, perSecond: 1, p50Ns: 0, p99Ns: 0, rejections: [] },
+        { kind: 'query', name: 'text', count: 0, perSecond: 0, rejections: [] },
+        {
+          kind: 'timer',
+          name: 'fail',
+          count: 1,
+          perSecond: 0.5,
+          p50Ns: 0,
+          p99Ns: 0,
+          rejections: [{ code: 'HANDLER_FAILED', count: 1, perSecond: 0 }],
+        },
+      ],
+      topics: [
+        { name: 'news', followers: 1, count: 2, perSecond: 0.5 },
+        { name: 'quiet', followers: 0, count: 1, perSecond: 0 },
+      ],
+      clients: [
+        { name: 'till', connections: 1, count: 0, perSecond: 0 },
+        { name: '(no name)', connections: 1, count: 6, perSecond: 2.5 },
+      ],
+    });
+  });
+
+  it('counts each open session once, and one without a name only when it calls', () => {
+    const { member, reportAt } = reporting();
+    const connections = () => reportAt(member.nowNs + 1e9).clients.map((client) => client.connections);
+    const sessions = [member.session(5), member.session(6, member.session(5).responseChannel), member.session(7)];
+    for (const session of sessions) {
+      member.service.onSessionOpen(session);
+    }
+    const left = [7, 5, 5, 6].map((id) => {
+      member.service.onSessionClose(member.session(id));
+      return connections();
+    });
+    assert.deepEqual(left, [[2], [1], [1], []]);
+  });
+
+  it('has the members that were added, and up to 100 topics with up to 200 characters', () => {
+    const { member, reportAt } = reporting();
+    member.call(['say', 'x'.repeat(300)], ...range(105).map((n) => ['say', `${n}`]));
+    noteMembers(member.platform.files, '/data/cluster', '0,a:1|1,b:1');
+    member.cluster.memberId = -1; // It opens no session to the other member before it knows its id.
+    const { memberCount, topics } = reportAt(0);
+    assert.deepEqual([memberCount, topics.length, topics[0]!.name.length], [2, 100, 200]);
+  });
+
+  it('has the outcomes and times of the queries in the copy', () => {
+    const thread = Object.assign(new PlayedThread(), { interrupts: true });
+    const { member, reportAt } = reporting(thread);
+    member.call(['text'], ['text'], ['text']);
+    for (const outcome of [resultOf('a'), rejectionOf('NO', 1), failureOf('BAD', '')]) {
+      thread.copies[0]!.answer(outcome, 8);
+      member.work();
+    }
+    const { count, p50Ns, rejections } = reportAt(1e9).handlers[2]!;
+    assert.deepEqual([count, p50Ns, rejections.map(({ code }) => code)], [3, 8e6, ['NO', 'BAD']]);
+  });
+
+  it('is written once per second, and a minute later after an error', (test) => {
+    const { member, reportAt } = reporting();
+    const countAt = (nowNs: number) => member.call(['text']) && reportAt(nowNs).handlers[2]!.count;
+    assert.deepEqual([0, 1e9 - 1, 1e9].map(countAt), [1, 1, 3]);
+    test.mock.method(member.platform.files, 'writeWhole', () => assert.fail('no space'), { times: 1 });
+    assert.deepEqual([2e9, 63e9 - 1, 63e9].map(countAt), [3, 3, 6]);
+    assert.deepEqual(
+      member.errors.map(({ message }) => message),
+      ['no space'],
+    );
+  });
+
+  it('keeps its estimate of the state for 2000 times as long as two in a row have taken', () => {
+    const { member, reportAt } = reporting();
+    member.cluster.aeron.context.platform.clock.nanoTime = () => (member.nowNs += 5e6);
+    const growthAt = (nowNs: number) =>
+      member.call(['work', 1]) && reportAt(nowNs).stateLength - roughLength({ text: '' });
+    assert.deepEqual([1e9, 2e9, 3e9, 11e9, 12e9].map(growthAt), [1, 2, 2, 2, 5]);
+  });
+});
+
+describe('the numbers in the report of a service', () => {
+  it('are rates over the last five reports, with one decimal', () => {
+    const tally = new Tally();
+    const rates = range(7).map((second) => {
+      tally.count = second === 0 ? 5 : 15;
+      return tally.report((second + 1) * 1e9).perSecond;
+    });
+    assert.deepEqual(rates, [0, 10, 5, 3.3, 2.5, 2, 0]);
+  });
+
+  it('are percentiles of the last 512 times, which stay while a handler does not run', () => {
+    const handler = new HandlerStatistics('query', 'list');
+    for (const ns of range(1000)) {
+      handler.addTime(1000 - ns);
+    }
+    for (const { p50Ns, p99Ns } of [handler.report(0), handler.report(1e9)]) {
+      assert.deepEqual([p50Ns, p99Ns], [256, 507]);
+    }
+  });
+
+  it('come from all runs of a quiet handler, and from about 100 per report of a busy one', () => {
+    const handler = new HandlerStatistics('query', 'list');
+    const timed = [50, 200, 0, 650, 10_000, 10_000, 10_000, 0, 100].map((runs, second) => {
+      const times = range(runs).filter(() => {
+        handler.runs.count++;
+        const isTimed = --handler.untilTimed <= 0;
+        if (isTimed) handler.addTime(1);
+        return isTimed;
+      });
+      handler.report(second * 1e9);
+      return times.length;
+    });
+    // After 200 times in one report, one run in four or five is timed.
+    assert.deepEqual([...timed.slice(0, 4), timed[8]], [50, 200, 0, 300, 100]);
+    assert(Math.abs(timed[6]! - 100) <= 1, `${timed}`);
+  });
+
+  it('have the exact length of a small state, and take 32 entries for a whole collection', () => {
+    const small = {
+      none: null,
+      at: new Date(0),
+      bytes: new Uint8Array(40),
+      tags: new Set(['a', 'long']),
+      list: [],
+      byName: new Map([['ada', { n: 1 }]]),
+    };
+    assert.equal(sampledLength(small), roughLength(small));
+    const texts = range(64).map((index) => (index < 32 ? 'ab' : 'much longer'));
+    assert.equal(sampledLength(texts), roughLength(texts.map(() => 'ab')));
+    assert.equal(sampledLength(new Map(texts.entries())), roughLength(new Map(texts.map(() => 'ab').entries())));
+    assert.equal(sampledLength({ ...texts.slice(0, 60) }), roughLength({ ...texts.slice(0, 60) }));
+    const records = range(32).map(() => ({ a: '', b: 1, c: 'much longer' }));
+    assert.equal(sampledLength(records), roughLength(records));
+  });
+
+  it('come from a few thousand values of a state, however its collections are nested', () => {
+    const list = (inner: unknown) => range(40).map(() => inner);
+    for (const wrap of [list, (inner: unknown) => new Map(list(inner).entries())]) {
+      let reads = 0;
+      const leaf = Object.defineProperties(
+        {},
+        Object.fromEntries(range(5).map((key) => [key, { enumerable: true, get: () => reads++ }])),
+      );
+      sampledLength(wrap(wrap(wrap(leaf))));
+      assert(reads >= 1000 && reads <= 3000, `${reads}`);
+    }
   });
 });

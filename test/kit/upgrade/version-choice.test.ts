@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError } from '../../../src/agrona/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
+import { defineService } from '../../../src/kit/definition/mod.ts';
 import type { Digest } from '../../../src/kit/host/comparison.ts';
+import { hashOfDefinition } from '../../../src/kit/host/definition-hash.ts';
 import { appVersionOf, type CopyMessage, type ServiceThread } from '../../../src/kit/host/mod.ts';
 import { VersionChoice } from '../../../src/kit/host/version-choice.ts';
 import { otherVersion, versionInLogOf, versionInTerm } from '../../../src/kit/host/version-in-log.ts';
@@ -100,5 +102,37 @@ describe('The version of a term', () => {
   it('stays the new one under a leader that was elected without it, and ends at the switch', () => {
     assert.equal(versionInTerm(versionInLogOf(2), appVersionOf(first), second), versionInLogOf(2));
     assert.equal(versionInTerm(versionInLogOf(2), appVersionOf(first), undefined), versionInLogOf(1));
+  });
+});
+
+describe('The definition that a member shows', () => {
+  it('counts for eight comparisons, and is reported once if it is another one', () => {
+    const { choice, events, compare } = choiceWithCopy();
+    compare(0);
+    const other = { ...NEXT, nextHash: 8, memberId: 1, position: 1 } as Digest;
+    assert.equal(choice.hear(other, 1), false);
+    for (let count = 1; count < 8; count++) {
+      compare(0);
+    }
+    assert.deepEqual([choice.facts, events.length], [{ version: 2, stage: 'stuck', reason: events[0] }, 1]);
+    compare(0);
+    assert.equal(choice.facts.stage, 'waiting');
+  });
+
+  it('differs with the text of any function, and with limits and histories', () => {
+    const base = defineService({ name: 'a', state: () => ({}), commands: {} });
+    const changes = [() => 1, () => 2].flatMap((handle, n) => [
+      { state: handle },
+      { commands: { a: handle } },
+      { queries: { a: { handle } } },
+      { timers: { a: handle } },
+      { migrate: { 1: handle } },
+      { topics: { a: { history: n } } },
+      { limits: { maxTimers: n } },
+    ]);
+    assert.equal(
+      new Set(changes.map((change) => hashOfDefinition({ ...base, ...change } as never))).size,
+      changes.length,
+    );
   });
 });
