@@ -4,11 +4,13 @@ import { describe, it } from 'node:test';
 import { AeronError, type AtomicBuffer } from '../../../src/agrona/mod.ts';
 import { type ClusterClient, SessionState } from '../../../src/cluster/client/mod.ts';
 import { type ClientSession, type Cluster, ClusterRole } from '../../../src/cluster/mod.ts';
+import { Calls, settle, UNREADABLE_OUTCOME } from '../../../src/kit/client/calls.ts';
 import { clientObject, ServiceCaller, type ServiceCallerOptions } from '../../../src/kit/client/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
-import { encode } from '../../../src/kit/encoding/mod.ts';
+import { type CallBatch, encode, encodeCall } from '../../../src/kit/encoding/mod.ts';
 import { Egress } from '../../../src/kit/host/egress.ts';
 import { decodeMessage, resultOf } from '../../../src/kit/host/mod.ts';
+import { failureOf } from '../../../src/kit/host/outcome-encoding.ts';
 import { OutcomeList } from '../../../src/kit/host/outcome-list.ts';
 import type { CallError } from '../../../src/kit/mod.ts';
 import { sbeBuffer } from '../../../src/sbe/mod.ts';
@@ -523,5 +525,220 @@ describe('a client without a session', () => {
     });
     await assert.rejects(stage.sent(), (thrown) => thrown === 'a slip');
     assert.deepEqual(await stage.sent(), ['openClient 1']);
+  });
+});
+
+/** Makes a call that the service fails with a code. Returns the code and the outcome of its error, and the code of the cause. */
+async function failing(stage: Stage, sequence: number, code: string, name: string, idempotencyKey?: string) {
+  const call = stage.caller.call(name, 1, { idempotencyKey }).catch((failure) => failure);
+  await stage.sent();
+  stage.egress.sendResults(CLIENT_ID, sequence, OutcomeList.of(failureOf(code, '')), stage.to);
+  const failure = (await call) as CallError;
+  return [failure.code, failure.outcome, (failure.cause as CallError | undefined)?.code];
+}
+
+describe('a client that expects the next version', () => {
+  it('says that a new call is not active yet, and asks every five seconds until it is', async () => {
+    const stage = await Stage.opened({ version: 2 });
+    assert.deepEqual(await failing(stage, 1, 'UNKNOWN_CALL', 'new'), ['NOT_ACTIVE_YET', 'not applied', 'UNKNOWN_CALL']);
+    assert.deepEqual(await failing(stage, 2, 'UNKNOWN_CALL', 'add'), ['UNKNOWN_CALL', 'not applied', undefined]);
+    assert.deepEqual(await failing(stage, 3, 'OTHER', 'new'), ['OTHER', 'not applied', undefined]);
+    assert.deepEqual(
+      [await stage.sent(11_000), stage.caller.areNamesComplete],
+      [['0 from 4, has 3', '0 from 4, has 3'], false],
+    );
+    stage.egress.sendOpened(0, CLIENT_ID, { ...SERVICE, version: 2 }, stage.to);
+    assert.deepEqual(
+      [
+        await stage.sent(6000),
+        stage.caller.areNamesComplete,
+        (await stage.caller.facts).version,
+        stage.caller.latestFacts!.version,
+      ],
+      [[], true, 1, 2],
+    );
+  });
+
+  it('learns that from the leader unless the upgrade is stuck, and tells its program about the pause', async () => {
+    const { caller, egress, to } = await Stage.opened();
+    const client = clientObject(caller, () => caller.close(), caller.closed) as Pick<ServiceCaller, 'on'>;
+    const events: unknown[] = [];
+    client.on('waiting', (event) => events.push(event));
+    const hasAnyName = (['waiting', 'pausing', 'stuck'] as const).map((stage) => {
+      egress.sendOpened(0, CLIENT_ID, SERVICE, to, { version: 2, stage, reason: stage });
+      return Reflect.get(client, 'new') !== undefined;
+    });
+    assert.deepEqual([hasAnyName, events], [[true, true, false], [{ forMs: 0, reason: 'pausing' }]]);
+    assert.deepEqual(
+      ['add', 'close', 'new', Symbol.iterator].map((name) => name in client),
+      [true, true, false, false],
+    );
+  });
+});
+
+describe('the messages of a client', () => {
+  it('have an idempotency key only for a command, and a refusal of the key is explained', async () => {
+    const stage = await Stage.opened();
+    const sent: unknown[] = [];
+    stage.session.send = (bytes) => sent.push(...(decodeMessage(sbeBuffer(bytes), 0, bytes.length) as CallBatch).calls);
+    assert.deepEqual(await failing(stage, 1, 'MALFORMED_MESSAGE', 'add', 'k'), [
+      'KEYS_UNAVAILABLE',
+      'not applied',
+      'MALFORMED_MESSAGE',
+    ]);
+    assert.equal((await failing(stage, 2, 'MALFORMED_MESSAGE', 'read', 'k'))[0], 'MALFORMED_MESSAGE');
+    assert.equal((await failing(stage, 3, 'OTHER', 'add', 'k'))[0], 'OTHER');
+    assert.deepEqual(sent.slice(0, 2), [
+      [['add', 'k'], 1],
+      ['read', 1],
+    ]);
+    await assert.rejects(stage.caller.call('add', 1, { idempotencyKey: '' }), /key has 0 characters/);
+  });
+
+  it('may be 128 bytes shorter than its limit, even before the service has answered', async () => {
+    const stage = new Stage({ maxMessageLength: encodeCall('add', 'abc').length + 128 });
+    const calls = [stage.call('abc'), stage.call('abcd')];
+    assert.deepEqual([stage.caller.names, stage.caller.areNamesComplete], [[], false]);
+    await stage.caller.close();
+    assert.deepEqual(await Promise.all(calls), ['CLOSED, not applied', 'MESSAGE_TOO_LONG, not applied']);
+  });
+
+  it('wait for the one before them, and continue in the next session when that has ended', async () => {
+    const stage = await Stage.opened();
+    const pending: Array<(value?: unknown) => void> = [];
+    stage.session.send = () => new Promise((resolve) => pending.push(resolve));
+    for (const input of [1, 2]) {
+      void stage.call(input);
+      await stage.sent();
+    }
+    stage.session.close();
+    assert.deepEqual([await stage.sent(150), pending.length], [[], 1]);
+    pending[0]!();
+    assert.deepEqual(await stage.sent(), ['0 from 2, has 0', '2 from 1, has 0']);
+  });
+
+  it('continue at once when the same leader is back, and under a new id when the service does not know it', async () => {
+    const stage = await Stage.opened();
+    stage.failure = error('CLUSTER_CONNECT_TIMEOUT');
+    stage.session.enter(SessionState.AWAIT_NEW_LEADER);
+    void stage.call();
+    await stage.sent();
+    stage.session.enter(SessionState.CONNECTED);
+    assert.deepEqual(await stage.sent(), ['1 from 1, has 0']);
+    stage.egress.sendClientUnknown(CLIENT_ID, 1, stage.to);
+    assert.deepEqual(await stage.sent(800), ['openClient 2']);
+    stage.egress.sendOpened(2, 8, SERVICE, stage.to);
+    assert.deepEqual(await stage.sent(800), ['1 from 1, has 0']);
+  });
+
+  it('tell a reader of new messages where it starts, and keep 1024 of them for it', async () => {
+    const stage = await Stage.opened();
+    const starts: number[] = [];
+    const reader = stage.caller.follow('news', { onStart: (after) => starts.push(after) });
+    await stage.sent();
+    stage.publish(4);
+    const next = reader[Symbol.asyncIterator]().next();
+    stage.publish(4, ...'x'.repeat(1100));
+    assert.deepEqual([(await next).value, starts, reader.lastNumber, reader.number], ['x', [3], 4, 1027]);
+  });
+});
+
+describe('the end of a client', () => {
+  it('leaves no timer, and closes a session that was still opening', async (test) => {
+    const stage = await Stage.opened();
+    await stage.caller.close();
+    const after = test.mock.method(stage.process.platform.scheduler, 'after');
+    await stage.sent(500);
+    assert.equal(after.mock.callCount(), 0);
+
+    const session = new Session(
+      () => {},
+      () => {},
+    );
+    let open!: (session: never) => void;
+    const opening = new Stage({ openSession: () => new Promise((resolve) => (open = resolve)) });
+    await opening.sent();
+    const closing = opening.caller.close();
+    open(session as never);
+    await closing;
+    assert(session.isClosed);
+  });
+});
+
+describe('the sequence numbers of a client', () => {
+  /** Calls of one byte each, which is their name. */
+  function numbered(...names: number[]) {
+    const calls = new Calls(8);
+    const failed: number[] = [];
+    const add = (name: number) => {
+      const call = { bytes: Uint8Array.of(name), resolve() {}, reject: () => failed.push(name) };
+      calls.add(call);
+      return call;
+    };
+    calls.onOpened(1);
+    const take = (maxLength = 99) => calls.take(maxLength)?.calls.join();
+    return { calls, failed, add, take, added: names.map(add) };
+  }
+
+  it('go to the calls that were not cancelled, as many as fit into a message', () => {
+    const { calls, added, take } = numbered(1, 2, 3, 4);
+    calls.remove(added[1]!);
+    assert.deepEqual([take(2), take(2), take(2)], ['1,3', '4', undefined]);
+  });
+
+  it('are sent again once for each gap, and not for a repeated result or a message to another client', () => {
+    const { calls, take } = numbered(1, 2, 3);
+    take();
+    assert.deepEqual(
+      [2, 1, 1].map((clientId) => calls.onResults(clientId, 1, [[0]])),
+      [false, true, false],
+    );
+    const resent = (clientId: number, sequence: number) => {
+      calls.onResumeFrom(clientId, sequence);
+      return take();
+    };
+    assert.deepEqual(
+      [resent(2, 2), resent(1, 1), resent(1, 4), resent(1, 4), resent(1, 2), resent(1, 2)],
+      [undefined, undefined, undefined, undefined, '2,3', undefined],
+    );
+    calls.rewind();
+    assert.deepEqual([take(), resent(1, 2)], ['2,3', '2,3']);
+  });
+
+  it('begin again with each id, for the calls that were sent only once', () => {
+    const { calls, failed, add, take } = numbered(1);
+    take();
+    calls.onResumeFrom(1, 1);
+    add(2);
+    take();
+    for (const id of [1, 2]) {
+      calls.onResumeFrom(id, 99);
+      calls.onResumeFrom(id, 99);
+      calls.onClientUnknown(id, 1);
+      calls.onOpened(id + 1);
+      assert.deepEqual([take(), failed], ['2', [1]]);
+    }
+    calls.onResumeFrom(3, 1);
+    assert.equal(take(), '2');
+    add(3);
+    calls.rejectAll(() => undefined);
+    assert.deepEqual([failed, take(), calls.hasOpen], [[1, 2, 3], undefined, false]);
+  });
+
+  it('end with an error that says whether the call was applied, when there is no result', () => {
+    const ending = (isQuery: boolean, kind: number, value?: unknown) => () =>
+      settle({ isQuery, resolve() {}, reject: assert.fail as () => never }, [kind, value]);
+    assert.throws(ending(true, 3, 9000), { code: 'RESULT_TOO_LONG', outcome: 'not applied', message: /of 9000 bytes/ });
+    assert.throws(ending(false, 3, 9000), {
+      code: 'RESULT_FORGOTTEN',
+      outcome: 'unknown',
+      message: /was applied, but its result of 9000/,
+    });
+    assert.throws(ending(false, 3), /or may have been/);
+    assert.throws(ending(false, UNREADABLE_OUTCOME, 'why'), {
+      code: 'MALFORMED_DATA',
+      outcome: 'unknown',
+      cause: 'why',
+    });
   });
 });

@@ -20,4 +20,22 @@ describe('the hash of plain data', () => {
     const value = { a: [1, -0.5, 2n ** 70n, 'ü'], b: new Map([[new Date(5), new Set([null, undefined, true])]]) };
     assert.equal(hashOf(value, 7), 624579651);
   });
+
+  it('of each kind of value is that of earlier releases, whose members compare it with ours', () => {
+    const values = [
+      false,
+      0,
+      -0,
+      Number.NaN,
+      -(2n ** 63n),
+      2n ** 63n,
+      'abcd',
+      'abcde',
+      Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11),
+    ];
+    assert.deepEqual(
+      values.map((value) => hashOf(value, 7)),
+      [-284849547, -1971496278, 1123685078, -674287017, -1166016588, 256304581, -507378204, -213588162, -1443509784],
+    );
+  });
 });
