@@ -70,6 +70,40 @@ describe('An SBE message that is decoded by its schema', () => {
     });
   });
 
+  it('has arrays of each type of number, single characters, and groups whose entries are empty', () => {
+    const arrays = {
+      int8: Int8Array.of(-1, 2),
+      uint8: Uint8Array.of(255, 2),
+      int16: Int16Array.of(-1, 2),
+      uint16: Uint16Array.of(65_535, 2),
+      int32: Int32Array.of(-1, 2),
+      uint32: Uint32Array.of(2 ** 32 - 1, 2),
+      int64: BigInt64Array.of(-1n, 2n),
+      uint64: BigUint64Array.of(1n, 2n),
+      float: Float32Array.of(0.5, 2),
+      double: Float64Array.of(0.1, 2),
+    };
+    const counts = (...names: string[]) =>
+      names.map((name) => `<type name="${name}" primitiveType="uint16"/>`).join('');
+    const fieldsOf = (type: string, member: string, blockLength: number, { buffer }: ArrayBufferView) => {
+      const xml = `<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="p" id="1" version="0"><types>
+        <composite name="messageHeader">${counts('blockLength', 'templateId', 'schemaId', 'version')}</composite>
+        <composite name="groupSizeEncoding">${counts('blockLength', 'numInGroup')}</composite>
+        <type name="Pair" primitiveType="${type}" length="2"/>
+        </types><sbe:message name="M" id="1">${member}</sbe:message></sbe:messageSchema>`;
+      return decodeSbe(parseSchema(xml), Uint8Array.of(blockLength, 0, 1, 0, 1, 0, 0, 0, ...new Uint8Array(buffer)))
+        .fields;
+    };
+    for (const [type, pair] of Object.entries(arrays)) {
+      assert.deepEqual(fieldsOf(type, '<field name="a" id="1" type="Pair"/>', pair.byteLength, pair), { a: [...pair] });
+    }
+    assert.deepEqual(fieldsOf('char', '<field name="a" id="1" type="char"/>', 1, Uint8Array.of(65)), { a: 'A' });
+    // A message may have a thousand entries more than bytes.
+    const group = (count: number) => fieldsOf('char', '<group name="a" id="1"/>', 0, Uint16Array.of(0, count));
+    assert.deepEqual(group(1012), { a: new Array(1012).fill({}) });
+    assert.throws(() => group(1013), /before its last field/);
+  });
+
   it('lacks what is newer than its version', () => {
     const old = new Uint8Array(8 + 68 + 4 + 4);
     old.set([68, 0, ...newOrder().subarray(2, 6), 1, 0]);

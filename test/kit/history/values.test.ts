@@ -2,12 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
+import { AppliedCall, BRIEF, type CallFacts, FULL } from '../../../src/kit/history/applied-call.ts';
 import { changesOf, compare } from '../../../src/kit/history/differences.ts';
 import { look } from '../../../src/kit/history/look.ts';
 import type { LookOptions } from '../../../src/kit/history/mod.ts';
 import { parsePath, pathTo } from '../../../src/kit/history/path.ts';
 import { showValue } from '../../../src/kit/history/show-value.ts';
 import { Values } from '../../../src/kit/history/values.ts';
+import { failureOf, resultOf } from '../../../src/kit/host/outcome-encoding.ts';
 import { NO_VALUE, TrackedState } from '../../../src/kit/state/mod.ts';
 
 const values = new Values([{ hidden: ['password'] }]);
@@ -206,5 +208,246 @@ describe('The changes of a call', () => {
       }),
       { numRuns: 2000 },
     );
+  });
+});
+
+const withData = new Values([{ hidden: ['password'] }], true);
+const range = (length: number, first = 0) => Array.from({ length }, (_, index) => first + index);
+const x = (length: number) => 'x'.repeat(length);
+
+describe('a value in a history', () => {
+  it('has its type, its text, its size, and on request a copy of its data', () => {
+    const table: [value: unknown, type: string, text: string, size?: number][] = [
+      [undefined, 'undefined', 'undefined'],
+      [null, 'null', 'null'],
+      [-0, 'number', '-0'],
+      [5n, 'bigint', '5n'],
+      ['a"', 'string', '"a\\""'],
+      [new Date(0), 'date', 'Date(1970-01-01T00:00:00.000Z)'],
+      [Uint8Array.of(1, 171), 'bytes', 'Bytes(01ab)'],
+      [[], 'array', '[]', 0],
+      [[1, [2]], 'array', '[1, [2]]', 2],
+      [{}, 'object', '{}', 0],
+      [{ a: 1, 'b c': 2 }, 'object', '{ a: 1, "b c": 2 }', 2],
+      [new Set(), 'set', 'Set {}', 0],
+      [new Set(['a', [1]]), 'set', 'Set { "a", ...[[1]] }', 2],
+      [
+        new Map<unknown, number>([
+          ['a', 1],
+          [{}, 2],
+        ]),
+        'map',
+        'Map { "a" => 1, ...[[{}, 2]] }',
+        2,
+      ],
+    ];
+    for (const [value, type, text, size] of table) {
+      const shown = { type, text, ...(size !== undefined && { size }) };
+      assert.deepEqual(
+        [showValue(values, value, 200), showValue(withData, value, 200)],
+        [shown, { ...shown, data: value }],
+      );
+      assert.equal(showValue(withData, value, 200).data !== value, value instanceof Object, text);
+    }
+    assert.deepEqual(showValue(withData, [{ password: 1 }], 200).data, [{ password: '(hidden)' }]);
+  });
+
+  it('is cut where its room ends, but keeps 20 characters or 8 bytes', () => {
+    const table: [value: unknown, room: number, text: string][] = [
+      [x(30), 30, `"${x(30)}"`],
+      [x(31), 30, `"${x(30)}"…`],
+      [x(21), 1, `"${x(20)}"…`],
+      [new Uint8Array(11), 20, `Bytes(${'00'.repeat(10)}…)`],
+      [new Uint8Array(9), 1, `Bytes(${'00'.repeat(8)}…)`],
+      [range(9), 8, '[0, 1, …]'],
+      [range(9), 9, '[0, 1, 2, …]'],
+      [{ name: x(99) }, 40, `{ name: "${x(30)}"… }`],
+      [{ [x(30)]: 1 }, 34, `{ ${x(30)}: 1 }`],
+      [{ [x(31)]: 1 }, 34, `{ "${x(30)}"…: 1 }`],
+    ];
+    assert.deepEqual(
+      table.map(([value, room]) => showValue(values, value, room).text),
+      table.map(([, , text]) => text),
+    );
+  });
+
+  it('has no data beyond a hundred parts for each character, and hides fields up to the last part', () => {
+    const dataOf = (count: number) =>
+      showValue(withData, [...range(count), { password: 1 }], 2).data as unknown[] | undefined;
+    assert.deepEqual([dataOf(198)?.at(-1), dataOf(199)], [{ password: '(hidden)' }, undefined]);
+  });
+});
+
+describe('a look at a state', () => {
+  const keysOf = (state: unknown, options = {}) => {
+    const { children, next } = look(values, state, '', AT, options);
+    return [children.map(({ key }) => key), next] as const;
+  };
+
+  it('has a hundred children by default, and a long text only for a value without any', () => {
+    assert.deepEqual([keysOf(range(100))[1], keysOf(range(101))[1]], [undefined, 100]);
+    const state = [x(10_001)];
+    assert.deepEqual(look(values, state, 'state', AT, {}), {
+      at: AT,
+      path: '',
+      value: { type: 'array', text: `["${x(198)}"…]`, size: 1 },
+      children: [{ key: '0', path: '[0]', value: { type: 'string', text: `"${x(200)}"…` } }],
+    });
+    assert.equal(look(values, state, '["0"]', AT, {}).value.text, `"${x(10_000)}"…`);
+  });
+
+  it('labels keys as source code, cuts long ones, and finds a number by its digits', () => {
+    assert.deepEqual(keysOf({ 'a b': 1, [x(200)]: 1, [`y${x(200)}`]: 1 })[0], ['"a b"', x(200), `y${x(199)}…`]);
+    const keys = new Set(['rent', 15, 5n, {}]);
+    assert.deepEqual(keysOf(keys)[0], ['"rent"', '15', '5n', '(keys that are objects)']);
+    assert.deepEqual(
+      [{ search: 'ENT' }, { search: '5', limit: 1 }, { search: '5', offset: 1 }].map((options) =>
+        keysOf(keys, options),
+      ),
+      [
+        [['"rent"'], undefined],
+        [['5n'], 2],
+        [['15'], undefined],
+      ],
+    );
+  });
+
+  it('follows a path to what the state itself has, and to nothing inherited', () => {
+    const state = { state: { 3: 'three' }, list: [1], tags: new Set(['a']) };
+    const textAt = (path: string) => look(values, state, path, AT, {}).value.text;
+    assert.deepEqual(['state[3]', 'tags.has("a")'].map(textAt), ['"three"', 'true']);
+    for (const path of [
+      'list.length',
+      'list[1]',
+      'list["00"]',
+      'toString',
+      'tags.entries()',
+      'tags.has("b")',
+      'state[3n]',
+    ]) {
+      assert.throws(() => textAt(path), { code: 'UNKNOWN_STATE_PATH' }, path);
+    }
+  });
+
+  it('reads all words and escapes, in paths of up to 10,000 characters', () => {
+    assert.deepEqual(parsePath(String.raw`[true][false][null][undefined][-12n]['\n\r\t\b\f\x41\u00e4\'']`), [
+      true,
+      false,
+      null,
+      undefined,
+      -12n,
+      "\n\r\t\b\fAä'",
+    ]);
+    assert.equal(parsePath(`.${x(9999)}`).length, 1);
+    assert.throws(() => parsePath(`.${x(10_000)}`), { code: 'INVALID_STATE_PATH' });
+  });
+});
+
+describe('the differences between two values', () => {
+  function differences(before: unknown, after: unknown): string[] {
+    const found: string[] = [];
+    compare(values, '', before, after, (path, old, now) => found.push(`${path} ${text(old)} ${text(now)}`));
+    return found;
+  }
+
+  it('are insertions, removals or changed elements of a list', () => {
+    const table: [before: string, after: string, ...string[]][] = [
+      ['123', '123'],
+      ['11', '111', 'splice(2, 0) none [1]'],
+      ['111', '11', 'splice(2, 1) [1] none'],
+      ['1234', '134', 'splice(1, 1) [2] none'],
+      ['12345', '17385', '[1] 2 7', '[3] 4 8'],
+      ['129', '1789', 'splice(1, 1) [2] [7, 8]'],
+      ['01239', '02349', 'splice(1, 1) [1] none', 'splice(3, 0) none [4]'],
+      ['02349', '01239', 'splice(1, 0) none [1]', 'splice(4, 1) [4] none'],
+      ['12', '23', '[0] 1 2', '[1] 2 3'],
+      ['12345', '3456', 'splice(0, 2) [1, 2] none', 'splice(3, 0) none [6]'],
+    ];
+    for (const [before, after, ...expected] of table) {
+      assert.deepEqual(differences([...before].map(Number), [...after].map(Number)), expected);
+    }
+    assert.deepEqual(differences([undefined], []), ['splice(0, 1) [undefined] none']);
+    assert.deepEqual(differences([], [undefined]), ['splice(0, 0) none [undefined]']);
+    assert.deepEqual(
+      [64, 65].map((shift) => differences(range(200), range(200, shift)).length),
+      [2, 200],
+    );
+  });
+
+  it('are those of the content, for dates, bytes, Sets and hidden values', () => {
+    const state = (n: number) => ({
+      at: new Date(n),
+      key: Uint8Array.of(n),
+      tags: new Set(range(n)),
+      password: [n],
+      kind: n === 1 ? [] : {},
+    });
+    assert.deepEqual(differences(state(1), state(1)), []);
+    assert.deepEqual(
+      differences(state(1), state(2)).map((line) => line.split(' ')[0]),
+      ['at', 'key', 'tags.has(1)', 'password', 'kind'],
+    );
+  });
+});
+
+describe('the description of a call', () => {
+  const callOf = (facts: Partial<CallFacts>, detail = BRIEF) =>
+    new AppliedCall(
+      {
+        ...AT,
+        index: 2,
+        name: 'pay',
+        caller: undefined,
+        responseChannel: undefined,
+        input: () => null,
+        outcome: resultOf(1),
+        error: undefined,
+        ...facts,
+      },
+      values,
+      detail,
+    );
+
+  it('names the principal, and cuts long names and messages', () => {
+    const caller = { clientId: 7, principal: new TextEncoder().encode('a') };
+    assert.deepEqual(
+      callOf({ name: `y${x(300)}`, caller, outcome: failureOf(x(300), x(500)), error: new Error() }).describe(),
+      {
+        ...AT,
+        id: '0.2',
+        kind: 'command',
+        name: `y${x(199)}`,
+        caller: { clientId: 7, principal: 'a' },
+        input: { type: 'null', text: 'null' },
+        answer: { kind: 'failure', code: x(200), message: x(400) },
+        changes: [],
+        moreChanges: 0,
+      },
+    );
+    assert.equal(callOf({ name: 5 }).describe().name, '(malformed)');
+  });
+
+  it('lists 20 changes in a history and 10,000 by itself, as they were at the time', () => {
+    for (const [detail, count] of [
+      [BRIEF, 20],
+      [FULL, 10_000],
+    ] as const) {
+      const call = callOf({}, detail);
+      const list: number[] = [];
+      call.addChange('list', NO_VALUE, list);
+      for (const index of range(count + 2)) {
+        call.addChange('n', list.push(index), NO_VALUE);
+      }
+      const { changes, moreChanges } = call.describe();
+      assert.deepEqual(
+        [changes.length, moreChanges, changes[0], changes[1]],
+        [
+          count,
+          3,
+          { path: 'list', after: { type: 'array', text: '[]', size: 0 } },
+          { path: 'n', before: { type: 'number', text: '1' } },
+        ],
+      );
+    }
   });
 });
