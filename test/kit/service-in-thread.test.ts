@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { loadDefinition } from '../../src/kit/host/mod.ts';
 import loadKitService from '../../src/kit/service-in-thread.ts';
 
 describe('A service module that runs in a thread', () => {
@@ -15,6 +16,17 @@ describe('A service module that runs in a thread', () => {
       code: 'CONFIGURATION',
       message,
     });
+
+  it('gives its newest definition, with or without a name, whatever else it exports', async () => {
+    const file = join(directory, 'versions.mjs');
+    writeFileSync(
+      file,
+      "export const a = null, b = {}, c = { name: 'shop', commands: {} }, d = { ...c, version: 2, previous: c };",
+    );
+    for (const name of ['shop', undefined]) {
+      assert.equal((await loadDefinition(pathToFileURL(file).href, name, 'module')).version, 2);
+    }
+  });
 
   it('is reported with the reason when it cannot be loaded', async () => {
     writeFileSync(join(directory, 'import.mjs'), "import './gone.mjs';");
