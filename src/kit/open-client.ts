@@ -81,12 +81,12 @@ export async function openClient(options: ConnectOptions): Promise<object> {
   checkNumber('maxInFlight', maxInFlight, 1, MAX_IN_FLIGHT);
   checkNumber('maxMessageLength', maxMessageLength, 1024, 16 * KIB * KIB);
   checkNumber('version', version ?? 1, 1, 2 ** 31 - 1);
+  const giveUpAfterMs = giveUpAfter === undefined ? Infinity : durationMs(giveUpAfter);
   options.signal?.throwIfAborted();
   const platform = options.platform ?? defaultPlatform();
   const name = nameOf(options, platform);
   const { aeronDirectoryName } = options;
   const driver = await SharedDriver.enter({ platform, members: members.join(), timeouts, aeronDirectoryName });
-  const giveUpAfterMs = giveUpAfter === undefined ? Infinity : durationMs(giveUpAfter);
   const termLength = Math.max(MIN_TERM_LENGTH, 2 ** Math.ceil(Math.log2(maxMessageLength * MESSAGES_PER_TERM)));
   const caller = new ServiceCaller({
     platform,

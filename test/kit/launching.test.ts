@@ -332,6 +332,12 @@ describe('the session that connect opens', () => {
     }
   });
 
+  it('leaves no driver running when giveUpAfter is not a duration', async (test) => {
+    const { open, driver } = connecting(test);
+    await assert.rejects(open({ giveUpAfter: '1 minute' as never }), { code: 'INVALID_DURATION' });
+    assert.equal(driver.mock.callCount(), 0);
+  });
+
   it('goes to the members that the cluster has named, and also to those of the options', () => {
     const known = new ClientMembers(parseMembers(['a:1', '[::1]:1', 'c:1']));
     const onSession = (asked: string, ingressEndpoints = asked) =>
