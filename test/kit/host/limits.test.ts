@@ -277,6 +277,34 @@ describe('the end of a handler', () => {
     assert.deepEqual(seen, ["command 'command'", '128.0', "command 'command'", '192.0', "query 'query'", '256.0']);
   });
 
+  it('may be a rejection with a part of the state, starting with format 2, which changes the hash', () => {
+    const [first, second] = ([1, 2] as const).map((format) => {
+      const { script, act } = acting();
+      script.core.useFormat(format);
+      return { hash: script.core.state.hash, code: act((state) => assert.fail(new Rejection('NO', state))) };
+    });
+    assert.deepEqual([first!.code, second!.code, first!.hash === second!.hash], ['STALE_STATE', 'NO', false]);
+  });
+
+  it('lets the member pause after each call, and sends results only if there are some', () => {
+    const { script, client: clientId } = acting();
+    const seen: string[] = [];
+    const answers = {
+      pause: () => seen.push('pause'),
+      query: () => false,
+      sendResults: (_id: number, first: number) => seen.push(`results ${first}`),
+    };
+    const calls = ['query', 'command', 'command', 'query'].map((name) => [name, () => 1]);
+    const entry = { position: 1, nowMs: script.nowMs, isLeader: true };
+    script.core.call(
+      { clientId, firstSequence: 1, acknowledged: 0, calls },
+      { id: 1, encodedPrincipal: script.principal },
+      entry,
+      answers as never,
+    );
+    assert.deepEqual(seen, ['pause', 'pause', 'results 2']);
+  });
+
   it('is a failure if it returns a promise, whose rejection does not end the member', async () => {
     assert.equal(
       acting().act(() => Promise.reject(new Error('late'))),

@@ -399,6 +399,30 @@ describe('a single member with the next version', () => {
     assert.deepEqual([member.toggle.getInt32(0), member.timers.check], [ClusterControlToggle.NEUTRAL, undefined]);
   });
 
+  it('is still in the pause after a snapshot, and ignores the end of another pause', () => {
+    const first = ready(3);
+    first.commit();
+    const member = new HostedService(two, ALONE).startFrom(first);
+    const versions = [600, 700].map((preparedAt) => {
+      member.apply((...start) =>
+        new Codecs.UseVersionEncoder()
+          .wrapAndApplyHeader(...start)
+          .preparedAt(preparedAt)
+          .serviceVersion(2),
+      );
+      return member.service.version;
+    });
+    assert.deepEqual([versions, member.timers, member.result('sum')], [[1, 2], { handlers: 1600, check: 1750 }, 300]);
+  });
+
+  it('begins a new log with it, without a migration', () => {
+    const member = new HostedService({ ...two, state: () => ({ sum: 7 }) }, ALONE).start();
+    member.term();
+    assert.equal(member.service.version, 2);
+    member.open();
+    assert.equal(member.result('sum'), 7);
+  });
+
   it('repeats a lost end of the pause at a call, at a comparison and in a new term', () => {
     const member = ready(3);
     member.commit();

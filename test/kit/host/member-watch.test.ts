@@ -130,6 +130,19 @@ describe('a member that compares its state with the others', () => {
     assert.equal(member.watch.knownFormat, NEWEST_FORMAT);
   });
 
+  it('keeps its session while it has a next version, and leads with a random token and a counter', (test) => {
+    const member = new Watched(test);
+    const { aeron } = Object.assign(member.cluster, { memberId: 0, role: ClusterRole.LEADER });
+    aeron.context.platform.random.nextDouble = () => 0.5;
+    const counters = test.mock.method(aeron, 'asyncAddCounter');
+    assert.deepEqual([member.watch.doBackgroundWork(0), member.watch.doBackgroundWork(1)], [0, 0]);
+    member.compare(1);
+    member.watch.check({ ...member.offered[0]!, position: 200, nextVersion: 5 });
+    member.run(4000);
+    assert.deepEqual([member.run(1000), member.offered[0]!.token], [['keep alive 4003'], 2 ** 52]);
+    assert.match(`${counters.mock.calls.map((call) => call.arguments)}`, /^1211,[^,]* notes memberId=0$/);
+  });
+
   it('tries again each second without a leader, and when its session is closed', (test) => {
     const member = new Watched(test);
     member.failure = new Error('no leader');

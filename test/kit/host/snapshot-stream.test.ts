@@ -40,3 +40,14 @@ describe('the snapshot of a service', () => {
     }
   });
 });
+
+describe('the writer of a snapshot', () => {
+  it('lets the service continue after each chunk of 32 KiB, and under back pressure', () => {
+    let offers = 0;
+    const publication = { maxMessageLength: 1 << 20, offer: () => (++offers === 2 ? -2 : 32 * offers) };
+    assert.deepEqual(
+      [[...writeSnapshot(header, bytes.subarray(0, 65_536), publication as never)], offers],
+      [[undefined, 1, 1], 5],
+    );
+  });
+});
