@@ -233,13 +233,10 @@ export class CoreState {
     }
   }
 
-  /**
-   * Raises the commit position. Returns false, and changes nothing, when the given position is not higher: committed
-   * entries stay committed.
-   */
-  proposeCommitPosition(position: number): boolean {
+  /** Raises the commit position. Changes nothing when the given one is not higher: committed entries stay committed. */
+  proposeCommitPosition(position: number): void {
     if (position <= this.commitPosition) {
-      return false;
+      return;
     }
     this.commitPosition = position;
     if (this.actions.isPerforming) {
@@ -248,7 +245,6 @@ export class CoreState {
       this.#setCommitPosition.position = position;
       this.actions.push(this.#setCommitPosition);
     }
-    return true;
   }
 
   /**

@@ -30,7 +30,6 @@ export class FollowerElection {
   #replicatedPosition = NULL_VALUE;
   #isReplicationDone = false;
   #isReplaying = false;
-  #lastPublishedAppendPosition = 0;
   #hasSubscription = false;
   #catchupEndpoint: string | undefined = undefined;
   #image: { readonly joinPosition: number; readonly liveAddWindow: number } | undefined = undefined;
@@ -256,7 +255,6 @@ export class FollowerElection {
   stopReplication(): void {
     if (this.#isReplicating) {
       this.#isReplicating = false;
-      this.#isReplicationDone = false;
       this.#record.core.actions.push({ type: 'stopReplication' });
     }
   }
@@ -316,18 +314,13 @@ export class FollowerElection {
       this.#isReplaying = false;
       this.#record.core.actions.push({ type: 'stopReplay' });
     }
-    this.#lastPublishedAppendPosition = 0;
   }
 
   #sendAppendPositionOnInterval(): void {
     const record = this.#record;
     const { core, appendPosition } = record;
-    if (
-      this.#lastPublishedAppendPosition !== appendPosition ||
-      record.isUpdateDue(core.config.leaderHeartbeatIntervalNs)
-    ) {
+    if (record.isUpdateDue(core.config.leaderHeartbeatIntervalNs)) {
       this.#sendAppendPosition(appendPosition);
-      this.#lastPublishedAppendPosition = appendPosition;
       record.timeOfLastUpdateNs = core.nowNs;
     }
   }
@@ -371,7 +364,6 @@ export class FollowerElection {
     const { core, logSessionId } = this.#record;
     this.#hasSubscription = true;
     this.#catchupEndpoint = undefined;
-    this.#image = undefined;
     this.#isLive = false;
     core.hasCatchupDestination = destination === 'catchup';
     core.hasLiveDestination = destination === 'live';

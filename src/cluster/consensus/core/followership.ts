@@ -45,14 +45,12 @@ export class Followership {
   }
 
   onCatchupInitiated(): void {
-    this.timeOfLastAppendPositionNs = this.#state.nowNs;
     this.#timeOfLastSendNs = this.#state.nowNs;
   }
 
   onElectionComplete(logPosition: number): void {
     const { nowNs } = this.#state;
     this.#timeOfLastLeaderActivityNs = nowNs;
-    this.timeOfLastAppendPositionNs = nowNs;
     this.#timeOfLastSendNs = nowNs;
     this.notifiedCommitPosition = Math.max(this.notifiedCommitPosition, logPosition);
   }

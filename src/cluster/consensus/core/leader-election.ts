@@ -135,7 +135,6 @@ export class LeaderElection {
   }
 
   #onJoined(recordingId: number): Transition {
-    this.#isJoining = false;
     const { core } = this.#record;
     core.logRecordingId = recordingId;
     this.#enterTermAlone();
