@@ -4,7 +4,7 @@ import type { ConsensusEvent } from '../../../../src/cluster/consensus/core/even
 import type { MemberList } from '../../../../src/cluster/consensus/core/member-list.ts';
 import type { Hello, TakeOver } from '../../../../src/cluster/consensus/core/messages.ts';
 import { ConsensusModuleState } from '../../../../src/cluster/protocol/mod.ts';
-import { append, canvass, commit, END, LoneMember, requestVote } from './lone-member.ts';
+import { announce, append, canvass, commit, END, LoneMember, type LoneOptions, requestVote } from './lone-member.ts';
 import { endpointsAt, listOf, ORIGIN } from './member-lists.ts';
 
 const TERM_END = END + 96;
@@ -24,8 +24,8 @@ const own = (ids: readonly number[], logPosition = 64) => ({ ...listOf(ids, logP
 const followersAt = (position: number) => [1, 2].map((id) => append(id, position, { isStatic: false }));
 
 /** A leader that has committed the entry with which its term begins. */
-function leader(): LoneMember {
-  const member = LoneMember.in('LEADING');
+function leader(options?: LoneOptions): LoneMember {
+  const member = LoneMember.in('LEADING', options);
   member.tick.appendPosition = member.tick.publicationPosition = TERM_END;
   member.run(20, ...followersAt(TERM_END)).did();
   return member;
@@ -285,5 +285,231 @@ describe('a leader', () => {
     assert.equal(member.core.isSnapshotDue, false);
     member.tick.earlySnapshotLength = TERM_END;
     assert.equal(member.run().core.isSnapshotDue, true);
+  });
+});
+
+const add = (memberId: number, endpoints = endpointsAt(memberId)) =>
+  ({ type: 'addMember', memberId, endpoints }) as const;
+const remove = (memberId: number) => ({ type: 'removeMember', memberId }) as const;
+const LISTED = { memberLists: [own([0, 1, 2])] };
+/** The ids in the lists that the leader has tried to append since the last call. */
+const listsOf = (member: LoneMember) => member.did(/^appendMemberList/).map((line) => line.match(/\d+(?=,i)/g)!.join());
+
+describe('a leader that adds a member', () => {
+  const ABANDONED = { type: 'changeAbandoned', reason: 'abandoned' } as const;
+  const joining = (id: number) => hello(id, own([]), { kind: 'JOINING', origin: 0 });
+  const catchUp = (followerMemberId: number) =>
+    ({
+      type: 'catchupPosition',
+      leadershipTermId: 1,
+      logPosition: 0,
+      followerMemberId,
+      catchupEndpoint: 'u:1',
+    }) as const;
+  const FAST = { leaderHeartbeatIntervalNs: 10e6, electionTimeoutNs: 200e6 };
+
+  it('refuses a negative id, more than one member, a sixteenth member, and a second change', () => {
+    assert.match(endsOf(leader().step(add(-1))).join(), /must be the id of one member/);
+    assert.match(endsOf(leader().step(add(3, `${endpointsAt(3)}|4`))).join(), /must be the id of one member/);
+    assert.deepEqual(
+      [14, 15].map((size) => endsOf(leader({ size }).step(add(20)))),
+      [[], ['REFUSED text="a cluster has at most 15 members"']],
+    );
+    for (const first of [add(3), { type: 'handOver', memberId: 1 } as const]) {
+      assert.deepEqual(endsOf(leader().step(first, add(4))), ['REFUSED text="another change is under way"']);
+    }
+  });
+
+  it('accepts only a newcomer at the right endpoints, without data or with that of this cluster', () => {
+    const cases = [
+      [LISTED, {}, /has to ask for the log$/],
+      [LISTED, { origin: ORIGIN + 1 }, /^REFUSED .*data of another cluster/],
+      [{}, { origin: 0 }, /^REFUSED .*data of another cluster/],
+      [LISTED, { endpoints: endpointsAt(9) }, /^member 3 has to be started at i3/],
+      [LISTED, { endpoints: endpointsAt(9), kind: 'JOINING' }, /^REFUSED .*was started with the endpoints i9,/],
+    ] as const;
+    for (const [options, rest, outcome] of cases) {
+      const member = leader(options).run(10, add(3), hello(3, own([0, 1, 2]), rest));
+      assert.match(endsOf(member).join() + member.core.changeProgress, outcome);
+    }
+  });
+
+  it('ends the replay to a newcomer that is abandoned, and begins with an invitation for the next one', () => {
+    const member = leader(LISTED);
+    assert.equal(member.core.changeProgress, '');
+    member.run(10, add(3), joining(3)).step(catchUp(3), ABANDONED);
+    assert.deepEqual(member.did(/^stop/), ['stopCatchupReplay memberId=3']);
+    assert.equal(member.run(10, add(4)).did(/-> 4 hello kind=INVITATION/).length, 1);
+    assert.match(member.core.changeProgress, /^member 4 has to be started/);
+  });
+
+  it('ends the replay to an earlier member with the id of the newcomer', () => {
+    const member = leader(LISTED).step(catchUp(2));
+    appendList(member, [0, 1]);
+    assert.deepEqual(member.step(add(2)).did(/^stop/), ['stopCatchupReplay memberId=2']);
+  });
+
+  it('lists it in the order of the ids when it has followed for ten heartbeat intervals', () => {
+    const member = leader({ memberLists: [own([0, 1, 5])], config: FAST }).run(10, add(3), joining(3));
+    assert.deepEqual(
+      [90, 10].map((ms) => listsOf(member.run(ms, append(3, TERM_END)))),
+      [[], ['0,1,3,5']],
+    );
+  });
+
+  it('lets it lag by what was committed within an election timeout', () => {
+    const member = leader({ ...LISTED, config: FAST }).run(10, add(3), joining(3));
+    member.tick.appendPosition = member.tick.publicationPosition = 4096;
+    const attempts = (ms: number) => listsOf(member.run(ms, append(3, TERM_END), ...followersAt(4096))).length;
+    assert.deepEqual([attempts(90), attempts(100), attempts(10)], [0, 10, 0]);
+  });
+
+  it('does not measure it by what an abandoned newcomer had to reach', () => {
+    const member = leader({ ...LISTED, config: FAST }).run(10, add(3), joining(3));
+    member.tick.appendPosition = member.tick.publicationPosition = 4096;
+    member.run(20, ABANDONED, ...followersAt(4096)).step(add(4), joining(4));
+    assert.deepEqual(listsOf(member.run(150, append(4, TERM_END))), []);
+  });
+
+  it('admits it only when the last list is committed', () => {
+    const member = leader();
+    appendList(member, [0, 1, 2]);
+    assert.equal(
+      member.run(10, add(3), joining(3)).core.changeProgress,
+      'a quorum has to record the last list of members',
+    );
+  });
+});
+
+describe('the list that a leader appends', () => {
+  it('is the same again for a change that was made already, to show that it still leads', () => {
+    for (const change of [add(0), add(1), remove(7)]) {
+      const member = leader(LISTED).run(10, change);
+      assert.deepEqual([listsOf(member), member.core.membership.newcomer], [['0,1,2'], undefined]);
+      assert.match(endsOf(member.run(20, ...followersAt(appendList(member, [0, 1, 2])))).join(), /^DONE/);
+    }
+  });
+
+  it('replaces that of the cluster from which it was restored, with an origin that is positive and safe', () => {
+    const origins = [0, 1 - 2 ** -53].map((random) =>
+      Number(
+        /origin=(\d+)/.exec(
+          leader({ ...LISTED, restoredTermId: 0, config: { random: () => random } })
+            .run()
+            .did(/^appendMemberList/)
+            .join(),
+        )![1],
+      ),
+    );
+    assert.deepEqual(origins, [1, Number.MAX_SAFE_INTEGER - 1]);
+  });
+
+  it('waits for a member that has never followed, unless that is the one to remove', () => {
+    const removing = (memberId: number) => {
+      const member = new LoneMember({ size: 4 });
+      member.refused = /-> 3 newLeadershipTerm/;
+      member.reach('CLOSED').tick.appendPosition = TERM_END;
+      return member.run(20, ...followersAt(TERM_END)).run(10, remove(memberId));
+    };
+    assert.match(removing(2).core.changeProgress, /^member 3 has to follow the leader, or be removed/);
+    assert.deepEqual([2, 3].map(removing).map(listsOf), [[], ['0,1,2,3']]);
+  });
+
+  it('waits for the end of a snapshot', () => {
+    const member = leader(LISTED).step(remove(2));
+    member.tick.moduleState = ConsensusModuleState.SNAPSHOT;
+    assert.deepEqual(
+      [listsOf(member.run()), member.core.changeProgress],
+      [[], 'the leader has to commit its log, and must not be suspended'],
+    );
+  });
+
+  it('is passed on at once when it is committed, and else once in five heartbeat intervals', () => {
+    const member = leader(LISTED);
+    const position = appendList(member, [0, 1, 2]);
+    const hellos = (ms: number, recorded: number) => member.run(ms, ...followersAt(recorded)).did(/-> 1 hello/).length;
+    assert.deepEqual(
+      [hellos(30, TERM_END), hellos(10, position), hellos(990, position), hellos(10, position)],
+      [0, 1, 0, 1],
+    );
+  });
+});
+
+describe('a leader that has to step down', () => {
+  it('for its own removal has the request sent to its successor after a planned election', () => {
+    const member = leader().run(10, remove(0)).run(10, { type: 'clientsPaused' });
+    assert.match(member.did(/^electionStarted/).join(), /isPlanned=true/);
+    const base = { nextTermBaseLogPosition: TERM_END, termBaseLogPosition: TERM_END };
+    member.reach('CANVASS').step(announce({ ...base, logLeadershipTermId: 1, leadershipTermId: 2 }));
+    member.reach('FOLLOWER_LOG_AWAIT').answers = [
+      { type: 'logImageAvailable', joinPosition: TERM_END, liveAddWindow: 0 },
+    ];
+    assert.deepEqual(endsOf(member.reach('CLOSED')), ['NOT_LEADER text="member 1 leads"']);
+  });
+
+  it('because it is not listed changes no members, and hands over when its term is committed and it is free', () => {
+    const options = { memberLists: [own([0, 1, 2], 64), own([1, 2], 128)] };
+    const member = LoneMember.in('LEADING', options);
+    assert.deepEqual(endsOf(member.step(add(3))), ['NOT_LEADER text="member 0 is not listed, and hands over"']);
+    assert.equal(member.run().core.isHandingOver, false);
+    Object.assign(member.tick, { appendPosition: TERM_END, moduleState: ConsensusModuleState.SNAPSHOT });
+    assert.equal(member.run(20, ...followersAt(TERM_END)).core.isHandingOver, false);
+    member.tick.moduleState = ConsensusModuleState.ACTIVE;
+    assert.equal(member.run().core.isHandingOver, true);
+  });
+
+  it('because it is left alone is elected again once, and has nobody to hand over to', () => {
+    const member = leader({ size: 2 });
+    appendList(member, [0]);
+    assert.match(
+      member
+        .run(20)
+        .did(/^electionStarted/)
+        .join(),
+      /become the only member.*isPlanned=true/,
+    );
+    member.reach('CLOSED').tick.appendPosition += 96;
+    assert.deepEqual(endsOf(member.run(30).step({ type: 'handOver', memberId: -1 })), [
+      'REFUSED text="the leader is the only member"',
+    ]);
+  });
+
+  it('does not pause its clients for a successor that is not on the live log, and gives up in an election', () => {
+    const member = leader().run(10, append(1, TERM_END, { isCatchup: true }), { type: 'handOver', memberId: 1 });
+    assert.deepEqual([member.did(/Clients/), member.core.isHandingOver], [[], true]);
+    assert.equal(member.step(commit({ leadershipTermId: 2 })).core.isHandingOver, false);
+  });
+});
+
+describe('a follower whose members change', () => {
+  it('leaves when it is removed after a list that it has applied since its start', () => {
+    const member = LoneMember.in('FOLLOWING').step(found(listOf([0, 1, 2], END)));
+    assert.deepEqual(member.step(hello(1, listOf([1, 2], TERM_END))).did(), ['leaveCluster']);
+  });
+
+  it('leaves when it is removed after the list with which it has started, even before it has applied that', () => {
+    assert.deepEqual(
+      LoneMember.in('CANVASS', LISTED)
+        .step(hello(1, listOf([1, 2], 128)))
+        .did(),
+      ['leaveCluster'],
+    );
+  });
+
+  it('does not complain that it is not listed while it has a leader', () => {
+    const member = LoneMember.in('FOLLOWING', {
+      memberLists: [own([1, 2])],
+      config: { leaderHeartbeatTimeoutNs: 100e6 },
+    });
+    assert.deepEqual(member.run(600, commit(), hello(1, own([1, 2]))).did(/^report/), []);
+  });
+
+  it('may lead again when it has the log of a leader in place of one that it could not read', () => {
+    assert.deepEqual(
+      (['CANVASS', 'FOLLOWING'] as const).map((state) =>
+        LoneMember.in(state, { isUnread: true }).core.membership.mayLead(END),
+      ),
+      [false, true],
+    );
   });
 });

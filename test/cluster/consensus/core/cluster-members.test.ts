@@ -169,3 +169,11 @@ describe('the quorum', () => {
     assert.deepEqual(choices(), [2]);
   });
 });
+
+describe('a member in a list', () => {
+  it('has an id that fits into 31 bits, and a valid port also without a host', () => {
+    assert.equal(parseClusterMembers('2147483647,i,c,l,u,a')[0]!.id, 2 ** 31 - 1);
+    assert.throws(() => parseClusterMembers('2147483648,i,c,l,u,a'), /must be a number from 0 to 2147483647/);
+    assert.throws(() => parseClusterMembers('0,:x,c,l,u,a'), /port 'x' of the ingress endpoint/);
+  });
+});

@@ -196,3 +196,16 @@ describe('a member that checks its own state', () => {
   );
   isBroken('a follower has the role FOLLOWER', (member) => member.elect(S.FOLLOWER_REPLAY, CANDIDATE));
 });
+
+describe('a member that has advanced since its start', () => {
+  for (const [field, rule] of [
+    ['commitPosition', 'the commit position'],
+    ['candidateTermId', 'the term of the last vote'],
+  ] as const) {
+    isBroken(`${rule} never goes back`, ({ core, invariants }) => {
+      core[field] += 64;
+      invariants.check(undefined);
+      core[field] -= 32;
+    });
+  }
+});

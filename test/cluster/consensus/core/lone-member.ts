@@ -72,7 +72,35 @@ export const announce = (rest: Partial<Messages.NewLeadershipTerm> = {}): Messag
 
 export interface LoneOptions extends Partial<RecoveredState> {
   readonly size?: number;
+  readonly startMs?: number;
   readonly config?: Partial<ConsensusConfig>;
+}
+
+/** The options and the recovered state of member 0. */
+export function startOf({ size = 3, config, ...recovered }: LoneOptions = {}): [ConsensusConfig, RecoveredState] {
+  const members = Array.from({ length: size }, (_, id) => `${id},i${id},c${id},l${id},u${id},a${id}`).join('|');
+  return [
+    {
+      ...TIMES,
+      memberId: 0,
+      members: parseClusterMembers(members),
+      appointedLeaderId: -1,
+      random: () => 0.5,
+      ...config,
+    },
+    {
+      logLeadershipTermId: 0,
+      termBaseLogPosition: 0,
+      snapshotLeadershipTermId: -1,
+      commitPosition: 0,
+      snapshotAgeNs: 0,
+      appendPosition: END,
+      logRecordingId: 7,
+      candidateTermId: 0,
+      terms: [{ leadershipTermId: 0, termBaseLogPosition: 0, logPosition: -1 }],
+      ...recovered,
+    },
+  ];
 }
 
 /**
@@ -92,37 +120,18 @@ export class LoneMember {
     logStartPosition: 0,
     earlySnapshotLength: 0,
   };
-  nowMs = 0;
+  nowMs: number;
+  /** The last action of each type, for fields that `did` does not show. */
+  readonly last: { [Type in ConsensusAction['type']]?: ConsensusAction } = {};
   /** Actions that match are back-pressured. */
   refused: RegExp | undefined;
   /** What the others and this member's own components would answer to the actions so far. */
   answers: ConsensusEvent[] = [];
   #lines: string[] = [];
 
-  constructor({ size = 3, config, ...recovered }: LoneOptions = {}) {
-    const members = Array.from({ length: size }, (_, id) => `${id},i${id},c${id},l${id},u${id},a${id}`).join('|');
-    this.core = new ConsensusCore(
-      {
-        ...TIMES,
-        memberId: 0,
-        members: parseClusterMembers(members),
-        appointedLeaderId: -1,
-        random: () => 0.5,
-        ...config,
-      },
-      {
-        logLeadershipTermId: 0,
-        termBaseLogPosition: 0,
-        snapshotLeadershipTermId: -1,
-        commitPosition: 0,
-        snapshotAgeNs: 0,
-        appendPosition: END,
-        logRecordingId: 7,
-        candidateTermId: 0,
-        terms: [{ leadershipTermId: 0, termBaseLogPosition: 0, logPosition: -1 }],
-        ...recovered,
-      },
-    );
+  constructor({ startMs = 0, ...options }: LoneOptions = {}) {
+    this.nowMs = startMs;
+    this.core = new ConsensusCore(...startOf(options));
     this.step({ type: 'started' });
   }
 
@@ -194,6 +203,7 @@ export class LoneMember {
   execute(action: ConsensusAction): boolean {
     const line = formatAction(action);
     this.#lines.push(line);
+    this.last[action.type] = action;
     const isTaken = this.refused?.test(line) !== true;
     const answer = isTaken ? this.#answerTo(action) : undefined;
     this.answers.push(...(answer === undefined ? [] : [answer]));

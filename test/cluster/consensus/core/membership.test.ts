@@ -142,3 +142,34 @@ describe('a list of members', () => {
     assert.deepEqual([shortenMembers(members), expandMembers(short)], [short, members]);
   });
 });
+
+describe('a member with the members of its options', () => {
+  it('may lead, and has news for the consensus module when it invites another one', () => {
+    const membership = membershipOf();
+    assert.deepEqual([membership.mayLead(0), membership.isUncertain], [true, false]);
+    assert(isNews(membership, () => membership.invite(3, at(3))));
+  });
+
+  it('may not lead without a vote in the only list', () => {
+    const membership = membershipOf();
+    membership.add(listOf([1, 2], 64), 0);
+    assert.equal(membership.mayLead(0), false);
+  });
+
+  it('forgets after an election what it has heard about a single member', () => {
+    const membership = membershipOf();
+    membership.meet(1, at(1), listOf([0, 1], 64, { 1: 'moved' }), 0);
+    assert.deepEqual(membership.find(1)!.endpoints, at('moved'));
+    membership.onElectionComplete(0);
+    assert.deepEqual(membership.find(1)!.endpoints, at(1));
+  });
+
+  it('takes the endpoints from a list that it had heard of when its log has that, after they were reverted', () => {
+    const membership = membershipOf();
+    const list = listOf([0, 1], 64, { 1: 'moved' });
+    membership.add(list, 0);
+    membership.truncate(0, 0);
+    membership.add(list, 0);
+    assert.deepEqual(membership.find(1)!.endpoints, at('moved'));
+  });
+});

@@ -89,3 +89,20 @@ describe('the schedule of snapshots', () => {
     assert.deepEqual([minutesAfter(FAILED, 1400), minutesAfter(FAILED), minutesAfter(1499)], [0, first, 24 * 60]);
   });
 });
+
+describe('the smallest limit for snapshots', () => {
+  it('is 1, because 0 means none', () => {
+    const early = leader({});
+    early.state.earlySnapshotLength = 1;
+    const leaders = [
+      early,
+      leader({ snapshotLogLength: 1 }),
+      leader({ snapshotIntervalNs: 1 }, 1),
+      leader({ snapshotIntervalNs: 1 }, -5),
+    ];
+    assert.deepEqual(
+      leaders.map(({ schedule }) => schedule.isDue),
+      [true, true, true, false],
+    );
+  });
+});

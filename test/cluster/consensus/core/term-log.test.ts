@@ -36,3 +36,11 @@ describe('a log that is purged up to 1000', () => {
     assert.equal(copied.canContinue(1000, 2, 1200), true);
   });
 });
+
+describe('the terms of a log', () => {
+  it('are in order, however they were stored', () => {
+    const entries = [2, 0, 1].map((id) => ({ leadershipTermId: id, termBaseLogPosition: 64 * id, logPosition: -1 }));
+    const terms = new TermLog(entries, { appendTerm() {}, commitTerm() {} });
+    assert.deepEqual([terms.last, terms.endOf(0)], [entries[0], 64]);
+  });
+});

@@ -127,3 +127,54 @@ describe('the consensus module accepts messages with the id of a member', () => 
     assert.equal(test.isHeard(7, imageFrom('10.0.0.2:4000')), false);
   });
 });
+
+describe('the hosts of the members', () => {
+  const at = (...hosts: string[]) =>
+    parseClusterMembers(hosts.map((host, id) => `${id}${`,${host}:1`.repeat(5)}`).join('|'));
+  const STRANGER = imageFrom('10.0.0.9:1');
+
+  function resolved() {
+    const asked: string[] = [];
+    const lookUp = (name: string) => {
+      asked.push(name);
+      return { addresses: () => [SocketAddress.of(name, 0)] };
+    };
+    const addresses = new MemberAddresses(at('10.0.0.1', '10.0.0.2'), 0, { lookUp }, () => {});
+    const lookUpsAt = (nowNs: number) => {
+      addresses.poll(nowNs);
+      return asked.splice(0).length;
+    };
+    assert.equal(lookUpsAt(0), 2);
+    addresses.isHeard(1, imageFrom('10.0.0.2:1'));
+    return { addresses, lookUpsAt };
+  }
+
+  it('are resolved again only after a message from an unknown address, at most once in five seconds', () => {
+    const { addresses, lookUpsAt } = resolved();
+    addresses.isHeard(1, STRANGER);
+    assert.deepEqual([5e9 - 1, 5e9, 60e9].map(lookUpsAt), [0, 2, 0]);
+  });
+
+  it('are resolved at once when there is a new one, and no member is bound to its old address then', () => {
+    const { addresses, lookUpsAt } = resolved();
+    addresses.setMembers(at('10.0.0.1', '10.0.0.3'));
+    assert.deepEqual([lookUpsAt(1), addresses.isHeard(1, STRANGER)], [2, true]);
+  });
+
+  it('keep their addresses when the same members are set again', () => {
+    const { addresses, lookUpsAt } = resolved();
+    addresses.setMembers(at('10.0.0.1', '10.0.0.2'));
+    assert.deepEqual([lookUpsAt(1), addresses.isHeard(1, STRANGER)], [0, false]);
+  });
+
+  it('include this machine, and no longer that of a member that has left', () => {
+    const { addresses } = resolved();
+    const known = () =>
+      ['127.0.0.1', '10.0.0.1', '10.0.0.2', '10.0.0.9'].filter((host) =>
+        addresses.isOfMemberHost(imageFrom(`${host}:1`)),
+      );
+    assert.deepEqual(known(), ['127.0.0.1', '10.0.0.1', '10.0.0.2']);
+    addresses.setMembers(at('10.0.0.1'));
+    assert.deepEqual(known(), ['127.0.0.1', '10.0.0.1']);
+  });
+});

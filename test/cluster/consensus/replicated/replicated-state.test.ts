@@ -1,12 +1,17 @@
 import assert from 'node:assert/strict';
-import { it } from 'node:test';
+import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../../../src/agrona/mod.ts';
+import type { SessionTable } from '../../../../src/cluster/consensus/clients/session-table.ts';
 import type { LogPublisher } from '../../../../src/cluster/consensus/log/log-publisher.ts';
 import { type ClusterClock, MillisecondClusterClock } from '../../../../src/cluster/consensus/member/cluster-clock.ts';
+import { PendingServiceMessages } from '../../../../src/cluster/consensus/replicated/pending-service-messages.ts';
 import { ReplicatedState } from '../../../../src/cluster/consensus/replicated/replicated-state.ts';
+import { ReplicatedTimers } from '../../../../src/cluster/consensus/replicated/replicated-timers.ts';
+import { ScheduledTimers } from '../../../../src/cluster/consensus/replicated/scheduled-timers.ts';
 import { ConsensusModuleState } from '../../../../src/cluster/protocol/mod.ts';
 import type { Clock } from '../../../../src/platform/mod.ts';
 import { SessionsUnderTest } from '../clients/session-fakes.ts';
+import { listOf } from '../core/member-lists.ts';
 
 /** What a leader appends to a log, whose positions are the numbers of its lines. */
 function lead(state: ReplicatedState, now = 100n): string[] {
@@ -100,4 +105,194 @@ it('a rescheduled timer keeps its new deadline when its earlier expiry was not c
   state.restoreUncommitted(0);
   assert.deepEqual(lead(state), []);
   assert.deepEqual(lead(state, 200n), ['timer 7']);
+});
+
+const TEXT = AtomicBuffer.ofString('text');
+const FIRST_ID = -(2n ** 63n) + 1n;
+
+describe('the replicated state of a leader', () => {
+  it('is appended with the term and the time as soon as the log takes it', () => {
+    const state = new ReplicatedState(new SessionsUnderTest().sessions.table, 1);
+    const entries: unknown[] = [];
+    const leadWith = (append: (...fields: unknown[]) => number) =>
+      state.lead({ appendTimer: append, appendMessage: append } as unknown as LogPublisher, 3, {
+        time: () => 100n,
+      } as ClusterClock);
+    state.timers.schedule(7n, 50n);
+    state.enqueueMessage(0, TEXT, 0, 4);
+    assert.deepEqual([leadWith(() => 0), leadWith((...fields) => entries.push(fields.slice(0, 3)))], [0, 2]);
+    assert.deepEqual(entries, [
+      [7n, 3, 100n],
+      [3, FIRST_ID, 100n],
+    ]);
+    state.restoreUncommitted(0);
+    assert.deepEqual(lead(state), ['timer 7', 'text']);
+  });
+
+  it('goes back to the committed members and sessions, and never to anything before a commit', () => {
+    const calls: string[] = [];
+    const table = {
+      nextCommittedSessionId: 9,
+      sessions: [{ id: 8 }],
+      onCommitted: (position: number) => calls.push(`commit ${position}`),
+      restoreUncommitted: (position: number) => calls.push(`restore ${position}`),
+    };
+    const state = new ReplicatedState(table as unknown as SessionTable, 1);
+    state.onAction(32, ConsensusModuleState.ACTIVE);
+    for (const position of [64, 128, 192]) {
+      state.onOwnMemberList(listOf([0], position));
+    }
+    state.onCommitted(64);
+    assert.equal(state.restoreUncommitted(0), undefined);
+    const { memberList, nextSessionId, sessions } = state.content;
+    assert.deepEqual([memberList, nextSessionId, sessions], [listOf([0], 64), 9, [{ id: 8 }]]);
+    assert.deepEqual(calls, ['commit 64', 'restore 0']);
+  });
+
+  it('is refused from a snapshot that lacks a message of one of its services', () => {
+    const state = new ReplicatedState(new SessionsUnderTest().sessions.table, 2);
+    state.pendingMessages(1).loadState(6n, 5n);
+    state.verifyLoaded();
+    state.pendingMessages(1).loadState(7n, 5n);
+    assert.throws(() => state.verifyLoaded(), { code: 'INVALID_SNAPSHOT', message: /serviceId=1 / });
+  });
+});
+
+describe('the pending messages of a service', () => {
+  const positionsOf = (messages: PendingServiceMessages) => {
+    const positions: number[] = [];
+    messages.forEach(({ appendPosition }) => void positions.push(appendPosition));
+    return positions;
+  };
+
+  it("are stored as in upstream's snapshots, without a term or a time", () => {
+    const [messages, loaded] = [new PendingServiceMessages(0), new PendingServiceMessages(0)];
+    messages.enqueue(TEXT, 0, 0);
+    messages.forEach(({ buffer }) => {
+      assert.deepEqual(
+        [8, 16, 24].map((offset) => buffer.getBigInt64(offset)),
+        [-1n, FIRST_ID, 0x7fff_ffff_ffff_ffffn],
+      );
+      loaded.load(buffer, 0, buffer.capacity);
+    });
+    assert.deepEqual([loaded.byteLength, positionsOf(loaded)], [40, [Infinity]]);
+  });
+
+  it('do not include one that the log had first', () => {
+    const messages = new PendingServiceMessages(0);
+    messages.onReplayed(FIRST_ID);
+    messages.enqueue(TEXT, 0, 4);
+    assert.equal(messages.isEmpty, true);
+  });
+
+  it('have a position from when they are appended until the leadership ends', () => {
+    const messages = new PendingServiceMessages(0);
+    messages.enqueue(TEXT, 0, 4);
+    messages.enqueue(TEXT, 0, 4);
+    messages.poll(() => 64);
+    messages.enqueue(TEXT, 0, 4);
+    messages.onReplayed(FIRST_ID);
+    assert.deepEqual(positionsOf(messages), [64, Infinity]);
+    messages.poll(() => 128);
+    assert.deepEqual(positionsOf(messages), [64, 128]);
+    messages.restoreUncommitted(0);
+    assert.deepEqual(positionsOf(messages), [Infinity, Infinity]);
+  });
+});
+
+describe('many timers', () => {
+  it('expire in the order of their deadlines, twenty at a time, after some were moved or cancelled', () => {
+    const timers = new ScheduledTimers();
+    const deadlines = new Map<bigint, bigint>();
+    for (let step = 0n; step < 400n; step++) {
+      deadlines.set(step % 300n, (step * 7919n) % 1009n);
+      timers.schedule(step % 300n, deadlines.get(step % 300n)!);
+    }
+    for (let id = 1n; id < 300n; id += 3n) {
+      deadlines.delete(id);
+      timers.cancel(id);
+    }
+    const expired: unknown[] = [];
+    for (let round = 0; round < 10; round++) {
+      assert.equal(
+        timers.poll(2000n, (id) => expired.push(deadlines.get(id)) > 0),
+        20,
+      );
+    }
+    assert.deepEqual(
+      expired,
+      [...deadlines.values()].sort((a, b) => Number(a - b)),
+    );
+  });
+});
+
+describe('the expiry of a timer in the log', () => {
+  const at = (logPosition: number) => ({ serviceId: 0, logPosition });
+
+  it('ends a timer from a snapshot, and one that its service had asked for before, but not in its handler', () => {
+    const timers = new ReplicatedTimers();
+    timers.load(7n, 50n);
+    assert.equal(timers.pending.size, 1);
+    timers.onExpiry(7n, 60n, 640);
+    assert.equal(timers.pending.size, 0);
+    const next = (
+      [
+        [90n, 64],
+        [55n, 128],
+        [55n, 640],
+      ] as const
+    ).map(([deadline, position]) => {
+      timers.schedule(7n, deadline, at(position));
+      return timers.pending.nextDeadline;
+    });
+    assert.deepEqual(next, [90n, undefined, 55n]);
+  });
+
+  it('brings back the last request when it is lost', () => {
+    const timers = new ReplicatedTimers();
+    timers.schedule(7n, 50n, at(64));
+    const revert = timers.onExpiry(7n, 60n, 640);
+    timers.schedule(7n, 55n, at(128));
+    revert();
+    assert.deepEqual([timers.pending.nextDeadline, timers.expiryCount], [55n, 0]);
+  });
+
+  it('still counts when a later one is lost', () => {
+    const timers = new ReplicatedTimers();
+    timers.onExpiry(7n, 60n, 640);
+    timers.onExpiry(7n, 70n, 704)();
+    timers.schedule(7n, 55n, at(128));
+    assert.equal(timers.pending.size, 0);
+  });
+
+  it('is forgotten when a service of upstream has caught up with it', () => {
+    const timers = new ReplicatedTimers();
+    timers.onExpiry(7n, 60n, 640);
+    timers.schedule(7n, 55n);
+    assert.equal(timers.expiryCount, 0);
+  });
+
+  it('of a timer from a snapshot does not end the next one of a service of upstream', () => {
+    const timers = new ReplicatedTimers();
+    timers.load(7n, 50n);
+    timers.onExpiry(7n, 60n, 640);
+    timers.schedule(7n, 55n);
+    assert.equal(timers.pending.size, 1);
+  });
+
+  it('is forgotten when its service has applied it, at 1024 expiries, and then when their number has doubled', () => {
+    const timers = new ReplicatedTimers();
+    let position = 0;
+    const countAfter = (expiries: number, appliedPosition: number) => {
+      for (let i = 0; i < expiries; i++) {
+        timers.onExpiry(BigInt(++position), 60n, position);
+        timers.schedule(BigInt(position), 50n, at(appliedPosition));
+      }
+      return timers.expiryCount;
+    };
+    assert.deepEqual(
+      [countAfter(1024, 24), countAfter(1, 24), countAfter(999, 2020), countAfter(1, 2020)],
+      [1024, 1001, 2000, 5],
+    );
+  });
 });
