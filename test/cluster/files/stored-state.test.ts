@@ -14,6 +14,7 @@ import {
   writeLagNote,
 } from '../../../src/cluster/files/mod.ts';
 import { MarkFileHeaderEncoder } from '../../../src/cluster/mark-codecs/mod.ts';
+import { writeDurably } from '../../../src/cluster/protocol/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
 
@@ -285,6 +286,11 @@ describe('the entries of a recording log', () => {
     );
     assert.deepEqual([10n ** 14n, 10n ** 17n].map(timestampMs), [1e11, 1e11]);
   });
+
+  it('yield the snapshot of a standby with the highest position, whatever its term', () => {
+    const { log } = logOf(snapshot(1, -1, 128, STANDBY), snapshot(2, -1, 64, { ...STANDBY, leadershipTermId: 1 }));
+    assert.deepEqual(idsOf(log.latestStandbySnapshots(0).get('s')), [1]);
+  });
 });
 
 describe('the file with the last vote', () => {
@@ -388,6 +394,7 @@ describe('the mark file of a member', () => {
     const newer = left((header) => header.version(0x01_00_00));
     assert.throws(() => newer.claim(), { code: 'MARK_FILE_VERSION' });
     assert.throws(newer.observe, { code: 'MARK_FILE_VERSION' });
+    assert.throws(left((header) => header.version(0)).observe, /cluster-mark\.dat/);
     assert.throws(() => left((header) => header.componentType(ClusterComponentType.CONTAINER)).claim(), {
       code: 'MARK_FILE_TYPE',
     });
@@ -427,5 +434,13 @@ describe('the note of a member that has to copy from the leader', () => {
     assert.deepEqual(readLagNote(files, DIR), note);
     removeLagNote(files, DIR);
     assert.deepEqual(files.list(DIR), []);
+  });
+});
+
+describe('a text that is written durably', () => {
+  it('is on the disk and closed before it gets its name', () => {
+    const { platform, did } = directory();
+    writeDurably(platform.files, DIR, 'note', 'text');
+    assert.equal(did(), 'open syncAll close rename syncDirectory');
   });
 });

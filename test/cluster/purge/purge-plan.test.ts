@@ -73,6 +73,10 @@ describe('the plan of a purge', () => {
       [250, 250, 1200],
     );
   });
+
+  it('leaves out what an interrupted purge has deleted already', () => {
+    assert.deepEqual(plan([first, second, third], all.slice(1)).deleted, [2]);
+  });
 });
 
 function resultOf<T>(steps: Iterator<unknown, T>): T {

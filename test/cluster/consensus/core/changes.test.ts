@@ -415,13 +415,15 @@ describe('the list that a leader appends', () => {
     assert.deepEqual([2, 3].map(removing).map(listsOf), [[], ['0,1,2,3']]);
   });
 
-  it('waits for the end of a snapshot', () => {
-    const member = leader(LISTED).step(remove(2));
-    member.tick.moduleState = ConsensusModuleState.SNAPSHOT;
-    assert.deepEqual(
-      [listsOf(member.run()), member.core.changeProgress],
-      [[], 'the leader has to commit its log, and must not be suspended'],
-    );
+  it('waits for the end of a snapshot or a suspension', () => {
+    for (const moduleState of [ConsensusModuleState.SNAPSHOT, ConsensusModuleState.SUSPENDED]) {
+      const member = leader(LISTED).step(remove(2));
+      member.tick.moduleState = moduleState;
+      assert.deepEqual(
+        [listsOf(member.run()), member.core.changeProgress],
+        [[], 'the leader has to commit its log, and must not be suspended'],
+      );
+    }
   });
 
   it('is passed on at once when it is committed, and else once in five heartbeat intervals', () => {
@@ -511,5 +513,13 @@ describe('a follower whose members change', () => {
       ),
       [false, true],
     );
+  });
+
+  it('goes by the latest list that had it, also while it has applied only earlier ones', () => {
+    const member = LoneMember.in('CANVASS', {
+      memberLists: [own([0, 1, 2], 64), own([0, 1], 192)],
+      commitPosition: 64,
+    });
+    assert.deepEqual(member.step(hello(1, own([1, 2], 128))).did(), []);
   });
 });

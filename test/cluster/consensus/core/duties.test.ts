@@ -149,7 +149,7 @@ describe('the actions of the core', () => {
     };
     advanceTo(64);
     state.actions.perform({ execute: () => true }, (action) => {
-      if (positions.push(/osition=(\d+)/.exec(formatAction(action))![1]!) === 1) {
+      if (positions.push(/\w+Position .*osition=(\d+)/.exec(formatAction(action))![1]!) === 1) {
         [128, 192].forEach(advanceTo);
       }
     });
@@ -307,6 +307,19 @@ describe('the duties of a leader', () => {
     const member = LoneMember.in('LEADING', { snapshotAgeNs: 60e9, config: { snapshotIntervalNs: 60e9 } });
     assert.equal(member.core.isSnapshotDue, true);
     assert.equal(member.step({ type: 'snapshotEnded', logPosition: END }).core.isSnapshotDue, false);
+  });
+
+  it('end without a quorum, except during a snapshot whose request is committed', () => {
+    const { ACTIVE, SNAPSHOT } = ConsensusModuleState;
+    const stepsDown = (moduleState: ConsensusModuleState, publicationPosition: number) => {
+      const member = LoneMember.in('LEADING', { config: { leaderHeartbeatTimeoutNs: 100e6 } });
+      Object.assign(member.tick, { moduleState, publicationPosition });
+      return member.run(100).core.isInElection;
+    };
+    assert.deepEqual(
+      [stepsDown(ACTIVE, END), stepsDown(SNAPSHOT, END + 64), stepsDown(SNAPSHOT, END)],
+      [true, true, false],
+    );
   });
 });
 

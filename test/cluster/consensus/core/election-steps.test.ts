@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ConsensusEvent } from '../../../../src/cluster/consensus/core/events.ts';
+import { Invariants } from '../../../../src/cluster/consensus/core/invariants.ts';
 import type { NewLeadershipTerm } from '../../../../src/cluster/consensus/core/messages.ts';
 import { ClusterRole, ElectionState } from '../../../../src/cluster/protocol/mod.ts';
 import {
@@ -112,6 +113,17 @@ describe('the beginning of an election', () => {
       50,
     );
   });
+
+  it('waits for a lost leader for a whole timeout after its last heartbeat', () => {
+    const member = LoneMember.in('FOLLOWING', { config: { leaderHeartbeatTimeoutNs: 100e6 } }).run(200, commit());
+    assert.equal(
+      member
+        .step({ ...LOG_ENDED, isEndOfStream: false })
+        .reach('CANVASS')
+        .msInState(canvass(2)),
+      100,
+    );
+  });
 });
 
 describe('the successor that a leader has named', () => {
@@ -187,6 +199,15 @@ describe('a member that has no leader yet', () => {
     } as const;
     assert.deepEqual(new LoneMember().step(message).last.restartFromSnapshot, { type: 'restartFromSnapshot', message });
   });
+
+  it('is not confused by a late vote of an earlier ballot', () => {
+    const member = LoneMember.in('CANDIDATE_BALLOT').step(
+      vote(1),
+      vote(2),
+      vote(2, { candidateTermId: 0, vote: false }),
+    );
+    assert.equal(member.run().state, 'LEADER_LOG_REPLICATION');
+  });
 });
 
 describe('a member that is about to lead', () => {
@@ -249,6 +270,12 @@ describe('a member that is about to lead', () => {
   it('still counts itself when its services take longer than a heartbeat timeout to join', () => {
     const member = LoneMember.in('LEADER_INIT', { config: { leaderHeartbeatTimeoutNs: 100e6 } });
     assert.equal(member.run(410, append(1, END)).did(/-> 1 commitPosition .*logPosition=640/).length, 3);
+  });
+
+  it('takes no other answer for the one that it waits for', () => {
+    for (const state of ['LEADER_REPLAY', 'LEADER_INIT'] as const) {
+      assert.equal(LoneMember.in(state).run().step(termReplayed(0, 0)).state, state);
+    }
   });
 });
 
@@ -432,4 +459,32 @@ describe('a member whose own components report the impossible', () => {
       /the term of a member never goes back/,
     );
   });
+});
+
+describe('a member that protects what is committed', () => {
+  it('keeps its log when a leader lacks a part of that, and tries again after a heartbeat timeout', () => {
+    const member = LoneMember.in('CANVASS', { commitPosition: 128, config: { leaderHeartbeatTimeoutNs: 100e6 } });
+    member.step(announce({ nextTermBaseLogPosition: 64 })).reach('CANVASS');
+    assert.match(member.did(/^report|^truncate/).join('\n'), /^report .*lacks what is committed here.*$/);
+    assert.equal(member.nowMs, 100);
+  });
+
+  it('takes no request for its vote that is more than a million terms ahead', () => {
+    const states = [1_000_000, 1_000_001].map(
+      (candidateTermId) => new LoneMember().step(requestVote({ candidateTermId })).state,
+    );
+    assert.deepEqual(states, ['FOLLOWER_BALLOT', 'CANVASS']);
+  });
+
+  for (const [check, what] of [
+    ['onVote', 'the vote'],
+    ['onTransition', 'its next state'],
+  ] as const) {
+    it(`sends no vote when ${what} would break a rule`, (t) => {
+      const member = LoneMember.in('CANVASS');
+      t.mock.method(Invariants.prototype, check, () => assert.fail('a broken rule'));
+      assert.throws(() => member.step(requestVote()), /a broken rule/);
+      assert.deepEqual(member.did(), []);
+    });
+  }
 });

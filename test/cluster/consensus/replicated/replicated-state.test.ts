@@ -224,6 +224,18 @@ describe('many timers', () => {
       [...deadlines.values()].sort((a, b) => Number(a - b)),
     );
   });
+
+  it('keep their order when a late one is cancelled after an early one was scheduled', () => {
+    const timers = new ScheduledTimers();
+    for (const deadline of [1n, 50n, 2n, 60n, 70n, 80n, 3n]) {
+      timers.schedule(deadline, deadline);
+    }
+    timers.cancel(60n);
+    assert.equal(
+      timers.poll(10n, () => true),
+      3,
+    );
+  });
 });
 
 describe('the expiry of a timer in the log', () => {
