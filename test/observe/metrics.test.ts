@@ -11,9 +11,11 @@ import {
   renderMetrics,
   sampleName,
 } from '../../src/observe/mod.ts';
-import { member as madeUpMember, report } from '../console/observations.ts';
+import { AeronCounters as Type } from '../../src/protocol/mod.ts';
+import { archive, member as madeUpMember, report } from '../console/observations.ts';
 import { type ParsedMetric, parseExposition } from './exposition.ts';
 import { launchCluster } from './launch-cluster.ts';
+import { counter, driver as madeUpDriver, service as madeUpService, stream } from './views.ts';
 
 const OPEN_METRICS = 'application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.3';
 const EMPTY: Observation = { host: 'a', timeMs: 1, drivers: [], archives: [], members: [], problems: [] };
@@ -139,4 +141,108 @@ describe('the files for Prometheus and Grafana', () => {
       }
     });
   }
+});
+
+describe('the samples of an observation', () => {
+  const readers = (...positions: number[]) => positions.map((position) => ({ registrationId: '1', position }));
+  const services = [
+    madeUpService({
+      position: 900,
+      report: report(),
+      busyWith: { handler: 'a', forMs: 1_500 },
+      slowHandlers: [{ handler: 'b', slowRuns: 2, longestMs: 300, lastMs: 0 }],
+    }),
+    madeUpService({ serviceId: 1, position: 1_100 }),
+    madeUpService({ serviceId: 2, isAlive: false, report: report({ name: 'ended' }) }),
+  ];
+  const counters = [
+    counter(1000, 1, 'of an application', 0),
+    counter(0, 22, '', 1),
+    counter(Type.CLUSTER_ELECTION_COUNT_TYPE_ID, 99, 'clusterId=10'),
+    counter(Type.CLUSTER_ELECTION_COUNT_TYPE_ID, 4, 'clusterId=1'),
+    counter(Type.ARCHIVE_RECORDER_MAX_WRITE_TIME_TYPE_ID, 2e9, 'archiveId=0'),
+    counter(Type.CLUSTER_CLUSTERED_SERVICE_ERROR_COUNT_TYPE_ID, 6, 'clusterId=1 serviceId=1'),
+  ];
+  const publications = [
+    stream({ position: 100, sentPosition: 90 }),
+    stream({ position: 100, sentPosition: 60, subscribers: readers(70, 20) }),
+    stream({ position: 100, sentPosition: 95 }),
+  ];
+  const images = [
+    stream({ streamId: 4, highestPosition: 100, position: 70, subscribers: readers(65) }),
+    stream({ streamId: 4 }),
+  ];
+  const seen: Observation = {
+    ...EMPTY,
+    drivers: [
+      madeUpDriver(1, { isAlive: false, counters, publications }),
+      madeUpDriver(0, { counters, publications, images }),
+    ],
+    archives: [archive()],
+    members: [
+      madeUpMember(2, {
+        clusterId: 1,
+        driverDirectory: '/node0/aeron',
+        isAlive: false,
+        electionState: undefined,
+        clockDifferenceMs: 5,
+      }),
+      madeUpMember(0, { clusterId: 1, services, clockDifferenceMs: -250 }),
+      madeUpMember(1, { clusterId: 1, electionState: 'CANVASS' }),
+      STANDBY,
+      { ...STANDBY, directory: '/ended', isAlive: false },
+    ],
+  };
+
+  for (const [name, label, expected] of [
+    ['driver_sent_bytes', 'driver', {}],
+    ['driver_received_bytes', 'driver', { '/node0/aeron': 22 }],
+    ['stream_unsent_bytes', 'stream', { 3: 40 }],
+    ['stream_missing_bytes', 'stream', { 4: 30 }],
+    ['stream_unread_bytes', 'stream', { 3: 80, 4: 5 }],
+    ['archive_write_max_seconds', 'archive', { '/node0/archive': 2 }],
+    ['cluster_electing', 'member', { 0: 0, 1: 1, 2: 0 }],
+    ['cluster_elections', 'member', { 0: 4 }],
+    ['cluster_clock_difference_seconds', 'member', { 0: -0.25 }],
+    ['standby_up', 'standby', { '/standby/cluster': 1, '/ended': 0 }],
+    ['standby_following', 'standby', { '/standby/cluster': 1 }],
+    ['standby_append_position_bytes', 'standby', { '/standby/cluster': 1_000 }],
+    ['service_lag_bytes', 'service', { 0: 100, 1: 0 }],
+    ['service_busy_seconds', 'service', { 0: 1.5, 1: 0 }],
+    ['service_errors', 'service', { 1: 6 }],
+    ['handler_max_seconds', 'handler', { b: 0.3 }],
+    ['kit_waiting_timers', 'service_name', { shop: 12 }],
+    ['kit_call_p50_seconds', 'name', { hold: 0.000_009, isFree: 0.000_002 }],
+  ] as const) {
+    it(`have aeron_${name} for each ${label} of which it is known`, () => {
+      const samples = parseExposition(renderMetrics(seen, OPEN_METRICS).text, true).get(`aeron_${name}`)?.samples ?? [];
+      assert.deepEqual(
+        samples.map(({ labels, value }) => [labels[label], value]),
+        Object.entries(expected),
+      );
+    });
+  }
+
+  it('have the labels that their group declares, under its title in docs/metrics.md', () => {
+    const page = readFileSync(join(ROOT, 'docs', 'metrics.md'), 'utf8');
+    for (const { title, labels, metrics, read } of METRICS) {
+      const sets = new Set(
+        read(seen)
+          .flat()
+          .map((sample) => Object.keys(sample.labels).sort().join()),
+      );
+      assert.deepEqual([...sets], [labels.toSorted().join()], title);
+      for (const text of [`# ${title}\n`, ...metrics.flatMap((metric) => [sampleName(metric), metric.help])]) {
+        assert(page.includes(text), text);
+      }
+    }
+  });
+
+  it('have units only in the format of OpenMetrics', () => {
+    const { contentType, text } = renderMetrics(seen, OPEN_METRICS);
+    assert.equal(contentType, 'application/openmetrics-text; version=1.0.0; charset=utf-8');
+    assert.match(text, /^# UNIT aeron_service_lag_bytes bytes$/m);
+    assert.match(text, /^aeron_observer_problems 0$/m);
+    assert.doesNotMatch(renderMetrics(seen, undefined).text, /# UNIT/);
+  });
 });
