@@ -5,9 +5,12 @@ import { describe as describeFindings } from '../../../src/cli/doctor/describe.t
 import { examine, findUnchecked } from '../../../src/cli/doctor/examine.ts';
 import type { Facts } from '../../../src/cli/doctor/facts.ts';
 import { checkSlowServices } from '../../../src/cli/doctor/running-checks.ts';
+import { driverFilesLength } from '../../../src/driver/internal.ts';
 import { DRIVER_OPTIONS } from '../../../src/driver/mod.ts';
 import type { DriverView, MemberView } from '../../../src/observe/mod.ts';
 import { SocketAddress } from '../../../src/platform/mod.ts';
+import * as Seen from '../../console/observations.ts';
+import * as Views from '../../observe/views.ts';
 import { HEALTHY, newModule } from './healthy-facts.ts';
 
 type Changes = { readonly [Part in keyof Facts]?: Partial<Facts[Part]> };
@@ -320,6 +323,137 @@ describe('aeron doctor reports', () => {
       /^error: \/x: no component has its files here -> undefined$/,
       /^error: service 0 of member 2 in \/data\/cluster has ended.* -> aeron clustered-service-container -Daeron\.cluster\.dir=\/data\/cluster /,
     );
+  });
+});
+
+describe('the limits of aeron doctor', () => {
+  const { driver, consensusModule } = HEALTHY.options;
+  const forLaunch = HEALTHY.space.forLaunch!;
+  const filesLength = driverFilesLength(driver!, forLaunch.totalLength);
+  const withDriver = (name: string) => (value: number) => ({ options: { driver: { ...driver!, [name]: value } } });
+  const withModule = (name: string) => (value: number) => ({
+    options: { consensusModule: { ...consensusModule!, [name]: value } },
+  });
+  const withPort = (port: number) => ({
+    machine: { temporaryPorts: { first: 100, last: 200, reserved: '150-160' } },
+    addresses: { endpoints: [{ endpoint: '', port, refusal: undefined }] },
+  });
+  const withRemains = (totalLength: number) => (length: number) => ({
+    space: { remains: [1, length - 1].map((part) => ({ directory: '/a', length: part, totalLength })) },
+  });
+  const withProcesses = (...all: object[]) => ({
+    running: {
+      processes: all.map((given, pid) => ({
+        pid,
+        directory: '/a',
+        openFiles: 0,
+        maxOpenFiles: 100,
+        busyThreads: 0,
+        ...given,
+      })),
+    },
+  });
+  const withService = (given: object) => ({
+    running: { observation: Seen.observation({ members: [Seen.member(0, { services: [Views.service(given)] })] }) },
+  });
+
+  // Each row has the last value without a finding, and the direction in which the first warning follows.
+  const limits: ReadonlyArray<
+    readonly [what: string, last: number, step: 1 | -1, changes: (value: number) => Changes, warning: RegExp]
+  > = [
+    [
+      'the connection timeout',
+      600e6,
+      -1,
+      withDriver('publicationConnectionTimeoutNs'),
+      /: publications lose .*=600ms$/,
+    ],
+    ['the timeout of images', 300e6, -1, withDriver('imageLivenessTimeoutNs'), /: subscribers lose .*=300ms$/],
+    ['the timeout of clients', 1_500e6, -1, withDriver('clientLivenessTimeoutNs'), /: the driver closes .*=1500ms$/],
+    ['the timeout of the leader', 2e9, -1, withModule('leaderHeartbeatTimeoutNs'), /: followers replace .*=2s$/],
+    ['the timeout of elections', 300e6, -1, withModule('electionTimeoutNs'), /: elections may .*=300ms$/],
+    ['the timeout of sessions', 3e9, -1, withModule('sessionTimeoutNs'), /: clients lose .*=3s$/],
+    ['the send buffer', 212_992, 1, withDriver('socketSndbufLength'), /wmem_max=212993$/],
+    ['open files', 256, -1, (maxOpenFiles) => ({ machine: { maxOpenFiles } }), /255 files/],
+    ['the clock', 499, 1, (clockReadNs) => ({ machine: { clockReadNs } }), /500 ns.* -> sudo dmesg/],
+    ['memory', filesLength + 320 * MIB, -1, (memoryLimit) => ({ machine: { memoryLimit } }), /limit of memory/],
+    [
+      'space for a long log of the cluster',
+      filesLength + 384 * MIB,
+      -1,
+      (freeLength) => ({
+        options: { consensusModule: { ...consensusModule!, logChannel: 'aeron:udp?term-length=128m' } },
+        space: { forLaunch: { ...forLaunch, directory: '/mnt/a', freeLength } },
+      }),
+      /-> df -h \/mnt /,
+    ],
+    [
+      'running logs',
+      MIB,
+      1,
+      (length) => ({ space: { logs: [{ directory: '/dev/shm/a', length, availableLength: MIB }] } }),
+      /size=4m /,
+    ],
+    ['remains on a small file system', 99, 1, withRemains(1_000), /100 B in 2 directories/],
+    ['remains on a large one', 256 * MIB - 1, 1, withRemains(1e12), /268 MB/],
+    [
+      'the lookup of a name',
+      999,
+      1,
+      (lookUpMs) => ({ addresses: { hosts: [{ ...HEALTHY.addresses.hosts[0]!, lookUpMs }] } }),
+      /-> cat \/etc\/resolv/,
+    ],
+    [
+      'the MTU of IPv6',
+      1456,
+      -1,
+      (mtu) => ({ addresses: { paths: [{ host: 'a', family: 6, datagramLength: 1408, mtu }] } }),
+      /length=1376 /,
+    ],
+    ['ports below the ephemeral ones', 99, 1, withPort, /away 100 /],
+    ['ports above them', 201, -1, withPort, /away 200 /],
+    ['reserved ports', 160, 1, withPort, /away 161 /],
+    ['the files of a process', 80, 1, (openFiles) => withProcesses({ openFiles }), /81 files/],
+    ['busy threads', 2, 1, (busyThreads) => withProcesses({}, { busyThreads: 1 }, { busyThreads }), /top -H -p 1,2 /],
+    [
+      'cores',
+      2,
+      -1,
+      (cores) => ({ machine: { cores }, options: { busyThreads: ['a=spin'] } }),
+      /a=spin: threads that never sleep/,
+    ],
+    [
+      'lost datagrams',
+      999,
+      1,
+      (lostDatagrams) => ({ running: { lossySockets: [{ directory: '/a', address: 'a:1', lostDatagrams }] } }),
+      /-> sudo sysctl/,
+    ],
+    [
+      'the age of a slow run',
+      3_600_000,
+      -1,
+      (ms) => withService({ slowHandlers: [{ handler: 'a', slowRuns: 1, longestMs: 1, lastMs: Seen.NOW_MS - ms }] }),
+      /Make it smaller/,
+    ],
+  ];
+  for (const [what, last, step, changes, warning] of limits) {
+    it(`allow ${last} for ${what}`, () => {
+      assertFound(changes(last));
+      assertFound(changes(last + step), new RegExp(`^warning: .*${warning.source}`));
+    });
+  }
+
+  it('are errors where a driver would not start', () => {
+    assertFound({ space: { forLaunch: { ...forLaunch, freeLength: filesLength } } }, /^warning: /);
+    assertFound({ space: { forLaunch: { ...forLaunch, freeLength: filesLength - 1 } } }, /^error: /);
+    assertFound(withDriver('socketSndbufLength')(1407), /^error: .* -> -Daeron\.socket\.so_sndbuf=1408$/);
+    assertFound({ machine: { nodeVersion: '20.10' }, options: { driver: undefined } });
+    assertFound({ space: { forLaunch: undefined } });
+  });
+
+  it('do not apply to a service that is busy now', () => {
+    assertFound(withService({ busyWith: { handler: 'a', forMs: 2_000 } }), /^warning: Service 0 has been busy with a /);
   });
 });
 

@@ -1,0 +1,336 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import os from 'node:os';
+import { PassThrough, Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { describe, it, type TestContext } from 'node:test';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { consensusEndpoints } from '../../src/cli/backup.ts';
+import { pack, unpack } from '../../src/cli/backup-file.ts';
+import { exactTime } from '../../src/cli/moments.ts';
+import { chooseBackup } from '../../src/cli/restore.ts';
+import { FIRST_MS, listOf, MadeUpMembers } from './made-up-members.ts';
+import { Shell } from './shell.ts';
+
+const HOUR_MS = 3_600_000;
+const NAME = '2026-01-31T12-00-00.000Z';
+const timeOf = (seconds: number) => `2026-01-31T00:00:0${seconds}.000Z`;
+
+/** A shell at noon, with members whose log has three entries. It lists what is synced, instead of waiting for the disk. */
+function setUp(context: TestContext) {
+  const shell = new Shell(context);
+  const { home } = shell;
+  const members = new MadeUpMembers(shell);
+  const synced = new Set<number>();
+  shell.replaceBuiltin(fs, { fsyncSync: (fd: number) => synced.add(fs.fstatSync(fd).ino) });
+  context.mock.timers.enable({ apis: ['Date'], now: FIRST_MS + 12 * HOUR_MS });
+  return {
+    shell,
+    members,
+    list: (path = '') => fs.readdirSync(`${home}/${path}`).sort(),
+    read: (path: string) => fs.readFileSync(`${home}/${path}`, 'utf8'),
+    isSynced: (path: string) => synced.has(fs.statSync(`${home}/${path}`).ino),
+    /** Describes a backup of some hours ago. */
+    earlier(name: string, hours: number, given: object = {}) {
+      const info = {
+        taken: new Date(Date.now() - hours * HOUR_MS),
+        members: members.clusterMembers,
+        leadershipTermId: 0,
+        position: 96,
+        time: timeOf(0),
+      };
+      shell.write(`${name}/backup.json`, JSON.stringify({ ...info, ...given }));
+    },
+    /** Makes the directory of a backup with a log, or that of a stopped member. */
+    async survivor(name: string, log: string) {
+      members.log = log;
+      await shell.lines('backup h0:1 --to ~/new');
+      fs.renameSync(`${home}/new/${NAME}`, `${home}/${name}`);
+      if (name.startsWith('member')) {
+        fs.rmSync(`${home}/${name}/backup.json`);
+        shell.write(`${name}/cluster/node-state.dat`);
+      }
+    },
+  };
+}
+
+describe('aeron backup', () => {
+  it('describes the copy, has all of it on the disk, and leaves nothing else', async (context) => {
+    const { shell, members, list, read, isSynced } = setUp(context);
+    members.log = '0a1';
+    assert.deepEqual(await shell.lines('backup h1:1 --to ~'), [
+      `~/${NAME} reaches up to position 288, an entry of ${timeOf(2)}; copied from member 1`,
+    ]);
+    assert.deepEqual(JSON.parse(read(`${NAME}/backup.json`)), {
+      taken: '2026-01-31T12:00:00.000Z',
+      members: listOf(0, 1, 2),
+      leadershipTermId: 1,
+      position: 288,
+      time: timeOf(2),
+    });
+    assert(['', NAME, `${NAME}/archive/0-0.rec`].every(isSynced));
+    assert.deepEqual([list(), shell.handlesSignals], [[NAME], false]);
+  });
+
+  it('takes the members as for serve(), or as for a consensus module', () => {
+    assert.deepEqual(['h0:1,h1:1', listOf(0, 1)].map(consensusEndpoints), [
+      ['h0:2', 'h1:2'],
+      ['h0:2', 'h1:2'],
+    ]);
+  });
+
+  for (const [flags, kept, deleted] of [
+    ['', 'abc', ''],
+    ['--keep 2', 'b', 'ac'],
+    ['--keep 2h', 'ab', 'c'],
+    ['--keep 1ms', '', 'bac'],
+  ] as const) {
+    it(`keeps the new backup and ${kept.length} earlier ones with '${flags}'`, async (context) => {
+      const { shell, members, list, earlier } = setUp(context);
+      members.leaderOf = () => {
+        context.mock.timers.tick(1_000);
+        earlier('b', 1);
+        earlier('a', 2);
+        earlier('c', 3);
+        return 0;
+      };
+      assert.deepEqual(
+        (await shell.lines(`backup h0:1 --to ~ ${flags}`)).slice(1),
+        [...deleted].map((name) => `~/${name} was deleted`),
+      );
+      assert.deepEqual(list(), [NAME, ...kept]);
+    });
+  }
+
+  for (const [what, last, complaint] of [
+    ['a follower that lags', { position: 384, time: timeOf(2) }, /^$/],
+    ['a cluster whose members have changed', { members: listOf(2, 3) }, /^$/],
+    ['a cluster that has begun again', { position: 384, time: timeOf(1) }, /it has lost its data/],
+    ['an earlier term', { leadershipTermId: 1 }, /it has lost its data/],
+    ['other members', { members: listOf(3) }, /is of the cluster 3,h3/],
+  ] as const) {
+    it(`${complaint.test('') ? 'adds' : 'refuses'} a copy of ${what}`, async (context) => {
+      const { shell, list, earlier } = setUp(context);
+      earlier('last', 1, last);
+      assert.match((await shell.run('backup h0:1 --to ~'))[2], complaint);
+      assert.deepEqual(list(), complaint.test('') ? [NAME, 'last'] : ['last']);
+    });
+  }
+
+  for (const [every, minutes] of [
+    ['1h', [0, 60, 70, 130]],
+    ['5m', [0, 5, 10, 15]],
+  ] as const) {
+    it(`begins every ${every} until Ctrl-C, and within ten minutes after a failure`, async (context) => {
+      const { shell, members } = setUp(context);
+      const startMs = Date.now();
+      const attempts: number[] = [];
+      members.positionOf = () => {
+        if (attempts.push((Date.now() - startMs) / 60_000) === 4) {
+          shell.interrupt();
+        }
+        return attempts.length % 2 === 0 ? undefined : 0;
+      };
+      shell.skipSleeps((ms, signal) => {
+        assert(signal !== undefined);
+        // Node.js ends a longer sleep after a millisecond.
+        context.mock.timers.tick(ms < 2 ** 31 ? ms : 1);
+      });
+      const [code, , err] = await shell.run(`backup h0:1 --to ~ --every ${every}`);
+      assert.deepEqual([code, attempts], [0, minutes]);
+      assert.match(err, /^\S+ no backup: no member answers\n$/);
+    });
+  }
+
+  it('fails quietly if a single backup is interrupted', async (context) => {
+    const { shell, members, list } = setUp(context);
+    members.positionOf = () => void shell.interrupt();
+    assert.deepEqual([await shell.run('backup h0:1 --to ~'), list()], [[1, '', ''], []]);
+  });
+
+  it('writes a file that can be restored, but not to a terminal', async (context) => {
+    const { shell, list, isSynced } = setUp(context);
+    shell.replaceBuiltin(os, { tmpdir: () => shell.home });
+    assert.match((await shell.lines('backup h0:1 --file ~/a.tgz')).join(), /^~\/a\.tgz reaches up to position 288, /);
+    assert.deepEqual(await shell.lines('restore ~/a.tgz --check'), [
+      `~/a.tgz has the state up to position 288 of the log, an entry of ${timeOf(2)}`,
+    ]);
+    assert.deepEqual([list(), isSynced(''), isSynced('a.tgz'), shell.handlesSignals], [['a.tgz'], true, true, false]);
+    shell.out.isTTY = true;
+    await shell.refuses('backup h0:1 --file -', /redirect the output/);
+  });
+});
+
+describe('the file of a backup', () => {
+  const packed = async (directory: string, signal = new AbortController().signal) => {
+    const pipe = new PassThrough();
+    return (await Promise.all([buffer(pipe), pack(directory, pipe, signal)]))[0];
+  };
+
+  it('is a tar archive of plain files that only their owner may read', async (context) => {
+    const shell = new Shell(context);
+    shell.write('archive/a', '123456789');
+    fs.utimesSync(`${shell.home}/archive/a`, 0, 0o15000000000);
+    const expected = Buffer.alloc(4 * 512);
+    for (const [offset, text] of Object.entries({
+      0: 'archive/a',
+      100: '0000600',
+      108: '0000000',
+      116: '0000000',
+      124: '00000000011',
+      136: '15000000000',
+      148: '        ',
+      156: '0',
+      257: 'ustar',
+      263: '00',
+      512: '123456789',
+    })) {
+      expected.write(text, Number(offset));
+    }
+    const checksum = expected.subarray(0, 512).reduce((sum, byte) => sum + byte);
+    expected.write(`${checksum.toString(8).padStart(6, '0')}\0`, 148);
+    assert.deepEqual(gunzipSync(await packed(shell.home)), expected);
+    await assert.rejects(packed(shell.home, AbortSignal.abort()), { name: 'AbortError' });
+    // An entry without a length, and a symbolic link.
+    for (const [offset, text] of [
+      [124, 'x'],
+      [156, '2'],
+    ] as const) {
+      const damaged = gzipSync(Buffer.from(expected).fill(text, offset, offset + 1));
+      await assert.rejects(unpack(Readable.from([damaged]), 'a', `${shell.home}/to`), /it has an entry "archive\/a"/);
+    }
+  });
+
+  it('brings back files that are empty or have holes, also if the disk takes them in pieces', async (context) => {
+    const shell = new Shell(context);
+    const files = {
+      empty: Buffer.alloc(0),
+      'cluster/a': Buffer.alloc(512, 'abc'),
+      'archive/b': Buffer.alloc(768 * 1024).fill('abcdefg', 300_000, 500_000),
+    };
+    for (const [path, content] of Object.entries(files)) {
+      shell.write(`from/${path}`, content);
+    }
+    const { writeSync } = fs;
+    shell.replaceBuiltin(fs, {
+      writeSync: (...[fd, bytes, offset, length, position]: [number, Buffer, number, number, number]) =>
+        position === undefined
+          ? writeSync(fd, bytes)
+          : writeSync(fd, bytes, offset, Math.min(length, 100_000), position),
+    });
+    await unpack(Readable.from([await packed(`${shell.home}/from`)]), 'a', `${shell.home}/to`);
+    for (const [path, content] of Object.entries(files)) {
+      assert(fs.readFileSync(`${shell.home}/to/${path}`).equals(content), path);
+    }
+  });
+});
+
+describe('aeron restore', () => {
+  it('chooses the first backup that reaches far enough, and otherwise the last one', (context) => {
+    const { shell, earlier } = setUp(context);
+    earlier('a', 2, { position: 96 });
+    earlier('b', 1, { position: 192 });
+    const timeMs = Date.now() - 2 * HOUR_MS;
+    assert.equal(
+      [{}, { position: 96 }, { position: 97 }, { position: 192 }, { timeMs }, { timeMs: timeMs + 1 }]
+        .map((until) => chooseBackup(shell.home, until).at(-1))
+        .join(''),
+      'babbab',
+    );
+    assert.throws(() => chooseBackup(shell.home, { position: 193 }), /reaches only up to position 192/);
+  });
+
+  for (const until of ['192', timeOf(1)]) {
+    it(`makes a member that has the log until ${until}`, async (context) => {
+      const { shell, survivor, list, read } = setUp(context);
+      await survivor('backup', '0ab');
+      shell.write('to/lost+found');
+      shell.write('to/incomplete/remains');
+      const state = `has the state up to position 192 of the log, an entry of ${timeOf(1)}`;
+      assert.deepEqual(await shell.lines(`restore ~/backup --to ~/to --until ${until}`), [
+        `~/backup ${state}`,
+        '~/to is now the directory of a member. It is one of 3: restore the others from the same backup before you start any of them.',
+      ]);
+      assert.deepEqual(
+        [list('to'), read('to/member-count')],
+        [['archive', 'cluster', 'lost+found', 'member-count'], '3\n'],
+      );
+      assert.deepEqual(await shell.lines('restore ~/to --check'), [`~/to ${state}`]);
+      await shell.refuses('restore ~/backup --to ~/to', /is not empty/);
+    });
+  }
+
+  it('takes the number of members from the command line, or from what a standby has followed', async (context) => {
+    const { shell, survivor } = setUp(context);
+    await survivor('member', '0a');
+    await shell.refuses('restore ~/member --to ~/a', /needs --members/);
+    await shell.refuses('restore ~/member --to ~/a --members 0', /--members 0 must be/);
+    shell.write('member/cluster/followed-members', listOf(0, 1));
+    assert.match((await shell.lines('restore ~/member --to ~/a')).join(), /It is a standby: .* It is one of 2/);
+    assert.match((await shell.lines('restore ~/member --to ~/b --members 1')).join(), /It is the only one/);
+  });
+});
+
+describe('aeron recover', () => {
+  it('compares the logs, and restores the most complete one only when that is confirmed', async (context) => {
+    const { shell, survivor, list } = setUp(context);
+    await survivor('member', '0abc');
+    await survivor('backup', '0a1');
+    const line = 'recover ~/member ~/backup';
+    assert.deepEqual(await shell.lines(line), [
+      `~/member has the log up to position 384, an entry of ${timeOf(3)} in term 0; a later leader has replaced its entries after position 192`,
+      `~/backup has the log up to position 288, an entry of ${timeOf(2)} in term 1`,
+      `~/backup is the most complete. Calls that the cluster has answered after ${timeOf(2)} are lost, if there are any.`,
+      'Nothing was restored. Make sure that the lost members never start again with their old data. Then add: --to <directory of a new member> --confirm ~/backup',
+    ]);
+    assert.equal((await shell.run(`${line} --to ~/new`))[0], 1);
+    await shell.refuses(`${line} --to ~/new --confirm ~/member`, /does not name the most complete/);
+    await shell.refuses(`${line} --to ~/member`, /is not empty/);
+    assert.deepEqual(list('new'), []);
+    assert.match(
+      (await shell.lines(`${line} --to ~/new --confirm ~/backup/`)).at(-1)!,
+      /^~\/new is now the directory of a member/,
+    );
+  });
+
+  it('prefers what is committed to a later term', async (context) => {
+    const { shell, survivor } = setUp(context);
+    await survivor('member', '0a1');
+    await survivor('backup', '0abc');
+    assert.match((await shell.lines('recover ~/member ~/backup'))[2]!, /^~\/backup is the most complete/);
+  });
+
+  for (const [what, log, laterMs] of [
+    ['whose entries have other times', '0a', 1],
+    ['that have no term in common', '1a', 0],
+  ] as const) {
+    it(`refuses logs ${what}`, async (context) => {
+      const { shell, members, survivor } = setUp(context);
+      await survivor('member', '0');
+      members.firstMs += laterMs;
+      await survivor('backup', log);
+      await shell.refuses('recover ~/member ~/backup', /~\/member and ~\/backup belong to different clusters/);
+    });
+  }
+});
+
+describe('aeron history --messages', () => {
+  it('lists the last messages of a backup, and says how to get earlier ones', async (context) => {
+    const { shell, survivor } = setUp(context);
+    await survivor('backup', '0abc');
+    const line = 'history ~/backup --messages';
+    assert.deepEqual(await shell.run(`${line} --limit 1 --to 288`), [
+      0,
+      `${exactTime(FIRST_MS + 2_000)}  288  session 7  message "b"\n`,
+      'These are the last 1 entries. For earlier ones, raise --limit, or add --to 192\n',
+    ]);
+    assert.deepEqual(await shell.lines(`${line} --session 8`), ['']);
+    assert.deepEqual(await shell.json(`${line} --from 384`), {
+      position: 384,
+      timeMs: FIRST_MS + 3_000,
+      kind: 'message',
+      sessionId: 7,
+      content: 'c',
+    });
+  });
+});
