@@ -22,6 +22,8 @@ import {
 
 /** When to try again after a backup has failed, unless the next one is due earlier. */
 const RETRY_MS = 600_000;
+/** The longest timer of Node.js, about 25 days. A longer one expires at once. */
+const MAX_SLEEP_MS = 2 ** 31 - 1;
 
 /** Returns whether a backup is kept, by the number of newer ones and its age in milliseconds. */
 type Retention = (newer: number, ageMs: number) => boolean;
@@ -61,7 +63,11 @@ export async function backup({ flags, words }: CommandLine): Promise<number> {
           console.error(`${new Date().toISOString()} no backup: ${messageOf(error)}`);
         }
       });
-      await setTimeout(Math.max(0, nextMs - Date.now()), undefined, { signal }).catch(() => {});
+      let leftMs = Math.max(0, nextMs - Date.now());
+      do {
+        await setTimeout(Math.min(leftMs, MAX_SLEEP_MS), undefined, { signal }).catch(() => {});
+        leftMs -= MAX_SLEEP_MS;
+      } while (leftMs > 0);
     }
     if (everyMs === undefined) {
       await run();

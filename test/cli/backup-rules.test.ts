@@ -120,6 +120,7 @@ describe('aeron backup', () => {
   for (const [every, minutes] of [
     ['1h', [0, 60, 70, 130]],
     ['5m', [0, 5, 10, 15]],
+    ['30d', [0, 43_200, 43_210, 86_410]],
   ] as const) {
     it(`begins every ${every} until Ctrl-C, and within ten minutes after a failure`, async (context) => {
       const { shell, members } = setUp(context);
