@@ -19,7 +19,7 @@ import { UsageError } from './arguments.ts';
 /** The file that describes a backup, and distinguishes it from other directories. */
 const FILE_NAME = 'backup.json';
 /** The subdirectory that is filled, and renamed when everything in it is on the device. */
-const INCOMPLETE = 'incomplete';
+export const INCOMPLETE = 'incomplete';
 
 /** The content of the file `backup.json`. */
 export interface BackupInfo {

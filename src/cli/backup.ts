@@ -16,6 +16,7 @@ import {
   deleteBackup,
   describeBackup,
   fillFolder,
+  INCOMPLETE,
   sync,
   withTemporaryDirectory,
 } from './backup-folder.ts';
@@ -173,7 +174,8 @@ async function copyInto(
 
 /** @throws UsageError when the folder has data that could be confused with backups */
 function refuseOtherData(folder: string): void {
-  const below = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+  const below = names.filter((name) => name !== INCOMPLETE).map((name) => join(folder, name));
   const other = [folder, ...below].find(
     (directory) =>
       existsSync(join(directory, 'archive')) && (directory === folder || backupAt(directory) === undefined),

@@ -149,6 +149,16 @@ describe('aeron backup', () => {
     assert.deepEqual([await shell.run('backup h0:1 --to ~'), list()], [[1, '', ''], []]);
   });
 
+  it('replaces what a killed backup has left, but not the data of a member', async (context) => {
+    const { shell, list } = setUp(context);
+    shell.write('incomplete/archive/9-0.rec');
+    await shell.lines('backup h0:1 --to ~');
+    assert.deepEqual([list(), list(`${NAME}/archive`).includes('9-0.rec')], [[NAME], false]);
+    await shell.refuses(`backup h0:1 --to ~/${NAME}`, /is a single backup/);
+    shell.write('shop-0/archive/0-0.rec');
+    await shell.refuses('backup h0:1 --to ~', /shop-0 has the data of a member/);
+  });
+
   it('writes a file that can be restored, but not to a terminal', async (context) => {
     const { shell, list, isSynced } = setUp(context);
     shell.replaceBuiltin(os, { tmpdir: () => shell.home });
