@@ -29,7 +29,9 @@ export async function explainCluster(line: CommandLine): Promise<number> {
 function checkThatOne(members: readonly MemberView[]): void {
   for (const member of members) {
     const other = members.find(
-      (each) => each !== member && (each.clusterId !== member.clusterId || each.memberId === member.memberId),
+      (each) =>
+        each !== member &&
+        (each.clusterId !== member.clusterId || (each.memberId === member.memberId && member.standby === undefined)),
     );
     if (other !== undefined) {
       const [a, b] = [member, other].map(

@@ -403,6 +403,12 @@ describe('aeron explain', () => {
     ]);
   });
 
+  it('accepts several standbys, which all have the same member id', async (context) => {
+    const standbys = ['/a', '/b'].map((directory) => member(-1, { directory, standby: { isFollowing: true } }));
+    const shell = observing(context, () => ({ members: [member(0, { role: 'LEADER' }), ...standbys] }));
+    assert.equal((await shell.json('explain')).leadership, 'Member 0 leads.');
+  });
+
   it('suggests the directories of one cluster when it finds two', async (context) => {
     const shell = observing(context, () => ({
       members: [member(0), member(1, { clusterId: 7 }), member(2), member(3, { clusterId: 8 })],
