@@ -10,6 +10,7 @@ import * as Counters from '../../src/driver/counters/stream-counters.ts';
 import { type Observation, Observer } from '../../src/observe/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { AeronCounters, CncFile, DataHeaderFlyweight } from '../../src/protocol/mod.ts';
+import { fixtureFiles } from '../archive/fixtures.ts';
 import { SESSION_ID, Stream } from '../client/stream.ts';
 import { archive, member, observation, reporting } from '../console/observations.ts';
 import { driver, logged, recording, service, stream } from '../observe/views.ts';
@@ -360,12 +361,12 @@ describe('aeron top', () => {
       ],
     }));
     context.mock.timers.enable({ apis: ['setInterval'] });
-    await shell.start('top ~ --watch');
+    const stop = await shell.start('top ~ --watch');
     context.mock.timers.tick(1_000);
     assert.doesNotMatch(shell.out.take(), /\/s/);
     seconds = 2;
     context.mock.timers.tick(1_000);
-    const [archives, , streams, errors] = tablesIn(shell.out.take());
+    const [archives, , streams, errors] = tablesIn((await stop())[1]);
     assert.deepEqual(archives, ['0|0|2|1.6 kB|800 B/s|/node0/archive']);
     assert.deepEqual(
       streams?.map((row) => row.split('|')[3]),
@@ -383,6 +384,22 @@ describe('aeron top', () => {
       '\x1b[Ha 12:00:00\x1b[K\n\x1b[K\nnothing runs here\x1b[K\n\x1b[J',
       '',
     ]);
+  });
+});
+
+describe('the tools for archives and members', () => {
+  it('print results and errors apart, and warn about unknown properties', async (context) => {
+    const shell = new Shell(context);
+    for (const [name, content] of fixtureFiles('1.51.0', 'plain')) {
+      shell.write(name, content);
+    }
+    assert.deepEqual(await shell.lines('archive-tool ~ count-entries'), ['6']);
+    assert.equal((await shell.json('archive-tool ~ describe')).recordingCount, 6);
+    assert.match((await shell.run('archive-tool ~/none describe'))[2], /~\/none/);
+    assert.match(
+      (await shell.run('cluster-tool ~/none describe -Daeron.dri=a'))[2],
+      /^WARNING: the cluster tool has no property aeron.dri.*\nERR: cluster directory not found/,
+    );
   });
 });
 

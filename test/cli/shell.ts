@@ -141,6 +141,7 @@ export class Shell {
     const written = new Promise((resolve) => this.out.once('written', resolve));
     const ended = this.run(line);
     await Promise.race([written, ended]);
+    assert.equal(await Promise.race([ended, timers.setImmediate()]), undefined, `${line} continues`);
     return () => {
       this.interrupt();
       return ended;
