@@ -80,6 +80,18 @@ describe('the files of a catalog', () => {
     assert.deepEqual(rangesIn(machine.losePower().open()), ['deleted', '0-128', '0-96']);
   });
 
+  it('keep recordings that are added after the disk has refused a longer descriptor', () => {
+    const machine = new Machine();
+    const catalog = machine.open();
+    catalog.addNewRecording(stopped(0, 64));
+    machine.host.disk(DIR).set({ writeError: 1 });
+    throwsCode(() => catalog.replaceRecording(0, stopped(0, 32, 'x'.repeat(300))), 'EIO');
+    machine.host.disk(DIR).set({ writeError: 0 });
+    catalog.addNewRecording(stopped(64, 128));
+    catalog.close();
+    assert.deepEqual(rangesIn(machine.open()), ['0-64', '64-128']);
+  });
+
   it('are whole after a power failure when they were just created, made longer, or rewritten', () => {
     const machine = new Machine();
     machine.open(256);

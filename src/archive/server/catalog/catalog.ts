@@ -390,8 +390,8 @@ export class Catalog {
     content.putBytes(offset, frame, 0, frame.length);
     const rest = offset + frameLength;
     content.putBytes(offset + frame.length, image, rest, this.nextOffset - rest);
+    this.file.replaceAll(content, this.nextOffset + shift);
     this.nextOffset += shift;
-    this.file.replaceAll(content, this.nextOffset);
     this.index.shiftAfter(recordingId, shift);
   }
 
