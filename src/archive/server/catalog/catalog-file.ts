@@ -104,7 +104,7 @@ export class CatalogFile {
     if (length > this.length) {
       return false;
     }
-    if (length > this.image.capacity || this.loaded < length) {
+    if (this.loaded < length) {
       const wanted = Math.min(this.length, Math.max(length, MIN_IMAGE_LENGTH, 2 * this.loaded));
       this.extendImage(wanted);
       this.file.read(this.image.u8, this.loaded, wanted - this.loaded, this.loaded);
@@ -295,7 +295,7 @@ export class CatalogFile {
 
   private extendImage(length: number): void {
     if (length > this.image.capacity) {
-      const larger = AtomicBuffer.allocate(Math.max(length, Math.min(2 * this.image.capacity, this.length)));
+      const larger = AtomicBuffer.allocate(length);
       larger.putBytes(0, this.image, 0, this.image.capacity);
       this.image.release();
       this.image = larger;
@@ -323,7 +323,7 @@ function sumOf(bytes: Uint8Array, offset: number): number {
   return sum;
 }
 
-function bytesOfInt32(value: number): Uint8Array {
+export function bytesOfInt32(value: number): Uint8Array {
   return new Uint8Array(Int32Array.of(value).buffer);
 }
 

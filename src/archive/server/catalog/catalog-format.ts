@@ -162,9 +162,3 @@ export function bytesOfInt64(value: number): Uint8Array {
   buffer.putInt64(0, value);
   return buffer.u8;
 }
-
-export function bytesOfInt32(value: number): Uint8Array {
-  const buffer = AtomicBuffer.allocate(8);
-  buffer.putInt32(0, value);
-  return buffer.u8.subarray(0, 4);
-}

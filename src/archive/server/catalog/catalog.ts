@@ -13,9 +13,14 @@ import type { RecordingSummary } from '../recording-summary.ts';
 import { indexSegments, removeAllSums } from '../segments/segment-files.ts';
 import { type WireInteger, writeInteger } from '../wire-integer.ts';
 import { CatalogEntry, DESCRIPTOR_HEADER_LENGTH } from './catalog-entry.ts';
-import { CATALOG_ADVICE, CATALOG_FILE_NAME, CatalogFile, type CatalogFileOptions } from './catalog-file.ts';
 import {
   bytesOfInt32,
+  CATALOG_ADVICE,
+  CATALOG_FILE_NAME,
+  CatalogFile,
+  type CatalogFileOptions,
+} from './catalog-file.ts';
+import {
   bytesOfInt64,
   CATALOG_HEADER_LENGTH,
   type CatalogLayout,
@@ -97,8 +102,8 @@ export class Catalog {
   private readonly refusals = new Map<number, string>();
   private readonly entry = new CatalogEntry();
   private readonly firstOffset: number;
-  private nextId = 0;
-  private nextOffset = 0;
+  private nextId: number;
+  private nextOffset: number;
   private closed = false;
   readonly alignment: number;
 
@@ -110,6 +115,7 @@ export class Catalog {
     this.eventLog = 'eventLog' in options ? options.eventLog : undefined;
     this.alignment = layout.alignment;
     this.firstOffset = layout.firstOffset;
+    this.nextOffset = layout.firstOffset;
     this.nextId = layout.nextRecordingId;
   }
 
@@ -497,15 +503,13 @@ export class Catalog {
   private buildIndex(isOwner: boolean): void {
     const { entry } = this;
     let lastId = NULL_RECORDING_ID;
-    let offset = this.firstOffset;
-    while (offset < this.capacity && this.wrapAt(offset, entry)) {
+    while (this.wrapAt(this.nextOffset, entry)) {
       lastId = entry.recordingId;
       if (entry.isValid) {
-        this.index.add(lastId, offset);
+        this.index.add(lastId, this.nextOffset);
       }
-      offset += entry.frameLength;
+      this.nextOffset += entry.frameLength;
     }
-    this.nextOffset = offset;
     if (this.nextId > lastId) {
       return;
     }
@@ -568,7 +572,7 @@ export class Catalog {
     }
     let capacity = this.capacity;
     while (capacity < needed) {
-      capacity = Math.min(capacity + Math.max(1, capacity >>> 1), MAX_CATALOG_CAPACITY);
+      capacity = Math.min(capacity + (capacity >>> 1), MAX_CATALOG_CAPACITY);
     }
     this.eventLog?.log('CATALOG_RESIZE', { oldCatalogLength: this.capacity, newCatalogLength: capacity });
     this.file.grow(capacity);
