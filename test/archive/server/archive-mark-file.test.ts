@@ -33,6 +33,63 @@ function place() {
 }
 
 describe('ArchiveMarkFile', () => {
+  it('shows a tool that its owner is alive for ten seconds after a heartbeat, unless its process is gone', () => {
+    const { host, first, ready } = place();
+    const owner = ready();
+    const { platform } = host.process('tool');
+    const seen = ArchiveMarkFile.openExisting(platform, DIR, 0);
+    const isAliveAfter = (ms: number) => {
+      owner.updateActivityTimestamp(platform.clock.epochTimeMs() - ms);
+      return seen.isOwnerAlive(platform);
+    };
+    assert.deepEqual([10_000, 9999, 0].map(isAliveAfter), [false, true, true]);
+    first.kill();
+    assert.equal(seen.isOwnerAlive(platform), false);
+  });
+
+  it('remembers a kill until an archive has recovered all recordings', () => {
+    const { host, first, ready } = place();
+    ready();
+    first.kill();
+    const killed = [false, true, false].map((isRecovered) => {
+      const next = host.process('next');
+      const markFile = ready(next);
+      const { wasOwnerKilled } = markFile;
+      markFile.isRecovered ||= isRecovered;
+      markFile.signalTerminated();
+      markFile.close();
+      next.kill();
+      return wasOwnerKilled;
+    });
+    assert.deepEqual(killed, [true, true, false]);
+  });
+
+  it('has room for texts up to the end of its header', () => {
+    const markFile = place().ready();
+    const fill = (length: number) => markFile.fill({ ...markFile.header(), aeronDirectory: 'x'.repeat(length) });
+    const room = 8192 - 8 - 128 - 4 * 4;
+    fill(room);
+    throwsCode(() => fill(room + 1), 'MARK_FILE_HEADER_LENGTH');
+  });
+
+  it('is read without a message header, with or without an error log, as old archives wrote it', () => {
+    const { platform } = place().first;
+    for (const [headerLength, expected] of [
+      [8192, [1, 10, 64]],
+      [0, [0, 10, 0]],
+    ] as const) {
+      const words = new Int32Array(4096);
+      words.set([ARCHIVE_SEMANTIC_VERSION, 0, 1000, 0, 900, 0, 77, 0, 10, 11, 30, headerLength, 64]);
+      platform.files.writeWhole(`${DIR}/archive-mark.dat`, new Uint8Array(words.buffer));
+      const markFile = ArchiveMarkFile.openExisting(platform, DIR, 0);
+      const { schemaVersion, controlStreamId } = markFile.header();
+      assert.deepEqual([schemaVersion, controlStreamId, markFile.errorBuffer.capacity], expected);
+      markFile.putVersion(4 << 16);
+      throwsCode(() => ArchiveMarkFile.openExisting(platform, DIR, 0), 'MARK_FILE_VERSION');
+      markFile.close();
+    }
+  });
+
   it('cannot be claimed by a second archive while the first is alive', () => {
     const { host, ready, claim, first } = place();
     const markFile = ready();

@@ -1,9 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { recoverStopPosition, type StopPositionOptions } from '../../../src/archive/server/catalog/stop-position.ts';
+import { AtomicBuffer } from '../../../src/agrona/mod.ts';
+import {
+  cutAfterStop,
+  recoverStopPosition,
+  type StopPositionOptions,
+} from '../../../src/archive/server/catalog/stop-position.ts';
 import { crc32c } from '../../../src/archive/server/mod.ts';
+import { hashBlock } from '../../../src/archive/server/segments/block-hash.ts';
+import { SegmentNoteWriter } from '../../../src/archive/server/segments/segment-note.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
 import { newRecording, record, SEGMENT_LENGTH, Stream, writerOf } from './recorded.ts';
+import { WatchedDisk } from './watched-disk.ts';
 
 const DIR = '/archive';
 const PATH = `${DIR}/0-0.rec`;
@@ -130,5 +138,181 @@ describe('the end of a recording that was never stopped', () => {
       [GARBAGE_AFTER, { by: 'upstream', purpose }, `${END}, a frame was cut short`],
       [PAYLOAD, { by: 'upstream', purpose, checksum }, `${END}`],
     ]);
+  });
+});
+
+const NAME = '0-0.rec';
+
+/** A segment file without notes, to which a test adds those that a crash could have left. */
+function segmentWith(lengths: readonly number[], options: Parameters<WatchedDisk['record']>[1] = {}) {
+  const disk = new WatchedDisk();
+  const { platform } = disk;
+  const { segmentFileLength = SEGMENT_LENGTH } = options;
+  const recording = { ...disk.record(lengths, options), segmentFileLength };
+  const note = (from: number, end: number, isSynced: boolean, bootId = 'earlier') => {
+    const hash = hashBlock(disk.bytesOf(NAME), from, end - from);
+    disk.edit(NAME, (file) =>
+      new SegmentNoteWriter(bootId, undefined).write(file, SEGMENT_LENGTH, from, end - from, end, hash, isSynced),
+    );
+  };
+  const common = { platform, archiveDir: DIR, isTornStraddle: () => true, buffer: AtomicBuffer.allocate(65_536) };
+  const recover = (more: Partial<StopPositionOptions> = {}, segments = [0]) =>
+    recoverStopPosition(recording, segments, { ...common, ...more });
+  const cut = (segments: number[], stop: number) =>
+    disk.during(() => cutAfterStop(recording, segments, stop, common), /^(open|truncate|sync)/);
+  return { disk, recording, note, recover, cut, bootId: platform.processes.bootId };
+}
+
+const endsAt = (stopPosition: number, torn?: string) => ({ stopPosition, torn });
+
+describe('the search for the end of a recording', () => {
+  it('syncs the file and its name before the end is stored, and closes it', () => {
+    const { disk, recover } = segmentWith([32]);
+    assert.deepEqual([disk.during(recover), disk.opened.size], [['sync 0-0.rec', 'sync directory'], 0]);
+  });
+
+  it('begins at the start of the recording, and never ends before it', () => {
+    const { disk, recover } = segmentWith([32], { startPosition: SEGMENT_LENGTH + 96 });
+    disk.create(NAME, SEGMENT_LENGTH);
+    assert.deepEqual(
+      [[SEGMENT_LENGTH], [0], []].map((segments) => recover({}, segments)),
+      [160, 96, 96].map((offset) => endsAt(SEGMENT_LENGTH + offset)),
+    );
+  });
+
+  it('reads nothing after the segment as a frame or as data', () => {
+    const full = segmentWith([65_504, 65_504]);
+    full.disk.put(NAME, SEGMENT_LENGTH, -1);
+    assert.deepEqual(full.recover(), endsAt(SEGMENT_LENGTH));
+    const { note, recover, bootId } = segmentWith([65_504, 32]);
+    note(0, 0, false, bootId);
+    assert.deepEqual(recover(), endsAt(65_600));
+  });
+
+  it('looks for data in the 64 KiB after the last frame', () => {
+    const { disk, note, recover, bootId } = segmentWith([32]);
+    note(0, 0, false, bootId);
+    disk.put(NAME, 64 + 65_536, 1);
+    assert.deepEqual(recover(), endsAt(64));
+    disk.put(NAME, 60 + 65_536, 1);
+    assert.throws(recover, /there are zeros, although data follows/);
+  });
+
+  it('takes garbage after an empty message for a torn frame', () => {
+    const { disk, recover } = segmentWith([0]);
+    disk.put(NAME, 32, -1);
+    assert.deepEqual(recover(), endsAt(32, 'a frame was cut short'));
+  });
+
+  it('drops a group whose first frame has not reached the device, although later ones have', () => {
+    const { disk, note, recover } = segmentWith([32, 32, 32]);
+    note(64, 192, true);
+    disk.put(NAME, 64, -1);
+    assert.deepEqual(recover(), endsAt(64));
+  });
+
+  it('lets a tool cut off frames after the last synced group', () => {
+    const { disk, note, recover } = segmentWith([32, 32]);
+    note(0, 64, true);
+    assert.deepEqual([recover({ purpose }), disk.bytesOf(NAME).getInt32(64)], [endsAt(64), 0]);
+  });
+
+  it('tells a refused last page from damage by the first word of that page', () => {
+    const { disk, note, recover, bootId } = segmentWith([8160]);
+    note(0, 8192, true, bootId);
+    disk.erase(NAME, 4097, 8192);
+    assert.throws(recover, /the last blocks are not what was written/);
+    disk.erase(NAME, 4096, 4097);
+    assert.deepEqual(recover(), endsAt(0, 'the device has refused the last blocks'));
+  });
+
+  it('checks no checksums of padding, or of frames more than 1 MiB before the end', () => {
+    const { disk, recover } = segmentWith([0, ...new Array(16).fill(60_000), 5472, 0], {
+      checksum,
+      segmentFileLength: 2 ** 21,
+    });
+    disk.put(NAME, 12, 1);
+    assert.deepEqual(recover({ checksum }), endsAt(2 ** 20 + 32));
+    disk.put(NAME, 32 + 12, 1);
+    assert.deepEqual(recover({ checksum }), endsAt(32, 'the checksum of a frame is wrong'));
+  });
+
+  it('checks no checksums of frames that were not acknowledged', () => {
+    const { disk, recover } = segmentWith([32, 32], { checksum });
+    disk.edit(NAME, (file) => new SegmentNoteWriter('', checksum).write(file, SEGMENT_LENGTH, 64, 64, 128, 0, true));
+    disk.put(NAME, 64 + 12, 1);
+    assert.deepEqual(recover({ checksum }), endsAt(64));
+  });
+
+  it('finds an empty page in a last frame that fills the buffer, whatever a note says about an earlier frame', () => {
+    const { disk, note, recover } = segmentWith([65_504]);
+    assert.deepEqual(recover(), endsAt(65_536));
+    note(0, 65_536, false);
+    disk.erase(NAME, 4096, 8192);
+    assert.deepEqual(recover(), endsAt(0, 'a page of the last frame was not written'));
+  });
+});
+
+describe('the segment files of a recovered recording', () => {
+  const cutAt = (offset: number) => [
+    'open 0-0.rec r+',
+    `truncate 0-0.rec ${offset}`,
+    'truncate 0-0.rec 131072',
+    'sync 0-0.rec',
+  ];
+
+  it('are cut and synced only when something follows the end, however far', () => {
+    const { disk, cut } = segmentWith([32]);
+    assert.deepEqual(
+      [cut([0], 64), cut([0], SEGMENT_LENGTH), cut([0], SEGMENT_LENGTH + 64)],
+      [['open 0-0.rec r+'], [], []],
+    );
+    for (const offset of [64, SEGMENT_LENGTH - 4, SEGMENT_LENGTH]) {
+      disk.put(NAME, offset, 1);
+      assert.deepEqual(cut([0], 64), cutAt(64));
+    }
+    disk.cut(NAME, 64);
+    assert.deepEqual([cut([0], 64), disk.opened.size], [cutAt(64).toSpliced(1, 1), 0]);
+  });
+
+  it('are searched for remains in pieces of 64 KiB', () => {
+    const { disk, cut } = segmentWith([]);
+    assert.deepEqual(
+      disk.during(() => cut([0], 0), /read/),
+      ['read 0-0.rec 0+65536', 'read 0-0.rec 65536+65536'],
+    );
+  });
+
+  it('are left alone but for the last two', () => {
+    const { disk, cut } = segmentWith([]);
+    const bases = [0, SEGMENT_LENGTH, 2 * SEGMENT_LENGTH];
+    bases.forEach((base) => void disk.create(`0-${base}.rec`, SEGMENT_LENGTH + 128));
+    assert.deepEqual(
+      cut(bases, 2 * SEGMENT_LENGTH + 64)
+        .filter((line) => line.startsWith('truncate'))
+        .slice(1),
+      ['truncate 0-131072.rec 131072', 'truncate 0-262144.rec 64', 'truncate 0-262144.rec 131072'],
+    );
+  });
+
+  it('are read through the buffer of the archive, and get the next file when the last one is full', () => {
+    const disk = new WatchedDisk();
+    disk.catalog().addNewRecording(newRecording());
+    disk.record([65_504, 65_504, 65_504, 65_504]);
+    disk.files.remove(`${DIR}/0-262144.rec`);
+    const buffer = AtomicBuffer.allocate(65_536);
+    assert.deepEqual(
+      [disk.catalog({ buffer }).stopPosition(0), buffer.getInt32(0), disk.errors],
+      [262_144, 65_536, []],
+    );
+    assert.deepEqual(disk.segments, ['0-0.rec', '0-131072.rec', '0-262144.rec']);
+  });
+
+  it('may lack the last one only after the machine has stopped', () => {
+    const disk = new WatchedDisk();
+    disk.catalog({ recordHashes: true }).addNewRecording(newRecording());
+    disk.create('0-0.rec.sums');
+    assert.match(disk.catalog({ isAsWritten: true }).refusalOf(0)!, /has lost its end: 0-0.rec/);
+    assert.equal(disk.catalog({ isAsWritten: false }).stopPosition(0), 0);
   });
 });
