@@ -164,6 +164,7 @@ class Launch {
       thresholdNs: options.conductorCycleThresholdNs,
       threadingMode: options.threadingMode,
     });
+    this.closeOnUndo(...counters.all);
     const clock = new CachedEpochClock();
     clock.update(platform.clock.epochTimeMs());
     const countedHandler = countedErrorHandler(errorHandler, errorCounter);
@@ -205,6 +206,13 @@ class Launch {
   undo(): void {
     for (let undo = this.undos.pop(); undo !== undefined; undo = this.undos.pop()) {
       undo();
+    }
+  }
+
+  /** The Aeron client of the caller stays open after a failed launch, so what was added to it has to be closed. */
+  private closeOnUndo(...resources: ReadonlyArray<{ close(): void } | undefined>): void {
+    if (this.options.aeron !== undefined) {
+      this.undos.push(...resources.map((resource) => () => resource?.close()));
     }
   }
 
@@ -326,14 +334,17 @@ class Launch {
       localControlChannel,
       options.localControlStreamId,
     );
+    this.closeOnUndo(localControlSubscription);
     const controlSubscription = options.controlChannelEnabled
       ? subscribe('controlChannel', withSparse(controlChannel!, controlTermBufferSparse), options.controlStreamId)
       : undefined;
+    this.closeOnUndo(controlSubscription);
     const recordingEventsProxy = options.recordingEventsEnabled
       ? new RecordingEventsProxy(
           wait(Adding.exclusivePublication(aeron, options.recordingEventsChannel, options.recordingEventsStreamId)),
         )
       : undefined;
+    this.closeOnUndo(recordingEventsProxy);
     const ownsAeron = options.aeron === undefined;
     conductor = new ArchiveConductor({
       context,
