@@ -25,7 +25,6 @@ export interface DeleteSegmentsParameters {
  * `DeleteSegmentsSession`.
  */
 export class DeleteSegmentsSession implements Session {
-  readonly sessionId: number;
   /** Base position of the last of the segments. */
   readonly maxDeletePosition: number;
   private readonly parameters: DeleteSegmentsParameters;
@@ -33,7 +32,6 @@ export class DeleteSegmentsSession implements Session {
   private isWaiting = true;
 
   constructor(parameters: DeleteSegmentsParameters) {
-    this.sessionId = parameters.recordingId;
     this.parameters = parameters;
     this.names = [...parameters.names];
     this.maxDeletePosition = this.names.reduce((max, name) => Math.max(max, basePosition(name)), NULL_VALUE);

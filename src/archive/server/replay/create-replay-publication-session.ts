@@ -6,7 +6,6 @@ import type { Session } from '../sessions/session.ts';
  * `CreateReplayPublicationSession`.
  */
 export class CreateReplayPublicationSession implements Session {
-  readonly sessionId = -1;
   private readonly aeron: Aeron;
   private readonly channel: string;
   private readonly streamId: number;
