@@ -15,7 +15,7 @@ import { ControlResponseProxy } from '../../src/archive/server/sessions/control-
 import { logMessage } from '../../src/archive/server/sessions/message-events.ts';
 import { Publication } from '../../src/client/mod.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
-import { assertFields, Calls, ManualClock, Pipe } from './fakes.ts';
+import { assertFields, Calls, ManualClock, optionsOfAeron, Pipe } from './fakes.ts';
 import { throwsCode } from './server/throws-code.ts';
 
 const { OK, ERROR, RECORDING_UNKNOWN, SUBSCRIPTION_UNKNOWN } = ControlResponseCode;
@@ -209,6 +209,33 @@ describe('a connection to an archive that is being opened', () => {
     requests.result = Publication.NOT_CONNECTED;
     await assert.rejects(pending.promise(), { code: 'AUTHENTICATION_REJECTED' });
     calls.were(['close']);
+  });
+
+  it('connects an Aeron client with its name and its directory when it is given none, and closes that one', () => {
+    const { aeron, calls, clock } = connecting();
+    const platform = {
+      clock,
+      environment: { get: (name: string) => (name === 'AERON_DIR' ? '/driver' : undefined) },
+    } as never;
+    const options = {
+      platform,
+      controlRequestChannel: IPC,
+      controlResponseChannel: IPC,
+      errorHandler: assert.ifError,
+      agentInvoker: { invoke: () => 100 } as never,
+      idleStrategy: { reset: () => {}, idle: (workCount: number) => assert.fail(`idle after ${workCount}`) } as never,
+    };
+    const given = optionsOfAeron({ ...aeron, conductorAgentInvoker: { invoke: () => 10 } }, () =>
+      assert.throws(() => AeronArchive.connectBlocking(options), /idle after 110/),
+    );
+    calls.were(['close']);
+    assertFields(given, {
+      platform,
+      aeronDirectoryName: '/driver',
+      clientName: 'archive-client',
+      errorHandler: assert.ifError,
+    });
+    assert.throws(() => given.subscriberErrorHandler!(new Error('thrown')), /thrown/);
   });
 
   it('uses the local control channel for a component on the same driver, and nothing but IPC', () => {
@@ -427,6 +454,30 @@ describe('a connected client of an archive', () => {
         ? assert.match(`${request.poll() && request.result}`, outcome)
         : assert.throws(() => request.poll(), outcome);
     }
+  });
+
+  it('reports a message that is cut short, and a consumer that polls', () => {
+    const place = connected({ recordingSignalConsumer: (): unknown => place.client.pollForErrorResponse() });
+    const { client, signal, responses } = place;
+    signal();
+    throwsCode(() => client.pollForRecordingSignals(), 'REENTRANT');
+    signal();
+    responses.messages.push(responses.messages.pop()!.slice(0, 12));
+    assert.throws(() => client.pollForRecordingSignals(), /a message of the archive is damaged/);
+  });
+
+  it('has pollers for its responses, whose listing is complete only in the poll that ends it', () => {
+    const { client, entry, responses, calls } = connected();
+    const poller = client.recordingSubscriptionDescriptorPoller;
+    assertFields(poller, { subscription: responses, isDispatchComplete: false, remainingSubscriptionCount: 0 });
+    assert.equal(client.controlResponsePoller.subscription, responses);
+    poller.reset(9, 11, ({ correlationId }) => calls.note(correlationId));
+    Array.from({ length: 11 }, () => entry(9));
+    assert.deepEqual(
+      [1, 2, 3].map(() => `${poller.poll()} ${poller.isDispatchComplete}`),
+      ['10 false', '1 true', '0 false'],
+    );
+    calls.were(...new Array(11).fill([9]));
   });
 
   it('subscribes to the session of a replay', () => {

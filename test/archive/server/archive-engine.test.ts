@@ -13,7 +13,7 @@ import {
 } from '../../../src/archive/server/mod.ts';
 import { RegistrationError } from '../../../src/client/mod.ts';
 import { ErrorCode } from '../../../src/protocol/mod.ts';
-import { assertFields, Calls, newCounters, orThrow, Pipe } from '../fakes.ts';
+import { assertFields, Calls, newCounters, optionsOfAeron, orThrow, Pipe } from '../fakes.ts';
 import { newRecording } from './recorded.ts';
 import { throwsCode } from './throws-code.ts';
 import { DIR, WatchedDisk } from './watched-disk.ts';
@@ -328,6 +328,112 @@ describe('an archive with the Aeron client of its caller', () => {
       [disk.segments, disk.files.list(`${platform.environment.currentDirectory}/marks`)],
       [[], ['archive-mark.dat']],
     );
+  });
+
+  it('takes options from the environment, checks them, and runs its client and its driver while it waits for them', () => {
+    const { launch, aeron, platform } = newMachine();
+    throwsCode(() => launch({ fileSyncLevel: 1 }), 'CONFIGURATION');
+    platform.environment.get = (name) => (name === 'AERON_ARCHIVE_ID' ? '8' : undefined);
+    const workCounts: number[] = [];
+    const idleStrategy = { idle: (workCount: number) => workCounts.push(workCount), reset: () => {} } as never;
+    aeron.conductorAgentInvoker.invoke = () => 10;
+    aeron.getCounter = (counter) => (workCounts.length > 0 ? counter : undefined);
+    launch({ idleStrategy }).close();
+    assert.deepEqual(workCounts.splice(0), [10]);
+    const archive = launch({ idleStrategy, mediaDriverAgentInvoker: { invoke: () => 100 } as never });
+    assert.deepEqual([archive.archiveId, workCounts], [8n, [110]]);
+    archive.run(() => workCounts.length === 3);
+    assert.equal(workCounts.length, 3);
+  });
+
+  it('recovers its catalog with its checksum and its sync level, and passes the errors on to the next archive', () => {
+    const { launch, disk, calls } = newMachine();
+    const catalog = disk.catalog();
+    catalog.addNewRecording({ ...disk.record([32]), stopPosition: -1 });
+    catalog.close();
+    const syncs = disk.during(
+      () => launch({ recordChecksum: 'CRC-32', catalogFileSyncLevel: 1 }).close(),
+      /sync journal/,
+    );
+    assert.equal(syncs.length, 2);
+    assert.match(disk.errors.join(), /cut at position 0.*checksum of a frame is wrong/);
+    launch({ logger: calls.note });
+    assert.match(calls.take().join(), /archive-.*error\.log/);
+  });
+
+  it('neither extends nor replays into files that are being deleted', () => {
+    const { launch, disk, connect, run } = newMachine();
+    const catalog = disk.catalog();
+    catalog.addNewRecording(disk.record([65_504, 65_504, 32]));
+    catalog.close();
+    const archive = launch();
+    const { proxy, responses, id } = connect(archive);
+    run(archive, 1);
+    proxy.truncateRecording(0, 0, 4, id);
+    proxy.extendRecording(LOCAL, 33, 0, false, 0, 5, id);
+    // The counter of the longest duty cycle serves as a limit beyond the end.
+    proxy.replay(0, LOCAL, 34, { boundingLimitCounterId: 1 }, 6, id);
+    run(archive);
+    assert.equal(responses.messages.filter(({ u8 }) => Buffer.from(u8).includes('outstanding delete')).length, 2);
+  });
+
+  it('forgets the replay tokens of a session that has ended, and ends its replays when it closes', () => {
+    const { launch, disk, connect, run, streams, shown } = newMachine();
+    const catalog = disk.catalog();
+    catalog.addNewRecording(disk.record([32]));
+    catalog.close();
+    const archive = launch();
+    const { proxy, responses, id } = connect(archive);
+    proxy.requestReplayToken(0, 4, id);
+    proxy.replay(0, LOCAL, 34, {}, 5, id);
+    // Two requests, a publication, and the start of the replay.
+    assert.equal(archive.invoker.invoke(), 4);
+    proxy.closeSession(id);
+    run(archive);
+    proxy.replay(
+      0,
+      'aeron:udp?control-mode=response',
+      34,
+      { replayToken: responses.messages[0]!.getBigInt64(24) },
+      6,
+      id,
+    );
+    run(archive);
+    assert.match(disk.errors.join(), /^Unknown session or token/);
+    assert.equal(shown().get(112)!.value, 1);
+    archive.close();
+    assert.deepEqual([streams.at(-1)!.isClosed, disk.opened.size], [true, 0]);
+  });
+
+  it('connects a client of its own otherwise, with its name, its directory and its driver', () => {
+    for (const [archiveId, clientName] of [
+      [-1n, 'archive'],
+      [6n, 'archive archiveId=6'],
+    ] as const) {
+      const { launch, aeron, platform, calls, disk } = newMachine();
+      const driverAgentInvoker = { invoke: () => 0 } as never;
+      const options = {
+        aeron: undefined,
+        platform,
+        archiveId,
+        aeronDirectoryName: '/driver',
+        mediaDriverAgentInvoker: driverAgentInvoker,
+      };
+      const given = optionsOfAeron({ ...aeron, ...calls.methods('close') }, () => {
+        throwsCode(() => launch({ ...options, archiveId: 7n, controlChannel: EVENTS }), 'CONFIGURATION');
+        launch(options).close();
+      });
+      calls.were(['close'], ['close']);
+      assertFields(given, {
+        platform,
+        clientName,
+        aeronDirectoryName: '/driver',
+        driverAgentInvoker,
+        useConductorAgentInvoker: true,
+      });
+      assert.throws(() => given.subscriberErrorHandler!(new Error('thrown')), /thrown/);
+      assert.deepEqual([typeof given.errorHandler, disk.errors], ['function', []]);
+    }
   });
 
   it('waits 15 seconds for its id, which does not concern an archive with another one', () => {

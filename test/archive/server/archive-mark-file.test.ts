@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ACTIVATION_IN_PROGRESS_TIMESTAMP, AeronError, DistinctErrorLog } from '../../../src/agrona/internal.ts';
+import {
+  ACTIVATION_IN_PROGRESS_TIMESTAMP,
+  AeronError,
+  AtomicBuffer,
+  DistinctErrorLog,
+} from '../../../src/agrona/internal.ts';
 import { ARCHIVE_SEMANTIC_VERSION, ArchiveMarkFile, resolveMarkFileDir } from '../../../src/archive/server/mod.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
 import { throwsCode } from './throws-code.ts';
@@ -62,6 +67,18 @@ describe('ArchiveMarkFile', () => {
       return wasOwnerKilled;
     });
     assert.deepEqual(killed, [true, true, false]);
+  });
+
+  it('is named in the error when it is not ready in time, or a copy of it is damaged', () => {
+    const { first, claim } = place();
+    const markFile = claim();
+    const copy = () => AtomicBuffer.copyOf(first.platform.files.readWhole(`${DIR}/archive-mark.dat`));
+    throwsCode(() => ArchiveMarkFile.openExisting(first.platform, DIR, 10), 'INVALID_MARK_FILE');
+    assert.throws(() => ArchiveMarkFile.headerIn('/copy', copy()), /\/copy/);
+    markFile.signalReady(1000);
+    const damaged = copy();
+    damaged.putInt32(8 + 128, 2 ** 30);
+    assert.throws(() => ArchiveMarkFile.headerIn('/copy', damaged), /\/copy/);
   });
 
   it('has room for texts up to the end of its header', () => {

@@ -296,6 +296,10 @@ describe('the journal of a catalog', () => {
     assert.deepEqual(places, [0, 1, 0, 1, 0, 1, 2, 0, 2]);
   });
 
+  it('has nothing to do when it is new', () => {
+    assert.deepEqual(CatalogJournal.open(new WatchedDisk().files, DIR, false).changes, []);
+  });
+
   it('has nothing left to do when an empty record is the last thing in its file', () => {
     const { files } = new WatchedDisk();
     const journal = CatalogJournal.open(files, DIR, false);

@@ -288,6 +288,21 @@ describe('a recording of an image', () => {
     assert.deepEqual([disk.errors, pipe.messages], [['full'], []]);
   });
 
+  it('reports a sync that fails while it opens its file, or while the archive closes', () => {
+    for (const step of ['doWork', 'onClose'] as const) {
+      const { start, join, cycle, disk, recordings, calls } = newRecordings({ fileSyncLevel: 1 });
+      const open = disk.files.open;
+      let isSyncing: boolean | Error = true;
+      disk.files.open = (...args) => Object.assign(open(...args), { isSyncing: () => orThrow(isSyncing) });
+      start();
+      join();
+      cycle();
+      isSyncing = new Error('lost');
+      recordings.recorder[step]();
+      assert.deepEqual(calls.take().slice(-2), [['sendError', 3, 'lost', 0], signal(STOP, 64)]);
+    }
+  });
+
   it('stops when the disk fails, and reports each error to the operator', () => {
     const { start, join, cycle, disk } = newRecordings();
     start();
@@ -425,6 +440,32 @@ describe('a subscription for recordings', () => {
       cycle(['sendError', 3, 'the disk refuses', undefined], ...(hasOther ? [] : [CLOSE]));
       assert.deepEqual(disk.errors, ['the disk refuses']);
     }
+  });
+
+  it('counts as a recording before its first image, and after its last one towards a limit of 1024', () => {
+    const { recordings, request, driver, join, context, catalog } = newRecordings({ maxConcurrentRecordings: 1 });
+    Object.assign(context.aeron, { asyncAddCounter: () => 0 });
+    Object.assign(catalog, { addNewRecording: () => 0, recordingStopped: () => {} });
+    driver.counts = new Error('ends each recording at once');
+    const start = (streamId: number) => recordings.start({ ...request, streamId }, CHANNEL);
+    start(0);
+    assert.throws(() => start(1), /max concurrent recordings/);
+    for (let count = 1; count <= 1024; count++) {
+      join();
+      recordings.doWork();
+      recordings.recorder.doWork();
+      count < 1024 ? start(count) : assert.throws(() => start(count), /there are 1024 subscriptions without/);
+    }
+  });
+
+  it('is answered before the signal of an image that has come first', () => {
+    const { recordings, request, driver, join, cycle } = newRecordings();
+    driver.subscribes = false;
+    recordings.start(request, CHANNEL);
+    join();
+    cycle();
+    driver.subscribes = true;
+    cycle(['sendOk', 3, 1], signal(START, 64));
   });
 
   it('needs more free space than the threshold', () => {

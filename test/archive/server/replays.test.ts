@@ -8,6 +8,7 @@ import { Publication, RegistrationError } from '../../../src/client/mod.ts';
 import { ChannelUri, ErrorCode } from '../../../src/protocol/mod.ts';
 import { orThrow } from '../fakes.ts';
 import { archiveParts } from './archive-parts.ts';
+import { payloadOf } from './recorded.ts';
 import { throwsCode } from './throws-code.ts';
 import { DIR, WatchedDisk } from './watched-disk.ts';
 
@@ -359,6 +360,22 @@ describe('a reader of a recording', () => {
       [reader.poll(() => {}, 1), reader.replayPosition, reader.termOffset, reader.isDone],
       [1, 128, 128, false],
     );
+  });
+
+  it('passes the payloads on, across terms and segments, with one read for each term', () => {
+    const disk = new WatchedDisk();
+    const recording = disk.record([32, 65_440, 32, 32], { startPosition: 65_536, segmentFileLength: 65_536 });
+    const reader = new RecordingReader(disk.files, DIR, { ...recording, segmentFileLength: 65_536 });
+    const read = () =>
+      assert.equal(
+        reader.poll(
+          (buffer, offset, length) =>
+            assert.deepEqual(buffer.copyBytes(offset, length), payloadOf(length, reader.replayPosition / 32)),
+          9,
+        ),
+        4,
+      );
+    assert.deepEqual(disk.during(read, /read/), ['read 0-65536.rec 0+65536', 'read 0-131072.rec 0+65536']);
   });
 
   it('refuses a position at which no frame begins, and a missing file', () => {

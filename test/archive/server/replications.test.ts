@@ -258,6 +258,11 @@ describe('the steps of a replication', () => {
     }
   });
 
+  it('give the subscription the tag that the request has, and their id as the other one', () => {
+    assert.match(newReplication({ channelTagId: 1n }).after().join(), /tags=1,50/);
+    assert.match(newReplication({ subscriptionTagId: 2n }).after().join(), /tags=50,2/);
+  });
+
   it('wait for the image as long as for a message', () => {
     const { after, failure, state } = newReplication();
     state.image = undefined;

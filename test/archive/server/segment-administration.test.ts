@@ -222,6 +222,15 @@ describe('the administration of a recording', () => {
     finish(['sendOk', 3, 2], ['sendOk', 3, 1], ['sendOk', 3, 0]);
   });
 
+  it('attaches a segment whose first frame lies far into a long term', () => {
+    const { segments, client, disk, catalog } = newAdministration();
+    catalog.addNewRecording({ ...newRecording(SEGMENT), termBufferLength: SEGMENT });
+    disk.create('1-0.rec', SEGMENT);
+    disk.put('1-0.rec', 100_000, 32, 1 << 16, 100_000, 0, 33, 7);
+    segments.attach(3, 1, client);
+    assert.equal(catalog.startPosition(1), 100_000);
+  });
+
   it('migrates segments with their hashes, and signals once that the source has none left', () => {
     for (const [src, dst, level, left] of [
       [0, 1, 0, ['1-0.rec', '1-131072.rec', '1-131072.rec.sums']],

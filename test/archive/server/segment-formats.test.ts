@@ -297,6 +297,32 @@ describe('the hashes beside a segment', () => {
     throwsCode(() => session(17 * K64 + 32), 'DAMAGED_RECORDING');
   });
 
+  it('cover blocks and reads that cross their parts, and are ignored when they are damaged themselves', () => {
+    const [disk, writer, data] = [
+      new WatchedDisk(),
+      new SegmentSumsWriter(),
+      AtomicBuffer.copyOf(payloadOf(3 * K64, 1)),
+    ];
+    disk.files.writeWhole(`${DIR}/${NAME}`, data.u8);
+    const segment = disk.files.open(`${DIR}/${NAME}`, 'r');
+    writer.open(disk.files, segment, 64);
+    writer.add(data, 64, 3 * K64 - 128, 3 * K64 - 128);
+    writer.close();
+    const sums = disk.bytesOf(`${NAME}.sums`);
+    [K64, K64, K64 - 64].forEach(
+      (length, i) =>
+        void assert.deepEqual(
+          [...sums.i32.subarray(4 * i, 4 * i + 2)],
+          [hashBlock(data, i * K64, length), i * K64 + length],
+        ),
+    );
+    const check = () =>
+      SegmentSumsReader.open(disk.files, segment)!.check(data.slice(K64, 2 * K64), K64, 2 * K64, 3 * K64);
+    assert.deepEqual(disk.during(check, /read/), ['read 0-0.rec.sums 16+16', 'read 0-0.rec.sums 32+16']);
+    disk.put(`${NAME}.sums`, 16, 0);
+    assert.doesNotThrow(check);
+  });
+
   it('are compared once, with what was read if that covers them, and later if they are not there yet', () => {
     const disk = new WatchedDisk();
     disk.record([FULL, 32], { recordHashes: true });

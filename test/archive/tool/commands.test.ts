@@ -143,6 +143,65 @@ describe('the commands of the archive tool', () => {
     );
   });
 
+  it('migrate step by step, each after a synced note, and keep long channels', () => {
+    const { run, disk, markFile, platform } = newDirectory([], 262_144);
+    const channel = 'x'.repeat(200);
+    const catalog = disk.catalog();
+    catalog.replaceRecording(0, {
+      ...catalog.recordingSummary(0),
+      termBufferLength: 131_072,
+      startTimestamp: 1,
+      strippedChannel: channel,
+      originalChannel: channel,
+      sourceIdentity: channel,
+    });
+    catalog.close();
+    const described = run('describe 0').out;
+    disk.files.rename(`${DIR}/0-262144.rec`, `${DIR}/${NAME}`);
+    markFile.putVersion(1);
+    for (const version of [65_536, 131_072]) {
+      const next = `migration-${version}-to-${version + 65_536}.dat`;
+      disk.create(next);
+      assert.match(
+        disk.during(() => run('migrate'), /sync migration/)[0]!,
+        new RegExp(`^sync migration-\\d+-to-${version}.dat$`),
+      );
+      assert.equal(disk.bytesOf(CATALOG).getInt32(0), version);
+      platform.files.remove(`${DIR}/${next}`);
+    }
+    run('migrate');
+    assert.deepEqual([run('describe 0').out, disk.segments[0]], [described, '0-262144.rec']);
+  });
+
+  it('dump what is known about a recording before its frames', () => {
+    const { run } = newDirectory([16]);
+    const lines = run('dump', 'n')
+      .out.replace(/\(sbe.*?\)/g, '')
+      .split('\n')
+      .slice(4);
+    assert.deepEqual(lines.slice(0, 10), [
+      '',
+      'Dumping up to 9223372036854775807 fragments per recording',
+      '',
+      '',
+      'Recording 0',
+      '  channel: aeron:udp?endpoint=localhost:3333',
+      '  streamId: 33',
+      '  stream length: 64',
+      '[RecordingDescriptorHeader]:length=224|state=VALID|checksum=0|reserved=0',
+      run('describe 0').out.replace(/\(sbe.*?\)|\n/g, ''),
+    ]);
+    assert.equal(lines.filter((line) => line.startsWith('|0')).length, 1);
+  });
+
+  it('make a sound recording valid again, and trust no hashes after another archive has changed the catalog', () => {
+    const { run, disk, faultOf } = newDirectory();
+    run('mark-invalid 0');
+    disk.put(CATALOG, STOP_POSITION, 128);
+    disk.put(NAME, 40, 0);
+    assert.deepEqual([faultOf('verify'), run('count-entries').out], [undefined, '1\n']);
+  });
+
   it('delete the orphaned segments of one recording or of all, but none after the start of an active one', () => {
     for (const line of ['delete-orphaned-segments', 'delete-orphaned-segments 0']) {
       const { run, disk } = newDirectory([32], 131_072);
