@@ -37,10 +37,7 @@ export interface PublicationParams {
   readonly initialTermId: number;
   readonly termId: number;
   readonly termOffset: number;
-  /** Whether the channel contains the position at which the stream starts. */
-  readonly hasPosition: boolean;
   readonly sessionId: number;
-  readonly isSessionIdTagged: boolean;
   readonly maxResend: number;
   readonly signalEos: boolean;
   readonly isSparse: boolean;
@@ -94,7 +91,6 @@ export function getPublicationParams(
   return {
     ...position,
     sessionId: session.sessionId,
-    isSessionIdTagged: session.tagged !== undefined,
     entityTag,
     termLength,
     mtuLength,
@@ -290,16 +286,16 @@ function positionParams(
   uri: ChannelUri,
   ctx: DriverContext,
   termLength: number,
-): Pick<PublicationParams, 'initialTermId' | 'termId' | 'termOffset' | 'hasPosition'> {
+): Pick<PublicationParams, 'initialTermId' | 'termId' | 'termOffset'> {
   const start = startingPositionParams(uri);
   if (start === undefined) {
     const initialTermId = ctx.platform.random.nextInt32();
-    return { initialTermId, termId: initialTermId, termOffset: 0, hasPosition: false };
+    return { initialTermId, termId: initialTermId, termOffset: 0 };
   }
   if (start.termOffset > termLength) {
     throw invalidChannel(`term-offset=${start.termOffset} > term-length=${termLength}`, uri);
   }
-  return { ...start, hasPosition: true };
+  return start;
 }
 
 function maxResendParam(uri: ChannelUri, ctx: DriverContext): number {

@@ -51,11 +51,6 @@ export abstract class SubscriptionLink implements Subscriber {
     return this.params.isRejoin;
   }
 
-  /** Whether lost data is requested again. Only network subscriptions can be unreliable. */
-  get isReliable(): boolean {
-    return true;
-  }
-
   /** Whether the subscription is for a single session. */
   get hasSessionId(): boolean {
     return this.#hasSessionId;
@@ -123,10 +118,6 @@ export class NetworkSubscriptionLink extends SubscriptionLink {
   ) {
     super(registrationId, streamId, channel, client, params);
     this.channelEndpoint = channelEndpoint;
-  }
-
-  override get isReliable(): boolean {
-    return this.params.isReliable;
   }
 
   override matches(stream: Stream): boolean {
