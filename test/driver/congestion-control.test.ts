@@ -71,6 +71,16 @@ describe('congestion control', () => {
     }
   });
 
+  it('starts cubic with ten packets at most, and lets it grow once per initial round-trip time', () => {
+    assert.equal(make({ windowLength: 3 * MTU }).control.initialWindowLength(), 3 * MTU);
+    const { control } = make({ defaults: { ...DEFAULTS, cubicInitialRttNs: SECOND_NS } });
+    // 100 + 0.4 * (seconds - cbrt(50))^3
+    assert.deepEqual(
+      [1, 1.25, 2.25, 2.5].map((seconds) => lookAt(control, seconds) / MTU),
+      [10, 95, 95, 100],
+    );
+  });
+
   it('opens the window to no more than half a term', () => {
     for (const name of ['static', 'cubic']) {
       assert.equal(make({ name, windowLength: TERM_LENGTH }).control.maxWindowLength(), TERM_LENGTH / 2);

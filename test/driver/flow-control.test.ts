@@ -99,6 +99,22 @@ describe('max multicast flow control', () => {
 });
 
 describe('min multicast flow control', () => {
+  it('accepts a receiver that lags by exactly a window, and moves on when it has gone and the group is still complete', () => {
+    const stage = new Stage('min,g:/1');
+    stage.statusMessage(1, 4096, 0);
+    stage.statusMessage(2, 4096 - WINDOW, 0);
+    assert.equal(stage.idle(0), 4096);
+    stage.error(2);
+    assert.equal(stage.idle(0), 4096 + WINDOW);
+  });
+
+  it('retransmits at most the multiple of the window that the channel or the driver says', () => {
+    const windows = ['min', 'min,rrwm:2', 'max', 'max,rrwm:3'].map(
+      (value) => new Stage(value).flowControl.maxRetransmissionLength(0, 2 ** 24, 2 ** 24, 1408) / (128 * 1024),
+    );
+    assert.deepEqual(windows, [4, 2, 4, 3]);
+  });
+
   it('follows the slowest receiver', () => {
     const stage = new Stage('min');
     stage.statusMessage(1, 0, 0);
@@ -224,6 +240,22 @@ describe('tagged multicast flow control', () => {
     assert.equal(stage.receivers.get(), 1);
     stage.statusMessage(1, 512, 0, 123n);
     assert.equal(stage.senderLimit, 512 + WINDOW);
+  });
+
+  it('counts old receivers that send -1 in four bytes instead of a tag', () => {
+    const counts = [
+      [40, -1],
+      [40, -2],
+      [36, -1],
+    ].map(([frameLength, feedback]) => {
+      const stage = new Stage('tagged,g:5');
+      const buffer = AtomicBuffer.allocate(64);
+      buffer.putInt32(encodeStatusMessage(buffer, 0), feedback!);
+      buffer.putInt32(0, frameLength!);
+      stage.flowControl.onStatusMessage(buffer, 0, SOURCE, 0, INITIAL_TERM_ID, BITS, 0);
+      return stage.receivers.get();
+    });
+    assert.deepEqual(counts, [1, 0, 0]);
   });
 
   it('follows the last receiver while none has the tag', () => {

@@ -70,8 +70,26 @@ describe('loss generators', () => {
     assert.equal(isDropped(generator, 4096 + 64, 32, { sessionId: 6 }), false);
   });
 
+  it('accept arguments at their limits, and drop a gap at the start of their term only', () => {
+    const empty = createLossGenerator(
+      {
+        ...none,
+        fixedLossArgs: 'term-id=2147483647|term-offset=0|length=0',
+        multiGapLossArgs: 'term-id=-2147483648|gap-radix=1|gap-length=0|total-gaps=0',
+      },
+      random,
+    );
+    const first = createLossGenerator({ ...none, fixedLossArgs: 'term-id=3|term-offset=0|length=32' }, random);
+    assert.deepEqual(
+      [isDropped(empty, 0), isDropped(first, 0, 32, { termId: 4 }), isDropped(first, 0, 32)],
+      [false, false, true],
+    );
+  });
+
   const refused = [
     { ...none, rate: 1.1 },
+    { ...none, fixedLossArgs: 'term-id=2147483648|term-offset=0|length=1' },
+    { ...none, fixedLossArgs: 'term-id=-2147483649|term-offset=0|length=1' },
     { ...none, rate: Number.NaN },
     { ...none, fixedLossArgs: 'term-id=1' },
     { ...none, fixedLossArgs: 'term-id=1|term-offset=-1|length=3' },

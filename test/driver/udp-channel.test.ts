@@ -170,6 +170,21 @@ describe('a UDP channel', () => {
     assert.equal(parse('aeron:udp?endpoint=10.0.0.1:7').localInterface, undefined);
   });
 
+  it('finds its interface by each bit of the prefix, in whatever order the system lists them', () => {
+    const reversed = { network: { interfaces: () => [...INTERFACES].reverse() } as Network, addressOf };
+    const nameFor = (value: string) =>
+      UdpChannel.parse(`aeron:udp?endpoint=224.0.1.1:4000|interface=${value}`, reversed).localInterface?.name;
+    assert.deepEqual(['192.168.4.0/22', '192.168.4.0/21', '0.0.0.0/1', '{eth1}'].map(nameFor), [
+      'eth1',
+      'eth0',
+      'lo',
+      'eth1',
+    ]);
+    for (const value of ['192.168.4.0/23', '193.168.0.0/16']) {
+      assert.throws(() => nameFor(value), { code: 'INVALID_CHANNEL' });
+    }
+  });
+
   it('has the transport parameters of its URI', () => {
     const channel = parse(
       'aeron:udp?endpoint=224.0.1.1:7|ttl=4|so-sndbuf=64k|so-rcvbuf=2m|rcv-wnd=8192|gtag=-9223372036854775808' +
