@@ -377,6 +377,13 @@ describe('a driver that sends a stream', () => {
     );
   });
 
+  it('does not write the send time of a short message into the next one of its datagram', () => {
+    const driver = new SteppedDriver();
+    const publisher = driver.connect(`${OUTGOING}|channel-snd-ts-offset=32`);
+    publisher.offer(64, 2);
+    assert.deepEqual([driver.sent(), publisher.wordAt(64)], [[data(0, 64, { bytes: 128 })], 64]);
+  });
+
   it('lingers after its last publisher has gone, and then frees everything', () => {
     const driver = new SteppedDriver();
     const mapped = driver.count('BYTES_CURRENTLY_MAPPED');

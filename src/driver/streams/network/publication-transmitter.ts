@@ -218,7 +218,7 @@ export class PublicationTransmitter {
         break;
       }
       if (this.timestampOffset !== NULL_VALUE) {
-        this.applyTimestamp(termBuffer, offset, available);
+        this.applyTimestamp(termBuffer, offset);
       }
       batch.add(termBase + offset, available);
       offset += available + TermScanner.padding();
@@ -226,12 +226,12 @@ export class PublicationTransmitter {
     return offset;
   }
 
-  private applyTimestamp(termBuffer: AtomicBuffer, offset: number, length: number): void {
+  private applyTimestamp(termBuffer: AtomicBuffer, offset: number): void {
     const isFirstFragment = (FrameDescriptor.frameFlags(termBuffer, offset) & FrameDescriptor.BEGIN_FRAG_FLAG) !== 0;
     if (
       isFirstFragment &&
       !FrameDescriptor.isPaddingFrame(termBuffer, offset) &&
-      this.timestampOffset + SIZE_OF_LONG <= length
+      this.timestampOffset + SIZE_OF_LONG <= HeaderFlyweight.frameLength(termBuffer, offset)
     ) {
       termBuffer.putBigInt64(offset + this.timestampOffset, this.clock.epochTimeNs());
     }
