@@ -357,6 +357,19 @@ describe('the channels of clients', () => {
     assert.deepEqual([driver.network.sockets.length, driver.join('aeron-spy:aeron:udp?tags=1').id], [3, first.id]);
   });
 
+  it('that name a socket by its tag share the session ids of that socket, and give theirs back', () => {
+    const driver = new SteppedDriver();
+    driver.publish(`${OUTGOING}|tags=1|session-id=4`);
+    for (let i = 0; i < 2; i++) {
+      driver.publishExclusively('aeron:udp?tags=1|session-id=5').close();
+      driver.pass(1, 6 * SECOND);
+    }
+    assert.match(
+      driver.refusal(driver.client.addExclusivePublication('aeron:udp?tags=1|session-id=4', STREAM_ID)),
+      /clashing/,
+    );
+  });
+
   it('of spies match only their own channel, stream and session', () => {
     const driver = new SteppedDriver();
     driver.publish(OUTGOING);

@@ -62,7 +62,8 @@ export class NetworkPublicationAdder {
   *add(command: PublicationMessage, isExclusive: boolean): Procedure {
     this.#commands.checkLimit();
     const udpChannel = yield* this.#channels.parse(command.channel);
-    const { canonicalForm } = udpChannel;
+    // Session ids belong to the endpoint, which the channel may name by its tag alone.
+    const { canonicalForm } = this.#endpoints.findExisting(udpChannel)?.udpChannel ?? udpChannel;
     const params = getPublicationParams(
       udpChannel.channelUri,
       this.#ctx,

@@ -77,7 +77,7 @@ export class NetworkPublicationFactory {
     });
     endpoint.incRef();
     resources.networkPublications.push(publication);
-    resources.sessionIds.add(params.sessionId, command.streamId, udpChannel.canonicalForm);
+    resources.sessionIds.add(params.sessionId, command.streamId, endpoint.udpChannel.canonicalForm);
     ctx.sender.onNewPublication(publication.streamSender);
     return publication;
   }
