@@ -497,6 +497,13 @@ describe('response channels', () => {
     assert.deepEqual(driver.values('rcv-'), []);
   });
 
+  it('with a session id of their own receive that session, and close their socket at their end', () => {
+    const driver = new SteppedDriver();
+    driver.unsubscribe(driver.subscribe(`${RESPONSES}|session-id=5`));
+    assert.deepEqual(driver.held(), []);
+    assert.deepEqual(driver.accept(`${RESPONSES}|session-id=5`, setup(0, { sessionId: 5 })).event.sessionId, 5);
+  });
+
   it('are announced by a server until the requester has connected, and send only to that', () => {
     const driver = new SteppedDriver();
     const image = driver.accept(INCOMING, setup(0, { flags: 0x80 }));

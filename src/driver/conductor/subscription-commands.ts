@@ -142,7 +142,7 @@ export class SubscriptionCommands {
       params,
     );
     this.#resources.subscriptionLinks.push(link);
-    if (udpChannel.isResponseControlMode) {
+    if (udpChannel.isResponseControlMode && !link.hasSessionId) {
       endpoint.references.addResponseStream(command.streamId);
     } else {
       this.#endpoints.addSubscription(link);
