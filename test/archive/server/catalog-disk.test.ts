@@ -234,6 +234,23 @@ describe('a catalog whose disk has refused a write', () => {
     }
   });
 
+  it('keeps later changes, wherever the rewriting of its file has failed', () => {
+    for (const refuses of [/sync updated/, /sync directory/, /open catalog/, /write journal/]) {
+      for (const added of [[], [128], [4096]]) {
+        const disk = diskWith(entryOf(), entryOf());
+        const catalog = disk.catalog();
+        disk.refuses = refuses;
+        assert.throws(() => catalog.replaceRecording(0, entryOf(256, 32)), REFUSED);
+        disk.refuses = undefined;
+        added.forEach((length) => void catalog.addNewRecording(entryOf(length, length)));
+        catalog.recordingStopped(1, 96, 5);
+        const stops = stopsIn(catalog);
+        assert.deepEqual(stops.slice(1), [96, ...added]);
+        assert.deepEqual(stopsIn(forTool(disk)), stops, `${refuses}`);
+      }
+    }
+  });
+
   it('writes its first sum when it closes', () => {
     const { disk, file, put, open } = emptyFile();
     put(40);

@@ -57,6 +57,8 @@ export class CatalogFile {
   private unsynced: CatalogChange[] = [];
   /** Number of bytes of the file that the image covers. */
   private loaded = 0;
+  /** Whether a rewritten file has the name of the catalog, and `finishReplacing` has not succeeded since. */
+  private isReplacing = false;
 
   private constructor(options: CatalogFileOptions, file: OpenFile) {
     this.options = options;
@@ -69,6 +71,7 @@ export class CatalogFile {
   /** Creates a catalog of `length` bytes that begins with `content`, as a whole or not at all. @throws PlatformError */
   static create(options: CatalogFileOptions, content: Uint8Array, length: number): void {
     replace(options, content, length);
+    options.files.syncDirectory(options.archiveDir);
   }
 
   /**
@@ -173,6 +176,7 @@ export class CatalogFile {
 
   /** Extends the file to `length` bytes. @throws PlatformError */
   grow(length: number): void {
+    this.finishReplacing();
     this.file.truncate(length);
     if (this.options.syncLevel > 0) {
       this.file.sync(true);
@@ -180,25 +184,28 @@ export class CatalogFile {
     this.length = length;
   }
 
-  /** Replaces the whole contents by `content`. @throws PlatformError */
+  /**
+   * Replaces the whole contents by `content`. If that is the `image` after an error, the file is replaced nevertheless.
+   * @throws PlatformError
+   */
   replaceAll(content: AtomicBuffer, usedLength: number): void {
     if (content.getInt32(SUM_OFFSET) !== 0) {
       putSum(content.u8.subarray(0, usedLength));
     }
     replace(this.options, content.u8.subarray(0, usedLength), this.length);
-    this.file.close();
-    this.file = this.options.files.open(this.path, 'r+');
-    this.journal?.write([]);
+    this.isReplacing = true;
     this.image = content;
     this.loaded = Math.min(this.length, content.capacity);
     this.unwritten = [];
     this.unsynced = [];
+    this.finishReplacing();
   }
 
   /** Syncs everything to the device, at any sync level, and removes the journal. @throws PlatformError */
   close(): void {
     try {
       if (this.options.mode !== 'read') {
+        this.finishReplacing();
         for (const { offset, after } of this.missing()) {
           this.file.write(after, 0, after.length, offset);
         }
@@ -219,7 +226,21 @@ export class CatalogFile {
     this.journal?.close();
   }
 
+  /** Makes the name of a rewritten file durable, and changes over to it. Nothing may be written until that succeeds. */
+  private finishReplacing(): void {
+    if (this.isReplacing) {
+      const { files, archiveDir } = this.options;
+      files.syncDirectory(archiveDir);
+      const old = this.file;
+      this.file = files.open(this.path, 'r+');
+      old.close();
+      this.journal?.write([]);
+      this.isReplacing = false;
+    }
+  }
+
   private writeRanges(ranges: readonly CatalogChange[]): void {
+    this.finishReplacing();
     this.syncAll();
     const changes = [...this.missing(), ...ranges];
     this.journal?.write(changes);
@@ -240,6 +261,7 @@ export class CatalogFile {
   /** Reverts as much as possible. Errors are ignored, because the caller reports the one that led here. */
   private undo(end: number): void {
     try {
+      this.finishReplacing();
       if (end < this.length) {
         this.file.truncate(end);
         this.file.truncate(this.length);
@@ -341,12 +363,13 @@ export function replaceCatalog(files: FileSystem, archiveDir: string, content: U
     putSum(content);
   }
   replace({ files, archiveDir }, content, content.length);
+  files.syncDirectory(archiveDir);
   files.remove(`${archiveDir}/${CATALOG_JOURNAL_NAME}`);
 }
 
-/** Writes a whole catalog to a file beside the old one and renames it. */
+/** Writes a whole catalog to a file beside the old one and renames it. The caller syncs the directory. */
 function replace(options: Pick<CatalogFileOptions, 'files' | 'archiveDir'>, content: Uint8Array, length: number): void {
-  const { files, archiveDir } = options;
+  const { files } = options;
   const path = pathOf(options, CATALOG_UPDATE_NAME);
   const file = files.open(path, 'w+');
   try {
@@ -357,7 +380,6 @@ function replace(options: Pick<CatalogFileOptions, 'files' | 'archiveDir'>, cont
     file.close();
   }
   files.rename(path, pathOf(options, CATALOG_FILE_NAME));
-  files.syncDirectory(archiveDir);
 }
 
 function pathOf(options: Pick<CatalogFileOptions, 'archiveDir'>, name: string): string {

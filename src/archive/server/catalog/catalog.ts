@@ -396,9 +396,14 @@ export class Catalog {
     content.putBytes(offset, frame, 0, frame.length);
     const rest = offset + frameLength;
     content.putBytes(offset + frame.length, image, rest, this.nextOffset - rest);
-    this.file.replaceAll(content, this.nextOffset + shift);
-    this.nextOffset += shift;
-    this.index.shiftAfter(recordingId, shift);
+    try {
+      this.file.replaceAll(content, this.nextOffset + shift);
+    } finally {
+      if (this.file.image === content) {
+        this.nextOffset += shift;
+        this.index.shiftAfter(recordingId, shift);
+      }
+    }
   }
 
   /**
