@@ -48,11 +48,15 @@ function normalise(text: string): string {
 
 /**
  * Outputs that are due to faults of upstream's tool: it has no command `capacity`, in spite of its help, fails when a
- * file is missing, and loses input that it has read ahead.
+ * file is missing, and loses input that it has read ahead. Its `verify` also stores a stop position without
+ * updating the checksum, and then finds that wrong.
  */
 function isUpstreamsFault({ words, output }: Command): boolean {
   return (
-    words[0] === 'capacity' || output.includes('NullPointerException') || output.includes('NoSuchElementException')
+    words[0] === 'capacity' ||
+    output.includes('NullPointerException') ||
+    output.includes('NoSuchElementException') ||
+    output.includes('actual=434447941')
   );
 }
 

@@ -147,6 +147,22 @@ describe('the command verify of the archive tool', () => {
     }
   });
 
+  it('keeps a right checksum of a descriptor right when it stores a stop position, and a wrong one wrong', () => {
+    const { damage, run, outcomeOf } = stoppedArchive();
+    for (const name of ['CRC-32', 'CRC-32C']) {
+      const checking = `verify -checksum ${name}`;
+      for (const first of [checking, 'verify']) {
+        damage('archive.catalog', STOP_POSITION, -1, -1);
+        run(`checksum ${name} -a`);
+        assert.deepEqual([first, checking].map(outcomeOf), ['OK', 'OK']);
+      }
+    }
+    damage('archive.catalog', STOP_POSITION - 24, 12_345);
+    damage('archive.catalog', STOP_POSITION, -1, -1);
+    assert.equal(outcomeOf('verify'), 'OK');
+    assert.match(outcomeOf('verify -checksum CRC-32C'), /^invalid Catalog checksum/);
+  });
+
   it('finds a changed message or descriptor by the checksums that the command checksum has written', () => {
     const { damage, outcomeOf, run } = stoppedArchive({ recordHashes: true });
     assert.match(outcomeOf('verify -checksum CRC-32'), /^invalid Catalog checksum: expected=-?\d+, actual=0$/);

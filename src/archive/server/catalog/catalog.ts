@@ -3,6 +3,8 @@ import {
   AtomicBuffer,
   BitUtil,
   type Checksum,
+  crc32,
+  crc32c,
   messageOf,
   NULL_POSITION,
 } from '../../../agrona/internal.ts';
@@ -425,17 +427,22 @@ export class Catalog {
   }
 
   /**
-   * Sets where and when an entry in any state stopped, for the archive tool. Does not update the checksum.
+   * Sets where and when an entry in any state stopped, for the archive tool. A checksum that was right stays right,
+   * also when the tool was not told its kind.
    * @throws PlatformError
    */
   putStop(entryOffset: number, stopPosition: number, stopTimestampMs: number): void {
-    this.file.change(
-      [
-        { offset: entryOffset + STOP_POSITION_OFFSET, after: bytesOfInt64(stopPosition) },
-        { offset: entryOffset + STOP_TIMESTAMP_OFFSET, after: bytesOfInt64(stopTimestampMs) },
-      ],
-      true,
-    );
+    const { entry } = this;
+    this.wrapAt(entryOffset, entry);
+    const frame = AtomicBuffer.copyOf(entry.buffer.copyBytes(entryOffset, entry.frameLength));
+    const sumBy = (kind: Checksum) => kind.compute(frame, DESCRIPTOR_HEADER_LENGTH, entry.descriptorLength);
+    const checksum = [crc32(), crc32c()].find((kind) => sumBy(kind) === entry.header.checksum());
+    frame.putInt64(STOP_POSITION_OFFSET, stopPosition);
+    frame.putInt64(STOP_TIMESTAMP_OFFSET, stopTimestampMs);
+    if (checksum !== undefined) {
+      frame.putInt32(CHECKSUM_OFFSET, sumBy(checksum));
+    }
+    this.file.change([{ offset: entryOffset, after: frame.u8.subarray(0, FIXED_LENGTH) }], true);
   }
 
   /** Sets the version of the file, for the archive tool. @throws PlatformError */
