@@ -118,7 +118,7 @@ export class Aeron {
   /** Adds a publication that shares its session and its log with others of the same channel and stream. */
   async addPublication(channel: string, streamId: number): Promise<ConcurrentPublication> {
     const registrationId = this.asyncAddPublication(channel, streamId);
-    await this.#commands.awaitCommand(registrationId);
+    await this.#commands.awaitCommand(registrationId, () => this.asyncRemovePublication(registrationId));
     return this.getPublication(registrationId)!;
   }
 
@@ -138,7 +138,7 @@ export class Aeron {
   /** Adds a publication with a session and a log of its own, which is faster to write to. */
   async addExclusivePublication(channel: string, streamId: number): Promise<ExclusivePublication> {
     const registrationId = this.asyncAddExclusivePublication(channel, streamId);
-    await this.#commands.awaitCommand(registrationId);
+    await this.#commands.awaitCommand(registrationId, () => this.asyncRemovePublication(registrationId));
     return this.getExclusivePublication(registrationId)!;
   }
 
@@ -168,7 +168,7 @@ export class Aeron {
     unavailableImageHandler?: UnavailableImageHandler,
   ): Promise<Subscription> {
     const registrationId = this.asyncAddSubscription(channel, streamId, availableImageHandler, unavailableImageHandler);
-    await this.#commands.awaitCommand(registrationId);
+    await this.#commands.awaitCommand(registrationId, () => this.asyncRemoveSubscription(registrationId));
     return this.getSubscription(registrationId)!;
   }
 
@@ -203,7 +203,7 @@ export class Aeron {
    */
   async addCounter(typeId: number, label: string, key: Uint8Array = NO_KEY): Promise<Counter> {
     const correlationId = this.asyncAddCounter(typeId, label, key);
-    await this.#commands.awaitCommand(correlationId);
+    await this.#commands.awaitCommand(correlationId, () => this.asyncRemoveCounter(correlationId));
     return this.getCounter(correlationId)!;
   }
 

@@ -184,12 +184,17 @@ export class ClientCommands implements PublicationClient, SubscriptionClient, Co
     return this.#p.pending.isActive(correlationId);
   }
 
-  /** Resolves when the driver has done the command. @throws RegistrationError when it refuses; DriverTimeoutError */
-  async awaitCommand(correlationId: number): Promise<void> {
+  /**
+   * Resolves when the driver has done the command.
+   * @param remove called at a timeout, to remove the resource that the driver may still add
+   * @throws RegistrationError when it refuses; DriverTimeoutError
+   */
+  async awaitCommand(correlationId: number, remove?: () => void): Promise<void> {
     if (this.#p.pending.isActive(correlationId)) {
       const done = this.#p.pending.wait(
         correlationId,
         this.platform.clock.nanoTime() + this.#p.context.driverTimeoutMs * MILLISECOND_NS,
+        remove,
       );
       this.onCommand();
       await done;

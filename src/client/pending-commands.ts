@@ -2,6 +2,7 @@ import { DriverTimeoutError } from './errors.ts';
 
 interface Waiter {
   readonly deadlineNs: number;
+  readonly remove: (() => void) | undefined;
   resolve(): void;
   reject(error: unknown): void;
 }
@@ -39,11 +40,12 @@ export class PendingCommands {
 
   /**
    * Resolves when the driver has done the command.
+   * @param remove called after the deadline, to remove the resource that the driver may still add
    * @throws the error of the command; DriverTimeoutError after the deadline
    */
-  wait(correlationId: number, deadlineNs: number): Promise<void> {
+  wait(correlationId: number, deadlineNs: number, remove?: () => void): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#waiters.set(correlationId, { deadlineNs, resolve, reject });
+      this.#waiters.set(correlationId, { deadlineNs, remove, resolve, reject });
     });
   }
 
@@ -91,6 +93,11 @@ export class PendingCommands {
   checkDeadlines(nowNs: number, describeTimeout: () => string): void {
     for (const [correlationId, waiter] of this.#waiters) {
       if (waiter.deadlineNs - nowNs < 0) {
+        try {
+          waiter.remove?.();
+        } catch {
+          // The command buffer is full. The driver frees the resource when the client closes.
+        }
         this.forget(correlationId);
         waiter.reject(new DriverTimeoutError(describeTimeout()));
       }

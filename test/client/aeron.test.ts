@@ -185,6 +185,24 @@ describe('A publication and a subscription', () => {
     assert.deepEqual(world.errors, []);
   });
 
+  it('that have timed out remove what the driver may still add', async () => {
+    const { world, driver, aeron } = await open({ aeron: { driverTimeoutMs: 1000 } });
+    driver.intercept = () => true;
+    for (const [add, removal] of [
+      [() => aeron.addSubscription('aeron:ipc', 10), Events.REMOVE_SUBSCRIPTION],
+      [() => aeron.addPublication('aeron:ipc', 10), Events.REMOVE_PUBLICATION],
+      [() => aeron.addExclusivePublication('aeron:ipc', 10), Events.REMOVE_PUBLICATION],
+      [() => aeron.addCounter(1001, 'late'), Events.REMOVE_COUNTER],
+    ] as const) {
+      assert.equal(await world.codeOf(add()), 'DRIVER_TIMEOUT');
+      await world.pass(SECOND_NS / 10);
+      assert.equal(driver.typesOf().at(-1), removal);
+      const [added, removed] = driver.commands.slice(-2).map(({ message }) => message);
+      assert.deepEqual(removed, { ...removed, registrationId: added!.correlationId });
+    }
+    assert.deepEqual(world.errors, []);
+  });
+
   it('throw COMMAND_BUFFER_FULL when the driver does not read its commands', async () => {
     const { world, aeron } = await open({ driver: { commandBufferLength: 1024 } });
     world.driverProcess.pause();
