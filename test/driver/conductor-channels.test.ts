@@ -456,6 +456,29 @@ describe('the sockets of channels', () => {
     assert.deepEqual(driver.held(), []);
   });
 
+  it('are found by their tags when their addresses are equal, also after one has closed', () => {
+    const driver = new SteppedDriver();
+    const first = driver.publish(`${OUTGOING}|tags=1`);
+    const second = driver.publish(`${OUTGOING}|tags=2`);
+    const again = driver.publish('aeron:udp?tags=1');
+    assert.equal(again.log.path, first.log.path);
+    first.close();
+    again.close();
+    driver.pass(1, 6 * SECOND, 6 * SECOND, 1);
+    assert.equal(driver.network.sockets.length, 1);
+    for (const channel of ['aeron:udp?tags=2', OUTGOING]) {
+      assert.equal(driver.publish(channel).log.path, second.log.path);
+    }
+  });
+
+  it('are shared by the subscriptions of a group that have the same tag', () => {
+    const driver = new SteppedDriver();
+    for (const tag of [1, 2, 1, 2]) {
+      driver.subscribe(`${MULTICAST}|tags=${tag}`);
+    }
+    assert.equal(driver.values('rcv-channel').length, 2);
+  });
+
   it('take their ports from the configured ranges, and give them back', () => {
     const driver = new SteppedDriver({ senderWildcardPortRange: '100 100', receiverWildcardPortRange: '65535 65535' });
     const anyPort = 'aeron:udp?endpoint=10.0.0.1:0';

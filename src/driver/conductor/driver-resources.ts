@@ -21,9 +21,9 @@ export class DriverResources implements PublicationDirectory {
   readonly publicationImages: PublicationImage[] = [];
   readonly subscriptionLinks: SubscriptionLink[] = [];
   readonly counterLinks: CounterLink[] = [];
-  /** The endpoints by the canonical form of their channel. */
-  readonly sendChannelEndpoints = new Map<string, SendChannelEndpoint>();
-  readonly receiveChannelEndpoints = new Map<string, ReceiveChannelEndpoint>();
+  /** The endpoints, oldest first. Those with different tags may have the same canonical form. */
+  readonly sendChannelEndpoints = new Set<SendChannelEndpoint>();
+  readonly receiveChannelEndpoints = new Set<ReceiveChannelEndpoint>();
   readonly sessionIds: SessionIds;
 
   constructor(ctx: DriverContext) {

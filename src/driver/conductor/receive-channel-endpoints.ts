@@ -9,7 +9,7 @@ import type { ConductorContext } from './conductor-context.ts';
 import type { DriverResources } from './driver-resources.ts';
 import { newReceiveChannelEndpoint } from './endpoint-factory.ts';
 import { makeOrClose } from './make-or-close.ts';
-import { hasOtherTag } from './send-channel-endpoints.ts';
+import { canShare } from './send-channel-endpoints.ts';
 
 /** Creates, finds and closes the receive channel endpoints: one for each channel, shared by its subscriptions. */
 export class ReceiveChannelEndpoints {
@@ -33,8 +33,9 @@ export class ReceiveChannelEndpoints {
         }
       }
     }
-    const endpoint = this.#resources.receiveChannelEndpoints.get(udpChannel.canonicalForm);
-    return endpoint === undefined || hasOtherTag(endpoint.udpChannel, udpChannel) ? undefined : endpoint;
+    return [...this.#resources.receiveChannelEndpoints].findLast((endpoint) =>
+      canShare(endpoint.udpChannel, udpChannel),
+    );
   }
 
   /** @throws AeronError CHANNEL_ENDPOINT_ERROR, INVALID_CHANNEL, COUNTERS_EXHAUSTED */
@@ -108,7 +109,7 @@ export class ReceiveChannelEndpoints {
       endpoint.indicateClosing();
       this.#ctx.receiver.onCloseReceiveChannelEndpoint(endpoint);
       this.#ctx.eventLog?.log('RECEIVE_CHANNEL_CLOSE', { value: endpoint.udpChannel.description() });
-      this.#resources.receiveChannelEndpoints.delete(endpoint.udpChannel.canonicalForm);
+      this.#resources.receiveChannelEndpoints.delete(endpoint);
       endpoint.close();
     }
   }
@@ -132,7 +133,7 @@ export class ReceiveChannelEndpoints {
       endpoint.indicateActive();
       ctx.receiver.onRegisterReceiveChannelEndpoint(endpoint);
       ctx.eventLog?.log('RECEIVE_CHANNEL_CREATION', { value: udpChannel.description() });
-      this.#resources.receiveChannelEndpoints.set(udpChannel.canonicalForm, endpoint);
+      this.#resources.receiveChannelEndpoints.add(endpoint);
       return endpoint;
     });
   }

@@ -42,8 +42,7 @@ export class SendChannelEndpoints {
         );
       }
     }
-    const endpoint = this.#resources.sendChannelEndpoints.get(udpChannel.canonicalForm);
-    return endpoint === undefined || hasOtherTag(endpoint.udpChannel, udpChannel) ? undefined : endpoint;
+    return [...this.#resources.sendChannelEndpoints].findLast((endpoint) => canShare(endpoint.udpChannel, udpChannel));
   }
 
   /** @throws AeronError CHANNEL_ENDPOINT_ERROR, INVALID_CHANNEL, COUNTERS_EXHAUSTED */
@@ -102,7 +101,7 @@ export class SendChannelEndpoints {
       endpoint.indicateClosing();
       this.#ctx.sender.onCloseSendChannelEndpoint(endpoint);
       this.#ctx.eventLog?.log('SEND_CHANNEL_CLOSE', { value: endpoint.udpChannel.description() });
-      this.#resources.sendChannelEndpoints.delete(endpoint.udpChannel.canonicalForm);
+      this.#resources.sendChannelEndpoints.delete(endpoint);
       endpoint.close();
     }
   }
@@ -129,13 +128,14 @@ export class SendChannelEndpoints {
       endpoint.indicateActive();
       ctx.sender.onRegisterSendChannelEndpoint(endpoint);
       ctx.eventLog?.log('SEND_CHANNEL_CREATION', { value: udpChannel.description() });
-      this.#resources.sendChannelEndpoints.set(udpChannel.canonicalForm, endpoint);
+      this.#resources.sendChannelEndpoints.add(endpoint);
       return endpoint;
     });
   }
 }
 
-/** Whether the tags of two channels distinguish them, even if their addresses are equal. */
-export function hasOtherTag(existing: UdpChannel, requested: UdpChannel): boolean {
-  return existing.hasTag && requested.hasTag && existing.tag !== requested.tag;
+/** Whether two channels have equal addresses, and no tags that distinguish them. */
+export function canShare(existing: UdpChannel, requested: UdpChannel): boolean {
+  const hasOtherTag = existing.hasTag && requested.hasTag && existing.tag !== requested.tag;
+  return existing.canonicalForm === requested.canonicalForm && !hasOtherTag;
 }
