@@ -491,6 +491,14 @@ describe('the sockets of channels', () => {
     driver.subscribe(anyPort);
     assert.deepEqual(driver.held().slice(-2), ['10.0.0.1:100', '10.0.0.1:65535']);
   });
+
+  it('keep their ports when another channel with that port fails or closes', () => {
+    const driver = new SteppedDriver({ receiverWildcardPortRange: '5000 5000' });
+    driver.subscribe(`${INCOMING}|tags=1`);
+    assert.match(driver.refusal(driver.client.addSubscription(`${INCOMING}|tags=2`)), /channel error/);
+    driver.unsubscribe(driver.subscribe('aeron:udp?endpoint=127.0.0.1:5000'));
+    assert.match(driver.refusal(driver.client.addSubscription('aeron:udp?endpoint=10.0.0.1:0')), /no available ports/);
+  });
 });
 
 describe('response channels', () => {

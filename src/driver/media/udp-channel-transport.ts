@@ -60,6 +60,7 @@ export abstract class UdpChannelTransport {
   protected sendSocket: UdpSocket | undefined;
   private readonly endPointAddress: SocketAddress;
   private readonly portManager: WildcardPortManager;
+  private hasManagedPort = false;
   private readonly framesIn: DriverEventLog | undefined;
   private readonly framesOut: DriverEventLog | undefined;
   private readonly standIn: StandInNotes | undefined;
@@ -123,6 +124,7 @@ export abstract class UdpChannelTransport {
         this.openMulticast();
       } else {
         this.bindAddress = this.portManager.getManagedPort(this.udpChannel, this.bindAddress);
+        this.hasManagedPort = true;
         this.sendSocket = this.openSocket({ bind: this.bindAddress });
         this.socketForReceive = this.sendSocket;
         this.connect();
@@ -140,7 +142,10 @@ export abstract class UdpChannelTransport {
 
   close(): void {
     this.closeSockets();
-    this.portManager.freeManagedPort(this.bindAddress);
+    if (this.hasManagedPort) {
+      this.hasManagedPort = false;
+      this.portManager.freeManagedPort(this.bindAddress);
+    }
   }
 
   /** Changes the destination of all further datagrams. */

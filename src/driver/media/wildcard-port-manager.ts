@@ -15,7 +15,8 @@ export interface PortRange {
 export class WildcardPortManager {
   private readonly range: PortRange;
   private readonly isSender: boolean;
-  private readonly ports = new Set<number>();
+  /** The number of channels that have each port, or are trying to bind to it. */
+  private readonly ports = new Map<number, number>();
   private nextPort: number;
 
   constructor(range: PortRange, isSender: boolean) {
@@ -32,7 +33,7 @@ export class WildcardPortManager {
    */
   getManagedPort(udpChannel: UdpChannel, bindAddress: SocketAddress): SocketAddress {
     if (bindAddress.port !== 0) {
-      this.ports.add(bindAddress.port);
+      this.ports.set(bindAddress.port, (this.ports.get(bindAddress.port) ?? 0) + 1);
       return bindAddress;
     }
     const systemChooses = this.range.high === 0 || (this.isSender && !udpChannel.hasExplicitControl);
@@ -40,7 +41,12 @@ export class WildcardPortManager {
   }
 
   freeManagedPort(bindAddress: SocketAddress): void {
-    this.ports.delete(bindAddress.port);
+    const count = this.ports.get(bindAddress.port) ?? 0;
+    if (count > 1) {
+      this.ports.set(bindAddress.port, count - 1);
+    } else {
+      this.ports.delete(bindAddress.port);
+    }
   }
 
   private allocateOpenPort(): number {
@@ -48,7 +54,7 @@ export class WildcardPortManager {
     for (let count = high - low + 1, port = this.nextPort; count > 0; count--) {
       const next = port === high ? low : port + 1;
       if (!this.ports.has(port)) {
-        this.ports.add(port);
+        this.ports.set(port, 1);
         this.nextPort = next;
         return port;
       }
