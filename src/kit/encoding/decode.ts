@@ -265,6 +265,9 @@ function readKey(): string {
 }
 
 function readTagged(tag: number, depth: number): unknown {
+  if (tag === TAG_DATE) {
+    return readDate();
+  }
   const head = position < bytes.length ? bytes[position++]! : 0xff;
   const major = head & 0xe0;
   if (tag === TAG_MAP && major === MAP) {
@@ -275,10 +278,6 @@ function readTagged(tag: number, depth: number): unknown {
   }
   if ((tag === TAG_BIGINT || tag === TAG_NEGATIVE_BIGINT) && major === BYTES) {
     return readBigint(head, tag === TAG_NEGATIVE_BIGINT);
-  }
-  if (tag === TAG_DATE) {
-    position--;
-    return readDate();
   }
   if (tag === TAG_WTF8 && major === BYTES) {
     return readIllFormedText(head);
@@ -342,9 +341,17 @@ function readElement(depth: number): unknown {
 }
 
 function readDate(): Date {
+  // Repeated tags are refused only after their value, because the messages of errors are stored in snapshots.
+  const isRepeated = bytes[position] === (TAG | TAG_DATE);
+  while (bytes[position] === (TAG | TAG_DATE)) {
+    position++;
+  }
+  if (position === bytes.length) {
+    throw malformed('cannot be read at');
+  }
   const seconds = read(MAX_DEPTH);
   const date = new Date(typeof seconds === 'number' ? millisecondsOf(seconds) : Number.NaN);
-  if (!Object.is(date.getTime() / 1000, seconds)) {
+  if (isRepeated || !Object.is(date.getTime() / 1000, seconds)) {
     throw malformed('has an impossible date before');
   }
   return date;

@@ -291,3 +291,18 @@ describe('plain data in the message of an error', () => {
     );
   });
 });
+
+describe('a date without a number', () => {
+  it('is refused with a message that does not depend on the size of the stack', () => {
+    for (const [hex, message] of [
+      ['c1c100', /impossible date before byte 3 of 3/],
+      ['c1c1f6', /impossible date before byte 3 of 3/],
+      ['c1c180', /nested too deeply at byte 3 of 3/],
+      [`${'c1'.repeat(100_000)}00`, /impossible date before byte 100001 of/],
+      ['c1', /cannot be read at byte 1 of 1/],
+      ['c1c1', /cannot be read at byte 2 of 2/],
+    ] as const) {
+      assert.throws(() => decode(bytesOf(hex)), { ...MALFORMED, message });
+    }
+  });
+});
