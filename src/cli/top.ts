@@ -167,15 +167,21 @@ function rowOfArchive(archive: ArchiveView, rates: Rates): string[] {
     `${archive.recordingCount}`,
     `${active.length}`,
     bytesText(storedIn(archive)),
-    formatRate(
-      rates.of(
-        directory,
-        active.reduce((sum, { position = 0 }) => sum + position, 0),
-      ),
-    ),
+    formatRate(rateOfArchive(archive, rates)),
     diskFree === undefined ? '' : bytesText(diskFree),
     directory,
   ];
+}
+
+/** Adds up how fast the recordings grow; undefined when the archive is seen for the first time. */
+function rateOfArchive({ directory, recordings }: ArchiveView, rates: Rates): number | undefined {
+  let sum = 0;
+  for (const { recordingId, position } of recordings) {
+    if (position !== undefined) {
+      sum += Math.max(0, rates.of(`${directory} recording ${recordingId}`, position) ?? 0);
+    }
+  }
+  return rates.of(directory) === undefined ? undefined : sum;
 }
 
 function rowOfDriver({ directory, images, isAlive, losses, pid, publications }: DriverView): string[] {

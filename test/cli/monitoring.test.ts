@@ -375,6 +375,26 @@ describe('aeron top', () => {
     assert.equal(errors?.map((row) => row.at(-1)).join(''), '65432');
   });
 
+  it('counts only new bytes in the rate of an archive when a recording stops or is extended', async (context) => {
+    let seconds = 0;
+    const shell = observing(context, () => ({
+      timeMs: NOON_MS + 1_000 * seconds,
+      archives: [
+        archive({
+          recordings: [recording(0, { state: seconds === 1 ? 'stopped' : 'active', position: 5_000 + 100 * seconds })],
+        }),
+      ],
+    }));
+    context.mock.timers.enable({ apis: ['setInterval'] });
+    const stop = await shell.start('top ~ --watch');
+    for (seconds of [1, 2]) {
+      shell.out.take();
+      context.mock.timers.tick(1_000);
+      assert.match(shell.out.take(), / 100 B\/s/);
+    }
+    await stop();
+  });
+
   it('redraws a terminal by itself, unless it prints JSON', async (context) => {
     const shell = observing(context, () => ({}));
     shell.out.isTTY = true;
