@@ -151,6 +151,10 @@ export class ProcessFiles implements FileSystem {
     if (source.node === target.node) {
       return;
     }
+    const { names } = this.#host.locate(to);
+    if (this.#host.locate(from).names.every((name, index) => name === names[index])) {
+      throw new PlatformError('EINVAL', 'rename', `${to} is within ${from}`);
+    }
     refuseReplacement(source.node, target.node, `${from} to ${to}`);
     this.#change(
       'rename',

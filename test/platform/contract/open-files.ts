@@ -252,6 +252,17 @@ export function openFileContract(makePlatform: MakePlatform): void {
       throwsCode('ENOENT', () => files.rename(from, to));
     });
 
+    it('stay where they are when their directory is renamed into itself', () => {
+      const { files } = given.platform;
+      const outer = `${given.scratchDirectory}/outer`;
+      files.makeDirectories(`${outer}/inner`);
+      for (const name of ['new', 'inner', 'inner/new']) {
+        throwsCode('EINVAL', () => files.rename(outer, `${outer}/${name}`));
+      }
+      files.rename(outer, `${outer}most`);
+      assert.deepEqual(files.list(`${outer}most`), ['inner']);
+    });
+
     it('are removed, and removing them again is not an error', () => {
       const { files } = given.platform;
       const path = `${given.scratchDirectory}/removed`;
