@@ -6,7 +6,7 @@ import { shareMember } from '../cluster/standby/mod.ts';
 import { type Duration, durationMs } from '../kit/definition/mod.ts';
 import { ownDirectory, ShutdownSignalBarrier } from '../launch/internal.ts';
 import { copyFromCluster } from '../operations/mod.ts';
-import { nativePlatform } from '../platform/native/internal.ts';
+import { MAX_TIMER_MS, nativePlatform } from '../platform/native/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { pack } from './backup-file.ts';
 import {
@@ -23,8 +23,6 @@ import {
 
 /** When to try again after a backup has failed, unless the next one is due earlier. */
 const RETRY_MS = 600_000;
-/** The longest timer of Node.js, about 25 days. A longer one expires at once. */
-const MAX_SLEEP_MS = 2 ** 31 - 1;
 
 /** Returns whether a backup is kept, by the number of newer ones and its age in milliseconds. */
 type Retention = (newer: number, ageMs: number) => boolean;
@@ -66,8 +64,8 @@ export async function backup({ flags, words }: CommandLine): Promise<number> {
       });
       let leftMs = Math.max(0, nextMs - Date.now());
       do {
-        await setTimeout(Math.min(leftMs, MAX_SLEEP_MS), undefined, { signal }).catch(() => {});
-        leftMs -= MAX_SLEEP_MS;
+        await setTimeout(Math.min(leftMs, MAX_TIMER_MS), undefined, { signal }).catch(() => {});
+        leftMs -= MAX_TIMER_MS;
       } while (leftMs > 0);
     }
     if (everyMs === undefined) {

@@ -11,6 +11,7 @@ import { hashOf, type ServiceFacts } from '../kit/encoding/mod.ts';
 import { whatIf } from '../kit/history/mod.ts';
 import { connect } from '../kit/mod.ts';
 import { ownDirectory, ShutdownSignalBarrier } from '../launch/internal.ts';
+import { MAX_TIMER_MS } from '../platform/native/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { consensusEndpoints } from './backup.ts';
 import { note, printLines } from './history-output.ts';
@@ -126,7 +127,8 @@ class Rollout {
     } else {
       const command = template.replaceAll('{member}', String(id)).replaceAll('{host}', host);
       console.log(`Replacing member ${id}, ${role}: ${command}`);
-      const options = { shell: true, stdio: 'inherit', signal: this.#signal, timeout: this.#timeoutMs } as const;
+      const timeout = Math.min(this.#timeoutMs, MAX_TIMER_MS);
+      const options = { shell: true, stdio: 'inherit', signal: this.#signal, timeout } as const;
       const [code, signal] = await once(spawn(command, options), 'exit');
       if (code !== 0) {
         throw this.#stop(`the command for member ${id} has ended with ${signal ?? `exit code ${code}`}`);

@@ -1,5 +1,6 @@
 import { ShutdownSignalBarrier } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
+import { MAX_TIMER_MS } from '../platform/native/internal.ts';
 import type { CommandLine } from './arguments.ts';
 import { redraw } from './terminal.ts';
 
@@ -43,7 +44,7 @@ export async function show(
     }
   };
   update(first);
-  const timer = setInterval(() => update(readOrExplain(read)), intervalMs);
+  const timer = setInterval(() => update(readOrExplain(read)), Math.min(intervalMs, MAX_TIMER_MS));
   await new ShutdownSignalBarrier().await();
   clearInterval(timer);
   return 0;

@@ -122,6 +122,17 @@ describe('aeron rollout', () => {
     assert.deepEqual([code, fs.readdirSync(shell.home)], [1, []]);
   });
 
+  it('gives a command no longer a timeout than a timer can have', async (context) => {
+    const { shell } = withMembers(context);
+    const spawn = (_: string, { timeout }: childProcess.SpawnOptions) => {
+      const child = new EventEmitter();
+      queueMicrotask(() => child.emit('exit', timeout));
+      return child;
+    };
+    shell.replaceBuiltin(childProcess, { spawn });
+    await shell.refuses('rollout h0:1,h1:1,h2:1 --replace true --timeout 30d', /exit code 2147483647/);
+  });
+
   it('tells the operator whom to replace, and says once what it waits for', async (context) => {
     const { shell, members } = withMembers(context);
     members.leaderOf = () => 1;

@@ -68,6 +68,14 @@ describe('the native platform', () => {
     }
   });
 
+  it('does not call back at once after a delay that is too long for a timer of Node.js', async () => {
+    const callback = mock.fn();
+    const calls = [2 ** 31, Infinity].map((delayMs) => platform.scheduler.after(delayMs, callback));
+    await new Promise<void>((resolve) => platform.scheduler.after(1, resolve, { keepAlive: true }));
+    calls.forEach((call) => void call.cancel());
+    assert.equal(callback.mock.callCount(), 0);
+  });
+
   it('sends datagrams one by one when the system cannot segment them', { skip: SKIP_SEGMENTS }, () => {
     using sockets = new Sockets(platform);
     const from = sockets.open('127.0.0.1') as NativeUdpSocket;

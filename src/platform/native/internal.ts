@@ -4,6 +4,7 @@ import type { Platform } from '../mod.ts';
 import { NativePlatform } from './native-platform.ts';
 
 export { placeDoorbell } from './native-doorbell.ts';
+export { MAX_TIMER_MS } from './native-scheduler.ts';
 export { findPathMtu } from './route.ts';
 export { threadFile } from './thread-file.ts';
 export { lowerProcessPriority, lowerThreadPriority } from './thread-priority.ts';
