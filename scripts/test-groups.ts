@@ -1,19 +1,21 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from './run.ts';
 
-const FILES_PER_GROUP = 20;
+const FILES_PER_GROUP = 40;
+/** Node runs files in the order of their paths. Groups come first: they compute all the time, and would starve real members. */
+const FOLDER = join(ROOT, 'build', 'groups');
 
 /**
  * A test file needs a process of its own if it starts real components, threads or programs, depends on what the process has done
  * before, or has hooks outside its suites, which would apply to the whole group.
  */
 const NEEDS_OWN_PROCESS =
-  /\b(?:Place|Stage|Child|nativePlatform|globalThis)\b|\bprocess\.|node:(?:child_process|worker_threads|v8)|collect-garbage|^(?:after|before)/m;
+  /\b(?:Place|Stage|Child|Hosts|ClusterNode|nativePlatform|globalThis)\b|\bprocess\.(?:env|on|exit|chdir|std|memory)|node:(?:child_process|worker_threads|v8)|collect-garbage|^(?:after|before)/m;
 
 /**
- * Returns the files to run for some built test files. Neighbours that can share a process are imported by one new file beside them:
+ * Returns the files to run for some built test files. Neighbours that can share a process are imported by one new file:
  * loading the code, and compiling it until it is fast, takes longer than most of their tests.
  */
 export function groupTests(files: readonly string[]): string[] {
@@ -23,14 +25,19 @@ export function groupTests(files: readonly string[]): string[] {
     const group = groups.find((each) => each.length < FILES_PER_GROUP && moduleOf(each[0]!) === moduleOf(file));
     group === undefined ? groups.push([file]) : group.push(file);
   }
+  mkdirSync(FOLDER, { recursive: true });
   const shared = groups.map((group) => {
-    const path = group[0]!.replace(/\.test\.js$/, `-and-${group.length - 1}-more.js`);
+    const path = join(FOLDER, `${nameOf(group[0]!).replaceAll('/', '-')}-and-${group.length - 1}-more.js`);
     writeFileSync(path, group.map((file) => `import ${JSON.stringify(pathToFileURL(file))};\n`).join(''));
     return path;
   });
-  return [...alone, ...shared];
+  return [...shared, ...alone];
 }
 
 function moduleOf(file: string): string {
-  return relative(join(ROOT, 'build', 'test'), file).split('/')[0]!;
+  return nameOf(file).split('/')[0]!;
+}
+
+function nameOf(file: string): string {
+  return relative(join(ROOT, 'build', 'test'), file).replace('.test.js', '');
 }

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { builtTests, runNodeTests } from './run.ts';
 import { groupTests } from './test-groups.ts';
 
@@ -10,4 +13,8 @@ const files = filters.flatMap((filter) => {
   }
   return found;
 });
-process.exit(runNodeTests(groupTests([...new Set(files)])));
+// The first test that installs the package packs it for all.
+const shared = mkdtempSync(join(tmpdir(), 'aeron-packed-'));
+process.env['PACKED_TARBALL'] = join(shared, 'package.tgz');
+process.exitCode = runNodeTests(groupTests([...new Set(files)]));
+rmSync(shared, { recursive: true });

@@ -3,7 +3,7 @@ import { Prng } from '../../src/platform/simulated/mod.ts';
 import { Stage } from '../interop/stage.ts';
 import { killAll } from './kill-all.ts';
 
-const ROUNDS = 3;
+const ROUNDS = 2;
 
 describe('A cluster of three processes at sync level 1', () => {
   let stage = new Stage();

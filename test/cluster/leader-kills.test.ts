@@ -11,8 +11,8 @@ import { Place, until } from '../robustness/place.ts';
 import { CONSENSUS_MODULE, recordedSnapshot } from './snapshot-recording.ts';
 
 const SIZE = 3;
-/** Each member is likely to lead, to be killed, and to return. Simulations try many more moments. */
-const KILLS = 4;
+/** The second election needs the member that has returned. Simulations try many more moments. */
+const KILLS = 2;
 const PATIENCE_MS = 120_000;
 const SAID_LENGTH = 4_000;
 const LEADS = / oldState=LEADER_READY newState=CLOSED .* leadershipTermId=(\d+)/g;

@@ -1,6 +1,6 @@
 /**
  * A member of a cluster in a process, all in one loop: driver, archive, consensus module and the ledger service.
- * `memberId=... dir=... home=... members=... archivePort=... [host=...]`. It prints what happens, and ends when its
+ * `memberId=... dir=... home=... members=... archivePort=...`. It prints what happens, and ends when its
  * standard input is closed.
  */
 import { join } from 'node:path';
@@ -9,7 +9,6 @@ import { LedgerService } from './ledger-service.ts';
 
 const given = new Map(process.argv.slice(2).map((word) => word.split(/=(.*)/s, 2) as [string, string]));
 const argument = (name: string) => given.get(name)!;
-const host = given.get('host') ?? 'localhost';
 const log = (line: string) => console.log(line);
 
 const node = await ClusterNode.launch(
@@ -24,8 +23,8 @@ const node = await ClusterNode.launch(
     },
     archive: {
       archiveDir: join(argument('home'), 'archive'),
-      controlChannel: `aeron:udp?endpoint=${host}:${argument('archivePort')}`,
-      replicationChannel: `aeron:udp?endpoint=${host}:0`,
+      controlChannel: `aeron:udp?endpoint=localhost:${argument('archivePort')}`,
+      replicationChannel: 'aeron:udp?endpoint=localhost:0',
       recordingEventsEnabled: false,
       segmentFileLength: '1m',
       lowStorageSpaceThreshold: 0,
@@ -36,7 +35,7 @@ const node = await ClusterNode.launch(
       clusterMembers: argument('members'),
       ingressChannel: 'aeron:udp?term-length=64k',
       logChannel: 'aeron:udp?term-length=256k',
-      replicationChannel: `aeron:udp?endpoint=${host}:0`,
+      replicationChannel: 'aeron:udp?endpoint=localhost:0',
       leaderHeartbeatTimeoutNs: '1s',
       leaderHeartbeatIntervalNs: '100ms',
       electionTimeoutNs: '500ms',

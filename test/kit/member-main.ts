@@ -1,5 +1,5 @@
 /** A member of the bank: `node member-main.js <member> <members> <dir>`. With JOIN in its environment, it is a new member. Prints `started`, and ends by a signal. */
-import { serve } from '../../src/kit/mod.ts';
+import { serve } from './bundled-serve.ts';
 import { ledger } from './ledger.ts';
 
 const [member, members, dir] = process.argv.slice(2);

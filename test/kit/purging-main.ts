@@ -1,5 +1,5 @@
 /** A member of the bank with a short log: `node purging-main.js <member> <members> <dir>`. Prints `started`, and ends by a signal. */
-import { serve } from '../../src/kit/mod.ts';
+import { serve } from './bundled-serve.ts';
 import { ledger } from './ledger.ts';
 
 const [member, members, dir] = process.argv.slice(2);

@@ -1,5 +1,5 @@
 /** A member of the service with slow handlers: `node reports-main.js <member> <members> <dir>`. Prints `started`, and ends by a signal. */
-import { serve } from '../../src/kit/mod.ts';
+import { serve } from './bundled-serve.ts';
 import { reports } from './reports.ts';
 
 const [member, members, dir] = process.argv.slice(2);

@@ -12,7 +12,9 @@ import {
   type LaunchSettings,
   MediaDriver,
 } from '../../src/launch/mod.ts';
+import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { Child } from '../interop/child.ts';
+import { until } from '../robustness/place.ts';
 import { MemberPlace } from './place.ts';
 
 describe('A launched component', () => {
@@ -138,12 +140,13 @@ describe('A launched component', () => {
     while (!existsSync(mark)) {
       await sleep(10);
     }
-    t.mock.timers.enable({ apis: ['setTimeout'] });
+    const timers = t.mock.method(nativePlatform().scheduler, 'after');
     const [closed, ended] = [
       node.close(),
       assert.rejects(node.ended, { code: 'THREAD_ENDED', message: /does not return$/ }),
     ];
-    t.mock.timers.tick(20_000);
+    const patience = await until('the timer', () => timers.mock.calls.find((call) => call.arguments[0] === 20_000));
+    patience.arguments[1]();
     await Promise.all([closed, ended]);
   });
 

@@ -1,13 +1,12 @@
 /**
  * A program on a machine of its own, with its own media driver. It prints what happens until it is killed.
  *
- *     peer-main <role> <aeron directory> <channel or endpoints> [<own host> [<archive directory>]]
+ *     peer-main <role> <aeron directory> <channel> [<own host> [<archive directory>]]
  *
  * A publisher and a subscriber may have several channels, separated by blanks. The subscriber numbers them from 0.
  */
 import { AeronArchive } from '../../src/archive/client/mod.ts';
 import { Aeron, messages, send } from '../../src/client/mod.ts';
-import { ClusterClient } from '../../src/cluster/client/mod.ts';
 import { ArchivingMediaDriver, MediaDriver } from '../../src/launch/mod.ts';
 import { SMALL_DRIVER } from '../robustness/place.ts';
 
@@ -89,29 +88,6 @@ const roles: Readonly<Record<string, () => Promise<void>>> = {
         console.log(`FAILED ${error}`);
       }
     }
-  },
-
-  'cluster-client': async () => {
-    const client = await ClusterClient.connect({
-      aeron: await connect(),
-      ingressChannel: 'aeron:udp?term-length=64k',
-      ingressEndpoints: remote!,
-      egressChannel: `aeron:udp?endpoint=${host}:0`,
-      messageTimeoutNs: '120s',
-      newLeaderTimeoutNs: '60s',
-    });
-    const sending = (async () => {
-      for (let n = 0; ; n++) {
-        await client.send(`${host}-${n}`);
-        await pause();
-      }
-    })();
-    const receiving = (async () => {
-      for await (const { data } of client.messages()) {
-        console.log(`ANSWERED ${new TextDecoder().decode(data)} by ${client.leaderMemberId}`);
-      }
-    })();
-    await Promise.all([sending, receiving]);
   },
 };
 

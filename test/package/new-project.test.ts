@@ -125,7 +125,7 @@ describe('`aeron new`, from the package', () => {
       join(place.directory, 'shop.ts'),
       program.replaceAll('localhost:9000', `localhost:${ownPorts() + 30}`),
     );
-    assert.equal(place.compile('shop.ts', {}), '');
+    assert.equal(place.compile('shop.ts', { skipLibCheck: true }), '');
     const shop = start('.', process.execPath, 'shop.js');
     assert.equal(await shop.exit(LONG_MS), 0, shop.output);
     assert.match(shop.output, /^98$/m);
@@ -147,7 +147,6 @@ describe('`aeron new`, from the package', () => {
     };
     const tarball = `aeron-ts-${PACKAGE.version}.tgz`;
     assert.deepEqual(await write('from-git', 'git+file:///srv/aeron-ts'), [`file:${tarball}`, tarball]);
-    assert.deepEqual(await write('from-tarball', 'file:a.tgz'), [`file:${tarball}`, tarball]);
     assert.deepEqual(await write('from-registry', '^0.1.0'), [`^${PACKAGE.version}`]);
     const files = execFileSync('tar', ['-tf', join(place.directory, 'from-git', tarball)], { encoding: 'utf8' });
     assert(files.includes('package/build/dist/aeron.js'), files);

@@ -1,5 +1,14 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT, tool } from '../../scripts/run.ts';
@@ -19,10 +28,14 @@ export class PackedProject {
 
   /** Creates what npm install creates from the tarball and its dependency. */
   constructor() {
-    const { name, version } = PACKAGE;
-    execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', this.directory], { cwd: ROOT });
+    const tarball = process.env['PACKED_TARBALL'] ?? join(this.directory, 'package.tgz');
+    if (!existsSync(tarball)) {
+      execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', this.directory], {
+        cwd: ROOT,
+      });
+      renameSync(join(this.directory, `${PACKAGE.name}-${PACKAGE.version}.tgz`), tarball);
+    }
     mkdirSync(this.folder, { recursive: true });
-    const tarball = join(this.directory, `${name}-${version}.tgz`);
     execFileSync('tar', ['-xzf', tarball, '--strip-components=1', '-C', this.folder]);
     for (const dependency of ['@koromix', '@types', 'undici-types']) {
       symlinkSync(join(ROOT, 'node_modules', dependency), join(this.directory, 'node_modules', dependency));

@@ -13,7 +13,7 @@ const PORT_BASE = ownPorts();
 
 type Programs = Readonly<Record<string, { readonly words: readonly string[]; readonly prints: RegExp }>>;
 
-/** Samples that run until they get a signal. They start first, because the others need them. */
+/** Samples that run until they get a signal. They start first, because the others of their folder need them. */
 const SERVERS: Programs = {
   'basic-auction/cluster-main.js': {
     words: ['--service', join('build', 'basic-auction', 'exercises', 'query-service.js'), '0'],
@@ -91,20 +91,24 @@ describe('the samples in an installed package', () => {
   });
 
   it('compile unchanged, and work', { timeout: 300_000 }, async () => {
-    assert.equal(project.compile('samples', { outDir: 'build', rootDir: 'samples' }), '');
-    const servers: Child[] = [];
-    for (const [file, { words, prints }] of Object.entries(SERVERS)) {
-      const server = start(file, ...words);
-      await server.line(prints, LONG_MS);
-      servers.unshift(server);
-    }
-    for (const [file, { words, prints }] of Object.entries(PROGRAMS)) {
-      const child = start(file, ...words);
-      await child.line(prints, LONG_MS);
-      assert.equal(await child.exit(LONG_MS), 0, child.output);
-    }
-    for (const server of servers) {
-      assert.equal(await server.kill('SIGTERM', LONG_MS), 0, server.output);
+    assert.equal(project.compile('samples', { outDir: 'build', rootDir: 'samples', skipLibCheck: true }), '');
+    const sampleOf = (file: string) => file.split('/')[0];
+    for (const sample of new Set(Object.keys({ ...SERVERS, ...PROGRAMS }).map(sampleOf))) {
+      const own = (programs: Programs) => Object.entries(programs).filter(([file]) => sampleOf(file) === sample);
+      const servers: Child[] = [];
+      for (const [file, { words, prints }] of own(SERVERS)) {
+        const server = start(file, ...words);
+        await server.line(prints, LONG_MS);
+        servers.unshift(server);
+      }
+      for (const [file, { words, prints }] of own(PROGRAMS)) {
+        const child = start(file, ...words);
+        await child.line(prints, LONG_MS);
+        assert.equal(await child.exit(LONG_MS), 0, child.output);
+      }
+      for (const server of servers) {
+        assert.equal(await server.kill('SIGTERM', LONG_MS), 0, server.output);
+      }
     }
   });
 

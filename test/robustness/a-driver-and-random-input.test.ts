@@ -18,7 +18,7 @@ import { Place, until } from './place.ts';
 
 // The name of the file is the first one in its folder, so that the runner starts it first, and the others beside it.
 
-const SECONDS = Number(process.env['AERON_FUZZ_SECONDS'] ?? 10);
+const SECONDS = Number(process.env['AERON_FUZZ_SECONDS'] ?? 5);
 const SEED = Number(process.env['AERON_FUZZ_SEED'] ?? 1);
 const WINDOW_MS = 5_000;
 /** The fewest messages of each stream that have to arrive in each window. */

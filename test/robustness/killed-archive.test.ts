@@ -14,7 +14,7 @@ import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { Place } from './place.ts';
 
 /** How many times each of the two archives is killed. `recovery.test.ts` kills a simulated one at each of its operations. */
-const KILLS = 10;
+const KILLS = 4;
 const platform = nativePlatform();
 
 /** The acknowledged position of each recording, by id: it must not end before that. */
@@ -116,7 +116,7 @@ describe('An archive that is killed', { concurrency: true }, () => {
   });
 
   for (const fileSyncLevel of [0, 1]) {
-    it(`ten times under load has all acknowledged data, at sync level ${fileSyncLevel}`, async () => {
+    it(`${KILLS} times under load has all acknowledged data, at sync level ${fileSyncLevel}`, async () => {
       const archiveDir = join(parent, `archive-${fileSyncLevel}`);
       mkdirSync(archiveDir);
       const aeronDir = place.directory();

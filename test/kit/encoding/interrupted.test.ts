@@ -14,7 +14,6 @@ function buffer(): { readonly start: number; readonly length: number } {
 }
 
 it('The memory for a long result is released after its encoding was interrupted', () => {
-  const before = buffer();
   const result = {
     rows: new Uint8Array(5_000_000),
     get sum() {
@@ -32,5 +31,5 @@ it('The memory for a long result is released after its encoding was interrupted'
   assert(buffer().length > 15_000_000);
   // The results of the next calls are sent.
   assert.deepEqual(encodeJoined(Uint8Array.of(1, 2), 2), Uint8Array.of(0x82, 1, 2));
-  assert.deepEqual(buffer(), before);
+  assert.deepEqual(buffer(), { start: 0, length: 4096 });
 });

@@ -1,5 +1,5 @@
 /** A member that takes orders: `node member-main.js <member> <members> <dir>`. GUARD=off is for its determinism guard. */
-import { serve } from '../../../src/kit/mod.ts';
+import { serve } from '../bundled-serve.ts';
 import { orders } from './orders.ts';
 
 const [member, members, dir] = process.argv.slice(2);

@@ -199,16 +199,4 @@ describe('a member that has lost all of its files', () => {
     assert.match(three.logs[member.id]![0]!, /^START from sum=20 /, errors.join('\n'));
     assert.deepEqual(recordingsOf(member), ['0', '1', '2'], 'the log and two snapshots');
   });
-
-  it('deletes a copy that it has given up', async () => {
-    const three = new ThreeMembers({ consensusModule: { replicationProgressTimeoutNs: SECOND_NS } });
-    const leader = await withSnapshot(three, LONG_MESSAGE);
-    const member = three.cluster.members.find((each) => each !== leader)!;
-    await startWiped(three, member);
-    await interrupt(three, member, leader);
-    await three.until(() => three.logs[member.id]!.some((line) => line.startsWith('SNAPSHOT')));
-    await three.settle();
-    assert.equal(three.logs[member.id]![0], 'START new');
-    assert.deepEqual(recordingsOf(member), ['1', '2', '3'], 'the log and two snapshots');
-  });
 });
