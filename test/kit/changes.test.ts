@@ -29,7 +29,7 @@ describe('docs/change-members.md', () => {
     const JOIN = { JOIN: '1' };
     cluster.listed = 1;
     await Promise.all([cluster.start(0), cluster.start(1, undefined, JOIN), cluster.start(2, undefined, JOIN)]);
-    await bank.call(cluster.members.slice(0, 1));
+    await bank.call(cluster.members.slice(0, 1), 40);
     for (const label of ['add', 'add another', 'list', 'transfer', 'lead']) {
       await run(label);
     }

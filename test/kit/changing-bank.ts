@@ -30,7 +30,7 @@ export class ChangingBank {
   }
 
   /** Connects a client that knows these members, and lets it call. */
-  async call(members: readonly string[]): Promise<void> {
+  async call(members: readonly string[], pauseMs = 2): Promise<void> {
     const client = await connect<typeof ledger>({ members, service: ledger.name });
     this.#client = client;
     const callers = Array.from({ length: CALLERS }, async (_, id) => {
@@ -40,7 +40,7 @@ export class ChangingBank {
         this.#longestMs = Math.max(this.#longestMs, performance.now() - startMs);
         assert.equal(balance, count, 'a call was lost, or applied twice');
         this.calls++;
-        await sleep(2);
+        await sleep(pauseMs);
       }
     });
     this.#callers = Promise.all(callers).catch((error) => {
