@@ -44,7 +44,7 @@ export function faultSitesOf(source: string): FaultSite[] {
   const sites: FaultSite[] = [];
   const visit = (node: Node) => {
     const isLeftAlone = ['ThrowStatement', 'ImportDeclaration', 'TemplateLiteral'].includes(node.type);
-    if (!isLeftAlone && !OF_THE_COMPILER.test(source.slice(node.start, node.start + 30))) {
+    if (!isLeftAlone && !OF_THE_COMPILER.test(source.slice(node.start, node.start + 50))) {
       sites.push(...sitesAt(node, source));
       childrenOf(node).forEach(visit);
     }
