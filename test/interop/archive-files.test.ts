@@ -156,7 +156,6 @@ describe('an archive directory of ours', () => {
         overwrite(archiveDir, 'archive.catalog', 32 + 32 + 40, Uint8Array.of(5)),
       'a stop before the start': (archiveDir) =>
         overwrite(archiveDir, 'archive.catalog', 32 + 32 + 40, Uint8Array.of(0, 0, 0x10)),
-      'no files at all': (archiveDir) => platform.files.remove(`${archiveDir}/0-0.rec`),
     };
     for (const [name, damage] of Object.entries(damages)) {
       const [theirs, ours] = ['theirs', 'ours'].map((whose) => {
@@ -170,6 +169,21 @@ describe('an archive directory of ours', () => {
       assert.equal(actual.output, expected.output, name);
       assert.equal(actual.exitCode, expected.exitCode, name);
     }
+  });
+
+  it("is reported as damaged by our tool when a recording has no files, which upstream's does not notice", () => {
+    const withoutFiles = (whose: string) => {
+      const { directory } = abandonedDirectory(`${whose}-no-files`, 0);
+      platform.files.remove(`${directory}/archive/0-0.rec`);
+      return directory;
+    };
+    assert.match(
+      javaTool(AERON_VERSIONS.current, withoutFiles('theirs'), 'verify', '-a').output,
+      /^\(recordingId=0\) OK$/m,
+    );
+    const { output, exitCode } = ourTool(withoutFiles('ours'), 'verify', '-a');
+    assert.match(output, /^\(recordingId=0, file=archive\/0-0\.rec\) ERR: file is missing$/m);
+    assert.notEqual(exitCode, 0);
   });
 
   it("can be continued by upstream's archive, which finds all recordings", async () => {
