@@ -19,4 +19,5 @@ worker.once('error', (error: NodeJS.ErrnoException) =>
 );
 worker.once('exit', () => say({ failure: 'the service has called process.exit()' } satisfies ThreadFailure));
 process.on('message', (message) => worker.postMessage(message));
-process.once('disconnect', () => process.exit());
+// process.exit() would terminate the thread, which aborts with a stack trace if that is just loading the FFI library.
+process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));

@@ -1,6 +1,6 @@
 import { Console } from 'node:console';
-import { receiveMessageOnPort, Worker, workerData } from 'node:worker_threads';
-import { lowerThreadPriority, nativePlatform, threadFile } from '../../platform/native/internal.ts';
+import { receiveMessageOnPort, workerData } from 'node:worker_threads';
+import { lowerThreadPriority, nativePlatform, Thread, threadFile } from '../../platform/native/internal.ts';
 import { LogCopy } from '../../replay/mod.ts';
 import { type CrossingError, describeError } from '../../threads/mod.ts';
 import { loadService } from '../service-module.ts';
@@ -44,7 +44,7 @@ if (toCopy.isWatched) {
 function watchCopy(): void {
   // This thread ends after the copy, or when it cannot start it.
   process.once('exit', () => Atomics.store(words, CopyWord.HAS_ENDED, 1));
-  const copy = new Worker(threadFile('copy-thread.js', import.meta.url), {
+  const copy = new Thread(threadFile('copy-thread.js', import.meta.url), {
     workerData: { ...toCopy, isWatched: true } satisfies ToCopy,
     transferList: [port],
     name: 'copy',

@@ -1,7 +1,7 @@
-import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import { AeronError } from '../../agrona/internal.ts';
 import type { ClusteredService } from '../../cluster/service/mod.ts';
-import { threadFile } from '../../platform/native/internal.ts';
+import { Thread, threadFile } from '../../platform/native/internal.ts';
 import { type CrossingError, errorOf } from '../../threads/mod.ts';
 import { type ServiceModule, withLocation } from '../service-module.ts';
 
@@ -76,7 +76,7 @@ const ENDED =
  * All methods work in a thread whose event loop is blocked.
  */
 export class ServiceCopy {
-  readonly #worker: Worker;
+  readonly #worker: Thread;
   readonly #port: MessagePort;
   readonly #words: Int32Array;
   readonly #positions: Float64Array;
@@ -96,7 +96,7 @@ export class ServiceCopy {
     this.#port = port1;
     this.#words = new Int32Array(control);
     this.#positions = new Float64Array(control);
-    this.#worker = new Worker(threadFile('copy-thread.js', import.meta.url), {
+    this.#worker = new Thread(threadFile('copy-thread.js', import.meta.url), {
       workerData,
       transferList: [port2],
       name: 'copy-watch',

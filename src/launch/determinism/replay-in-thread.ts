@@ -1,6 +1,5 @@
-import { Worker } from 'node:worker_threads';
 import { AeronError } from '../../agrona/internal.ts';
-import { threadFile } from '../../platform/native/internal.ts';
+import { Thread, threadFile } from '../../platform/native/internal.ts';
 import { type CrossingError, errorOf } from '../../threads/mod.ts';
 import type { Properties } from '../properties.ts';
 import { withLocation } from '../service-module.ts';
@@ -20,7 +19,7 @@ export type FromReplay = { readonly report: ReplayReport } | { readonly error: C
  */
 export async function replayInThread(request: ReplayRequest, properties: Properties): Promise<ReplayReport> {
   const workerData: ToReplay = { request: { ...request, service: withLocation(request.service) }, properties };
-  const worker = new Worker(threadFile('replay-thread.js', import.meta.url), { workerData, name: 'replay' });
+  const worker = new Thread(threadFile('replay-thread.js', import.meta.url), { workerData, name: 'replay' });
   try {
     const message = await new Promise<FromReplay>((resolve, reject) => {
       worker.once('message', resolve);

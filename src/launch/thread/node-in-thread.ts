@@ -1,7 +1,6 @@
-import { Worker } from 'node:worker_threads';
 import { AeronError } from '../../agrona/internal.ts';
 import type { StandInNotes } from '../../platform/mod.ts';
-import { nativePlatform, placeDoorbell, threadFile } from '../../platform/native/internal.ts';
+import { nativePlatform, placeDoorbell, Thread, threadFile } from '../../platform/native/internal.ts';
 import { type Callback, type CrossingError, errorOf, sendable } from '../../threads/mod.ts';
 import { endedBeforeStart, type NodeFacts, type NodeReports, type RunningNode } from '../node-loop.ts';
 import type { NodeParts } from '../node-parts.ts';
@@ -81,7 +80,7 @@ export async function runInThread(
   const removeDoorbell = directory === undefined ? undefined : placeDoorbell(directory);
   // Threads inherit the options of `node --input-type=module -e '...'`, but reject them.
   const isTyped = process.execArgv.some((option) => option.startsWith('--input-type'));
-  const worker = new Worker(file, {
+  const worker = new Thread(file, {
     workerData,
     name,
     ...(isTyped && { execArgv: [] }),

@@ -1,7 +1,6 @@
-import { Worker } from 'node:worker_threads';
 import { messageOf } from '../../agrona/internal.ts';
 import type { StandInNotes } from '../../platform/mod.ts';
-import { nativePlatform, threadFile } from '../../platform/native/internal.ts';
+import { nativePlatform, Thread, threadFile } from '../../platform/native/internal.ts';
 import type { RunningNode } from '../node-loop.ts';
 
 /** The data that the thread receives when it starts. */
@@ -23,7 +22,7 @@ const START_AFTER_MS = 500;
 export function startStandIn(name: string, node: RunningNode, notes: StandInNotes, warn: (text: string) => void): void {
   const start = nativePlatform().scheduler.after(START_AFTER_MS, () => {
     try {
-      const worker = new Worker(threadFile('stand-in-thread.js', import.meta.url), {
+      const worker = new Thread(threadFile('stand-in-thread.js', import.meta.url), {
         workerData: { shared: notes.shared, aeronDirectoryName: node.facts.aeronDirectoryName! } satisfies ToStandIn,
         name: 'aeron-stand-in',
         execArgv: [],

@@ -1,6 +1,7 @@
 import { constants } from 'node:buffer';
 import { type Ffi, type FfiLibrary, loadFfi } from './ffi.ts';
 import { system } from './system.ts';
+import { uninterrupted } from './thread.ts';
 import { askForShortTimeSlices, hasFilter, SYSCALL, type Syscall } from './time-slice.ts';
 
 /**
@@ -135,7 +136,7 @@ let loaded: Libc | undefined;
 
 /** The C library, which is loaded at the first call in each thread. */
 export function libc(): Libc {
-  loaded ??= load();
+  loaded ??= uninterrupted(load);
   return loaded;
 }
 
@@ -160,7 +161,7 @@ function load(): Libc {
   }
   return {
     errno: new Int32Array(ffi.view(errnoAddress, 4)),
-    view: ffi.view,
+    view: (address: number, length: number) => uninterrupted(() => ffi.view(address, length)),
     addressOf: (arrayBuffer: ArrayBuffer) => Number(ffi.address(arrayBuffer)),
     ...loadOptional(ffi, FALLOCATE, 'libc.so.6'),
     ...loadOptional(ffi, GETADDRINFO_A, 'libanl.so.1'),
