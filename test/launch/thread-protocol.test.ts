@@ -20,7 +20,7 @@ import {
   ShutdownSignalBarrier,
 } from '../../src/launch/internal.ts';
 import { ControlWord, runInThread, type ToThread } from '../../src/launch/thread/node-in-thread.ts';
-import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { nativePlatform, Thread } from '../../src/platform/native/internal.ts';
 import { describeError, errorOf, heap, received, sendable, serveTasks, TaskProcess } from '../../src/threads/mod.ts';
 import { ManualPlatform, outcomeOf, SECOND } from '../client/manual-platform.ts';
 import { loadAgain, replace } from './replace.ts';
@@ -51,6 +51,13 @@ function fakeWorkers(t: TestContext) {
     }
   }
   replace(t, workerThreads, { Worker });
+  const extend = (base: { prototype: object }) => {
+    Object.setPrototypeOf(Thread, base);
+    Object.setPrototypeOf(Thread.prototype, base.prototype);
+  };
+  const original = Object.getPrototypeOf(Thread);
+  extend(Worker);
+  t.after(() => extend(original));
   t.mock.method(nativePlatform().scheduler, 'after', time.platform.scheduler.after);
   return { time, workers };
 }
