@@ -64,7 +64,7 @@ const REFUSED: ReadonlyArray<readonly [call: string, action: () => unknown]> = [
   ['child_process.spawnSync()', () => childProcess.spawnSync('true')],
   ['dgram.createSocket()', () => createSocket('udp4').close()],
   ['dns.lookup()', () => lookup('127.0.0.1', () => {})],
-  ['net.Socket.connect()', () => net.connect(9).on('error', () => {})],
+  ['net.Socket.connect()', () => net.connect('no-such.socket').on('error', () => {})],
   ['net.Server.listen()', () => net.createServer().listen(0).close()],
   ['new worker_threads.Worker()', () => new Worker('', { eval: true })],
   ['process.env.HOME', () => process.env['HOME']],
@@ -144,7 +144,7 @@ describe('the determinism guard', () => {
   });
 
   it('refuses connections through modules of Node.js', () => {
-    const { message } = refusal(() => http.get('http://127.0.0.1:9').on('error', () => {}));
+    const { message } = refusal(() => http.get({ socketPath: 'no-such.socket' }).on('error', () => {}));
     assert.match(message, /^net\.Socket\.connect\(\) was called in onSessionMessage, by \S+determinism-guard/);
   });
 
