@@ -1,4 +1,5 @@
 import { AeronError, AtomicBuffer } from '../agrona/internal.ts';
+import { bytesOf } from './message-bytes.ts';
 import { Publication } from './publication.ts';
 import { SendQueue } from './send-queue.ts';
 import { Wait } from './wait.ts';
@@ -7,8 +8,6 @@ export interface SendOptions {
   /** Stops waiting. The promise rejects with the reason of the signal, and the message is not sent. */
   readonly signal?: AbortSignal;
 }
-
-const utf8 = new TextEncoder();
 
 /** The state shared by all calls of `send` for one publication. */
 interface Sends {
@@ -35,7 +34,7 @@ export async function send(
 ): Promise<number> {
   const { signal } = options;
   signal?.throwIfAborted();
-  const bytes = typeof message === 'string' ? utf8.encode(message) : message;
+  const bytes = bytesOf(message);
   const { wait, queue } = sendsOf(publication);
   if (queue.isEmpty) {
     const position = tryOffer(publication, bytes);

@@ -259,7 +259,8 @@ export class AtomicBuffer {
         to[offset + i] = source[sourceOffset + i]!;
       }
     } else {
-      this.u8.set(source.subarray(sourceOffset, sourceOffset + length), offset);
+      // A view of a short array would make V8 allocate an array buffer for it.
+      this.u8.set(length === source.length ? source : source.subarray(sourceOffset, sourceOffset + length), offset);
     }
   }
 

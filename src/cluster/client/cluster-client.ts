@@ -1,6 +1,7 @@
 import { AeronError, AtomicBuffer, formatDuration, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import {
   BufferClaim,
+  bytesOf,
   ControlledFragmentAction,
   EventLoopIdle,
   Publication,
@@ -14,8 +15,6 @@ import { AeronCluster, type ConnectHints, SessionState } from './aeron-cluster.t
 import type { AeronClusterOptions } from './context.ts';
 import type { EgressListener } from './egress-listener.ts';
 import { type ClusterClientEvents, type ClusterMessage, Inbox } from './inbox.ts';
-
-const utf8 = new TextEncoder();
 
 /** The options of `ClusterClient.connect`: those of `AeronCluster` without the listeners, and three more. */
 export interface ClusterClientOptions extends Omit<AeronClusterOptions, 'egressListener' | 'controlledEgressListener'> {
@@ -190,7 +189,7 @@ export class ClusterClient {
    */
   async send(message: Uint8Array | string, { signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
     signal?.throwIfAborted();
-    const bytes = typeof message === 'string' ? utf8.encode(message) : message;
+    const bytes = bytesOf(message);
     if (this.#sendQueue.isEmpty && this.#tryOffer(bytes) >= 0) {
       return this.#sentCount;
     }

@@ -60,7 +60,7 @@ export class Inbox {
   readonly listener: ControlledEgressListener;
   #messages: ClusterMessage[] = [];
   #taken = 0;
-  #waiters = new Set<() => void>();
+  readonly #waiters = new Set<() => void>();
   #isReadOrWarned = false;
 
   /**
@@ -136,9 +136,8 @@ export class Inbox {
   }
 
   wake(): void {
-    const waiters = this.#waiters;
-    this.#waiters = new Set();
-    for (const done of waiters) {
+    for (const done of this.#waiters) {
+      this.#waiters.delete(done);
       done();
     }
   }
