@@ -42,11 +42,11 @@ export function comparison(measurements: readonly Measurement[]): Benchmark {
   };
 }
 
-/** Returns the measures of all rounds, by side. */
+/** Returns the measures of all rounds, by side. The order alternates, because a side gains from memory that another has just freed. */
 export async function measureInTurn({ run }: Measurement, settings: Settings): Promise<Result['sides']> {
   const sides = new Map<Side, Measure[]>(settings.sides.map((side) => [side, []]));
   for (let round = 0; round < settings.rounds; round++) {
-    for (const [side, measures] of sides) {
+    for (const [side, measures] of round % 2 === 0 ? sides : [...sides].reverse()) {
       measures.push(await onStage((stage) => run(stage, side, settings.seconds)));
     }
   }
