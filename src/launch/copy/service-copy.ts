@@ -130,7 +130,7 @@ export class ServiceCopy {
     return message.kind === 'begins' ? message : { ...message, errors: message.errors.map(errorOf) };
   }
 
-  /** Terminates the thread immediately, even if it is busy. */
+  /** Terminates the thread, even if it is busy. */
   close(): void {
     this.#port.close();
     void this.#worker.terminate();
