@@ -1,13 +1,19 @@
 import type { Doorbell, Platform } from '../platform/mod.ts';
 import { Wait } from './wait.ts';
 
-/** Messages that could not be sent at once, in the order of the calls. */
+interface WaitingSend {
+  readonly offer: () => number;
+  readonly resolve: (position: number) => void;
+  readonly reject: (error: unknown) => void;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Messages that could not be sent at once, in the order of the calls. When there is room again, all that fit are sent in one run. */
 export class SendQueue {
   readonly #platform: Platform;
   readonly #bell: Doorbell | undefined;
-  #length = 0;
-  /** Resolves when all earlier sends have settled. The next send waits for it. */
-  #before: Promise<void> = Promise.resolve();
+  readonly #waiting = new Set<WaitingSend>();
+  #isDraining = false;
 
   /** @param bell rings when the publication may accept a message again */
   constructor(platform: Platform, bell: Doorbell | undefined) {
@@ -17,7 +23,7 @@ export class SendQueue {
 
   /** Whether a message may be sent at once. */
   get isEmpty(): boolean {
-    return this.#length === 0;
+    return this.#waiting.size === 0;
   }
 
   /**
@@ -25,33 +31,43 @@ export class SendQueue {
    * the promise rejects, the message is not sent.
    * @throws any error of `offer`; the reason of the signal
    */
-  async send(offer: () => number, signal: AbortSignal | undefined): Promise<number> {
-    const before = this.#before;
-    const sent = offerAfter(before, offer, new Wait(this.#platform, signal), this.#bell);
-    this.#length++;
-    // If this send is aborted, the next one must still wait for all earlier ones.
-    this.#before = Promise.allSettled([before, sent]).then(() => {});
-    try {
-      return await sent;
-    } finally {
-      this.#length--;
+  send(offer: () => number, signal: AbortSignal | undefined): Promise<number> {
+    let abort: () => void;
+    const sent = new Promise<number>((resolve, reject) => {
+      signal?.throwIfAborted();
+      const send = { offer, resolve, reject, signal };
+      abort = () => {
+        this.#waiting.delete(send);
+        reject(signal!.reason);
+      };
+      signal?.addEventListener('abort', abort);
+      this.#waiting.add(send);
+    });
+    if (!this.#isDraining) {
+      void this.#drain();
     }
+    return signal === undefined ? sent : sent.finally(() => signal.removeEventListener('abort', abort));
   }
-}
 
-async function offerAfter(
-  before: Promise<void>,
-  offer: () => number,
-  wait: Wait,
-  bell: Doorbell | undefined,
-): Promise<number> {
-  await wait.until(before);
-  for (;;) {
-    wait.signal?.throwIfAborted();
-    const position = offer();
-    if (position >= 0) {
-      return position;
+  /** The iterator of a set also visits what is added meanwhile. */
+  async #drain(): Promise<void> {
+    this.#isDraining = true;
+    for (const send of this.#waiting) {
+      try {
+        let wait: Wait | undefined;
+        let position = send.offer();
+        while (position < 0) {
+          wait ??= new Wait(this.#platform, send.signal);
+          await wait.next(this.#bell);
+          send.signal?.throwIfAborted();
+          position = send.offer();
+        }
+        send.resolve(position);
+      } catch (error) {
+        send.reject(error);
+      }
+      this.#waiting.delete(send);
     }
-    await wait.next(bell);
+    this.#isDraining = false;
   }
 }

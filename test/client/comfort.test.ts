@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { getEventListeners } from 'node:events';
 import { describe, it } from 'node:test';
 import { type Message, messages, type Publication, type Subscription, send } from '../../src/client/mod.ts';
 import { ClientWorld, SECOND_NS } from './client-world.ts';
@@ -96,6 +97,23 @@ describe('send(publication, message)', () => {
     });
     assert.deepEqual(received, ['one', 'three']);
     await world.settle(Promise.all([first, last]));
+  });
+
+  it('sends the waiting messages after one that fails, each time, and leaves no listener on their signal', async () => {
+    const { world, subscription, publication } = await open();
+    const { signal } = new AbortController();
+    let reader = subscription;
+    for (let round = 0; round < 2; round++) {
+      reader.close();
+      await world.until(() => !publication.isConnected);
+      const sends = Promise.allSettled(
+        ['one', new Uint8Array(TERM_LENGTH), 'two'].map((message) => send(publication, message, { signal })),
+      );
+      reader = await addSubscription(world);
+      const results = (await world.settle(sends)).map((each) => ('value' in each ? each.value : each.reason.code));
+      assert.deepEqual(results, [128 * round + 64, 'MESSAGE_TOO_LONG', 128 * round + 128]);
+    }
+    assert.deepEqual(getEventListeners(signal, 'abort'), []);
   });
 
   it('rejects messages that are too long', async () => {

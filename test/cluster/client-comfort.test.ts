@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
+import { describe, it, mock } from 'node:test';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { BufferClaim } from '../../src/client/mod.ts';
 import {
@@ -403,6 +403,25 @@ describe('A cluster client on the event loop', () => {
     const before = image.position;
     await Promise.all(['a', 'b', 'c'].map((text) => client.send(text)));
     await cluster.until(() => image.position - before >= 3 * MESSAGE_FRAME_LENGTH);
+    await client.close();
+  });
+
+  it('reads a backlog in runs, between which the event loop has a turn', async () => {
+    const cluster = new FakeCluster();
+    const counts: number[] = [];
+    let count = 0;
+    const client = await connect(cluster, {
+      onMessage: () => {
+        count++;
+        client.session.context.platform.scheduler.soon(() => counts.push(count));
+      },
+    });
+    const paused = mock.method(client.session, 'controlledPollEgress', () => 0);
+    await Promise.all(Array.from({ length: 250 }, () => client.send('a')));
+    await cluster.until(() => cluster.journal.includes('keep-alive 1'));
+    paused.mock.restore();
+    await cluster.until(() => counts.length === 250);
+    assert.deepEqual([...new Set(counts)], [100, 200, 250]);
     await client.close();
   });
 

@@ -30,7 +30,7 @@ import type { ControlledEgressListenerExtension, EgressListenerExtension } from 
 import { memberChannel, parseIngressEndpoints } from './ingress-endpoints.ts';
 import { IngressPublication } from './ingress-publication.ts';
 
-const FRAGMENT_LIMIT = 10;
+export const FRAGMENT_LIMIT = 10;
 const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
 const KEEP_ALIVE_LENGTH = HEADER_LENGTH + SessionKeepAliveEncoder.BLOCK_LENGTH;
 const PAUSED_LENGTH = HEADER_LENGTH + IngressPausedEncoder.BLOCK_LENGTH;

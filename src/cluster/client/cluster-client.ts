@@ -11,10 +11,13 @@ import {
 import { defaultPlatform, type Platform, type ScheduledCall } from '../../platform/mod.ts';
 import { AdminResponseCode, EventCode } from '../codecs/mod.ts';
 import { ClusterError } from '../protocol/mod.ts';
-import { AeronCluster, type ConnectHints, SessionState } from './aeron-cluster.ts';
+import { AeronCluster, type ConnectHints, FRAGMENT_LIMIT, SessionState } from './aeron-cluster.ts';
 import type { AeronClusterOptions } from './context.ts';
 import type { EgressListener } from './egress-listener.ts';
 import { type ClusterClientEvents, type ClusterMessage, Inbox } from './inbox.ts';
+
+/** The maximum number of polls in one turn of the event loop. While there is more to read, another poll costs less than another turn. */
+const POLLS_PER_TURN = 10;
 
 /** The options of `ClusterClient.connect`: those of `AeronCluster` without the listeners, and three more. */
 export interface ClusterClientOptions extends Omit<AeronClusterOptions, 'egressListener' | 'controlledEgressListener'> {
@@ -315,7 +318,7 @@ export class ClusterClient {
       if (this.session.aeron.isClosed) {
         throw this.#inbox.failure ?? new ClusterError('CLOSED', 'the Aeron client of the session was closed');
       }
-      workCount = this.session.controlledPollEgress();
+      workCount = this.#poll();
       this.#keepAlive();
     } catch (error) {
       this.#finish(error);
@@ -329,6 +332,21 @@ export class ClusterClient {
     }
     this.#next = this.#idle.next(this.#run, this.session.egressSubscription.doorbell);
   };
+
+  #poll(): number {
+    let workCount = 0;
+    let polls = 0;
+    do {
+      workCount += this.session.controlledPollEgress();
+      polls++;
+    } while (polls < POLLS_PER_TURN && workCount === polls * FRAGMENT_LIMIT && this.#isSteady);
+    return workCount;
+  }
+
+  /** Whether the session is connected, and no change of its state waits to be reported. */
+  get #isSteady(): boolean {
+    return this.state === SessionState.CONNECTED && this.#state === SessionState.CONNECTED;
+  }
 
   #keepAlive(): void {
     const nowNs = this.#nowNs;
