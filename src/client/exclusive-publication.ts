@@ -28,8 +28,8 @@ export class ExclusivePublication extends Publication {
   private termBuffer: AtomicBuffer;
   /** The index of the partition's tail in the metadata, in units of 4 bytes. */
   private tailIndex: number;
-  /** The position from which this publication writes to pages that it has written before. */
-  private readonly secondPassPosition: number;
+  /** The position from which this publication writes to pages that exist. Mapping those ahead makes replays slower. */
+  private readonly allocatedPosition: number;
 
   constructor(parameters: PublicationParameters) {
     super(parameters);
@@ -44,7 +44,9 @@ export class ExclusivePublication extends Publication {
       this.positionBitsToShift,
       this.initialTermId,
     );
-    this.secondPassPosition = this.termBeginPosition + this.currentTermOffset + PARTITION_COUNT * this.termBufferLength;
+    const isSparse = this.logBuffers.metaData.getUint8(LogBufferDescriptor.LOG_SPARSE_OFFSET) !== 0;
+    const secondPass = this.termBeginPosition + this.currentTermOffset + PARTITION_COUNT * this.termBufferLength;
+    this.allocatedPosition = isSparse ? secondPass : 0;
   }
 
   /** The id of the term to which the next message goes. */
@@ -116,7 +118,7 @@ export class ExclusivePublication extends Publication {
 
     const termOffset = this.currentTermOffset;
     const termBuffer = this.termBuffer;
-    if (length >= MIN_POPULATED_LENGTH && position < this.secondPassPosition) {
+    if (length >= MIN_POPULATED_LENGTH && position < this.allocatedPosition) {
       this.logBuffers.memory.prefault?.(this.partition * this.termBufferLength + termOffset, length);
     }
     this.moveTail(termOffset + length);

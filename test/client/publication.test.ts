@@ -490,22 +490,22 @@ describe('ExclusivePublication', () => {
     throwsCode('OUT_OF_BOUNDS', () => publication.offerBlock(block, 0, 31));
   });
 
-  it('has the pages for long blocks mapped in one step, until it has written to all of its terms', () => {
-    const stream = new Stream({ termCount: 1 });
-    const hints: number[][] = [];
-    stream.log.memory.prefault = (...range) => hints.push(range);
-    const publication = stream.exclusive();
-    for (let termCount = 1; termCount <= 4; termCount++) {
-      const other = new Stream({ termCount });
-      other.exclusive().offer(payload(40));
-      stream.limit = (termCount + 1) * TERM_LENGTH;
-      const block = other.log.termBuffers[termCount % 3]!;
-      assert.equal(publication.offerBlock(block, 0, TERM_LENGTH), stream.limit);
+  it('has the pages for long blocks mapped in one step, only in the first pass through a sparse log', () => {
+    for (const isSparse of [true, false]) {
+      const stream = new Stream({ termCount: 1 });
+      stream.log.metaData.putInt8(LogBufferDescriptor.LOG_SPARSE_OFFSET, Number(isSparse));
+      const hints: number[][] = [];
+      stream.log.memory.prefault = (...range) => hints.push(range);
+      const publication = stream.exclusive();
+      for (let termCount = 1; termCount <= 4; termCount++) {
+        const other = new Stream({ termCount });
+        other.exclusive().offer(payload(40));
+        stream.limit = (termCount + 1) * TERM_LENGTH;
+        const block = other.log.termBuffers[termCount % 3]!;
+        assert.equal(publication.offerBlock(block, 0, TERM_LENGTH), stream.limit);
+      }
+      assert.deepEqual(hints, isSparse ? [1, 2, 0].map((partition) => [partition * TERM_LENGTH, TERM_LENGTH]) : []);
     }
-    assert.deepEqual(
-      hints,
-      [1, 2, 0].map((partition) => [partition * TERM_LENGTH, TERM_LENGTH]),
-    );
   });
 
   it('rotates the log when a block does not fit the term', () => {
