@@ -28,7 +28,12 @@ export function groupTests(files: readonly string[]): string[] {
   mkdirSync(FOLDER, { recursive: true });
   const shared = groups.map((group) => {
     const path = join(FOLDER, `${nameOf(group[0]!).replaceAll('/', '-')}-and-${group.length - 1}-more.js`);
-    writeFileSync(path, group.map((file) => `import ${JSON.stringify(pathToFileURL(file))};\n`).join(''));
+    const lines = [
+      "import { stopFollowingPromises } from '../scripts/test-promises.js';",
+      ...group.map((file) => `import ${JSON.stringify(pathToFileURL(file))};`),
+      'stopFollowingPromises();',
+    ];
+    writeFileSync(path, lines.join('\n'));
     return path;
   });
   return [...shared, ...alone];

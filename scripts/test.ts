@@ -13,6 +13,8 @@ const files = filters.flatMap((filter) => {
   }
   return found;
 });
+// No test uses TLS, and each of some hundred processes would parse these certificates at its start.
+delete process.env['NODE_EXTRA_CA_CERTS'];
 // The first test that installs the package packs it for all.
 const shared = mkdtempSync(join(tmpdir(), 'aeron-packed-'));
 process.env['PACKED_TARBALL'] = join(shared, 'package.tgz');

@@ -3,7 +3,7 @@ import { createWriteStream, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
-import { ROOT } from '../run.ts';
+import { AERON_MAIN, ROOT } from '../run.ts';
 
 const MEMBERS = [0, 1, 2] as const;
 /** Time limit for processes that should end on their own. */
@@ -92,7 +92,7 @@ export class TutorialNodes {
 
   /** Runs `aeron cluster-tool node<id>/cluster <command>`. */
   tool(nodeId: number, command: string): Promise<{ exitCode: number; output: string }> {
-    const main = join(ROOT, 'build', 'src', 'cli', 'main.js');
+    const main = join(ROOT, 'build', AERON_MAIN);
     const child = spawn(process.execPath, [main, 'cluster-tool', join(this.home(nodeId), 'cluster'), command], {
       stdio: ['ignore', 'pipe', 'pipe'],
       timeout: END_MS,

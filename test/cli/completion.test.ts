@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 
-const MAIN = join(ROOT, 'build', 'src', 'cli', 'main.js');
+const MAIN = join(ROOT, 'build', AERON_MAIN);
 
 function isInstalled(shell: string): boolean {
   return spawnSync(shell, ['--version']).status === 0;

@@ -4,9 +4,9 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 
-const MAIN = join(ROOT, 'build', 'src', 'cli', 'main.js');
+const MAIN = join(ROOT, 'build', AERON_MAIN);
 const ENDED = '[9.500000000] CLUSTER: STATE_CHANGE memberId=1 oldState=ACTIVE newState=CLOSED reason="no space"';
 
 describe('aeron explain', () => {
@@ -56,6 +56,6 @@ describe('aeron explain', () => {
     assert.match(run(log, join(folder, 'nothing')).stdout, /^Not known: \S+nothing: cannot list /m);
     const { status, stderr } = run(join(folder, 'nothing'), MAIN);
     assert.equal(status, 1);
-    assert.match(stderr, /^aeron explain: no member of a cluster was found; .*\n {2}\S+nothing: .*\n {2}\S+main\.js: /);
+    assert.match(stderr, /^aeron explain: no member of a cluster was found; .*\n {2}\S+nothing: .*\n {2}\S+\.js: /);
   });
 });

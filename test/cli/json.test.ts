@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { fixtureFiles } from '../archive/fixtures.ts';
@@ -11,7 +11,7 @@ import { payload, Stream } from '../client/stream.ts';
 import { documentedFields, fieldsOf } from './documented-fields.ts';
 import { DriverPlace } from './driver-place.ts';
 
-const MAIN = join(ROOT, 'build', 'src', 'cli', 'main.js');
+const MAIN = join(ROOT, 'build', AERON_MAIN);
 const ENDED = '[9.5] CLUSTER: STATE_CHANGE memberId=1 oldState=ACTIVE newState=CLOSED reason="no space"';
 
 /** What these print depends on the machine, or on what runs: not all of their fields are there. */

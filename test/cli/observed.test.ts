@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import type { ArchiveView, Observation } from '../../src/observe/mod.ts';
 import { withFixture } from '../archive/fixtures.ts';
 import { DriverPlace } from './driver-place.ts';
 
-const MAIN = join(ROOT, 'build', 'src', 'cli', 'main.js');
+const MAIN = join(ROOT, 'build', AERON_MAIN);
 
 function aeron(...words: string[]) {
   return spawnSync(process.execPath, [MAIN, ...words], { encoding: 'utf8', timeout: 240_000 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { afterEach, describe, it } from 'node:test';
+import { after, before, describe, it } from 'node:test';
 import { ClusterClient } from '../../src/cluster/client/mod.ts';
 import { MediaDriver } from '../../src/launch/mod.ts';
 import { Stage } from '../interop/stage.ts';
@@ -10,14 +10,13 @@ const PATIENCE_MS = 60_000;
 const SETTINGS = { timeouts: 'local-network' } as const;
 
 describe('A cluster whose service handles one message for seconds', () => {
-  let stage = new Stage();
+  const stage = new Stage();
   const open: { close(): Promise<void> }[] = [];
-  afterEach(async () => {
+  after(async () => {
     for (const one of open.splice(0).reverse()) {
       await one.close();
     }
     await stage.clear();
-    stage = new Stage();
   });
 
   const connect = (members: LocalMembers, driver: MediaDriver) =>
@@ -41,6 +40,10 @@ describe('A cluster whose service handles one message for seconds', () => {
     await exchange(other, 'before');
     return { members, client, other };
   };
+  let cluster: Awaited<ReturnType<typeof begin>>;
+  before(async () => {
+    cluster = await begin();
+  });
   /** Returns the milliseconds until the answer. */
   const exchange = async (client: ClusterClient, text: string) => {
     const start = performance.now();
@@ -57,7 +60,7 @@ describe('A cluster whose service handles one message for seconds', () => {
     ['the leader alone is busy', 'leader 5000 b'],
   ] as const) {
     it(`keeps the leader and the sessions while ${who}`, { timeout: 120_000 }, async (t) => {
-      const { members, client, other } = await begin();
+      const { members, client, other } = cluster;
       const elections = electionsOf(members);
       const { leadershipTermId, clusterSessionId } = other;
       const times = await Promise.all([exchange(client, command), exchange(other, 'meanwhile')]);
@@ -71,7 +74,7 @@ describe('A cluster whose service handles one message for seconds', () => {
   }
 
   it('elects a new leader at once when the busy leader is killed', { timeout: 120_000 }, async (t) => {
-    const { members, client, other } = await begin();
+    const { members, client, other } = cluster;
     const { leaderMemberId, leadershipTermId } = client;
     await client.send('leader 50000 c');
     await Promise.all(members.nodes.map((node) => node.line(/^(BUSY|READ) c/, PATIENCE_MS)));

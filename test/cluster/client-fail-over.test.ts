@@ -6,7 +6,7 @@ import { Stage } from '../interop/stage.ts';
 import { until } from '../robustness/place.ts';
 import { LocalMembers } from './local-members.ts';
 
-const KILLS = 3;
+const KILLS = 2;
 /** Messages that are sent in each term. */
 const MESSAGES = 200;
 

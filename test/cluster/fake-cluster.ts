@@ -19,6 +19,7 @@ import {
   SessionMessageHeaderEncoder,
 } from '../../src/cluster/codecs/mod.ts';
 import { SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
+import { IDLE_NS } from '../idle-time.ts';
 
 export const SECOND_NS = 1_000_000_000;
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
@@ -62,7 +63,7 @@ export class FakeCluster {
   constructor(options: FakeClusterOptions = {}) {
     const { memberCount = 1, seed = 1 } = options;
     this.options = options;
-    this.world = new SimulatedWorld({ seed, links: { latencyNs: 100_000 } });
+    this.world = new SimulatedWorld({ seed, idleNs: IDLE_NS, links: { latencyNs: 100_000 } });
     const launch = (name: string, address: string) =>
       SimulatedMediaDriver.launch(this.world.host(name, { addresses: [address] }));
     this.clientDriver = launch('client', '10.0.0.100');

@@ -27,7 +27,8 @@ function fill(directory: string, rest: number): () => void {
   return () => rmSync(path);
 }
 
-describe('Three members of a service that share a disk', () => {
+// Three members, and the disk of a single follower, are in test/cluster/consensus/full-disk.test.ts.
+describe('A member of a service', () => {
   let place = new Place();
   afterEach(async () => {
     await place.clear();
@@ -41,12 +42,12 @@ describe('Three members of a service that share a disk', () => {
       test.skip('only root can mount a small tmpfs');
       return undefined;
     }
-    const bank = new MemberProcesses(place, 3, disk);
-    await Promise.all(bank.members.map((_, member) => bank.start(member)));
+    const bank = new MemberProcesses(place, 1, disk);
+    await bank.start(0);
     return bank;
   }
 
-  it('continue when there is no space for a snapshot, and the command reports that', {
+  it('continues when there is no space for a snapshot, and the command reports that', {
     timeout: 240_000,
   }, async (t) => {
     const bank = await start(t);
@@ -56,14 +57,10 @@ describe('Three members of a service that share a disk', () => {
     await using client = await connect<typeof ledger>(bank);
     await client.deposit({ account: 'ada', amount: 5n });
     const snapshot = async () => {
-      const leader = await until('a leader', () => (bank.leader < 0 ? undefined : `${bank.leader}`));
-      const tool = place.aeron(['cluster-tool', join(bank.dir, `ledger-${leader}`, 'cluster'), 'snapshot']);
+      const tool = place.aeron(['cluster-tool', join(bank.dir, 'ledger-0', 'cluster'), 'snapshot']);
       return [await tool.exit(), tool.output.trim()] as const;
     };
-    const recordings = () =>
-      bank.members.map((_, id) =>
-        readdirSync(join(bank.dir, `ledger-${id}`, 'archive')).filter((it) => /rec$/.test(it)),
-      );
+    const recordings = () => readdirSync(join(bank.dir, 'ledger-0', 'archive')).filter((it) => /rec$/.test(it));
     const before = recordings();
     const makeRoom = fill(bank.dir, 100 * MIB);
     const [exitCode, said] = await snapshot();
@@ -73,13 +70,10 @@ describe('Three members of a service that share a disk', () => {
     assert.deepEqual(recordings(), before);
     makeRoom();
     assert.deepEqual(await snapshot().then(([code]) => code), 0);
-    assert.deepEqual(
-      bank.processes.map(({ ended }) => ended),
-      [false, false, false],
-    );
+    assert(!bank.processes[0]!.ended);
   });
 
-  it('refuse calls while the disk is full, apply none of these, and continue when there is space', {
+  it('refuses calls while the disk is full, applies none of these, and continues when there is space', {
     timeout: 240_000,
   }, async (t) => {
     const bank = await start(t);
@@ -111,9 +105,6 @@ describe('Three members of a service that share a disk', () => {
       assert.deepEqual([code, outcome], ['STORAGE_SPACE', 'not applied']);
       assert.match(message, /disks of the members are full: nothing was applied/);
     }
-    assert.deepEqual(
-      bank.processes.map(({ ended }) => ended),
-      [false, false, false],
-    );
+    assert(!bank.processes[0]!.ended);
   });
 });

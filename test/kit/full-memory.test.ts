@@ -11,7 +11,7 @@ describe('A service whose memory is nearly full', { timeout: 240_000 }, () => {
 
   it('refuses new data, still deletes, accepts new data again, and starts from its snapshot', async () => {
     const cluster = new MemberProcesses(place, 1);
-    const start = () => cluster.start(0, 'reports-main', { NODE_OPTIONS: '--max-old-space-size=200' });
+    const start = () => cluster.start(0, 'reports-main', { NODE_OPTIONS: '--max-old-space-size=120' });
     await start();
     await using client = await connect<typeof reports>({ members: cluster.members, service: 'reports' });
     const fill = async () => {

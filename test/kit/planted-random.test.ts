@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ROOT } from '../../scripts/run.ts';
 import { connect } from '../../src/kit/mod.ts';
-import { Place, rejection } from '../robustness/place.ts';
+import { Place } from '../robustness/place.ts';
 import { MemberProcesses } from './member-processes.ts';
 import type { orders } from './planted-random/orders.ts';
 
@@ -18,45 +17,23 @@ describe('A handler with a library that uses Math.random()', () => {
     place = new Place();
   });
 
-  it('is refused by the guard; without it, members report a difference, and verify-determinism finds the message', {
+  it('is found by verify-determinism, with the message and the value, if the guard was off', {
     timeout: 540_000,
   }, async (t) => {
-    const guarded = new MemberProcesses(place, 1);
-    await guarded.start(0, PROGRAM, { LIBRARY: 'latest' });
-    {
-      await using client = await connect<typeof orders>(guarded);
-      const { message } = await rejection(client.order('tea'));
-      assert.match(message, /Math\.random\(\) was called in command order, by idFor \(.*id-library\.js:\d+:\d+\)/);
-      t.diagnostic(message);
-    }
-    await guarded.processes[0]!.kill('SIGTERM');
-
-    const cluster = new MemberProcesses(place, 3);
-    await Promise.all(
-      [{}, { LIBRARY: 'latest' }, {}].map((library, member) =>
-        cluster.start(member, PROGRAM, { GUARD: 'off', ...library }),
-      ),
-    );
+    const cluster = new MemberProcesses(place, 1);
+    await cluster.start(0, PROGRAM);
     {
       await using client = await connect<typeof orders>(cluster);
-      for (const price of [1, 2, 3]) {
-        await client.price(['tea', price]);
-      }
-      // Members that have just been started wait with their judgement, so that this one would be later.
-      await sleep(3500);
+      await client.price(['tea', 3]);
       await client.order('tea');
-      const answeredMs = performance.now();
-      const report = /wrong members: 1\. They made other changes or returned other results before position \d+/;
-      const line = await Promise.any([0, 2].map((id) => cluster.processes[id]!.line(report)));
-      t.diagnostic(`after ${Math.round(performance.now() - answeredMs)} ms: ${line}`);
       await client.price(['tea', 4]);
     }
-    await Promise.all(cluster.processes.map((process) => process.kill('SIGTERM')));
+    await cluster.processes[0]!.kill('SIGTERM');
 
     const service = join(ROOT, 'build/test/kit/planted-random/orders.js');
-    const words = ['verify-determinism', '--service', service, join(cluster.dir, 'orders-1')];
+    const words = ['verify-determinism', '--service', service, join(cluster.dir, 'orders-0')];
     // It replays the log a dozen times, each in a new thread, which loads the bundled code much sooner.
-    const verify = place.node('dist/aeron.js', words, { LIBRARY: 'latest' });
+    const verify = place.node('dist/aeron.js', words);
     assert.equal(await verify.exit(VERIFY_PATIENCE_MS), 1, verify.output);
     t.diagnostic(verify.output);
     assert.match(

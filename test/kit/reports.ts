@@ -1,5 +1,5 @@
-import { unguarded } from '../../src/cluster/mod.ts';
 import { defineService } from '../../src/kit/mod.ts';
+import { unguarded } from '../../src/platform/guard/mod.ts';
 
 /** Uses the processor for so long. */
 function work(ms: number): void {

@@ -72,6 +72,7 @@ describe('serve()', () => {
       const [view] = new Observer(nativePlatform(), { directories: [dir] }).observe().members;
       assert.equal(view?.clusterId, clusterIdOf('dice'));
       assert.notEqual(view?.clusterId, clusterIdOf('ledger'));
+      assert.equal(view?.clockDifferenceMs, 0);
       await using client = await connect<typeof dice>({ members });
       return await client.roll();
     };
@@ -87,14 +88,6 @@ describe('serve()', () => {
       place.undoWhateverHappens(() => rmSync(member.aeronDirectoryName, { recursive: true, force: true }));
       assert.equal(new Observer(nativePlatform(), { directories: [dir] }).observe().members[0]?.clusterId, 0);
     }
-  });
-
-  it('reports the difference of its clock from the other members', { timeout: 240_000 }, async () => {
-    const { members, dir } = new MemberProcesses(place, 1);
-    await using member = await serve(ledger, { member: 0, members, dir });
-    place.undoWhateverHappens(() => rmSync(member.aeronDirectoryName, { recursive: true, force: true }));
-    const [view] = new Observer(nativePlatform(), { directories: [dir] }).observe().members;
-    assert.equal(view?.clockDifferenceMs, 0);
   });
 
   it('serves clients whose media drivers end with them', { timeout: 240_000 }, async () => {

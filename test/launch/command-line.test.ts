@@ -4,14 +4,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 
 describe('The aeron command line', () => {
   const directory = mkdtempSync(join(tmpdir(), 'aeron-command-line-'));
   after(() => rmSync(directory, { recursive: true, force: true }));
 
   const aeronWith = (env: NodeJS.ProcessEnv, ...words: string[]) => {
-    const main = join(ROOT, 'build', 'src', 'cli', 'main.js');
+    const main = join(ROOT, 'build', AERON_MAIN);
     return spawnSync(process.execPath, [main, ...words], { cwd: directory, env, encoding: 'utf8', timeout: 240_000 });
   };
   const aeron = (...words: string[]) => aeronWith(process.env, ...words);

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { ClusterClient } from '../../src/mod.ts';
 import { Child } from '../interop/child.ts';
 import { MemberPlace } from './place.ts';
 
-const MAIN = join(ROOT, 'build', 'src', 'cli', 'main.js');
+const MAIN = join(ROOT, 'build', AERON_MAIN);
 const SERVICE = join(ROOT, 'build', 'samples', 'basic-auction', 'service-module.js');
 
 describe('The commands that start components', () => {

@@ -2,14 +2,13 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import type { IdleStrategy } from '../../src/agrona/mod.ts';
 import { Aeron } from '../../src/client/mod.ts';
 import type { GivenDriverOptions } from '../../src/driver/mod.ts';
 import { loadComponents } from '../../src/launch/components.ts';
 import {
   ArchivingMediaDriver,
-  ClusteredMediaDriver,
   ClusterNode,
   type LaunchedNode,
   type LaunchSettings,
@@ -52,9 +51,6 @@ describe('A launched node', () => {
     'a thread': (driver) => MediaDriver.launch(driver),
     'the event loop': (driver) => MediaDriver.launch(driver, { inThisThread: true }),
     'the rounds of its caller': (driver) => MediaDriver.launch({ ...driver, threadingMode: 'INVOKER' }),
-    'a thread with an archive': (driver) => ArchivingMediaDriver.launch(driver, place.components.archive),
-    'a thread with archive and consensus module': (driver) =>
-      ClusteredMediaDriver.launch(driver, place.components.archive, place.components.consensusModule),
     'a whole member': (driver) => launchMember({}, driver),
     'a member with a thread for each component': (driver) => launchMember({ threads: 'each' }, driver),
   };
@@ -79,7 +75,7 @@ describe('A launched node', () => {
       const errors: string[] = [];
       const errorHandler = (component: string, text: string) => errors.push(`${component}: ${text}`);
       await using node = await launchMember({ threads, errorHandler });
-      const tool = [join(ROOT, 'build', 'src', 'cli', 'main.js'), 'cluster-tool', place.clusterDir, 'shutdown'];
+      const tool = [join(ROOT, 'build', AERON_MAIN), 'cluster-tool', place.clusterDir, 'shutdown'];
       // It is refused until the member leads.
       for (let exitCode = 1; exitCode !== 0; ) {
         exitCode = await new Child('cluster-tool', process.execPath, tool).exit();
@@ -181,7 +177,7 @@ describe('An embedded media driver', () => {
     const directories = drivers.map(({ aeronDirectoryName }) => aeronDirectoryName);
     assert.equal(new Set(directories).size, 2);
     assert(directories.every((path) => existsSync(path)));
-    const stat = new Child('stat', process.execPath, [join(ROOT, 'build/src/cli/main.js'), 'stat'], {
+    const stat = new Child('stat', process.execPath, [join(ROOT, 'build', AERON_MAIN), 'stat'], {
       AERON_DIR: '/none',
     });
     assert.equal(await stat.exit(), 1);

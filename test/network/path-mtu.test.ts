@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { AERON_MAIN } from '../../scripts/run.ts';
 import type { Child } from '../interop/child.ts';
 import { Place } from '../robustness/place.ts';
 import { type Host, Hosts } from './hosts.ts';
@@ -56,7 +57,7 @@ describe('streams with datagrams longer than the path MTU', { skip: obstacle ?? 
       sender.setMtu(mtu);
       await flowEverywhere();
     }
-    const doctor = sender.node('src/cli/main.js', ['doctor', '--json', aeronDirectory]);
+    const doctor = sender.node(AERON_MAIN, ['doctor', '--json', aeronDirectory]);
     await doctor.line(/too long for the path.*\(10\.77\.0\.2: 1408, MTU 1280; fd77::2: 1408, MTU 1280\)/);
   });
 

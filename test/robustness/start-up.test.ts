@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { Aeron, type AeronOptions } from '../../src/client/mod.ts';
 import { DriverEngine, type GivenDriverOptions } from '../../src/driver/mod.ts';
 import { MediaDriver } from '../../src/launch/mod.ts';
@@ -64,7 +64,7 @@ describe('A driver does not start, and reports the reason in one line,', { concu
   });
 
   it('when it may not open enough files', async () => {
-    const main = join(ROOT, 'build', 'src', 'cli', 'main.js');
+    const main = join(ROOT, 'build', AERON_MAIN);
     const line = `ulimit -n 22; exec ${process.execPath} ${main} media-driver`;
     const { status, stderr } = spawnSync('sh', ['-c', line], { encoding: 'utf8', timeout: 240_000 });
     assert.equal(status, 1);

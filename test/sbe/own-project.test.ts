@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { GeneratedProject } from './generated-project.ts';
 import { schemaText } from './refused-schemas.ts';
 
@@ -19,7 +19,7 @@ describe('aeron sbe in another project', () => {
   after(() => project.remove());
 
   const aeronSbe = (...words: readonly string[]) =>
-    spawnSync(process.execPath, [join(ROOT, 'build/src/cli/main.js'), 'sbe', ...words], {
+    spawnSync(process.execPath, [join(ROOT, 'build', AERON_MAIN), 'sbe', ...words], {
       cwd: project.folder,
       encoding: 'utf8',
     });

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { ROOT } from '../../../scripts/run.ts';
+import { AERON_MAIN, ROOT } from '../../../scripts/run.ts';
 import type { Finding } from '../../../src/cli/doctor/facts.ts';
 import { parseQuota } from '../../../src/cli/doctor/machine.ts';
 import { parseLostDatagrams } from '../../../src/cli/doctor/running.ts';
@@ -11,7 +11,7 @@ import { SocketAddress } from '../../../src/platform/mod.ts';
 import { nativePlatform } from '../../../src/platform/native/mod.ts';
 import { DriverPlace } from '../driver-place.ts';
 
-const MAIN = join(ROOT, 'build', 'src', 'cli', 'main.js');
+const MAIN = join(ROOT, 'build', AERON_MAIN);
 
 describe('aeron doctor', () => {
   const place = new DriverPlace();

@@ -68,6 +68,7 @@ describe('the event logs of three members', () => {
     const story = new Story();
     const three = new ThreeMembers({
       onTrace: story.onTrace,
+      idleNs: 1_000_000,
       variables: {
         AERON_EVENT_CLUSTER_LOG: 'all',
         // These events are repeated, and how often depends on the timing.

@@ -62,7 +62,8 @@ for (const memberCount of [1, 3]) {
       );
     });
 
-    for (const [what, harm] of Object.entries(HARMS)) {
+    // A member reads its files alone, so one kind of harm is enough for what several members do after that.
+    for (const [what, harm] of Object.entries(HARMS).filter(([what]) => memberCount === 1 || what === 'is missing')) {
       it(`when a file ${what}`, async () => {
         for (const path of memberCount === 1 ? stored.names : NEEDED) {
           const refusal = await startWith(harm, path);

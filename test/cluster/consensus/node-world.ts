@@ -18,6 +18,7 @@ import { DriverEngine } from '../../../src/driver/mod.ts';
 import type { SimulatedProcess } from '../../../src/platform/simulated/mod.ts';
 import { AeronCounters, CncFile } from '../../../src/protocol/mod.ts';
 import { SimulatedMediaDriver, SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { IDLE_NS } from '../../idle-time.ts';
 import { TextService } from '../text-service.ts';
 
 const SECOND_NS = 1_000_000_000;
@@ -33,7 +34,7 @@ interface Component {
 
 /** A cluster of one member under virtual time, each component in a process of its own. */
 export class NodeWorld {
-  readonly world = new SimulatedWorld({ seed: 1 });
+  readonly world = new SimulatedWorld({ seed: 1, idleNs: IDLE_NS });
   readonly host = this.world.host('node', { addresses: [ADDRESS] });
   /** The errors that the consensus module has reported, as 'CODE message'. */
   readonly errors: string[] = [];

@@ -11,6 +11,7 @@ import {
   SimulatedWorld,
   type WorldOptions,
 } from '../../../src/simulation/mod.ts';
+import { IDLE_NS } from '../../idle-time.ts';
 import { TextService } from '../text-service.ts';
 import { AERON_DIRECTORY } from './node-world.ts';
 
@@ -18,7 +19,7 @@ const SECOND_NS = 1_000_000_000;
 export const HEARTBEAT_TIMEOUT_NS = 2 * SECOND_NS;
 export const ELECTION_TIMEOUT_NS = SECOND_NS;
 
-interface ThreeMembersOptions extends Pick<WorldOptions, 'onTrace'> {
+interface ThreeMembersOptions extends Pick<WorldOptions, 'onTrace' | 'idleNs'> {
   /** 3 by default. */
   readonly memberCount?: number;
   readonly useHostNames?: boolean;
@@ -43,9 +44,9 @@ export class ThreeMembers {
   /** @param options `variables` are the environment of the members */
   constructor(options: ThreeMembersOptions = {}) {
     const { onTrace, variables = {}, consensusModule, onError, useHostNames = false, fileSyncLevel = 0 } = options;
-    const { memberCount = 3 } = options;
+    const { memberCount = 3, idleNs = IDLE_NS } = options;
     const { newService = (_, log) => new TextService(log) } = options;
-    this.world = new SimulatedWorld({ seed: 3, ...(onTrace === undefined ? {} : { onTrace }) });
+    this.world = new SimulatedWorld({ seed: 3, idleNs, ...(onTrace === undefined ? {} : { onTrace }) });
     this.cluster = SimulatedCluster.launch(this.world, {
       newService: (id) => newService(id, (line) => this.logs[id]!.push(line)),
       memberCount,

@@ -56,7 +56,7 @@ for (const memberCount of [1, 3]) {
 
     it('setup: there are a log and snapshots', () => stored.fill());
 
-    for (const [tool, command, rest] of COMMANDS) {
+    for (const [tool, command, rest] of COMMANDS.filter(([tool]) => memberCount === 1 || tool === clusterTool)) {
       it(`after ${command}`, async () => {
         stored.restore();
         for (const platform of stored.platforms) {

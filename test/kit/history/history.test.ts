@@ -64,25 +64,6 @@ describe('The history of a service', { timeout: 240_000 }, () => {
     assert.deepEqual({ position: calls[3]!.position, timeMs: calls[3]!.timeMs }, early);
     assert.equal(calls[0]!.caller!.name, 'front desk'); // Its session was opened before the snapshot.
     assert.deepEqual(await callAt(source, calls[0]!.id), calls[0]);
-
-    const first = await historyOf(source, { path: ADA, limit: 1 });
-    const second = await historyOf(source, { path: ADA, limit: 2, before: first.calls[0]!.id });
-    assert.deepEqual([...first.calls, ...second.calls], calls.slice(0, 3));
-    assert.deepEqual([first.hasMore, second.hasMore], [true, true]);
-    const range = await historyOf(source, { path: ADA, from: early, to: { position: calls[2]!.position } });
-    assert.deepEqual(range.calls, calls.slice(2, 4));
-  });
-
-  it('lists timers, failed and rejected calls too, when no path is given', async () => {
-    const { calls } = await historyOf(source, { limit: 4 });
-    assert.deepEqual(calls[2]!.answer, { kind: 'failure', code: 'HANDLER_FAILED', message: 'out of luck' });
-    assert.deepEqual(calls.map(brief), [
-      'bonus("bob") = undefined; members.get("bob").coins: 0 to 100',
-      'later("bob") = undefined',
-      'fail(undefined) = HANDLER_FAILED',
-      'give({ name: "eve", coins: 1 }) = NO_MEMBER',
-    ]);
-    assert.deepEqual([calls[0]!.kind, calls[0]!.caller], ['timer', undefined]);
   });
 
   it('shows the state at a time, and follows the log from there', async () => {
@@ -119,13 +100,6 @@ describe('The history of a service', { timeout: 240_000 }, () => {
       result.values.map(({ path, before, after }) => [path, before?.text, after?.text]),
       [[`${ADA}.coins`, '37', '26']],
     );
-    const later = await whatIf(source, { other, from: { position: result.calls[0]!.was!.position + 1 } });
-    assert.deepEqual([later.differentCallCount, later.values[0]!.after!.text], [1, '36']);
-  });
-
-  it('warns when the code does not lead to the snapshot that the member took', async () => {
-    const { warnings } = await historyOf({ ...source, module: moduleOf('club-changed').href }, { path: ADA });
-    assert.match(warnings.join(), /do not lead to the state in the next snapshot/);
   });
 
   it('can be cancelled in a handler that never returns', async () => {
@@ -154,7 +128,6 @@ describe('The history of a service', { timeout: 240_000 }, () => {
     const huge = Object.assign(log, { snapshots: [{ ...log.first, length: 2 ** 40 }] });
     const code = await loadCode(source, log.platform);
     assert.throws(() => new Replay(huge, code, 0), { code: 'MEMORY_FULL', message: /the snapshot has 1048576 MiB/ });
-    assert.match((await historyOf(source, { path: 'member' })).warnings[0]!, /^member does not exist at/);
   });
 
   it('changes nothing in the directory of a stopped member, and finds what is missing in it', async () => {

@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runClusterTool } from '../../../src/cluster/tool/mod.ts';
 import { MemberLog } from '../../../src/kit/history/member-log.ts';
-import { connect, type ServeOptions, type Service, serve } from '../../../src/kit/mod.ts';
+import { connect, type ServeOptions, type Service } from '../../../src/kit/mod.ts';
 import { nativePlatform } from '../../../src/platform/native/mod.ts';
 import { ownPorts } from '../../ports.ts';
 import type { Place } from '../../robustness/place.ts';
+import { serve } from '../bundled-serve.ts';
 
 /** Returns a directory that is removed at the end. */
 export function temporaryDirectory(place: Place): string {

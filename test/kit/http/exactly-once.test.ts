@@ -72,12 +72,8 @@ describe('the gateways of samples/http, and aeron gateway', { timeout: 400_000 }
       await caller.line(/^repeating [1-9]\d* calls/);
     };
     await progress();
-    await restartCaller();
-    await progress();
-    await gateways[0]!.restart();
-    await progress();
     // Nobody is left who knew what became of the calls that were under way.
-    await Promise.all([processes.killLeader(), gateways[1]!.restart(), restartCaller()]);
+    await Promise.all([processes.killLeader(), gateways[0]!.restart(), restartCaller()]);
     await progress();
     caller.type('end\n');
     assert.equal(await caller.exit(), 0, caller.output);

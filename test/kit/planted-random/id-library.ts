@@ -1,6 +1,4 @@
-/** Stands for a library whose latest release, here LIBRARY=latest, makes ids by chance. */
-const isLatest = process.env['LIBRARY'] === 'latest';
-
+/** Stands for a library that makes ids by chance. */
 export function idFor(name: string): string {
-  return isLatest ? `${name}-${Math.random()}` : name;
+  return `${name}-${Math.random()}`;
 }

@@ -1,4 +1,4 @@
-/** A member that takes orders: `node member-main.js <member> <members> <dir>`. GUARD=off is for its determinism guard. */
+/** A member that takes orders: `node member-main.js <member> <members> <dir>`. It has no determinism guard. */
 import { serve } from '../bundled-serve.ts';
 import { orders } from './orders.ts';
 
@@ -8,7 +8,7 @@ const served = await serve(orders, {
   members: members!.split(','),
   dir: dir!,
   module: new URL('./orders.js', import.meta.url),
-  determinismGuard: process.env['GUARD'] !== 'off',
+  determinismGuard: false,
 });
 console.log(`started with ${served.aeronDirectoryName}`);
 await served.closed;

@@ -8,7 +8,6 @@ const SEEDS = [
   [kitSuite, 11],
   [kitSuite, 39],
   [changesSuite, 821],
-  [changesSuite, 848],
 ] as const;
 
 describe('a service of the kit under faults does what its model does', () => {

@@ -3,12 +3,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { ROOT } from '../../../scripts/run.ts';
-import { connect, type Service, serve } from '../../../src/kit/mod.ts';
+import { AERON_MAIN, ROOT } from '../../../scripts/run.ts';
+import { connect, type Service } from '../../../src/kit/mod.ts';
 import { simulate } from '../../../src/kit/testing/mod.ts';
 import { Child } from '../../interop/child.ts';
 import { ownPorts } from '../../ports.ts';
 import { type ConsoleBlock, consoleBlocks } from '../../samples/console-blocks.ts';
+import { serve } from '../bundled-serve.ts';
 import { ledger } from './ledger.ts';
 import { ledger1 } from './ledger-1.ts';
 
@@ -35,7 +36,7 @@ describe('docs/upgrade-a-service.md', () => {
   after(() => rmSync(directory, { recursive: true, force: true }));
   const run = async ({ command, output }: Pick<ConsoleBlock, 'command' | 'output'>) => {
     const words = command!.split(' ').slice(2);
-    const tool = new Child('aeron', process.execPath, [join(ROOT, 'build/src/cli/main.js'), ...words], {}, directory);
+    const tool = new Child('aeron', process.execPath, [join(ROOT, 'build', AERON_MAIN), ...words], {}, directory);
     assert.equal(await tool.exit(), 0, tool.output);
     assert(
       output.every((line) => tool.output.includes(line)),

@@ -8,6 +8,7 @@ import {
   type WorldOptions,
 } from '../../../src/simulation/mod.ts';
 import { TextService } from '../../cluster/text-service.ts';
+import { IDLE_NS } from '../../idle-time.ts';
 
 const SECOND_NS = 1_000_000_000;
 const ADDRESSES = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
@@ -29,7 +30,7 @@ export class Stage {
   #clients = 0;
 
   constructor({ fileSyncLevel = 0, links, addressesOf, consensusModuleOf }: StageOptions = {}) {
-    this.world = new SimulatedWorld({ seed: 5, ...(links === undefined ? {} : { links }) });
+    this.world = new SimulatedWorld({ seed: 5, idleNs: IDLE_NS, ...(links === undefined ? {} : { links }) });
     this.members = ADDRESSES.map((address, id) => {
       const host = this.world.host(`member-${id}`, { addresses: [address] });
       return new SimulatedMember(host, {

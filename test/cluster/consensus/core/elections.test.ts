@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import { formatStoryLine } from '../../../../src/simulation/internal.ts';
 import { electionSuite } from './election-suite.ts';
 
-/** These find each fault of `test/mutants` that this simulation finds. */
-const SEEDS = 64;
+/** The safety rules have their own tests in election-scripts.test.ts. `npm run simulate` plays more seeds. */
+const SEEDS = 32;
 
 describe('Simulated elections with crashes, partitions and lost messages', () => {
   it('keep logs equal, lose no committed entry, and end with a leader', () => {
