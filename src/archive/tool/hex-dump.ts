@@ -1,4 +1,5 @@
 const BYTES_PER_ROW = 16;
+const DIGITS = '0123456789abcdef';
 const RULE = `+--------+${'-'.repeat(49)}+${'-'.repeat(16)}+`;
 const HEAD = [`         +${'-'.repeat(49)}+`, '         |  0  1  2  3  4  5  6  7  8  9  a  b  c  d  e  f |', RULE];
 
@@ -10,8 +11,12 @@ export function formatHexDump(bytes: Uint8Array, offset: number, length: number)
   const rows: string[] = [];
   for (let at = 0; at < length; at += BYTES_PER_ROW) {
     const row = bytes.subarray(offset + at, offset + Math.min(length, at + BYTES_PER_ROW));
-    const hex = Array.from(row, (byte) => ` ${byte.toString(16).padStart(2, '0')}`).join('');
-    const text = Array.from(row, printable).join('');
+    let hex = '';
+    let text = '';
+    for (const byte of row) {
+      hex += ` ${DIGITS[byte >> 4]}${DIGITS[byte & 15]}`;
+      text += printable(byte);
+    }
     rows.push(`|${at.toString(16).padStart(8, '0')}|${hex.padEnd(48)} |${text.padEnd(BYTES_PER_ROW)}|`);
   }
   return [...HEAD, ...rows, RULE].join('\n');
