@@ -70,6 +70,7 @@ export function runNodeTests(files: readonly string[], concurrency = CONCURRENCY
     [
       `--import=${new URL('./test-file-limit.js', import.meta.url)}`,
       `--import=${new URL('./test-seed.js', import.meta.url)}`,
+      `--import=${new URL('./test-group-tuning.js', import.meta.url)}`,
       '--test',
       `--test-concurrency=${concurrency}`,
       `--test-reporter=${reporter}`,

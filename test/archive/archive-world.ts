@@ -206,10 +206,12 @@ export class ArchiveWorld {
 
   labelsOf(typeId: number): string[] {
     const labels: string[] = [];
-    this.driver.counters.forEachMetaData((_counterId, type, _key, label) => {
-      if (type === typeId) {
-        labels.push(label);
+    const { counters } = this.driver;
+    counters.findAllocated((counterId) => {
+      if (counters.getCounterTypeId(counterId) === typeId) {
+        labels.push(counters.getCounterLabel(counterId));
       }
+      return false;
     });
     return labels;
   }

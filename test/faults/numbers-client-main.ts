@@ -5,8 +5,8 @@
  */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ClusterClient } from '../../src/cluster/client/mod.ts';
-import { MediaDriver } from '../../src/launch/mod.ts';
+import { ClusterClient } from 'aeron-ts/cluster';
+import { MediaDriver } from 'aeron-ts/launch';
 import { NumbersClient } from '../cluster/numbers-client.ts';
 
 const REPORT_MS = 50;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { CallError, connect } from '../../src/kit/mod.ts';
 import { Place } from '../robustness/place.ts';
 import { MemberProcesses } from './member-processes.ts';
@@ -29,7 +30,7 @@ describe('A service whose memory is nearly full', { timeout: 240_000 }, () => {
     assert.equal(await client.add(), 1);
     await client.clear();
     // The engine has to collect what was removed.
-    for (let isFull = true; isFull; ) {
+    for (let isFull = true; isFull; await sleep(100)) {
       isFull = await client.store(10_000).then(
         () => false,
         () => true,

@@ -5,6 +5,7 @@ import type { AnyService } from '../../src/kit/definition/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
 import { type ConnectOptions, connect, type ServiceClient } from '../../src/kit/mod.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
+import { IDLE_NS } from '../idle-time.ts';
 
 // `connect` loads it when it is called. In a simulated world no real time passes for that.
 await import('../../src/kit/open-client.ts');
@@ -15,6 +16,7 @@ const INGRESS_PORT = 9002;
 
 interface SimulatedServiceOptions {
   readonly seed: number;
+  readonly idleNs?: number;
   readonly memberCount?: number;
   readonly consensusModule?: ConsensusModuleOptions;
   /** Runs the service on each member. */
@@ -36,11 +38,19 @@ export class SimulatedService {
   /** @param service the same for all members, or a function that says what each of them runs */
   constructor(
     service: unknown,
-    { seed, memberCount = 3, consensusModule = {}, Host = KitService, newService, onError }: SimulatedServiceOptions,
+    {
+      seed,
+      idleNs = IDLE_NS,
+      memberCount = 3,
+      consensusModule = {},
+      Host = KitService,
+      newService,
+      onError,
+    }: SimulatedServiceOptions,
   ) {
     const serviceOf = typeof service === 'function' ? service : () => service;
     const endpoints = Array.from({ length: memberCount }, (_, id) => `10.0.0.${id + 1}:${INGRESS_PORT}`);
-    this.world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss: 0.01 } });
+    this.world = new SimulatedWorld({ seed, idleNs, links: { latencyNs: 200_000, loss: 0.01 } });
     this.cluster = SimulatedCluster.launch(this.world, {
       memberCount,
       newService: (id) => newService?.(id, endpoints) ?? new Host(serviceOf(id) as AnyService, endpoints),

@@ -9,6 +9,7 @@ import type { GivenDriverOptions } from '../../src/driver/mod.ts';
 import { loadComponents } from '../../src/launch/components.ts';
 import {
   ArchivingMediaDriver,
+  ClusteredMediaDriver,
   ClusterNode,
   type LaunchedNode,
   type LaunchSettings,
@@ -51,6 +52,9 @@ describe('A launched node', () => {
     'a thread': (driver) => MediaDriver.launch(driver),
     'the event loop': (driver) => MediaDriver.launch(driver, { inThisThread: true }),
     'the rounds of its caller': (driver) => MediaDriver.launch({ ...driver, threadingMode: 'INVOKER' }),
+    'a thread with an archive': (driver) => ArchivingMediaDriver.launch(driver, place.components.archive),
+    'a thread with archive and consensus module': (driver) =>
+      ClusteredMediaDriver.launch(driver, place.components.archive, place.components.consensusModule),
     'a whole member': (driver) => launchMember({}, driver),
     'a member with a thread for each component': (driver) => launchMember({ threads: 'each' }, driver),
   };

@@ -5,9 +5,9 @@
  *
  * A publisher and a subscriber may have several channels, separated by blanks. The subscriber numbers them from 0.
  */
-import { AeronArchive } from '../../src/archive/client/mod.ts';
-import { Aeron, messages, send } from '../../src/client/mod.ts';
-import { ArchivingMediaDriver, MediaDriver } from '../../src/launch/mod.ts';
+import { AeronArchive } from 'aeron-ts/archive';
+import { Aeron, messages, send } from 'aeron-ts/client';
+import { ArchivingMediaDriver, MediaDriver } from 'aeron-ts/launch';
 import { SMALL_DRIVER } from '../robustness/place.ts';
 
 const [role, aeronDirectoryName, remote, host, archiveDir] = process.argv.slice(2) as [string, string, ...string[]];

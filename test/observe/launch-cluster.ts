@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { SimulatedCluster, SimulatedWorld } from '../../src/simulation/mod.ts';
 import { LedgerService } from '../cluster/ledger-service.ts';
+import { IDLE_NS } from '../idle-time.ts';
 
 const SECOND_NS = 1_000_000_000;
 
 /** Starts three members, and waits until they have a leader. */
 export function launchCluster(): { readonly world: SimulatedWorld; readonly cluster: SimulatedCluster } {
-  const world = new SimulatedWorld({ seed: 7 });
+  const world = new SimulatedWorld({ seed: 7, idleNs: IDLE_NS });
   const cluster = SimulatedCluster.launch(world, {
     newService: () => new LedgerService(() => {}),
     consensusModule: {

@@ -13,12 +13,13 @@ import { MemberFiles } from '../../src/replay/mod.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
 import { outcomeOf, SECOND, watchFiles } from '../client/manual-platform.ts';
 import { FakeAeron } from '../cluster/client/fake-aeron.ts';
+import { IDLE_NS } from '../idle-time.ts';
 
 const ENDPOINTS = ['10.0.0.1:9003'];
 
 /** A cluster of one member. Its log has a term and some snapshots, each an entry of 96 bytes. */
 function running(snapshotCount: number) {
-  const world = new SimulatedWorld({ seed: 1 });
+  const world = new SimulatedWorld({ seed: 1, idleNs: IDLE_NS });
   const cluster = SimulatedCluster.launch(world, { memberCount: 1, newService: () => ({ onSessionMessage() {} }) });
   assert(world.runUntil(() => cluster.leader !== undefined, 10 * SECOND));
   const { platform } = cluster.leader!.host.process('tool');

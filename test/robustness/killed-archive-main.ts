@@ -1,9 +1,9 @@
 import { writeSync } from 'node:fs';
 import { setImmediate as turn } from 'node:timers/promises';
-import { AtomicBuffer } from '../../src/agrona/mod.ts';
-import { AeronArchive, RecordingPos, SourceLocation } from '../../src/archive/client/mod.ts';
-import { Aeron } from '../../src/client/mod.ts';
-import { ArchivingMediaDriver } from '../../src/launch/mod.ts';
+import { AtomicBuffer } from 'aeron-ts/agrona';
+import { AeronArchive, RecordingPos, SourceLocation } from 'aeron-ts/archive';
+import { Aeron } from 'aeron-ts/client';
+import { ArchivingMediaDriver } from 'aeron-ts/launch';
 import { SMALL_DRIVER } from './place.ts';
 
 /**

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { Aeron } from '../../src/client/mod.ts';
 import { SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
+import { IDLE_NS } from '../idle-time.ts';
 
 const SECOND_NS = 1_000_000_000;
 const HOUR_MS = 3_600_000;
@@ -10,7 +11,7 @@ const HOUR_MS = 3_600_000;
 describe('the system clock of a simulated machine', () => {
   /** A driver and its client, which has a publication. */
   function machine() {
-    const world = new SimulatedWorld({ seed: 5 });
+    const world = new SimulatedWorld({ seed: 5, idleNs: IDLE_NS });
     const host = world.host('a', { addresses: ['10.0.0.1'] });
     const driver = SimulatedMediaDriver.launch(host);
     const errors: unknown[] = [];

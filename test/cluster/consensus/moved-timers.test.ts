@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { Cluster, ClusteredService } from '../../../src/cluster/mod.ts';
 import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { IDLE_NS } from '../../idle-time.ts';
 
 const SECOND_NS = 1_000_000_000;
 const ROUNDS = 200;
@@ -42,7 +43,7 @@ class MovingService implements ClusteredService {
 }
 
 it('timers that were moved do not expire again when a member has replayed its log and leads', () => {
-  const world = new SimulatedWorld({ seed: 3 });
+  const world = new SimulatedWorld({ seed: 3, idleNs: IDLE_NS });
   let service!: MovingService;
   const cluster = SimulatedCluster.launch(world, { memberCount: 1, newService: () => (service = new MovingService()) });
   const isDone = () => cluster.leader !== undefined && service.expired.length >= ROUNDS;

@@ -71,6 +71,7 @@ export class NodeWorld {
         dirDeleteOnStart: true,
         publicationTermBufferLength: 64 * 1024,
         ipcTermBufferLength: 64 * 1024,
+        counterValuesBufferLength: 1024 * 1024,
         termBufferSparseFile: true,
       });
       return driver.sharedAgentInvoker!;

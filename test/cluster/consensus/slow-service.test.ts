@@ -14,6 +14,7 @@ import {
   launchService,
 } from '../../../src/simulation/member-components.ts';
 import { SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { IDLE_NS } from '../../idle-time.ts';
 import { TextService } from '../text-service.ts';
 import { AERON_DIRECTORY, NodeWorld } from './node-world.ts';
 
@@ -125,7 +126,7 @@ class SlowMember {
 
 /** Three members, of which one leads. */
 class SlowMembers {
-  readonly world = new SimulatedWorld({ seed: 5 });
+  readonly world = new SimulatedWorld({ seed: 5, idleNs: IDLE_NS });
   readonly members = ADDRESSES.map(
     (address, id) => new SlowMember(this.world.host(`member-${id}`, { addresses: [address] }), id),
   );

@@ -49,7 +49,7 @@ describe('A client of a service', () => {
   });
 
   it('is served by a cluster at rest after a few exchanges of messages', async () => {
-    const service = start();
+    const service = new SimulatedService(counter, { seed: 3, memberCount: 1, idleNs: 1_000_000 });
     await service.connect();
     await service.world.settleUntil(() => false, 2e9);
     const beforeNs = service.world.now;

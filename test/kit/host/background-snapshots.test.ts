@@ -7,6 +7,7 @@ import { type CopyMessage, KitService, type ServiceThread, WHOLE_STATE } from '.
 import { defineService } from '../../../src/kit/mod.ts';
 import { AeronError } from '../../../src/platform/mod.ts';
 import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { IDLE_NS } from '../../idle-time.ts';
 import { RawClient } from './raw-client.ts';
 
 const SECOND_NS = 1_000_000_000;
@@ -29,7 +30,7 @@ class Members {
   /** Which members have started from a snapshot. */
   readonly loaded = new Set<number>();
   readonly errors: string[] = [];
-  readonly world = new SimulatedWorld({ seed: 3 });
+  readonly world = new SimulatedWorld({ seed: 3, idleNs: IDLE_NS });
   readonly cluster: SimulatedCluster;
   #clients = 0;
   #client!: RawClient;

@@ -5,6 +5,7 @@ import { decode } from '../../../src/kit/encoding/mod.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { IDLE_NS } from '../../idle-time.ts';
 import { ledger } from '../ledger.ts';
 import { RawClient } from './raw-client.ts';
 
@@ -36,7 +37,7 @@ function launch(
   clusterClock?: string,
   change?: (service: KitService) => void,
 ) {
-  const world = new SimulatedWorld({ seed: 11 });
+  const world = new SimulatedWorld({ seed: 11, idleNs: IDLE_NS });
   const errors: string[] = [];
   const events = { timers: 0 };
   const cluster = SimulatedCluster.launch(world, {

@@ -4,6 +4,7 @@ import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { IDLE_NS } from '../../idle-time.ts';
 import { RawClient } from './raw-client.ts';
 
 const SECOND_NS = 1_000_000_000;
@@ -20,7 +21,7 @@ const notes = defineService({
 class Members {
   /** The used share of the heap of all members. */
   share = 0.1;
-  readonly world = new SimulatedWorld({ seed: 7 });
+  readonly world = new SimulatedWorld({ seed: 7, idleNs: IDLE_NS });
   readonly cluster: SimulatedCluster;
   #client: RawClient;
   #clients = 1;

@@ -6,6 +6,7 @@ import { decode, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { IDLE_NS } from '../../idle-time.ts';
 import { SimulatedService } from '../simulated-service.ts';
 import { ScriptedService } from './core-script.ts';
 import { EarlierService, loseFormatOffers } from './earlier-service.ts';
@@ -76,7 +77,7 @@ interface Replicated {
 
 /** A member whose service is made again when it starts. */
 function launch(newService: () => KitService) {
-  const world = new SimulatedWorld({ seed: 3 });
+  const world = new SimulatedWorld({ seed: 3, idleNs: IDLE_NS });
   const errors: string[] = [];
   const cluster = SimulatedCluster.launch(world, {
     memberCount: 1,

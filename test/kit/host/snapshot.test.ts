@@ -36,7 +36,7 @@ describe('a snapshot of a service', () => {
   });
 
   it('may be longer than the 1 GiB of any other value', () => {
-    const files = new Array(17).fill(new Uint8Array(64 * 1024 * 1024));
+    const files = [new Uint8Array(1024), new Uint8Array(2 ** 30 - 512)];
     const bytes = encodeState(files);
     checkEncoded(bytes);
     assert.ok(bytes.length > 2 ** 30);

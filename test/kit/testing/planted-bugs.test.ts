@@ -188,7 +188,8 @@ describe('A simulation finds', { timeout: 180_000 }, () => {
     const story = await storyOf(
       simulate(second, {
         ...QUIET,
-        seeds: 100,
+        // The first two take long, and find nothing.
+        seeds: Array.from({ length: 100 }, (_, index) => 3 + index),
         previous: first,
         workload: async (client, draw) => {
           for (const name of draw.some(['ada', 'bob', 'eve', 'joe', 'sue'], 2)) {

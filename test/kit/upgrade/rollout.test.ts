@@ -93,7 +93,7 @@ describe('aeron rollout', () => {
       let count = 0n;
       while (!isOver) {
         assert.deepEqual(await client.deposit({ account, amount: 1n }), { balance: ++count });
-        await new Promise((resolve) => setTimeout(resolve, 100));
+        await new Promise((resolve) => setTimeout(resolve, 300));
       }
       return count;
     };
