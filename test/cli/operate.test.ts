@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { connect, type ServedMember } from '../../src/kit/mod.ts';
 import { Child } from '../interop/child.ts';
@@ -72,9 +73,10 @@ describe('docs/operate.md', () => {
       while (!isOver) {
         await client.deposit({ account: 'ada', amount: 1n });
         answered++;
+        await sleep(10);
       }
     })();
-    await until('some deposits', () => answered > 100);
+    await until('some deposits', () => answered > 20);
     const before = answered;
     const backup = await start('backup');
     await backup.kill('SIGTERM');

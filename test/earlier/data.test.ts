@@ -8,6 +8,7 @@ import { ROOT } from '../../scripts/run.ts';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
 import * as kit from '../../src/kit/mod.ts';
 import { AeronArchive, ArchivingMediaDriver, ClusterClient, ClusterNode, messages, send } from '../../src/mod.ts';
+import { serve } from '../kit/bundled-serve.ts';
 import { freePort, ownPorts } from '../ports.ts';
 import { until } from '../robustness/place.ts';
 import { unpack } from './packed.ts';
@@ -125,7 +126,7 @@ for (const name of ['book', 'book-with-snapshot']) {
         const options = { member: 0, members, dir, node: { driver: { aeronDirectoryName: join(dir, 'driver') } } };
         const book = bookOf(kit);
         for (const orders of [1, 2]) {
-          const member = await kit.serve(book as never, options);
+          const member = await serve(book as never, options);
           const client = (await kit.connect({ members })) as unknown as Record<
             string,
             (input?: unknown) => Promise<string>
@@ -151,7 +152,7 @@ for (const name of ['book', 'book-with-snapshot']) {
           migrate: { 1: (state: object) => ({ ...state, edition: 'second' }) },
         };
         const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
-        await using _member = await kit.serve(book, { member: 0, members, dir, node });
+        await using _member = await serve(book, { member: 0, members, dir, node });
         await using client = await kit.connect<kit.Service<unknown, object, Record<'all' | 'edition', () => string>>>({
           members,
         });

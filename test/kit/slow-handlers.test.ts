@@ -45,6 +45,7 @@ describe('A query of a service that takes long', { timeout: 240_000 }, () => {
     while (!isSettled) {
       await writer.add();
       answered += isSettled ? 0 : 1;
+      await sleep(answered > 10 ? 200 : 0);
     }
     await settled;
     return answered;

@@ -6,7 +6,7 @@ import { after, describe, it } from 'node:test';
 import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
 import { ownPorts } from '../ports.ts';
-import { type ConsoleBlock, consoleBlocks, patternOf } from './console-blocks.ts';
+import { type ConsoleBlock, consoleBlocks, patternOf } from '../samples/console-blocks.ts';
 
 const tutorial = readFileSync(join(ROOT, 'docs', 'tutorial.md'), 'utf8');
 const blocks = consoleBlocks(tutorial);
