@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import hooks, { type AsyncHook } from 'node:async_hooks';
 import { setFlagsFromString } from 'node:v8';
 
@@ -11,14 +12,16 @@ hooks.createHook = (callbacks) => {
   return hook;
 };
 
-/** Makes the simulations of a group cheaper. Call it when all tests are declared, which needs the hook of `node:test`. */
+/** Makes the simulations of a group cheaper on Node 20. Call it when all tests are declared, which needs the hook of `node:test`. */
 export function tuneForSimulations(): void {
-  // The hook follows each of millions of promises, to tell which test an uncaught error belongs to. Without it, the group fails.
+  if (!process.version.startsWith('v20.')) {
+    return;
+  }
+  assert(created.length > 0, 'the hook of node:test was not found: load test-group-tuning.js with --import');
+  // The hook follows each of millions of promises to tell which test an uncaught error belongs to. Such errors now fail the group.
   for (const hook of created) {
     hook.disable();
   }
-  // Node 20 has only its most expensive optimiser, and would spend a fifth of the time on code that few tests run.
-  if (process.version.startsWith('v20.')) {
-    setFlagsFromString('--interrupt-budget=600000');
-  }
+  // This V8 has only its most expensive optimiser, and would spend a fifth of the time on code that few tests run.
+  setFlagsFromString('--interrupt-budget=600000');
 }
