@@ -1,6 +1,12 @@
+import { cpus } from 'node:os';
 import { Stage } from '../interop/stage.ts';
+import { stolenTimeNs } from './cpu-time.ts';
 import type { Measure, Measurement, Side } from './measurement.ts';
 import { heading, type Result, rows } from './table.ts';
+
+/** A host that takes a fifth of the processor time makes the round trips of a cluster four times as long. */
+const MAX_STOLEN_SHARE = 0.04;
+const ATTEMPTS = 3;
 
 /** What the options of the command line say. */
 export interface Settings {
@@ -43,14 +49,28 @@ export function comparison(measurements: readonly Measurement[]): Benchmark {
 }
 
 /** Returns the measures of all rounds, by side. The order alternates, because a side gains from memory that another has just freed. */
-export async function measureInTurn({ run }: Measurement, settings: Settings): Promise<Result['sides']> {
+export async function measureInTurn({ name, run }: Measurement, settings: Settings): Promise<Result['sides']> {
   const sides = new Map<Side, Measure[]>(settings.sides.map((side) => [side, []]));
   for (let round = 0; round < settings.rounds; round++) {
     for (const [side, measures] of round % 2 === 0 ? sides : [...sides].reverse()) {
-      measures.push(await onStage((stage) => run(stage, side, settings.seconds)));
+      const attempts = settings.rounds > 1 ? ATTEMPTS : 1;
+      measures.push(await undisturbed(`${name} (${side})`, attempts, (stage) => run(stage, side, settings.seconds)));
     }
   }
   return Object.fromEntries(sides);
+}
+
+/** Measures again, whatever the result, when the host of a virtual machine has taken its cores away. The last attempt counts. */
+async function undisturbed(what: string, attempts: number, run: (stage: Stage) => Promise<Measure>): Promise<Measure> {
+  const [stolenNs, startMs] = [stolenTimeNs(), performance.now()];
+  const measure = await onStage(run);
+  const share = (stolenTimeNs() - stolenNs) / ((performance.now() - startMs) * 1e6 * cpus().length);
+  if (share <= MAX_STOLEN_SHARE) {
+    return measure;
+  }
+  const outcome = attempts > 1 ? 'it is measured again' : 'the result counts all the same';
+  console.error(`The host took ${Math.round(share * 100)} % of the processor time during ${what}; ${outcome}.`);
+  return attempts > 1 ? undisturbed(what, attempts - 1, run) : measure;
 }
 
 /** Measures the rows that are wanted. One that fails does not end a long run. Returns how many have failed. */

@@ -12,6 +12,11 @@ export function cpuTimeNs(pids: readonly number[]): number {
   return pids.map(existsSync('/proc/self/stat') ? fromProc : fromPs).reduce((sum, each) => sum + each, 0);
 }
 
+/** The time for which the host of this virtual machine has given its cores to others, in nanoseconds; 0 where that is unknown. */
+export function stolenTimeNs(): number {
+  return existsSync('/proc/stat') ? Number(readFileSync('/proc/stat', 'utf8').split(/\s+/)[8]) * TICK_NS : 0;
+}
+
 function fromProc(pid: number): number {
   // The second field is the name of the program in parentheses, which may contain anything.
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)!.split(' ');
