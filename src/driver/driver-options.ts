@@ -147,7 +147,7 @@ export const DRIVER_OPTIONS = defineOptions({
   }),
   sharedIdleStrategyInitArgs: Option.string({
     property: 'aeron.shared.idle.strategy.init.args',
-    defaultText: 'none',
+    defaultText: 'none, or `0-100-50us-1ms` in a node with several threads',
     description:
       "Arguments of `sharedIdleStrategy`: a duration for sleeping strategies ('5us'), or " +
       "spins-yields-minPark-maxPark for backoff ('10-20-1us-1ms').",

@@ -12,6 +12,7 @@ import {
 import type { DriverEngine } from '../driver/internal.ts';
 import { derivedPlatform, type Platform } from '../platform/mod.ts';
 import type { ClientComponent, Components, ComponentWorld } from './components.ts';
+import { BACKOFF_AMONG_THREADS } from './node-parts.ts';
 
 /** Receivers for the output of components that have no `logger` or `errorHandler`. */
 export interface NodeReports {
@@ -120,7 +121,7 @@ export class NodeLoop {
     this.#threadIdleStrategy =
       this.#driver?.newIdleStrategy(clients.length, () => this.#loop.nextDeadlineNs()) ??
       clients[0]?.idleStrategy(platform) ??
-      createIdleStrategy('backoff', platform);
+      createIdleStrategy('backoff', platform, { initArgs: BACKOFF_AMONG_THREADS });
     this.#loop = new AgentLoop(this.#threadIdleStrategy);
     try {
       if (this.#driver !== undefined) {

@@ -64,6 +64,25 @@ export function connected(
   };
 }
 
+/**
+ * The backoff of threads that pass messages to each other through shared memory, which wakes nobody. They do not spin, because the
+ * next one may need the core, and they yield for longer than usual, because the delays of sleeping threads add up.
+ */
+export const BACKOFF_AMONG_THREADS = '0-100-50us-1ms';
+
+/** Gives the driver of a node with several threads the backoff of the others, unless the user has chosen how it idles. */
+export function amongThreads(group: NodeParts, { environment }: Platform): NodeParts {
+  const { driver } = group;
+  const isChosen =
+    driver?.sharedIdleStrategy ||
+    driver?.sharedIdleStrategyInitArgs ||
+    environment.get('AERON_SHARED_IDLE_STRATEGY') ||
+    environment.get('AERON_SHARED_IDLE_STRATEGY_INIT_ARGS');
+  return driver === undefined || isChosen
+    ? group
+    : { ...group, driver: { ...driver, sharedIdleStrategyInitArgs: BACKOFF_AMONG_THREADS } };
+}
+
 /** A separate definition of this one option, because the driver's options would load its code. */
 const AERON_DIR = defineOptions({
   aeronDirectoryName: Option.path({ property: 'aeron.dir', description: 'Directory of the media driver.' }),

@@ -6,7 +6,7 @@ import { newErrorPrinter } from './error-printer.ts';
 import type { LaunchSettings } from './launch-settings.ts';
 import { NodeInThisThread } from './loop/node-in-this-thread.ts';
 import { NodeLoop, type NodeReports, type RunningNode } from './node-loop.ts';
-import { byThread, connected, type NodeParts } from './node-parts.ts';
+import { amongThreads, byThread, connected, type NodeParts } from './node-parts.ts';
 import { type Properties, withProperties } from './properties.ts';
 import { runInThread } from './thread/node-in-thread.ts';
 import { launchTogether } from './thread/nodes-together.ts';
@@ -95,7 +95,9 @@ export async function launchNode(name: string, given: NodeParts, settings: Launc
     return inThisThread(parts);
   }
   refuseInvoker(parts, platform);
-  const node = await (groups.length === 1 ? launch(parts) : launchTogether(groups, launch, platform.files));
+  const node = await (groups.length === 1
+    ? launch(parts)
+    : launchTogether(groups, (group) => launch(amongThreads(group, platform)), platform.files));
   hearFailure(name, node, parts, reports, settings);
   return node;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { connected, type NodeParts } from '../../src/launch/node-parts.ts';
+import { amongThreads, BACKOFF_AMONG_THREADS, connected, type NodeParts } from '../../src/launch/node-parts.ts';
 import type { Platform } from '../../src/platform/mod.ts';
 
 it('The archive of a cluster member stores hashes, unless an option or a variable says otherwise', () => {
@@ -13,4 +13,19 @@ it('The archive of a cluster member stores hashes, unless an option or a variabl
   assert.equal(recordHashes({ ...member, archive: { recordHashes: false } }), false);
   assert.equal(recordHashes(member, 'false'), undefined);
   assert.equal(recordHashes({ archive: {} }), undefined);
+});
+
+it('The driver of a node with several threads backs off like the others, unless an option or a variable says how it idles', () => {
+  const driverOf = (parts: NodeParts, variables: Record<string, string> = {}) =>
+    amongThreads(parts, { environment: { get: (name: string) => variables[name] } } as Platform).driver;
+  assert.deepEqual(driverOf({ driver: { mtuLength: 8192 } }), {
+    mtuLength: 8192,
+    sharedIdleStrategyInitArgs: BACKOFF_AMONG_THREADS,
+  });
+  for (const driver of [{ sharedIdleStrategy: 'sleep-ns' }, { sharedIdleStrategyInitArgs: '1-1-1us-1ms' }]) {
+    assert.deepEqual(driverOf({ driver }), driver);
+  }
+  assert.deepEqual(driverOf({ driver: {} }, { AERON_SHARED_IDLE_STRATEGY: 'sleep-ns' }), {});
+  assert.deepEqual(driverOf({ driver: {} }, { AERON_SHARED_IDLE_STRATEGY_INIT_ARGS: '1-1-1us-1ms' }), {});
+  assert.equal(driverOf({ archive: {} }), undefined);
 });
