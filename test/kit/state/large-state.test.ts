@@ -13,7 +13,9 @@ describe('a tracked state of any size', () => {
         }
         return last[1];
       };
-      const sum = sumOf(tracked.readable.rows);
+      const { rows } = tracked.readable;
+      const sum = sumOf(rows);
+      assert.equal(rows.get(count - 1), rows.get(count - 1), 'within a call, it is the same object');
       for (let call = 1; call <= 3; call++) {
         tracked.writable.rows.get(call - 1)!.value += 10;
         assert.equal(sumOf(tracked.writable.rows), sum + 10 * call);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspect, types } from 'node:util';
 import { roughLength } from '../../../src/kit/encoding/mod.ts';
+import { standsFor } from '../../../src/kit/state/collection-node.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
 
 const first = () => ({
@@ -32,6 +33,7 @@ describe('the views of a state', () => {
       ({ values }) => [values.splice(9, 1, 'end'), values.splice(-9, 1), values.splice(2), values.pop(), values.pop()],
       ({ values }) => [(values.length = 4), (values.length = 0), values.pop()],
       ({ values }) => [(values[5] = 'last'), (values[4] = 'between'), values.length],
+      ({ values }) => [(values[6] = 'far'), values.length, values.fill('filled', 4).length],
       ({ values }) => [delete values[3], delete values[9], (values[3] = 'again')],
       ({ list }) => [delete list[0], (list[0] = { n: 'again' })],
       ({ list }) => list.sort((a, b) => Number(a.n) - Number(b.n)).map(({ n }) => n),
@@ -75,6 +77,7 @@ describe('the views of a state', () => {
       [({ values }) => delete values[0], 'NOT_PLAIN_DATA state.values[0]'],
       [({ values }) => (values[5] = 1), 'NOT_PLAIN_DATA state.values[4]'],
       [({ values }) => (values.length = -1), 'NOT_PLAIN_DATA state.values[length]'],
+      [({ values }) => (values.length = 5), 'NOT_PLAIN_DATA state.values[length]'],
       [({ values }) => (values.length = 1.5), 'NOT_PLAIN_DATA state.values[length]'],
       [({ values }) => Object.assign(values, { name: 1 }), 'NOT_PLAIN_DATA state.values[name]'],
       [({ list }) => (list.shift()!.n = bad), 'NOT_PLAIN_DATA state.list[0].n'],
@@ -104,6 +107,30 @@ describe('the views of a state', () => {
         assert.deepEqual(own, borrowed, `${name} of ${length}`);
       }
     }
+  });
+
+  it('look like the Maps and Sets for which they stand, in each format', () => {
+    for (const format of [1, 2] as const) {
+      const { map, set } = new TrackedState({ map: new Map([[1, 2]]), set: new Set([3]) }, format).readable;
+      assert.deepEqual([map instanceof Map, set instanceof Set], [true, true]);
+      assert.deepEqual([inspect(map), inspect(set)], ['Map(1) { 1 => 2 }', 'Set(1) { 3 }']);
+    }
+  });
+
+  it('have the methods that a later release of Node.js adds to a collection', () => {
+    class LaterSet extends Set<number> {
+      hasAll(...elements: number[]): boolean {
+        return elements.every((element) => this.has(element));
+      }
+    }
+    class View {
+      *[Symbol.iterator]() {
+        yield* [1, 2];
+      }
+    }
+    standsFor(View, LaterSet);
+    const view = new View() as unknown as LaterSet;
+    assert.deepEqual([view.hasAll(1, 2), view.hasAll(1, 3)], [true, false]);
   });
 
   it('sort a hole to the end, without comparing it', () => {
