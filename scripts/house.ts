@@ -51,6 +51,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'clients',
     'conductor',
   ],
+  'kit/host': ['machine', 'leader', 'divergence', 'upgrade', 'statistics'],
   launch: ['loop', 'thread', 'determinism', 'copy'],
   observe: ['explain'],
   operations: ['backup'],

@@ -5,8 +5,8 @@
 import type { Cluster } from '../../src/cluster/mod.ts';
 import { type AnyService, type Context, defineService } from '../../src/kit/definition/mod.ts';
 import { run } from '../../src/kit/host/mod.ts';
-import { sampledLength } from '../../src/kit/host/sampled-length.ts';
-import { Statistics } from '../../src/kit/host/statistics.ts';
+import { sampledLength } from '../../src/kit/host/machine/sampled-length.ts';
+import { Statistics } from '../../src/kit/host/statistics/statistics.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 
 const RUNS = Number(process.argv[2] ?? 20_000_000);

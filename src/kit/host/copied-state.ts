@@ -1,8 +1,8 @@
 import type { CopiedState, WriteState } from '../../cluster/service/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
-import type { Copy } from './slow-queries.ts';
-import type { SnapshotHeader } from './snapshot.ts';
-import { writeSnapshot } from './snapshot-stream.ts';
+import type { Copy } from './leader/slow-queries.ts';
+import type { SnapshotHeader } from './machine/snapshot.ts';
+import { writeSnapshot } from './machine/snapshot-stream.ts';
 
 /** The question to a copy of a service for its whole state. */
 export const WHOLE_STATE = 'the whole state';

@@ -29,32 +29,32 @@ import {
   roughLength,
   type UpgradeFacts,
 } from '../encoding/mod.ts';
-import { type ClientMessage, decodeMessage } from './client-messages.ts';
-import type { Client } from './clients.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
-import type { Digest } from './comparison.ts';
 import { copiedState, type EncodedState, WHOLE_STATE } from './copied-state.ts';
-import { hashOfDefinition } from './definition-hash.ts';
-import { Egress, MAX_BATCH_LENGTH } from './egress.ts';
-import { Followers } from './followers.ts';
-import { FormatChoice } from './format-choice.ts';
-import type { LogEntry } from './handler-context.ts';
-import { initialStateOf } from './handlers.ts';
-import { HeapWatch } from './heap-watch.ts';
-import { KnownMembers } from './known-members.ts';
-import { LeaderMessages } from './leader-messages.ts';
+import type { Digest } from './divergence/comparison.ts';
+import { KnownMembers } from './divergence/known-members.ts';
+import { MemberWatch } from './divergence/member-watch.ts';
+import { Egress, MAX_BATCH_LENGTH } from './leader/egress.ts';
+import { Followers } from './leader/followers.ts';
+import { HeapWatch } from './leader/heap-watch.ts';
+import { LeaderMessages } from './leader/leader-messages.ts';
+import { type CopyQuestion, type ServiceThread, SlowQueries } from './leader/slow-queries.ts';
+import { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
+import type { Client } from './machine/clients.ts';
+import type { LogEntry } from './machine/handler-context.ts';
+import { initialStateOf } from './machine/handlers.ts';
+import { OutcomeList } from './machine/outcome-list.ts';
+import { ServiceCore } from './machine/service-core.ts';
+import { readSkippedCalls } from './machine/skipped-calls.ts';
+import { continueIn, decodeSnapshot, encodeSnapshot, migratedCore, type SnapshotHeader } from './machine/snapshot.ts';
+import { readSnapshot, writeSnapshot } from './machine/snapshot-stream.ts';
+import type { PageQuestion } from './machine/topics.ts';
 import { readMemberCount, writeMemberCount } from './member-count.ts';
-import { MemberWatch } from './member-watch.ts';
-import { OutcomeList } from './outcome-list.ts';
 import { requestSnapshot } from './request-snapshot.ts';
-import { ServiceCore } from './service-core.ts';
-import { readSkippedCalls } from './skipped-calls.ts';
-import { type CopyQuestion, type ServiceThread, SlowQueries } from './slow-queries.ts';
-import { continueIn, decodeSnapshot, encodeSnapshot, migratedCore, type SnapshotHeader } from './snapshot.ts';
-import { readSnapshot, writeSnapshot } from './snapshot-stream.ts';
-import { Statistics } from './statistics.ts';
-import type { PageQuestion } from './topics.ts';
-import { NO_NEXT_VERSION, TRY_MIGRATION, upgradeFailed, VersionChoice } from './version-choice.ts';
+import { Statistics } from './statistics/statistics.ts';
+import { hashOfDefinition } from './upgrade/definition-hash.ts';
+import { FormatChoice } from './upgrade/format-choice.ts';
+import { NO_NEXT_VERSION, TRY_MIGRATION, upgradeFailed, VersionChoice } from './upgrade/version-choice.ts';
 import {
   answeredByOther,
   findVersion,
@@ -62,8 +62,8 @@ import {
   otherVersion,
   versionInLogOf,
   versionInTerm,
-} from './version-in-log.ts';
-import { VersionSwitch } from './version-switch.ts';
+} from './upgrade/version-in-log.ts';
+import { VersionSwitch } from './upgrade/version-switch.ts';
 
 /** The correlation id of a service description that answers a heartbeat of a client. */
 const NO_OPENING = 0;

@@ -19,25 +19,26 @@
  *         Comparison        finds out which members are wrong
  *         MemberSession     sends digests to the others, through the log
  */
-export { type ClientMessage, decodeMessage } from './client-messages.ts';
-export type { Client } from './clients.ts';
+
 export { CHECK_TIMER_ID } from './cluster-timers.ts';
 export { type EncodedState, WHOLE_STATE } from './copied-state.ts';
-export { HandlerContext, type LogEntry } from './handler-context.ts';
-export { initialStateOf, run } from './handlers.ts';
 export { KitService } from './kit-service.ts';
+export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './leader/slow-queries.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
+export { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
+export type { Client } from './machine/clients.ts';
+export { HandlerContext, type LogEntry } from './machine/handler-context.ts';
+export { initialStateOf, run } from './machine/handlers.ts';
+export { isResult, rejectionOf, resultOf } from './machine/outcome-encoding.ts';
+export type { OutcomeList } from './machine/outcome-list.ts';
+export { type Answers, type Sender, ServiceCore } from './machine/service-core.ts';
+export { placeOf, SKIPPED_CALLS_FILE } from './machine/skipped-calls.ts';
+export { decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
+export { snapshotOf } from './machine/snapshot-stream.ts';
+export type { Timer } from './machine/timers.ts';
+export type { PageQuestion, TopicPage } from './machine/topics.ts';
 export { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
-export { isResult, rejectionOf, resultOf } from './outcome-encoding.ts';
-export type { OutcomeList } from './outcome-list.ts';
-export { type Answers, type Sender, ServiceCore } from './service-core.ts';
 export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.ts';
-export { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
-export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './slow-queries.ts';
-export { decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './snapshot.ts';
-export { snapshotOf } from './snapshot-stream.ts';
-export type { Timer } from './timers.ts';
-export type { PageQuestion, TopicPage } from './topics.ts';
-export { TRY_MIGRATION } from './version-choice.ts';
-export { appVersionOf } from './version-in-log.ts';
-export { VersionSwitch } from './version-switch.ts';
+export { TRY_MIGRATION } from './upgrade/version-choice.ts';
+export { appVersionOf } from './upgrade/version-in-log.ts';
+export { VersionSwitch } from './upgrade/version-switch.ts';

@@ -1,6 +1,6 @@
 import * as Messages from '../../../src/kit/client/messages.ts';
 import { decode, encode } from '../../../src/kit/encoding/mod.ts';
-import { decodeMessage } from '../../../src/kit/host/client-messages.ts';
+import { decodeMessage } from '../../../src/kit/host/machine/client-messages.ts';
 import { sbeBuffer } from '../../../src/sbe/mod.ts';
 import { ScriptedService } from '../../kit/host/core-script.ts';
 import { ledger } from '../../kit/ledger.ts';

@@ -8,10 +8,10 @@ import { Calls, settle, UNREADABLE_OUTCOME } from '../../../src/kit/client/calls
 import { clientObject, ServiceCaller, type ServiceCallerOptions } from '../../../src/kit/client/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { type CallBatch, encode, encodeCall } from '../../../src/kit/encoding/mod.ts';
-import { Egress } from '../../../src/kit/host/egress.ts';
+import { Egress } from '../../../src/kit/host/leader/egress.ts';
+import { failureOf } from '../../../src/kit/host/machine/outcome-encoding.ts';
+import { OutcomeList } from '../../../src/kit/host/machine/outcome-list.ts';
 import { decodeMessage, resultOf } from '../../../src/kit/host/mod.ts';
-import { failureOf } from '../../../src/kit/host/outcome-encoding.ts';
-import { OutcomeList } from '../../../src/kit/host/outcome-list.ts';
 import type { CallError } from '../../../src/kit/mod.ts';
 import { sbeBuffer } from '../../../src/sbe/mod.ts';
 import { SimulatedWorld } from '../../../src/simulation/mod.ts';

@@ -9,7 +9,7 @@ import type { LookOptions } from '../../../src/kit/history/mod.ts';
 import { parsePath, pathTo } from '../../../src/kit/history/path.ts';
 import { showValue } from '../../../src/kit/history/show-value.ts';
 import { Values } from '../../../src/kit/history/values.ts';
-import { failureOf, resultOf } from '../../../src/kit/host/outcome-encoding.ts';
+import { failureOf, resultOf } from '../../../src/kit/host/machine/outcome-encoding.ts';
 import { NO_VALUE, TrackedState } from '../../../src/kit/state/mod.ts';
 
 const values = new Values([{ hidden: ['password'] }]);

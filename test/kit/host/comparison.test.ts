@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { Comparison, type Digest } from '../../../src/kit/host/comparison.ts';
+import { Comparison, type Digest } from '../../../src/kit/host/divergence/comparison.ts';
 
 const TOKEN = 77;
 

@@ -6,9 +6,9 @@ import type { TopicMessages } from '../../../src/kit/client/followed-topics.ts';
 import { receive, type ServiceMessages } from '../../../src/kit/client/messages.ts';
 import { MessageHeaderDecoder, ResultsDecoder } from '../../../src/kit/codecs/mod.ts';
 import { decode, encode } from '../../../src/kit/encoding/mod.ts';
-import { Egress } from '../../../src/kit/host/egress.ts';
-import { failureOf, rejectionOf, resultOf, shortened } from '../../../src/kit/host/outcome-encoding.ts';
-import { OutcomeList } from '../../../src/kit/host/outcome-list.ts';
+import { Egress } from '../../../src/kit/host/leader/egress.ts';
+import { failureOf, rejectionOf, resultOf, shortened } from '../../../src/kit/host/machine/outcome-encoding.ts';
+import { OutcomeList } from '../../../src/kit/host/machine/outcome-list.ts';
 import { AeronError } from '../../../src/platform/mod.ts';
 
 const MILLISECOND_NS = 1_000_000;

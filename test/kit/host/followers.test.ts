@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ClientSession } from '../../../src/cluster/mod.ts';
-import type { Egress } from '../../../src/kit/host/egress.ts';
-import { Followers } from '../../../src/kit/host/followers.ts';
-import { type TopicPage, Topics } from '../../../src/kit/host/topics.ts';
+import type { Egress } from '../../../src/kit/host/leader/egress.ts';
+import { Followers } from '../../../src/kit/host/leader/followers.ts';
+import { type TopicPage, Topics } from '../../../src/kit/host/machine/topics.ts';
 
 /** Topics with messages of 30,000 bytes, of which two fit into a page, and clients that note the numbers they get. */
 function publisher({ maxTopics = 10 } = {}) {

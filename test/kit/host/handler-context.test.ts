@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { SeededRandom } from '../../../src/kit/host/random.ts';
+import { SeededRandom } from '../../../src/kit/host/machine/random.ts';
 import { type Context, defineService } from '../../../src/kit/mod.ts';
 import { ScriptedService } from './core-script.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { HeapWatch } from '../../../src/kit/host/heap-watch.ts';
+import { HeapWatch } from '../../../src/kit/host/leader/heap-watch.ts';
 
 /** A heap of length 100. */
 class SmallHeap {

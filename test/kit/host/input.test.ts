@@ -5,7 +5,7 @@ import * as Messages from '../../../src/kit/client/messages.ts';
 import { openClient } from '../../../src/kit/client/messages.ts';
 import { CallsEncoder, FollowEncoder, MessageHeaderEncoder, UnfollowEncoder } from '../../../src/kit/codecs/mod.ts';
 import { type CallBatch, encode, encodeCall } from '../../../src/kit/encoding/mod.ts';
-import { decodeMessage } from '../../../src/kit/host/client-messages.ts';
+import { decodeMessage } from '../../../src/kit/host/machine/client-messages.ts';
 import { defineService, type Validator } from '../../../src/kit/mod.ts';
 import { sbeBuffer } from '../../../src/sbe/mod.ts';
 import * as Orders from '../../sbe/generated/mod.ts';

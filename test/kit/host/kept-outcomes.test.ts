@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decode } from '../../../src/kit/encoding/mod.ts';
-import { KeptOutcomes } from '../../../src/kit/host/kept-outcomes.ts';
-import { OutcomeList } from '../../../src/kit/host/outcome-list.ts';
+import { KeptOutcomes } from '../../../src/kit/host/machine/kept-outcomes.ts';
+import { OutcomeList } from '../../../src/kit/host/machine/outcome-list.ts';
 
 describe('the stored outcomes of calls', () => {
   it('are found by their sequence numbers until they are removed', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AnyService, Context, ServiceLimits } from '../../../src/kit/definition/mod.ts';
 import { encode, roughLength } from '../../../src/kit/encoding/mod.ts';
-import { IdempotencyKeys } from '../../../src/kit/host/idempotency-keys.ts';
+import { IdempotencyKeys } from '../../../src/kit/host/machine/idempotency-keys.ts';
 import { HandlerContext, resultOf } from '../../../src/kit/host/mod.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { ScriptedService } from './core-script.ts';

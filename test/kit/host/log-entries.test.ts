@@ -5,10 +5,9 @@ import { type Cluster, ClusterRole, ClusterTimeUnit } from '../../../src/cluster
 import { ClusterControlToggle, noteMembers } from '../../../src/cluster/protocol/mod.ts';
 import * as Codecs from '../../../src/kit/codecs/mod.ts';
 import { decode, encode, hashOf, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
-import type { Digest } from '../../../src/kit/host/comparison.ts';
 import { copiedState } from '../../../src/kit/host/copied-state.ts';
-import { FormatChoice } from '../../../src/kit/host/format-choice.ts';
-import { KnownMembers } from '../../../src/kit/host/known-members.ts';
+import type { Digest } from '../../../src/kit/host/divergence/comparison.ts';
+import { KnownMembers } from '../../../src/kit/host/divergence/known-members.ts';
 import {
   type CopyQuestion,
   hashOfModule,
@@ -20,6 +19,7 @@ import {
   writeMemberCount,
   writeServiceNote,
 } from '../../../src/kit/host/mod.ts';
+import { FormatChoice } from '../../../src/kit/host/upgrade/format-choice.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { HostedService, PlayedThread } from './hosted-service.ts';
 

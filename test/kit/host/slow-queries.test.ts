@@ -2,9 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { decode } from '../../../src/kit/encoding/mod.ts';
+import {
+  type Copy,
+  type CopyMessage,
+  type CopyQuestion,
+  SlowQueries,
+} from '../../../src/kit/host/leader/slow-queries.ts';
+import type { Question } from '../../../src/kit/host/machine/service-core.ts';
 import { resultOf } from '../../../src/kit/host/mod.ts';
-import type { Question } from '../../../src/kit/host/service-core.ts';
-import { type Copy, type CopyMessage, type CopyQuestion, SlowQueries } from '../../../src/kit/host/slow-queries.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { AeronError } from '../../../src/platform/mod.ts';
 

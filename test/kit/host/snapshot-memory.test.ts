@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { hashOf } from '../../../src/kit/encoding/mod.ts';
-import { ServiceCore } from '../../../src/kit/host/service-core.ts';
-import { decodeSnapshot, encodeSnapshot } from '../../../src/kit/host/snapshot.ts';
+import { ServiceCore } from '../../../src/kit/host/machine/service-core.ts';
+import { decodeSnapshot, encodeSnapshot } from '../../../src/kit/host/machine/snapshot.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { heap } from '../../../src/threads/mod.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import type { ExclusivePublication } from '../../../src/client/mod.ts';
-import { snapshotOf, writeSnapshot } from '../../../src/kit/host/snapshot-stream.ts';
+import { snapshotOf, writeSnapshot } from '../../../src/kit/host/machine/snapshot-stream.ts';
 
 const header = { format: 2, service: 'notes', serviceVersion: 3 };
 const bytes = Uint8Array.from({ length: 100_000 }, (_, i) => i % 251);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { type Timer, Timers } from '../../../src/kit/host/timers.ts';
+import { type Timer, Timers } from '../../../src/kit/host/machine/timers.ts';
 import { type Context, type Duration, defineService } from '../../../src/kit/mod.ts';
 import { ScriptedService } from './core-script.ts';
 

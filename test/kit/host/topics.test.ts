@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { History, Topics } from '../../../src/kit/host/topics.ts';
+import { History, Topics } from '../../../src/kit/host/machine/topics.ts';
 
 const text = (message: Uint8Array) => String.fromCharCode(...message);
 const bytes = (message: string) => Uint8Array.from(message, (it) => it.charCodeAt(0));

@@ -3,11 +3,11 @@ import { describe, it } from 'node:test';
 import { AeronError } from '../../../src/agrona/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { defineService } from '../../../src/kit/definition/mod.ts';
-import type { Digest } from '../../../src/kit/host/comparison.ts';
-import { hashOfDefinition } from '../../../src/kit/host/definition-hash.ts';
+import type { Digest } from '../../../src/kit/host/divergence/comparison.ts';
 import { appVersionOf, type CopyMessage, type ServiceThread } from '../../../src/kit/host/mod.ts';
-import { VersionChoice } from '../../../src/kit/host/version-choice.ts';
-import { otherVersion, versionInLogOf, versionInTerm } from '../../../src/kit/host/version-in-log.ts';
+import { hashOfDefinition } from '../../../src/kit/host/upgrade/definition-hash.ts';
+import { VersionChoice } from '../../../src/kit/host/upgrade/version-choice.ts';
+import { otherVersion, versionInLogOf, versionInTerm } from '../../../src/kit/host/upgrade/version-in-log.ts';
 
 const NEXT = { nextVersion: 2, nextHash: 7 };
 

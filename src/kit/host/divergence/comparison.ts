@@ -1,0 +1,302 @@
+import { AeronError, AeronEvent } from '../../../platform/mod.ts';
+
+/** A summary of everything a member has done up to a log position: see the message `Digest`. */
+export interface Digest {
+  readonly position: number;
+  readonly token: number;
+  readonly memberId: number;
+  readonly serviceVersion: number;
+  /** 0 if it is unknown. */
+  readonly hash: number;
+  readonly snapshotPosition: number;
+  readonly snapshotHash: number;
+  /** The newest log format that the member supports. */
+  readonly newestFormat: number;
+  /** The version of the service to which the member could switch; 0 if it has none. */
+  readonly nextVersion: number;
+  /** The hash of that definition. */
+  readonly nextHash: number;
+}
+
+/** A log position at which the members compare their digests. */
+interface Check {
+  readonly own: Digest;
+  /** 0 until the leader's service has published it. */
+  token: number;
+  /** The digest published by the leader's service, which corresponds to the results that clients received. */
+  answered: Digest | undefined;
+  readonly heard: Map<number, Digest>;
+  /**
+   * The members that have sent a digest since the current leader was elected. Digests from before may be obsolete,
+   * because a member can behave differently after a restart.
+   */
+  readonly told: Set<number>;
+  sentNs: number;
+  /** The result of comparing the digests received so far. */
+  finding: Finding | undefined;
+  findingNs: number | undefined;
+}
+
+/** Which members are wrong: this one, unknown, or others. */
+const WORST_FIRST = ['this', 'unknown', 'others'] as const;
+type Wrong = (typeof WORST_FIRST)[number];
+
+/** A difference between members. */
+interface Finding {
+  readonly wrong: Wrong;
+  /** The other members that are wrong, among those that have sent a digest since the current leader was elected. */
+  readonly who: string;
+  /** Whether any other member differs that has not sent a digest since then. */
+  readonly isOpen: boolean;
+  readonly text: string;
+}
+
+/** A property that the members compare. */
+interface Subject {
+  readonly text: string;
+  isKnown(a: Digest, b: Digest): boolean;
+  hash(digest: Digest): number;
+}
+
+const SUBJECTS: readonly Subject[] = [
+  {
+    text: 'made other changes or returned other results before',
+    isKnown: (a, b) => a.hash !== 0 && b.hash !== 0,
+    hash: ({ hash }) => hash,
+  },
+  {
+    text: 'had a different state in their last snapshot before',
+    isKnown: (a, b) => a.snapshotPosition >= 0 && a.snapshotPosition === b.snapshotPosition,
+    hash: ({ snapshotHash }) => snapshotHash,
+  },
+];
+
+const MAX_CHECKS = 300;
+/**
+ * The number of digests that a member sends together while all members agree, because opening a session costs all members time.
+ */
+const DIGESTS_TOGETHER = 200;
+const SEND_AGAIN_NS = 1_000_000_000;
+/** How long to wait for the digests of the other members, which normally arrive within milliseconds. */
+const DOUBT_NS = 500_000_000;
+/** Advice for a member that is wrong. */
+export const START_AGAIN =
+  'Restart it. If it is still wrong, stop it, empty its directory, and start it while a majority is running: it then copies their state';
+
+/**
+ * Compares the digests of the members. All digests are sent through the log, so all members have the same information,
+ * and agree on which member is wrong: one that differs from a majority.
+ */
+export class Comparison {
+  /**
+   * The log position at which a majority had a different digest than this member, as determined by `report`; 0 if there is none.
+   */
+  differsAt = 0;
+  readonly #service: string;
+  readonly #memberIds: () => readonly number[];
+  readonly #report: (error: AeronError) => void;
+  readonly #checks = new Map<number, Check>();
+  readonly #reported = new Set<string>();
+  /** The latest value received from each member, by member id. */
+  readonly #newestFormats = new Map<number, number>();
+
+  constructor(service: string, memberIds: () => readonly number[], report: (error: AeronError) => void) {
+    this.#service = service;
+    this.#memberIds = memberIds;
+    this.#report = report;
+  }
+
+  /** The newest log format that all members support. */
+  get knownFormat(): number {
+    return Math.min(...this.#memberIds().map((id) => this.#newestFormats.get(id) ?? 1));
+  }
+
+  /** Whether this member may be wrong: it is, or that cannot be determined yet. */
+  get isInDoubt(): boolean {
+    return [...this.#checks.values()].some(({ finding }) => finding !== undefined && finding.wrong !== 'others');
+  }
+
+  /** Whether this member should send its digests now, because there is a difference or many digests are pending. */
+  get hasNews(): boolean {
+    let untold = 0;
+    for (const { own, token, heard, finding } of this.#checks.values()) {
+      untold += token !== 0 && !heard.has(own.memberId) ? 1 : 0;
+      if (finding !== undefined || untold >= DIGESTS_TOGETHER) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Adds the digest of this member at a position where all members create one. */
+  take(own: Digest): void {
+    if (this.#checks.size === MAX_CHECKS) {
+      const settled = [...this.#checks.values()].find(({ finding }) => finding === undefined);
+      this.#checks.delete((settled ?? this.#checks.values().next().value!).own.position);
+    }
+    this.#checks.set(own.position, {
+      own,
+      token: 0,
+      answered: undefined,
+      heard: new Map(),
+      told: new Set(),
+      sentNs: -Infinity,
+      finding: undefined,
+      findingNs: undefined,
+    });
+  }
+
+  /**
+   * Processes a digest from the log. Returns whether it is from a member.
+   * @param isFromService whether a service has sent the digest, which clients cannot do; only then is its token trusted
+   */
+  hear(digest: Digest, isFromService: boolean): boolean {
+    const check = this.#checks.get(digest.position);
+    if (check === undefined) {
+      return false;
+    }
+    if (isFromService) {
+      check.token = digest.token;
+      check.answered = digest;
+    }
+    const isOfMember = check.token !== 0 && check.token === digest.token && this.#memberIds().includes(digest.memberId);
+    if (isOfMember) {
+      check.heard.set(digest.memberId, digest);
+      this.#newestFormats.set(digest.memberId, digest.newestFormat);
+      check.told.add(digest.memberId);
+      this.#judge(check);
+    }
+    return isOfMember;
+  }
+
+  /**
+   * Called when a leader was elected, perhaps after members were restarted. The running members send
+   * their disputed digests again.
+   */
+  startTerm(): void {
+    for (const check of this.#checks.values()) {
+      check.told.clear();
+      if (check.finding !== undefined) {
+        this.#judge(check);
+      }
+    }
+  }
+
+  /**
+   * Reports members that are wrong, and also differences that remain undecided for some time. Call this only when the
+   * member has had time to receive current digests: until then, the log may contain digests from before a restart.
+   */
+  report(nowNs: number): void {
+    this.differsAt = 0;
+    for (const [position, check] of this.#checks) {
+      const { own, heard, finding } = check;
+      if (finding !== undefined) {
+        check.findingNs ??= nowNs;
+        const isDue = finding.wrong !== 'others' || finding.who !== '';
+        if (isDue && (finding.wrong !== 'unknown' || nowNs - check.findingNs >= DOUBT_NS)) {
+          this.#reportOnce(`${finding.wrong} ${finding.who}`, 'MEMBERS_DIFFER', finding.text);
+        }
+        if (finding.wrong === 'this') {
+          this.differsAt ||= position;
+          continue;
+        }
+      }
+      const isSettled = finding === undefined || (finding.wrong === 'others' && !finding.isOpen);
+      if (isSettled && this.#memberIds().every((id) => heard.has(id)) && isSame(own, heard.get(own.memberId))) {
+        this.#checks.delete(position);
+      }
+    }
+  }
+
+  /** Returns the digests of this member that are not in the log yet, with their tokens. */
+  takeUnsent(nowNs: number): readonly Digest[] {
+    const unsent: Digest[] = [];
+    for (const check of this.#checks.values()) {
+      const { own, token, heard, told, finding, sentNs } = check;
+      const isTold = isSame(own, heard.get(own.memberId)) && (finding === undefined || told.has(own.memberId));
+      if (token !== 0 && nowNs - sentNs >= SEND_AGAIN_NS && !isTold) {
+        check.sentNs = nowNs;
+        unsent.push({ ...own, token });
+      }
+    }
+    return unsent;
+  }
+
+  #judge(check: Check): void {
+    const { own, heard, told, answered } = check;
+    const others = [...heard.values()].filter(
+      ({ memberId }) => memberId !== own.memberId && this.#memberIds().includes(memberId),
+    );
+    const findings = SUBJECTS.map((subject) => this.#compare(subject, own, others, told));
+    const worst = WORST_FIRST.find((wrong) => findings.some((each) => each?.wrong === wrong));
+    check.finding = findings.find((each) => each !== undefined && each.wrong === worst);
+    const now = answered && heard.get(answered.memberId);
+    const isChanged = now !== undefined && now.hash === own.hash && now.hash !== answered!.hash;
+    if (isChanged && SUBJECTS[0]!.isKnown(now, answered!) && (worst === undefined || worst === 'others')) {
+      this.#reportOnce(
+        'changed',
+        'ANSWERS_CHANGED',
+        `the calls before position ${own.position} of the log were applied again, and the handlers now behave differently than when ` +
+          'clients received the results. A majority agrees, so the members continue. Before you change the behaviour of handlers, ' +
+          'shut the cluster down with a snapshot: ' +
+          "'aeron cluster-tool <cluster dir> shutdown'",
+      );
+    }
+  }
+
+  #compare(
+    { text, isKnown, hash }: Subject,
+    own: Digest,
+    others: readonly Digest[],
+    told: ReadonlySet<number>,
+  ): Finding | undefined {
+    const known = others.filter((each) => each.serviceVersion === own.serviceVersion && isKnown(own, each));
+    const different = known.filter((each) => hash(each) !== hash(own));
+    if (different.length === 0) {
+      return undefined;
+    }
+    const ids = different.map(({ memberId }) => memberId).sort();
+    const where = `${text} position ${own.position} of the log`;
+    const like = known.length - different.length + 1;
+    const unlike = Math.max(...different.map((one) => different.filter((each) => hash(each) === hash(one)).length));
+    if (2 * unlike > this.#memberIds().length) {
+      const fate = `It takes no snapshots, and shuts down if it is the leader. ${START_AGAIN}`;
+      return {
+        wrong: 'this',
+        who: '',
+        isOpen: false,
+        text: `this member, ${own.memberId}, is wrong: most others ${where}. ${fate}`,
+      };
+    }
+    if (2 * like > this.#memberIds().length) {
+      const wrong = ids.filter((id) => told.has(id));
+      const text = `wrong members: ${wrong.join(', ')}. They ${where}, while a majority agrees`;
+      return { wrong: 'others', who: wrong.join(), isOpen: wrong.length < ids.length, text };
+    }
+    const fate = 'no majority shows which ones are wrong. This member takes no snapshots until there is one';
+    return {
+      wrong: 'unknown',
+      who: '',
+      isOpen: false,
+      text: `members ${ids.join(', ')} ${where} than this one, ${own.memberId}, and ${fate}`,
+    };
+  }
+
+  #reportOnce(key: string, code: 'MEMBERS_DIFFER' | 'ANSWERS_CHANGED', text: string): void {
+    if (!this.#reported.has(key)) {
+      this.#reported.add(key);
+      const Kind = code === 'MEMBERS_DIFFER' ? AeronError : AeronEvent;
+      this.#report(new Kind(code, `service '${this.#service}': ${text}`));
+    }
+  }
+}
+
+function isSame(own: Digest, other: Digest | undefined): boolean {
+  return (
+    other !== undefined &&
+    own.serviceVersion === other.serviceVersion &&
+    own.hash === other.hash &&
+    own.snapshotPosition === other.snapshotPosition &&
+    own.snapshotHash === other.snapshotHash
+  );
+}

@@ -1,0 +1,234 @@
+import { AeronError, AtomicBuffer } from '../../../agrona/internal.ts';
+import { type ClientSession, type Cluster, ClusterRole } from '../../../cluster/service/mod.ts';
+import {
+  ClientOpenedEncoder,
+  ClientUnknownEncoder,
+  MessageHeaderEncoder,
+  ResultsEncoder,
+  ResumeFromEncoder,
+  TopicMessagesEncoder,
+} from '../../codecs/mod.ts';
+import type { AnyService } from '../../definition/mod.ts';
+import { encode, encodeList, type ServiceFacts, type UpgradeFacts } from '../../encoding/mod.ts';
+import { shortened } from '../machine/outcome-encoding.ts';
+import { OutcomeList } from '../machine/outcome-list.ts';
+import type { Answers } from '../machine/service-core.ts';
+import type { TopicPage } from '../machine/topics.ts';
+
+/** The maximum length of a message that combines several outcomes, or several messages of a topic. */
+export const MAX_BATCH_LENGTH = 64 * 1024;
+/** The maximum length of a message without its payload. */
+const MAX_OVERHEAD = 64;
+/** How long the service waits for a client under back pressure, or one to which a new leader is not connected yet. */
+const PATIENCE_NS = 2_000_000;
+/**
+ * How long the service does not wait for any client after a wait has timed out. Slow clients therefore take at
+ * most a fiftieth of its time.
+ */
+const IMPATIENCE_NS = 100_000_000;
+
+/**
+ * The interval at which the calls of one message yield to the rest of the member, which would otherwise lose its
+ * clients and the leadership.
+ */
+const LONG_NS = 10_000_000;
+/** The number of calls between two checks of the clock. */
+const CALLS_PER_LOOK = 32;
+
+/**
+ * In place of a message that is too long, a client gets an empty page that begins after it. For clients of earlier releases, its
+ * `oldest` says that the history begins there too.
+ */
+type PageToSend = TopicPage & { readonly trueOldest?: number };
+
+const header = new MessageHeaderEncoder();
+const results = new ResultsEncoder();
+const resume = new ResumeFromEncoder();
+const unknown = new ClientUnknownEncoder();
+const opened = new ClientOpenedEncoder();
+const topicMessages = new TopicMessagesEncoder();
+
+/**
+ * Sends messages to clients, on the leader. If a client remains under back pressure, the message is dropped, and the
+ * client requests it again.
+ */
+export class Egress implements Answers<ClientSession> {
+  query?: Answers<ClientSession>['query'];
+  readonly #cluster: Cluster;
+  #buffer = AtomicBuffer.allocate(4096);
+  #patientFromNs = 0;
+  #callCount = 0;
+  #lastPauseNs = 0;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  sendOpened(
+    correlationId: number,
+    clientId: number,
+    service: AnyService,
+    to: ClientSession,
+    upgrade?: UpgradeFacts,
+  ): void {
+    const { name, version, commands, queries } = service;
+    const payload = encode({
+      service: name,
+      version,
+      commands: Object.keys(commands),
+      queries: Object.keys(queries),
+      maxMessageLength: this.#cluster.maxMessageLength,
+      ...(upgrade && { upgrade }),
+    } satisfies ServiceFacts);
+    this.#reserve(payload.length);
+    opened
+      .wrapAndApplyHeader(this.#buffer, 0, header)
+      .correlationId(correlationId)
+      .clientId(clientId)
+      .putPayload(payload);
+    this.#send(opened.limit, to);
+  }
+
+  sendResults(clientId: number, firstSequence: number, outcomes: OutcomeList, to: ClientSession): void {
+    // The rest of the member runs between two messages anyway.
+    this.#callCount = 0;
+    if (!this.#isLeader) {
+      // Only the leader sends results, so the other members need not encode them.
+      return;
+    }
+    for (let start = 0; start < outcomes.length; ) {
+      let end = start + 1;
+      while (end < outcomes.length && outcomes.lengthOf(start, end + 1) <= MAX_BATCH_LENGTH) {
+        end++;
+      }
+      if (!this.#sendPart(clientId, firstSequence + start, outcomes, start, end, to)) {
+        return;
+      }
+      start = end;
+    }
+  }
+
+  sendResumeFrom(clientId: number, sequence: number, to: ClientSession): void {
+    resume.wrapAndApplyHeader(this.#buffer, 0, header).clientId(clientId).sequence(sequence);
+    this.#send(resume.limit, to);
+  }
+
+  sendClientUnknown(clientId: number, firstSequence: number, to: ClientSession): void {
+    unknown.wrapAndApplyHeader(this.#buffer, 0, header).clientId(clientId).firstSequence(firstSequence);
+    this.#send(unknown.limit, to);
+  }
+
+  pause(): void {
+    if (++this.#callCount % CALLS_PER_LOOK === 0) {
+      const { clock } = this.#cluster.aeron.context.platform;
+      if (clock.nanoTime() - this.#lastPauseNs > LONG_NS) {
+        this.#cluster.idleStrategy.idle(0);
+        this.#lastPauseNs = clock.nanoTime();
+      }
+    }
+  }
+
+  /** Sends a page of a topic to each of the sessions. */
+  sendTopicMessages(page: PageToSend, sessions: Iterable<ClientSession>): void {
+    const { topic, firstNumber, oldest, newest, messages, trueOldest } = page;
+    const rest = trueOldest === undefined ? [] : [encode(trueOldest)];
+    const payload = encodeList([encode(topic), encodeList(messages), ...rest]);
+    this.#reserve(payload.length);
+    topicMessages
+      .wrapAndApplyHeader(this.#buffer, 0, header)
+      .firstNumber(firstNumber)
+      .oldest(oldest)
+      .newest(newest)
+      .putPayload(payload);
+    const withShortTerms: ClientSession[] = [];
+    for (const session of sessions) {
+      if (this.#send(topicMessages.limit, session) === 'too long') {
+        withShortTerms.push(session);
+      }
+    }
+    if (withShortTerms.length > 0) {
+      for (const part of partsOf(page)) {
+        this.sendTopicMessages(part, withShortTerms);
+      }
+    }
+  }
+
+  /** Sends the outcomes from `start` (inclusive) to `end` (exclusive). The first one is that of call `sequence`. */
+  #sendPart(
+    clientId: number,
+    sequence: number,
+    outcomes: OutcomeList,
+    start: number,
+    end: number,
+    to: ClientSession,
+  ): boolean {
+    const payload = outcomes.encoded(start, end);
+    this.#reserve(payload.length);
+    results.wrapAndApplyHeader(this.#buffer, 0, header).clientId(clientId).firstSequence(sequence).putPayload(payload);
+    const sent = this.#send(results.limit, to);
+    if (sent !== 'too long') {
+      return sent;
+    }
+    if (end - start === 1) {
+      return this.#sendPart(clientId, sequence, OutcomeList.of(shortened(outcomes.at(start))), 0, 1, to);
+    }
+    const half = (end - start) >> 1;
+    return (
+      this.#sendPart(clientId, sequence, outcomes, start, start + half, to) &&
+      this.#sendPart(clientId, sequence + half, outcomes, start + half, end, to)
+    );
+  }
+
+  /** Returns whether the message was sent, or 'too long' if it exceeds the term buffers of the client. */
+  #send(length: number, to: ClientSession): boolean | 'too long' {
+    try {
+      return this.#offer(length, to);
+    } catch (error) {
+      if (AeronError.is(error) && error.code === 'MESSAGE_TOO_LONG') {
+        return 'too long';
+      }
+      throw error;
+    }
+  }
+
+  #offer(length: number, to: ClientSession): boolean {
+    if (!this.#isLeader) {
+      return false;
+    }
+    if (to.offer(this.#buffer, 0, length) > 0) {
+      return true;
+    }
+    const { clock } = this.#cluster.aeron.context.platform;
+    const startNs = clock.nanoTime();
+    while (startNs >= this.#patientFromNs && clock.nanoTime() - startNs < PATIENCE_NS) {
+      this.#cluster.idleStrategy.idle(0);
+      if (to.offer(this.#buffer, 0, length) > 0) {
+        return true;
+      }
+    }
+    this.#patientFromNs = Math.max(this.#patientFromNs, startNs + IMPATIENCE_NS);
+    return false;
+  }
+
+  get #isLeader(): boolean {
+    return this.#cluster.role === ClusterRole.LEADER;
+  }
+
+  #reserve(payloadLength: number): void {
+    if (payloadLength + MAX_OVERHEAD > this.#buffer.capacity) {
+      this.#buffer = AtomicBuffer.allocate(2 * (payloadLength + MAX_OVERHEAD));
+    }
+  }
+}
+
+/** Halves a page. A single message that is too long is omitted, and the client is notified of the gap. */
+function partsOf(page: TopicPage): readonly PageToSend[] {
+  const { firstNumber, messages } = page;
+  const half = messages.length >> 1;
+  return half === 0
+    ? [{ ...page, firstNumber: firstNumber + 1, oldest: firstNumber + 1, trueOldest: page.oldest, messages: [] }]
+    : [
+        { ...page, messages: messages.slice(0, half) },
+        { ...page, firstNumber: firstNumber + half, messages: messages.slice(half) },
+      ];
+}

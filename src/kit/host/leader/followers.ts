@@ -1,0 +1,70 @@
+import type { ClientSession } from '../../../cluster/service/mod.ts';
+import type { Topics } from '../machine/topics.ts';
+import { type Egress, MAX_BATCH_LENGTH } from './egress.ts';
+
+/**
+ * The subscriptions of clients to topics, on the leader. They are not replicated: clients subscribe again after each
+ * change of leader, and when they were too slow. A client first receives the history in pages, one per request. After
+ * the newest page, it receives new messages as they are published.
+ */
+export class Followers {
+  readonly #egress: Egress;
+  /** Sessions that have received the newest message, by topic and session id. */
+  readonly #followers = new Map<string, Map<number, ClientSession>>();
+  readonly #maxTopics: number;
+
+  constructor(egress: Egress, maxTopics: number) {
+    this.#egress = egress;
+    this.#maxTopics = maxTopics;
+  }
+
+  follow(session: ClientSession, topic: string, number: number, topics: Topics): void {
+    const page = topics.page(topic, number, MAX_BATCH_LENGTH);
+    this.#egress.sendTopicMessages(page, [session]);
+    this.unfollow(session, topic);
+    const followers = this.#followers.get(topic) ?? new Map();
+    // The number of subscribed topics is limited, because a client can send any names. Beyond the limit, messages are
+    // only sent when the client polls, every few seconds.
+    const hasRoom = followers.size > 0 || this.#followers.size < this.#maxTopics;
+    if (page.firstNumber + page.messages.length > page.newest && hasRoom) {
+      this.#followers.set(topic, followers.set(session.id, session));
+    }
+  }
+
+  unfollow(session: ClientSession, topic: string): void {
+    const followers = this.#followers.get(topic);
+    if (followers?.delete(session.id) && followers.size === 0) {
+      this.#followers.delete(topic);
+    }
+  }
+
+  /** Sends new messages to subscribers. `published` has the number of the last message before them for each topic. */
+  publish(published: Iterable<readonly [topic: string, number: number]>, topics: Topics): void {
+    for (const [topic, number] of published) {
+      const followers = this.#followers.get(topic);
+      if (followers !== undefined) {
+        for (let last = number, newest = Infinity; last < newest; ) {
+          const page = topics.page(topic, last, MAX_BATCH_LENGTH);
+          this.#egress.sendTopicMessages(page, followers.values());
+          newest = page.newest;
+          last = page.firstNumber + page.messages.length - 1;
+        }
+      }
+    }
+  }
+
+  countOf(topic: string): number {
+    return this.#followers.get(topic)?.size ?? 0;
+  }
+
+  /** Removes a closed session from all topics. */
+  leave(session: ClientSession): void {
+    for (const topic of this.#followers.keys()) {
+      this.unfollow(session, topic);
+    }
+  }
+
+  clear(): void {
+    this.#followers.clear();
+  }
+}

@@ -1,0 +1,50 @@
+import { SECOND_NS } from '../../../agrona/internal.ts';
+
+const INTERVAL_NS = SECOND_NS / 20;
+/** The used share of the heap, garbage included, from which on it may be full of data. */
+const SUSPECT = 0.9;
+/** The share of the heap above which data, without any garbage, is too much. */
+const FULL = 0.8;
+/** The share by which the data has to change before another garbage collection is worth its pause. */
+const CHANGE = 0.1;
+
+/** The heap of a member: see `heap` of 'aeron-ts/launch'. */
+export interface Heap {
+  readonly share: number;
+  collect(): void;
+}
+
+/**
+ * Detects that the heap of a member is nearly full, so that the member can refuse new data with an error before
+ * V8 terminates the process. Only a full garbage collection tells data from garbage.
+ */
+export class HeapWatch {
+  isFull = false;
+  readonly #heap: Heap;
+  #polledNs = -Infinity;
+  /** The length of the data at the last forced garbage collection. */
+  #collectedLength = 0;
+
+  constructor(heap: Heap) {
+    this.#heap = heap;
+  }
+
+  /**
+   * Updates `isFull`. It can be called at any rate.
+   * @param dataLength the approximate length of all data, in bytes
+   */
+  poll(nowNs: number, dataLength: number): void {
+    if (nowNs - this.#polledNs < INTERVAL_NS) {
+      return;
+    }
+    this.#polledNs = nowNs;
+    // An estimate can be 0 or less, of which each change would be a large share.
+    const length = Math.max(1, dataLength);
+    const change = Math.abs(length - this.#collectedLength);
+    if (change > CHANGE * this.#collectedLength && (this.isFull || this.#heap.share > SUSPECT)) {
+      this.#heap.collect();
+      this.#collectedLength = length;
+      this.isFull = this.#heap.share > FULL;
+    }
+  }
+}

@@ -1,0 +1,299 @@
+import { AeronError, type ErrorHandler } from '../../../agrona/internal.ts';
+import { guardedPart, unguarded } from '../../../platform/guard/mod.ts';
+import type { Clock } from '../../../platform/mod.ts';
+import type { AnyService } from '../../definition/mod.ts';
+import type { LogEntry } from '../machine/handler-context.ts';
+import { failureOf } from '../machine/outcome-encoding.ts';
+import type { Question } from '../machine/service-core.ts';
+import type { Heap } from './heap-watch.ts';
+
+/** Queries that are interrupted after this time, in milliseconds, are answered by the copy, also in future. */
+const LONG_MS = 20;
+/**
+ * The time limit for the first run of each query, in milliseconds. It is the slowest one, and may fill variables of the
+ * service's module, such as an index, which an interruption would leave incomplete.
+ */
+const FIRST_LONG_MS = 80;
+/**
+ * The number of runs of a query that are subject to interruption. After that, the query is trusted, because
+ * supervising a run costs 0.1 ms.
+ */
+const WATCHED_RUNS = 20;
+/**
+ * If the copy answers a query within this time for a number of consecutive runs, the query is considered fast again:
+ * the machine may have been busy before.
+ */
+const SHORT_MS = 2;
+const SHORT_RUNS = 10;
+/** The time after which an idle copy is closed, to free its memory. */
+const IDLE_NS = 600_000_000_000;
+
+/** The maximum number of queries waiting for the copy. */
+const MAX_WAITING = 1000;
+/** The number of answers that are stored for clients that resend a query, because its answer is still on the way or was lost. */
+const MAX_KEPT = 100;
+
+/** A copy of the service in another thread: see `ServiceCopy` of 'aeron-ts/launch'. */
+export interface Copy {
+  /** The log position up to which the copy may read. */
+  position: number;
+  ask(question: { readonly position: number; readonly question: unknown }): void;
+  take(): CopyMessage | undefined;
+  close(): void;
+}
+
+export type CopyMessage =
+  | { readonly kind: 'begins' }
+  | {
+      readonly kind: 'answer';
+      readonly answer: unknown;
+      readonly elapsedMs: number;
+      readonly errors: readonly AeronError[];
+    }
+  | { readonly kind: 'failed'; readonly errors: readonly AeronError[] };
+
+/** Functions that the thread of a member provides to its service. */
+export interface ServiceThread {
+  /** Runs a task. Returns false if it was interrupted after `limitMs`. */
+  runWithin(limitMs: number, task: () => void): boolean;
+  /** Creates a copy of the service in another thread, with a lower priority if no caller waits for it. */
+  openCopy(isBackground?: boolean): Copy;
+  /** Whether the machine has the memory for a copy. */
+  readonly hasRoomForCopy: boolean;
+  readonly heap: Heap;
+  /** Returns the definition with handlers that tell another thread when they run. */
+  watched?(service: AnyService): AnyService;
+}
+
+/** A question to the copy: a query, and its log entry. */
+export interface CopyQuestion {
+  readonly question: Question;
+  readonly entry: LogEntry;
+}
+
+interface Waiting extends CopyQuestion {
+  /** The session that receives the answer. If a client has lost its session, it repeats the query in the next one. */
+  sessionId: number;
+}
+
+interface Answered {
+  readonly question: Question;
+  readonly outcome: Uint8Array;
+}
+
+/** Statistics about the run time of a query. */
+interface Experience {
+  /** The time after which the next run is interrupted, in milliseconds. */
+  limitMs: number;
+  runs: number;
+  isLong: boolean;
+}
+
+/**
+ * Delegates slow queries to a copy of the service in another thread, so that they do not block the service. The copy is
+ * created for the first of them. Fast queries run directly.
+ */
+export class SlowQueries {
+  /** Called for each query that was passed to the copy, with its time there if the copy has answered it. */
+  onSettled: ((name: string, outcome: Uint8Array, elapsedMs: number | undefined) => void) | undefined;
+  readonly #service: AnyService;
+  readonly #thread: ServiceThread;
+  readonly #clock: Clock;
+  readonly #report: ErrorHandler;
+  readonly #send: (sessionId: number, question: Question, outcome: Uint8Array) => void;
+  readonly #runWithin: (limitMs: number, task: () => void) => boolean;
+  readonly #experience = new Map<string, Experience>();
+  /** The queries waiting for the copy, in the order in which it answers them. */
+  #waiting: Waiting[] = [];
+  #answered: Answered[] = [];
+  #copy: Copy | undefined;
+  /** The time at which the copy started to answer the first query; undefined while it is still reading the log. */
+  #sinceNs: number | undefined;
+  #idleSinceNs = 0;
+
+  /** @param send sends an outcome to a client */
+  constructor(
+    service: AnyService,
+    thread: ServiceThread,
+    clock: Clock,
+    report: ErrorHandler,
+    send: (sessionId: number, question: Question, outcome: Uint8Array) => void,
+  ) {
+    this.#service = service;
+    this.#thread = thread;
+    this.#clock = clock;
+    this.#report = report;
+    this.#send = send;
+    // Declared to the determinism guard as one part, because the guard would not notice the interruption.
+    this.#runWithin = guardedPart('a query', (limitMs, task) => thread.runWithin(limitMs, task));
+  }
+
+  /** Runs a query, or delegates it to the copy. Returns whether it was run. */
+  run(question: Question, entry: LogEntry, sessionId: number, run: () => void): boolean {
+    const asked = this.#waiting.find((each) => isSame(each.question, question));
+    if (asked !== undefined) {
+      asked.sessionId = sessionId;
+      return false;
+    }
+    const answered = this.#answered.find((each) => isSame(each.question, question));
+    if (answered !== undefined) {
+      this.#send(sessionId, question, answered.outcome);
+      return false;
+    }
+    const experience = this.#experienceWith(question.name);
+    if (!experience.isLong && this.#runWatched(experience, run)) {
+      return true;
+    }
+    if (this.#waiting.length < MAX_WAITING) {
+      unguarded(() => this.#ask({ question, entry, sessionId }));
+    } else {
+      const text = `${MAX_WAITING} queries that take long wait already; ask again later`;
+      this.#send(sessionId, question, failureOf('QUERY_FAILED', text));
+    }
+    return false;
+  }
+
+  /** Sends available answers. Call this in every duty cycle. Returns the number of answers sent. */
+  poll(nowNs: number, logPosition: number): number {
+    const copy = this.#copy;
+    if (copy === undefined) {
+      return 0;
+    }
+    copy.position = logPosition;
+    const message = copy.take();
+    if (message === undefined) {
+      this.#checkTime(nowNs);
+      return 0;
+    }
+    switch (message.kind) {
+      case 'begins':
+        this.#sinceNs = nowNs;
+        break;
+      case 'answer':
+        message.errors.forEach(this.#report);
+        this.#onAnswer(message.answer as Uint8Array, message.elapsedMs, nowNs);
+        break;
+      default:
+        this.#onFailure(message.errors[0]!);
+    }
+    return 1;
+  }
+
+  /** Discards all pending queries when another member leads or this one closes: clients send them again. */
+  clear(): void {
+    this.#waiting = [];
+    this.#answered = [];
+    this.#close();
+  }
+
+  #experienceWith(name: string): Experience {
+    let experience = this.#experience.get(name);
+    if (experience === undefined) {
+      experience = { limitMs: FIRST_LONG_MS, runs: 0, isLong: false };
+      this.#experience.set(name, experience);
+    }
+    return experience;
+  }
+
+  /** Returns false if the query was interrupted. */
+  #runWatched(experience: Experience, run: () => void): boolean {
+    const startNs = this.#clock.nanoTime();
+    let hasReturned = true;
+    try {
+      if (experience.runs < WATCHED_RUNS) {
+        hasReturned = this.#runWithin(experience.limitMs, run);
+      } else {
+        run();
+      }
+    } finally {
+      // After a long run that has returned, the next ones are watched again: the machine may have been busy.
+      const wasShort = hasReturned && this.#clock.nanoTime() - startNs <= LONG_MS * 1e6;
+      experience.runs = wasShort ? Math.min(experience.runs + 1, WATCHED_RUNS) : 0;
+      experience.isLong = !hasReturned;
+      experience.limitMs = LONG_MS;
+    }
+    return hasReturned;
+  }
+
+  #ask(waiting: Waiting): void {
+    this.#copy ??= this.#thread.openCopy(); // First: if this fails, nothing may be left waiting.
+    this.#waiting.push(waiting);
+    this.#pass(waiting);
+  }
+
+  #pass({ question, entry }: Waiting): void {
+    const asked: CopyQuestion = { question, entry };
+    this.#copy!.ask({ position: entry.position, question: asked });
+  }
+
+  /** Removes the first waiting query, and stores its answer. */
+  #settle(outcome: Uint8Array, elapsedMs?: number): Question {
+    const { question, sessionId } = this.#waiting.shift()!;
+    this.#answered.push({ question, outcome });
+    if (this.#answered.length > MAX_KEPT) {
+      this.#answered.shift();
+    }
+    this.#sinceNs = undefined;
+    this.#send(sessionId, question, outcome);
+    this.onSettled?.(question.name, outcome, elapsedMs);
+    return question;
+  }
+
+  #onAnswer(outcome: Uint8Array, elapsedMs: number, nowNs: number): void {
+    const experience = this.#experienceWith(this.#settle(outcome, elapsedMs).name);
+    experience.runs = elapsedMs <= SHORT_MS ? experience.runs + 1 : 0;
+    if (experience.runs >= SHORT_RUNS) {
+      experience.isLong = false;
+      experience.runs = 0;
+    }
+    this.#idleSinceNs = nowNs;
+  }
+
+  /** Cancels a query that exceeds its time limit, and closes an idle copy. */
+  #checkTime(nowNs: number): void {
+    if (this.#waiting.length === 0) {
+      if (nowNs - this.#idleSinceNs >= IDLE_NS) {
+        this.#close();
+      }
+      return;
+    }
+    const { queryTimeoutMs } = this.#service.limits;
+    if (this.#sinceNs !== undefined && nowNs - this.#sinceNs >= queryTimeoutMs * 1e6) {
+      const text =
+        `query '${this.#waiting[0]!.question.name}' of service '${this.#service.name}' had no result after ${queryTimeoutMs} ms, and was ended: ask for less, ` +
+        'or raise limits.queryTimeoutMs of the service';
+      this.#report(new AeronError('QUERY_TIMEOUT', text));
+      this.#settle(failureOf('QUERY_TIMEOUT', text));
+      this.#startAgain();
+    }
+  }
+
+  #onFailure(cause: AeronError): void {
+    const text = `the queries of service '${this.#service.name}' that take long cannot be answered now: ${cause.message}`;
+    this.#report(new AeronError('QUERY_FAILED', text, { cause }));
+    while (this.#waiting.length > 0) {
+      this.#settle(failureOf('QUERY_FAILED', text));
+    }
+    this.#close();
+  }
+
+  #startAgain(): void {
+    this.#close();
+    if (this.#waiting.length > 0) {
+      this.#copy = this.#thread.openCopy();
+      for (const waiting of this.#waiting) {
+        this.#pass(waiting);
+      }
+    }
+  }
+
+  #close(): void {
+    this.#copy?.close();
+    this.#copy = undefined;
+    this.#sinceNs = undefined;
+  }
+}
+
+function isSame(a: Question, b: Question): boolean {
+  return a.sequence === b.sequence && a.caller.clientId === b.caller.clientId;
+}

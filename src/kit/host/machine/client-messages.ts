@@ -1,0 +1,161 @@
+import type { SbeBuffer } from '../../../sbe/mod.ts';
+import {
+  CallsDecoder,
+  DigestDecoder,
+  FollowDecoder,
+  LimitGrowthDecoder,
+  MessageHeaderDecoder,
+  OpenClientDecoder,
+  PrepareVersionDecoder,
+  UnfollowDecoder,
+  UseFormatDecoder,
+  UseVersionDecoder,
+} from '../../codecs/mod.ts';
+import { type CallBatch, decode, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import type { Digest } from '../divergence/comparison.ts';
+
+/** A decoded message from a client, or from the session of another member. */
+export type ClientMessage =
+  | { readonly kind: 'openClient'; readonly correlationId: number }
+  | ({ readonly kind: 'calls' } & CallBatch)
+  | { readonly kind: 'follow'; readonly topic: string; readonly number: number }
+  | { readonly kind: 'unfollow'; readonly topic: string }
+  | ({ readonly kind: 'digest' } & Digest)
+  | { readonly kind: 'useFormat'; readonly format: number }
+  | { readonly kind: 'prepareVersion'; readonly version: number }
+  | { readonly kind: 'useVersion'; readonly preparedAt: number; readonly version: number }
+  | { readonly kind: 'limitGrowth'; readonly isLimited: boolean };
+
+const header = new MessageHeaderDecoder();
+const openClient = new OpenClientDecoder();
+const calls = new CallsDecoder();
+const follow = new FollowDecoder();
+const unfollow = new UnfollowDecoder();
+const digest = new DigestDecoder();
+const useFormat = new UseFormatDecoder();
+const prepareVersion = new PrepareVersionDecoder();
+const useVersion = new UseVersionDecoder();
+const limitGrowth = new LimitGrowthDecoder();
+const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
+const LENGTH_OF_LENGTH = 4;
+/** The length of a digest in older releases, without `newestFormat`. */
+const DIGEST_LENGTH = 40;
+
+/** The minimum block length of each message, by template id. */
+const BLOCK_LENGTHS: ReadonlyMap<number, number> = new Map([
+  ...[
+    OpenClientDecoder,
+    CallsDecoder,
+    FollowDecoder,
+    UnfollowDecoder,
+    UseFormatDecoder,
+    LimitGrowthDecoder,
+    PrepareVersionDecoder,
+    UseVersionDecoder,
+  ].map((it) => [it.TEMPLATE_ID, it.BLOCK_LENGTH] as const),
+  [DigestDecoder.TEMPLATE_ID, DIGEST_LENGTH],
+]);
+
+/**
+ * Decodes a message. Returns undefined if it is damaged, or not a message of the kit. If calls cannot be decoded, the
+ * result contains the error as a single call, because their client waits for a response.
+ * @param format the format of the log that contains the message
+ */
+export function decodeMessage(
+  buffer: SbeBuffer,
+  offset: number,
+  length: number,
+  format: LogFormat = NEWEST_FORMAT,
+): ClientMessage | undefined {
+  try {
+    return decodeFields(buffer, offset, length, format);
+  } catch {
+    // A field has a value that no client of the kit sends.
+    return undefined;
+  }
+}
+
+function decodeFields(buffer: SbeBuffer, offset: number, length: number, format: LogFormat): ClientMessage | undefined {
+  if (length < HEADER_LENGTH) {
+    return undefined;
+  }
+  header.wrap(buffer, offset);
+  const start = offset + HEADER_LENGTH;
+  const end = offset + length;
+  const blockLength = header.blockLength();
+  const minBlockLength = BLOCK_LENGTHS.get(header.templateId()) ?? Infinity;
+  if (header.schemaId() !== CallsDecoder.SCHEMA_ID || blockLength < minBlockLength || start + blockLength > end) {
+    return undefined;
+  }
+  switch (header.templateId()) {
+    case CallsDecoder.TEMPLATE_ID: {
+      calls.wrap(buffer, start, blockLength, header.version());
+      const list = payloadOf(calls, end, format);
+      return {
+        kind: 'calls',
+        clientId: calls.clientId(),
+        firstSequence: calls.firstSequence(),
+        acknowledged: calls.acknowledged(),
+        calls: Array.isArray(list) ? list : [list],
+      };
+    }
+    case FollowDecoder.TEMPLATE_ID: {
+      const topic = payloadOf(follow.wrap(buffer, start, blockLength, header.version()), end, format);
+      return typeof topic === 'string' ? { kind: 'follow', topic, number: follow.number() } : undefined;
+    }
+    case UnfollowDecoder.TEMPLATE_ID: {
+      const topic = payloadOf(unfollow.wrap(buffer, start, blockLength, header.version()), end, format);
+      return typeof topic === 'string' ? { kind: 'unfollow', topic } : undefined;
+    }
+    case DigestDecoder.TEMPLATE_ID: {
+      const hasNext = blockLength >= DigestDecoder.BLOCK_LENGTH;
+      digest.wrap(buffer, start, blockLength, header.version());
+      return {
+        kind: 'digest',
+        position: digest.position(),
+        token: digest.token(),
+        memberId: digest.memberId(),
+        serviceVersion: digest.serviceVersion(),
+        hash: digest.hash(),
+        snapshotPosition: digest.snapshotPosition(),
+        snapshotHash: digest.snapshotHash(),
+        newestFormat: digest.newestFormat() ?? 1,
+        nextVersion: (hasNext && digest.nextVersion()) || 0,
+        nextHash: (hasNext && digest.nextHash()) || 0,
+      };
+    }
+    case PrepareVersionDecoder.TEMPLATE_ID:
+      prepareVersion.wrap(buffer, start, blockLength, header.version());
+      return { kind: 'prepareVersion', version: prepareVersion.serviceVersion() };
+    case UseVersionDecoder.TEMPLATE_ID:
+      useVersion.wrap(buffer, start, blockLength, header.version());
+      return { kind: 'useVersion', preparedAt: useVersion.preparedAt(), version: useVersion.serviceVersion() };
+    case UseFormatDecoder.TEMPLATE_ID:
+      return { kind: 'useFormat', format: useFormat.wrap(buffer, start, blockLength, header.version()).format() };
+    case LimitGrowthDecoder.TEMPLATE_ID:
+      limitGrowth.wrap(buffer, start, blockLength, header.version());
+      return { kind: 'limitGrowth', isLimited: limitGrowth.isLimited() !== 0 };
+    default:
+      openClient.wrap(buffer, start, blockLength, header.version());
+      return { kind: 'openClient', correlationId: openClient.correlationId() };
+  }
+}
+
+interface WithPayload {
+  readonly buffer: SbeBuffer;
+  readonly limit: number;
+  payloadLength(): number;
+}
+
+/** Decodes the payload. Returns undefined if its length exceeds that of the message, and an AeronError if it is malformed. */
+function payloadOf(message: WithPayload, end: number, format: LogFormat): unknown {
+  const start = message.limit + LENGTH_OF_LENGTH;
+  if (start > end || start + message.payloadLength() > end) {
+    return undefined;
+  }
+  try {
+    return decode(message.buffer.u8.subarray(start, start + message.payloadLength()), true, format);
+  } catch (error) {
+    return error;
+  }
+}

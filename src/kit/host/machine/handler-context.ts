@@ -1,0 +1,208 @@
+import { AeronError } from '../../../platform/mod.ts';
+import {
+  type AnyService,
+  type Caller,
+  type Context,
+  type Duration,
+  durationMs,
+  type TimerOptions,
+} from '../../definition/mod.ts';
+import { encode, hashOf, type LogFormat } from '../../encoding/mod.ts';
+import { SeededRandom } from './random.ts';
+import type { Timers } from './timers.ts';
+import type { Topics } from './topics.ts';
+
+/** The log entry that is being applied. */
+export interface LogEntry {
+  /** The log position after the message. */
+  readonly position: number;
+  /** Cluster time in milliseconds. */
+  readonly nowMs: number;
+  /** Whether this member is the leader. Only the leader runs queries and sends results. */
+  readonly isLeader: boolean;
+}
+
+/** The replicated state that handlers modify through their context. */
+export interface Effects {
+  readonly service: AnyService;
+  readonly timers: Timers;
+  readonly topics: Topics;
+  readonly format: LogFormat;
+  /** The id of the last created timer. */
+  lastTimerId: number;
+}
+
+const TWO_32 = 2 ** 32;
+
+/**
+ * The context of a single run of a command or a timer. Its effects are collected, and take place only if the handler succeeds.
+ */
+export class HandlerContext implements Context {
+  readonly now: number;
+  readonly caller: Caller | undefined;
+  readonly #effects: Effects;
+  readonly #entry: LogEntry;
+  /** The index of this run among those of the log entry. */
+  readonly #run: number;
+  #random: SeededRandom | undefined;
+  readonly #isQuery: boolean;
+  #pending: Array<() => void> | undefined;
+  /** The timers that the handler has added; since format 3, less those that it has cancelled. */
+  #newTimers = 0;
+  /** The total length of payloads and messages that the handler has added, in bytes. */
+  length = 0;
+  /** A hash of all effects. */
+  hash = 0;
+  #newTopics: Set<string> | undefined;
+  /** Which timer keys the handler has added or cancelled: true if the key exists now. */
+  #keys: Map<string, boolean> | undefined;
+  #isOver = false;
+
+  /** The log position and the index of the run within that entry. Static, so that handlers do not see it. */
+  static placeOf(context: HandlerContext): readonly [position: number, run: number] {
+    return [context.#entry.position, context.#run];
+  }
+
+  constructor(effects: Effects, entry: LogEntry, run: number, caller: Caller | undefined, isQuery = false) {
+    this.now = entry.nowMs;
+    this.caller = caller;
+    this.#effects = effects;
+    this.#entry = entry;
+    this.#run = run;
+    this.#isQuery = isQuery;
+  }
+
+  random(): number {
+    const { position, nowMs } = this.#entry;
+    this.#random ??= new SeededRandom(position % TWO_32, position / TWO_32 + nowMs * 31, this.#run);
+    return this.#random.next();
+  }
+
+  after(delay: Duration, timer: string, payload?: unknown, options?: TimerOptions): void {
+    this.#schedule(timer, payload, options, this.now + durationMs(delay), undefined);
+  }
+
+  every(interval: Duration, timer: string, payload?: unknown, options?: TimerOptions): void {
+    const intervalMs = durationMs(interval);
+    if (intervalMs === 0) {
+      throw new AeronError('INVALID_DURATION', `timer '${timer}' cannot run every 0 ms; use an interval from 1 ms`);
+    }
+    this.#schedule(timer, payload, options, this.now + intervalMs, intervalMs);
+  }
+
+  at(time: Date | number, timer: string, payload?: unknown, options?: TimerOptions): void {
+    const deadlineMs = Math.ceil(Number(time));
+    if (!Number.isSafeInteger(deadlineMs)) {
+      throw new AeronError(
+        'INVALID_DURATION',
+        `timer '${timer}' cannot run at ${time}; use a Date, or milliseconds since 1970`,
+      );
+    }
+    this.#schedule(timer, payload, options, deadlineMs, undefined);
+  }
+
+  cancel(key: string): boolean {
+    const { timers, format } = this.#effects;
+    const exists = this.#hasTimer(key);
+    if (exists) {
+      this.#newTimers -= format >= 3 ? 1 : 0;
+      this.hash = hashOf(key, this.hash);
+      this.#later(() => timers.cancel(key));
+      this.#keys = (this.#keys ?? new Map()).set(key, false);
+    }
+    return exists;
+  }
+
+  publish(topic: string, message: unknown): void {
+    const { topics, service } = this.#effects;
+    const { maxTopics } = service.limits;
+    if (!topics.has(topic)) {
+      const declared = Object.keys(service.topics);
+      if (declared.length > 0 && !declared.includes(topic)) {
+        const names = declared.join(', ');
+        throw new AeronError('UNKNOWN_TOPIC', `service '${service.name}' declares no topic '${topic}', but: ${names}`);
+      }
+      this.#newTopics = (this.#newTopics ?? new Set()).add(topic);
+      if (topics.size + this.#newTopics.size > maxTopics) {
+        throw new AeronError(
+          'TOO_MANY_TOPICS',
+          `topic '${topic}' would be one more than limits.maxTopics, ${maxTopics}; use fewer topics, or raise the limit`,
+        );
+      }
+    }
+    const encoded = encode(message, 'message');
+    this.length += encoded.length;
+    this.hash = hashOf(encoded, hashOf(topic, this.hash));
+    this.#later(() => topics.publish(topic, encoded));
+  }
+
+  /** Applies the effects of the handler. */
+  commit(): void {
+    this.#isOver = true;
+    if (this.#pending !== undefined) {
+      for (const effect of this.#pending) {
+        effect();
+      }
+    }
+  }
+
+  /** Discards the effects of the handler. */
+  rollback(): void {
+    this.#isOver = true;
+  }
+
+  #schedule(
+    name: string,
+    value: unknown,
+    options: TimerOptions | undefined,
+    deadlineMs: number,
+    intervalMs?: number,
+  ): void {
+    const { service, timers, format } = this.#effects;
+    if (!Object.hasOwn(service.timers, name)) {
+      const names = Object.keys(service.timers).join(', ') || 'none';
+      throw new AeronError('UNKNOWN_TIMER', `service '${service.name}' defines no timer '${name}', but: ${names}`);
+    }
+    const { maxTimers } = service.limits;
+    const key = options?.key;
+    const isMoved = format >= 3 && key !== undefined && this.#hasTimer(key);
+    if (!isMoved && timers.size + this.#newTimers >= maxTimers) {
+      throw new AeronError(
+        'TOO_MANY_TIMERS',
+        `timer '${name}' would be one more than limits.maxTimers, ${maxTimers}; cancel some, or raise the limit`,
+      );
+    }
+    this.#newTimers += isMoved ? 0 : 1;
+    const payload = encode(value, 'payload');
+    this.length += payload.length;
+    this.hash = hashOf(payload, hashOf(deadlineMs, hashOf(name, hashOf(key, this.hash))));
+    this.#later(() => {
+      this.#effects.lastTimerId++;
+      timers.add({ id: this.#effects.lastTimerId, name, payload, key, deadlineMs, intervalMs });
+    });
+    if (key !== undefined) {
+      this.#keys = (this.#keys ?? new Map()).set(key, true);
+    }
+  }
+
+  #hasTimer(key: string): boolean {
+    return this.#keys?.get(key) ?? this.#effects.timers.hasKey(key);
+  }
+
+  #later(effect: () => void): void {
+    if (this.#isOver) {
+      throw new AeronError(
+        'STALE_STATE',
+        'the context of a handler was used after the handler had returned; use that of the current call',
+      );
+    }
+    if (this.#isQuery) {
+      throw new AeronError(
+        'READ_ONLY_STATE',
+        'a query cannot set or cancel timers, and not publish; make it a command',
+      );
+    }
+    this.#pending ??= [];
+    this.#pending.push(effect);
+  }
+}

@@ -1,0 +1,59 @@
+import { type BytesTarget, decode, encode, encodePair, encodePairInto, OutcomeCode } from '../../encoding/mod.ts';
+
+/** @throws AeronError NOT_PLAIN_DATA */
+export function resultOf(value: unknown): Uint8Array {
+  return encodePair(OutcomeCode.RESULT, value, 'result');
+}
+
+/**
+ * Appends the outcome of a successful call.
+ * @throws AeronError NOT_PLAIN_DATA
+ */
+export function addResult(outcomes: BytesTarget, value: unknown): void {
+  encodePairInto(outcomes, OutcomeCode.RESULT, value, 'result');
+}
+
+/** @throws AeronError NOT_PLAIN_DATA */
+export function rejectionOf(code: string, details: unknown): Uint8Array {
+  return encode([OutcomeCode.REJECTION, [code, details]], 'details', '[1][1]');
+}
+
+/**
+ * Creates the outcome of a call that was not applied. The text must be the same on all members, so it must not contain
+ * messages of the JavaScript engine.
+ */
+export function failureOf(code: string, text: string): Uint8Array {
+  return encode([OutcomeCode.FAILURE, [code, text]]);
+}
+
+export function isResult(outcome: Uint8Array): boolean {
+  return outcome[1] === OutcomeCode.RESULT;
+}
+
+export function isFailure(outcome: Uint8Array): boolean {
+  // A small number is encoded as itself, after the one byte that begins a short array.
+  return outcome[1] === OutcomeCode.FAILURE;
+}
+
+/** The outcome of a call that may have been applied, but whose result is no longer stored. */
+export const UNKNOWN_OUTCOME = encode([OutcomeCode.UNKNOWN]);
+
+/** The maximum numbers of characters in a shortened outcome. */
+const SHORT_CODE = 100;
+const SHORT_TEXT = 300;
+
+/** Shortens an outcome that is too long for the client, preserving whether the call was applied. */
+export function shortened(outcome: Uint8Array): Uint8Array {
+  const [kind, value] = decode(outcome) as [number, unknown];
+  if (kind !== OutcomeCode.REJECTION && kind !== OutcomeCode.FAILURE) {
+    return encode([OutcomeCode.UNKNOWN, outcome.length]);
+  }
+  const [code, text] = value as [string, unknown];
+  return failureOf(
+    code.slice(0, SHORT_CODE),
+    kind === OutcomeCode.FAILURE
+      ? `${String(text).slice(0, SHORT_TEXT)}... (${outcome.length} bytes, more than this client takes)`
+      : `the service has rejected the call, and the ${outcome.length} bytes of its reason are more than this client takes; ` +
+          'throw a Rejection with shorter details, or connect with a greater maxMessageLength',
+  );
+}

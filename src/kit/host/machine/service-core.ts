@@ -1,0 +1,465 @@
+import { AeronError } from '../../../platform/mod.ts';
+import { type AnyService, type Caller, Rejection, type ServiceLimits } from '../../definition/mod.ts';
+import {
+  type CallBatch,
+  decode,
+  hashOf,
+  isKeyedName,
+  type KeyedName,
+  type LogFormat,
+  NEWEST_FORMAT,
+  roughLength,
+} from '../../encoding/mod.ts';
+import { TrackedState } from '../../state/mod.ts';
+import { type Client, Clients } from './clients.ts';
+import { type Effects, HandlerContext, type LogEntry } from './handler-context.ts';
+import { addOutcomeOf, outcomeOfError, type Run, runsOf } from './handlers.ts';
+import { IdempotencyKeys, scopedKey } from './idempotency-keys.ts';
+import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './inherited-keys.ts';
+import { failureOf, isFailure, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
+import { OutcomeList } from './outcome-list.ts';
+import { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
+import { type Timer, Timers } from './timers.ts';
+import { Topics } from './topics.ts';
+
+/** The maximum number of timers that run per log entry, so that many timers do not delay everything else. */
+const MAX_TIMER_RUNS = 100;
+/** The outcomes stored for one client may together be as long as this number of results of maximum length. */
+const MAX_LONG_RESULTS = 16;
+/** The minimum interval between two measurements of the state's size, which take long if the state is large. */
+const MEASURE_INTERVAL_MS = 10_000;
+
+/** The sender of a message. */
+export interface Sender {
+  /** The session id. Later sessions have greater ids. */
+  readonly id: number;
+  readonly encodedPrincipal: Uint8Array;
+}
+
+/** Answers a batch of calls. `to` is its sender. */
+export interface Answers<S extends Sender = Sender> {
+  sendResults(clientId: number, firstSequence: number, outcomes: OutcomeList, to: S): void;
+  sendResumeFrom(clientId: number, sequence: number, to: S): void;
+  sendClientUnknown(clientId: number, firstSequence: number, to: S): void;
+  /** Called after each call of a batch, which may contain thousands. */
+  pause?(): void;
+  /**
+   * Runs a query by calling `run`, and returns true. Or returns false if the answer will be sent later, without the
+   * service; in this case, `run` may have been interrupted.
+   */
+  query?(question: Question, entry: LogEntry, to: S, run: () => void): boolean;
+}
+
+/** Sees each command and timer that is applied. Its outcome is the last one of `outcomes`. */
+export interface CallObserver {
+  /** @param name any value, if the call is malformed */
+  onCommand(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void;
+  onTimer(timer: Timer, outcomes: OutcomeList): void;
+}
+
+/** A query of a client. */
+export interface Question {
+  readonly name: string;
+  readonly input: unknown;
+  readonly caller: Caller;
+  /** The sequence number of the call. */
+  readonly sequence: number;
+}
+
+/**
+ * The replicated state machine of a service. It does no I/O:
+ *
+ *     calls, timers that expire ─▶ ServiceCore ─▶ answers, the next deadline, new messages in topics
+ *
+ * Its state and behaviour are the same on all members, except that only the leader runs queries.
+ */
+export class ServiceCore implements Effects {
+  readonly service: AnyService;
+  readonly clients: Clients;
+  readonly keys: IdempotencyKeys;
+  readonly timers = new Timers();
+  readonly topics: Topics;
+  lastTimerId = 0;
+  readonly state: TrackedState<unknown>;
+  /** The estimated length of the state in bytes: the last measurement, plus everything written since. */
+  stateLength: number;
+  /** Whether calls that add data are refused, because the memory of the members is nearly full. */
+  isGrowthLimited = false;
+  /** The position of the `PrepareVersion` since which calls and timers wait; 0 while they do not. */
+  pausedAt = 0;
+  /** Runs of handlers that are skipped: see `readSkippedCalls`. */
+  skipped: ReadonlySet<string> = new Set();
+  /** The cluster time of the last measurement of the state's size. */
+  measuredMs = 0;
+  /** Called before each run of a handler. */
+  onRun: ((handler: string, input: unknown) => void) | undefined;
+  observer: CallObserver | undefined;
+  readonly #report: (error: AeronError) => void;
+  readonly #commands: ReadonlyMap<unknown, Run>;
+  readonly #queries: ReadonlyMap<unknown, Run>;
+  readonly #timers: ReadonlyMap<unknown, Run>;
+  /** The number of handlers that have run for the current log entry. */
+  #runs = 0;
+
+  /**
+   * @param report receives the errors of handlers
+   * @param format the format of the log
+   * @param decodedLength the estimated length of a state that was decoded from a snapshot, and not migrated
+   */
+  constructor(
+    service: AnyService,
+    state: unknown,
+    report: (error: AeronError) => void,
+    format: LogFormat = NEWEST_FORMAT,
+    decodedLength?: number,
+  ) {
+    this.service = service;
+    this.clients = new Clients(service.limits);
+    this.keys = new IdempotencyKeys(service.limits);
+    this.topics = new Topics(service.topics);
+    this.state = new TrackedState(state, format, decodedLength !== undefined);
+    this.stateLength = decodedLength ?? roughLength(state);
+    this.#report = report;
+    this.#commands = runsOf('command', service.commands);
+    this.#queries = runsOf('query', service.queries);
+    this.#timers = runsOf('timer', service.timers);
+  }
+
+  get format(): LogFormat {
+    return this.state.format;
+  }
+
+  /** Switches to another log format. A member that does not support it diverges, which the comparison of members detects. */
+  useFormat(format: LogFormat): void {
+    this.state.format = format;
+    this.state.hash = hashOf(format, this.state.hash);
+  }
+
+  /**
+   * Applies the new calls of a batch, and answers all of its calls in order.
+   * @param batch its decoded calls: normally `[name, input]` each, or an AeronError if a call is malformed
+   */
+  call<S extends Sender>(batch: CallBatch, sender: S, entry: LogEntry, answers: Answers<S>): void {
+    const { clientId, firstSequence, calls } = batch;
+    const client = this.clients.hear(clientId, sender.encodedPrincipal, entry.nowMs);
+    if (client === undefined) {
+      answers.sendClientUnknown(clientId, firstSequence, sender);
+      return;
+    }
+    const isInUse = sender.id < client.sessionId;
+    if (!isInUse) {
+      client.sessionId = sender.id;
+      this.clients.acknowledge(client, batch.acknowledged);
+    }
+    if (this.pausedAt !== 0) {
+      return; // After the pause, the leader asks all clients to send their calls again.
+    }
+    if (this.keys.size > 0) {
+      this.keys.expire(entry.nowMs);
+    }
+    this.#runs = 0;
+    const caller = { clientId, principal: sender.encodedPrincipal };
+    let outcomes = new OutcomeList(calls.length);
+    let sequence = firstSequence;
+    for (const call of calls) {
+      if (sequence > client.applied && isInUse) {
+        outcomes.add(CLIENT_IN_USE);
+      } else if (sequence > client.applied + 1 || (sequence === client.applied + 1 && this.#isFull(client))) {
+        break;
+      } else if (this.#answer(client, sequence, call, caller, entry, outcomes, answers, sender)) {
+        answers.pause?.();
+      } else {
+        // Send earlier results without waiting for the query.
+        if (outcomes.length > 0) {
+          answers.sendResults(clientId, sequence - outcomes.length, outcomes, sender);
+        }
+        outcomes = new OutcomeList();
+      }
+      sequence++;
+    }
+    if (outcomes.length > 0) {
+      answers.sendResults(clientId, sequence - outcomes.length, outcomes, sender);
+    }
+    if (sequence < firstSequence + calls.length) {
+      answers.sendResumeFrom(clientId, client.applied + 1, sender);
+    }
+  }
+
+  /** Runs a query on the current state. Returns its outcome. */
+  ask({ name, input, caller }: Question, entry: LogEntry): Uint8Array {
+    const outcomes = new OutcomeList();
+    const query = this.#queries.get(name);
+    if (query === undefined) {
+      return this.#unknownCall(undefined, name);
+    }
+    this.#query(query, { name, input, caller, sequence: 0 }, entry, outcomes);
+    return outcomes.at(0);
+  }
+
+  /** Runs the timers that are due. Some may be deferred to the next log entry: see `timers.nextDeadlineMs`. */
+  expireTimers(entry: LogEntry): void {
+    this.#runs = 0;
+    while (this.#runs < MAX_TIMER_RUNS && this.pausedAt === 0) {
+      const timer = this.timers.takeDue(entry.nowMs);
+      if (timer === undefined) {
+        return;
+      }
+      const handler = this.#timers.get(timer.name);
+      if (handler === undefined) {
+        this.#report(
+          new AeronError(
+            'UNKNOWN_TIMER',
+            `timer '${timer.name}' of service '${this.service.name}' has expired, and is not defined any more; keep it until none of them wait`,
+          ),
+        );
+        this.#runs++;
+        continue;
+      }
+      const freed = timer.intervalMs === undefined ? timer.payload.length : 0;
+      const outcomes = new OutcomeList();
+      this.#change(handler, decode(timer.payload, false, this.format), undefined, entry, outcomes, freed);
+      this.observer?.onTimer(timer, outcomes);
+    }
+  }
+
+  /**
+   * Adds the outcome of a call that is next in order, or was already applied. Returns false if the outcome will follow later.
+   */
+  #answer<S extends Sender>(
+    client: Client,
+    sequence: number,
+    call: unknown,
+    caller: Caller,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+    answers: Answers<S>,
+    sender: S,
+  ): boolean {
+    const isCall = Array.isArray(call);
+    const head = isCall ? call[0] : undefined;
+    const isKeyed = typeof head !== 'string' && this.format > 2 && isKeyedName(head);
+    const name = isKeyed ? head[0] : head;
+    const input = isCall ? call[1] : undefined;
+    const isNew = sequence > client.applied;
+    const kept = isNew ? undefined : client.outcomes.get(sequence);
+    if (kept !== undefined) {
+      outcomes.add(kept);
+      return true;
+    }
+    const command = this.#commands.get(name);
+    const query = command === undefined ? this.#queries.get(name) : undefined;
+    if (isNew) {
+      client.applied = sequence;
+    }
+    if (query !== undefined && entry.isLeader) {
+      return this.#query(query, { name, input, caller, sequence }, entry, outcomes, answers, sender);
+    }
+    if (query !== undefined || !isNew) {
+      outcomes.add(UNKNOWN_OUTCOME);
+      return true;
+    }
+    if (command === undefined) {
+      outcomes.add(this.#unknownCall(call, name));
+    } else if (isKeyed) {
+      this.#changeOnce(command, head, input, caller, entry, outcomes);
+    } else {
+      this.#change(command, input, caller, entry, outcomes);
+    }
+    this.clients.keep(client, sequence, outcomes);
+    this.observer?.onCommand(name, caller, sequence, outcomes);
+    return true;
+  }
+
+  /** Adds the outcome that a key is known with, or runs the command and remembers its outcome. */
+  #changeOnce(
+    command: Run,
+    [name, idempotencyKey]: KeyedName,
+    input: unknown,
+    caller: Caller,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+  ): void {
+    const key = scopedKey(caller.principal, idempotencyKey);
+    // The handler may change its input.
+    const callHash = hashOf(input, hashOf(name, 0));
+    const earlier = this.keys.get(key);
+    if (earlier !== undefined) {
+      outcomes.add(earlier.callHash === callHash ? earlier.outcome : KEY_REUSED);
+      return;
+    }
+    if (this.keys.isFull) {
+      outcomes.add(tooManyKeys(this.service.limits));
+      return;
+    }
+    this.#change(command, input, caller, entry, outcomes);
+    const outcome = outcomes.at(outcomes.length - 1);
+    // A failure has changed nothing, and its cause may be gone at the next attempt.
+    if (!isFailure(outcome)) {
+      this.keys.add({ key, callHash, timeMs: entry.nowMs, outcome });
+    }
+  }
+
+  /**
+   * Runs a handler that may change the state, atomically, and adds its outcome.
+   * @param freed the length of the payload that was removed with the expired timer: it can be set again while growth is limited
+   */
+  #change(
+    handler: Run,
+    input: unknown,
+    caller: Caller | undefined,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+    freed = 0,
+  ): void {
+    const context = new HandlerContext(this, entry, this.#runs++, caller);
+    const { length } = outcomes;
+    const inherited = countInheritedKeys();
+    this.onRun?.(handler.title, input);
+    try {
+      if (this.skipped.size > 0 && this.skipped.has(placeOf(entry.position, this.#runs - 1))) {
+        throw new AeronError('CALL_SKIPPED', `the members do not apply it, as ${SKIPPED_CALLS_FILE} says`);
+      }
+      // The result is encoded before the commit: if it cannot be sent, the command must not be applied.
+      const result = handler(this.state.writable, input, context);
+      if (this.format > 1) {
+        refuseInheritedKeys(inherited);
+      }
+      addOutcomeOf(result, this.service.limits.maxResultLength, outcomes);
+      // Changes that only remove data are allowed even when the state is full.
+      const room = (this.isGrowthLimited ? freed : this.#room()) - context.length;
+      this.stateLength += this.state.commit(context.length === 0 ? Math.max(0, room) : room);
+      context.commit();
+      if (this.state.isHashed) {
+        this.state.hash = outcomes.hashOfLast(hashOf(context.hash, this.state.hash));
+      }
+    } catch (error) {
+      if (this.format > 1) {
+        removeInheritedKeys(inherited);
+      }
+      outcomes.removeFrom(length);
+      // The details of a rejection may contain parts of the state, which become stale with the rollback.
+      const rejection = this.format > 1 && Rejection.is(error) ? this.#outcomeOf(handler, error) : undefined;
+      this.state.rollback();
+      context.rollback();
+      const isTooLarge = AeronError.is(error) && error.code === 'STATE_TOO_LARGE';
+      if (isTooLarge && !this.isGrowthLimited && this.#measure(entry.nowMs)) {
+        this.#change(handler, input, caller, entry, outcomes);
+        return;
+      }
+      const cause = isTooLarge && this.isGrowthLimited ? memoryFull() : error;
+      const outcome = rejection ?? this.#outcomeOf(handler, cause);
+      // The hash does not include the messages of failures, because they may contain file names, which differ between members.
+      this.state.hash = hashOf(Rejection.is(error) ? outcome : 'failure', this.state.hash);
+      outcomes.add(outcome);
+    }
+  }
+
+  /**
+   * The number of bytes by which the state may grow while growth is not limited. It depends only on the log: if it
+   * depended on free memory, one member could refuse a command that another one applies.
+   */
+  #room(): number {
+    const length = this.stateLength + this.clients.length + this.timers.length + this.topics.length;
+    return this.service.limits.maxStateLength - length;
+  }
+
+  /** Measures the size of the state. Returns false if it was measured only recently. */
+  #measure(nowMs: number): boolean {
+    if (nowMs - this.measuredMs < MEASURE_INTERVAL_MS) {
+      return false;
+    }
+    this.measuredMs = nowMs;
+    this.stateLength = roughLength(this.state.raw);
+    return true;
+  }
+
+  /** Runs a query, and adds its outcome. Returns false if the outcome will follow later. */
+  #query<S extends Sender>(
+    run: Run,
+    question: Question,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+    answers?: Answers<S>,
+    sender?: S,
+  ): boolean {
+    const { input, caller } = question;
+    const context = new HandlerContext(this, entry, this.#runs, caller, true);
+    const { length } = outcomes;
+    const inherited = countInheritedKeys();
+    const answer = () => {
+      this.onRun?.(run.title, input);
+      const result = this.state.query((state) => run(state, input, context));
+      addOutcomeOf(result, this.service.limits.maxResultLength, outcomes);
+    };
+    try {
+      if (answers?.query === undefined || sender === undefined) {
+        answer();
+      } else if (!answers.query(question, entry, sender, answer)) {
+        removeInheritedKeys(inherited);
+        outcomes.removeFrom(length);
+        return false;
+      }
+      // In each log format, because only the leader runs queries: the other members would not have the additions.
+      refuseInheritedKeys(inherited);
+    } catch (error) {
+      removeInheritedKeys(inherited);
+      outcomes.removeFrom(length);
+      outcomes.add(this.#outcomeOf(run, error));
+    } finally {
+      this.state.rollback();
+      context.rollback();
+    }
+    return true;
+  }
+
+  #outcomeOf({ title }: Run, error: unknown): Uint8Array {
+    return outcomeOfError(`${title} of service '${this.service.name}'`, error, this.#report);
+  }
+
+  #unknownCall(call: unknown, name: unknown): Uint8Array {
+    if (AeronError.is(call)) {
+      return failureOf(call.code, `the call cannot be read: ${call.message}`);
+    }
+    const { name: service, version, commands, queries } = this.service;
+    const names = [...Object.keys(commands), ...Object.keys(queries)].join(', ');
+    return typeof name === 'string'
+      ? failureOf(
+          'UNKNOWN_CALL',
+          `version ${version} of service '${service}' has no command or query '${name}', but: ${names}; ` +
+            'update the members before the clients, and check that the client is for this service',
+        )
+      : failureOf('MALFORMED_MESSAGE', 'the call is not encoded as [name, input]; use the client of aeron-ts/kit');
+  }
+
+  /** Whether the maximum number or length of outcomes is stored for a client, because it does not acknowledge them. */
+  #isFull({ outcomes, keptLength }: Client): boolean {
+    const { maxInFlight, maxResultLength } = this.service.limits;
+    return outcomes.size >= maxInFlight || keptLength >= MAX_LONG_RESULTS * maxResultLength;
+  }
+}
+
+const CLIENT_IN_USE = failureOf(
+  'CLIENT_IN_USE',
+  'this client calls from two sessions at once; open a client for each connection, and do not copy client ids',
+);
+
+const KEY_REUSED = failureOf(
+  'IDEMPOTENCY_KEY_REUSED',
+  'the idempotency key was used before, with another command or input; use a new key for each new call',
+);
+
+function tooManyKeys({ maxKeysLength, keyTimeoutMs }: ServiceLimits): Uint8Array {
+  return failureOf(
+    'TOO_MANY_KEYS',
+    `the idempotency keys of the last ${keyTimeoutMs} ms (limits.keyTimeoutMs) fill their ${maxKeysLength} bytes ` +
+      '(limits.maxKeysLength); call again later, and shorten the time or raise the length',
+  );
+}
+
+function memoryFull(): AeronError {
+  return new AeronError(
+    'MEMORY_FULL',
+    'the members have nearly no memory left for data, and apply only what removes some; remove what is not needed, or start all members ' +
+      'with more, such as NODE_OPTIONS=--max-old-space-size=8000 for 8 GB',
+  );
+}

@@ -1,0 +1,127 @@
+import { AtomicBuffer, crc32c, type IdleStrategy, type Procedure } from '../../../agrona/internal.ts';
+import { type ExclusivePublication, FragmentAssembler, type Image } from '../../../client/internal.ts';
+import {
+  MessageHeaderDecoder,
+  MessageHeaderEncoder,
+  SnapshotBeginDecoder,
+  SnapshotBeginEncoder,
+  SnapshotChunkDecoder,
+  SnapshotChunkEncoder,
+  SnapshotEndDecoder,
+  SnapshotEndEncoder,
+} from '../../codecs/mod.ts';
+import { decode, encode } from '../../encoding/mod.ts';
+import { damaged, type SnapshotHeader } from './snapshot.ts';
+
+const CHUNK_LENGTH = 32 * 1024;
+const MAX_OVERHEAD = 1024;
+const FRAGMENTS = 10;
+
+/** Writes a snapshot: a header, the state in chunks, and a checksum. */
+export function* writeSnapshot(
+  { format, service, serviceVersion }: SnapshotHeader,
+  bytes: Uint8Array,
+  publication: ExclusivePublication,
+): Procedure<void> {
+  const buffer = AtomicBuffer.allocate(CHUNK_LENGTH + MAX_OVERHEAD);
+  const header = new MessageHeaderEncoder();
+  const offer = function* ({ limit }: { readonly limit: number }): Procedure<void> {
+    while (publication.offer(buffer, 0, limit) < 0) {
+      yield;
+    }
+  };
+  yield* offer(
+    new SnapshotBeginEncoder()
+      .wrapAndApplyHeader(buffer, 0, header)
+      .format(format)
+      .serviceVersion(serviceVersion)
+      .length(bytes.length)
+      .putPayload(encode(service)),
+  );
+  const chunk = new SnapshotChunkEncoder();
+  let checksum = 0;
+  const chunkLength = Math.min(CHUNK_LENGTH, publication.maxMessageLength - MAX_OVERHEAD);
+  for (let start = 0; start < bytes.length; start += chunkLength) {
+    const length = Math.min(chunkLength, bytes.length - start);
+    chunk.wrapAndApplyHeader(buffer, 0, header).putPayload(bytes, start, length);
+    checksum = crc32c().compute(buffer, chunk.limit - length, length, checksum);
+    yield* offer(chunk);
+    yield 1;
+  }
+  yield* offer(new SnapshotEndEncoder().wrapAndApplyHeader(buffer, 0, header).checksum(checksum >>> 0));
+}
+
+/**
+ * Reads a snapshot that was written by `writeSnapshot`.
+ * @throws AeronError INVALID_SNAPSHOT
+ */
+export function readSnapshot(
+  image: Image,
+  idleStrategy: IdleStrategy,
+): { readonly header: SnapshotHeader; readonly bytes: Uint8Array } {
+  const reader = new SnapshotReader();
+  const assembler = new FragmentAssembler((buffer, offset, length) => reader.onMessage(buffer, offset, length));
+  while (!image.isEndOfStream && !image.isClosed) {
+    idleStrategy.idle(image.poll(assembler.onFragment, FRAGMENTS));
+  }
+  return reader.finish();
+}
+
+/**
+ * Assembles a snapshot from its messages.
+ * @throws AeronError INVALID_SNAPSHOT
+ */
+export function snapshotOf(messages: readonly Uint8Array[]): ReturnType<typeof readSnapshot> {
+  const reader = new SnapshotReader();
+  for (const message of messages) {
+    reader.onMessage(AtomicBuffer.copyOf(message), 0, message.length);
+  }
+  return reader.finish();
+}
+
+class SnapshotReader {
+  #header: SnapshotHeader | undefined;
+  #bytes = new Uint8Array(0);
+  #length = 0;
+  #checksum = 0;
+  #isComplete = false;
+
+  onMessage(buffer: AtomicBuffer, offset: number, length: number): void {
+    const header = new MessageHeaderDecoder();
+    const begin = new SnapshotBeginDecoder();
+    const chunk = new SnapshotChunkDecoder();
+    const end = new SnapshotEndDecoder();
+    if (chunk.wrapAndApplyHeader(buffer, offset, header)) {
+      const room = this.#bytes.length - this.#length;
+      if (chunk.payloadLength() > room) {
+        throw damaged(`it has more than the ${this.#bytes.length} bytes that it announces`);
+      }
+      const read = chunk.getPayload(this.#bytes, this.#length);
+      this.#checksum = crc32c().compute(buffer, chunk.limit - read, read, this.#checksum);
+      this.#length += read;
+    } else if (begin.wrapAndApplyHeader(buffer, offset, header)) {
+      this.#bytes = new Uint8Array(begin.length());
+      const name = new Uint8Array(begin.payloadLength());
+      begin.getPayload(name);
+      this.#header = {
+        format: begin.format(),
+        serviceVersion: begin.serviceVersion(),
+        service: decode(name) as string,
+      };
+    } else if (end.wrapAndApplyHeader(buffer, offset, header)) {
+      if (end.checksum() !== this.#checksum >>> 0) {
+        throw damaged(`its checksum is ${this.#checksum >>> 0}, and should be ${end.checksum()}`);
+      }
+      this.#isComplete = true;
+    } else {
+      throw damaged(`it has a message of ${length} bytes that was not written by aeron-ts/kit`);
+    }
+  }
+
+  finish(): { readonly header: SnapshotHeader; readonly bytes: Uint8Array } {
+    if (this.#header === undefined || !this.#isComplete || this.#length < this.#bytes.length) {
+      throw damaged(`it ends after ${this.#length} of ${this.#bytes.length} bytes`);
+    }
+    return { header: this.#header, bytes: this.#bytes };
+  }
+}

@@ -1,0 +1,208 @@
+import { messageOf } from '../../../agrona/internal.ts';
+import { guardedPart } from '../../../platform/guard/mod.ts';
+import { AeronError } from '../../../platform/mod.ts';
+import type { AnyService } from '../../definition/mod.ts';
+import { decode, emptyCopy, encode, encodeState, fillCopy, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import type { Client } from './clients.ts';
+import { initialStateOf } from './handlers.ts';
+import { KeptOutcomes } from './kept-outcomes.ts';
+import { ServiceCore } from './service-core.ts';
+import type { Timer } from './timers.ts';
+import { History } from './topics.ts';
+
+/** The header of a snapshot, before the encoded state. */
+export interface SnapshotHeader {
+  /** The log format at the position of the snapshot. */
+  readonly format: number;
+  readonly service: string;
+  readonly serviceVersion: number;
+}
+
+/** The complete replicated state, as plain data. */
+interface Snapshot {
+  readonly state: unknown;
+  /** The fields of the initial state in the version of the definition that took the snapshot; missing in older snapshots. */
+  readonly initialFields?: readonly string[];
+  readonly clients: ReadonlyArray<Omit<Client, 'outcomes'> & { readonly outcomes: ReadonlyMap<number, Uint8Array> }>;
+  /** Set only if the service remembers idempotency keys, oldest first. */
+  readonly keys?: ReadonlyArray<readonly [key: string, callHash: number, timeMs: number, outcome: Uint8Array]>;
+  readonly timers: readonly Timer[];
+  readonly lastTimerId: number;
+  readonly stateLength: number;
+  readonly measuredMs: number;
+  /** Set only if growth was limited when the snapshot was taken. */
+  readonly isGrowthLimited?: true;
+  /** Set only if the snapshot was taken in the middle of a switch to another version. */
+  readonly pausedAt?: number;
+  /** The hash of everything since the members last compared their state. */
+  readonly hash: number;
+  readonly topics: ReadonlyArray<readonly [name: string, newest: number, messages: readonly Uint8Array[]]>;
+}
+
+export function encodeSnapshot(core: ServiceCore): Uint8Array {
+  return encodeState(snapshotOfCore(core));
+}
+
+function snapshotOfCore(core: ServiceCore): Snapshot {
+  return {
+    state: core.state.raw,
+    initialFields: fieldsOf(core.service.state()),
+    clients: [...core.clients].map((client) => ({ ...client, outcomes: new Map(client.outcomes) })),
+    ...(core.keys.size > 0 && {
+      keys: Array.from(core.keys, ({ key, callHash, timeMs, outcome }) => [key, callHash, timeMs, outcome] as const),
+    }),
+    timers: [...core.timers],
+    lastTimerId: core.lastTimerId,
+    stateLength: core.stateLength,
+    measuredMs: core.measuredMs,
+    ...(core.isGrowthLimited && { isGrowthLimited: true }),
+    ...(core.pausedAt !== 0 && { pausedAt: core.pausedAt }),
+    hash: core.state.hash,
+    topics: [...core.topics].map(([name, { newest, messages }]) => [name, newest, messages]),
+  };
+}
+
+/**
+ * Restores a service from a snapshot. The state of an older version is migrated by the steps of `migrate`. Fields that
+ * were added to the initial state since then get their initial value.
+ * @throws AeronError INVALID_SNAPSHOT; NOT_PLAIN_DATA if a step has not returned plain data
+ */
+export function decodeSnapshot(
+  service: AnyService,
+  header: SnapshotHeader,
+  bytes: Uint8Array,
+  report: (error: AeronError) => void,
+): ServiceCore {
+  checkHeader(service, header);
+  const snapshot = decoded(bytes);
+  const from = header.serviceVersion;
+  const failure = (step: number, cause: unknown) =>
+    new AeronError(
+      'INVALID_SNAPSHOT',
+      `migrate[${step}] of service '${service.name}' has failed for the state of a snapshot from version ${from}: ${messageOf(cause)}. ` +
+        `Correct that step, or run version ${from} again`,
+      { cause },
+    );
+  const state = completed(
+    migrated(service, from, snapshot.state, failure),
+    initialStateOf(service),
+    snapshot.initialFields,
+  );
+  const length = from === service.version ? snapshot.stateLength : undefined;
+  return filled(new ServiceCore(service, state, report, header.format as LogFormat, length), snapshot);
+}
+
+/**
+ * Creates a later version of a service, with a migrated copy of the state and nothing else: see `continueIn`. The given one is
+ * unchanged, whatever the steps of `migrate` do.
+ * @throws AeronError UPGRADE_FAILED; NOT_PLAIN_DATA if a step has not returned plain data
+ */
+export function migratedCore(core: ServiceCore, next: AnyService, report: (error: AeronError) => void): ServiceCore {
+  const copy = emptyCopy(core.state.raw as object);
+  fillCopy(copy, core.state.raw as object, 1);
+  const failure = (step: number, cause: unknown) =>
+    new AeronError('UPGRADE_FAILED', `migrate[${step}] has failed: ${messageOf(cause)}`, { cause });
+  const state = migrated(next, core.service.version, copy, failure);
+  return new ServiceCore(
+    next,
+    completed(state, initialStateOf(next), fieldsOf(core.service.state())),
+    report,
+    core.format,
+  );
+}
+
+/** Gives a new version of a service everything but the state of the old one: its clients, timers, topics and so on. */
+export function continueIn(next: ServiceCore, old: ServiceCore): ServiceCore {
+  next.state.format = old.format;
+  return filled(next, snapshotOfCore(old));
+}
+
+function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
+  for (const client of snapshot.clients) {
+    core.clients.add({ ...client, outcomes: new KeptOutcomes(client.outcomes) });
+  }
+  for (const [key, callHash, timeMs, outcome] of snapshot.keys ?? []) {
+    core.keys.add({ key, callHash, timeMs, outcome });
+  }
+  for (const timer of snapshot.timers) {
+    core.timers.add(timer);
+  }
+  core.lastTimerId = snapshot.lastTimerId;
+  core.measuredMs = snapshot.measuredMs;
+  core.isGrowthLimited = snapshot.isGrowthLimited === true;
+  core.pausedAt = snapshot.pausedAt ?? 0;
+  core.state.hash = snapshot.hash;
+  for (const [name, newest, messages] of snapshot.topics) {
+    core.topics.restore(name, new History(newest, messages));
+  }
+  return core;
+}
+
+function checkHeader({ name, version }: AnyService, header: SnapshotHeader): void {
+  if (header.service !== name) {
+    throw new AeronError(
+      'INVALID_SNAPSHOT',
+      `the snapshot is from service '${header.service}', and this is '${name}'; use the directory of this service`,
+    );
+  }
+  if (header.serviceVersion > version) {
+    throw new AeronError(
+      'INVALID_SNAPSHOT',
+      `the snapshot is from version ${header.serviceVersion} of service '${name}', and this is version ${version}; run version ` +
+        `${header.serviceVersion} or later, or go back to an older snapshot with 'aeron cluster-tool'`,
+    );
+  }
+  if (header.format > NEWEST_FORMAT) {
+    throw new AeronError(
+      'INVALID_SNAPSHOT',
+      `the snapshot of service '${name}' was written by a later release of aeron-ts (format ${header.format}, supported up to ` +
+        `${NEWEST_FORMAT}); update aeron-ts on this member`,
+    );
+  }
+}
+
+export function damaged(what: string, cause?: unknown): AeronError {
+  return new AeronError(
+    'INVALID_SNAPSHOT',
+    `the snapshot of the service is damaged: ${what}. If other members are running, empty the directory of this one: it then copies ` +
+      'theirs. Otherwise, `aeron cluster-tool <cluster dir> invalidate-latest-snapshot` returns to an earlier one',
+    { cause },
+  );
+}
+
+function decoded(bytes: Uint8Array): Snapshot {
+  try {
+    return decode(bytes) as Snapshot;
+  } catch (cause) {
+    throw damaged('it does not decode', cause);
+  }
+}
+
+function migrated(
+  { version, migrate }: AnyService,
+  from: number,
+  state: unknown,
+  failure: (step: number, cause: unknown) => AeronError,
+): unknown {
+  let result = state;
+  for (let step = from; step < version; step++) {
+    try {
+      result = guardedPart(`migrate[${step}]`, () => migrate[step]?.(result as never))() ?? result;
+    } catch (cause) {
+      throw failure(step, cause);
+    }
+  }
+  return result;
+}
+
+/** Adds fields that are new in the definition since the snapshot was taken. Other missing fields were deleted by a handler. */
+function completed(state: unknown, initial: unknown, known: readonly string[] = []): unknown {
+  const added = fieldsOf(initial).filter((field) => !known.includes(field) && !fieldsOf(state).includes(field));
+  const fields = Object.fromEntries(added.map((field) => [field, (initial as Record<string, unknown>)[field]]));
+  // The definition may share its initial values with others, so the state gets copies.
+  return added.length === 0 ? state : { ...(state as object), ...(decode(encode(fields, 'state')) as object) };
+}
+
+function fieldsOf(state: unknown): string[] {
+  return Object.prototype.toString.call(state) === '[object Object]' ? Object.keys(state as object) : [];
+}

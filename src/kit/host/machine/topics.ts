@@ -1,0 +1,138 @@
+import { DEFAULT_HISTORY, type Topic } from '../../definition/mod.ts';
+
+/** A page of consecutive messages of a topic. */
+export interface TopicPage {
+  readonly topic: string;
+  /** The number of the first message; if the page is empty, that of the next message to be published. */
+  readonly firstNumber: number;
+  readonly oldest: number;
+  readonly newest: number;
+  /** The encoded messages. */
+  readonly messages: readonly Uint8Array[];
+}
+
+/** The question to a copy of a service for the page after a number. It answers with the encoded `TopicPage`. */
+export interface PageQuestion {
+  readonly topic: string;
+  readonly number: number;
+}
+
+/** The most recent messages of a topic, numbered from 1. */
+export class History {
+  /** The number of the newest message; 0 if there is none. */
+  newest: number;
+  /** Message n is at index n - `#base`. The first `#dropped` elements are unused. */
+  #messages: Uint8Array[];
+  #dropped = 0;
+
+  constructor(newest = 0, messages: readonly Uint8Array[] = []) {
+    this.newest = newest;
+    this.#messages = [...messages];
+  }
+
+  get oldest(): number {
+    return this.newest - this.#messages.length + this.#dropped + 1;
+  }
+
+  get messages(): readonly Uint8Array[] {
+    return this.#messages.slice(this.#dropped);
+  }
+
+  /** Adds a message, drops those beyond the limit, and returns the growth of the history in bytes. */
+  add(message: Uint8Array, limit: number): number {
+    let growth = message.length;
+    this.newest++;
+    this.#messages.push(message);
+    while (this.#messages.length - this.#dropped > limit) {
+      growth -= this.#messages[this.#dropped]!.length;
+      this.#messages[this.#dropped++] = NOTHING;
+    }
+    if (this.#dropped > this.#messages.length / 2) {
+      this.#messages = this.#messages.slice(this.#dropped);
+      this.#dropped = 0;
+    }
+    return growth;
+  }
+
+  /** Returns the messages after `number`, up to `maxLength` bytes in total, but at least one if there is any. */
+  after(number: number, maxLength: number): { readonly firstNumber: number; readonly messages: readonly Uint8Array[] } {
+    const firstNumber = Math.max(this.oldest, Math.min(number, this.newest) + 1);
+    const start = firstNumber - this.oldest + this.#dropped;
+    let end = start;
+    for (let length = 0; end < this.#messages.length; end++) {
+      length += this.#messages[end]!.length;
+      if (length > maxLength && end > start) {
+        break;
+      }
+    }
+    return { firstNumber, messages: this.#messages.slice(start, end) };
+  }
+}
+
+const NOTHING = new Uint8Array(0);
+
+/** The topics of the service, with their histories. */
+export class Topics {
+  readonly #declared: Readonly<Record<string, Topic>>;
+  readonly #histories = new Map<string, History>();
+  /** The total length of all messages, in bytes. */
+  length = 0;
+  /** The topics with new messages, and the number of the last message before these. */
+  #published = new Map<string, number>();
+
+  constructor(declared: Readonly<Record<string, Topic>>) {
+    this.#declared = declared;
+  }
+
+  get size(): number {
+    return this.#histories.size;
+  }
+
+  has(name: string): boolean {
+    return this.#histories.has(name);
+  }
+
+  publish(name: string, message: Uint8Array): void {
+    let history = this.#histories.get(name);
+    if (history === undefined) {
+      history = new History();
+      this.#histories.set(name, history);
+    }
+    if (!this.#published.has(name)) {
+      this.#published.set(name, history.newest);
+    }
+    this.length += history.add(
+      message,
+      Object.hasOwn(this.#declared, name) ? this.#declared[name]!.history : DEFAULT_HISTORY,
+    );
+  }
+
+  /** Returns the topics with new messages since the last call, and the number of the last message before these. */
+  takePublished(): Iterable<readonly [name: string, number: number]> {
+    if (this.#published.size === 0) {
+      return NONE;
+    }
+    const published = this.#published;
+    this.#published = new Map();
+    return published;
+  }
+
+  /** Returns the messages after `number`; for -1, an empty page at the end. */
+  page(name: string, number: number, maxLength: number): TopicPage {
+    const history = this.#histories.get(name) ?? EMPTY;
+    const { oldest, newest } = history;
+    return { topic: name, oldest, newest, ...history.after(number < 0 ? newest : number, maxLength) };
+  }
+
+  restore(name: string, history: History): void {
+    this.#histories.set(name, history);
+    this.length += history.messages.reduce((sum, message) => sum + message.length, 0);
+  }
+
+  [Symbol.iterator](): IterableIterator<[string, History]> {
+    return this.#histories.entries();
+  }
+}
+
+const EMPTY = new History();
+const NONE: readonly never[] = [];

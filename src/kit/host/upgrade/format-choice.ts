@@ -1,0 +1,57 @@
+import { NEWEST_FORMAT } from '../../encoding/mod.ts';
+
+/**
+ * How long all members must support a format before the log switches to it. Until then, the members can be
+ * downgraded to an earlier release.
+ */
+const REST_MS = 3_600_000;
+
+/**
+ * Decides when the leader's service switches the log to the newest format: at once if the log is new, otherwise an hour
+ * after the last member was updated.
+ */
+export class FormatChoice {
+  /** Whether a handler has run. */
+  isLogUsed = false;
+  #knownSinceMs: number | undefined;
+  #waiting: Array<() => void> = [];
+
+  /**
+   * Answers a client that opens, but in a new log only when that has the newest format. Clients send no calls before this answer,
+   * so none is applied by the rules of format 1, even if the leader changes.
+   */
+  whenChosen(format: number, answer: () => void): void {
+    if (this.isLogUsed || format === NEWEST_FORMAT) {
+      answer();
+    } else {
+      this.#waiting.push(answer);
+    }
+  }
+
+  onChosen(): void {
+    for (const answer of this.#waiting.splice(0)) {
+      answer();
+    }
+  }
+
+  /** Clients that have no answer ask the new leader again. */
+  onTerm(): void {
+    this.#waiting = [];
+  }
+
+  /**
+   * @param nowMs cluster time
+   * @param knownFormat the newest format that all members support
+   */
+  isTimeForNewest(nowMs: number, knownFormat: number): boolean {
+    if (!this.isLogUsed) {
+      return true;
+    }
+    if (knownFormat < NEWEST_FORMAT) {
+      this.#knownSinceMs = undefined;
+      return false;
+    }
+    this.#knownSinceMs ??= nowMs;
+    return nowMs - this.#knownSinceMs >= REST_MS;
+  }
+}

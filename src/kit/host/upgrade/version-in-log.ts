@@ -1,0 +1,68 @@
+import { AgentTerminationError } from '../../../agrona/internal.ts';
+import { type AnyService, type Service, versionsOf } from '../../definition/mod.ts';
+
+/** A flag in the result of `appVersionOf`, which distinguishes it from the default version of a consensus module. */
+const MARK = 0x8000;
+/**
+ * The flag in place of `MARK` for a program that has earlier versions too. It lies above the major version, so that earlier
+ * releases see no version of a service there, and follow such a leader.
+ */
+const HAS_PREVIOUS = 0x100_0000;
+
+/** Encodes the version of a service that answers the entries of a log. */
+export function versionInLogOf(serviceVersion: number): number {
+  return MARK | (serviceVersion % MARK);
+}
+
+/**
+ * Encodes the version of a service as the application version that the leader's consensus module writes to the log at
+ * the start of its term. The major version, which determines whether members are compatible, is always 0.
+ */
+export function appVersionOf({ version, previous }: Service): number {
+  return previous === undefined ? versionInLogOf(version) : HAS_PREVIOUS | (version % MARK);
+}
+
+/**
+ * Returns the version that answers the entries of a new term. A leader with one version answers with that. A leader with
+ * several continues with the version of the log, and begins a new log with its newest one.
+ * @param ofLog the version before the term; 0 at the beginning of the log
+ * @param ofLeader the application version of the term
+ * @param inUse the version that has answered earlier entries, if there are any
+ */
+export function versionInTerm(ofLog: number, ofLeader: number, inUse: AnyService | undefined): number {
+  if ((ofLeader & HAS_PREVIOUS) !== 0) {
+    return ofLog === 0 && inUse === undefined ? versionInLogOf(ofLeader) : ofLog;
+  }
+  // A member that lacks the new version may be elected before it has applied the switch. It ends there, and answers nothing.
+  const isOutdated = inUse?.previous !== undefined && findVersion(inUse.previous, ofLeader) !== undefined;
+  return isOutdated ? ofLog : ofLeader;
+}
+
+/** Returns the definition of the version that a log names, if a program has it. */
+export function findVersion(program: Service, ofLog: number): AnyService | undefined {
+  return versionsOf(program).find(({ version }) => versionInLogOf(version) === ofLog);
+}
+
+/** Returns the version that a log names; undefined if it names none, or that of this service. */
+export function otherVersion({ version }: AnyService, ofLog: number): number | undefined {
+  return (ofLog & MARK) === 0 || ofLog === versionInLogOf(version) ? undefined : ofLog - MARK;
+}
+
+/** Whether an application version is that of `appVersionOf`. Only such members refuse the entries of other versions. */
+export function namesVersion(appVersion: number): boolean {
+  return (appVersion & (MARK | HAS_PREVIOUS)) !== 0;
+}
+
+/** Creates the error for log entries that another version has applied first: clients have received the results of that one. */
+export function answeredByOther({ name, version }: AnyService, other: number): AgentTerminationError {
+  const advice =
+    other < version
+      ? `Give this program version ${other} too, with 'previous' in the definition, or shut version ${other} down with a snapshot ('aeron ` +
+        `cluster-tool <cluster dir> shutdown') before you start version ${version}. If the other members have a snapshot of version ` +
+        `${version}, empty the directory of this one: it then copies their state`
+      : `Run version ${other} here`;
+  return new AgentTerminationError(
+    `the log has calls that were answered by version ${other} of service '${name}', and this is version ${version}, which might return ` +
+      `different results. ${advice}`,
+  );
+}

@@ -1,0 +1,99 @@
+import { AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
+import { guardedPart } from '../../../platform/guard/mod.ts';
+import type { AeronError } from '../../../platform/mod.ts';
+import { type AnyService, versionsOf } from '../../definition/mod.ts';
+import { hashOf } from '../../encoding/mod.ts';
+import type { ServiceCore } from '../machine/service-core.ts';
+import { continueIn, migratedCore } from '../machine/snapshot.ts';
+
+/**
+ * Applies the two entries of the log by which a service switches to its next version:
+ *
+ *     PrepareVersion ─▶ each member migrates a copy of its state; calls and timers wait
+ *     UseVersion     ─▶ all continue with the new version, or with the old one if the migration has failed on the leader
+ *
+ * The outcome is in the log, so a replay takes the same way even if `migrate` was corrected in the meantime.
+ */
+export class VersionSwitch {
+  readonly #program: AnyService;
+  readonly #report: (error: AeronError) => void;
+  /** The next version with its state, or why there is none; undefined unless this member has applied `PrepareVersion`. */
+  #prepared: ServiceCore | string | undefined;
+
+  /** @param program the newest definition, with the earlier ones as `previous` */
+  constructor(program: AnyService, report: (error: AeronError) => void) {
+    this.#program = program;
+    this.#report = report;
+  }
+
+  /** The version whose state is ready; 0 if there is none. */
+  get preparedVersion(): number {
+    return typeof this.#prepared === 'object' ? this.#prepared.service.version : 0;
+  }
+
+  /** Returns the definition that follows the one in use; undefined if the program has none. */
+  nextAfter({ service }: ServiceCore): AnyService | undefined {
+    return versionsOf(this.#program).find(({ previous }) => previous?.version === service.version);
+  }
+
+  /** Migrates a copy of the state to the next version. Returns the reason if that fails. */
+  migrate(core: ServiceCore): ServiceCore | string {
+    const next = this.nextAfter(core);
+    if (next === undefined) {
+      return `this program has no version whose previous one is ${core.service.version}`;
+    }
+    core.onRun?.(`the migration to version ${next.version}`, undefined);
+    try {
+      const migrated = guardedPart('migrate', migratedCore)(core, next, this.#report);
+      migrated.state.hash = hashOf(migrated.state.raw, next.version);
+      return migrated;
+    } catch (error) {
+      return messageOf(error);
+    }
+  }
+
+  /** Applies `PrepareVersion`. Returns the reason if the migration has failed. */
+  prepare(core: ServiceCore, version: number, position: number): string | undefined {
+    core.pausedAt = position;
+    this.#prepared = undefined;
+    if (this.nextAfter(core)?.version === version) {
+      this.#prepared = this.migrate(core);
+    }
+    return typeof this.#prepared === 'string' ? this.#prepared : undefined;
+  }
+
+  /**
+   * Applies the `UseVersion` that ends the pause, and returns the service that continues.
+   * @param version 0 to stay at the old one
+   * @throws AgentTerminationError if this member cannot follow
+   */
+  use(core: ServiceCore, version: number, position: number): ServiceCore {
+    const prepared = this.#prepared;
+    this.#prepared = undefined;
+    core.pausedAt = 0;
+    if (version === 0) {
+      return core;
+    }
+    const { name, version: own } = core.service;
+    const where = `service '${name}' has switched to version ${version} at position ${position} of the log`;
+    if (this.nextAfter(core)?.version !== version) {
+      const advice =
+        own < version
+          ? `Install the program that the other members have: there is no way back after a switch`
+          : "Give this program the version before too, with 'previous' in the definition, or empty the directory of this member: it then " +
+            'copies the state of the others';
+      throw new AgentTerminationError(`${where}, and this member has applied the log with version ${own}. ${advice}`);
+    }
+    // A member that has started from a snapshot in the pause has prepared nothing.
+    const next = prepared ?? this.migrate(core);
+    if (typeof next === 'string') {
+      throw new AgentTerminationError(
+        `${where}, but on this member ${next}. Install the program that the other members have, or empty the directory of this ` +
+          'member: it then copies their state',
+      );
+    }
+    // The members compare this, and so notice a migration that has had different results.
+    core.state.hash = hashOf(next.state.hash, core.state.hash);
+    return continueIn(next, core);
+  }
+}
