@@ -63,14 +63,14 @@ export function runNodeTests(files: readonly string[], concurrency = CONCURRENCY
     console.error('no matching tests');
     return 1;
   }
-  const own = fileURLToPath(new URL('./test-reporter.js', import.meta.url));
+  const own = fileURLToPath(new URL('./test/test-reporter.js', import.meta.url));
   const reporter = process.stdout.isTTY ? own : (process.env['AERON_TEST_REPORTER'] ?? own);
   return run(
     process.execPath,
     [
-      `--import=${new URL('./test-file-limit.js', import.meta.url)}`,
-      `--import=${new URL('./test-seed.js', import.meta.url)}`,
-      `--import=${new URL('./test-group-tuning.js', import.meta.url)}`,
+      `--import=${new URL('./test/test-file-limit.js', import.meta.url)}`,
+      `--import=${new URL('./test/test-seed.js', import.meta.url)}`,
+      `--import=${new URL('./test/test-group-tuning.js', import.meta.url)}`,
       '--test',
       `--test-concurrency=${concurrency}`,
       `--test-reporter=${reporter}`,

@@ -64,7 +64,7 @@ async function tellStory(args: readonly string[]): Promise<number> {
   if (option !== '--story' || address === undefined || others.length > 0) {
     throw new Error(`--story takes an address in quotes, and no other options but --trace and --run-code\n${USAGE}`);
   }
-  const { printStory } = await import('./playground-story.ts');
+  const { printStory } = await import('./site/playground-story.ts');
   return printStory(address, args.includes('--run-code'), args.includes('--trace') ? printEvent : undefined);
 }
 

@@ -1,6 +1,6 @@
-/** The configuration of VitePress. `node build/scripts/docs.js` writes the pages and `site.json`, and then runs it. */
+/** The configuration of VitePress. `node build/scripts/site/docs.js` writes the pages and `site.json`, and then runs it. */
 import { readFileSync } from 'node:fs';
-import { anchorOf } from '../../build/scripts/links.js';
+import { anchorOf } from '../../build/scripts/site/links.js';
 import { asOnGitHost, commandsAlone } from './markdown.mjs';
 import { typesOnHover } from './types-on-hover.mjs';
 
@@ -16,7 +16,7 @@ export default {
   srcDir: 'build/pages',
   cacheDir: 'build/cache',
   outDir: '../build/site',
-  // scripts/docs.ts checks them in the finished site, with their anchors.
+  // scripts/site/docs.ts checks them in the finished site, with their anchors.
   ignoreDeadLinks: true,
   // A relative address would be wrong after the first link that is followed without loading a page.
   head: [['link', { rel: 'icon', href: `data:image/svg+xml,${encodeURIComponent(read('public/logo.svg'))}` }]],

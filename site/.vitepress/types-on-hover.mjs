@@ -14,7 +14,7 @@ const MAX_TYPE_LENGTH = 400;
 
 /**
  * Returns a transformer of Shiki that gives each name in a block of TypeScript its type and its comment, which
- * theme/tooltip.mjs shows. All blocks are one program, each amid the code that scripts/code-blocks.ts has found for it.
+ * theme/tooltip.mjs shows. All blocks are one program, each amid the code that scripts/site/code-blocks.ts has found for it.
  */
 export function typesOnHover(blocks) {
   const files = blocks.map((block, i) => ({

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
-import { playgroundFiles } from '../../scripts/playground-files.ts';
-import { servePlayground } from '../../scripts/playground-server.ts';
+import { playgroundFiles } from '../../scripts/site/playground-files.ts';
+import { servePlayground } from '../../scripts/site/playground-server.ts';
 import { type OpenPage, openPage } from './console-page.ts';
 
 export const DESKTOP = { width: 1360, height: 940 };

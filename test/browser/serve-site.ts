@@ -16,7 +16,7 @@ export interface ServedSite {
 /** Serves build/site below a path that its build did not know. @throws Error when it has not been built */
 export async function serveSite(): Promise<ServedSite> {
   if (!existsSync(SITE)) {
-    throw new Error('there is no build/site: run `node build/scripts/docs.js` first');
+    throw new Error('there is no build/site: run `node build/scripts/site/docs.js` first');
   }
   const server = express().use(BASE, express.static(SITE)).listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
 import type { Page } from 'playwright-core';
-import { codeBlocksOf } from '../../scripts/code-blocks.ts';
+import { codeBlocksOf } from '../../scripts/site/code-blocks.ts';
 import { checkThatFits, NARROW, type OpenPage, openPage, WIDE } from './console-page.ts';
 import { type ServedSite, serveSite } from './serve-site.ts';
 

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, it } from 'node:test';
-import { type CodeBlock, codeBlocksOf } from '../../scripts/code-blocks.ts';
 import { ROOT, tool } from '../../scripts/run.ts';
+import { type CodeBlock, codeBlocksOf } from '../../scripts/site/code-blocks.ts';
 import { generateTypeScript, parseSchema } from '../../src/sbe/mod.ts';
 
 const GUIDES = readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md'));
@@ -12,7 +12,7 @@ const PAGES = ['README.md', ...GUIDES.map((name) => `docs/${name}`)];
 
 // The build compiles what is quoted, and test/package/package.test.ts the whole programs.
 describe('The blocks of TypeScript in README.md and docs/', () => {
-  it('compile, if they are fragments, with what scripts/surroundings.ts declares for them', (t) => {
+  it('compile, if they are fragments, with what scripts/site/surroundings.ts declares for them', (t) => {
     // In the project, 'aeron-ts' is the package itself.
     const folder = mkdtempSync(join(ROOT, 'build', 'code-blocks-'));
     t.after(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { staleFiles } from '../../scripts/generate.ts';
+import { staleFiles } from '../../scripts/generate/generate.ts';
 
 describe('The reference pages and the codecs', () => {
   it('have the options, defaults, error codes, metrics and messages that the code declares', () => {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { brokenLinks } from '../../scripts/links.ts';
+import { brokenLinks } from '../../scripts/site/links.ts';
 
 describe('brokenLinks', () => {
   it('finds missing files and anchors, and links that work only at the root of a server', (t) => {

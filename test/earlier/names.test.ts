@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
-import { type PublicNames, publicNames } from '../../scripts/public-names.ts';
+import { type PublicNames, publicNames } from '../../scripts/generate/public-names.ts';
 import { ROOT } from '../../scripts/run.ts';
 import { RENAMED_CODES } from '../../src/platform/mod.ts';
 

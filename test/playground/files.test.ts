@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { before, describe, it } from 'node:test';
 import { brotliDecompressSync } from 'node:zlib';
-import { type Files, playgroundFiles, withBrotli } from '../../scripts/playground-files.ts';
-import { servePlayground } from '../../scripts/playground-server.ts';
 import { ROOT } from '../../scripts/run.ts';
+import { type Files, playgroundFiles, withBrotli } from '../../scripts/site/playground-files.ts';
+import { servePlayground } from '../../scripts/site/playground-server.ts';
 
 describe('The files of the playground', () => {
   let files: Files;

@@ -7,8 +7,8 @@ import { StoryRun } from '../../playground/simulation/story-run.ts';
 import { stripTypes } from '../../playground/simulation/strip-types.ts';
 import { compile, problemOf } from '../../playground/simulation/user-code.ts';
 import { parseAddress } from '../../playground/story.ts';
-import { exampleSource } from '../../scripts/playground-files.ts';
-import { printStory } from '../../scripts/playground-story.ts';
+import { exampleSource } from '../../scripts/site/playground-files.ts';
+import { printStory } from '../../scripts/site/playground-story.ts';
 import { counterSource } from './counter-source.ts';
 
 const played = (address: string, source = counterSource()) => play(parseAddress(address, source));

@@ -2,15 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { ROOT, tool } from '../run.ts';
 import { Copies, firstFailure } from './copies.ts';
 import { drawMutants, findMutants, type Mutant, noteSimulation, staleMutants, suiteOf } from './mutants.ts';
-import { ROOT, tool } from './run.ts';
 
 /*
- *     node build/scripts/mutants-main.js                          plants each fault of test/mutants, and runs the test that has to find it
- *     node build/scripts/mutants-main.js consensus-vote simulator- those whose names have one of the words
- *     node build/scripts/mutants-main.js --draw 15                 some of them, which depend on the commit
- *     node build/scripts/mutants-main.js --simulate 200 consensus- simulations of up to 200 seeds look for them, and the patches say with
+ *     node build/scripts/mutation/mutants-main.js                          plants each fault of test/mutants, and runs the test that has to find it
+ *     node build/scripts/mutation/mutants-main.js consensus-vote simulator- those whose names have one of the words
+ *     node build/scripts/mutation/mutants-main.js --draw 15                 some of them, which depend on the commit
+ *     node build/scripts/mutation/mutants-main.js --simulate 200 consensus- simulations of up to 200 seeds look for them, and the patches say with
  *                                                  which result
  *
  * The folder of the copies also has

@@ -1,5 +1,5 @@
 import { getSystemErrorMap } from 'node:util';
-import { ERROR_CODES } from '../src/platform/mod.ts';
+import { ERROR_CODES } from '../../src/platform/mod.ts';
 import { withoutComments } from './imports.ts';
 
 interface SourceFile {

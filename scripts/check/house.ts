@@ -108,7 +108,9 @@ function layerOf(path: string): number | undefined {
   }
   const layer = (FOLDERS[module] ?? []).indexOf(folder);
   if (layer < 0) {
-    throw new Error(`src/${module} has a folder ${folder} that scripts/house.ts does not name: add it to FOLDERS`);
+    throw new Error(
+      `src/${module} has a folder ${folder} that scripts/check/house.ts does not name: add it to FOLDERS`,
+    );
   }
   return layer;
 }

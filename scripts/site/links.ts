@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { filesBelow } from './imports.ts';
+import { filesBelow } from '../check/imports.ts';
 
 /** Finds links and anchors in the text of one type of page. */
 interface PageKind {

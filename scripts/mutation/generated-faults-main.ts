@@ -2,11 +2,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Draw } from '../src/simulation/mod.ts';
+import { Draw } from '../../src/simulation/mod.ts';
 import { Copies, firstFailure } from './copies.ts';
 import { readBuilt } from './coverage.ts';
 import { type FaultSite, faultSitesOf } from './fault-sites.ts';
-import { builtFiles, ROOT } from './run.ts';
+import { builtFiles, ROOT } from '../run.ts';
 import { type Choice, chooseTests } from './test-choice.ts';
 import { TestRecords } from './test-records.ts';
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { typescriptFiles } from './imports.ts';
+import { typescriptFiles } from '../check/imports.ts';
 
 /** The names that programs, scripts and operators use of this package. None of them may go: see docs/versions.md. */
 export interface PublicNames {

@@ -1,7 +1,7 @@
-import { staleFiles } from './generate.ts';
+import { staleFiles } from '../generate/generate.ts';
+import { ROOT, run, tool } from '../run.ts';
 import { houseRules } from './house.ts';
 import { findLayerViolations } from './layers.ts';
-import { ROOT, run, tool } from './run.ts';
 
 /** `npm run check`: static checks of the sources. The build has checked the types. */
 const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [

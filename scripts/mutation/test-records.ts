@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { builtTests, ROOT } from '../run.ts';
 import { type Copies, firstFailure } from './copies.ts';
 import { isWithin, offsetIn, readBuilt, readCoverage } from './coverage.ts';
-import { builtTests, ROOT } from './run.ts';
 
 const BUILD = join(ROOT, 'build');
 const FILE = join(ROOT, '.cache', 'test-cases.json.gz');

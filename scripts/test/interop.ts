@@ -1,7 +1,7 @@
-import { prepareJava } from './java.ts';
-import { builtTests, runNodeTests } from './run.ts';
+import { prepareJava } from '../java.ts';
+import { builtTests, runNodeTests } from '../run.ts';
 
-/** `node build/scripts/interop.js [filter]`: the tests that need upstream's Java implementation. */
+/** `node build/scripts/test/interop.js [filter]`: the tests that need upstream's Java implementation. */
 try {
   prepareJava();
 } catch (error) {

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative, resolve } from 'node:path';
+import { ROOT } from '../run.ts';
 import { type PublicNames, publicNames } from './public-names.ts';
-import { ROOT } from './run.ts';
 
 /*
- * `node build/scripts/released-state-main.js <checkout>`: writes the names and the programs of a released state into
+ * `node build/scripts/generate/released-state-main.js <checkout>`: writes the names and the programs of a released state into
  * test/earlier/<commit>, which nobody edits afterwards. The checkout must be built, with bundles if it has them.
  */
 const [checkout = ''] = process.argv.slice(2).map((path) => resolve(path));

@@ -1,5 +1,5 @@
-import { Option } from '../src/agrona/mod.ts';
-import { COMPONENTS } from './generate.ts';
+import { Option } from '../../src/agrona/mod.ts';
+import { COMPONENTS } from '../generate/generate.ts';
 import { withoutComments } from './imports.ts';
 
 const TABLE = /defineOptions\(\{[\s\S]*?\n\}\);/g;

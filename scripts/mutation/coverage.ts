@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from './run.ts';
+import { ROOT } from '../run.ts';
 import type { CaseRecord } from './test-cases.ts';
 
 /** The part of V8's format for coverage that is used here. Inner functions and blocks come after those around them. */

@@ -1,21 +1,21 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Option, type OptionTable, renderLocalNetwork, renderOptionTable } from '../src/agrona/internal.ts';
-import { AERON_ARCHIVE_OPTIONS } from '../src/archive/mod.ts';
-import { ARCHIVE_OPTIONS } from '../src/archive/server/mod.ts';
-import { LOG_INSPECTOR_OPTIONS, RECORDING_REPLICATOR_OPTIONS } from '../src/cli/tool-options.ts';
-import { AERON_OPTIONS } from '../src/client/mod.ts';
-import { AERON_CLUSTER_OPTIONS } from '../src/cluster/client/mod.ts';
-import { CONSENSUS_MODULE_OPTIONS } from '../src/cluster/consensus/mod.ts';
-import { SERVICE_OPTIONS } from '../src/cluster/service/mod.ts';
-import { STANDBY_OPTIONS } from '../src/cluster/standby/mod.ts';
-import { CLUSTER_TOOL_OPTIONS } from '../src/cluster/tool/mod.ts';
-import { DRIVER_OPTIONS } from '../src/driver/mod.ts';
-import { EVENT_OPTIONS } from '../src/events/mod.ts';
-import { METRICS, sampleName } from '../src/observe/mod.ts';
-import { ERROR_CODES, RENAMED_CODES } from '../src/platform/mod.ts';
-import { generateTypeScript, parseSchema } from '../src/sbe/mod.ts';
-import { ROOT } from './run.ts';
+import { Option, type OptionTable, renderLocalNetwork, renderOptionTable } from '../../src/agrona/internal.ts';
+import { AERON_ARCHIVE_OPTIONS } from '../../src/archive/mod.ts';
+import { ARCHIVE_OPTIONS } from '../../src/archive/server/mod.ts';
+import { LOG_INSPECTOR_OPTIONS, RECORDING_REPLICATOR_OPTIONS } from '../../src/cli/tool-options.ts';
+import { AERON_OPTIONS } from '../../src/client/mod.ts';
+import { AERON_CLUSTER_OPTIONS } from '../../src/cluster/client/mod.ts';
+import { CONSENSUS_MODULE_OPTIONS } from '../../src/cluster/consensus/mod.ts';
+import { SERVICE_OPTIONS } from '../../src/cluster/service/mod.ts';
+import { STANDBY_OPTIONS } from '../../src/cluster/standby/mod.ts';
+import { CLUSTER_TOOL_OPTIONS } from '../../src/cluster/tool/mod.ts';
+import { DRIVER_OPTIONS } from '../../src/driver/mod.ts';
+import { EVENT_OPTIONS } from '../../src/events/mod.ts';
+import { METRICS, sampleName } from '../../src/observe/mod.ts';
+import { ERROR_CODES, RENAMED_CODES } from '../../src/platform/mod.ts';
+import { generateTypeScript, parseSchema } from '../../src/sbe/mod.ts';
+import { ROOT } from '../run.ts';
 
 /** Schemas, and the folders that contain their generated codecs. */
 const CODECS: ReadonlyArray<readonly [schema: string, folder: string, runtimeModule: string]> = [

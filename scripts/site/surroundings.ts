@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { ROOT } from './run.ts';
+import { ROOT } from '../run.ts';
 
 /** What the fragments of code on a page take for granted, so that they can be compiled. */
 interface Surroundings {

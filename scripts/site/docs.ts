@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { ROOT, run } from '../run.ts';
 import { brokenLinks } from './links.ts';
-import { ROOT, run } from './run.ts';
 import { writeSitePages } from './site-pages.ts';
 
 const SITE = join(ROOT, 'build', 'site');
@@ -16,7 +16,7 @@ const PACKAGE = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as 
 };
 
 /**
- * `node build/scripts/docs.js`: builds the guides, the playground and the API reference as a static site in build/site, and fails on
+ * `node build/scripts/site/docs.js`: builds the guides, the playground and the API reference as a static site in build/site, and fails on
  * broken links.
  */
 process.exitCode = await main();
@@ -34,7 +34,7 @@ async function main(): Promise<number> {
   const results = await Promise.all([
     succeeds(join(TOOLS, 'vitepress'), 'build', 'site'),
     succeeds(join(TOOLS, 'typedoc'), '--options', 'site', '--out', join(WORK, 'api'), ...entryPoints()),
-    succeeds(process.execPath, 'build/scripts/playground.js', '--out', join(WORK, 'playground')),
+    succeeds(process.execPath, 'build/scripts/site/playground.js', '--out', join(WORK, 'playground')),
   ]);
   if (results.includes(false)) {
     return 1;

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rm, rmSync, symlinkSync }
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ROOT } from './run.ts';
+import { ROOT } from '../run.ts';
 
 const LEFT_OUT: ReadonlySet<string> = new Set(['.git', '.cache', 'node_modules']);
 const GRACE_MS = 2000;

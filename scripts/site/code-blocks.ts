@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { typescriptFiles } from './imports.ts';
-import { ROOT } from './run.ts';
+import { typescriptFiles } from '../check/imports.ts';
+import { ROOT } from '../run.ts';
 import { ANYWHERE, SURROUNDINGS } from './surroundings.ts';
 
 /** A block of TypeScript on a page. `before + code + after` is a module that compiles. */

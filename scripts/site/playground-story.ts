@@ -1,6 +1,6 @@
-import { play } from '../playground/simulation/play.ts';
-import { parseAddress } from '../playground/story.ts';
-import { formatStoryLine, type TraceEvent } from '../src/simulation/internal.ts';
+import { play } from '../../playground/simulation/play.ts';
+import { parseAddress } from '../../playground/story.ts';
+import { formatStoryLine, type TraceEvent } from '../../src/simulation/internal.ts';
 import { exampleSource } from './playground-files.ts';
 
 /**

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from './run.ts';
+import { ROOT } from '../run.ts';
 
 const FOLDER = join(ROOT, 'test', 'mutants');
 /** What a patch says when a simulation cannot show its fault, and why: it does no harm to data. */

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ROOT } from './run.ts';
+import { ROOT } from '../run.ts';
 
 /** Node runs files in the order of their paths. Groups come first: they compute all the time, and would starve real members. */
 const FOLDER = join(ROOT, 'build', 'groups');
@@ -25,7 +25,7 @@ export function groupTests(files: readonly string[]): string[] {
     const group = others.filter((file) => moduleOf(file) === module);
     const path = join(FOLDER, `${nameOf(group[0]!).replaceAll('/', '-')}-and-${group.length - 1}-more.js`);
     const lines = [
-      "import { tuneForSimulations } from '../scripts/test-group-tuning.js';",
+      "import { tuneForSimulations } from '../scripts/test/test-group-tuning.js';",
       ...group.map((file) => `import ${JSON.stringify(pathToFileURL(file))};`),
       'tuneForSimulations();',
     ];

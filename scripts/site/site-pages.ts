@@ -1,8 +1,8 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { filesBelow } from '../check/imports.ts';
+import { ROOT } from '../run.ts';
 import { codeBlocksOf } from './code-blocks.ts';
-import { filesBelow } from './imports.ts';
-import { ROOT } from './run.ts';
 
 const INDEX = 'docs/README.md';
 const IMAGE = /\.(?:svg|webp)$/;

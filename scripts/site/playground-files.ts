@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
 import { type BuildOptions, build, type OutputOptions, type Plugin } from 'rolldown';
-import { stripTypes } from '../playground/simulation/strip-types.ts';
-import { ROOT } from './run.ts';
+import { stripTypes } from '../../playground/simulation/strip-types.ts';
+import { ROOT } from '../run.ts';
 
 /** Static files, by their names. They refer to each other by these names alone. */
 export type Files = ReadonlyMap<string, Buffer>;

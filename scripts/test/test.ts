@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { builtTests, runNodeTests } from './run.ts';
+import { builtTests, runNodeTests } from '../run.ts';
 import { groupTests } from './test-groups.ts';
 
 /** `npm test [-- filter ...]`: all tests that need nothing but Node, or those whose paths contain one of the filters. */
