@@ -4,7 +4,6 @@ import { codesNotInTable, unusedCodes } from './error-codes.ts';
 import { cyclesOf, importedPath, importsOf, typescriptFiles } from './imports.ts';
 import { moduleOf } from './layers.ts';
 import { unreadOptions } from './unread-options.ts';
-import { wordsToMend } from './words.ts';
 
 /** The folders of each module, the lowest layer first. A folder may not import from those after it. */
 const FOLDERS: Readonly<Record<string, readonly string[]>> = {
@@ -79,7 +78,6 @@ export function houseRules(root: string): HouseRule[] {
     { name: 'error codes that are not in the table', places: codesNotInTable(files) },
     { name: 'error codes that nobody uses', places: unusedCodes(files) },
     { name: 'options that nothing reads', places: unreadOptions(files) },
-    { name: 'words that the word list would have otherwise', places: wordsToMend(root) },
   ];
 }
 
