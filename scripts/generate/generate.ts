@@ -28,7 +28,7 @@ const CODECS: ReadonlyArray<readonly [schema: string, folder: string, runtimeMod
   ['schemas/aeron-kit-codecs.xml', 'src/kit/codecs', '../../sbe/mod.ts'],
 ];
 
-/** Components in the order of docs/configuration.md, with their option tables. */
+/** Components in the order of docs/reference/configuration.md, with their option tables. */
 export const COMPONENTS: ReadonlyArray<readonly [title: string, table: OptionTable]> = [
   ['Media driver: `MediaDriver.launch`, `aeron media-driver`', DRIVER_OPTIONS],
   ['Client: `Aeron.connect`', AERON_OPTIONS],
@@ -54,9 +54,9 @@ function generatedFiles(): Map<string, string> {
       files.set(`${folder}/${name}`, content);
     }
   }
-  files.set('docs/configuration.md', configuration());
-  files.set('docs/errors.md', errors());
-  files.set('docs/metrics.md', metrics());
+  files.set('docs/reference/configuration.md', configuration());
+  files.set('docs/reference/errors.md', errors());
+  files.set('docs/reference/metrics.md', metrics());
   return files;
 }
 
@@ -86,7 +86,7 @@ ${COMPONENTS.map(([title, table]) => `## ${title}\n\n${renderOptionTable(table)}
 ## Timeouts for a local network
 
 With \`timeouts\` = \`local-network\` (\`aeron.timeouts\`, \`AERON_TIMEOUTS\`), these options have other defaults. What is set
-explicitly counts all the same. [When a leader fails](fail-over.md) says what that changes.
+explicitly counts all the same. [When a leader fails](../concepts/failover.md) says what that changes.
 
 | component | option | default | in a local network | reason |
 |---|---|---|---|---|
@@ -160,8 +160,8 @@ directories of drivers, archives and members, or one above them. Then add the ma
       - job_name: aeron
         static_configs: [{ targets: ['node-a:7421', 'node-b:7421', 'node-c:7421'] }]
 
-[aeron-alerts.yml](monitoring/aeron-alerts.yml) has alerts, such as for a cluster without a leader, or a machine that is gone.
-[aeron-dashboard.json](monitoring/aeron-dashboard.json) is a dashboard to import into Grafana.
+[aeron-alerts.yml](../monitoring/aeron-alerts.yml) has alerts, such as for a cluster without a leader, or a machine that is gone.
+[aeron-dashboard.json](../monitoring/aeron-dashboard.json) is a dashboard to import into Grafana.
 
 Clusters with the same id need different jobs, or a label \`cluster\` at their targets. Prometheus then calls the id
 \`exported_cluster\`, which alerts and dashboard know.

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { typescriptFiles } from '../check/imports.ts';
 
-/** The names that programs, scripts and operators use of this package. None of them may go: see docs/versions.md. */
+/** The names that programs, scripts and operators use of this package. None of them may go: see docs/reference/compatibility.md. */
 export interface PublicNames {
   /**
    * What can be imported from each entry. `values` has those that exist when a program runs, and `types` all of them, as well
@@ -40,13 +40,15 @@ export async function publicNames(root: string): Promise<PublicNames> {
       types: typesOf(join(root, types), USER_ENTRIES.includes(entry)),
     };
   }
+  // Earlier releases have their reference pages directly in docs/.
+  const reference = join(root, existsSync(join(root, 'docs/reference')) ? 'docs/reference' : 'docs');
   return {
     exports: names,
-    options: optionsIn(readFileSync(join(root, 'docs/configuration.md'), 'utf8')),
+    options: optionsIn(readFileSync(join(reference, 'configuration.md'), 'utf8')),
     commands: commandsOf(join(root, bin.aeron)),
-    metrics: firstColumn(join(root, 'docs/metrics.md')),
-    errorCodes: existsSync(join(root, 'docs/errors.md'))
-      ? firstColumn(join(root, 'docs/errors.md'))
+    metrics: firstColumn(join(reference, 'metrics.md')),
+    errorCodes: existsSync(join(reference, 'errors.md'))
+      ? firstColumn(join(reference, 'errors.md'))
       : codesThrownIn(join(root, 'src')),
   };
 }

@@ -49,7 +49,9 @@ function copySamples(): void {
 
 /** Copies the examples in the documentation that are complete programs and need no other files. */
 function copyExamples(): void {
-  const pages = readdirSync(join(checkout, 'docs')).filter((name) => name.endsWith('.md'));
+  const pages = readdirSync(join(checkout, 'docs'), { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.md'),
+  );
   for (const page of ['../README.md', ...pages]) {
     const text = readFileSync(join(checkout, 'docs', page), 'utf8');
     const examples = [...text.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, program]) => program!);

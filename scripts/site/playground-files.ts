@@ -12,7 +12,7 @@ export type Files = ReadonlyMap<string, Buffer>;
 const PAGE = join(ROOT, 'playground', 'page');
 const SIMULATION = join(ROOT, 'playground', 'simulation');
 
-/** Only docs/configuration.md is made of the descriptions of options. They would be a twentieth of the download. */
+/** Only docs/reference/configuration.md is made of the descriptions of options. They would be a twentieth of the download. */
 const withoutDescriptions: Plugin = {
   name: 'without-descriptions',
   transform: {

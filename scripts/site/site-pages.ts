@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { filesBelow } from '../check/imports.ts';
 import { ROOT } from '../run.ts';
@@ -29,9 +29,7 @@ export function writeSitePages(folder: string, repository: string): string[] {
   const index = read(INDEX);
   const listed = [...index.matchAll(/\]\(([^):]+\.md)\)/g)].map(([, target]) => join('docs', target!));
   const pages = [...new Set(['README.md', INDEX, ...listed])];
-  const missing = readdirSync(join(ROOT, 'docs')).filter(
-    (file) => file.endsWith('.md') && !pages.includes(join('docs', file)),
-  );
+  const missing = manualPages().filter((page) => !pages.includes(page));
   if (missing.length > 0) {
     throw new Error(`${INDEX} does not list ${missing.join(', ')}`);
   }
@@ -54,6 +52,13 @@ export function writeSitePages(folder: string, repository: string): string[] {
   const blocks = pages.flatMap(codeBlocksOf);
   write('site.json', JSON.stringify({ description: readme['sentence'], repository, sidebar: groupsOf(index), blocks }));
   return pages;
+}
+
+/** The paths of all Markdown pages in docs/, relative to the project. */
+export function manualPages(): string[] {
+  return filesBelow(join(ROOT, 'docs'))
+    .filter((file) => file.endsWith('.md'))
+    .map((file) => relative(ROOT, file));
 }
 
 function read(path: string): string {

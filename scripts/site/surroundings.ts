@@ -31,7 +31,7 @@ export const ANYWHERE: Readonly<Record<string, string>> = {
 };
 
 export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
-  'docs/archive.md': {
+  'docs/aeron/archive.md': {
     names: {
       aeron: `${AERON}.Aeron`,
       archive: `${AERON}.AeronArchive`,
@@ -40,8 +40,8 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       use: '(position: number) => void',
     },
   },
-  'docs/change-members.md': { names: { module: 'URL' } },
-  'docs/clustered-service.md': {
+  'docs/operate/membership.md': { names: { module: 'URL' } },
+  'docs/aeron/clustered-services.md': {
     names: {
       CounterService: `typeof ${built('samples/counter/counter-service')}.CounterService`,
       cluster: `${AERON}.Cluster`,
@@ -53,7 +53,7 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       clusterDir: 'string',
     },
   },
-  'docs/connect-a-client.md': {
+  'docs/aeron/cluster-client.md': {
     names: {
       options: "Record<'aeronDirectoryName' | 'ingressChannel' | 'egressChannel', string>",
       buffer: `${AERON}.AtomicBuffer`,
@@ -61,17 +61,17 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       answerTo: '(challenge: Uint8Array) => Uint8Array',
     },
   },
-  'docs/determinism.md': {
+  'docs/concepts/determinism.md': {
     within: { 'services:': `const options: Partial<${NODE_OPTIONS}> = { … };` },
   },
-  'docs/exactly-once.md': {
+  'docs/concepts/exactly-once.md': {
     names: {
       order: '{ item: string }',
       orders: `{ place(order: object, options: ${KIT}.CallOptions): Promise<void> }`,
       outbox: '{ save(entry: object): Promise<void>; remove(key: string): Promise<void> }',
     },
   },
-  'docs/fail-over.md': {
+  'docs/concepts/failover.md': {
     names: {
       options: NODE_OPTIONS,
       clientOptions: "import('aeron-ts/cluster').ClusterClientOptions",
@@ -79,7 +79,7 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       message: 'string',
     },
   },
-  'docs/http.md': {
+  'docs/build/http-gateway.md': {
     folder: 'samples/http',
     names: {
       client: `${KIT}.ServiceClient<${BANK}>`,
@@ -92,13 +92,13 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       userOf: '(cookie: string | null) => Promise<string | undefined>',
     },
   },
-  'docs/replicated-service.md': {
+  'docs/build/services.md': {
     folder: 'test/kit',
     names: { tickets: `${KIT}.ServiceClient<typeof ${built('test/kit/shop')}.shop>` },
     within: { 'hold:': "defineService({ name: 'shop', state: () => ({}), commands: { … } });" },
   },
-  'docs/run-a-cluster.md': { names: { options: NODE_OPTIONS } },
-  'docs/test-a-service.md': { folder: 'test/kit' },
+  'docs/aeron/launching.md': { names: { options: NODE_OPTIONS } },
+  'docs/build/testing.md': { folder: 'test/kit' },
 };
 
 function exportsOf(specifier: string, ...names: readonly string[]): Record<string, string> {

@@ -1,5 +1,5 @@
 /**
- * `node build/test/browser/pictures-main.js [both]`: takes the pictures of docs/console.md again. They show clusters
+ * `node build/test/browser/pictures-main.js [both]`: takes the pictures of docs/operate/monitoring.md again. They show clusters
  * under load: one of this project ('typescript'), one of Java's Aeron ('java'), and one of both.
  */
 import { dirname } from 'node:path';

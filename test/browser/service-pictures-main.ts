@@ -1,6 +1,6 @@
 /**
- * `node build/test/browser/service-pictures-main.js`: takes the pictures of docs/console.md that show the shop of
- * docs/replicated-service.md.
+ * `node build/test/browser/service-pictures-main.js`: takes the pictures of docs/operate/monitoring.md that show the shop of
+ * docs/build/services.md.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Place } from '../robustness/place.ts';

@@ -13,7 +13,7 @@ export interface ShopScene {
   client(name?: string): Promise<ServiceClient<typeof shop>>;
 }
 
-/** Starts three members of the shop of docs/replicated-service.md, and `aeron console` for them. */
+/** Starts three members of the shop of docs/build/services.md, and `aeron console` for them. */
 export async function openShop(place: Place): Promise<ShopScene> {
   const members = new MemberProcesses(place, 3);
   await Promise.all([0, 1, 2].map((id) => members.start(id, '../browser/shop-member-main')));

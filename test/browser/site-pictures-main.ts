@@ -34,7 +34,7 @@ try {
       .waitFor();
     await page.evaluate('scrollTo(0, 0)');
     await take('first-page', true);
-    await page.goto(`${site.url}docs/replicated-service.html`, { waitUntil: 'networkidle' });
+    await page.goto(`${site.url}docs/build/services.html`, { waitUntil: 'networkidle' });
     await page
       .locator('[data-type]', { hasText: /^taken/ })
       .first()

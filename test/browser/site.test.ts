@@ -63,9 +63,9 @@ describe('The site, below any path', () => {
   it('finds "http" and "docker"', async () => {
     await page.getByRole('button', { name: 'Search' }).click();
     await page.getByRole('searchbox').fill('http');
-    await page.locator('a.result[href*="/docs/http.html"]').first().waitFor();
+    await page.locator('a.result[href*="/docs/build/http-gateway.html"]').first().waitFor();
     await page.getByRole('searchbox').fill('docker');
-    await page.locator('a.result[href*="/docs/containers.html"]').first().click();
+    await page.locator('a.result[href*="/docs/operate/containers.html"]').first().click();
     await heading('containers');
   });
 
@@ -79,7 +79,12 @@ describe('The site, below any path', () => {
 
   it('fits on a phone, and shows placeholders as text', async () => {
     await page.setViewportSize(NARROW);
-    for (const path of ['', 'docs/is-it-for-me.html', 'docs/configuration.html', 'docs/cluster-tool.html']) {
+    for (const path of [
+      '',
+      'docs/start/is-it-for-me.html',
+      'docs/reference/configuration.html',
+      'docs/reference/cluster-tool.html',
+    ]) {
       await page.goto(site.url + path);
       await checkThatFits(page, NARROW);
     }

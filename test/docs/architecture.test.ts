@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
 
-const page = readFileSync(join(ROOT, 'docs', 'architecture.md'), 'utf8');
+const page = readFileSync(join(ROOT, 'docs/internals/architecture.md'), 'utf8');
 
 /** Whether a module declares `Type.member`, a type, or a function. */
 function declares(source: string, name: string): boolean {
@@ -18,9 +18,9 @@ function declares(source: string, name: string): boolean {
   );
 }
 
-describe('docs/architecture.md', () => {
+describe('docs/internals/architecture.md', () => {
   it('names functions that are in the files it links to', () => {
-    const steps = [...page.matchAll(/\[`([^`]+)`\]\(\.\.\/(src\/[^)]+)\)/g)];
+    const steps = [...page.matchAll(/\[`([^`]+)`\]\(\.\.\/\.\.\/(src\/[^)]+)\)/g)];
     assert(steps.length > 30, `${steps.length} steps`);
     const wrong = steps
       .filter(([, name, path]) => {

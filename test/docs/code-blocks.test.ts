@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { ROOT, tool } from '../../scripts/run.ts';
 import { type CodeBlock, codeBlocksOf } from '../../scripts/site/code-blocks.ts';
+import { manualPages } from '../../scripts/site/site-pages.ts';
 import { generateTypeScript, parseSchema } from '../../src/sbe/mod.ts';
 
-const GUIDES = readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md'));
-const PAGES = ['README.md', ...GUIDES.map((name) => `docs/${name}`)];
+const PAGES = ['README.md', ...manualPages()];
 
 // The build compiles what is quoted, and test/package/package.test.ts the whole programs.
 describe('The blocks of TypeScript in README.md and docs/', () => {
@@ -18,7 +18,7 @@ describe('The blocks of TypeScript in README.md and docs/', () => {
     t.after(() => rmSync(folder, { recursive: true, force: true }));
     for (const page of PAGES) {
       for (const block of codeBlocksOf(page).filter(({ kind }) => kind === 'fragment')) {
-        writeFileSync(join(folder, `${basename(page)}-line-${block.line}.ts`), moduleOf(block));
+        writeFileSync(join(folder, `${page.replaceAll('/', '-')}-line-${block.line}.ts`), moduleOf(block));
       }
     }
     writeFileSync(join(folder, 'wrong.ts'), "export { defineServant } from 'aeron-ts/kit';");
@@ -52,7 +52,7 @@ function moduleOf({ before, code, after, folder }: CodeBlock): string {
   return before + code.replaceAll('{ ... }', '{}').replaceAll("from './", `from '${imports}/`) + after;
 }
 
-/** Writes what docs/sbe.md imports. */
+/** Writes what docs/aeron/sbe.md imports. */
 function writeCodecsOfCar(folder: string): void {
   mkdirSync(folder);
   const schema = parseSchema(readFileSync(join(ROOT, 'test/sbe/schemas/car.xml'), 'utf8'));

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
+import { manualPages } from '../../scripts/site/site-pages.ts';
 
 describe('The pages in docs/', () => {
   it('name only files that exist', () => {
-    const guides = readdirSync(join(ROOT, 'docs')).filter((page) => page.endsWith('.md'));
-    const pages = ['README.md', 'CONTRIBUTING.md', ...guides.map((page) => `docs/${page}`)];
+    const pages = ['README.md', 'CONTRIBUTING.md', ...manualPages()];
     const missing = pages.flatMap((page) =>
       [...readFileSync(join(ROOT, page), 'utf8').matchAll(/`((?:src|test|samples|scripts|schemas)\/[\w./-]+)`/g)]
         .filter(([, path]) => !existsSync(join(ROOT, path!)))

@@ -6,12 +6,12 @@ import { ROOT } from '../../scripts/run.ts';
 
 /** The pages whose code is quoted from a sample, with the folder of that sample. */
 const SAMPLES: Readonly<Record<string, string>> = {
-  'ledger.md': 'double-entry',
-  'order-book.md': 'order-book',
-  'lobby.md': 'lobby',
-  'many-users.md': 'lobby',
-  'scheduler.md': 'scheduler',
-  'feature-flags.md': 'feature-flags',
+  'examples/ledger.md': 'double-entry',
+  'examples/order-book.md': 'order-book',
+  'examples/lobby.md': 'lobby',
+  'build/scaling.md': 'lobby',
+  'examples/scheduler.md': 'scheduler',
+  'examples/feature-flags.md': 'feature-flags',
 };
 
 const unindented = (text: string) => text.replace(/^ +/gm, '');
