@@ -43,7 +43,7 @@ export const COMMANDS: readonly Command[] = [
     words: '<folder>',
     summary: 'writes a project with a replicated service, its tests and a client',
     example: 'new my-service',
-    run: async (line) => (await import('./new-project.ts')).newProject(line),
+    run: async (line) => (await import('./service/new-project.ts')).newProject(line),
   },
   {
     names: ['media-driver'],
@@ -52,7 +52,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'a media driver',
     example: 'media-driver -Daeron.dir=/dev/shm/aeron-a',
     details: COMPONENT_DETAILS,
-    run: async (line) => (await import('./media-driver.ts')).mediaDriver(line),
+    run: async (line) => (await import('./components/media-driver.ts')).mediaDriver(line),
   },
   {
     names: ['archive'],
@@ -61,7 +61,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'an archive on a running media driver',
     example: `archive ${ARCHIVE_CHANNELS}`,
     details: COMPONENT_DETAILS,
-    run: async (line) => (await import('./archive.ts')).archive(line),
+    run: async (line) => (await import('./components/archive.ts')).archive(line),
   },
   {
     names: ['archiving-media-driver'],
@@ -70,7 +70,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'a media driver and an archive in one process',
     example: `archiving-media-driver ${ARCHIVE_CHANNELS}`,
     details: COMPONENT_DETAILS,
-    run: async (line) => (await import('./archiving-media-driver.ts')).archivingMediaDriver(line),
+    run: async (line) => (await import('./components/archiving-media-driver.ts')).archivingMediaDriver(line),
   },
   {
     names: ['clustered-media-driver'],
@@ -79,7 +79,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'a cluster member without its services: media driver, archive and consensus module in one process',
     example: 'clustered-media-driver member0.properties',
     details: COMPONENT_DETAILS,
-    run: async (line) => (await import('./clustered-media-driver.ts')).clusteredMediaDriver(line),
+    run: async (line) => (await import('./components/clustered-media-driver.ts')).clusteredMediaDriver(line),
   },
   {
     names: ['consensus-module'],
@@ -88,7 +88,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'the consensus module of a cluster member, on a running media driver and archive',
     example: 'consensus-module member0.properties',
     details: COMPONENT_DETAILS,
-    run: async (line) => (await import('./consensus-module.ts')).consensusModule(line),
+    run: async (line) => (await import('./components/consensus-module.ts')).consensusModule(line),
   },
   {
     names: ['clustered-service-container'],
@@ -101,7 +101,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'a service of a cluster member',
     example: 'clustered-service-container --service build/service.js member0.properties',
     details: COMPONENT_DETAILS,
-    run: async (line) => (await import('./clustered-service-container.ts')).clusteredServiceContainer(line),
+    run: async (line) => (await import('./components/clustered-service-container.ts')).clusteredServiceContainer(line),
   },
   {
     names: ['doctor'],
@@ -114,7 +114,7 @@ export const COMMANDS: readonly Command[] = [
       'Pass it the options of a component before you start it. Without a directory, it examines all components that run ' +
       'on this machine. See docs/doctor.md.',
     exitCodes: '0: no problem was found; 1: there are problems',
-    run: async (line) => (await import('./doctor.ts')).doctor(line),
+    run: async (line) => (await import('./doctor/doctor.ts')).doctor(line),
   },
   {
     names: ['top'],
@@ -124,7 +124,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'shows the activity of members, archives and media drivers, updated every second on a terminal',
     example: 'top node0',
     details: 'Without a directory, it uses all components that run on this machine.',
-    run: async (line) => (await import('./top.ts')).top(line),
+    run: async (line) => (await import('./cluster/top.ts')).top(line),
   },
   {
     names: ['explain'],
@@ -134,7 +134,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'explains why a cluster has no leader, why a member is missing, or why a client was refused',
     example: 'explain node0 node1 node2 node0/events.log',
     details: 'Without a directory or a log, it uses all components that run on this machine. See docs/explain.md.',
-    run: async (line) => (await import('./explain.ts')).explainCluster(line),
+    run: async (line) => (await import('./cluster/explain.ts')).explainCluster(line),
   },
   {
     names: ['aeron-stat', 'stat'],
@@ -146,7 +146,7 @@ export const COMMANDS: readonly Command[] = [
     details:
       'Regular expressions choose counters: type=, identity=, session=, stream= and channel=. delay= is the time between ' +
       'two updates.',
-    run: async (line) => (await import('./aeron-stat.ts')).aeronStat(line),
+    run: async (line) => (await import('./streams/aeron-stat.ts')).aeronStat(line),
   },
   {
     names: ['error-stat'],
@@ -155,7 +155,7 @@ export const COMMANDS: readonly Command[] = [
     flags: SHOW_FLAGS,
     summary: 'prints the distinct errors of a media driver, even if it has stopped',
     example: 'error-stat -Daeron.dir=/dev/shm/aeron-a',
-    run: async (line) => (await import('./error-stat.ts')).errorStat(line),
+    run: async (line) => (await import('./streams/error-stat.ts')).errorStat(line),
   },
   {
     names: ['loss-stat'],
@@ -164,7 +164,7 @@ export const COMMANDS: readonly Command[] = [
     flags: SHOW_FLAGS,
     summary: 'prints the data loss of each stream, as comma-separated values',
     example: 'loss-stat --watch',
-    run: async (line) => (await import('./loss-stat.ts')).lossStat(line),
+    run: async (line) => (await import('./streams/loss-stat.ts')).lossStat(line),
   },
   {
     names: ['stream-stat'],
@@ -174,7 +174,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'prints the positions of each stream of a media driver',
     example: 'stream-stat --json | jq ".streams[].channel"',
     details: 'A position is printed as name:registration id:value.',
-    run: async (line) => (await import('./stream-stat.ts')).streamStat(line),
+    run: async (line) => (await import('./streams/stream-stat.ts')).streamStat(line),
   },
   {
     names: ['backlog-stat'],
@@ -183,7 +183,7 @@ export const COMMANDS: readonly Command[] = [
     flags: SHOW_FLAGS,
     summary: 'prints the backlog of the publishers, senders and subscribers of each stream',
     example: 'backlog-stat --watch',
-    run: async (line) => (await import('./backlog-stat.ts')).backlogStat(line),
+    run: async (line) => (await import('./streams/backlog-stat.ts')).backlogStat(line),
   },
   {
     names: ['driver-tool'],
@@ -193,8 +193,8 @@ export const COMMANDS: readonly Command[] = [
     summary: 'prints the version, process id and timestamps of a media driver, or asks it to terminate',
     example: 'driver-tool pid',
     details: 'A driver terminates only if its terminationValidator allows it, which it does not by default.',
-    tool: async () => (await import('./driver-tool.ts')).DRIVER_TOOL,
-    run: async (line) => (await import('./driver-tool.ts')).driverTool(line),
+    tool: async () => (await import('./streams/driver-tool.ts')).DRIVER_TOOL,
+    run: async (line) => (await import('./streams/driver-tool.ts')).driverTool(line),
   },
   {
     names: ['log-inspector'],
@@ -206,7 +206,7 @@ export const COMMANDS: readonly Command[] = [
     details:
       'aeron.log.inspector.data.format is hex or ascii. aeron.log.inspector.skipDefaultHeader=true leaves out the default ' +
       'header, and aeron.log.inspector.scanOverZeroes=true continues after gaps.',
-    run: async (line) => (await import('./log-inspector.ts')).logInspector(line),
+    run: async (line) => (await import('./streams/log-inspector.ts')).logInspector(line),
   },
   {
     names: ['segment-inspector'],
@@ -215,7 +215,7 @@ export const COMMANDS: readonly Command[] = [
     flags: MESSAGES_FLAG,
     summary: 'prints the messages in a segment file of an archive',
     example: 'segment-inspector archive/0-0.rec 32',
-    run: async (line) => (await import('./segment-inspector.ts')).segmentInspector(line),
+    run: async (line) => (await import('./streams/segment-inspector.ts')).segmentInspector(line),
   },
   {
     names: ['recording-replicator'],
@@ -225,7 +225,7 @@ export const COMMANDS: readonly Command[] = [
     example: 'recording-replicator copy.properties',
     details: 'docs/tools.md lists the properties.',
     exitCodes: '0: the copy is complete; 1: an error; 255: the operation was not confirmed',
-    run: async (line) => (await import('./recording-replicator.ts')).recordingReplicator(line),
+    run: async (line) => (await import('./streams/recording-replicator.ts')).recordingReplicator(line),
   },
   {
     names: ['console'],
@@ -239,7 +239,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'shows services with their state and history, and clusters, in a web page',
     example: 'console --join http://node-b:7420,http://node-c:7420',
     details: 'Without a directory, it uses all components that run on this machine. See docs/console.md.',
-    run: async (line) => (await import('./console.ts')).webConsole(line),
+    run: async (line) => (await import('./service/console.ts')).webConsole(line),
   },
   {
     names: ['metrics'],
@@ -249,7 +249,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'serves metrics of drivers, archives and cluster members for Prometheus',
     example: 'metrics --listen 0.0.0.0:7421 node0',
     details: 'Without a directory, it uses all components that run on this machine. docs/metrics.md lists the metrics.',
-    run: async (line) => (await import('./metrics.ts')).metrics(line),
+    run: async (line) => (await import('./cluster/metrics.ts')).metrics(line),
   },
   {
     names: ['archive-tool'],
@@ -260,7 +260,7 @@ export const COMMANDS: readonly Command[] = [
     example: 'archive-tool node0/archive describe',
     exitCodes: '0: done; 1: an error; 255: an invalid command line, or damage that was found',
     tool: async () => (await import('../archive/tool/mod.ts')).ARCHIVE_TOOL,
-    run: async (line) => (await import('./archive-tool.ts')).archiveTool(line),
+    run: async (line) => (await import('./streams/archive-tool.ts')).archiveTool(line),
   },
   {
     names: ['cluster-tool'],
@@ -271,7 +271,7 @@ export const COMMANDS: readonly Command[] = [
     example: 'cluster-tool node0/cluster list-members',
     exitCodes: '0: done; 1: the member cannot be reached, or is not the leader (is-leader); 255: any other error',
     tool: async () => (await import('../cluster/tool/mod.ts')).CLUSTER_TOOL,
-    run: async (line) => (await import('./cluster-tool.ts')).clusterTool(line),
+    run: async (line) => (await import('./cluster/cluster-tool.ts')).clusterTool(line),
   },
   {
     names: ['members'],
@@ -284,7 +284,7 @@ export const COMMANDS: readonly Command[] = [
       'aeron.cluster.members in quotes, and the five endpoints of a new member. Start a new member with the option to join. ' +
       'By default, changes are accepted only from the machine of a member. Beside members of Java, the list is changed by ' +
       'restarts: steps takes the new list, checks the members, and names the next restart. See docs/change-members.md.',
-    run: async (line) => (await import('./members.ts')).members(line),
+    run: async (line) => (await import('./cluster/members.ts')).members(line),
   },
   {
     names: ['backup'],
@@ -302,7 +302,7 @@ export const COMMANDS: readonly Command[] = [
     details:
       'The members are listed as for serve(). For other clusters, give the value of aeron.cluster.members in quotes. A ' +
       'backup is made from a follower if one answers. It is like the directory of a stopped member. See docs/operate.md.',
-    run: async (line) => (await import('./backup.ts')).backup(line),
+    run: async (line) => (await import('./cluster/backup.ts')).backup(line),
   },
   {
     names: ['restore'],
@@ -335,7 +335,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'compares what has survived the loss of a quorum, and restores the most complete copy',
     example: 'recover old/bank-0 standby backups',
     details: 'The directories are those of stopped members, standbys and backups. See docs/operate.md.',
-    run: async (line) => (await import('./recover.ts')).recover(line),
+    run: async (line) => (await import('./cluster/recover.ts')).recover(line),
   },
   {
     names: ['standby'],
@@ -349,7 +349,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'follows the log of a running cluster, without a vote, until Ctrl-C',
     example: 'standby a:9000,b:9000,c:9000 --dir standby',
     details: 'The members are listed as for `aeron backup`. See docs/standby.md.',
-    run: async (line) => (await import('./standby.ts')).standby(line),
+    run: async (line) => (await import('./cluster/standby.ts')).standby(line),
   },
   {
     names: ['rollout'],
@@ -370,7 +370,7 @@ export const COMMANDS: readonly Command[] = [
     details:
       'The members are listed as for serve(). It takes the followers first, waits until each has caught up, and stops at the ' +
       'first doubt. You can stop it at any time, and start it again. See docs/upgrade-a-service.md.',
-    run: async (line) => (await import('./rollout.ts')).rollout(line),
+    run: async (line) => (await import('./cluster/rollout.ts')).rollout(line),
   },
   {
     names: ['gateway'],
@@ -387,7 +387,7 @@ export const COMMANDS: readonly Command[] = [
     example: 'gateway a:9000,b:9000,c:9000 --service build/shop.js',
     details:
       'The members are listed as for serve(). Everybody who reaches the gateway can make all calls. See docs/http.md.',
-    run: async (line) => (await import('./gateway.ts')).gateway(line),
+    run: async (line) => (await import('./service/gateway.ts')).gateway(line),
   },
   {
     names: ['state'],
@@ -404,7 +404,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'shows the state of a service, as it is or as it was',
     example: 'state data/ledger-0 accounts --at 14:03',
     details: HISTORY_DETAILS,
-    run: async (line) => (await import('./state.ts')).state(line),
+    run: async (line) => (await import('./service/state.ts')).state(line),
   },
   {
     names: ['history'],
@@ -424,7 +424,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'lists the calls that changed a value of a service, or all calls, newest first',
     example: `history data/ledger-0 'accounts.get("ada")' --from yesterday`,
     details: HISTORY_DETAILS,
-    run: async (line) => (await import('./history.ts')).history(line),
+    run: async (line) => (await import('./service/history.ts')).history(line),
   },
   {
     names: ['what-if'],
@@ -440,7 +440,7 @@ export const COMMANDS: readonly Command[] = [
     example: 'what-if data/ledger-0 build/ledger-mended.js --from yesterday',
     details: HISTORY_DETAILS,
     exitCodes: '0: nothing would differ; 2: something would; 1: an error',
-    run: async (line) => (await import('./what-if.ts')).whatIf(line),
+    run: async (line) => (await import('./service/what-if.ts')).whatIf(line),
   },
   {
     names: ['verify-determinism'],
@@ -451,7 +451,7 @@ export const COMMANDS: readonly Command[] = [
       'replays the logs of stopped members, and finds the first message after which the service behaves differently',
     example: 'verify-determinism --service build/service.js node0 node1',
     exitCodes: '0: the service behaves the same each time; 1: it does not, or an error',
-    run: async (line) => (await import('./verify-determinism.ts')).verifyDeterminism(line),
+    run: async (line) => (await import('./cluster/verify-determinism.ts')).verifyDeterminism(line),
   },
   {
     names: ['sbe'],

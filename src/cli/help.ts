@@ -1,6 +1,6 @@
 import { type Command, GROUPS } from './command.ts';
+import { emphasised, wrapped } from './output/terminal.ts';
 import { packageInfo } from './package-info.ts';
-import { emphasised, wrapped } from './terminal.ts';
 
 const EXIT_CODES = '0: done; 1: an error, which is on the standard error';
 

@@ -8,8 +8,8 @@ import { nativePlatform } from '../platform/native/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { unpack } from './backup-file.ts';
 import { backupAt, backupsIn, fillFolder, withTemporaryDirectory } from './backup-folder.ts';
-import { serviceIn } from './describe-kit.ts';
-import { serviceOf } from './verify-determinism.ts';
+import { serviceIn } from './cluster/describe-kit.ts';
+import { serviceOf } from './cluster/verify-determinism.ts';
 
 /** What the folder of a member may have before it is restored, such as the root of a file system. */
 const NO_DATA = ['incomplete', 'lost+found'];

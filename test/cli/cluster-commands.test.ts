@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import { describe, it, type TestContext } from 'node:test';
 import { AeronArchive, RecordingSignal } from '../../src/archive/client/mod.ts';
-import { definedService } from '../../src/cli/defined-service.ts';
+import { definedService } from '../../src/cli/components/defined-service.ts';
 import { MemberLogs } from '../../src/cli/member-logs.ts';
 import { parseClusterMembers } from '../../src/cluster/consensus/mod.ts';
 import {

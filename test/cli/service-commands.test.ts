@@ -4,7 +4,7 @@ import { EventEmitter } from 'node:events';
 import fs from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
-import { definitionIn } from '../../src/cli/verify-determinism.ts';
+import { definitionIn } from '../../src/cli/cluster/verify-determinism.ts';
 import { ReplayComparison } from '../../src/launch/internal.ts';
 import { TaskProcess } from '../../src/threads/mod.ts';
 import { madeUpCall } from '../console/made-up-log.ts';

@@ -1,4 +1,4 @@
-import { emphasised, wrapped } from '../terminal.ts';
+import { emphasised, wrapped } from '../output/terminal.ts';
 import type { Finding } from './facts.ts';
 
 /** Formats the findings, one paragraph each, and a paragraph about what could not be checked. */

@@ -1,0 +1,148 @@
+import { AtomicBuffer, printable } from '../../agrona/internal.ts';
+import { MessageHeaderDecoder, SessionMessageHeaderDecoder } from '../../cluster/codecs/mod.ts';
+import { SERVICE_OPTIONS } from '../../cluster/service/mod.ts';
+import { firstNewest } from '../../kit/definition/mod.ts';
+import { type Service, serviceModuleOf } from '../../kit/mod.ts';
+import {
+  type Difference,
+  endOf,
+  foreignSnapshots,
+  moduleUrl,
+  ReplayComparison,
+  type ReplayReport,
+  type ServiceModule,
+} from '../../launch/internal.ts';
+import { type CommandLine, UsageError } from '../arguments.ts';
+import { givenServiceModule } from '../components/clustered-service-container.ts';
+import { readProperties } from '../read-properties.ts';
+import { callsIn, stateDifference } from './describe-kit.ts';
+
+const MAX_SHOWN_BYTES = 200;
+
+type Names = readonly [string, string];
+
+/**
+ * `aeron verify-determinism --service module.js [-Dname=value ...] <member-dir> ...`: replays the log of a member to the service
+ * twice, and those of other members once, and reports the first message after which the service behaved differently.
+ */
+export async function verifyDeterminism(line: CommandLine): Promise<number> {
+  const serviceModule = givenServiceModule(line);
+  const [first, ...others] = line.words;
+  if (first === undefined) {
+    throw new UsageError('needs <member-dir>, the directory that has those of the archive and the cluster of a member');
+  }
+  const known = await readProperties('the service', { ...line, words: [] }, [SERVICE_OPTIONS]);
+  const comparison = new ReplayComparison(await serviceOf(serviceModule), known);
+  const [report, again] = await Promise.all([comparison.replay(first), comparison.replay(first)]);
+  let isSame = describeReplay(first, report);
+  const compare = async (names: Names, directories: Names, reports: readonly [ReplayReport, ReplayReport]) => {
+    const difference = await comparison.difference(directories, reports);
+    if (difference === undefined) {
+      console.log(`same: ${names.join(' and ')}`);
+    } else {
+      isSame = false;
+      describe(difference, names);
+    }
+  };
+  await compare(['first replay', 'second replay'], [first, first], [report, again]);
+  for (const other of others) {
+    const replayed = await comparison.replay(other);
+    isSame = describeReplay(other, replayed) && isSame;
+    await compare([first, other], [first, other], [report, replayed]);
+  }
+  return isSame ? 0 : 1;
+}
+
+/** Loads the service that a module exports, which may be one of `defineService`. */
+export async function serviceOf(path: string): Promise<ServiceModule> {
+  const url = moduleUrl(path);
+  const definition = await definitionIn(path);
+  return definition === undefined ? { serviceModule: url } : serviceModuleOf(url, definition.name);
+}
+
+/** Returns the service of aeron-ts/kit that a module without a default export has; undefined if there is none. */
+export async function definitionIn(path: string): Promise<Service | undefined> {
+  const exports: Readonly<Record<string, Service | undefined>> = await import(moduleUrl(path)).catch((error: Error) => {
+    throw new UsageError(`--service ${path} cannot be loaded: ${error.message}`);
+  });
+  const defined = Object.values(exports).filter((each) => each?.commands !== undefined && each.name !== undefined);
+  return exports['default'] === undefined ? firstNewest(defined as Service[]) : undefined;
+}
+
+/** Prints the result of a replay. Returns whether the member's snapshots match those that the service writes in the replay. */
+function describeReplay(directory: string, report: ReplayReport): boolean {
+  const { positions, startPosition, recordedStates } = report;
+  console.log(
+    `${directory}: ${positions.length} frames of the log, from position ${startPosition} to ${endOf(report)}, and ` +
+      `${recordedStates.length} later snapshots`,
+  );
+  const foreign = foreignSnapshots(report);
+  for (const { logPosition } of foreign) {
+    console.log(
+      `DIFFERENT: the snapshot that this member took at position ${logPosition} is not what the service writes there in ` +
+        'a replay. The member had another state, or another version of the service.',
+    );
+  }
+  return foreign.length === 0;
+}
+
+function describe({ what, logPosition, replays }: Difference, names: Names): void {
+  const [a, b] = replays;
+  if (what === 'log') {
+    console.log(
+      `DIFFERENT: the logs themselves, up to position ${logPosition}. The end of a log that no quorum had may differ; the ` +
+        'member replaces it when it starts.',
+    );
+    return;
+  }
+  console.log(`DIFFERENT: ${what} after the message that ends at position ${logPosition} of the log`);
+  console.log(`  message: ${textOf(a.lastInput)}`);
+  const ofKit = stateDifference(a.lastState, b.lastState);
+  if (ofKit !== undefined) {
+    console.log(`  state, ${names[0]}: ${ofKit}`);
+    console.log(`  state, ${names[1]}: ${stateDifference(b.lastState, a.lastState)}`);
+  }
+  const parts = [
+    ['sent', ({ lastOutputs }: ReplayReport) => lastOutputs],
+    ['state', ({ lastState }: ReplayReport) => (ofKit === undefined ? lastState : [])],
+  ] as const;
+  for (const [title, messagesOf] of parts) {
+    const [ours, theirs] = [messagesOf(a), messagesOf(b)];
+    const index = Array.from({ length: Math.max(ours.length, theirs.length) }).findIndex(
+      (_, i) => textOf(ours[i]) !== textOf(theirs[i]),
+    );
+    if (index >= 0) {
+      console.log(`  ${title}, ${names[0]}: ${textOf(ours[index])}`);
+      console.log(`  ${title}, ${names[1]}: ${textOf(theirs[index])}`);
+    }
+  }
+}
+
+/** Formats the content of a message: as calls, as text, or in hexadecimal if there are non-printable characters. */
+function textOf(message: Uint8Array | undefined): string {
+  if (message === undefined) {
+    return 'nothing';
+  }
+  const whole = withoutHeader(message);
+  const calls = callsIn(whole);
+  if (calls !== undefined) {
+    return calls;
+  }
+  const content = whole.subarray(0, MAX_SHOWN_BYTES);
+  const text = new TextDecoder().decode(content);
+  return printable(text) === text
+    ? `'${text}'`
+    : content.reduce((hex, byte) => `${hex} ${byte.toString(16).padStart(2, '0')}`, 'bytes');
+}
+
+function withoutHeader(message: Uint8Array): Uint8Array {
+  const headerLength = MessageHeaderDecoder.ENCODED_LENGTH + SessionMessageHeaderDecoder.BLOCK_LENGTH;
+  if (message.length < headerLength) {
+    return message;
+  }
+  const header = new MessageHeaderDecoder().wrap(AtomicBuffer.copyOf(message), 0);
+  const isSessionMessage =
+    header.schemaId() === SessionMessageHeaderDecoder.SCHEMA_ID &&
+    header.templateId() === SessionMessageHeaderDecoder.TEMPLATE_ID;
+  return isSessionMessage ? message.subarray(headerLength) : message;
+}

@@ -1,0 +1,121 @@
+import { fileURLToPath } from 'node:url';
+import { printable } from '../../agrona/internal.ts';
+import {
+  type Answer,
+  type Call,
+  type Change,
+  moduleOf,
+  type Range,
+  type Shown,
+  type Source,
+} from '../../kit/history/mod.ts';
+import { toJson } from '../../kit/http/mod.ts';
+import { nativePlatform } from '../../platform/native/internal.ts';
+import { type CommandLine, UsageError } from '../arguments.ts';
+import { exactTime, parseMoment } from '../moments.ts';
+
+export const DEFAULT_LIMIT = 100;
+
+/** What `aeron state`, `history` and `what-if` have in common: their arguments, and how they print calls and values. */
+
+/** @throws UsageError */
+export function sourceOf({ words, flags }: CommandLine, maxWords: number): Source {
+  const [directory] = words;
+  if (directory === undefined) {
+    throw new UsageError('needs <dir>, the directory of a member, a standby or a backup, such as data/ledger-0');
+  }
+  if (words.length > maxWords) {
+    throw new UsageError(
+      `does not know what to do with '${printable(words[maxWords]!)}'; put a path or a time with spaces in quotes`,
+    );
+  }
+  return { directory, module: flags.get('--service'), withData: flags.has('--json') };
+}
+
+/** Says which code is about to run. A directory from elsewhere may name any file. */
+export function announceCode(source: Source): void {
+  const module = moduleOf(source, nativePlatform());
+  if (module !== undefined) {
+    const origin = source.module === undefined ? ', which service.json in that directory names' : '';
+    note(
+      `Replaying ${source.directory} with the code in ${module.startsWith('file:') ? fileURLToPath(module) : module}${origin}.`,
+    );
+  }
+}
+
+/** Prints a sentence that is not part of the result. */
+export function note(sentence: string): void {
+  console.error(printable(sentence));
+}
+
+/** @throws UsageError */
+export function rangeOf({ flags }: CommandLine): Range {
+  const [from, to] = ['--from', '--to'].map((flag) =>
+    flags.has(flag) ? parseMoment(flag, flags.get(flag)!) : undefined,
+  );
+  return { from, to };
+}
+
+/** @throws UsageError */
+export function countOf({ flags }: CommandLine, flag: string): number | undefined {
+  const text = flags.get(flag);
+  if (text !== undefined && !/^\d{1,15}$/.test(text)) {
+    throw new UsageError(`${flag} '${printable(text)}' is not a whole number`);
+  }
+  return text === undefined ? undefined : Number(text);
+}
+
+export function printLines(lines: readonly string[]): void {
+  process.stdout.write(lines.map((line) => `${line}\n`).join(''));
+}
+
+/** The time, id, caller and input of a call. */
+export function callText({ timeMs, id, caller, name, input }: Call): string {
+  const client = caller && [
+    caller.name ?? `client ${caller.clientId}`,
+    ...(caller.principal ? [`as ${caller.principal}`] : []),
+  ];
+  return `${exactTime(timeMs)}  ${id}  ${client?.join(' ') ?? 'timer'}  ${name}(${input.type === 'undefined' ? '' : input.text})`;
+}
+
+export function answerText(answer: Answer): string {
+  switch (answer.kind) {
+    case 'result':
+      return answer.value.type === 'undefined' ? 'done' : `returned ${answer.value.text}`;
+    case 'rejection':
+      return `rejected with ${answer.code}${answer.details.type === 'undefined' ? '' : ` ${answer.details.text}`}`;
+    default:
+      return `failed with ${answer.code}: ${answer.message}`;
+  }
+}
+
+export function changeLines({ changes, moreChanges }: Call): string[] {
+  const changeText = ({ path, before, after }: Change) =>
+    `${path || 'state'}: ${valueText(before)} -> ${valueText(after)}`;
+  return [...changes.map(changeText), ...(moreChanges > 0 ? [`and ${moreChanges} more changes`] : [])];
+}
+
+export function valueText(value: Shown | undefined): string {
+  return value?.text ?? '(none)';
+}
+
+/** Formats a result as one line of JSON, in which values are JSON too: as over HTTP, or `{"$text": ...}` if they are too large. */
+export function jsonLine(result: object): string {
+  const json = JSON.stringify(withJsonValues(result));
+  // JSON.stringify leaves some characters that a terminal obeys.
+  return json.replace(/[^ -~]/g, (each) =>
+    printable(each) === each ? each : `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+}
+
+function withJsonValues(part: unknown): unknown {
+  if (typeof part !== 'object' || part === null) {
+    return part;
+  }
+  if ('type' in part && 'text' in part) {
+    return 'data' in part ? JSON.parse(toJson(part.data)) : { $text: part.text };
+  }
+  return Array.isArray(part)
+    ? part.map(withJsonValues)
+    : Object.fromEntries(Object.entries(part).map(([key, each]) => [key, withJsonValues(each)]));
+}

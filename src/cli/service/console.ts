@@ -1,0 +1,55 @@
+import { randomBytes } from 'node:crypto';
+import { ConsoleServer, JoinedConsole, Watcher } from '../../console/mod.ts';
+import { ShutdownSignalBarrier } from '../../launch/internal.ts';
+import { Observer } from '../../observe/mod.ts';
+import { nativePlatform } from '../../platform/native/internal.ts';
+import { type CommandLine, UsageError } from '../arguments.ts';
+import { newLogReader } from '../console-logs.ts';
+import { parseListenAddress } from '../listen-address.ts';
+
+const DEFAULT_ADDRESS = 'localhost:7420';
+
+/** `aeron console`: serves the web console until it receives a signal. */
+export async function webConsole({ flags, words: directories }: CommandLine): Promise<number> {
+  const { host, port } = parseListenAddress(flags.get('--listen') ?? DEFAULT_ADDRESS);
+  const joined = flags.get('--join')?.split(',') ?? [];
+  const barrier = new ShutdownSignalBarrier();
+  const observer = new Observer(nativePlatform(), { directories });
+  const logReader = newLogReader(directories, flags.get('--service'));
+  const observe = () => {
+    const observation = observer.observe();
+    // A backup has a log, but none of the files by which the observer knows a component.
+    const isBackup = (directory: string) =>
+      logReader.directories.includes(directory) && logReader.serviceIn(directory) !== undefined;
+    return { ...observation, problems: observation.problems.filter(({ directory }) => !isBackup(directory)) };
+  };
+  const token = randomBytes(16).toString('hex');
+  const readerToken = randomBytes(16).toString('hex');
+  const server = await ConsoleServer.start({
+    watcher: new Watcher(
+      observe,
+      joined.map((url) => new JoinedConsole(parseUrl(url))),
+    ),
+    host,
+    port,
+    token,
+    readerToken,
+    logReader,
+  });
+  console.log(
+    `The console is at ${server.url}#token=${token}\n` +
+      'With this token, you can see the state and the history of services, take snapshots, and suspend and end clusters.\n' +
+      `For readers, who can only see: ${server.url}#token=${readerToken}\n` +
+      'Without a token, the page shows numbers, names and errors, but neither state nor history.',
+  );
+  await barrier.await();
+  await server.close();
+  return 0;
+}
+
+function parseUrl(text: string): string {
+  if (!URL.canParse(text) || new URL(text).protocol !== 'http:') {
+    throw new UsageError(`--join needs the addresses of consoles, such as http://node-b:7420, not '${text}'`);
+  }
+  return text;
+}

@@ -1,0 +1,67 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { AnyService, Duration } from '../../kit/definition/mod.ts';
+import { handler, nodeListener } from '../../kit/http/mod.ts';
+import { connect } from '../../kit/mod.ts';
+import { ShutdownSignalBarrier } from '../../launch/internal.ts';
+import { type CommandLine, UsageError } from '../arguments.ts';
+import { definitionIn } from '../cluster/verify-determinism.ts';
+import { parseListenAddress } from '../listen-address.ts';
+
+const DEFAULT_ADDRESS = 'localhost:8080';
+
+/** `aeron gateway <members>`: answers HTTP requests by calling a service, until it receives a signal. */
+export async function gateway({ flags, words }: CommandLine): Promise<number> {
+  if (words.length !== 1) {
+    throw new UsageError('needs the members of the cluster, as in: aeron gateway a:9000,b:9000,c:9000');
+  }
+  const { host, port } = parseListenAddress(flags.get('--listen') ?? DEFAULT_ADDRESS);
+  const service = await serviceIn(flags.get('--service'));
+  const options = {
+    service,
+    origins: flags.get('--origins')?.split(','),
+    deadline: flags.get('--deadline') as Duration | undefined,
+  };
+  const barrier = new ShutdownSignalBarrier();
+  try {
+    await using client = await connect<AnyService>({
+      members: words[0]!.split(','),
+      service: service?.name,
+      version: service?.version,
+      signal: barrier.abortSignal,
+    });
+    const server = createServer(nodeListener(handler(client, options)));
+    await once(server.listen(port, host), 'listening');
+    console.log(
+      `The gateway is at http://${host.includes(':') ? `[${host}]` : host}:${(server.address() as AddressInfo).port}`,
+    );
+    try {
+      await barrier.await({ ended: client.closed.then((reason) => (reason ? Promise.reject(reason) : undefined)) });
+    } finally {
+      server.close();
+      server.closeAllConnections();
+    }
+    return 0;
+  } finally {
+    barrier.release();
+  }
+}
+
+async function serviceIn(module: string | undefined): Promise<AnyService | undefined> {
+  if (module === undefined) {
+    return undefined;
+  }
+  const service = (await definitionIn(module)) as AnyService | undefined;
+  if (service === undefined) {
+    throw new UsageError(
+      `--service ${module} has no named export of defineService(); name the module of the definition`,
+    );
+  }
+  const unchecked = Object.entries(service.commands).filter(([, each]) => typeof each === 'function');
+  if (unchecked.length > 0) {
+    const names = unchecked.map(([name]) => name).join(', ');
+    console.error(`These commands have no validator, and get whatever a request contains: ${names}. See docs/http.md.`);
+  }
+  return service;
+}

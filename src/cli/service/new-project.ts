@@ -1,0 +1,165 @@
+import { execSync } from 'node:child_process';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { type CommandLine, UsageError } from '../arguments.ts';
+
+/** The project name in the template files. */
+const NAME_IN_TEMPLATE = 'my-service';
+/** Template files whose final names have a special meaning for npm. */
+const FINAL_NAMES: Readonly<Record<string, string>> = {
+  'package.template.json': 'package.json',
+  gitignore: '.gitignore',
+};
+
+interface Manifest {
+  name: string;
+  readonly version: string;
+  readonly files: readonly string[];
+  readonly dependencies: Record<string, string>;
+  readonly devDependencies: Record<string, string>;
+}
+
+/**
+ * `aeron new <folder>`: creates a project with a replicated service, based on the sample `ledger` of this package. The
+ * project has the name of the folder.
+ */
+export async function newProject({ words }: CommandLine): Promise<number> {
+  const [folder, ...more] = words;
+  if (folder === undefined || more.length > 0) {
+    throw new UsageError(`needs one <folder>, as in \`aeron new ${NAME_IN_TEMPLATE}\``);
+  }
+  const home = dirname(createRequire(import.meta.url).resolve('aeron-ts/package.json'));
+  const own = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8')) as Manifest;
+  const tarball = isOfRegistry(home) ? undefined : `aeron-ts-${own.version}.tgz`;
+  const files = projectFiles(home, nameOf(folder), own, tarball === undefined ? `^${own.version}` : `file:${tarball}`);
+  try {
+    mkdirSync(folder, { recursive: true });
+    if (readdirSync(folder).length > 0) {
+      throw new UsageError(`${folder} is not empty; name a new folder`);
+    }
+    for (const [path, content] of files) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), content);
+    }
+    if (tarball !== undefined) {
+      pack(home, own, resolve(folder));
+    }
+  } catch (error) {
+    throw error instanceof UsageError
+      ? error
+      : new UsageError(`cannot write to ${folder}: ${(error as Error).message}`);
+  }
+  console.log(
+    [
+      `${folder} has a replicated service. Next:`,
+      '',
+      ...(resolve(folder) === resolve() ? [] : [`  cd ${folder}`]),
+      '  npm install',
+      '  npm start            # three members on this machine',
+      '  npm run client       # in another terminal',
+      '',
+      'src/ledger.ts is the service, and README.md says what else there is.',
+    ].join('\n'),
+  );
+  return 0;
+}
+
+/** @throws UsageError when npm would reject the name */
+function nameOf(folder: string): string {
+  const name = basename(resolve(folder));
+  if (!/^[a-z0-9][a-z0-9._-]{0,213}$/.test(name) || ['node_modules', 'aeron-ts', 'typescript'].includes(name)) {
+    throw new UsageError(
+      `'${name}' cannot be the name of a package; use small letters, digits and hyphens, as in '${NAME_IN_TEMPLATE}'`,
+    );
+  }
+  return name;
+}
+
+/** Returns the content of the files, by their paths in the project. */
+function projectFiles(home: string, name: string, own: Manifest, version: string): Map<string, string> {
+  const template = join(home, 'samples', 'ledger');
+  const paths = readdirSync(template, { recursive: true, encoding: 'utf8' }).filter((path) =>
+    statSync(join(template, path)).isFile(),
+  );
+  const files = new Map(
+    paths.map((path) => [
+      FINAL_NAMES[path] ?? path,
+      readFileSync(join(template, path), 'utf8').replaceAll(NAME_IN_TEMPLATE, name),
+    ]),
+  );
+  files.set('package.json', withVersions(files.get('package.json')!, own, version));
+  return files;
+}
+
+/** Inserts the versions of this package, and of the tools with which it was built. */
+function withVersions(manifest: string, own: Manifest, version: string): string {
+  const project = JSON.parse(manifest) as Manifest;
+  project.dependencies['aeron-ts'] = version;
+  for (const tool of Object.keys(project.devDependencies)) {
+    project.devDependencies[tool] = `^${own.devDependencies[tool]}`;
+  }
+  return `${JSON.stringify(project, undefined, 2)}\n`;
+}
+
+/**
+ * Whether this package was installed from a registry, and not from a clone, a tarball or git. With every package
+ * manager, the project in which it is installed contains this information. The project is located by the path of the
+ * command, because the files of the package may be elsewhere. Yarn without `node_modules` stores the command outside
+ * the project, but runs it there.
+ */
+function isOfRegistry(home: string): boolean {
+  if (basename(dirname(home)) !== 'node_modules') {
+    return false;
+  }
+  const manifest = [process.argv[1]!.split(/[\\/]node_modules[\\/]/)[0]!, resolve()]
+    .map((project) => join(project, 'package.json'))
+    .find((path) => existsSync(path));
+  const { dependencies, devDependencies } = (
+    manifest === undefined ? {} : JSON.parse(readFileSync(manifest, 'utf8'))
+  ) as Partial<Manifest>;
+  return !/\/|\.tgz$|^(file|link|workspace):/.test({ ...devDependencies, ...dependencies }['aeron-ts'] ?? '');
+}
+
+/**
+ * Adds this package to the project as a tarball, so that the project can be installed anywhere. npm packs a copy
+ * without scripts, because `npm pack` fails with the hard links of pnpm and with the archives of Yarn, and npm 10 runs
+ * `prepare` even with `--ignore-scripts`.
+ */
+function pack(home: string, own: Manifest, folder: string): void {
+  const temporary = mkdtempSync(join(tmpdir(), 'aeron-new-'));
+  try {
+    const folders = own.files.filter((pattern) => !pattern.startsWith('!')).map((pattern) => pattern.split('/*')[0]!);
+    for (const path of ['README.md', 'LICENSE', ...folders]) {
+      copy(join(home, path), join(temporary, path));
+    }
+    writeFileSync(join(temporary, 'package.json'), JSON.stringify({ ...own, scripts: undefined }, undefined, 2));
+    // The shell finds npm on every system, and variables avoid quoting.
+    const env = { ...process.env, npm_config_pack_destination: folder };
+    execSync('npm pack --silent', { cwd: temporary, env, stdio: ['ignore', 'ignore', 'pipe'] });
+  } finally {
+    rmSync(temporary, { recursive: true, force: true });
+  }
+}
+
+/** Copies a file or a folder. Unlike `cpSync`, it works in the archives of Yarn. */
+function copy(from: string, to: string): void {
+  if (statSync(from).isDirectory()) {
+    mkdirSync(to, { recursive: true });
+    for (const name of readdirSync(from)) {
+      copy(join(from, name), join(to, name));
+    }
+  } else {
+    writeFileSync(to, readFileSync(from));
+  }
+}

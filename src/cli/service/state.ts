@@ -1,0 +1,45 @@
+import { openState, type Page, parsePath } from '../../kit/history/mod.ts';
+import type { CommandLine } from '../arguments.ts';
+import { exactTime, parseMoment } from '../moments.ts';
+import { announceCode, countOf, jsonLine, note, printLines, sourceOf } from '../output/history-output.ts';
+import { ProgressBar } from '../output/progress-bar.ts';
+
+/** `aeron state <dir> [path] --at <moment>`: prints a value of the state as it was, with its children. */
+export async function state(line: CommandLine): Promise<number> {
+  const { flags, words } = line;
+  const source = sourceOf(line, 2);
+  const [, path = ''] = words;
+  parsePath(path);
+  const at = flags.has('--at') ? parseMoment('--at', flags.get('--at')!) : undefined;
+  const options = { search: flags.get('--search'), offset: countOf(line, '--offset'), limit: countOf(line, '--limit') };
+  announceCode(source);
+  using bar = new ProgressBar();
+  await using view = await openState(source, { at, onProgress: (progress) => bar.show(progress) });
+  bar.clear();
+  const page = await view.look(path, options);
+  const isWhole = 'data' in page.value && Object.values(options).every((option) => option === undefined);
+  if (!source.withData) {
+    printLines(linesOf(page));
+  } else {
+    const { children, next, value } = page;
+    printLines([jsonLine({ ...page.at, path: page.path, ...(isWhole ? { value } : { children, next }) })]);
+  }
+  view.warnings.forEach(note);
+  if (page.next !== undefined && !isWhole) {
+    note(`There is more. Raise --limit, narrow it down with --search, or add --offset ${page.next}`);
+  }
+  return 0;
+}
+
+function linesOf({ at, path, value, children }: Page): string[] {
+  const head = `${path || 'The state'} at ${exactTime(at.timeMs)} (position ${at.position})`;
+  if (value.size === undefined || value.size === 0) {
+    return [`${head}: ${value.text}`];
+  }
+  const unit = { map: 'entries', array: 'elements', set: 'elements' }[value.type as string] ?? 'fields';
+  const lines = children.map(
+    (child) =>
+      `    ${child.key}${value.type === 'set' && child.value.type === 'boolean' ? '' : `: ${child.value.text}`}`,
+  );
+  return [`${head}, ${unit}: ${value.size}`, ...lines];
+}

@@ -1,0 +1,76 @@
+import { type Call, type CallDifference, whatIf as replayBoth } from '../../kit/history/mod.ts';
+import { type CommandLine, UsageError } from '../arguments.ts';
+import { exactTime } from '../moments.ts';
+import {
+  announceCode,
+  answerText,
+  callText,
+  changeLines,
+  countOf,
+  jsonLine,
+  note,
+  printLines,
+  rangeOf,
+  sourceOf,
+  valueText,
+} from '../output/history-output.ts';
+import { ProgressBar } from '../output/progress-bar.ts';
+
+/** `aeron what-if <dir> <other.js>`: prints the calls and values that would differ with another version of the service. */
+export async function whatIf(line: CommandLine): Promise<number> {
+  const source = sourceOf(line, 2);
+  const [, other] = line.words;
+  if (other === undefined) {
+    throw new UsageError('needs <other.js>, the module with the version of the service that is to be tried');
+  }
+  const options = { ...rangeOf(line), other, limit: countOf(line, '--limit') };
+  announceCode(source);
+  note(`Comparing it with the code in ${other}.`);
+  using bar = new ProgressBar();
+  let printed = 0;
+  const print = (calls: readonly CallDifference[]) => {
+    if (calls.length > 0 && !source.withData) {
+      bar.clear();
+      printLines([...(printed === 0 ? ['Calls that would differ, oldest first:'] : []), ...calls.flatMap(linesOf)]);
+      printed += calls.length;
+    }
+  };
+  const { warnings, ...result } = await replayBoth(source, {
+    ...options,
+    onProgress(progress) {
+      print(progress.calls);
+      bar.show(progress);
+    },
+  });
+  const { to, callCount, calls, differentCallCount, values, differentValueCount } = result;
+  print(calls.slice(printed));
+  bar.clear();
+  if (source.withData) {
+    printLines([jsonLine(result)]);
+  } else {
+    printLines([
+      ...(values.length > 0 ? [`Values that would differ at ${exactTime(to.timeMs)}:`] : []),
+      ...values.map(
+        ({ path, before, after }) => `    ${path || 'state'}: is ${valueText(before)}, would be ${valueText(after)}`,
+      ),
+      `Calls that differ: ${differentCallCount} of ${callCount}. Values that differ at the end: ${differentValueCount}.`,
+    ]);
+  }
+  warnings.forEach(note);
+  if (calls.length < differentCallCount || values.length < differentValueCount) {
+    note('Only the first ones are listed. Raise --limit to see more.');
+  }
+  return differentCallCount + differentValueCount === 0 ? 0 : 2;
+}
+
+/** Formats a call, and what each version has done in it. */
+export function linesOf({ was, wouldBe }: CallDifference): string[] {
+  const side = (title: string, call: Call | undefined, shown: Call) => {
+    const otherCall = call === undefined || call.name === shown.name ? '' : `${call.name}(${call.input.text}) `;
+    const [first, ...rest] =
+      call === undefined ? ['not run'] : [otherCall + answerText(call.answer), ...changeLines(call)];
+    return [`    ${title}${first}`, ...rest.map((each) => `    ${' '.repeat(title.length)}${each}`)];
+  };
+  const shown = (was ?? wouldBe)!;
+  return [callText(shown), ...side('was:       ', was, shown), ...side('would be:  ', wouldBe, shown)];
+}
