@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +15,7 @@ import { until } from '../robustness/place.ts';
 import { unpack } from './packed.ts';
 
 const EARLIER = join(ROOT, 'test', 'earlier');
+const { bookOf } = (await import(join(EARLIER, 'store', 'book.mjs'))) as { bookOf(it: typeof kit): AnyService };
 const scratch = mkdtempSync(join(tmpdir(), 'aeron-earlier-'));
 after(() => rmSync(scratch, { recursive: true, force: true }));
 
@@ -115,8 +117,6 @@ for (const commit of commitsWith('counter')) {
   });
 }
 
-const { bookOf } = (await import(join(EARLIER, 'store', 'book.mjs'))) as { bookOf(it: typeof kit): AnyService };
-
 for (const name of ['book', 'book-with-snapshot']) {
   for (const commit of commitsWith(name)) {
     describe(`A service of the kit left by release ${commit}${name === 'book' ? '' : ' after a snapshot'}`, () => {
@@ -161,4 +161,31 @@ for (const name of ['book', 'book-with-snapshot']) {
       });
     });
   }
+}
+
+for (const commit of commitsWith('cluster')) {
+  describe(`A cluster of release ${commit} whose members have changed`, () => {
+    async function expectState(dir: string, answers: unknown) {
+      const members = [`localhost:${ownPorts()}`];
+      const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
+      await using _member = await serve(bookOf(kit), { member: 0, members, dir, node });
+      await using client = await kit.connect<kit.Service<unknown, { take(): number }, { all(): string }>>({ members });
+      const taken = await client.take(undefined, { idempotencyKey: 'first' });
+      assert.deepEqual({ taken, all: await client.all() }, answers);
+    }
+
+    it('keeps its state and its idempotency keys', async () => {
+      const { dir, answers } = stored(commit, 'cluster');
+      await expectState(dir, answers);
+    });
+
+    for (const backup of ['backups', 'backup.tar.gz']) {
+      it(`is restored from ${backup}`, async () => {
+        const { dir, answers } = stored(commit, 'cluster');
+        const words = ['restore', join(dir, backup), '--to', join(dir, 'restored', 'book-0')];
+        execFileSync(process.execPath, [join(ROOT, 'build/dist/aeron.js'), ...words]);
+        await expectState(join(dir, 'restored'), answers);
+      });
+    }
+  });
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -29,6 +29,10 @@ const PROGRAMS: Readonly<
     ['engines.js', ['engines', String(PORT_BASE + 30)], /^own code: NO_SUCH_LOT$/],
     ['kit.js', ['kit', String(PORT_BASE + 40)], /^a2 is free: true$/],
   ],
+  cd6ada45: [
+    ['samples/hello.js', [], /^hello$/],
+    ['samples/counter/main.js', ['counted', 'to', 'be'], /^to: 1, be: 1$/],
+  ],
 };
 
 describe('programs written for earlier releases', () => {
@@ -37,6 +41,9 @@ describe('programs written for earlier releases', () => {
   const children: Child[] = [];
   before(() => {
     project = new PackedProject();
+    for (const library of ['express', 'fastify', 'zod']) {
+      symlinkSync(join(ROOT, 'node_modules', library), join(project.directory, 'node_modules', library));
+    }
   });
   after(async () => {
     await Promise.allSettled(children.map((child) => (child.ended ? undefined : child.kill('SIGKILL'))));

@@ -58,4 +58,7 @@ if (hasKit) {
   store('book', 'store-book.mjs', (data, answers) => [checkout, data, port, answers]);
   store('book-with-snapshot', 'store-book.mjs', (data, answers) => [checkout, data, port, answers, 'snapshot']);
 }
+if (existsSync(join(checkout, 'src/operations'))) {
+  store('cluster', 'store-cluster.mjs', (data, answers) => [checkout, data, port, answers]);
+}
 process.exit();
