@@ -1,4 +1,4 @@
-/** A publisher and a subscriber with a driver in the same process: the example of docs/messaging.md. */
+/** A publisher and a subscriber with a driver in the same process: the example of docs/aeron/messaging.md. */
 import { Aeron, MediaDriver, messages, send } from 'aeron-ts';
 
 await using driver = await MediaDriver.launchEmbedded();

@@ -1,4 +1,4 @@
-/** Records a stream, and replays it: the example of docs/archive.md. */
+/** Records a stream, and replays it: the example of docs/aeron/archive.md. */
 import { AeronArchive, ArchivingMediaDriver, messages, send } from 'aeron-ts';
 
 const directory = process.argv[2] ?? '/tmp/aeron-record-and-replay';

@@ -1,6 +1,6 @@
 import { defineService, Rejection } from 'aeron-ts/kit';
 
-/** Coins that people pay each other. It has a fault on purpose: docs/what-happened.md finds it. */
+/** Coins that people pay each other. It has a fault on purpose: docs/operate/history.md finds it. */
 export const coins = defineService({
   name: 'coins',
   state: () => ({ accounts: new Map<string, number>() }),

@@ -20,7 +20,7 @@ const KIT = [
   'kit/codecs',
 ];
 
-/** The modules that each module may import, each through one file (docs/design.md, "Modules"). */
+/** The modules that each module may import, each through one file (docs/internals/design.md, "Modules"). */
 const ALLOWED: Record<string, readonly string[]> = {
   sbe: [],
   platform: ['platform/timers'],

@@ -3,14 +3,16 @@ import type { Command } from './command.ts';
 import { printVersion } from './help.ts';
 
 const SHOW_FLAGS: Flags = {
-  '--json': 'prints one line of JSON; docs/tools.md lists its fields',
+  '--json': 'prints one line of JSON; docs/reference/tools.md lists its fields',
   '--watch': 'prints again every second, until Ctrl-C',
 };
 const DESCRIBE_FLAGS: Flags = {
-  '--json': 'prints the output of `describe` as one line of JSON; docs/tools.md lists its fields',
+  '--json': 'prints the output of `describe` as one line of JSON; docs/reference/tools.md lists its fields',
   '--watch': 'prints it again every second, until Ctrl-C',
 };
-const MESSAGES_FLAG: Flags = { '--json': 'prints a line of JSON for each message; docs/tools.md lists its fields' };
+const MESSAGES_FLAG: Flags = {
+  '--json': 'prints a line of JSON for each message; docs/reference/tools.md lists its fields',
+};
 
 const SERVICE_FLAG: Flags = {
   '--service <module.js>': 'the module with the definition; by default the one that `serve` has noted in the directory',
@@ -22,12 +24,12 @@ const RANGE_FLAGS: Flags = {
 const HISTORY_DETAILS =
   'The directory is that of a member, which may be running, a standby or a backup. It is only read, but the code of the service ' +
   "runs. A moment is a time (14:03, yesterday, 2h, '2026-01-31 14:03:20'), a position of the log, or the id of a call. See " +
-  'docs/what-happened.md.';
+  'docs/operate/history.md.';
 
 const COMPONENT_WORDS = '[-Dname=value ...] [properties file ...]';
 const COMPONENT_DETAILS =
   'Properties on the command line override those in files, and both override environment variables (aeron.dir, ' +
-  'AERON_DIR). docs/configuration.md in the package lists all of them. Ctrl-C stops the process.';
+  'AERON_DIR). docs/reference/configuration.md in the package lists all of them. Ctrl-C stops the process.';
 
 /** The options that every archive needs. */
 const ARCHIVE_CHANNELS =
@@ -107,12 +109,12 @@ export const COMMANDS: readonly Command[] = [
     names: ['doctor'],
     group: 'cluster',
     words: '[-Dname=value ...] [properties file ...] [directory ...]',
-    flags: { '--json': 'prints one line of JSON; docs/tools.md lists its fields' },
+    flags: { '--json': 'prints one line of JSON; docs/reference/tools.md lists its fields' },
     summary: 'finds problems of this machine, of the options for a launch, and of running components',
     example: 'doctor member0.properties',
     details:
       'Pass it the options of a component before you start it. Without a directory, it examines all components that run ' +
-      'on this machine. See docs/doctor.md.',
+      'on this machine. See docs/operate/troubleshooting.md.',
     exitCodes: '0: no problem was found; 1: there are problems',
     run: async (line) => (await import('./doctor/doctor.ts')).doctor(line),
   },
@@ -130,10 +132,11 @@ export const COMMANDS: readonly Command[] = [
     names: ['explain'],
     group: 'cluster',
     words: '[directory | event log ...]',
-    flags: { '--json': 'prints one line of JSON; docs/tools.md lists its fields' },
+    flags: { '--json': 'prints one line of JSON; docs/reference/tools.md lists its fields' },
     summary: 'explains why a cluster has no leader, why a member is missing, or why a client was refused',
     example: 'explain node0 node1 node2 node0/events.log',
-    details: 'Without a directory or a log, it uses all components that run on this machine. See docs/explain.md.',
+    details:
+      'Without a directory or a log, it uses all components that run on this machine. See docs/operate/troubleshooting.md.',
     run: async (line) => (await import('./cluster/explain.ts')).explainCluster(line),
   },
   {
@@ -223,7 +226,7 @@ export const COMMANDS: readonly Command[] = [
     words: COMPONENT_WORDS,
     summary: 'copies a recording from one archive to another',
     example: 'recording-replicator copy.properties',
-    details: 'docs/tools.md lists the properties.',
+    details: 'docs/reference/tools.md lists the properties.',
     exitCodes: '0: the copy is complete; 1: an error; 255: the operation was not confirmed',
     run: async (line) => (await import('./streams/recording-replicator.ts')).recordingReplicator(line),
   },
@@ -238,7 +241,7 @@ export const COMMANDS: readonly Command[] = [
     },
     summary: 'shows services with their state and history, and clusters, in a web page',
     example: 'console --join http://node-b:7420,http://node-c:7420',
-    details: 'Without a directory, it uses all components that run on this machine. See docs/console.md.',
+    details: 'Without a directory, it uses all components that run on this machine. See docs/operate/monitoring.md.',
     run: async (line) => (await import('./service/console.ts')).webConsole(line),
   },
   {
@@ -248,7 +251,8 @@ export const COMMANDS: readonly Command[] = [
     flags: { '--listen <address:port>': 'the address at which to serve them; localhost:7421 by default' },
     summary: 'serves metrics of drivers, archives and cluster members for Prometheus',
     example: 'metrics --listen 0.0.0.0:7421 node0',
-    details: 'Without a directory, it uses all components that run on this machine. docs/metrics.md lists the metrics.',
+    details:
+      'Without a directory, it uses all components that run on this machine. docs/reference/metrics.md lists the metrics.',
     run: async (line) => (await import('./cluster/metrics.ts')).metrics(line),
   },
   {
@@ -283,7 +287,7 @@ export const COMMANDS: readonly Command[] = [
       'The members are listed as for serve(), and one that runs is enough. For other clusters, give the value of ' +
       'aeron.cluster.members in quotes, and the five endpoints of a new member. Start a new member with the option to join. ' +
       'By default, changes are accepted only from the machine of a member. Beside members of Java, the list is changed by ' +
-      'restarts: steps takes the new list, checks the members, and names the next restart. See docs/change-members.md.',
+      'restarts: steps takes the new list, checks the members, and names the next restart. See docs/operate/membership.md.',
     run: async (line) => (await import('./cluster/members.ts')).members(line),
   },
   {
@@ -301,7 +305,7 @@ export const COMMANDS: readonly Command[] = [
     example: 'backup a:9000,b:9000,c:9000 --to backups --every 1d --keep 30d',
     details:
       'The members are listed as for serve(). For other clusters, give the value of aeron.cluster.members in quotes. A ' +
-      'backup is made from a follower if one answers. It is like the directory of a stopped member. See docs/operate.md.',
+      'backup is made from a follower if one answers. It is like the directory of a stopped member. See docs/operate/backup-and-recovery.md.',
     run: async (line) => (await import('./cluster/backup.ts')).backup(line),
   },
   {
@@ -319,7 +323,7 @@ export const COMMANDS: readonly Command[] = [
     example: 'restore backups --to data/bank-0',
     details:
       'Of a folder with several backups, it takes the last one, or the one that reaches up to --until. The directory of a ' +
-      'stopped member or standby can be used in place of a backup, and so can a file of `backup --file`; - is the standard input. See docs/operate.md.',
+      'stopped member or standby can be used in place of a backup, and so can a file of `backup --file`; - is the standard input. See docs/operate/backup-and-recovery.md.',
     run: async (line) => (await import('./restore.ts')).restore(line),
   },
   {
@@ -334,7 +338,8 @@ export const COMMANDS: readonly Command[] = [
     },
     summary: 'compares what has survived the loss of a quorum, and restores the most complete copy',
     example: 'recover old/bank-0 standby backups',
-    details: 'The directories are those of stopped members, standbys and backups. See docs/operate.md.',
+    details:
+      'The directories are those of stopped members, standbys and backups. See docs/operate/backup-and-recovery.md.',
     run: async (line) => (await import('./cluster/recover.ts')).recover(line),
   },
   {
@@ -348,7 +353,7 @@ export const COMMANDS: readonly Command[] = [
     },
     summary: 'follows the log of a running cluster, without a vote, until Ctrl-C',
     example: 'standby a:9000,b:9000,c:9000 --dir standby',
-    details: 'The members are listed as for `aeron backup`. See docs/standby.md.',
+    details: 'The members are listed as for `aeron backup`. See docs/operate/standbys.md.',
     run: async (line) => (await import('./cluster/standby.ts')).standby(line),
   },
   {
@@ -369,7 +374,7 @@ export const COMMANDS: readonly Command[] = [
     example: "rollout a:9000,b:9000,c:9000 --replace 'ssh {host} sudo systemctl restart ledger'",
     details:
       'The members are listed as for serve(). It takes the followers first, waits until each has caught up, and stops at the ' +
-      'first doubt. You can stop it at any time, and start it again. See docs/upgrade-a-service.md.',
+      'first doubt. You can stop it at any time, and start it again. See docs/operate/rolling-upgrades.md.',
     run: async (line) => (await import('./cluster/rollout.ts')).rollout(line),
   },
   {
@@ -386,7 +391,7 @@ export const COMMANDS: readonly Command[] = [
     summary: 'serves the commands, queries and topics of a service of aeron-ts/kit by HTTP',
     example: 'gateway a:9000,b:9000,c:9000 --service build/shop.js',
     details:
-      'The members are listed as for serve(). Everybody who reaches the gateway can make all calls. See docs/http.md.',
+      'The members are listed as for serve(). Everybody who reaches the gateway can make all calls. See docs/build/http-gateway.md.',
     run: async (line) => (await import('./service/gateway.ts')).gateway(line),
   },
   {
@@ -399,7 +404,7 @@ export const COMMANDS: readonly Command[] = [
       '--limit <number>': 'the number of children; 100 by default',
       '--offset <number>': 'continues an earlier list',
       ...SERVICE_FLAG,
-      '--json': 'prints one line of JSON; docs/what-happened.md lists its fields',
+      '--json': 'prints one line of JSON; docs/operate/history.md lists its fields',
     },
     summary: 'shows the state of a service, as it is or as it was',
     example: 'state data/ledger-0 accounts --at 14:03',
@@ -419,7 +424,7 @@ export const COMMANDS: readonly Command[] = [
       '--messages': 'lists the messages, timers and sessions of any clustered service, without its code',
       '--schema <schema.xml>': 'lists the messages, decoded by this SBE schema',
       '--session <id>': 'lists only the messages of this session',
-      '--json': 'prints a line of JSON for each call or message; docs/what-happened.md lists its fields',
+      '--json': 'prints a line of JSON for each call or message; docs/operate/history.md lists its fields',
     },
     summary: 'lists the calls that changed a value of a service, or all calls, newest first',
     example: `history data/ledger-0 'accounts.get("ada")' --from yesterday`,
@@ -434,7 +439,7 @@ export const COMMANDS: readonly Command[] = [
       ...RANGE_FLAGS,
       '--limit <number>': 'the number of calls and of values that are listed; 100 by default',
       ...SERVICE_FLAG,
-      '--json': 'prints one line of JSON; docs/what-happened.md lists its fields',
+      '--json': 'prints one line of JSON; docs/operate/history.md lists its fields',
     },
     summary: 'applies the log to another version of a service, and shows which calls and values would differ',
     example: 'what-if data/ledger-0 build/ledger-mended.js --from yesterday',

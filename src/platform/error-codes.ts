@@ -1,6 +1,6 @@
 /**
  * The codes of all errors that the stack throws or reports, each with its cause and a remedy. For people who operate a
- * system, or write a program for it, and have seen the code in a log; `docs/errors.md` is made from it.
+ * system, or write a program for it, and have seen the code in a log; `docs/reference/errors.md` is made from it.
  *
  * In a code, an adjective precedes the noun (INVALID_SNAPSHOT, UNKNOWN_TERM, ACTIVE_DRIVER), and an event follows it
  * (CLIENT_CLOSED, START_FAILED). Codes that begin with E and have no underscore are names of the system's own errors.
@@ -54,7 +54,7 @@ export const ERROR_CODES = {
   ],
   ANSWERS_CHANGED: [
     'The members of a service have applied calls again, with handlers that behave differently than when clients received their results.',
-    'Nothing, if the change is intended. Otherwise start the previous version again, and [end it with a snapshot](upgrade-a-service.md) first.',
+    'Nothing, if the change is intended. Otherwise start the previous version again, and [end it with a snapshot](../operate/rolling-upgrades.md) first.',
   ],
   APP_VERSION: [
     'The log, the snapshot or another member has an application version with which this one is not compatible.',
@@ -382,7 +382,7 @@ export const ERROR_CODES = {
   ],
   INVALID_JSON: [
     'The body of a request is not JSON, is nested too deeply, or has a duplicate key, a number beyond 2^53 - 1 or a malformed tag.',
-    'Correct what the message names. docs/http.md says how values are written.',
+    'Correct what the message names. docs/build/http-gateway.md says how values are written.',
   ],
   INVALID_LOG_BUFFER: [
     'The file of a stream does not have the layout of a log buffer.',
@@ -532,7 +532,7 @@ export const ERROR_CODES = {
   ],
   MEMBERS_DIFFER: [
     'The service of one member has behaved differently from the others, although they have the same log.',
-    'The message says which member is wrong, if that is known. See [When members differ](when-members-differ.md).',
+    'The message says which member is wrong, if that is known. See [When members differ](../operate/divergence.md).',
   ],
   MEMORY_FULL: [
     'The members have almost no memory left for data, and only apply calls that remove some. Or a replay for `aeron state`, `history` or `what-if` has too little.',

@@ -2,7 +2,7 @@ import type { AeronErrorCode, KnownErrorCode } from './error-codes.ts';
 import { RENAMED_CODES, type RenamedErrorCode } from './renamed-codes.ts';
 
 /**
- * The base of every error that the stack throws. `code` is stable and meant for programs: `docs/errors.md` explains
+ * The base of every error that the stack throws. `code` is stable and meant for programs: `docs/reference/errors.md` explains
  * each one. The message names the value, the limit and the option to change, and is meant for people.
  *
  *     if (AeronError.hasCode(error, 'ACTIVE_DRIVER')) { ... }

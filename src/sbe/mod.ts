@@ -16,7 +16,7 @@
  * empty, and data has length 0. Names that would clash get an underscore at their end (see `Names` in names.ts).
  *
  * A schema may come from an untrusted source: generated code contains nothing but what the schema declares, and an
- * invalid schema is rejected with the line of the error. `docs/sbe.md` has the details.
+ * invalid schema is rejected with the line of the error. `docs/aeron/sbe.md` has the details.
  *
  * @module aeron-ts/sbe
  */

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { ROOT } from '../../scripts/run.ts';
 import { freePort } from '../ports.ts';
 
-describe('the program of docs/archive.md', () => {
+describe('the program of docs/aeron/archive.md', () => {
   it('records and replays, and finds its recordings after a restart', { timeout: 240_000 }, async () => {
     const directory = mkdtempSync(join(tmpdir(), 'aeron-guide-'));
     const sample = join(ROOT, 'build', 'samples', 'record-and-replay.js');
@@ -28,9 +28,9 @@ describe('the program of docs/archive.md', () => {
   });
 
   it('has the same code in the guide and in the samples', () => {
-    const guide = readFileSync(join(ROOT, 'docs', 'archive.md'), 'utf8');
+    const guide = readFileSync(join(ROOT, 'docs/aeron/archive.md'), 'utf8');
     const sample = readFileSync(join(ROOT, 'samples', 'record-and-replay.ts'), 'utf8');
     const body = sample.slice(sample.indexOf('const directory')).trim();
-    assert(guide.includes(body), 'the program in docs/archive.md is samples/record-and-replay.ts');
+    assert(guide.includes(body), 'the program in docs/aeron/archive.md is samples/record-and-replay.ts');
   });
 });

@@ -35,7 +35,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
 };
 
 const USAGE = `usage: npm run bench -- [benchmark ...] [options]
-       npm run bench -- report    fills docs/benchmarks.md with the latest results, which may come from several runs
+       npm run bench -- report    fills docs/reference/benchmarks.md with the latest results, which may come from several runs
 benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which takes about a minute
   --only <text>     only rows whose names contain this text; given several times, all of them
   --rounds <count>  how often each side has its turn; 3 by default, and 1 in the overview
@@ -55,7 +55,7 @@ try {
 /** Returns the exit code. */
 async function main(args: string[]): Promise<number> {
   if (args[0] === 'report') {
-    console.log(`docs/benchmarks.md has the latest results of ${report(BENCHMARKS).join(', ') || 'nothing'}`);
+    console.log(`docs/reference/benchmarks.md has the latest results of ${report(BENCHMARKS).join(', ') || 'nothing'}`);
     return 0;
   }
   const baseline = process.env['BENCH_BASELINE'];

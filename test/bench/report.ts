@@ -61,9 +61,9 @@ const CHARTS: readonly ChartOfRows[] = [
   { benchmark: 'peers', title: '1000 writes at a time', pattern: /(.*)/, value: ['many-rate', 'k writes/s', 1e3] },
 ];
 
-/** Fills the tables of docs/benchmarks.md, and draws its charts. Returns the names of the benchmarks that had results. */
+/** Fills the tables of docs/reference/benchmarks.md, and draws its charts. Returns the names of the benchmarks that had results. */
 export function report(benchmarks: Readonly<Record<string, Benchmark>>): string[] {
-  const docs = join(ROOT, 'docs');
+  const docs = join(ROOT, 'docs/reference');
   const page = join(docs, 'benchmarks.md');
   const sections = new Map<string, string>();
   for (const [name, benchmark] of Object.entries(benchmarks)) {

@@ -6,11 +6,11 @@ import { ROOT } from '../../scripts/run.ts';
 type Fields = Map<string, string>;
 
 /**
- * The fields of what a command prints with `--json`: those that docs/tools.md names in a table, or those of the interface of
+ * The fields of what a command prints with `--json`: those that docs/reference/tools.md names in a table, or those of the interface of
  * src/observe/observation.ts that it names.
  */
 export function documentedFields(command: string): Fields {
-  const text = readFileSync(join(ROOT, 'docs', 'tools.md'), 'utf8');
+  const text = readFileSync(join(ROOT, 'docs/reference/tools.md'), 'utf8');
   for (const [, name, type] of text.matchAll(/`(\S+)[^`]* --json`(?: prints)? an? `(\w+)`/g)) {
     if (name === command) {
       return fieldsOfInterface(type!, readFileSync(join(ROOT, 'src', 'observe', 'observation.ts'), 'utf8'));

@@ -14,10 +14,10 @@ import { ownPorts } from '../ports.ts';
 import { Place } from '../robustness/place.ts';
 import { consoleBlocks } from '../samples/console-blocks.ts';
 
-const PAGE = readFileSync(join(ROOT, 'docs/what-happened.md'), 'utf8');
+const PAGE = readFileSync(join(ROOT, 'docs/operate/history.md'), 'utf8');
 const ID = /\b\d+\.\d\b/g;
 
-describe('docs/what-happened.md', { timeout: 240_000 }, () => {
+describe('docs/operate/history.md', { timeout: 240_000 }, () => {
   const place = new Place();
   after(() => place.clear());
   const cwd = temporaryDirectory(place);

@@ -17,7 +17,7 @@ const ENDED = '[9.5] CLUSTER: STATE_CHANGE memberId=1 oldState=ACTIVE newState=C
 /** What these print depends on the machine, or on what runs: not all of their fields are there. */
 const PARTIAL: readonly (string | undefined)[] = ['doctor', 'top', 'archive-tool', 'cluster-tool'];
 
-describe('with --json, the fields are those of docs/tools.md:', () => {
+describe('with --json, the fields are those of docs/reference/tools.md:', () => {
   const place = new DriverPlace();
   after(() => place.remove());
   const [archive, cluster, log, events] = ['archive', 'cluster', '1.logbuffer', 'events.log'].map((name) =>

@@ -13,11 +13,11 @@ import { ownPorts } from '../ports.ts';
 import { Place, until } from '../robustness/place.ts';
 import { consoleBlocks, patternOf } from '../samples/console-blocks.ts';
 
-const blocks = consoleBlocks(readFileSync(join(ROOT, 'docs', 'operate.md'), 'utf8'));
+const blocks = consoleBlocks(readFileSync(join(ROOT, 'docs/operate/backup-and-recovery.md'), 'utf8'));
 const MODULE = new URL('../kit/ledger.js', import.meta.url);
 const MEMBERS = Array.from({ length: 3 }, (_, id) => `localhost:${ownPorts() + 5 * id}`);
 
-describe('docs/operate.md', () => {
+describe('docs/operate/backup-and-recovery.md', () => {
   const place = new Place();
   afterEach(() => place.clear());
 

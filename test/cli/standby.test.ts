@@ -16,9 +16,9 @@ import { Place, until } from '../robustness/place.ts';
 const PORT = ownPorts();
 const MEMBERS = [`localhost:${PORT}`];
 const MODULE = join(ROOT, 'build/test/kit/ledger.js');
-const PAGE = readFileSync(join(ROOT, 'docs/standby.md'), 'utf8');
+const PAGE = readFileSync(join(ROOT, 'docs/operate/standbys.md'), 'utf8');
 
-describe('the commands of docs/standby.md', () => {
+describe('the commands of docs/operate/standbys.md', () => {
   const place = new Place();
   const directory = mkdtempSync(join(tmpdir(), 'aeron-standby-'));
   place.undoWhateverHappens(() => rmSync(directory, { recursive: true, force: true }));

@@ -10,7 +10,7 @@ import { ownPorts } from '../ports.ts';
 
 const SAMPLE = join(ROOT, 'build', 'samples', 'counter', 'main.js');
 
-describe('the counter service of docs/clustered-service.md', () => {
+describe('the counter service of docs/aeron/clustered-services.md', () => {
   it('counts, and continues after a restart', { timeout: 240_000 }, async () => {
     const directory = mkdtempSync(join(tmpdir(), 'aeron-counter-'));
     const env = { ...process.env, COUNTER_PORT_BASE: String(ownPorts()) };
@@ -28,12 +28,12 @@ describe('the counter service of docs/clustered-service.md', () => {
   });
 
   it('has the same code in the guide and in the samples', () => {
-    const guide = readFileSync(join(ROOT, 'docs', 'clustered-service.md'), 'utf8');
+    const guide = readFileSync(join(ROOT, 'docs/aeron/clustered-services.md'), 'utf8');
     const service = readFileSync(join(ROOT, 'samples', 'counter', 'counter-service.ts'), 'utf8');
     const body = service.slice(service.indexOf('export class')).trim();
     assert(
       guide.includes(body),
-      'the class in docs/clustered-service.md is that of samples/counter/counter-service.ts',
+      'the class in docs/aeron/clustered-services.md is that of samples/counter/counter-service.ts',
     );
   });
 });

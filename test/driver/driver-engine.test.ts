@@ -21,7 +21,7 @@ const resolve = (given: GivenDriverOptions = {}) => resolveOptions(DRIVER_OPTION
 
 describe('the options of a driver', () => {
   it('have the names, limits and defaults that the documentation lists', () => {
-    const page = readFileSync(new URL('../../../docs/configuration.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../docs/reference/configuration.md', import.meta.url), 'utf8');
     const table = page.split(/^## /m).find((section) => section.startsWith('Media driver'))!;
     assert.deepEqual(renderOptionTable(DRIVER_OPTIONS).trim().split('\n'), table.trim().split('\n').slice(2));
     const [local, withoutEffect] = page

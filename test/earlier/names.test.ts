@@ -24,7 +24,11 @@ describe('the exported names of earlier releases', () => {
   for (const state of STATES) {
     it(`still exist: those of ${state}`, () => {
       const missing = list(namesOf(state)).filter((name) => !today.has(name) && !Object.hasOwn(GONE, name));
-      assert.deepEqual(missing, [], 'keep the old name, deprecated, beside the new one; see docs/versions.md');
+      assert.deepEqual(
+        missing,
+        [],
+        'keep the old name, deprecated, beside the new one; see docs/reference/compatibility.md',
+      );
     });
   }
 

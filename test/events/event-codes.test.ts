@@ -38,7 +38,7 @@ describe('event logs', () => {
   }
 
   it('have the options that the documentation lists', () => {
-    const documented = new Set(linesOf('docs/configuration.md'));
+    const documented = new Set(linesOf('docs/reference/configuration.md'));
     assert.deepEqual(
       renderOptionTable(EVENT_OPTIONS)
         .split('\n')

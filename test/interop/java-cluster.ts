@@ -174,7 +174,7 @@ export class JavaMember {
     return this.#stage.node(`${kind} service ${serviceId} of member ${this.id}`, words, environmentOf(PATIENT));
   }
 
-  /** Starts our service container with a service of aeron-ts/kit, as docs/beside-java.md does. */
+  /** Starts our service container with a service of aeron-ts/kit, as docs/aeron/migrating-from-java.md does. */
   definedService(path: string): Child {
     const properties = { ...PATIENT, ...this.#properties };
     return this.#stage.aeron(['clustered-service-container', '--definition', path], environmentOf(properties));

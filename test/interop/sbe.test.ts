@@ -10,7 +10,7 @@ import { judgeSchemas, type Verdict } from './sbe-judge.ts';
 
 const SEED = Number(process.env['SBE_SEED'] ?? 1);
 const MESSAGE_COUNT = 10;
-/** A folder with schemas that are not part of this project; see docs/sbe.md. */
+/** A folder with schemas that are not part of this project; see docs/aeron/sbe.md. */
 const FOLDER = process.env['SBE_SCHEMAS'];
 
 /** Number of schemas that are compared before the results are printed. */

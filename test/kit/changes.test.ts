@@ -7,9 +7,9 @@ import { Place } from '../robustness/place.ts';
 import { consoleBlocks } from '../samples/console-blocks.ts';
 import { ChangingBank } from './changing-bank.ts';
 
-const blocks = consoleBlocks(readFileSync(join(ROOT, 'docs', 'change-members.md'), 'utf8'));
+const blocks = consoleBlocks(readFileSync(join(ROOT, 'docs/operate/membership.md'), 'utf8'));
 
-describe('docs/change-members.md', () => {
+describe('docs/operate/membership.md', () => {
   const place = new Place();
   afterEach(() => place.clear());
 

@@ -6,7 +6,7 @@ import { ROOT } from '../../scripts/run.ts';
 import { mockCluster } from '../../src/kit/testing/mod.ts';
 import { shop } from './shop.ts';
 
-describe('The ticket shop of docs/replicated-service.md', () => {
+describe('The ticket shop of docs/build/services.md', () => {
   it('frees a seat that is not paid in time', () => {
     const tickets = mockCluster(shop);
     tickets.hold({ seat: 'A1', customer: 'ada' });
@@ -25,6 +25,6 @@ describe('The ticket shop of docs/replicated-service.md', () => {
       '../../src/kit/mod.ts',
       'aeron-ts/kit',
     );
-    assert(readFileSync(join(ROOT, 'docs', 'replicated-service.md'), 'utf8').includes(own));
+    assert(readFileSync(join(ROOT, 'docs/build/services.md'), 'utf8').includes(own));
   });
 });

@@ -223,8 +223,8 @@ describe('the samples of an observation', () => {
     });
   }
 
-  it('have the labels that their group declares, under its title in docs/metrics.md', () => {
-    const page = readFileSync(join(ROOT, 'docs', 'metrics.md'), 'utf8');
+  it('have the labels that their group declares, under its title in docs/reference/metrics.md', () => {
+    const page = readFileSync(join(ROOT, 'docs/reference/metrics.md'), 'utf8');
     for (const { title, labels, metrics, read } of METRICS) {
       const sets = new Set(
         read(seen)

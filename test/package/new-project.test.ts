@@ -11,7 +11,7 @@ import { PACKAGE, PackedProject } from './packed-project.ts';
 
 const LONG_MS = 120_000;
 const DEFAULT_MEMBERS = 'localhost:9000,localhost:9010,localhost:9020';
-const guide = readFileSync(join(ROOT, 'docs', 'first-service.md'), 'utf8');
+const guide = readFileSync(join(ROOT, 'docs/start/quick-start.md'), 'utf8');
 
 describe('`aeron new`, from the package', () => {
   let place: PackedProject;
@@ -39,7 +39,7 @@ describe('`aeron new`, from the package', () => {
   const aeron = (...words: string[]) =>
     start('.', process.execPath, join(place.folder, PACKAGE.bin.aeron), 'new', ...words);
 
-  it('writes the files that docs/first-service.md shows', () => {
+  it('writes the files that docs/start/quick-start.md shows', () => {
     const source = join(place.folder, 'samples', 'ledger', 'src');
     const code = readdirSync(source).map((file) => readFileSync(join(source, file), 'utf8'));
     const quotes = [...guide.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, quote]) => quote!);
@@ -50,7 +50,7 @@ describe('`aeron new`, from the package', () => {
     );
   });
 
-  it('writes a project in which the commands of docs/first-service.md work', { timeout: 300_000 }, async () => {
+  it('writes a project in which the commands of docs/start/quick-start.md work', { timeout: 300_000 }, async () => {
     mkdirSync(join(place.directory, 'clone'));
     const running = new Map<string, Child>();
     const curl = async (command: string) => {
@@ -97,7 +97,7 @@ describe('`aeron new`, from the package', () => {
         assert.equal(await child!.exit(LONG_MS), 0, child!.output);
       }
     }
-    const http = readFileSync(join(ROOT, 'docs', 'http.md'), 'utf8');
+    const http = readFileSync(join(ROOT, 'docs/build/http-gateway.md'), 'utf8');
     assert(guide.includes(/^ {4}(npx aeron gateway .*)$/m.exec(http)![1]!));
     const calls = [...http.matchAll(/^ {4}(curl .*)\n {4}(.*)$/gm)];
     assert.equal(calls.length, 2);

@@ -34,7 +34,7 @@ describe('the package in an empty project', () => {
     writeFileSync(join(project.directory, 'entries.ts'), ENTRIES.map((entry) => `import '${entry}';`).join('\n'));
     const guides = [
       'README.md',
-      ...readdirSync(join(project.folder, 'docs'))
+      ...readdirSync(join(project.folder, 'docs'), { recursive: true, encoding: 'utf8' })
         .filter((name) => name.endsWith('.md'))
         .map((name) => join('docs', name)),
     ];

@@ -94,7 +94,7 @@ describe('A container with 64 MB of shared memory', () => {
     assert.match(warnings[0]!, /logs can grow to \d{9} bytes, and have \d{8}: .*term-length=.*--shm-size/);
   });
 
-  it('is always sufficient with the term lengths of docs/containers.md', async (t) => {
+  it('is always sufficient with the term lengths of docs/operate/containers.md', async (t) => {
     const mountPoint = memory(t);
     if (mountPoint === undefined) {
       return;

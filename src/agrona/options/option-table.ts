@@ -222,7 +222,7 @@ export function findUnknownProperties(
 }
 
 /**
- * Returns the rows of `docs/configuration.md` about the defaults for a local network.
+ * Returns the rows of `docs/reference/configuration.md` about the defaults for a local network.
  * @param component its name in that page
  */
 export function renderLocalNetwork(component: string, table: OptionTable): string[] {
@@ -238,7 +238,7 @@ export function renderLocalNetwork(component: string, table: OptionTable): strin
   });
 }
 
-/** Returns the rows of a table in `docs/configuration.md`, without the options that have no effect. */
+/** Returns the rows of a table in `docs/reference/configuration.md`, without the options that have no effect. */
 export function renderOptionTable(table: OptionTable): string {
   const effective = Object.entries(table).filter(([, { type }]) => type !== WITHOUT_EFFECT);
   const rows = effective.map(([name, option]) => {

@@ -6,7 +6,7 @@ import { redraw } from './terminal.ts';
 
 /** The data that a command prints. */
 export interface Shown {
-  /** The data for `--json`. A `bigint` is printed as a number if that is exact. docs/tools.md describes the fields. */
+  /** The data for `--json`. A `bigint` is printed as a number if that is exact. docs/reference/tools.md describes the fields. */
   readonly data: object;
   /** The same data in upstream's text format. */
   readonly text: string;

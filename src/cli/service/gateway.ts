@@ -61,7 +61,9 @@ async function serviceIn(module: string | undefined): Promise<AnyService | undef
   const unchecked = Object.entries(service.commands).filter(([, each]) => typeof each === 'function');
   if (unchecked.length > 0) {
     const names = unchecked.map(([name]) => name).join(', ');
-    console.error(`These commands have no validator, and get whatever a request contains: ${names}. See docs/http.md.`);
+    console.error(
+      `These commands have no validator, and get whatever a request contains: ${names}. See docs/build/http-gateway.md.`,
+    );
   }
   return service;
 }

@@ -30,7 +30,7 @@
  *     log/               joins a log, reads it up to the commit position, and calls the service
  *     snapshots/         loads and takes snapshots
  *
- * docs/clustered-service.md is the guide for writing a service.
+ * docs/aeron/clustered-services.md is the guide for writing a service.
  */
 export { unguarded } from '../../platform/guard/mod.ts';
 export { CloseReason, ClusterTimeUnit } from '../codecs/mod.ts';

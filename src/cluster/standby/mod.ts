@@ -10,7 +10,7 @@
  *     members ◀── StandbySnapshot ── handOver ◀── ServiceFeed ◀──▶ service containers, if there are any
  *
  * Without services, it is upstream's `ClusterBackup`. With them, it takes the snapshots that the log requests, using the
- * parts with which a consensus module does so. docs/standby.md is the guide.
+ * parts with which a consensus module does so. docs/operate/standbys.md is the guide.
  */
 export type { Asking } from './ask-member.ts';
 export { CommitBound } from './commit-bound.ts';

@@ -29,7 +29,7 @@ export interface Definition<State, Commands, Queries, Timers, Topics, Version ex
   readonly migrate?: Steps<NoInfer<State>, Version>;
   /**
    * The definition of the version before. With it, the members can be replaced one by one while the service runs: they continue
-   * with that version until all of them have this one, and then switch at one position of the log. See docs/upgrade-a-service.md.
+   * with that version until all of them have this one, and then switch at one position of the log. See docs/operate/rolling-upgrades.md.
    */
   readonly previous?: Service | undefined;
   readonly limits?: Partial<ServiceLimits>;

@@ -63,7 +63,7 @@ const MAX_NAME_LENGTH = 200;
 const MAX_NUMBER = 2 ** 31 - 1;
 
 /**
- * Creates the function that answers HTTP requests by calling a service: see docs/http.md. It rejects only with an error that
+ * Creates the function that answers HTTP requests by calling a service: see docs/build/http-gateway.md. It rejects only with an error that
  * `authorize` has thrown.
  *
  * @param client a client of `connect`, which all requests share

@@ -14,7 +14,7 @@
  * guard costs next to nothing when they are not called. Globals are replaced on every system, and modules such as
  * node:fs from Node.js 20.16 on. The native platform keeps the originals, so that the stack works inside callbacks too.
  *
- * docs/determinism.md lists the calls that the guard detects, and those that it cannot detect.
+ * docs/concepts/determinism.md lists the calls that the guard detects, and those that it cannot detect.
  */
 export { guarded, guardedPart, unguarded } from './guarded.ts';
 export { installGuard } from './install-guard.ts';

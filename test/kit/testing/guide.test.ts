@@ -30,10 +30,10 @@ describe('The ledger', () => {
     }));
 });
 
-describe('docs/test-a-service.md', () => {
+describe('docs/build/testing.md', () => {
   it('has the tests above', () => {
     const own = readFileSync(join(ROOT, 'test', 'kit', 'testing', 'guide.test.ts'), 'utf8');
     const program = own.slice(own.indexOf("describe('The ledger'"), own.indexOf("\n\ndescribe('docs"));
-    assert(readFileSync(join(ROOT, 'docs', 'test-a-service.md'), 'utf8').includes(program));
+    assert(readFileSync(join(ROOT, 'docs/build/testing.md'), 'utf8').includes(program));
   });
 });

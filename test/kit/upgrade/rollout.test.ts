@@ -13,7 +13,7 @@ import { consoleBlocks, patternOf } from '../../samples/console-blocks.ts';
 import type { ledger } from './ledger.ts';
 
 const PATIENCE_MS = 120_000;
-const guide = readFileSync(join(ROOT, 'docs', 'upgrade-a-service.md'), 'utf8');
+const guide = readFileSync(join(ROOT, 'docs/operate/rolling-upgrades.md'), 'utf8');
 const fileOf = (module: string) => fileURLToPath(new URL(`./${module}.js`, import.meta.url));
 
 describe('aeron rollout', () => {
@@ -85,7 +85,7 @@ describe('aeron rollout', () => {
     ]);
   });
 
-  it('upgrades a cluster under load, as docs/upgrade-a-service.md says', { timeout: 300_000 }, async () => {
+  it('upgrades a cluster under load, as docs/operate/rolling-upgrades.md says', { timeout: 300_000 }, async () => {
     await Promise.all([0, 1, 2].map(supervise));
     await using client = await connect<typeof ledger>({ members, version: 2 });
     let isOver = false;
