@@ -106,7 +106,10 @@ export const ERROR_CODES = {
     'A gateway has had no answer to a call within its `deadline`, usually because the cluster has no leader. `outcome` says whether it may still be applied.',
     'Repeat the call with the same idempotency key. If it happens again, run `aeron explain`.',
   ],
-  CANCELLED: ['The program has cancelled its request to the archive.', 'Nothing.'],
+  CANCELLED: [
+    'The program cancelled an archive request or a kit call. A call that was already sent may still be applied: its outcome is unknown.',
+    'Repeat a command only with the same idempotency key, or query the state first.',
+  ],
   CATALOG_FULL: [
     'The catalog of the archive has reached its maximum length.',
     'Purge recordings that are no longer needed, stop the archive and run `aeron archive-tool <dir> compact`.',
@@ -114,6 +117,10 @@ export const ERROR_CODES = {
   CATALOG_VERSION: [
     'The catalog was written by a version of the archive whose format this one does not read.',
     'Run `aeron archive-tool <dir> migrate` for an older one. A newer one needs the version that wrote it.',
+  ],
+  CHANGE_REFUSED: [
+    'The leader refused an administrative request, such as a membership change or a snapshot, or no leader answered.',
+    'Fix the cause that the message names, and repeat the request.',
   ],
   CHANNEL_ENDPOINT_ERROR: [
     'The driver cannot open the socket of a channel, or has lost it.',
@@ -140,8 +147,8 @@ export const ERROR_CODES = {
     'Connect again. Do not block the thread of the client, or raise the timeout of the driver.',
   ],
   CLOSED: [
-    'A publication, subscription or cluster client was used after it was closed.',
-    'Use it before you close it, or add it again.',
+    'A publication, subscription or cluster client was used after it was closed. If a kit client closes while a call is in flight, the outcome of that call is unknown.',
+    'Use it before you close it, or add it again. Repeat a command only with the same idempotency key.',
   ],
   CLUSTER_CALL_NOT_ALLOWED: [
     'The service sends messages or schedules timers in a callback that members do not run at the same position of the log.',
@@ -658,6 +665,10 @@ export const ERROR_CODES = {
     'Check that the archive endpoint of that member can be reached. The member tries again in its next election.',
   ],
   RESOURCE_TEMPORARILY_UNAVAILABLE: ['The driver is still closing a socket for this channel.', 'Add it again.'],
+  RESTORE_REFUSED: [
+    'A backup or data directory cannot be restored as requested: it is missing or damaged, belongs to another cluster or timeline, or the target already has data.',
+    'Follow the message: choose another backup, or an empty target directory.',
+  ],
   RESULT_FORGOTTEN: [
     'A call was applied, or may have been, and its result is no longer available, or is too long for the client.',
     'Ask the service for the state. Connect with a greater `maxMessageLength` if the results are long.',
@@ -665,6 +676,10 @@ export const ERROR_CODES = {
   RESULT_TOO_LONG: [
     'The result of a command or a query is longer than a client can get.',
     'Return less, or in several calls, or raise `limits.maxResultLength` and `maxMessageLength` of the client.',
+  ],
+  ROLLOUT_STOPPED: [
+    'A rolling upgrade stopped because a check or a step failed.',
+    'The message lists the members that were replaced. Fix the cause, and run the rollout again.',
   ],
   SBE_RANGE: ['A value does not fit its field of an SBE message.', 'The message has the limits.'],
   SBE_SCHEMA: ['An SBE schema is not valid.', 'Correct the line that the message names.'],
