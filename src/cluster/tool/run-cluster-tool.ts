@@ -121,7 +121,7 @@ export const CLUSTER_TOOL = { help: HELP.join('\n'), commands: COMMAND_NAMES };
  *
  * @param words the cluster directory, the command, and its arguments
  * @returns the exit code: 0 for success, 255 for a failure, 1 from `is-leader` when the member does not lead, and from
- *   `snapshot` when the snapshot has failed
+ *   a request that the member accepted but did not complete
  * @throws AeronError when the member cannot be reached, for example because its media driver is not running
  */
 export function runClusterTool(platform: Platform, words: readonly string[], options: ClusterToolOptions = {}): number {

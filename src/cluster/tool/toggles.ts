@@ -1,5 +1,6 @@
-import { AtomicCounter, CountersReader } from '../../agrona/internal.ts';
+import { AtomicCounter, CountersReader, NULL_VALUE } from '../../agrona/internal.ts';
 import { AeronCounters, CncFile } from '../../protocol/internal.ts';
+import type { ClusterMarkFile } from '../files/mod.ts';
 import {
   ClusterControlToggle,
   ConsensusModuleState,
@@ -21,32 +22,38 @@ interface Toggle {
   readonly codes: Readonly<Record<string, number>>;
   readonly isLeaderRequired: boolean;
   readonly expectedState: ConsensusModuleState;
-  /** The time to wait until the member has carried out the request; undefined for not waiting. */
-  readonly completionTimeoutMs: number | undefined;
-  /** The type of the counter that the member increments on success; undefined when the request cannot fail. */
-  readonly successCountTypeId?: number;
+  /** The time to wait until the member has carried out the request. */
+  readonly completionTimeoutMs: number;
+  /** The state that shows success. Without it, the member resets the counter when it has finished. */
+  readonly finalState?: ConsensusModuleState;
+  /** Whether the request succeeds only if the member has stored another snapshot. */
+  readonly takesSnapshot?: boolean;
 }
-
-type ClusterToggle = 'SUSPEND' | 'RESUME' | 'SNAPSHOT' | 'STANDBY_SNAPSHOT' | 'SHUTDOWN' | 'ABORT';
 
 /** A copy of a service that takes its first snapshot reads the whole log before. */
 const SNAPSHOT_TIMEOUT_MS = 300_000;
-const COMPLETION_TIMEOUTS_MS: Partial<Record<ClusterToggle, number>> = {
-  SNAPSHOT: SNAPSHOT_TIMEOUT_MS,
-  STANDBY_SNAPSHOT: SNAPSHOT_TIMEOUT_MS,
-  RESUME: 1_000,
-};
+/** A member whose process is not visible counts as crashed when its mark file is older than this. */
+const SILENCE_MS = 30_000;
 
-/** Sends the request of a toggle to the leader. */
-export function applyClusterToggle(context: ToolContext, name: ClusterToggle): number {
+/** The leader closes last, after the followers have acknowledged the termination or timed out. */
+const COMPLETIONS = {
+  SNAPSHOT: { completionTimeoutMs: SNAPSHOT_TIMEOUT_MS, takesSnapshot: true },
+  STANDBY_SNAPSHOT: { completionTimeoutMs: SNAPSHOT_TIMEOUT_MS },
+  SUSPEND: { completionTimeoutMs: 30_000, finalState: ConsensusModuleState.SUSPENDED },
+  RESUME: { completionTimeoutMs: 1_000 },
+  SHUTDOWN: { completionTimeoutMs: SNAPSHOT_TIMEOUT_MS, finalState: ConsensusModuleState.CLOSED, takesSnapshot: true },
+  ABORT: { completionTimeoutMs: SNAPSHOT_TIMEOUT_MS, finalState: ConsensusModuleState.CLOSED },
+} as const;
+
+/** Sends the request of a toggle to the leader, and waits until it has been carried out. */
+export function applyClusterToggle(context: ToolContext, name: keyof typeof COMPLETIONS): number {
   return apply(context, {
     name,
     typeId: AeronCounters.CLUSTER_CONTROL_TOGGLE_TYPE_ID,
     codes: ClusterControlToggle,
     isLeaderRequired: true,
     expectedState: name === 'RESUME' ? ConsensusModuleState.SUSPENDED : ConsensusModuleState.ACTIVE,
-    completionTimeoutMs: COMPLETION_TIMEOUTS_MS[name],
-    ...(name === 'SNAPSHOT' && { successCountTypeId: AeronCounters.CLUSTER_SNAPSHOT_COUNTER_TYPE_ID }),
+    ...COMPLETIONS[name],
   });
 }
 
@@ -83,7 +90,7 @@ function apply(context: ToolContext, toggle: Toggle): number {
       return FAILURE;
     }
     try {
-      return applyIn(context, cncFile, header.clusterId, toggle, say);
+      return applyIn(context, cncFile, markFile, toggle, say);
     } finally {
       cncFile.close();
     }
@@ -93,10 +100,11 @@ function apply(context: ToolContext, toggle: Toggle): number {
 function applyIn(
   context: ToolContext,
   cncFile: CncFile,
-  clusterId: number,
+  markFile: ClusterMarkFile,
   toggle: Toggle,
   say: (text: string) => void,
 ): number {
+  const { clusterId, pid } = markFile.header();
   const counters = new CountersReader(cncFile.countersMetaDataBuffer, cncFile.countersValuesBuffer);
   const stateId = findClusterCounter(counters, AeronCounters.CLUSTER_CONSENSUS_MODULE_STATE_TYPE_ID, clusterId);
   if (stateId === undefined) {
@@ -120,30 +128,39 @@ function applyIn(
     return FAILURE;
   }
   const counter = new AtomicCounter(cncFile.countersValuesBuffer, counterId);
-  const successCount = () => {
-    const id = toggle.successCountTypeId && findClusterCounter(counters, toggle.successCountTypeId, clusterId);
-    return id === undefined ? undefined : counters.getCounterValue(id);
-  };
-  const countBefore = successCount();
+  // The values of counters stay readable after the member has closed them.
+  const countId = findClusterCounter(counters, AeronCounters.CLUSTER_SNAPSHOT_COUNTER_TYPE_ID, clusterId);
+  const snapshotCount = () => (countId === undefined ? 0 : counters.getCounterValue(countId));
+  const countBefore = snapshotCount();
   if (!set(counter, toggle)) {
     say(`Failed to apply ${toggle.name}, current toggle value = ${Object.keys(toggle.codes)[counter.get()]}`);
     return FAILURE;
   }
-  if (toggle.completionTimeoutMs !== undefined) {
-    const timeoutMs = Math.max(toggle.completionTimeoutMs, context.timeoutMs);
-    const deadlineMs = context.platform.clock.epochTimeMs() + timeoutMs;
-    const isDone = poll(context, undefined, deadlineMs, () =>
-      counter.get() !== toggle.codes[toggle.name] ? true : undefined,
-    );
-    if (isDone === undefined) {
-      say(`Timed out after ${timeoutMs}ms waiting for ${toggle.name} to complete.`);
-      return FAILURE;
+  const { clock, processes } = context.platform;
+  const timeoutMs = Math.max(toggle.completionTimeoutMs, context.timeoutMs);
+  const outcome = poll(context, undefined, clock.epochTimeMs() + timeoutMs, () => {
+    const isReset = counter.get() !== toggle.codes[toggle.name];
+    const activityMs = markFile.activityTimestampVolatile();
+    const current = activityMs === NULL_VALUE ? ConsensusModuleState.CLOSED : counters.getCounterValue(stateId);
+    if (toggle.finalState === undefined ? isReset : current === toggle.finalState) {
+      return 'finished';
     }
+    const hasCrashed = clock.epochTimeMs() - activityMs > SILENCE_MS && !processes.isAlive(pid);
+    const isCancelled = current === ConsensusModuleState.CLOSED || (isReset && current === toggle.expectedState);
+    return hasCrashed || isCancelled ? 'interrupted' : undefined;
+  });
+  if (outcome === undefined) {
+    say(`Timed out after ${timeoutMs}ms waiting for ${toggle.name} to complete.`);
+    return FAILURE;
   }
-  if (countBefore !== undefined && successCount() === countBefore) {
-    say(
-      `${toggle.name} failed, and the cluster continues without it; see why: aeron cluster-tool ${context.clusterDir} errors`,
-    );
+  const advice = `see why: aeron cluster-tool ${context.clusterDir} errors`;
+  if (outcome === 'interrupted') {
+    say(`${toggle.name} was interrupted, because the member exited or lost the leadership; ${advice}`);
+    return NOT_DONE;
+  }
+  if (toggle.takesSnapshot && snapshotCount() === countBefore) {
+    const result = toggle.finalState === undefined ? 'continues without it' : 'has stopped without a snapshot';
+    say(`${toggle.name} failed, and the cluster ${result}; ${advice}`);
     return NOT_DONE;
   }
   say(`${toggle.name} applied successfully`);

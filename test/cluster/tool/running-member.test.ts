@@ -200,16 +200,28 @@ describe('The cluster tool, with a running member,', () => {
     assert.deepEqual(member.run('is-leader'), [0]);
   });
 
-  for (const name of ['SUSPEND', 'SHUTDOWN', 'ABORT'] as const) {
-    it(`requests ${name} after the snapshot that is being taken, and does not wait for it`, () => {
+  for (const [name, state, snapshots, result] of [
+    ['SUSPEND', 'SUSPENDED', 0, /^0,.*SUSPEND applied successfully$/],
+    ['ABORT', 'CLOSED', 0, /^0,.*ABORT applied successfully$/],
+    ['SHUTDOWN', 'CLOSED', 1, /^0,.*SHUTDOWN applied successfully$/],
+    ['SHUTDOWN', 'CLOSED', 0, /^1,.*has stopped without a snapshot/],
+    ['SHUTDOWN', 'ACTIVE', 1, /^1,.*exited or lost the leadership/],
+  ] as const) {
+    it(`waits for a running snapshot, and reports ${name} that leads to ${state} with ${snapshots} new snapshots`, () => {
       const member = new Member();
-      const endMs = member.time.nowMs + 100;
+      const startMs = member.time.nowMs;
       member.toggle.set(SNAPSHOT);
-      member.work = () => member.time.nowMs === endMs && member.toggle.set(NEUTRAL);
-      assert.deepEqual(
-        [member.run(name.toLowerCase()), member.toggle.get(), member.elapsedMs],
-        [[0, `Member [1]: ${name} applied successfully`], ClusterControlToggle[name], 100],
-      );
+      member.work = () => {
+        if (member.time.nowMs === startMs + 100) {
+          member.toggle.set(NEUTRAL);
+        } else if (member.time.nowMs === startMs + 200) {
+          assert(member.toggle.compareAndSet(ClusterControlToggle[name], ClusterControlToggle.INACTIVE));
+          member.snapshots.set(snapshots);
+          member.state.set(ConsensusModuleState[state]);
+        }
+      };
+      assert.match(member.run(name.toLowerCase()).join(), result);
+      assert.equal(member.elapsedMs, 200);
     });
   }
 
