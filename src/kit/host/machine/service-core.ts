@@ -50,11 +50,25 @@ export interface Answers<S extends Sender = Sender> {
   query?(question: Question, entry: LogEntry, to: S, run: () => void): boolean;
 }
 
-/** Sees each command and timer that is applied. Its outcome is the last one of `outcomes`. */
+/** Watches the handlers of a service. It must not change the replicated state. */
 export interface CallObserver {
-  /** @param name any value, if the call is malformed */
-  onCommand(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void;
-  onTimer(timer: Timer, outcomes: OutcomeList): void;
+  /**
+   * Called before a handler runs.
+   * @param title such as "command 'deposit'"
+   * @param run the index of the run among those of the log entry at `position`
+   */
+  onBegin?(title: string, input: unknown, position: number, run: number): void;
+  /**
+   * Called after the commit or rollback, with what was thrown.
+   * @param isInterrupted whether it is a query that will be answered by a copy instead
+   */
+  onEnd?(error: unknown, isInterrupted: boolean): void;
+  /**
+   * Called for each applied command, even if no handler ran. Its outcome is the last one of `outcomes`.
+   * @param name any value, if the call is malformed
+   */
+  onCommand?(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void;
+  onTimer?(timer: Timer, outcomes: OutcomeList): void;
 }
 
 /** A query of a client. */
@@ -94,6 +108,7 @@ export class ServiceCore implements Effects {
   /** Called before each run of a handler. */
   onRun: ((handler: string, input: unknown) => void) | undefined;
   observer: CallObserver | undefined;
+  observers: readonly CallObserver[] = [];
   readonly #report: (error: AeronError) => void;
   readonly #commands: ReadonlyMap<unknown, Run>;
   readonly #queries: ReadonlyMap<unknown, Run>;
@@ -218,7 +233,10 @@ export class ServiceCore implements Effects {
       const freed = timer.intervalMs === undefined ? timer.payload.length : 0;
       const outcomes = new OutcomeList();
       this.#change(handler, decode(timer.payload, false, this.format), undefined, entry, outcomes, freed);
-      this.observer?.onTimer(timer, outcomes);
+      this.observer?.onTimer?.(timer, outcomes);
+      for (const observer of this.observers) {
+        observer.onTimer?.(timer, outcomes);
+      }
     }
   }
 
@@ -266,7 +284,10 @@ export class ServiceCore implements Effects {
       this.#change(command, input, caller, entry, outcomes);
     }
     this.clients.keep(client, sequence, outcomes);
-    this.observer?.onCommand(name, caller, sequence, outcomes);
+    this.observer?.onCommand?.(name, caller, sequence, outcomes);
+    for (const observer of this.observers) {
+      observer.onCommand?.(name, caller, sequence, outcomes);
+    }
     return true;
   }
 
@@ -314,7 +335,7 @@ export class ServiceCore implements Effects {
     const context = new HandlerContext(this, entry, this.#runs++, caller);
     const { length } = outcomes;
     const inherited = countInheritedKeys();
-    this.onRun?.(handler.title, input);
+    this.#begin(handler, input, entry, this.#runs - 1);
     try {
       if (this.skipped.size > 0 && this.skipped.has(placeOf(entry.position, this.#runs - 1))) {
         throw new AeronError('CALL_SKIPPED', `the members do not apply it, as ${SKIPPED_CALLS_FILE} says`);
@@ -332,6 +353,7 @@ export class ServiceCore implements Effects {
       if (this.state.isHashed) {
         this.state.hash = outcomes.hashOfLast(hashOf(context.hash, this.state.hash));
       }
+      this.#end(undefined);
     } catch (error) {
       if (this.format > 1) {
         removeInheritedKeys(inherited);
@@ -343,6 +365,7 @@ export class ServiceCore implements Effects {
       context.rollback();
       const isTooLarge = AeronError.is(error) && error.code === 'STATE_TOO_LARGE';
       if (isTooLarge && !this.isGrowthLimited && this.#measure(entry.nowMs)) {
+        this.#end(undefined);
         this.#change(handler, input, caller, entry, outcomes);
         return;
       }
@@ -351,6 +374,20 @@ export class ServiceCore implements Effects {
       // The hash does not include the messages of failures, because they may contain file names, which differ between members.
       this.state.hash = hashOf(Rejection.is(error) ? outcome : 'failure', this.state.hash);
       outcomes.add(outcome);
+      this.#end(cause);
+    }
+  }
+
+  #begin({ title }: Run, input: unknown, { position }: LogEntry, run: number): void {
+    this.onRun?.(title, input);
+    for (const observer of this.observers) {
+      observer.onBegin?.(title, input, position, run);
+    }
+  }
+
+  #end(error: unknown, isInterrupted = false): void {
+    for (const observer of this.observers) {
+      observer.onEnd?.(error, isInterrupted);
     }
   }
 
@@ -386,8 +423,8 @@ export class ServiceCore implements Effects {
     const context = new HandlerContext(this, entry, this.#runs, caller, true);
     const { length } = outcomes;
     const inherited = countInheritedKeys();
+    this.#begin(run, input, entry, this.#runs);
     const answer = () => {
-      this.onRun?.(run.title, input);
       const result = this.state.query((state) => run(state, input, context));
       addOutcomeOf(result, this.service.limits.maxResultLength, outcomes);
     };
@@ -397,14 +434,17 @@ export class ServiceCore implements Effects {
       } else if (!answers.query(question, entry, sender, answer)) {
         removeInheritedKeys(inherited);
         outcomes.removeFrom(length);
+        this.#end(undefined, true);
         return false;
       }
       // In each log format, because only the leader runs queries: the other members would not have the additions.
       refuseInheritedKeys(inherited);
+      this.#end(undefined);
     } catch (error) {
       removeInheritedKeys(inherited);
       outcomes.removeFrom(length);
       outcomes.add(this.#outcomeOf(run, error));
+      this.#end(error);
     } finally {
       this.state.rollback();
       context.rollback();
