@@ -720,6 +720,10 @@ export const ERROR_CODES = {
     'Code that runs in a simulation waits for something that cannot happen any more, or without letting time pass.',
     'Wait with an idle strategy that parks.',
   ],
+  SKIP_REFUSED: [
+    '`aeron skip` could not confirm that no member has applied the call.',
+    'Start or restart the members that the message names, and run the command again.',
+  ],
   SNAPSHOT_FAILED: [
     'A snapshot could not be taken, or not be copied from a standby. The member continues without it.',
     'The cause has the reason. Fix it, and take another one: `aeron cluster-tool <dir> snapshot`.',
@@ -764,6 +768,10 @@ export const ERROR_CODES = {
     'The thread of a component has exited before the component had ended.',
     'Check its output. A service must not end its process itself.',
   ],
+  TIMELINE_CHANGED: [
+    'The cluster was restored or recovered while a call was in flight. The call was applied once or not at all.',
+    'Query the state, or repeat the call with its idempotency key.',
+  ],
   TIME_UNIT: [
     'The log or the snapshot uses another time unit than the clock of this member.',
     'Use the same `clusterClock` on all members.',
@@ -795,6 +803,10 @@ export const ERROR_CODES = {
   TOPIC_GAP: [
     'The program did not follow a topic for longer than the history of the service reaches back.',
     'Ask the service for the state and follow again, or declare a longer history for the topic.',
+  ],
+  TOPIC_RESET: [
+    'The cursor of a subscriber is from another cluster or timeline, or beyond the newest message, as after a restore.',
+    'Query the state and follow again, or set `onReset` to continue with new messages.',
   ],
   TORN_RECORDING: [
     'The archive was killed while it wrote a recording, and has truncated the recording after its last complete message.',
@@ -879,6 +891,10 @@ export const ERROR_CODES = {
   UPGRADE_FAILED: [
     'A service does not switch to its next version: the migration has failed, or the members have different definitions. The old version continues.',
     'Correct what the message names, and replace the members again; or go back to the old program.',
+  ],
+  WRONG_CLUSTER: [
+    'Another cluster answers at the addresses to which a client was connected.',
+    'Start the members with their original data, or connect again if the cluster was replaced on purpose.',
   ],
   WRONG_METHOD: [
     'A request to a gateway has a method that its path does not take.',
