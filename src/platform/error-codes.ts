@@ -53,8 +53,8 @@ export const ERROR_CODES = {
     'Use the publication that is there, or `addRecordedExclusivePublication`.',
   ],
   ANSWERS_CHANGED: [
-    'The members of a service have applied calls again, with handlers that behave differently than when clients received their results.',
-    'Nothing, if the change is intended. Otherwise start the previous version again, and [end it with a snapshot](../operate/rolling-upgrades.md) first.',
+    'A member has applied calls of the log with other results or changes than clients were told, and refuses to serve.',
+    'Start the code that answered them. To rewrite the past instead, start once with the `AERON_ACCEPT_CHANGED_REPLAY` in the message.',
   ],
   APP_VERSION: [
     'The log, the snapshot or another member has an application version with which this one is not compatible.',
@@ -206,6 +206,10 @@ export const ERROR_CODES = {
   CONSENSUS_MODULE_NOT_CONNECTED: [
     'The service cannot send to its consensus module.',
     'Check that the module runs, and has the same `controlChannel` and `consensusModuleStreamId`.',
+  ],
+  COPY_DIFFERS: [
+    'A copy of a service, in a worker thread or a standby, could not prove that it equals the member. Its work is not used.',
+    'Do not change the files of a running member: install each build in its own directory. Give a standby the build of the members.',
   ],
   COUNTERS_EXHAUSTED: [
     'The driver has no free counter left, and each publication, subscription and image needs some.',
