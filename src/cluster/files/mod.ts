@@ -9,7 +9,7 @@
  *     cluster-mark-service-0.dat   ClusterMarkFile   the same of a service container
  *     cluster-mark.lnk, ...        where the mark files are, if they have a directory of their own
  *
- * This project adds `copy-from-leader.json`, the `LagNote` of a member that has fallen behind the log.
+ * `MemberDirectory` owns the files that this project adds.
  *
  * In use:
  *
@@ -29,6 +29,19 @@ export {
 } from './cluster-mark-file.ts';
 export { NULL_VALUE } from './deprecated.ts';
 export { type LagNote, readLagNote, removeLagNote, writeLagNote } from './lag-note.ts';
+export {
+  beginTimeline,
+  describeIdentity,
+  type IdentityRecord,
+  identityIn,
+  identityMismatch,
+  type LogIdentity,
+  parseIdentity,
+  readIdentity,
+  readIdentityRecord,
+  writeIdentity,
+} from './log-identity.ts';
+export { BACKUP_FILES, MemberDirectory } from './member-directory.ts';
 export { NodeStateFile } from './node-state-file.ts';
 export { RecordingLog } from './recording-log.ts';
 export {

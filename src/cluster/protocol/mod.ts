@@ -18,6 +18,8 @@
  *     snapshot-duration.ts   counters for the duration of snapshots
  *     discard-recording.ts   deletes the recording of a failed snapshot
  *     member-notes.ts        the files with the members of a cluster whose members have changed
+ *     members.ts             parses a list of members
+ *     trailer.ts             text after one of upstream's messages
  *     no-room.ts             the message for clients while the disks are full
  *     restart-reason.ts      the reason of a member that terminates in order to copy a snapshot
  *     aeron-client.ts        the Aeron client that a component runs in its own duty cycle
@@ -39,6 +41,7 @@ export {
   readRestoredTermId,
   writeDurably,
 } from './member-notes.ts';
+export { invalidMembers, type MemberEndpoints, Members, parseMemberEndpoints } from './members.ts';
 export {
   ClusterActionFlags,
   ClusterControlToggle,
@@ -80,4 +83,5 @@ export {
   timeUnitOf,
 } from './snapshot-marks.ts';
 export { getTimerOrigin, putTimerOrigin, TIMER_ORIGIN_LENGTH, type TimerOrigin } from './timer-origin.ts';
+export { putTrailer, readTrailer } from './trailer.ts';
 export { CLIENT_PROTOCOL_MAJOR_VERSION, CONSENSUS_PROTOCOL_VERSION, PROTOCOL_SEMANTIC_VERSION } from './versions.ts';

@@ -1,24 +1,7 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
+import type { MemberEndpoints } from '../../protocol/mod.ts';
 
-/** The endpoints of a member, as `clusterMembers` gives them: host and port, or a name for the name resolver. */
-export interface MemberEndpoints {
-  /** The endpoint for messages of clients. */
-  readonly ingress: string;
-  /** The endpoint for consensus messages of the other members. */
-  readonly consensus: string;
-  /** The endpoint for the live log. */
-  readonly log: string;
-  /**
-   * The endpoint for a replay of the log, with which the member catches up; with port 0, the system chooses the port.
-   */
-  readonly catchup: string;
-  /** The endpoint for control requests to the archive of the member. */
-  readonly archive: string;
-  /** The archive's endpoint for replication by response channels; undefined when that is not used. */
-  readonly archiveResponse: string | undefined;
-  /** The endpoint for egress by response channels; undefined when that is not used. */
-  readonly egressResponse: string | undefined;
-}
+export type { MemberEndpoints };
 
 /**
  * One member of a cluster: its endpoints, and its state as far as this member knows it. Upstream:

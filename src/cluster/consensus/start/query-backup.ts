@@ -10,8 +10,8 @@ import {
   MessageHeaderEncoder,
   SessionEventDecoder,
 } from '../../codecs/mod.ts';
-import type { Snapshot } from '../../files/mod.ts';
-import { ClusterError, PROTOCOL_SEMANTIC_VERSION } from '../../protocol/mod.ts';
+import { identityIn, type LogIdentity, parseIdentity, type Snapshot } from '../../files/mod.ts';
+import { ClusterError, Members, PROTOCOL_SEMANTIC_VERSION, readTrailer } from '../../protocol/mod.ts';
 import { readBytes, readSnapshot } from '../member/wire.ts';
 
 const QUERY_INTERVAL_NS = SECOND_NS;
@@ -33,6 +33,9 @@ export interface BackupOffer {
   readonly snapshots: readonly Snapshot[];
   /** The endpoints of all members, in the format of the option `clusterMembers`. */
   readonly clusterMembers: string;
+  readonly members: Members;
+  /** undefined if the member is Java's or of an earlier release, or its cluster has no identity yet. */
+  readonly identity: LogIdentity | undefined;
 }
 
 interface ReceivedChallenge {
@@ -156,6 +159,8 @@ export function readResponse(bytes: Uint8Array): BackupOffer | ReceivedChallenge
   // A set of snapshots is valid as soon as it has that of the consensus module. Its id is the lowest, so it is added
   // last.
   snapshots.sort((a, b) => b.serviceId - a.serviceId);
+  const clusterMembers = response.clusterMembers();
+  const record = parseIdentity(readTrailer(buffer, 0, bytes.length) ?? '');
   return {
     correlationId: response.correlationId(),
     logRecordingId: response.logRecordingId(),
@@ -163,6 +168,8 @@ export function readResponse(bytes: Uint8Array): BackupOffer | ReceivedChallenge
     leaderMemberId: response.leaderMemberId(),
     memberId: response.memberId(),
     snapshots,
-    clusterMembers: response.clusterMembers(),
+    clusterMembers,
+    members: Members.parse(clusterMembers),
+    identity: record && identityIn(record),
   };
 }

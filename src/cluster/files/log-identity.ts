@@ -1,0 +1,112 @@
+import { AeronError } from '../../platform/mod.ts';
+import type { MemberDirectory } from './member-directory.ts';
+
+/** Older timelines are forgotten, and then count as unrelated. */
+const MAX_ANCESTORS = 8;
+/** Stands for the timeline of data that had no identity when it was restored. */
+const UNNAMED = '0'.repeat(16);
+
+/** Says which history a log belongs to. Both ids are 16 random hexadecimal digits. */
+export interface LogIdentity {
+  /** Drawn at the first start, and kept by restores. It is unrelated to the option `clusterId`. */
+  readonly cluster: string;
+  /** Drawn at the first start, and again after each restore, recovery or promotion. */
+  readonly timeline: string;
+  /** The timelines that this one descends from, oldest first, with the log position up to which it equals each. */
+  readonly ancestors: readonly { readonly timeline: string; readonly forkPosition: number }[];
+}
+
+/** The content of `identity.json`. It has no timeline until a quorum has accepted one. */
+export interface IdentityRecord extends Pick<LogIdentity, 'ancestors'> {
+  readonly cluster?: string | undefined;
+  readonly timeline?: string | undefined;
+  /** The ids that the leader of a term has proposed. */
+  readonly proposal?: { readonly cluster: string; readonly timeline: string; readonly termId: number } | undefined;
+  /** How often the storage of each member was replaced, by member id. */
+  readonly generations?: Readonly<Record<number, number>> | undefined;
+}
+
+/**
+ * Returns undefined until the cluster has agreed on an identity: for new, restored or old data.
+ * @throws AeronError INVALID_NODE_STATE when the file is damaged
+ */
+export function readIdentity(directory: MemberDirectory): LogIdentity | undefined {
+  return identityIn(readIdentityRecord(directory));
+}
+
+export function identityIn({ cluster, timeline, ancestors }: IdentityRecord): LogIdentity | undefined {
+  return cluster === undefined || timeline === undefined ? undefined : { cluster, timeline, ancestors };
+}
+
+/** @throws AeronError INVALID_NODE_STATE when the file is damaged */
+export function readIdentityRecord(directory: MemberDirectory): IdentityRecord {
+  const record = directory.has('identity.json')
+    ? parseIdentity(directory.read('identity.json') ?? '')
+    : { ancestors: [] };
+  if (record === undefined) {
+    throw new AeronError(
+      'INVALID_NODE_STATE',
+      `${directory.path('identity.json')} is damaged, so it is unknown which cluster the data belongs to: copy the file ` +
+        'from another member of the same cluster, or delete it if there is none',
+    );
+  }
+  return record;
+}
+
+export function writeIdentity(directory: MemberDirectory, identity: IdentityRecord): void {
+  directory.replace('identity.json', `${JSON.stringify(identity)}\n`);
+}
+
+/**
+ * Marks `target` as a fork of the log in `source`, which may be the same directory. Members with the same mark elect a
+ * leader, which draws the id of the new timeline. Members of the former timeline are refused from now on.
+ */
+export function beginTimeline(source: MemberDirectory, target: MemberDirectory, forkPosition: number): void {
+  const { cluster, timeline, ancestors } = readIdentityRecord(source);
+  const isMarked = timeline === undefined && ancestors.at(-1)?.forkPosition === forkPosition;
+  const all = isMarked ? ancestors : [...ancestors, { timeline: timeline ?? UNNAMED, forkPosition }];
+  writeIdentity(target, {
+    cluster,
+    ancestors: all
+      .slice(-MAX_ANCESTORS)
+      .map((each) => ({ ...each, forkPosition: Math.min(each.forkPosition, forkPosition) })),
+  });
+}
+
+/** Parses JSON from a file or a peer; undefined if it is invalid. */
+export function parseIdentity(text: string): IdentityRecord | undefined {
+  const isId = (id: unknown) => typeof id === 'string' && /^[0-9a-f]{16}$/.test(id);
+  try {
+    const { cluster, timeline, ancestors, proposal, generations }: IdentityRecord = JSON.parse(text);
+    const isValid =
+      (cluster === undefined
+        ? timeline === undefined
+        : isId(cluster) && isId(timeline ?? cluster) && timeline !== null) &&
+      ancestors.length <= MAX_ANCESTORS &&
+      ancestors.every((each) => isId(each.timeline) && Number.isSafeInteger(each.forkPosition)) &&
+      (proposal === undefined ||
+        (isId(proposal.cluster) && isId(proposal.timeline) && Number.isSafeInteger(proposal.termId))) &&
+      Object.values(generations ?? {}).every(Number.isSafeInteger);
+    return isValid ? { cluster, timeline, ancestors, proposal, generations } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function describeIdentity({ cluster, timeline, ancestors }: IdentityRecord): string {
+  const parent = ancestors.at(-1);
+  const fork = parent === undefined ? '' : ` (forked from ${parent.timeline} at position ${parent.forkPosition})`;
+  return `cluster ${cluster ?? 'without id'}, timeline ${timeline ?? 'without id'}${fork}`;
+}
+
+/** The error for two holders of different histories, each with a name such as 'this standby'. */
+export function identityMismatch(
+  [name, identity]: readonly [string, IdentityRecord],
+  [otherName, other]: readonly [string, IdentityRecord],
+  advice: string,
+): AeronError {
+  return new AeronError(
+    'IDENTITY_MISMATCH',
+    `${name} has the data of ${describeIdentity(identity)}, but ${otherName} has that of ${describeIdentity(other)}: ${advice}`,
+  );
+}
