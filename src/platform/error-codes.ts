@@ -337,6 +337,10 @@ export const ERROR_CODES = {
     'A call has the idempotency key of an earlier one, but another command or input. It was not applied.',
     'Use a new key for each new call, and repeat a call exactly as it was.',
   ],
+  IDENTITY_MISMATCH: [
+    'The data belongs to another cluster or timeline: a wrong volume, or one from before a restore.',
+    'Use the right directory, or move this one aside and start with an empty one.',
+  ],
   ILLEGAL_STATE: [
     'A component was called in a state in which this is not possible: before it was ready, or for a second time.',
     'The message says what is expected. If your program did not make the call, please report it.',
