@@ -8,14 +8,13 @@ import { cpuTimeNs } from './cpu-time.ts';
 import type { Measure } from './measurement.ts';
 import { aeronTs } from './peers/aeron.ts';
 import { etcd } from './peers/etcd.ts';
-import { nats } from './peers/nats.ts';
 import type { Peer, PeerCluster } from './peers/peer.ts';
 import { postgres } from './peers/postgres.ts';
 import { redis } from './peers/redis.ts';
 import { cpuTimeOfMessage } from './program.ts';
 import { median, spread } from './table.ts';
 
-const PEERS: readonly Peer[] = [...aeronTs, etcd, ...nats, postgres, redis];
+const PEERS: readonly Peer[] = [...aeronTs, etcd, postgres, redis];
 const OUTSTANDING = 1000;
 const FAIL_OVER_LIMIT_MS = 60_000;
 const ATTEMPT_INTERVAL_MS = 10;

@@ -14,13 +14,6 @@ interface Connection {
       callback: (error: Error | null, message: { data: Uint8Array; respond(data: Uint8Array): void }) => void;
     },
   ): unknown;
-  jetstream(): { publish(subject: string, data: Uint8Array): Promise<unknown> };
-  jetstreamManager(): Promise<{
-    streams: {
-      add(config: object): Promise<unknown>;
-      info(name: string): Promise<{ cluster?: { leader?: string } }>;
-    };
-  }>;
   close(): Promise<void>;
 }
 
@@ -32,13 +25,8 @@ export function connectTo(servers: readonly string[]): Promise<Connection> {
   return until('the connection to NATS', () => connect({ servers }));
 }
 
-/** Starts servers that know each other. @param settings more lines for the file of a server, whose folder is given */
-function startServers(
-  stage: Stage,
-  program: string,
-  count: number,
-  settings: (folder: string) => string,
-): { members: Child[]; servers: string[] } {
+/** Starts servers that know each other. */
+function startServers(stage: Stage, program: string, count: number): { members: Child[]; servers: string[] } {
   const ports = Array.from({ length: count }, () => [freePort(), freePort()] as const);
   const routes = ports.map(([, route]) => `nats://127.0.0.1:${route}`).join(', ');
   const members = ports.map(([client, route], id) => {
@@ -46,52 +34,13 @@ function startServers(
     const file = join(folder, 'nats.conf');
     writeFileSync(
       file,
-      `server_name: m${id}\nlisten: 127.0.0.1:${client}\n${settings(folder)}\n` +
+      `server_name: m${id}\nlisten: 127.0.0.1:${client}\n` +
         `cluster { name: bench, listen: 127.0.0.1:${route}, routes: [${routes}] }\n`,
     );
     return stage.program(`nats-server ${id}`, program, ['-c', file]);
   });
   return { members, servers: ports.map(([port]) => `127.0.0.1:${port}`) };
 }
-
-/** A stream with three replicas in files. `isSynced` needs version 2.10. */
-function jetStream(isSynced: boolean): Peer {
-  return {
-    name: `NATS JetStream${isSynced ? ', sync always' : ''}`,
-    syncs: isSynced ? 'yes' : 'no, every 2 minutes',
-    timeout: '4 to 9 s',
-    program: 'nats-server',
-    start: async (stage, program) => {
-      const sync = isSynced ? 'sync_interval: always' : '';
-      const { members, servers } = startServers(
-        stage,
-        program,
-        3,
-        (folder) => `jetstream { store_dir: "${folder}"\n${sync} }`,
-      );
-      const client = await connectTo(servers);
-      const { streams } = await until('JetStream', () => client.jetstreamManager());
-      await until('the stream', () =>
-        streams.add({ name: 'bench', subjects: ['bench'], num_replicas: 3, storage: 'file' }),
-      );
-      const stream = client.jetstream();
-      const data = new TextEncoder().encode(VALUE);
-      const write = () => stream.publish('bench', data);
-      await until('the first write to NATS', write);
-      return {
-        members,
-        write,
-        close: () => client.close(),
-        leader: async () => {
-          const name = (await streams.info('bench')).cluster?.leader;
-          return members[Number(name?.slice(1))]!;
-        },
-      };
-    },
-  };
-}
-
-export const nats = [jetStream(true), jetStream(false)];
 
 /** Requests that another program answers, through the servers. Nothing is stored or replicated. */
 export const natsRequests: Peer = {
@@ -100,7 +49,7 @@ export const natsRequests: Peer = {
   timeout: 'at once',
   program: 'nats-server',
   start: async (stage, program, count = 3) => {
-    const { members, servers } = startServers(stage, program, count, () => '');
+    const { members, servers } = startServers(stage, program, count);
     const client = await connectTo(servers.slice(0, 1));
     // The client is installed now, if it was not.
     const responder = startScript(stage, 'typescript', 'peers/nats-responder-main', { server: servers.at(-1)! });
