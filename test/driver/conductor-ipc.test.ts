@@ -320,6 +320,27 @@ describe('IPC publications', () => {
     assert.equal(client.counter(again.subscriberPositionId), position);
   });
 
+  for (const [when, seconds] of [
+    ['is about to be dropped', 1],
+    ['was just dropped', 7],
+  ] as const) {
+    it(`end for the other subscribers when they close while an untethered one ${when}`, () => {
+      const id = client.addPublication(IPC);
+      const log = client.mapLog(ready(id));
+      const fast = { subscriptionRegistrationId: client.addSubscription(IPC) };
+      const { subscriberPositionId } = client.await(Event.ON_AVAILABLE_IMAGE, fast);
+      client.await(Event.ON_AVAILABLE_IMAGE, {
+        subscriptionRegistrationId: client.addSubscription(`${IPC}?tether=false`),
+      });
+      publish(log, 16 * 1024);
+      client.setCounter(subscriberPositionId, publish(log, 14 * 1024));
+      client.liveFor(seconds * SECOND);
+      client.removePublication(id);
+      client.liveFor(14 * SECOND);
+      assert.equal(client.await(Event.ON_UNAVAILABLE_IMAGE, fast).correlationId, id);
+    });
+  }
+
   it('are taken from all subscribers when one rejects the image, and the publisher gets the reason', () => {
     const publication = ready(client.addPublication(IPC));
     const subscription = client.addSubscription(IPC);

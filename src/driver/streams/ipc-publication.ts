@@ -178,6 +178,7 @@ export class IpcPublication implements Stream {
       case 'ACTIVE':
         return this.checkActive(nowNs, notices);
       case 'DRAINING':
+        this.checkUntethered(nowNs, notices);
         return this.checkDraining();
       case 'LINGER':
         return this.refCount === 0 ? 'gone' : 'keep';
@@ -212,20 +213,25 @@ export class IpcPublication implements Stream {
   }
 
   private checkActive(nowNs: number, notices: SubscriberNotices): StreamCheck {
-    const { log, subscribers, windowLength, consumerPosition } = this;
+    const { log, subscribers, consumerPosition } = this;
     if (log.isRevoked) {
       log.end();
       log.setConnected(false);
       this.context.systemCounters.get(SystemCounterDescriptor.PUBLICATIONS_REVOKED).incrementRelease();
       return this.linger();
     }
-    subscribers.checkUntethered(nowNs, consumerPosition - windowLength + (windowLength >> 2), this, notices);
+    this.checkUntethered(nowNs, notices);
     log.setConnected(!subscribers.isEmpty);
     const producerPosition = log.updatePublisherPosition();
     if (!this.isExclusive) {
       log.checkForBlockedPublisher(producerPosition, consumerPosition, nowNs);
     }
     return 'keep';
+  }
+
+  private checkUntethered(nowNs: number, notices: SubscriberNotices): void {
+    const { consumerPosition, windowLength } = this;
+    this.subscribers.checkUntethered(nowNs, consumerPosition - windowLength + (windowLength >> 2), this, notices);
   }
 
   private checkDraining(): StreamCheck {

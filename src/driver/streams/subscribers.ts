@@ -106,7 +106,11 @@ export class Subscribers {
         } else {
           this.remove(one.subscriber, one.position);
         }
-      } else if (one.state === 'RESTING' && sinceUpdateNs >= this.timeouts.untetheredRestingTimeoutNs) {
+      } else if (
+        one.state === 'RESTING' &&
+        stream.state !== 'DRAINING' &&
+        sinceUpdateNs >= this.timeouts.untetheredRestingTimeoutNs
+      ) {
         notices.onAvailableImage(stream, one.subscriber, one.position);
         this.positions.push(one.position);
         transition(one, 'ACTIVE');

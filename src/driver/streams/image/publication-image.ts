@@ -229,6 +229,7 @@ export class PublicationImage implements Stream {
         return 'keep';
       case 'DRAINING':
         if (!this.log.isRevoked && !this.isDrained(nowNs)) {
+          this.subscribers.checkUntethered(nowNs, this.untetheredWindowLimit(), this, notices);
           return 'keep';
         }
         this.transitionTo('LINGER', nowNs);

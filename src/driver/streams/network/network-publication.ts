@@ -161,6 +161,7 @@ export class NetworkPublication implements Stream {
       case 'ACTIVE':
         return this.checkActive(nowNs, notices);
       case 'DRAINING':
+        this.checkUntethered(nowNs, notices);
         return this.checkDraining(nowNs);
       case 'LINGER':
         return this.refCount === 0 && this.hasLingered(nowNs) ? 'gone' : 'keep';
@@ -209,14 +210,18 @@ export class NetworkPublication implements Stream {
       this.context.systemCounters.get(SystemCounterDescriptor.PUBLICATIONS_REVOKED).increment();
       return this.linger(nowNs);
     }
-    const { publicationWindowLength: windowLength } = this.params;
-    const windowLimit = streamSender.position - windowLength + (windowLength >> 2);
-    this.spies.checkUntethered(nowNs, windowLimit, this, notices);
+    this.checkUntethered(nowNs, notices);
     const producerPosition = log.updatePublisherPosition();
     if (!this.isExclusive) {
       log.checkForBlockedPublisher(producerPosition, streamSender.position, nowNs);
     }
     return 'keep';
+  }
+
+  private checkUntethered(nowNs: number, notices: SubscriberNotices): void {
+    const { publicationWindowLength: windowLength } = this.params;
+    const windowLimit = this.streamSender.position - windowLength + (windowLength >> 2);
+    this.spies.checkUntethered(nowNs, windowLimit, this, notices);
   }
 
   private checkDraining(nowNs: number): StreamCheck {
