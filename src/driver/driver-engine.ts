@@ -12,6 +12,7 @@ import {
 } from '../agrona/internal.ts';
 import { defaultPlatform, type Platform } from '../platform/mod.ts';
 import { CommonContext } from '../protocol/internal.ts';
+import { refuseSecuredDriver } from './channel/protections.ts';
 import { DriverConductor } from './conductor/driver-conductor.ts';
 import { RequestQueue } from './conductor/request-queue.ts';
 import { validateOptions, validateSocketBufferLengths } from './configuration-checks.ts';
@@ -79,7 +80,9 @@ export class DriverEngine {
    */
   static launch(given: GivenDriverOptions = {}, sources?: OptionSources): DriverEngine {
     const platform = given.platform ?? defaultPlatform();
-    const options = resolveOptions(DRIVER_OPTIONS, given, sources ?? { environment: platform.environment });
+    const from = sources ?? { environment: platform.environment };
+    refuseSecuredDriver(from);
+    const options = resolveOptions(DRIVER_OPTIONS, given, from);
     const runtime = newRuntime(platform, options, directoryOf(platform, options));
     const driver = new DriverEngine(runtime, options);
     runtime.signalReady();

@@ -1,5 +1,6 @@
 import { AeronError, parseDuration, parseSize } from '../../agrona/internal.ts';
 import { type ChannelUri, FrameDescriptor, LogBufferDescriptor } from '../../protocol/internal.ts';
+import { refuseSecuredChannel } from './protections.ts';
 
 const { FRAME_ALIGNMENT } = FrameDescriptor;
 const { TERM_MAX_LENGTH } = LogBufferDescriptor;
@@ -32,6 +33,7 @@ const TTL_MAX = 255;
  * reads them as 'false', so that a misspelt word goes unnoticed.
  */
 export function checkWords(uri: ChannelUri): void {
+  refuseSecuredChannel(uri);
   for (const [name, value] of uri.params()) {
     const words = WORDS.get(name);
     if (words !== undefined && !words.includes(value)) {
