@@ -1,7 +1,12 @@
+import { join } from 'node:path';
 import { staleFiles } from '../generate/generate.ts';
 import { ROOT, run, tool } from '../run.ts';
-import { houseRules } from './house.ts';
-import { findLayerViolations } from './layers.ts';
+import { codesNotInTable, unusedCodes } from './error-codes.ts';
+import { readSources } from './imports.ts';
+import { layerViolations } from './layers.ts';
+import { unreadOptions } from './unread-options.ts';
+
+const sources = readSources(join(ROOT, 'src'));
 
 /** `npm run check`: static checks of the sources. The build has checked the types. */
 const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
@@ -11,9 +16,13 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   ],
   ['types of the console page', () => run(tool('tsc'), ['-p', 'src/console/page'])],
   ['types of the playground page', () => run(tool('tsc'), ['-p', 'playground/page'])],
-  ['layers', layers],
-  ['house rules', house],
-  ['generated files', generated],
+  // Biome does not scan imports for a rule that only an override enables, unless the rule is named here.
+  ['import cycles', () => run(tool('biome'), ['lint', '--only=suspicious/noImportCycles', 'src'])],
+  ['layers', () => report(layerViolations(sources))],
+  ['error codes missing from the table', () => report(codesNotInTable(sources))],
+  ['unused error codes', () => report(unusedCodes(sources))],
+  ['options that nothing reads', () => report(unreadOptions(sources))],
+  ['generated files', () => report(staleFiles().map((path) => `${path} is out of date: run \`npm run generate\``))],
   ['unused exports and dependencies', () => run(tool('knip'), [])],
 ];
 
@@ -27,26 +36,9 @@ if (failed.length > 0) {
 }
 console.log('check passed');
 
-function layers(): number {
-  const violations = findLayerViolations(ROOT);
-  for (const violation of violations) {
-    console.error(violation);
+function report(problems: readonly string[]): number {
+  for (const problem of problems) {
+    console.error(problem);
   }
-  return violations.length === 0 ? 0 : 1;
-}
-
-function house(): number {
-  const broken = houseRules(ROOT).filter(({ places }) => places.length > 0);
-  for (const { name, places } of broken) {
-    console.error(`${name}:\n  ${places.join('\n  ')}`);
-  }
-  return broken.length === 0 ? 0 : 1;
-}
-
-function generated(): number {
-  const stale = staleFiles();
-  for (const path of stale) {
-    console.error(`${path} is not up to date with its source; run \`npm run generate\``);
-  }
-  return stale.length === 0 ? 0 : 1;
+  return problems.length;
 }

@@ -1,12 +1,6 @@
 import { getSystemErrorMap } from 'node:util';
 import { ERROR_CODES } from '../../src/platform/mod.ts';
-import { withoutComments } from './imports.ts';
-
-interface SourceFile {
-  /** Relative to src/. */
-  readonly path: string;
-  readonly text: string;
-}
+import { type SourceFile, withoutComments } from './imports.ts';
 
 /**
  * Codes of errors that `ERROR_CODES` does not explain: those that are thrown, which the compiler rejects as well unless a type

@@ -1,6 +1,15 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { importedPath, importsOf, typescriptFiles, withoutComments } from './imports.ts';
+import { dirname, join } from 'node:path';
+import { importsOf, type SourceFile, withoutComments } from './imports.ts';
+
+interface Module {
+  /** The modules that it may import, each through its `internal.ts` if there is one, or else its `mod.ts`. */
+  readonly imports: readonly string[] | 'all';
+  /** Its folders, separated by spaces, lowest layer first. A folder may not import from those after it. */
+  readonly folders?: string;
+  /** What it may use instead of `Platform`: globals such as `Date.now`, or those and `node:*`. */
+  readonly access?: 'globals' | 'node';
+  readonly libraries?: readonly string[];
+}
 
 const BASE = ['sbe', 'platform', 'agrona', 'protocol', 'events'];
 const ARCHIVE_CLIENT = [...BASE, 'client', 'archive/codecs'];
@@ -20,141 +29,138 @@ const KIT = [
   'kit/codecs',
 ];
 
-/** The modules that each module may import, each through one file (docs/internals/design.md, "Modules"). */
-const ALLOWED: Record<string, readonly string[]> = {
-  sbe: [],
-  platform: ['platform/timers'],
-  'platform/timers': [],
-  'platform/guard': ['platform'],
-  'platform/native': ['platform', 'platform/timers'],
-  'platform/simulated': ['platform'],
-  agrona: ['sbe', 'platform'],
-  protocol: ['sbe', 'platform', 'agrona'],
-  events: ['sbe', 'platform', 'agrona', 'protocol'],
-  client: BASE,
-  driver: BASE,
-  'archive/codecs': ['sbe'],
-  'archive/mark-codecs': ['sbe'],
-  'archive/client': ARCHIVE_CLIENT,
-  'archive/server': [...ARCHIVE_CLIENT, 'archive/mark-codecs', 'archive/client'],
-  'archive/tool': [...BASE, 'archive/codecs', 'archive/mark-codecs', 'archive/server'],
-  archive: ['archive/client', 'archive/server'],
-  'cluster/codecs': ['sbe'],
-  'cluster/mark-codecs': ['sbe'],
-  'cluster/node-state-codecs': ['sbe'],
-  'cluster/files': CLUSTER_FILES,
-  'cluster/protocol': CLUSTER_PROTOCOL,
-  'cluster/client': [...BASE, 'client', 'cluster/codecs', 'cluster/protocol'],
-  'cluster/service': [...CLUSTER, 'platform/guard'],
-  'cluster/standby': [...CLUSTER, 'cluster/consensus', 'cluster/purge'],
-  'cluster/purge': CLUSTER,
-  'cluster/consensus': [...CLUSTER, 'cluster/purge'],
-  'cluster/tool': [...CLUSTER, 'cluster/purge'],
-  threads: ['agrona', 'platform/native'],
-  replay: [...BASE, 'client', 'archive/server', 'cluster/codecs', 'cluster/files', 'cluster/service'],
-  observe: ['platform', 'agrona', 'protocol', 'archive/client', 'archive/server', 'cluster/files', 'cluster/protocol'],
-  'console/view': ['observe'],
-  'console/page': ['observe', 'console/view'],
-  console: ['agrona', 'observe', 'console/view'],
-  cluster: ['cluster/client', 'cluster/service', 'cluster/consensus', 'cluster/files', 'cluster/tool'],
+/** The modules of src/. '' is the package's entry point. */
+const MODULES: Readonly<Record<string, Module>> = {
+  sbe: { imports: [] },
+  platform: { imports: ['platform/timers'] },
+  'platform/timers': { imports: [], access: 'globals' },
+  'platform/guard': { imports: ['platform'], access: 'globals' },
+  'platform/native': { imports: ['platform', 'platform/timers'], access: 'node' },
+  'platform/simulated': { imports: ['platform'] },
+  agrona: { imports: ['sbe', 'platform'], folders: 'buffers time counters errors options agents files security' },
+  protocol: { imports: ['sbe', 'platform', 'agrona'], folders: 'status frames commands' },
+  events: { imports: ['sbe', 'platform', 'agrona', 'protocol'] },
+  client: { imports: BASE },
+  driver: {
+    imports: BASE,
+    folders:
+      'counters congestion-control media loss-injection channel logs flow-control streams streams/image streams/network receiver sender clients conductor',
+  },
+  'archive/codecs': { imports: ['sbe'] },
+  'archive/mark-codecs': { imports: ['sbe'] },
+  'archive/client': { imports: ARCHIVE_CLIENT },
+  'archive/server': {
+    imports: [...ARCHIVE_CLIENT, 'archive/mark-codecs', 'archive/client'],
+    folders: 'segments catalog sessions recording replay administration replication control',
+  },
+  'archive/tool': { imports: [...BASE, 'archive/codecs', 'archive/mark-codecs', 'archive/server'] },
+  archive: { imports: ['archive/client', 'archive/server'] },
+  'cluster/codecs': { imports: ['sbe'] },
+  'cluster/mark-codecs': { imports: ['sbe'] },
+  'cluster/node-state-codecs': { imports: ['sbe'] },
+  'cluster/files': { imports: CLUSTER_FILES },
+  'cluster/protocol': { imports: CLUSTER_PROTOCOL },
+  'cluster/client': { imports: [...BASE, 'client', 'cluster/codecs', 'cluster/protocol'] },
+  'cluster/service': {
+    imports: [...CLUSTER, 'platform/guard'],
+    folders: 'api consensus-module times state log snapshots',
+  },
+  'cluster/standby': { imports: [...CLUSTER, 'cluster/consensus', 'cluster/purge', 'cluster/admin'] },
+  'cluster/admin': { imports: CLUSTER },
+  'cluster/purge': { imports: CLUSTER },
+  'cluster/consensus': {
+    imports: [...CLUSTER, 'cluster/purge', 'cluster/admin'],
+    folders: 'core member services log clients replicated snapshots peers handlers actions start sides',
+  },
+  'cluster/tool': { imports: [...CLUSTER, 'cluster/purge', 'cluster/admin'] },
+  threads: { imports: ['agrona', 'platform/native'], access: 'node' },
+  replay: { imports: [...BASE, 'client', 'archive/server', 'cluster/codecs', 'cluster/files', 'cluster/service'] },
+  observe: {
+    imports: [
+      'platform',
+      'agrona',
+      'protocol',
+      'archive/client',
+      'archive/server',
+      'cluster/files',
+      'cluster/protocol',
+    ],
+    folders: 'explain',
+  },
+  'console/view': { imports: ['observe'] },
+  'console/page': { imports: ['observe', 'console/view'], access: 'globals', libraries: ['preact', 'uplot'] },
+  console: { imports: ['agrona', 'observe', 'console/view'], access: 'node' },
+  cluster: { imports: ['cluster/client', 'cluster/service', 'cluster/consensus', 'cluster/files', 'cluster/tool'] },
   // A program that only defines a service loads nothing but this.
-  'kit/definition': ['platform'],
-  'kit/encoding': KIT_BASE,
-  'kit/state': [...KIT_BASE, 'kit/encoding'],
-  'kit/codecs': ['sbe'],
-  'kit/host': [...KIT, 'platform/guard', 'protocol', 'cluster/protocol'],
-  'kit/client': KIT,
-  'kit/history': [
-    ...KIT,
-    'cluster/codecs',
-    'cluster/files',
-    'observe',
-    'platform/native',
-    'threads',
-    'replay',
-    'kit/host',
-  ],
-  'kit/http': ['platform', 'kit/definition', 'kit/encoding'],
-  'kit/testing': [...KIT, 'platform/guard', 'simulation', 'kit/host', 'kit/client'],
-  kit: [...KIT, 'protocol', 'cluster/files', 'launch', 'kit/host', 'kit/client'],
+  'kit/definition': { imports: ['platform'] },
+  'kit/encoding': { imports: KIT_BASE },
+  'kit/state': { imports: [...KIT_BASE, 'kit/encoding'] },
+  'kit/codecs': { imports: ['sbe'] },
+  'kit/host': {
+    imports: [...KIT, 'platform/guard', 'protocol', 'cluster/protocol'],
+    folders: 'machine leader divergence upgrade statistics',
+  },
+  'kit/client': { imports: KIT },
+  'kit/history': {
+    imports: [...KIT, 'cluster/codecs', 'cluster/files', 'observe', 'platform/native', 'threads', 'replay', 'kit/host'],
+  },
+  'kit/http': { imports: ['platform', 'kit/definition', 'kit/encoding'], access: 'globals' },
+  'kit/testing': { imports: [...KIT, 'platform/guard', 'simulation', 'kit/host', 'kit/client'] },
+  kit: { imports: [...KIT, 'protocol', 'cluster/files', 'launch', 'kit/host', 'kit/client'] },
+  launch: { imports: 'all', folders: 'loop thread determinism copy', access: 'node' },
+  operations: { imports: 'all', folders: 'backup', access: 'node' },
+  simulation: { imports: 'all', folders: 'transport archive cluster standby' },
+  cli: { imports: 'all', folders: 'output doctor streams components cluster service', access: 'node' },
+  '': { imports: 'all', access: 'node' },
 };
-
-/** The only module that may import each library. */
-const LIBRARIES: Record<string, string> = {
-  preact: 'console/page',
-  'preact/hooks': 'console/page',
-  uplot: 'console/page',
-  'uplot/dist/uPlot.min.css': 'console/page',
-};
-
-/** Folders that contain modules. */
-const PARENTS = ['platform', 'archive', 'cluster', 'kit', 'console'];
-
-/** Modules that may import every other module. */
-const TOP = ['launch', 'operations', 'simulation', 'cli', ''];
-const MAY_IMPORT_NODE = ['platform/native', 'threads', 'launch', 'console', 'cli', ''];
-/** The guard names what it refuses, the page of the console runs in browsers alone, and HTTP is never simulated. */
-const MAY_NAME_THE_WORLD = [...MAY_IMPORT_NODE, 'platform/guard', 'platform/timers', 'console/page', 'kit/http'];
 
 /** Access to the outside world that only a `Platform` may have. */
 const WORLD =
   /(?<![\w-])(Date\.now|new Date\(\)|Math\.random|performance\.now|setTimeout|setInterval|setImmediate|queueMicrotask|process\.(?!arch)|Buffer\.|console\.|crypto\.)/;
 
-/** Layer violations, which are imports that the design does not allow, and code that bypasses `Platform`. */
-export function findLayerViolations(root: string): string[] {
-  const source = join(root, 'src');
-  const violations: string[] = [];
-  for (const file of typescriptFiles(source)) {
-    const path = relative(source, file);
-    const module = moduleOf(path);
-    const text = readFileSync(file, 'utf8');
-    for (const specifier of importsOf(text)) {
-      const violation = importViolation(source, module, path, specifier);
-      if (violation !== undefined) {
-        violations.push(`src/${path}: layer violation: ${violation}`);
-      }
+/** Imports that `MODULES` does not allow, and code that bypasses `Platform`. */
+export function layerViolations(files: readonly SourceFile[]): string[] {
+  const paths = new Set(files.map(({ path }) => path));
+  return files.flatMap(({ path, text }) => {
+    const { module, layer } = locate(path);
+    if (layer === -1) {
+      return [`${path}: add its folder to MODULES in scripts/check/layers.ts`];
     }
-    if (!MAY_NAME_THE_WORLD.includes(module)) {
-      const match = WORLD.exec(withoutComments(text));
-      if (match !== null) {
-        violations.push(`src/${path}: '${match[0]}' bypasses the Platform; use its equivalent`);
-      }
-    }
-  }
-  return violations;
+    const global = module.access === undefined ? WORLD.exec(withoutComments(text))?.[0] : undefined;
+    return importsOf(text)
+      .map((specifier) => importViolation(path, specifier, paths))
+      .concat(global && `'${global}' bypasses the Platform; use its equivalent`)
+      .flatMap((violation) => (violation === undefined ? [] : `${path}: ${violation}`));
+  });
 }
 
-function importViolation(source: string, module: string, path: string, specifier: string): string | undefined {
-  if (specifier.startsWith('node:')) {
-    return MAY_IMPORT_NODE.includes(module)
-      ? undefined
-      : `only platform/native, threads, launch, console and cli may import ${specifier}`;
-  }
+function importViolation(path: string, specifier: string, paths: ReadonlySet<string>): string | undefined {
+  const { name, module, layer = Infinity } = locate(path);
   if (!specifier.startsWith('.')) {
-    return LIBRARIES[specifier] === module ? undefined : `${module} may not import '${specifier}'`;
+    const isAllowed = specifier.startsWith('node:')
+      ? module.access === 'node'
+      : module.libraries?.includes(specifier.split('/')[0]!);
+    return isAllowed ? undefined : `${name} may not import '${specifier}'`;
   }
-  const target = importedPath(path, specifier);
-  const targetModule = moduleOf(target);
-  if (targetModule === module) {
-    return undefined;
+  const targetPath = join(dirname(path), specifier);
+  const target = locate(targetPath);
+  if (target.name === name) {
+    return (target.layer ?? 0) > layer ? `imports ${targetPath}, which is in a higher layer` : undefined;
   }
-  const entry = existsSync(join(source, targetModule, 'internal.ts')) ? 'internal.ts' : 'mod.ts';
-  if (!target.endsWith(`/${entry}`)) {
-    return `imports ${target}; import the ${entry} of that module`;
+  const entry = join(target.name, paths.has(`${target.name}/internal.ts`) ? 'internal.ts' : 'mod.ts');
+  if (targetPath !== entry) {
+    return `imports ${targetPath}; import ${entry}`;
   }
-  if (TOP.includes(module)) {
-    return undefined;
-  }
-  return (ALLOWED[module] ?? []).includes(targetModule)
-    ? undefined
-    : `${module} may not import ${targetModule || 'the package entry'}`;
+  const isAllowed = target.name !== '' && (module.imports === 'all' || module.imports.includes(target.name));
+  return isAllowed ? undefined : `${name} may not import ${entry}`;
 }
 
-/** The module of a path relative to src/; '' for the package's entry point. */
-export function moduleOf(path: string): string {
-  const parts = path.split(/[\\/]/);
-  if (parts.length === 1) {
-    return '';
-  }
-  return PARENTS.includes(parts[0]!) && parts.length > 2 ? `${parts[0]}/${parts[1]}` : parts[0]!;
+/** A file's module, and the layer of its folder: undefined at the top of the module, -1 if the folder is not listed. */
+function locate(path: string): { name: string; module: Module; layer: number | undefined } {
+  const parts = path.split('/').slice(0, -1);
+  const depth = [2, 1, 0].find((length) => Object.hasOwn(MODULES, parts.slice(0, length).join('/')));
+  const name = parts.slice(0, depth).join('/');
+  const module = MODULES[name]!;
+  const folder = parts.slice(depth).join('/');
+  return { name, module, layer: folder === '' ? undefined : (module.folders ?? '').split(' ').indexOf(folder) };
 }
