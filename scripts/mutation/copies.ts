@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rm, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rm, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ROOT } from '../run.ts';
+import { AERON_MAIN, ROOT } from '../run.ts';
 
 const LEFT_OUT: ReadonlySet<string> = new Set(['.git', '.cache', 'node_modules']);
 const GRACE_MS = 2000;
@@ -41,6 +41,7 @@ export class Copies {
       const copy = join(this.folder, 'copies', String(i));
       cpSync(ROOT, copy, { recursive: true, filter: (path) => !LEFT_OUT.has(basename(path)) });
       symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
+      avoidBundle(copy);
       return copy;
     });
   }
@@ -59,7 +60,7 @@ export class Copies {
 
   /** Runs a built test file in a copy until its first test fails, with the same random inputs each time. */
   runTest(copy: string, test: string, limitMs: number, environment: NodeJS.ProcessEnv = {}): Promise<Result> {
-    const imports = ['test-seed', 'test-cases'].map(
+    const imports = ['test/test-seed', 'mutation/test-cases'].map(
       (name) => `--import=${pathToFileURL(join(copy, 'build/scripts', name))}.js`,
     );
     const args = [...imports, '--test-reporter=tap', `build/${test}`];
@@ -122,6 +123,19 @@ export class Copies {
       });
     });
   }
+}
+
+/** Lets `import 'aeron-ts'` and the `aeron` command in a copy load the single files, in which faults are planted. */
+function avoidBundle(copy: string): void {
+  const path = join(copy, 'package.json');
+  const manifest: { exports: Record<string, { types?: string; default: string }> } = JSON.parse(
+    readFileSync(path, 'utf8'),
+  );
+  for (const entry of Object.values(manifest.exports).filter(({ types }) => types !== undefined)) {
+    entry.default = entry.types!.replace('.d.ts', '.js');
+  }
+  writeFileSync(path, JSON.stringify(manifest));
+  writeFileSync(join(copy, 'build', AERON_MAIN), "#!/usr/bin/env node\nimport '../src/cli/main.js';\n");
 }
 
 /** The title of the first test that failed. */

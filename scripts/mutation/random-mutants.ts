@@ -3,18 +3,18 @@ import { SourceMap } from 'node:module';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Draw } from '../../src/simulation/mod.ts';
+import { builtFiles, ROOT } from '../run.ts';
 import { Copies, firstFailure } from './copies.ts';
 import { readBuilt } from './coverage.ts';
 import { type FaultSite, faultSitesOf } from './fault-sites.ts';
-import { builtFiles, ROOT } from '../run.ts';
 import { type Choice, chooseTests } from './test-choice.ts';
 import { TestRecords } from './test-records.ts';
 
 /*
- *     npm run mutants -- --draw 200 --seed 7                    plants 200 small slips in the code, one at a time, and runs tests that execute it
- *     npm run mutants -- --draw 50 --seed 7 kit/state archive   in folders of src
- *     npm run mutants -- --again missed.txt                     plants those that an earlier run has printed
- *     npm run mutants -- --tests kit/host --jobs 1 kit/host     only with the tests in a folder of test, one process at a time
+ *     npm run mutants -- random --draw 200 --seed 7                    plants 200 small slips in the code, one at a time, and runs tests that execute it
+ *     npm run mutants -- random --draw 50 --seed 7 kit/state archive   in folders of src
+ *     npm run mutants -- random --again missed.txt                     plants those that an earlier run has printed
+ *     npm run mutants -- random --tests kit/host --jobs 1 kit/host     only with the tests in a folder of test, one process at a time
  *
  * Prints those that no test has found, first of all those in code that no test executes, then the share that was found, by
  * folder. The same seed draws the same slips at the same commit.
@@ -37,6 +37,7 @@ interface Fault extends FaultSite {
 }
 
 const { values: options, positionals: folders } = parseArgs({
+  args: process.argv.slice(3),
   allowPositionals: true,
   options: {
     draw: { type: 'string', default: '20' },
@@ -62,7 +63,6 @@ process.on('exit', () => {
   // 'NO TEST RUNS THIS' comes before 'NOT FOUND'.
   console.log([...survivors.sort(), ...shares.sort()].join('\n'));
 });
-copies.paths.forEach(avoidBundle);
 await records.update(copies, options.record);
 await copies.each(faults, async (fault, copy) => {
   const tests = chooseTests(records, fault.file, fault.start, BUDGET_MS);
@@ -86,7 +86,10 @@ await copies.each(faults, async (fault, copy) => {
 function allFaults(): Fault[] {
   return builtFiles('src')
     .map((path) => relative(join(ROOT, 'build'), path))
-    .filter((file) => !LEFT_OUT.test(file) && (folders.length === 0 || folders.some((name) => file.startsWith(`src/${name}`))))
+    .filter(
+      (file) =>
+        !LEFT_OUT.test(file) && (folders.length === 0 || folders.some((name) => file.startsWith(`src/${name}`))),
+    )
     .flatMap((file) => faultSitesOf(readBuilt(file)).map((site) => ({ ...site, file })));
 }
 
@@ -100,16 +103,6 @@ function choose(): Fault[] {
   // The line numbers may have changed since.
   const described = new Set(earlier.match(/src\/.*\n {2}- .*\n {2}\+ .*/g)?.map((text) => text.replace(/:\d+/, '')));
   return all.filter((fault) => described.has(`${sourceOf(fault)}\n${changeOf(fault)}`));
-}
-
-/** Lets `import 'aeron-ts'` in a copy load the single files, in which faults are planted. */
-function avoidBundle(copy: string): void {
-  const path = join(copy, 'package.json');
-  const manifest: { exports: Record<string, { types?: string; default: string }> } = JSON.parse(readFileSync(path, 'utf8'));
-  for (const entry of Object.values(manifest.exports).filter(({ types }) => types !== undefined)) {
-    entry.default = entry.types!.replace('.d.ts', '.js');
-  }
-  writeFileSync(path, JSON.stringify(manifest));
 }
 
 /** Returns whether one of the tests fails with the fault. */
