@@ -6,14 +6,8 @@ import { fileURLToPath } from 'node:url';
 /** The project's root folder, relative to `build/scripts`. */
 export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-/**
- * The `aeron` command that tests start, below `build`. Whole runs use the bundle, which starts in half the time. A test file that
- * runs alone uses the single files, which `npm run build` renews, and in which faults are planted.
- */
-export const AERON_MAIN = process.env['IS_WHOLE_RUN'] === undefined ? 'src/cli/main.js' : 'dist/aeron.js';
-
-/** How many test files run at a time. They often wait for timeouts and for other processes, so three keep two cores busy. */
-const CONCURRENCY = 3;
+/** The `aeron` command that tests start, below `build`. */
+export const AERON_MAIN = 'dist/aeron.js';
 
 /** Runs a program in this terminal and waits for it. Returns its exit code, or 1 when a signal ended it. */
 export function run(command: string, args: readonly string[], environment: NodeJS.ProcessEnv = process.env): number {
@@ -55,27 +49,4 @@ export function builtFiles(folder: string, except: readonly string[] = []): stri
 /** Whether the source of a built file still exists. Tests that were removed must not run. */
 function isCurrent(folder: string, name: string): boolean {
   return existsSync(join(ROOT, folder, name.replace(/\.js$/, '.ts')));
-}
-
-/** Runs the files with Node's test runner, `concurrency` at a time, each with a time limit. Returns the exit code. */
-export function runNodeTests(files: readonly string[], concurrency = CONCURRENCY): number {
-  if (files.length === 0) {
-    console.error('no matching tests');
-    return 1;
-  }
-  const own = fileURLToPath(new URL('./test/test-reporter.js', import.meta.url));
-  const reporter = process.stdout.isTTY ? own : (process.env['AERON_TEST_REPORTER'] ?? own);
-  return run(
-    process.execPath,
-    [
-      `--import=${new URL('./test/test-file-limit.js', import.meta.url)}`,
-      `--import=${new URL('./test/test-seed.js', import.meta.url)}`,
-      `--import=${new URL('./test/test-group-tuning.js', import.meta.url)}`,
-      '--test',
-      `--test-concurrency=${concurrency}`,
-      `--test-reporter=${reporter}`,
-      ...files,
-    ],
-    { ...process.env, IS_WHOLE_RUN: 'true' },
-  );
 }

@@ -1,7 +1,6 @@
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { queryObjects } from 'node:v8';
 
-setFlagsFromString('--expose-gc');
-
-/** Has V8 free all objects of this thread that nothing refers to. */
-export const collectGarbage = runInNewContext('gc') as () => void;
+/** Frees all unreachable objects of this thread. `queryObjects` begins with a full collection, and needs no V8 flag. */
+export function collectGarbage(): void {
+  queryObjects(class {});
+}

@@ -1,44 +1,48 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { ROOT } from '../run.ts';
 
-/** Node runs files in the order of their paths. Groups come first: they compute all the time, and would starve real members. */
-const FOLDER = join(ROOT, 'build', 'groups');
+/** The folders of test/ that `npm test` leaves out, like every `*.slow.test.ts`. They pack the package, need root, or kill processes. */
+const SLOW_FOLDERS = ['package', 'faults', 'network', 'robustness'];
 
 /**
- * A test file needs a process of its own if it starts real components, threads or programs, depends on what the process has done
- * before, or has hooks outside its suites, which would apply to the whole group.
+ * The quick test files that cannot share a process: they start real components, change the process, depend on what it did before,
+ * or have hooks outside their suites. Every slow file has its own process.
  */
-const NEEDS_OWN_PROCESS =
-  /\b(?:Place|Stage|Child|Hosts|ClusterNode|nativePlatform|globalThis)\b|\bprocess\.(?:env|on|exit|chdir|std|memory)|node:(?:child_process|worker_threads|v8)|collect-garbage|^(?:after|before)/m;
+const OWN_PROCESS: Readonly<Record<string, string>> = {
+  agrona: 'concurrent',
+  archive: 'event-log tool/golden',
+  cli: 'cluster-commands doctor/doctor doctor/facts json monitoring observed service-commands',
+  client: 'concurrent-publishers',
+  cluster: 'client-fail-over consensus/event-log-of-three',
+  console: 'requests',
+  events: 'shared-file',
+  kit: 'host/snapshot-memory serve shared-driver state/later-calls testing/mock-cluster',
+  launch: 'cluster-node node-loop thread-protocol',
+  platform: 'determinism-guard doorbell guard-advice memory native time-slice',
+  protocol: 'files',
+  replay: 'stored-member',
+  sbe: 'generated-code',
+};
+
+/** The name of a built test file, such as 'kit/host/timers'. */
+export function nameOf(file: string): string {
+  return relative(join(ROOT, 'build', 'test'), file).replace(/\.test\.js$/, '');
+}
+
+export function isSlow(file: string): boolean {
+  return file.endsWith('.slow.test.js') || SLOW_FOLDERS.includes(nameOf(file).split('/')[0]!);
+}
 
 /**
- * Returns the files to run for some built test files. Those of a module that can share a process are imported by one new file:
- * loading the code, and compiling it until it is fast, takes longer than most of their tests.
+ * Returns the files of each process. The files of a module share one, because loading and optimising the code takes longer than most
+ * of their tests. The largest groups come first: they compute all the time, and would starve real members.
  */
-export function groupTests(files: readonly string[]): string[] {
-  const alone = files.filter((file) => NEEDS_OWN_PROCESS.test(readFileSync(file, 'utf8')));
-  const others = files.filter((file) => !alone.includes(file));
-  mkdirSync(FOLDER, { recursive: true });
-  const shared = [...new Set(others.map(moduleOf))].map((module) => {
-    const group = others.filter((file) => moduleOf(file) === module);
-    const path = join(FOLDER, `${nameOf(group[0]!).replaceAll('/', '-')}-and-${group.length - 1}-more.js`);
-    const lines = [
-      "import { tuneForSimulations } from '../scripts/test/test-group-tuning.js';",
-      ...group.map((file) => `import ${JSON.stringify(pathToFileURL(file))};`),
-      'tuneForSimulations();',
-    ];
-    writeFileSync(path, lines.join('\n'));
-    return path;
-  });
-  return [...shared, ...alone];
-}
-
-function moduleOf(file: string): string {
-  return nameOf(file).split('/')[0]!;
-}
-
-function nameOf(file: string): string {
-  return relative(join(ROOT, 'build', 'test'), file).replace('.test.js', '');
+export function groupTests(files: readonly string[]): string[][] {
+  const groups = new Map<string, string[]>();
+  for (const file of files) {
+    const [module = '', ...rest] = nameOf(file).split('/');
+    const key = isSlow(file) || OWN_PROCESS[module]?.split(' ').includes(rest.join('/')) ? file : module;
+    groups.set(key, [...(groups.get(key) ?? []), file]);
+  }
+  return [...groups.values()].sort((a, b) => b.length - a.length);
 }

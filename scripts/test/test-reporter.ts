@@ -1,57 +1,42 @@
-import { Readable } from 'node:stream';
+import { writeSync } from 'node:fs';
 import type { TestEvent } from 'node:test/reporters';
-import { spec } from 'node:test/reporters';
 import { inspect } from 'node:util';
 
-/** What the end of the report shows of an error. Differences come first in its message, and the output of processes last. */
-const MAX_LINES = 60;
-const MAX_VALUE_LENGTH = 1000;
+/** The name of the empty test that separates the files of a process. */
+export const NEXT_FILE = '(next file)';
 
-type Failure = Extract<TestEvent, { type: 'test:fail' }>['data'];
-
-/** A test that has failed, after the suites that it is in. */
-interface FailedTest {
-  readonly titles: readonly string[];
-  readonly failure: Failure;
+/** What a test process tells the runner, as lines of JSON on file descriptor 3. */
+export interface Report {
+  readonly kind: 'start' | 'pass' | 'fail' | 'skipped' | 'next-file' | 'end';
+  readonly text: string;
 }
 
-/**
- * The report of Node's `spec`. When tests have failed, it ends with their names and the beginning of each error, for those who see
- * only its last lines.
- */
-export default async function* report(source: AsyncIterable<TestEvent>): AsyncGenerator<string> {
-  const failures: FailedTest[] = [];
-  let titles: string[] = [];
-  const events = async function* () {
-    for await (const event of source) {
-      if (event.type === 'test:start') {
-        titles = [...titles.slice(0, event.data.nesting), event.data.name];
+/** Writes synchronously, because a simulation may not return to the event loop for minutes. */
+export function send(kind: Report['kind'], text = ''): void {
+  writeSync(3, `${JSON.stringify({ kind, text })}\n`);
+}
+
+/** A reporter for `node:test` that sends the results to the runner, and prints only diagnostics. */
+export default async function* report(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
+  const titles: string[] = [];
+  for await (const { type, data } of events) {
+    if (type === 'test:diagnostic') {
+      yield `${data.message}\n`;
+    } else if (type === 'test:start') {
+      titles[data.nesting] = data.name;
+    } else if (type === 'test:fail') {
+      const error: Error & { failureType?: string } = data.details.error;
+      if (error.failureType !== 'subtestsFailed') {
+        send(
+          'fail',
+          `${[...titles.slice(0, data.nesting), data.name].join(' > ')}\n${inspect(error.cause ?? error, { depth: 5 })}`,
+        );
       }
-      // A suite fails with its tests.
-      if (event.type === 'test:fail' && failureTypeOf(event.data) !== 'subtestsFailed') {
-        const { name, nesting } = event.data;
-        failures.push({ titles: [...titles.slice(0, nesting), name], failure: event.data });
-      }
-      yield event;
+    } else if (type === 'test:pass' && data.skip) {
+      send('skipped', data.skip === true ? data.name : `${data.name} (${data.skip})`);
+    } else if (type === 'test:pass' && data.details.type !== 'suite') {
+      send(data.name === NEXT_FILE ? 'next-file' : 'pass');
     }
-  };
-  yield* Readable.from(events()).pipe(new spec());
-  if (failures.length > 0) {
-    yield `\n${failures.map(describe).join('\n')}\nfailed: ${failures.length}\n`;
   }
-}
-
-const failureTypeOf = ({ details }: Failure) => (details.error as { failureType?: string }).failureType;
-
-function describe({ titles, failure: { file, line, details } }: FailedTest): string {
-  const reason = details.error.cause ?? details.error;
-  return `FAILED ${titles.join(' > ')} (${file ?? 'no file'}:${line ?? 0})\n${textOf(reason)}\n`;
-}
-
-function textOf(reason: unknown): string {
-  const { message = String(reason), ...rest } = reason as Partial<Error>;
-  const { generatedMessage, actual, expected } = rest as Record<string, unknown>;
-  const shown = (value: unknown) => inspect(value, { depth: 5 }).slice(0, MAX_VALUE_LENGTH);
-  const values = generatedMessage === false ? `${shown(actual)} instead of ${shown(expected)}\n` : '';
-  return (values + message).split('\n').slice(0, MAX_LINES).join('\n');
+  send('end');
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { GCProfiler } from 'node:v8';
 import { type Platform, SocketAddress } from '../../src/platform/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { collectGarbage } from '../collect-garbage.ts';
@@ -24,10 +25,13 @@ function assertAllocatesNothing(round: (i: number) => void): void {
   const bytesPerRound: number[] = [];
   for (let stretch = 0; stretch < MAX_STRETCHES; stretch++) {
     run(WARM_UP);
-    collectGarbage();
+    const collections = new GCProfiler();
+    collections.start();
     const before = process.memoryUsage().heapUsed;
     run(ROUNDS);
-    bytesPerRound.push((process.memoryUsage().heapUsed - before) / ROUNDS);
+    const grown = process.memoryUsage().heapUsed - before;
+    // A collection would hide allocations.
+    bytesPerRound.push(collections.stop().statistics.length > 0 ? Infinity : grown / ROUNDS);
     if (bytesPerRound.at(-1)! < MAX_BYTES_PER_ROUND) {
       return;
     }
