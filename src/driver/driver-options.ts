@@ -534,7 +534,7 @@ export const DRIVER_OPTIONS = defineOptions({
     property: 'aeron.driver.reresolution.check.interval',
     default: SECOND_NS,
     description:
-      'Interval at which the driver resolves the host names of silent destinations again, because their addresses ' +
+      'Interval at which the driver resolves the host names of silent and new destinations again, because their addresses ' +
       'may have changed. 0: never.',
   }),
   conductorCycleThresholdNs: Option.duration({

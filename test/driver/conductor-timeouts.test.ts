@@ -331,7 +331,6 @@ describe('the name of a peer', () => {
         return lookUps();
       };
       use(driver);
-      driver.pass(SECOND);
       driver.receive(answer);
       driver.pass(SECOND);
       driver.receive(noise);
@@ -363,7 +362,7 @@ describe('the name of a peer', () => {
     });
   }
 
-  it('is looked up for a minute after its receiver has asked for a setup, although that answers', () => {
+  it('keeps the address of a receiver that answers, as long as it still resolves to it', () => {
     const { driver, lookUps } = start(1);
     driver.connect(NAMED, setupRequest());
     driver.world.setName('b', ['10.0.0.3', '10.0.0.2']);
@@ -374,19 +373,19 @@ describe('the name of a peer', () => {
       return lookUps();
     });
     driver.publish(NAMED, 11);
-    assert.deepEqual([counts, driver.socket.peer], [[1, 0], PEER]);
+    assert.deepEqual([counts, driver.socket.peer], [[1, 1], PEER]);
   });
 
-  it('that has moved to another receiver is not looked up again while that answers', () => {
-    const { driver, lookUps } = start(1);
+  it('of a destination is followed although another machine answers at its old address', () => {
+    const { driver } = start(1);
     driver.destination(Event.ADD_DESTINATION, driver.publish(MANUAL).id, NAMED);
-    driver.receive(status(0));
     driver.world.setName('b', ['10.0.0.3']);
-    driver.pass(6 * SECOND, 4 * SECOND);
-    driver.receive(status(0, { peer: MOVED, receiverId: 9n }));
-    lookUps();
-    driver.pass(4 * SECOND);
-    assert.deepEqual(lookUps(), 0);
+    for (let second = 0; second < 8; second++) {
+      driver.sent();
+      driver.receive(status(0));
+      driver.pass(SECOND, MS);
+    }
+    assert.deepEqual(new Set(driver.sent().map(({ peer }) => peer)), new Set([MOVED]));
   });
 
   it('that has moved is no longer heard from its old address', () => {

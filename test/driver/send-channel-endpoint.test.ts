@@ -75,7 +75,7 @@ describe('a send channel endpoint', () => {
     side.connect(moved);
   });
 
-  it('looks up the name again when a receiver does not know the stream, as it may be another machine', () => {
+  it('looks up the name again for ten minutes after a new receiver answers, as it may be another machine', () => {
     const side = new SendSide({ channel: 'aeron:udp?endpoint=receiver:20700' });
     const receiver = side.newReceiver('10.0.0.2:20700');
     const eventsOf = (seconds: number) => {
@@ -87,10 +87,11 @@ describe('a send channel endpoint', () => {
       return side.events;
     };
     side.connect(receiver);
-    assert.deepEqual(eventsOf(10), []);
+    assert.deepEqual(eventsOf(8), ['re-resolve receiver:20700 in use']);
+    assert(eventsOf(600).length < 40);
+    assert.deepEqual(eventsOf(100), []);
     receiver.requestSetup();
-    assert.deepEqual([...new Set(eventsOf(60))], ['re-resolve receiver:20700 in use']);
-    assert.deepEqual(eventsOf(10), []);
+    assert.deepEqual(eventsOf(4), ['re-resolve receiver:20700 in use']);
   });
 
   it('passes the response setup for a publication that expects one to the conductor', () => {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { linkSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
@@ -24,7 +24,7 @@ const tc = (...args: readonly string[]) => run('tc', args);
 
 /**
  * Machines on a network of their own, which are network namespaces of this one. Each has one address, and all look up
- * names in the same hosts file, which can change.
+ * names in hosts files, which can change.
  *
  *     hub: bridge ──┬── eth0 of the machine at 10.77.0.1
  *                   └── eth0 of the machine at 10.77.0.2 ...
@@ -33,12 +33,13 @@ export class Hosts {
   readonly #place: Place;
   readonly #hub = `aeron-${process.pid}`;
   readonly #addresses = new Map<string, string>();
+  /** The name by which each machine knows itself, by its address. */
+  readonly #ownNames = new Map<string, string>();
   readonly #ports = new Map<Host, string>();
 
   private constructor(place: Place) {
     this.#place = place;
     this.#addNamespace(this.#hub);
-    this.#writeNames();
     ip('-n', this.#hub, 'link', 'add', BRIDGE, 'type', 'bridge');
     ip('-n', this.#hub, 'link', 'set', BRIDGE, 'up');
   }
@@ -74,7 +75,6 @@ export class Hosts {
     const namespace = `${this.#hub}-${number}`;
     const port = `port${number}`;
     this.#addNamespace(namespace);
-    linkSync(join(NAMESPACE_FILES, this.#hub, 'hosts'), join(NAMESPACE_FILES, namespace, 'hosts'));
     ip('link', 'add', 'eth0', 'netns', namespace, 'type', 'veth', 'peer', 'name', port, 'netns', this.#hub);
     ip('-n', this.#hub, 'link', 'set', port, 'master', BRIDGE, 'up');
     ip('-n', namespace, 'addr', 'add', `10.77.0.${number}/24`, 'dev', 'eth0');
@@ -82,11 +82,24 @@ export class Hosts {
     ip('-n', namespace, 'link', 'set', 'lo', 'up');
     ip('-n', namespace, 'link', 'set', 'eth0', 'up');
     const address = `10.77.0.${number}`;
-    this.#addresses.set(name, address);
-    this.#writeNames();
+    this.#ownNames.set(address, name);
+    this.publishNames();
     const host = new Host(this.#place, name, address, namespace, environment);
     this.#ports.set(host, port);
     return host;
+  }
+
+  /** Gives a machine another name. As with a pod, the others resolve the old names until `publishNames`. */
+  rename(host: Host, name: string): void {
+    this.#ownNames.set(host.address, name);
+    this.#writeNames();
+  }
+
+  publishNames(): void {
+    for (const [address, name] of this.#ownNames) {
+      this.#addresses.set(name, address);
+    }
+    this.#writeNames();
   }
 
   /**
@@ -133,8 +146,15 @@ export class Hosts {
 
   /** Writes into the file that the machines have, instead of replacing it by another one. */
   #writeNames(): void {
-    const names = [...this.#addresses].map(([name, address]) => `${address} ${name}\n`).join('');
-    writeFileSync(join(NAMESPACE_FILES, this.#hub, 'hosts'), `127.0.0.1 localhost\n${names}`);
+    for (const [own, ownName] of this.#ownNames) {
+      const names = [...new Map(this.#addresses).set(ownName, own)]
+        .map(([name, address]) => `${address} ${name}\n`)
+        .join('');
+      writeFileSync(
+        join(NAMESPACE_FILES, `${this.#hub}-${own.split('.').at(-1)}`, 'hosts'),
+        `127.0.0.1 localhost\n${names}`,
+      );
+    }
   }
 }
 

@@ -86,7 +86,7 @@ export class ReResolutions {
   ): Procedure {
     const preferred = before.isInUse ? before.address : undefined;
     const address = yield* this.#channels.addressOf(name, uriParamName, preferred, true);
-    if (channelEndpoint.status !== ChannelEndpointStatus.ACTIVE) {
+    if (channelEndpoint.status !== ChannelEndpointStatus.ACTIVE || (address === undefined && before.isInUse)) {
       return;
     }
     if (address === undefined) {

@@ -10,6 +10,7 @@ import type { SocketAddress } from '../../platform/mod.ts';
 import { ErrorFlyweight, StatusMessageFlyweight } from '../../protocol/internal.ts';
 import type { DriverContext } from '../driver-context.ts';
 import type { DatagramBatch } from './datagram-batch.ts';
+import { NameCheck } from './name-check.ts';
 
 /**
  * The time without a status message after which a dynamic destination is removed, and the name of any other is resolved
@@ -37,6 +38,7 @@ interface Destination {
    * message.
    */
   readonly endpoint: string | undefined;
+  readonly nameCheck: NameCheck | undefined;
   receiverId: bigint;
   isReceiverIdValid: boolean;
   timeOfLastActivityNs: number;
@@ -119,6 +121,7 @@ export class ManualSndMultiDestination extends MultiSndDestination {
       address,
       registrationId,
       endpoint,
+      nameCheck: new NameCheck(this.nanoClock.nanoTime()),
       receiverId: 0n,
       isReceiverIdValid: false,
       timeOfLastActivityNs: this.nanoClock.nanoTime(),
@@ -141,13 +144,15 @@ export class ManualSndMultiDestination extends MultiSndDestination {
     this.removeAt(this.destinations.findIndex((destination) => destination.registrationId === registrationId));
   }
 
-  /** Requests a new lookup for the names of silent destinations, at most once in each timeout. */
-  checkForReResolution(nowNs: number, reResolve: (endpoint: string, address: SocketAddress | undefined) => void): void {
+  /** Requests a new lookup for the names of silent and of new destinations. */
+  checkForReResolution(
+    nowNs: number,
+    reResolve: (endpoint: string, address: SocketAddress | undefined, isInUse: boolean) => void,
+  ): void {
     for (const destination of this.destinations) {
       const isSilent = destination.timeOfLastActivityNs + DESTINATION_TIMEOUT_NS < nowNs;
-      if (isSilent && destination.endpoint !== undefined) {
-        destination.timeOfLastActivityNs = nowNs;
-        reResolve(destination.endpoint, destination.address);
+      if (destination.endpoint !== undefined && destination.nameCheck?.poll(nowNs, isSilent)) {
+        reResolve(destination.endpoint, destination.address, !isSilent);
       }
     }
   }
@@ -234,6 +239,7 @@ export class DynamicSndMultiDestination extends MultiSndDestination {
       address,
       registrationId: NULL_VALUE,
       endpoint: undefined,
+      nameCheck: undefined,
       receiverId,
       isReceiverIdValid: true,
       timeOfLastActivityNs: this.nanoClock.nanoTime(),

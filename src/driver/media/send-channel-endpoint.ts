@@ -23,6 +23,7 @@ import {
   ManualSndMultiDestination,
   type MultiSndDestination,
 } from './multi-snd-destination.ts';
+import { NameCheck } from './name-check.ts';
 import type { UdpChannel } from './udp-channel.ts';
 import { UdpChannelTransport } from './udp-channel-transport.ts';
 
@@ -35,12 +36,6 @@ export interface SendChannelEndpointCounters {
   /** The 'mdc-num-dest' counter of a channel with `isMultiDestination`. */
   readonly mdcDestinations: AtomicCounter | undefined;
 }
-
-/**
- * If a receiver does not know a stream that was connected, its address may now belong to another machine. It may take
- * this long until the name servers return the new address of the original one.
- */
-const NEW_RECEIVER_NS = 60_000_000_000;
 
 /** Resolves the names of endpoints again. When one has a new address, `Sender.onResolutionChange` is called. */
 export interface EndpointResolver {
@@ -76,8 +71,7 @@ export class SendChannelEndpoint extends UdpChannelTransport {
   private readonly nakMessagesReceived: AtomicCounter;
   private readonly errorMessagesReceived: AtomicCounter;
   private refCount = 0;
-  private timeOfLastResolutionNs = 0;
-  private timeOfLastSetupRequestNs = Number.NEGATIVE_INFINITY;
+  private readonly nameCheck: NameCheck;
   /** The last source that was equal to the connected address. Usually the next source is the same object. */
   private knownSource: SocketAddress | undefined;
 
@@ -95,6 +89,7 @@ export class SendChannelEndpoint extends UdpChannelTransport {
     );
     const { systemCounters, cachedNanoClock } = context;
     this.counters = counters;
+    this.nameCheck = new NameCheck(cachedNanoClock.nanoTime());
     this.statusMessagesReceived = systemCounters.get(SystemCounterDescriptor.STATUS_MESSAGES_RECEIVED);
     this.statusMessagesRejected = systemCounters.get(SystemCounterDescriptor.STATUS_MESSAGES_REJECTED);
     this.nakMessagesReceived = systemCounters.get(SystemCounterDescriptor.NAK_MESSAGES_RECEIVED);
@@ -265,7 +260,7 @@ export class SendChannelEndpoint extends UdpChannelTransport {
       return;
     }
     if (isSetupRequest) {
-      this.timeOfLastSetupRequestNs = this.context.cachedNanoClock.nanoTime();
+      this.nameCheck.onNewReceiver(this.context.cachedNanoClock.nanoTime());
       publication.onSetupRequest(buffer, offset, source);
     } else {
       publication.onStatusMessage(buffer, offset, source);
@@ -354,20 +349,18 @@ export class SendChannelEndpoint extends UdpChannelTransport {
    */
   checkForReResolution(nowNs: number, resolver: EndpointResolver): void {
     if (this.manualDestination !== undefined) {
-      this.manualDestination.checkForReResolution(nowNs, (endpoint, address) =>
-        resolver.reResolveEndpoint(endpoint, this, address, false),
+      this.manualDestination.checkForReResolution(nowNs, (endpoint, address, isInUse) =>
+        resolver.reResolveEndpoint(endpoint, this, address, isInUse),
       );
       return;
     }
     const endpoint = this.udpChannel.channelUri.get('endpoint');
     const isNamed = endpoint !== undefined && !this.udpChannel.isMulticast && this.connectAddress !== undefined;
-    const isDue = this.timeOfLastResolutionNs + DESTINATION_TIMEOUT_NS < nowNs;
-    if (!isNamed || !isDue) {
+    if (!isNamed) {
       return;
     }
     const isInUse = !this.isWithoutStatusMessages(nowNs);
-    if (!isInUse || nowNs - this.timeOfLastSetupRequestNs < NEW_RECEIVER_NS) {
-      this.timeOfLastResolutionNs = nowNs;
+    if (this.nameCheck.poll(nowNs, !isInUse)) {
       resolver.reResolveEndpoint(endpoint, this, this.connectAddress!, isInUse);
     }
   }

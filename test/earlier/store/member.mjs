@@ -23,6 +23,7 @@ const journal = defineService({
   queries: { count: ({ count }) => count },
 });
 
-const served = await serve(journal, { member: Number(member), members: members.split(','), dir });
+const node = process.env.DRIVER_DIR && { driver: { aeronDirectoryName: process.env.DRIVER_DIR } };
+const served = await serve(journal, { member: Number(member), members: members.split(','), dir, node });
 console.log(`started with ${served.aeronDirectoryName}`);
 await served.closed;
