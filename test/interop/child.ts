@@ -24,7 +24,7 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 /** The programs that have run during the current test. */
 const cast = new Set<Child>();
 // Programs outside of tests use this file as well, and must not become tests.
-if (/\.test\.m?js$/.test(process.argv[1] ?? '')) {
+if (/\.test\.m?js$/.test(process.argv.at(-1)!)) {
   afterEach((test) => {
     // Node's types do not know the error of a test that has failed.
     const { error } = test as unknown as { error?: { cause?: unknown } | null };
