@@ -1,6 +1,12 @@
-import { queryObjects } from 'node:v8';
+import assert from 'node:assert/strict';
+import { Session } from 'node:inspector';
 
-/** Frees all unreachable objects of this thread. `queryObjects` begins with a full collection, and needs no V8 flag. */
+/** Frees all unreachable objects of this thread. A query for objects begins with a synchronous full collection, and needs no V8 flag. */
 export function collectGarbage(): void {
-  queryObjects(class {});
+  const session = new Session();
+  session.connect();
+  session.post('Runtime.evaluate', { expression: '({})' }, (_, { result }) => {
+    session.post('Runtime.queryObjects', { prototypeObjectId: result.objectId! }, assert.ifError);
+  });
+  session.disconnect();
 }

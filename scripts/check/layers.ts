@@ -97,7 +97,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   'kit/state': { imports: [...KIT_BASE, 'kit/encoding'] },
   'kit/codecs': { imports: ['sbe'] },
   'kit/host': {
-    imports: [...KIT, 'platform/guard', 'protocol', 'cluster/protocol'],
+    imports: [...KIT, 'platform/guard', 'protocol', 'cluster/protocol', 'cluster/files'],
     folders: 'machine leader divergence upgrade statistics',
   },
   'kit/client': { imports: KIT },
