@@ -20,6 +20,9 @@
       UseFormat ───────────────────────────────▶
       PrepareVersion, UseVersion ──────────────▶
 
+  If the cluster has an identity, the payload of ClientOpened has identity: { clusterId, timeline }, and that of TopicMessages has
+  'clusterId.timeline' as its fourth element. A fifth repeats the number of a Follow that is beyond the newest message.
+
   Payloads are plain data in the encoding of src/kit/encoding. The version of this schema is in each message of a snapshot, and
   tools compare snapshots byte by byte. So it stays 2, and the block length shows whether a message has the fields at its end.
 -->

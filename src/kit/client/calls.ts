@@ -213,6 +213,11 @@ export class Calls {
     }
   }
 
+  /** Drops the client id, which is only valid in the timeline that assigned it, and rejects the calls in flight. */
+  onOtherTimeline(error: CallError): void {
+    this.#forget(Infinity, error);
+  }
+
   /**
    * Handles the refusal of calls by the cluster. Rejects the calls that have not been sent, and those starting at
    * `refusedFrom`, because the service applies nothing after a gap. Calls that were sent more than once may have been
@@ -324,7 +329,7 @@ export class Calls {
     this.#doubtfulBefore = this.#next;
   }
 
-  #forget(refusedFrom: number): void {
+  #forget(refusedFrom: number, error?: CallError): void {
     const again: Call[] = [];
     const lost: Call[] = [];
     for (const [sequence, call] of this.#allOpen()) {
@@ -343,12 +348,13 @@ export class Calls {
     this.#misfits = 0;
     for (const call of lost) {
       call.reject(
-        new CallError(
-          'CLIENT_FORGOTTEN',
-          'the service forgot this client before it answered the call, because the client was silent for longer than ' +
-            'clientTimeout, or there were more than maxClients; query the state to find out whether the call was applied',
-          { outcome: 'unknown' },
-        ),
+        error ??
+          new CallError(
+            'CLIENT_FORGOTTEN',
+            'the service forgot this client before it answered the call, because the client was silent for longer than ' +
+              'clientTimeout, or there were more than maxClients; query the state to find out whether the call was applied',
+            { outcome: 'unknown' },
+          ),
       );
     }
   }

@@ -4,12 +4,16 @@ import type { TopicGap } from '../definition/mod.ts';
 export interface Follower {
   /** The number of the last message received; undefined until the service has said which one was the newest. */
   number: number | undefined;
+  /** The timeline of `number`; undefined until the service has named one. */
+  timeline: string | undefined;
   /** Returns false if the queue is full. The message is then requested again when there is space. */
   push(number: number, message: unknown): boolean;
   hasRoom(): boolean;
   miss(gap: TopicGap): void;
   /** Called when a follower that wants only new messages has got its `number`. */
   start?(after: number): void;
+  /** Called when the follower's place did not belong to the topic, and it continues after another number. */
+  reset(topic: string, after: number): void;
 }
 
 /** The content of a `Follow` message. `number` is the last message that the client has, or -1 to receive only new ones. */
@@ -27,6 +31,10 @@ export interface TopicMessages {
   readonly oldest: number;
   readonly newest: number;
   readonly messages: readonly unknown[];
+  /** The timeline of the numbers; undefined if the cluster has no identity. */
+  readonly timeline?: string | undefined;
+  /** The number in the request that this page answers, if the leader has never published that message. */
+  readonly unknownNumber?: number | undefined;
 }
 
 /** Replaces a message that this client cannot decode; its followers are notified of a gap. */
@@ -52,6 +60,11 @@ export class FollowedTopics {
   readonly #topics = new Map<string, Topic>();
   /** Topics without followers for which the service has not received an `Unfollow` yet. */
   readonly #left = new Set<string>();
+  /**
+   * Followers that were ahead of the last page, with the request that asks the leader about their number, or undefined once it
+   * is sent. The page alone proves nothing: it may have been in transit while the number came from another client.
+   */
+  readonly #ahead = new Map<Follower, FollowRequest | undefined>();
 
   /**
    * Whether a follower does not know its start position yet. Calls must wait until then, because they may publish
@@ -72,6 +85,7 @@ export class FollowedTopics {
 
   unfollow(name: string, follower: Follower): void {
     const topic = this.#topics.get(name);
+    this.#ahead.delete(follower);
     if (topic?.followers.delete(follower) && topic.followers.size === 0) {
       this.#topics.delete(name);
       this.#left.add(name);
@@ -85,6 +99,12 @@ export class FollowedTopics {
       if (number !== undefined) {
         topic.asked = number;
         return { topic: name, number };
+      }
+    }
+    for (const [follower, request] of this.#ahead) {
+      if (request !== undefined) {
+        this.#ahead.set(follower, undefined);
+        return request;
       }
     }
     return undefined;
@@ -101,6 +121,7 @@ export class FollowedTopics {
 
   /** Requests all topics again: after a change of leader, in a new session, or after a timeout. */
   rewind(): void {
+    this.#ahead.clear();
     for (const topic of this.#topics.values()) {
       topic.asked = undefined;
       topic.next = undefined;
@@ -109,6 +130,7 @@ export class FollowedTopics {
 
   /** Requests again the topics from which nothing has been received since the last call. */
   askQuiet(): void {
+    this.#ahead.clear();
     for (const topic of this.#topics.values()) {
       if (topic.isQuiet) {
         topic.asked = undefined;
@@ -118,7 +140,8 @@ export class FollowedTopics {
     }
   }
 
-  receive({ topic: name, firstNumber, oldest, newest, messages }: TopicMessages): void {
+  receive(page: TopicMessages): void {
+    const { topic: name, firstNumber, oldest, newest, messages, timeline } = page;
     const topic = this.#topics.get(name);
     if (topic === undefined) {
       return;
@@ -129,10 +152,17 @@ export class FollowedTopics {
     topic.next = newest + 1;
     topic.isQuiet = false;
     for (const follower of topic.followers) {
+      const isOtherTimeline = timeline !== undefined && timeline !== (follower.timeline ?? timeline);
+      follower.timeline = timeline ?? follower.timeline;
       if (follower.number === undefined) {
         // This follower wants only new messages. These may be a page of the history that another one has asked for.
         follower.number = newest;
         follower.start?.(follower.number);
+      } else if (isOtherTimeline || follower.number === page.unknownNumber) {
+        follower.number = newest;
+        follower.reset(name, newest);
+      } else if (follower.number > newest && !this.#ahead.has(follower)) {
+        this.#ahead.set(follower, { topic: name, number: follower.number });
       }
       if (oldest > follower.number + 1) {
         const gap = { topic: name, from: follower.number + 1, to: oldest - 1 };

@@ -26,6 +26,9 @@ export const OVERHEAD = 128;
 /** The correlation id of a `ClientOpened` that answers a heartbeat instead of an `OpenClient`. */
 export const UNASKED = 0;
 
+/** A heartbeat of no client. It asks for the description of the service without using an id that may be someone else's there. */
+export const PROBE: CallBatch<Uint8Array> = { clientId: 0, firstSequence: 1, acknowledged: 0, calls: [] };
+
 /** Handlers for the messages of the service. */
 export interface ServiceMessages {
   onOpened(correlationId: number, clientId: number, facts: ServiceFacts): void;
@@ -158,11 +161,18 @@ function payloadOf(message: {
 
 function pageOf(decoder: TopicMessagesDecoder): TopicMessages {
   const parts = decodeList(payloadOf(decoder), (_, each) => decodeList(each, () => UNREADABLE));
-  const [topic, messages, trueOldest] = parts as [string, unknown[], number?];
+  const [topic, messages, trueOldest, timeline, unknownNumber] = parts as [
+    string,
+    unknown[],
+    number?,
+    string?,
+    number?,
+  ];
   const [firstNumber, oldest, newest] = [decoder.firstNumber(), decoder.oldest(), decoder.newest()];
+  const origin = parts.length > 3 && { timeline, unknownNumber };
   return trueOldest === undefined
-    ? { topic, firstNumber, oldest, newest, messages }
-    : { topic, firstNumber: firstNumber - 1, oldest: trueOldest, newest, messages: [UNREADABLE] };
+    ? { topic, firstNumber, oldest, newest, messages, ...origin }
+    : { topic, firstNumber: firstNumber - 1, oldest: trueOldest, newest, messages: [UNREADABLE], ...origin };
 }
 
 function outcomesIn(payload: Uint8Array): Outcome[] {

@@ -1,11 +1,12 @@
 import { type AeronError, SECOND_NS } from '../../agrona/internal.ts';
 import { type ClusterClient, SessionState } from '../../cluster/client/mod.ts';
 import type { Platform, ScheduledCall } from '../../platform/mod.ts';
-import { CallError, type CallOptions, type ClientEvents, type FollowOptions } from '../definition/mod.ts';
+import { CallError, type CallOptions, type ClientEvents, type FollowOptions, Rejection } from '../definition/mod.ts';
 import { encodeCall, isIdempotencyKey, MAX_KEY_LENGTH, type ServiceFacts } from '../encoding/mod.ts';
 import { type Call, Calls, type Outcome } from './calls.ts';
 import { FollowedTopics, type TopicMessages } from './followed-topics.ts';
 import * as Messages from './messages.ts';
+import { PeerCheck } from './peer-check.ts';
 import { type SessionOwner, Sessions, type SessionsOptions } from './sessions.ts';
 import { TopicReader } from './topic-reader.ts';
 
@@ -48,6 +49,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   readonly #topics = new FollowedTopics();
   readonly #readers = new Set<TopicReader>();
   readonly #sessions: Sessions;
+  readonly #peer = new PeerCheck();
+  /** Whether the service of this session has identified itself. Until then, the client only asks it to. */
+  #isPeerChecked = false;
+  #hasProbed = false;
   #session: ClusterClient | undefined;
   /** The limit for messages to the service, because longer ones would be lost every time. */
   #maxMessageLength: number;
@@ -137,7 +142,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       const isQuery = this.#queries.includes(name);
       const key = isQuery ? undefined : options?.idempotencyKey;
       const bytes = this.#encoded(name, input, key);
-      const fail = this.#awaitedVersion === undefined ? reject : this.#explainingVersion(name, reject);
+      const traced = (error: unknown) => rejectWithCaller(error, resolve, reject);
+      const fail = this.#awaitedVersion === undefined ? traced : this.#explainingVersion(name, traced);
       const call = { bytes, isQuery, resolve, reject: key === undefined ? fail : explainingKeys(fail) };
       this.#calls.add(signal === undefined ? call : this.#cancellable(call, signal));
       this.#pumpSoon();
@@ -175,9 +181,13 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   onSession(session: ClusterClient): void {
     this.#session = session;
+    this.#isPeerChecked = false;
+    this.#hasProbed = false;
     session.on('newLeader', () => this.#onLeader());
     session.on('stateChange', () => this.#pumpSoon());
-    session.on('refused', ({ reason, head }) => this.onRefused(reason, Messages.firstSequenceOf(head)));
+    session.on('refused', ({ reason, head }) =>
+      this.onRefused('STORAGE_SPACE', reason, Messages.firstSequenceOf(head)),
+    );
     this.#onLeader();
     this.#onTick();
   }
@@ -187,9 +197,9 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     this.#pumpSoon();
   }
 
-  onRefused(reason: string, refusedFrom = Infinity): void {
+  onRefused(code: string, reason: string, refusedFrom = Infinity): void {
     this.#answered();
-    this.#calls.onRefused(refusedFrom, new CallError('STORAGE_SPACE', reason, { outcome: 'not applied' }));
+    this.#calls.onRefused(refusedFrom, new CallError(code, reason, { outcome: 'not applied' }));
   }
 
   onSessionEnd(): void {
@@ -206,13 +216,26 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   }
 
   onOpened(correlationId: number, clientId: number, facts: ServiceFacts): void {
-    if (correlationId === this.#correlationId) {
+    const isAnswer = correlationId === this.#correlationId;
+    if (!isAnswer && correlationId !== Messages.UNASKED) {
+      return;
+    }
+    const wasChecked = this.#isPeerChecked;
+    this.#isPeerChecked = false;
+    const otherTimeline = this.#peer.accept(facts);
+    this.#isPeerChecked = true;
+    if (otherTimeline !== undefined) {
+      this.#calls.onOtherTimeline(otherTimeline);
+    }
+    this.#learn(facts);
+    if (isAnswer || !wasChecked) {
       this.#isOpening = false;
-      this.#calls.onOpened(clientId);
-      this.#learn(facts);
+      // The service has not seen an existing client id in this session yet.
+      this.#isHeartbeatDue = !wasChecked && this.#calls.clientId !== undefined;
       this.#answered();
-    } else if (correlationId === Messages.UNASKED) {
-      this.#learn(facts);
+    }
+    if (isAnswer) {
+      this.#calls.onOpened(clientId);
     }
   }
 
@@ -357,9 +380,16 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   }
 
   #nextMessage(): Uint8Array | undefined {
-    if (this.#calls.clientId === undefined && !this.#isOpening) {
+    const hasId = this.#calls.clientId !== undefined;
+    if (!(hasId && this.#isPeerChecked) && !this.#isOpening) {
+      // The oldest releases describe themselves only to new clients, so a probe is not repeated.
+      const isProbe = hasId && !this.#hasProbed;
       this.#isOpening = true;
-      return Messages.openClient(++this.#correlationId);
+      this.#hasProbed = true;
+      return isProbe ? Messages.calls(Messages.PROBE) : Messages.openClient(++this.#correlationId);
+    }
+    if (!this.#isPeerChecked) {
+      return undefined;
     }
     const follow = this.#topics.takeFollow();
     if (follow !== undefined) {
@@ -411,6 +441,23 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     this.#quietSinceNs = this.#nowNs;
     this.#patienceNs = FIRST_PATIENCE_NS;
   }
+}
+
+/**
+ * Rejects a call. A Rejection gets the stack of the functions that await the call, which V8 finds by following the promise chain
+ * to `resolve`. Capturing a stack when the call is made would slow down every call.
+ */
+function rejectWithCaller(error: unknown, resolve: (result: unknown) => void, reject: (error: unknown) => void): void {
+  if (!Rejection.is(error)) {
+    reject(error);
+    return;
+  }
+  void Promise.resolve()
+    .then(function rejectCall() {
+      Error.captureStackTrace?.(error);
+      reject(error);
+    })
+    .then(resolve);
 }
 
 function encodedCall(name: string, input: unknown, key: string | undefined): Uint8Array {

@@ -5,6 +5,8 @@ import type { ClientEvents } from '../definition/mod.ts';
 
 /** The delay between two attempts to open a session, in milliseconds. */
 const RETRY_MS = 100;
+/** The same after a session with the wrong cluster, whose log grows with each attempt. */
+const WRONG_PEER_RETRY_MS = 1000;
 /** The time without a connection after which the program is notified, in milliseconds. */
 const WARN_AFTER_MS = 5000;
 
@@ -40,8 +42,8 @@ export interface SessionOwner {
    * @throws an error that ends the session
    */
   onMessage(data: Uint8Array): void;
-  /** The cluster refuses calls because its disks are full. */
-  onRefused(reason: string): void;
+  /** No calls can be made for now: the disks of the cluster are full, or it is the wrong one. */
+  onRefused(code: string, reason: string): void;
   onSessionEnd(): void;
   /**
    * No further session will be opened.
@@ -123,27 +125,33 @@ export class Sessions {
     // Let the owner's constructor finish first.
     await Promise.resolve();
     while (!signal.aborted) {
+      const [lostNs, hasWarned] = [this.#lostNs, this.#hasWarned];
       const reason = await this.#useSession().catch((error: unknown) => error);
+      const { code, message } = (reason ?? {}) as AeronError;
+      const isWrongPeer = code === 'WRONG_SERVICE' || code === 'WRONG_CLUSTER';
+      if (isWrongPeer) {
+        // That session did not end the outage.
+        [this.#lostNs, this.#hasWarned] = [lostNs, hasWarned];
+      }
       if (signal.aborted) {
         break;
       }
       if (this.#next !== undefined) {
         continue;
       }
-      if (FATAL.has((reason as AeronError).code) || this.#lostForMs >= giveUpAfterMs) {
+      if (FATAL.has(code) || this.#lostForMs >= giveUpAfterMs) {
         this.#owner.onEnd(reason);
         return reason;
       }
-      const { code, message } = reason as AeronError;
-      if (code === 'STORAGE_SPACE') {
-        this.#owner.onRefused(message);
+      if (code === 'STORAGE_SPACE' || isWrongPeer) {
+        this.#owner.onRefused(code, message);
       }
       this.report(
         code === 'NEW_LEADER_TIMEOUT'
           ? 'the leader does not answer, and there is no other one: it may be busy with a snapshot or a slow command. Check that a majority of the members is running'
           : message,
       );
-      await this.#pause();
+      await this.#pause(isWrongPeer ? WRONG_PEER_RETRY_MS : RETRY_MS);
     }
     await this.#next?.session.close();
     this.#owner.onEnd(undefined);
@@ -222,9 +230,9 @@ export class Sessions {
     forget();
   }
 
-  #pause(): Promise<void> {
+  #pause(delayMs = RETRY_MS): Promise<void> {
     return new Promise((resolve) => {
-      this.#options.platform.scheduler.after(RETRY_MS, resolve, { keepAlive: true });
+      this.#options.platform.scheduler.after(delayMs, resolve, { keepAlive: true });
     });
   }
 

@@ -1,5 +1,12 @@
 import { AeronError } from '../../agrona/internal.ts';
-import type { Following, FollowOptions, TopicGap } from '../definition/mod.ts';
+import {
+  cursorOf,
+  type Following,
+  type FollowOptions,
+  parseCursor,
+  resetError,
+  type TopicGap,
+} from '../definition/mod.ts';
 import type { Follower } from './followed-topics.ts';
 
 /** The parts of the client that a `TopicReader` uses. */
@@ -9,16 +16,21 @@ export interface Followed {
   end(follower: Follower): void;
 }
 
-type Item =
-  | { readonly number: number; readonly message: unknown }
-  | { readonly gap: TopicGap }
-  | { readonly after: number };
+/** `number` and `timeline` are the place of the reader after the item. */
+type Item = { readonly number: number; readonly timeline: string | undefined } & (
+  | { readonly kind: 'message'; readonly message: unknown }
+  | { readonly kind: 'gap'; readonly gap: TopicGap }
+  | { readonly kind: 'start' }
+  | { readonly kind: 'reset'; readonly topic: string }
+);
 
 /** Reads the messages of a topic, each once and in order, even if the leader or the session changes. */
 export class TopicReader implements Following<unknown>, Follower {
   /** The number of the last message received from the service. */
   number: number | undefined;
+  timeline: string | undefined;
   #items: Item[] = [];
+  #place: Pick<Item, 'number' | 'timeline'> | undefined;
   #lastRead: number | undefined;
   readonly #options: FollowOptions;
   readonly #maxQueued: number;
@@ -30,9 +42,14 @@ export class TopicReader implements Following<unknown>, Follower {
 
   /** @throws AeronError CONFIGURATION */
   constructor(options: FollowOptions, followed: Followed) {
-    const { after = 0, maxQueued = 1024 } = options;
-    if (!Number.isSafeInteger(after) || after < 0) {
-      throw invalid('after', after, 'the number of the last message that you have, or 0 for the whole history');
+    const { after, maxQueued = 1024 } = options;
+    this.#place = after === undefined ? undefined : parseCursor(after);
+    if (after !== undefined && this.#place === undefined) {
+      throw invalid(
+        'after',
+        after,
+        'the number of the last message that you have or its cursor, or 0 for the whole history',
+      );
     }
     if (!(maxQueued >= 0)) {
       throw invalid('maxQueued', maxQueued, 'the maximum number of buffered messages, such as 1024');
@@ -42,8 +59,13 @@ export class TopicReader implements Following<unknown>, Follower {
     this.#maxQueued = Math.max(1, maxQueued);
     this.#lowMark = Math.floor(this.#maxQueued / 2);
     this.#followed = followed;
-    this.number = options.after;
-    this.#lastRead = options.after;
+    this.number = this.#place?.number;
+    this.timeline = this.#place?.timeline;
+    this.#lastRead = this.number;
+  }
+
+  get cursor(): string | undefined {
+    return this.#place && cursorOf(this.#place.number, this.#place.timeline);
   }
 
   get lastNumber(): number | undefined {
@@ -58,24 +80,32 @@ export class TopicReader implements Following<unknown>, Follower {
     if (this.#items.length >= this.#maxQueued) {
       return false;
     }
-    this.#add({ number, message });
+    this.#add({ kind: 'message', number, timeline: this.timeline, message });
     return true;
   }
 
   miss(gap: TopicGap): void {
     const last = this.#items.at(-1);
-    if (last !== undefined && 'gap' in last) {
+    const item = { kind: 'gap', number: gap.to, timeline: this.timeline, gap } as const;
+    if (last?.kind === 'gap') {
       // While the queue is full, each new message pushes another one out of the history.
-      this.#items[this.#items.length - 1] = { gap: { ...gap, from: last.gap.from } };
+      this.#items[this.#items.length - 1] = { ...item, gap: { ...gap, from: last.gap.from } };
     } else {
-      this.#add({ gap });
+      this.#add(item);
     }
   }
 
-  start(after: number): void {
+  start(number: number): void {
+    this.#place = { number, timeline: this.timeline };
     if (this.#options.onStart !== undefined) {
-      this.#add({ after });
+      this.#add({ kind: 'start', ...this.#place });
     }
+  }
+
+  reset(topic: string, number: number): void {
+    // Unread messages of the abandoned timeline may describe changes that no longer exist.
+    this.#items = this.#items.filter(({ kind }) => kind === 'start');
+    this.#add({ kind: 'reset', number, timeline: this.timeline, topic });
   }
 
   /** Ends the iteration after the messages already received; with an error if there is a `reason`. */
@@ -85,7 +115,7 @@ export class TopicReader implements Following<unknown>, Follower {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<unknown, void, void> {
-    const { signal, onGap, onStart } = this.#options;
+    const { signal } = this.#options;
     const abort = () => this.#wake();
     signal?.addEventListener('abort', abort);
     try {
@@ -107,25 +137,41 @@ export class TopicReader implements Following<unknown>, Follower {
         if (this.#items.length === this.#lowMark) {
           this.#followed.wantMore();
         }
-        if ('after' in item) {
-          onStart?.(item.after);
+        if (item.kind !== 'message') {
+          this.#notify(item);
           continue;
         }
-        if ('gap' in item) {
-          // A new follower that asks for the whole history does not miss messages that were dropped before it came.
-          const isBeginning = this.#options.after === 0 && this.#lastRead === 0;
-          if (onGap === undefined && !isBeginning) {
-            throw gapError(item.gap);
-          }
-          onGap?.(item.gap);
-          continue;
-        }
+        this.#place = item;
         this.#lastRead = item.number;
         yield item.message;
       }
     } finally {
       signal?.removeEventListener('abort', abort);
       this.#followed.end(this);
+    }
+  }
+
+  /** @throws AeronError TOPIC_GAP, TOPIC_RESET if the program has no callback for them; the cursor then stays where it was */
+  #notify(item: Exclude<Item, { kind: 'message' }>): void {
+    const { after, onGap, onReset, onStart } = this.#options;
+    if (item.kind === 'start') {
+      onStart?.(item.number);
+    } else if (item.kind === 'gap') {
+      // A new follower that asks for the whole history does not miss messages that were dropped before it came.
+      const isBeginning = Number(after) === 0 && this.#lastRead === 0;
+      if (onGap === undefined && !isBeginning) {
+        throw gapError(item.gap);
+      }
+      this.#place = item;
+      onGap?.(item.gap);
+    } else {
+      const reset = { topic: item.topic, from: this.cursor!, to: cursorOf(item.number, item.timeline) };
+      if (onReset === undefined) {
+        throw resetError(reset);
+      }
+      this.#place = item;
+      this.#lastRead = item.number;
+      onReset(reset);
     }
   }
 

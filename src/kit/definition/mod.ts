@@ -7,6 +7,7 @@
 export { CallError } from './call-error.ts';
 export { isNameOfClient } from './check-definition.ts';
 export { checkNames } from './check-names.ts';
+export { cursorOf, parseCursor, resetError } from './cursor.ts';
 export { defineService } from './define-service.ts';
 export { type Duration, durationMs } from './duration.ts';
 export type {
@@ -30,6 +31,7 @@ export type {
   QueriesOf,
   ServiceClient,
   TopicGap,
+  TopicReset,
 } from './service-client.ts';
 export { DEFAULT_HISTORY, type Topic, topic } from './topic.ts';
 export { firstNewest, mapVersions, versionsOf } from './versions.ts';

@@ -80,7 +80,7 @@ type MessageOf<Topics, Name> = Name extends keyof Topics
 
 export interface FollowOptions {
   /**
-   * The number of the last message that the program has processed; the subscription starts with the next one. 0 starts
+   * The `cursor` or the number of the last message that the program has processed; the subscription starts with the next one. 0 starts
    * with the oldest message that the service still keeps, and calls `onGap` if that is not the first one ever
    * published. By default, only new messages are delivered.
    */
@@ -94,6 +94,11 @@ export interface FollowOptions {
    * Called when messages have been missed and are no longer available. Without it, the iteration fails with the error TOPIC_GAP.
    */
   readonly onGap?: (gap: TopicGap) => void;
+  /**
+   * Called when the messages read so far may no longer be part of the topic, as after a restore: discard what you derived from
+   * them, and query the state. The subscription continues with new messages. Without it, the iteration fails with TOPIC_RESET.
+   */
+  readonly onReset?: (reset: TopicReset) => void;
   /**
    * Called before the first message of a subscription without `after`, as soon as the service has said where it starts. Pass
    * the number to `follow` as `after` to resume there.
@@ -112,9 +117,23 @@ export interface TopicGap {
   readonly to: number;
 }
 
+/** A subscriber's place was in another cluster or timeline, or beyond the newest message. */
+export interface TopicReset {
+  readonly topic: string;
+  /** The cursor that is no longer valid. */
+  readonly from: string;
+  /** The cursor after which the subscription continues. */
+  readonly to: string;
+}
+
 export interface Following<Message> extends AsyncIterable<Message> {
   /** The number of the last message that the program has read. Pass it to `follow` as `after` to resume there. */
   readonly lastNumber: number | undefined;
+  /**
+   * The place to resume at, as text for `after`; undefined until the subscription has started. Store this rather than
+   * `lastNumber`: it names the cluster and its timeline, so a restore is detected even if the topic has reached the same number again.
+   */
+  readonly cursor?: string | undefined;
 }
 
 /** The events of a client, by the names that `on` accepts. */

@@ -44,5 +44,5 @@ export { KIND, kindOf, PROPERTIES } from './kinds.ts';
 export { type LogFormat, NEWEST_FORMAT } from './log-format.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
 export { roughLength } from './rough-length.ts';
-export type { ServiceFacts, UpgradeFacts } from './service-facts.ts';
+export { type ServiceFacts, timelineOf, type UpgradeFacts } from './service-facts.ts';
 export { areEqual, difference, show } from './show.ts';

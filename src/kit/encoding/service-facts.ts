@@ -9,6 +9,15 @@ export interface ServiceFacts {
   readonly maxMessageLength?: number;
   /** Missing unless the leader has a later version. */
   readonly upgrade?: UpgradeFacts;
+  /** Describes how the members differ; missing while they agree. */
+  readonly divergence?: string;
+  /** Missing while the cluster has none, and not sent by older members. */
+  readonly identity?: { readonly clusterId: string; readonly timeline: string };
+}
+
+/** The name of a timeline among those of all clusters, as in topic cursors. */
+export function timelineOf(identity: ServiceFacts['identity']): string | undefined {
+  return identity && `${identity.clusterId}.${identity.timeline}`;
 }
 
 /** How far the switch to the next version has got. */

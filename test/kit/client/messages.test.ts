@@ -46,6 +46,8 @@ describe('an answer that a service client cannot decode', () => {
     const got: unknown[] = [];
     topics.follow('news', {
       number: 0,
+      timeline: undefined,
+      reset: () => assert.fail('the topic was reset'),
       push: (number, message) => got.push(`${number} ${message}`) > 0,
       hasRoom: () => true,
       miss: ({ from, to }) => got.push(`missed ${from} to ${to}`),

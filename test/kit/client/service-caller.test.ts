@@ -131,6 +131,12 @@ class Stage {
       .catch(({ code, outcome }: CallError) => `${code}, ${outcome}`);
   }
 
+  /** Checks that a client in a new session sends nothing but its probe, and answers that. */
+  async answerProbe(afterMs = 1, service = SERVICE): Promise<void> {
+    assert.deepEqual(await this.sent(afterMs), ['0 from 1, has 0']);
+    this.egress.sendOpened(0, 0, service, this.to);
+  }
+
   answer(sequence: number, clientId = CLIENT_ID): void {
     this.egress.sendResults(clientId, sequence, OutcomeList.of(resultOf(`result ${sequence}`)), this.to);
   }
@@ -472,7 +478,8 @@ describe('a client without a session', () => {
       throw error('CLOSED');
     };
     void stage.call();
-    assert.deepEqual(await stage.sent(200), ['0 from 2, has 0', '1 from 1, has 0']);
+    await stage.answerProbe(200);
+    assert.deepEqual(await stage.sent(), ['0 from 2, has 0', '1 from 1, has 0']);
     const cutShort = { offer: (buffer: AtomicBuffer) => stage.to.offer(buffer, 0, 12) } as ClientSession;
     stage.egress.sendResumeFrom(CLIENT_ID, 1, cutShort);
     stage.to.offer(sbeBuffer(new Uint8Array(64)) as never, 0, 64);
@@ -614,6 +621,7 @@ describe('the messages of a client', () => {
     stage.session.close();
     assert.deepEqual([await stage.sent(150), pending.length], [[], 1]);
     pending[0]!();
+    await stage.answerProbe();
     assert.deepEqual(await stage.sent(), ['0 from 2, has 0', '2 from 1, has 0']);
   });
 

@@ -10,6 +10,7 @@ function publisher({ maxTopics = 10 } = {}) {
   const topics = new Topics({});
   const received: string[] = [];
   const egress = {
+    identify() {},
     sendTopicMessages({ topic, firstNumber, messages }: TopicPage, sessions: Iterable<ClientSession>) {
       for (const { id } of sessions) {
         received.push(`${id} ${topic} ${messages.map((_, index) => firstNumber + index)}`.trim());

@@ -9,7 +9,7 @@ import {
   TopicMessagesEncoder,
 } from '../../codecs/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
-import { encode, encodeList, type ServiceFacts, type UpgradeFacts } from '../../encoding/mod.ts';
+import { encode, encodeList, type ServiceFacts, timelineOf, type UpgradeFacts } from '../../encoding/mod.ts';
 import { shortened } from '../machine/outcome-encoding.ts';
 import { OutcomeList } from '../machine/outcome-list.ts';
 import type { Answers } from '../machine/service-core.ts';
@@ -39,7 +39,7 @@ const CALLS_PER_LOOK = 32;
  * In place of a message that is too long, a client gets an empty page that begins after it. For clients of earlier releases, its
  * `oldest` says that the history begins there too.
  */
-type PageToSend = TopicPage & { readonly trueOldest?: number };
+type PageToSend = TopicPage & { readonly trueOldest?: number; readonly unknownNumber?: number };
 
 const header = new MessageHeaderEncoder();
 const results = new ResultsEncoder();
@@ -55,13 +55,24 @@ const topicMessages = new TopicMessagesEncoder();
 export class Egress implements Answers<ClientSession> {
   query?: Answers<ClientSession>['query'];
   readonly #cluster: Cluster;
+  readonly #readIdentity: () => ServiceFacts['identity'];
+  #knownIdentity: ServiceFacts['identity'];
   #buffer = AtomicBuffer.allocate(4096);
   #patientFromNs = 0;
   #callCount = 0;
   #lastPauseNs = 0;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, readIdentity: () => ServiceFacts['identity'] = () => undefined) {
+    this.#readIdentity = readIdentity;
     this.#cluster = cluster;
+  }
+
+  /** Returns the identity of the cluster, which later pages carry as well. It does not change once this member has led with it. */
+  identify(): ServiceFacts['identity'] {
+    if (this.#isLeader) {
+      this.#knownIdentity ??= this.#readIdentity();
+    }
+    return this.#knownIdentity;
   }
 
   sendOpened(
@@ -70,7 +81,9 @@ export class Egress implements Answers<ClientSession> {
     service: AnyService,
     to: ClientSession,
     upgrade?: UpgradeFacts,
+    divergence?: string,
   ): void {
+    const identity = this.identify();
     const { name, version, commands, queries } = service;
     const payload = encode({
       service: name,
@@ -79,6 +92,8 @@ export class Egress implements Answers<ClientSession> {
       queries: Object.keys(queries),
       maxMessageLength: this.#cluster.maxMessageLength,
       ...(upgrade && { upgrade }),
+      ...(divergence !== undefined && { divergence }),
+      ...(identity && { identity }),
     } satisfies ServiceFacts);
     this.#reserve(payload.length);
     opened
@@ -130,8 +145,11 @@ export class Egress implements Answers<ClientSession> {
 
   /** Sends a page of a topic to each of the sessions. */
   sendTopicMessages(page: PageToSend, sessions: Iterable<ClientSession>): void {
-    const { topic, firstNumber, oldest, newest, messages, trueOldest } = page;
-    const rest = trueOldest === undefined ? [] : [encode(trueOldest)];
+    const { topic, firstNumber, oldest, newest, messages, trueOldest, unknownNumber } = page;
+    const optional = [trueOldest, timelineOf(this.#knownIdentity), unknownNumber];
+    const rest = optional
+      .slice(0, optional.findLastIndex((each) => each !== undefined) + 1)
+      .map((each) => encode(each));
     const payload = encodeList([encode(topic), encodeList(messages), ...rest]);
     this.#reserve(payload.length);
     topicMessages
@@ -146,7 +164,8 @@ export class Egress implements Answers<ClientSession> {
         withShortTerms.push(session);
       }
     }
-    if (withShortTerms.length > 0) {
+    // An empty page is too long only because of its topic's name, and cannot be split.
+    if (withShortTerms.length > 0 && messages.length > 0) {
       for (const part of partsOf(page)) {
         this.sendTopicMessages(part, withShortTerms);
       }

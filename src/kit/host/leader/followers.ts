@@ -20,7 +20,8 @@ export class Followers {
 
   follow(session: ClientSession, topic: string, number: number, topics: Topics): void {
     const page = topics.page(topic, number, MAX_BATCH_LENGTH);
-    this.#egress.sendTopicMessages(page, [session]);
+    this.#egress.identify();
+    this.#egress.sendTopicMessages(number > page.newest ? { ...page, unknownNumber: number } : page, [session]);
     this.unfollow(session, topic);
     const followers = this.#followers.get(topic) ?? new Map();
     // The number of subscribed topics is limited, because a client can send any names. Beyond the limit, messages are
