@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { types } from 'node:util';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import type { LogFormat } from '../../../src/kit/encoding/mod.ts';
 import { KeptNodes, keptNodeOf } from '../../../src/kit/state/kept-nodes.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
+import { collectGarbage } from '../../collect-garbage.ts';
 
 const rows = (length: number) => Array.from({ length }, (_, n) => ({ n }));
 
@@ -160,8 +159,7 @@ describe('the memory for the views of later calls', () => {
     const removed = new WeakRef(tracked.raw[1]!);
     command(tracked, (list) => void list.pop());
     await setImmediate();
-    setFlagsFromString('--expose-gc');
-    runInNewContext('gc')();
+    collectGarbage();
     assert.deepEqual([removed.deref(), tracked.raw.length], [undefined, 1]);
   });
 });
