@@ -11,7 +11,7 @@ export class ShownService extends KitService {
 
   get stateText(): string {
     // The core exists once the container has started the service.
-    const state = this.core?.state;
+    const state = this.upgrade?.core?.state;
     if (state !== undefined && state.hash !== this.#shown.hash) {
       this.#shown = { hash: state.hash, text: show(state.raw) };
     }

@@ -1,6 +1,6 @@
 import type { Platform } from '../platform/mod.ts';
-import { type AnyHandler, type AnyService, type Context, mapVersions, versionsOf } from './definition/mod.ts';
-import { HandlerContext, placeOf, run, SKIPPED_CALLS_FILE } from './host/mod.ts';
+import { type AnyService, versionsOf } from './definition/mod.ts';
+import { type CallObserver, handlersOf, placeOf, SKIPPED_CALLS_FILE } from './host/mod.ts';
 
 const TICK_MS = 1000;
 /**
@@ -14,39 +14,25 @@ const PATIENCE_TICKS = 5;
  */
 export type RunningHandler = Float64Array<SharedArrayBuffer>;
 
-const KINDS = { commands: 'command', queries: 'query', timers: 'timer' } as const;
-
 export function newRunningHandler(): RunningHandler {
   return new Float64Array(new SharedArrayBuffer(32));
 }
 
-/** Wraps the handlers of a service so that they record in `running` when they start and end. */
-export function watched(service: AnyService, running: RunningHandler): AnyService {
-  let number = 0;
-  const marked = (handler: AnyHandler): AnyHandler => {
-    const own = ++number;
-    return (state: unknown, input: unknown, context: Context) => {
-      running[0] = own;
+/** Creates the observer that records in `running` when handlers begin and end. */
+export function runningObserver(service: AnyService, running: RunningHandler): CallObserver {
+  const handlers = versionsOf(service).flatMap(handlersOf);
+  const numbers = new Map(handlers.map(({ title }, index) => [title, index + 1]));
+  return {
+    onBegin(title, _input, position, run) {
+      running[0] = numbers.get(title) ?? 0;
       running[1]!++;
-      const place = HandlerContext.placeOf(context as HandlerContext);
-      running[2] = place[0];
-      running[3] = place[1];
-      try {
-        return run(handler, state, input, context);
-      } finally {
-        running[0] = 0;
-      }
-    };
+      running[2] = position;
+      running[3] = run;
+    },
+    onEnd() {
+      running[0] = 0;
+    },
   };
-  return mapVersions(service, (version) => {
-    const handlers = Object.keys(KINDS).map((kind) => [
-      kind,
-      Object.fromEntries(
-        Object.entries(version[kind as keyof typeof KINDS]).map(([name, handler]) => [name, marked(handler)]),
-      ),
-    ]);
-    return { ...version, ...Object.fromEntries(handlers) };
-  });
 }
 
 /** Logs a warning when a handler does not return. Returns a function that stops the watch. */
@@ -56,11 +42,7 @@ export function watchHandlers(
   { scheduler, environment }: Platform,
   directory: string,
 ) {
-  const names = versionsOf(service).flatMap((version) =>
-    Object.entries(KINDS).flatMap(([kind, word]) =>
-      Object.keys(version[kind as keyof typeof KINDS]).map((name) => `${word} '${name}'`),
-    ),
-  );
+  const handlers = versionsOf(service).flatMap(handlersOf);
   let lastRun = 0;
   let ticks = 0;
   const onTick = () => {
@@ -69,7 +51,7 @@ export function watchHandlers(
     lastRun = runs;
     if (ticks === PATIENCE_TICKS) {
       environment.warn(
-        `${names[number - 1]} of service '${service.name}' has not returned for ${(ticks * TICK_MS) / 1000} s, and blocks this member. ` +
+        `${handlers[number - 1]?.title} of service '${service.name}' has not returned for ${(ticks * TICK_MS) / 1000} s, and blocks this member. ` +
           'The other members run the same call. If it never returns, stop all members, fix the handler, and start them again: ' +
           `they then apply the call, which is in the log. To skip it instead, first write ${placeOf(position, run)} into a ` +
           `file ${SKIPPED_CALLS_FILE} in the directory of each member, here ${directory}/${SKIPPED_CALLS_FILE}`,

@@ -329,7 +329,9 @@ function serviceOf(
   thread: MemberThread,
 ): ClusterNodeOptions['services'][number] {
   if (module === undefined) {
-    return { clusteredService: new KitService(service as AnyService, ingressEndpoints, undefined, true) };
+    return {
+      clusteredService: new KitService(service as AnyService, ingressEndpoints, undefined, { isReporting: true }),
+    };
   }
   const { serviceModule, serviceArguments = [] } = serviceModuleOf(moduleUrl(module), service.name, ingressEndpoints);
   return { serviceModule, serviceArguments: [...serviceArguments, thread] };

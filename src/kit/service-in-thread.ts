@@ -1,5 +1,5 @@
 import { heap, runWithin, ServiceCopy } from '../launch/internal.ts';
-import { type RunningHandler, watched } from './handler-watch.ts';
+import { type RunningHandler, runningObserver } from './handler-watch.ts';
 import { KitService, loadDefinition, type ServiceThread } from './host/mod.ts';
 import { serviceModuleOf } from './service-module.ts';
 
@@ -29,28 +29,24 @@ export default async function loadKitService(
   const found = await loadDefinition(module, name, 'option module =');
   return thread === undefined
     ? new KitService(found, ingressEndpoints)
-    : new KitService(found, ingressEndpoints, serviceThreadOf(module, found.name, thread), true);
+    : new KitService(found, ingressEndpoints, serviceThreadOf(module, found.name, thread), {
+        isReporting: true,
+        observers: [runningObserver(found, thread.running)],
+      });
 }
 
 function serviceThreadOf(
   module: string,
   name: string,
-  { running, archiveDir, clusterDir, containerOptions }: MemberThread,
+  { archiveDir, clusterDir, containerOptions }: MemberThread,
 ): ServiceThread {
   const service = { ...serviceModuleOf(module, name), ...containerOptions, clusterDir };
   return {
-    runWithin(limitMs, task) {
-      const hasReturned = runWithin(limitMs, task);
-      if (!hasReturned) {
-        running[0] = 0;
-      }
-      return hasReturned;
-    },
+    runWithin,
     openCopy: (isBackground) => new ServiceCopy({ service, archiveDir, clusterDir }, isBackground),
     get hasRoomForCopy() {
       return heap.hasRoomForCopy;
     },
     heap,
-    watched: (definition) => watched(definition, running),
   };
 }

@@ -124,9 +124,10 @@ export class CallSearch {
     const { service } = replay;
     const start = replay.position;
     const expected = this.#snapshot;
-    const isComparable = start === from && service.snapshotVersion === service.version;
+    const isComparable = start === from && service.snapshotVersion === service.kit.version;
     const isLast = this.#done + to - start >= this.#total;
-    this.#snapshot = isComparable && !isLast ? { version: service.version, hash: hashOf(service.state, 0) } : undefined;
+    this.#snapshot =
+      isComparable && !isLast ? { version: service.kit.version, hash: hashOf(service.state, 0) } : undefined;
     const given = this.#options.path;
     const path = given === undefined ? undefined : pathIn(this.#code.values, service.state, given);
     const wanted = this.#limit + 1 - this.#calls.length;
@@ -151,7 +152,7 @@ export class CallSearch {
     if (path !== undefined && to === end.position) {
       this.#notePath(service.state, path, end);
     }
-    if (expected?.version === service.version && expected.hash !== hashOf(service.state, 0)) {
+    if (expected?.version === service.kit.version && expected.hash !== hashOf(service.state, 0)) {
       this.#warnings.push(
         `The calls from position ${from} to ${to} may have had other effects than those shown: with ${this.#code.module}, they ` +
           'do not lead to the state in the next snapshot. The code was changed without a new version, or is not deterministic.',

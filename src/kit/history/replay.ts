@@ -29,7 +29,7 @@ export class Replay implements Disposable {
     this.service = service;
     const clusteredService: ClusteredService = {
       onStart: (cluster, image) => service.onStart(cluster, image),
-      onNewLeadershipTermEvent: (term) => service.onNewLeadershipTermEvent(term),
+      onNewLeadershipTermEvent: (term) => service.kit.onNewLeadershipTermEvent(term),
       onSessionMessage: (session, timestamp, buffer, offset, length) => {
         service.onSessionMessage(session, timestamp, buffer, offset, length);
         this.second?.onSessionMessage(session, timestamp, buffer, offset, length);
@@ -50,7 +50,7 @@ export class Replay implements Disposable {
     };
     this.#copy = this.#reading(
       () => snapshot?.position ?? 0,
-      () => new LogCopy(log.platform, log.files, options, (error) => service.onError(error), position),
+      () => new LogCopy(log.platform, log.files, options, () => {}, position),
     );
   }
 

@@ -4,17 +4,18 @@ import { timestampMs } from '../../cluster/files/mod.ts';
 import type { ClientSession, Cluster } from '../../cluster/service/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { sbeBuffer } from '../../sbe/mod.ts';
-import { type Caller, versionsOf } from '../definition/mod.ts';
+import type { Caller } from '../definition/mod.ts';
 import { type CallBatch, decode, type LogFormat } from '../encoding/mod.ts';
 import {
+  type CallObserver,
   decodeMessage,
   decodeSnapshot,
   encodeSnapshot,
   isResult,
   KitService,
   type OutcomeList,
-  type ServiceCore,
   type SnapshotHeader,
+  type Timer,
 } from '../host/mod.ts';
 import type { CallNotes } from '../state/mod.ts';
 import { AppliedCall, type Detail } from './applied-call.ts';
@@ -35,7 +36,8 @@ export interface CallWatcher {
 let lastDecoded: { readonly message: Uint8Array; readonly batch: CallBatch } | undefined;
 
 /** A copy of a service that reports the calls that it applies. */
-export class WatchedService extends KitService {
+export class WatchedService implements CallObserver {
+  readonly kit: KitService;
   /** Undefined while the calls do not matter. */
   watcher: CallWatcher | undefined;
   /** The version of the service that wrote the snapshot from which this copy has started. */
@@ -53,30 +55,28 @@ export class WatchedService extends KitService {
   #index = 0;
   #notes: CallNotes | undefined;
   #error: unknown;
+  readonly #takeNotes = () => {
+    this.#notes = this.watcher && this.kit.core.state.notesAbout(this.watcher.path ?? []);
+  };
 
   constructor(code: Code) {
-    super(code.service);
+    this.kit = new KitService(code.service, [], undefined, { observers: [this], viewer: this });
     this.#code = code;
   }
 
   /** The state as plain data. Do not modify it. */
   get state(): unknown {
-    return this.core.state.raw;
+    return this.kit.core.state.raw;
   }
 
   /** Whether the version in use has a command. */
   hasCommand(name: unknown): boolean {
-    return typeof name === 'string' && Object.hasOwn(this.core.service.commands, name);
+    return typeof name === 'string' && Object.hasOwn(this.kit.core.service.commands, name);
   }
 
-  /** Receives the error of a handler, whose message the outcome does not have. */
-  onError(error: unknown): void {
-    this.#error = AeronError.hasCode(error, 'HANDLER_FAILED') ? (error as Error).cause : undefined;
-  }
-
-  override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
+  onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
     this.#cluster = cluster;
-    super.onStart(cluster, snapshotImage);
+    this.kit.onStart(cluster, snapshotImage);
   }
 
   /**
@@ -84,22 +84,19 @@ export class WatchedService extends KitService {
    * @throws AeronError INVALID_SNAPSHOT
    */
   takeOver(other: WatchedService): void {
-    const { name, version } = other.core.service;
+    const { name, version } = other.kit.core.service;
     // An earlier version can be tried too, if it can work with the state.
     const header = {
-      format: other.format,
+      format: other.kit.format,
       service: name,
       serviceVersion: Math.min(version, this.#code.service.version),
     };
     this.#isOriginal = false;
     this.onStart(other.#cluster, undefined);
-    this.useCore(
-      decodeSnapshot(this.#code.service, header, encodeSnapshot(other.core), (error) => this.onError(error)),
-    );
-    this.core.skipped = other.core.skipped;
+    this.kit.upgrade.use(decodeSnapshot(this.#code.service, header, encodeSnapshot(other.kit.core), () => {}));
   }
 
-  override onSessionMessage(
+  onSessionMessage(
     session: ClientSession | undefined,
     timestamp: bigint,
     buffer: AtomicBuffer,
@@ -112,62 +109,50 @@ export class WatchedService extends KitService {
     this.#length = length;
     this.#inputs = undefined;
     this.#index = 0;
-    super.onSessionMessage(session, timestamp, buffer, offset, length);
+    this.kit.onSessionMessage(session, timestamp, buffer, offset, length);
   }
 
-  override onTimerEvent(correlationId: bigint, timestamp: bigint): void {
+  onTimerEvent(correlationId: bigint, timestamp: bigint): void {
     this.#index = 0;
-    super.onTimerEvent(correlationId, timestamp);
+    this.kit.onTimerEvent(correlationId, timestamp);
   }
 
-  protected override restore(
-    header: SnapshotHeader,
-    bytes: Uint8Array,
-    report: (error: AeronError) => void,
-  ): ServiceCore {
+  onSnapshot(header: SnapshotHeader): void {
     const { name, version } = this.#code.service;
     if (header.service === name && header.serviceVersion > version) {
       throw this.#otherVersion(header.serviceVersion);
     }
     this.snapshotVersion = header.serviceVersion;
-    return super.restore(header, bytes, report);
   }
 
-  /** Does nothing, because the directory is only read. */
-  protected override noteFormat(): void {}
-
-  /** A copy without that version goes on, and refuses the calls after the switch unless it is only tried. */
-  protected override followsSwitchTo(version: number): boolean {
-    const next = versionsOf(this.#code.service).find((each) => each.version === version);
-    return next?.previous?.version === this.version;
+  onBegin(): void {
+    this.kit.core.state.isHashed = false;
+    this.kit.core.state.beforeCommit = this.#takeNotes;
   }
 
-  protected override useCore(core: ServiceCore): void {
-    super.useCore(core);
-    core.state.isHashed = false;
-    core.state.beforeCommit = () => {
-      this.#notes = this.watcher && core.state.notesAbout(this.watcher.path ?? []);
-    };
-    core.observer = {
-      onCommand: (name, caller, sequence, outcomes) => {
-        if (this.#isWanted()) {
-          this.#inputs ??= inputsIn(this.#buffer.copyBytes(this.#offset, this.#length), this.format);
-          const inputs = this.#inputs;
-          this.#report(name, caller, () => inputs(sequence), outcomes);
-        }
-      },
-      onTimer: ({ name, payload }, outcomes) => {
-        if (this.#isWanted()) {
-          const { format } = this;
-          this.#report(name, undefined, () => decode(payload, false, format), outcomes);
-        }
-      },
-    };
+  /** Keeps the error of a handler, whose message the outcome does not have. */
+  onEnd(error: unknown): void {
+    this.#error = error;
+  }
+
+  onCommand(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void {
+    if (this.#isWanted()) {
+      this.#inputs ??= inputsIn(this.#buffer.copyBytes(this.#offset, this.#length), this.kit.format);
+      const inputs = this.#inputs;
+      this.#report(name, caller, () => inputs(sequence), outcomes);
+    }
+  }
+
+  onTimer({ name, payload }: Timer, outcomes: OutcomeList): void {
+    if (this.#isWanted()) {
+      const { format } = this.kit;
+      this.#report(name, undefined, () => decode(payload, false, format), outcomes);
+    }
   }
 
   /** Counts a call, and returns whether the watcher gets it. */
   #isWanted(): boolean {
-    const version = this.#isOriginal ? this.otherVersionInLog : undefined;
+    const version = this.#isOriginal ? this.kit.upgrade.otherVersion : undefined;
     if (version !== undefined) {
       throw this.#otherVersion(version);
     }

@@ -1,10 +1,8 @@
-import type { AtomicBuffer } from '../../agrona/internal.ts';
-import type { Image } from '../../client/internal.ts';
-import type { ClientSession, Cluster } from '../../cluster/mod.ts';
+import { type ClientSession, type Cluster, type ClusteredService, guardedService } from '../../cluster/service/mod.ts';
 import { type Draw, InvariantError } from '../../simulation/internal.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { areEqual, decode, difference } from '../encoding/mod.ts';
-import { CHECK_TIMER_ID, type CopyQuestion, decodeMessage, type EncodedState, KitService } from '../host/mod.ts';
+import { CHECK_TIMER_ID, decodeMessage, KitService, WHOLE_STATE } from '../host/mod.ts';
 import type { Entry, Reference } from './reference.ts';
 import { SimulatedThread } from './simulated-thread.ts';
 
@@ -18,78 +16,65 @@ export interface Inspection {
   onSnapshot(member: number, position: number): void;
 }
 
-/** A member's service whose state is compared with the reference after each log entry. */
-export class CheckedService extends KitService {
-  readonly #member: number;
-  readonly #inspection: Inspection;
-  #cluster!: Cluster;
-
-  /** @param slowQueries decides which queries take long; undefined if none do */
-  constructor(service: AnyService, member: number, inspection: Inspection, slowQueries?: Draw) {
-    super(
-      service,
-      service.previous === undefined ? [] : inspection.ingressEndpoints,
-      slowQueries &&
-        new SimulatedThread(
-          slowQueries,
-          () => this.#cluster.aeron.context.platform.clock.nanoTime(),
-          () => this,
-        ),
-    );
-    this.#member = member;
-    this.#inspection = inspection;
-  }
-
-  override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
-    this.#cluster = cluster;
-    super.onStart(cluster, snapshotImage);
-  }
-
-  override onSessionMessage(
-    session: ClientSession | undefined,
-    timestamp: bigint,
-    buffer: AtomicBuffer,
-    offset: number,
-    length: number,
-  ): void {
-    const message = decodeMessage(buffer, offset, length, this.format);
-    super.onSessionMessage(session, timestamp, buffer, offset, length);
-    if (message !== undefined && message.kind !== 'digest') {
-      this.#compare(timestamp, message, session);
+/**
+ * Creates a member's service whose state is compared with the reference after each log entry.
+ * @param slowQueries decides which queries take long; undefined if none do
+ */
+export function checkedService(
+  service: AnyService,
+  member: number,
+  inspection: Inspection,
+  slowQueries?: Draw,
+): ClusteredService {
+  const { reference, ingressEndpoints } = inspection;
+  let cluster: Cluster;
+  const answer: KitService['answer'] = (asked) => {
+    if (asked === WHOLE_STATE) {
+      inspection.onSnapshot(member, cluster.logPosition);
+    } else if (typeof asked === 'object' && 'question' in asked) {
+      const nowMs = Math.max(asked.entry.nowMs, Number(cluster.time));
+      reference.answerLater(cluster.logPosition, asked.question, { ...asked.entry, nowMs });
     }
-  }
-
-  override onTimerEvent(correlationId: bigint, timestamp: bigint): void {
-    super.onTimerEvent(correlationId, timestamp);
-    this.#compare(timestamp, { kind: correlationId === CHECK_TIMER_ID ? 'check' : 'timers' });
-  }
-
-  protected override encodeState(): EncodedState {
-    this.#inspection.onSnapshot(this.#member, this.#cluster.logPosition);
-    return super.encodeState();
-  }
-
-  protected override answerQuery({ question, entry }: CopyQuestion): Uint8Array {
-    const outcome = super.answerQuery({ question, entry });
-    const nowMs = Math.max(entry.nowMs, Number(this.#cluster.time));
-    this.#inspection.reference.answerLater(this.#cluster.logPosition, question, { ...entry, nowMs });
-    return outcome;
-  }
-
-  #compare(timestamp: bigint, message: Entry, session?: ClientSession): void {
-    const { reference } = this.#inspection;
+    return kit.answer(asked);
+  };
+  const nowNs = () => cluster.aeron.context.platform.clock.nanoTime();
+  const thread = slowQueries && new SimulatedThread(slowQueries, nowNs, () => ({ answer }));
+  const kit = new KitService(service, service.previous === undefined ? [] : ingressEndpoints, thread);
+  const compare = (timestamp: bigint, message: Entry, session?: ClientSession) => {
     try {
-      const expected = reference.after(this.#cluster.logPosition, Number(timestamp), message, session);
-      const { replicated } = this;
+      const expected = reference.after(cluster.logPosition, Number(timestamp), message, session);
+      const { replicated } = kit;
       if (!areEqual(replicated, expected)) {
         const where = difference(decode(replicated), decode(expected), '');
         throw new InvariantError(
-          `member ${this.#member} has a different state than its log entries produce: ${where?.slice(1)}. Handlers may depend only on ` +
+          `member ${member} has a different state than its log entries produce: ${where?.slice(1)}. Handlers may depend only on ` +
             'state, input and context: any other data is lost when a member restarts, and differs between members',
         );
       }
     } catch (error) {
-      this.#inspection.fail(error);
+      inspection.fail(error);
     }
-  }
+  };
+  return guardedService({
+    ...guardedService(kit),
+    onStart(started, snapshotImage) {
+      cluster = started;
+      kit.onStart(cluster, snapshotImage);
+    },
+    onSessionMessage(session, timestamp, buffer, offset, length) {
+      const message = decodeMessage(buffer, offset, length, kit.format);
+      kit.onSessionMessage(session, timestamp, buffer, offset, length);
+      if (message !== undefined && message.kind !== 'digest') {
+        compare(timestamp, message, session);
+      }
+    },
+    onTimerEvent(correlationId, timestamp) {
+      kit.onTimerEvent(correlationId, timestamp);
+      compare(timestamp, { kind: correlationId === CHECK_TIMER_ID ? 'check' : 'timers' });
+    },
+    onTakeSnapshot(publication) {
+      inspection.onSnapshot(member, cluster.logPosition);
+      kit.onTakeSnapshot(publication);
+    },
+  });
 }

@@ -1,5 +1,4 @@
 import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
-import { guardedService } from '../../cluster/service/mod.ts';
 import { installGuard } from '../../platform/guard/mod.ts';
 import {
   Draw,
@@ -11,7 +10,7 @@ import {
   type StoryLine,
 } from '../../simulation/internal.ts';
 import { type AnyService, CallError, Rejection } from '../definition/mod.ts';
-import { CheckedService, type Inspection } from './checked-service.ts';
+import { checkedService, type Inspection } from './checked-service.ts';
 import { type Disturbance, disturb } from './disturb.ts';
 import { checkHistory } from './history.ts';
 import { Reference } from './reference.ts';
@@ -110,7 +109,7 @@ class SimulatedRun implements Inspection {
     const slowQueries = faults.includes('slow queries') ? Draw.seeded(seed, 'slow queries') : undefined;
     this.#cluster = SimulatedCluster.launch(this.#world, {
       memberCount: members,
-      newService: (id) => guardedService(new CheckedService(this.#programs[id]!(), id, this, slowQueries)),
+      newService: (id) => checkedService(this.#programs[id]!(), id, this, slowQueries),
       onError: (_id, _component, error) => {
         if (AeronError.hasCode(error, 'UPGRADE_FAILED')) {
           this.fail(error);

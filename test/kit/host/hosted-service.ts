@@ -89,8 +89,8 @@ export class HostedService {
   readonly #sent: unknown[][] = [];
   #hasIdled = false;
 
-  constructor(definition: unknown, endpoints?: readonly string[], thread?: ServiceThread, isReporting?: boolean) {
-    this.service = new KitService(definition as AnyService, endpoints, thread, isReporting);
+  constructor(definition: unknown, endpoints?: readonly string[], thread?: ServiceThread, isReporting = false) {
+    this.service = new KitService(definition as AnyService, endpoints, thread, { isReporting });
     const { files, random } = this.platform;
     files.makeDirectories('/data/cluster');
     this.toggle.putInt32(0, ClusterControlToggle.NEUTRAL);

@@ -28,7 +28,7 @@ const faultyShop = defineService({
 
 class ReportingService extends KitService {
   constructor(service: AnyService, ingressEndpoints: readonly string[] = []) {
-    super(service, ingressEndpoints, undefined, true);
+    super(service, ingressEndpoints, undefined, { isReporting: true });
   }
 }
 
@@ -48,7 +48,7 @@ class SlowService extends KitService {
       service,
       ingressEndpoints,
       { runWithin: () => false, openCopy: () => copy, hasRoomForCopy: false, heap },
-      true,
+      { isReporting: true },
     );
   }
 }

@@ -3,7 +3,14 @@ import type { Image } from '../../../src/client/mod.ts';
 import type { Cluster, NewLeadershipTerm } from '../../../src/cluster/mod.ts';
 import type { AnyService, Service } from '../../../src/kit/definition/mod.ts';
 import { decode } from '../../../src/kit/encoding/mod.ts';
-import { appVersionOf, type ClientMessage, decodeMessage, type KitService } from '../../../src/kit/host/mod.ts';
+import {
+  appVersionOf,
+  type ClientMessage,
+  type CopyRequest,
+  decodeMessage,
+  type KitService,
+  WHOLE_STATE,
+} from '../../../src/kit/host/mod.ts';
 import { disturb } from '../../../src/kit/testing/disturb.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
@@ -158,10 +165,12 @@ export class UpgradedCluster {
         }
       }
 
-      protected override encodeState() {
-        const state = super.encodeState();
-        test.snapshots[id]!.push(state.header.serviceVersion);
-        return state;
+      override answer<Asked extends CopyRequest>(asked: Asked) {
+        const answer = super.answer(asked);
+        if (asked === WHOLE_STATE) {
+          test.snapshots[id]!.push(this.version);
+        }
+        return answer;
       }
     })(program as AnyService, endpoints, thread);
     return service;

@@ -2,12 +2,12 @@ import { AeronError, machineClock, SECOND_NS } from '../../../agrona/internal.ts
 import { type ServiceReport, serviceReportPath, type TopicReport } from '../../../cluster/protocol/mod.ts';
 import type { Cluster } from '../../../cluster/service/mod.ts';
 import type { Clock } from '../../../platform/mod.ts';
-import { type AnyHandler, type AnyService, type Context, mapVersions, Rejection } from '../../definition/mod.ts';
+import { type AnyService, Rejection, versionsOf } from '../../definition/mod.ts';
 import { decode, OutcomeCode } from '../../encoding/mod.ts';
+import type { KnownMembers } from '../divergence/known-members.ts';
 import type { Followers } from '../leader/followers.ts';
-import { run } from '../machine/handlers.ts';
 import { sampledLength } from '../machine/sampled-length.ts';
-import type { ServiceCore } from '../machine/service-core.ts';
+import type { CallObserver, ServiceCore } from '../machine/service-core.ts';
 import { ClientStatistics } from './client-statistics.ts';
 import { HandlerStatistics } from './handler-statistics.ts';
 import { Tally } from './tally.ts';
@@ -20,36 +20,26 @@ const ESTIMATE_SHARE = 2000;
  * Counts what a service does on this member, and writes a `ServiceReport` once a second. Nothing here has an effect on
  * the replicated state.
  */
-export class Statistics {
-  /** The definition, with handlers that count their runs. */
-  readonly service: AnyService;
+export class Statistics implements CallObserver {
   readonly clients = new ClientStatistics();
-  readonly #memberCount: () => number;
+  readonly #members: KnownMembers;
   readonly #handlers = new Map<string, HandlerStatistics>();
   readonly #topics = new Map<string, Tally>();
-  #cluster!: Cluster;
-  #clock!: Clock;
-  /** The handler that has run last. */
-  #last: HandlerStatistics | undefined;
+  readonly #cluster: Cluster;
+  readonly #clock: Clock;
+  #running: HandlerStatistics | undefined;
+  #startNs = 0;
   #nextReportNs = -Infinity;
   #nextEstimateNs = -Infinity;
   /** The time that the last estimate took. */
   #estimateNs = 0;
   #stateLength = 0;
 
-  constructor(service: AnyService, memberCount: () => number) {
-    const counted = (kind: string, handlers: AnyService['commands']) =>
-      Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, this.#counted(kind, name, handler)]));
-    this.#memberCount = memberCount;
-    this.service = mapVersions(service, (version) => ({
-      ...version,
-      commands: counted('command', version.commands),
-      queries: counted('query', version.queries),
-      timers: counted('timer', version.timers),
-    }));
-  }
-
-  start(cluster: Cluster): void {
+  constructor(service: AnyService, cluster: Cluster, members: KnownMembers) {
+    for (const { title, kind, name } of versionsOf(service).flatMap(handlersOf)) {
+      this.#handlers.set(title, new HandlerStatistics(kind, name));
+    }
+    this.#members = members;
     this.#cluster = cluster;
     this.#clock = machineClock(cluster.aeron.context.platform.clock);
     for (const session of cluster.clientSessions) {
@@ -57,16 +47,32 @@ export class Statistics {
     }
   }
 
-  /** Counts an error that the service reports, if it is the failure of a handler. */
-  addError({ code, cause }: AeronError): void {
-    if (code === 'HANDLER_FAILED') {
-      this.#last?.addRejection(AeronError.is(cause) ? cause.code : code);
+  onBegin(title: string): void {
+    this.#running = this.#handlers.get(title);
+    if (this.#running !== undefined && --this.#running.untilTimed <= 0) {
+      this.#startNs = this.#clock.nanoTime();
+    }
+  }
+
+  /** An interrupted query is counted when the copy has answered it. */
+  onEnd(error: unknown, isInterrupted: boolean): void {
+    const statistics = this.#running;
+    if (statistics === undefined || isInterrupted) {
+      return;
+    }
+    statistics.runs.count++;
+    if (statistics.untilTimed <= 0) {
+      statistics.addTime(this.#clock.nanoTime() - this.#startNs);
+    }
+    if (error !== undefined) {
+      const code: unknown = Rejection.is(error) || AeronError.is(error) ? error.code : 'HANDLER_FAILED';
+      statistics.addRejection(typeof code === 'string' ? code : typeof code);
     }
   }
 
   /** Counts a query that was passed to the copy of the service. */
   addSlowQuery(name: string, outcome: Uint8Array, elapsedMs: number | undefined): void {
-    const statistics = this.#handlers.get(`query ${name}`)!;
+    const statistics = this.#handlers.get(`query '${name}'`)!;
     statistics.runs.count++;
     if (elapsedMs !== undefined) {
       statistics.addTime(elapsedMs * 1e6);
@@ -85,30 +91,6 @@ export class Statistics {
     }
   }
 
-  #counted(kind: string, name: string, handler: AnyHandler): AnyHandler {
-    const statistics = this.#handlers.get(`${kind} ${name}`) ?? new HandlerStatistics(kind, name);
-    this.#handlers.set(`${kind} ${name}`, statistics);
-    return (state: unknown, input: unknown, context: Context) => {
-      const isTimed = --statistics.untilTimed <= 0;
-      const startNs = isTimed ? this.#clock.nanoTime() : 0;
-      try {
-        return typeof handler === 'function' ? handler(state, input, context) : run(handler, state, input, context);
-      } catch (error) {
-        if (Rejection.is(error)) {
-          statistics.addRejection(typeof error.code === 'string' ? error.code : typeof error.code);
-        }
-        throw error;
-      } finally {
-        // A query that is interrupted does not get here. It is counted when the copy has answered it.
-        this.#last = statistics;
-        statistics.runs.count++;
-        if (isTimed) {
-          statistics.addTime(this.#clock.nanoTime() - startNs);
-        }
-      }
-    };
-  }
-
   #report(nowNs: number, core: ServiceCore, followers: Followers): ServiceReport {
     if (nowNs >= this.#nextEstimateNs) {
       try {
@@ -123,12 +105,12 @@ export class Statistics {
     }
     return {
       pid: this.#cluster.aeron.context.platform.processes.pid,
-      name: this.service.name,
+      name: core.service.name,
       version: core.service.version,
-      memberCount: this.#memberCount(),
+      memberCount: this.#members.ids.length,
       stateLength: this.#stateLength,
       timers: core.timers.size,
-      handlers: namesOf(core.service).map((name) => this.#handlers.get(name)!.report(nowNs)),
+      handlers: handlersOf(core.service).map(({ title }) => this.#handlers.get(title)!.report(nowNs)),
       topics: this.#reportTopics(nowNs, core, followers),
       clients: this.clients.report(nowNs),
     };
@@ -164,8 +146,9 @@ export class Statistics {
   }
 }
 
-function namesOf({ commands, queries, timers }: AnyService): string[] {
+/** Lists the handlers of one version, with the titles that a `CallObserver` receives. */
+export function handlersOf({ commands, queries, timers }: AnyService) {
   return Object.entries({ command: commands, query: queries, timer: timers }).flatMap(([kind, handlers]) =>
-    Object.keys(handlers).map((name) => `${kind} ${name}`),
+    Object.keys(handlers).map((name) => ({ title: `${kind} '${name}'`, kind, name })),
   );
 }

@@ -1,4 +1,5 @@
 import { NEWEST_FORMAT } from '../../encoding/mod.ts';
+import type { Upgrade } from './upgrade.ts';
 
 /**
  * How long all members must support a format before the log switches to it. Until then, the members can be
@@ -11,17 +12,20 @@ const REST_MS = 3_600_000;
  * after the last member was updated.
  */
 export class FormatChoice {
-  /** Whether a handler has run. */
-  isLogUsed = false;
+  readonly #upgrade: Pick<Upgrade, 'phase'>;
   #knownSinceMs: number | undefined;
   #waiting: Array<() => void> = [];
+
+  constructor(upgrade: Pick<Upgrade, 'phase'>) {
+    this.#upgrade = upgrade;
+  }
 
   /**
    * Answers a client that opens, but in a new log only when that has the newest format. Clients send no calls before this answer,
    * so none is applied by the rules of format 1, even if the leader changes.
    */
   whenChosen(format: number, answer: () => void): void {
-    if (this.isLogUsed || format === NEWEST_FORMAT) {
+    if (this.#upgrade.phase !== 'new' || format === NEWEST_FORMAT) {
       answer();
     } else {
       this.#waiting.push(answer);
@@ -44,7 +48,7 @@ export class FormatChoice {
    * @param knownFormat the newest format that all members support
    */
   isTimeForNewest(nowMs: number, knownFormat: number): boolean {
-    if (!this.isLogUsed) {
+    if (this.#upgrade.phase === 'new') {
       return true;
     }
     if (knownFormat < NEWEST_FORMAT) {

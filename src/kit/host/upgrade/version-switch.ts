@@ -42,13 +42,19 @@ export class VersionSwitch {
     if (next === undefined) {
       return `this program has no version whose previous one is ${core.service.version}`;
     }
-    core.onRun?.(`the migration to version ${next.version}`, undefined);
+    for (const observer of core.observers) {
+      observer.onBegin?.(`the migration to version ${next.version}`, undefined, core.pausedAt, 0);
+    }
     try {
       const migrated = guardedPart('migrate', migratedCore)(core, next, this.#report);
       migrated.state.hash = hashOf(migrated.state.raw, next.version);
       return migrated;
     } catch (error) {
       return messageOf(error);
+    } finally {
+      for (const observer of core.observers) {
+        observer.onEnd?.(undefined, false);
+      }
     }
   }
 

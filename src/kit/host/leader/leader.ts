@@ -1,0 +1,87 @@
+import { answerLater, type ClientSession } from '../../../cluster/service/mod.ts';
+import type { UpgradeFacts } from '../../encoding/mod.ts';
+import type { LogEntry } from '../machine/handler-context.ts';
+import { OutcomeList } from '../machine/outcome-list.ts';
+import type { HostParts } from '../parts.ts';
+import { Egress } from './egress.ts';
+import { Followers } from './followers.ts';
+import { HeapWatch } from './heap-watch.ts';
+import { LeaderMessages } from './leader-messages.ts';
+import { SlowQueries } from './slow-queries.ts';
+
+/** The correlation id of a service description that does not answer the opening of a client. */
+const NO_OPENING = 0;
+
+/** The work that only the leader does for clients. */
+export class Leader {
+  readonly egress: Egress;
+  readonly followers: Followers;
+  readonly messages: LeaderMessages;
+  readonly slowQueries: SlowQueries | undefined;
+  readonly #p: HostParts;
+  readonly #heap: HeapWatch | undefined;
+
+  constructor(parts: HostParts) {
+    const { cluster, program, thread } = parts;
+    const egress = new Egress(cluster);
+    this.#p = parts;
+    this.egress = egress;
+    this.messages = new LeaderMessages(cluster);
+    this.followers = new Followers(egress, program.limits.maxTopics);
+    if (thread !== undefined) {
+      const { errorHandler, platform } = cluster.aeron.context;
+      const queries = new SlowQueries(program, thread, platform.clock, errorHandler, (sessionId, question, outcome) => {
+        const session = cluster.getClientSession(sessionId);
+        if (session !== undefined) {
+          answerLater(cluster, () =>
+            egress.sendResults(question.caller.clientId, question.sequence, OutcomeList.of(outcome), session),
+          );
+        }
+      });
+      egress.query = (question, entry, to, run) => queries.run(question, entry, to.id, run);
+      this.slowQueries = queries;
+      this.#heap = new HeapWatch(thread.heap);
+    }
+  }
+
+  poll(nowNs: number): number {
+    this.#heap?.poll(nowNs, this.#p.upgrade.core.stateLength);
+    return this.slowQueries?.poll(nowNs, this.#p.cluster.logPosition) ?? 0;
+  }
+
+  onTerm(): void {
+    this.messages.onTerm();
+    // Clients send their subscriptions to the new leader.
+    this.followers.clear();
+  }
+
+  /** Sends published messages. While memory is nearly full, makes all members refuse calls that add data. */
+  afterEntry({ isLeader, nowMs }: LogEntry): void {
+    const { topics, isGrowthLimited, format } = this.#p.upgrade.core;
+    const published = topics.takePublished();
+    if (isLeader) {
+      const isFull = this.#heap?.isFull === true;
+      if (isFull !== isGrowthLimited && format > 1) {
+        this.messages.limitGrowth(nowMs, isFull);
+      }
+      this.followers.publish(published, topics);
+    }
+  }
+
+  describe(clientId: number, to: ClientSession, facts: UpgradeFacts | undefined, correlationId = NO_OPENING): void {
+    this.egress.sendOpened(correlationId, clientId, this.#p.upgrade.core.service, to, facts);
+  }
+
+  /** @param resumes whether the clients must resend the calls that a pause has dropped */
+  describeToAll(facts: UpgradeFacts | undefined, resumes: boolean): void {
+    for (const { id, sessionId, applied } of this.#p.upgrade.core.clients) {
+      const session = this.#p.cluster.getClientSession(sessionId);
+      if (session !== undefined) {
+        this.describe(id, session, facts);
+        if (resumes) {
+          this.egress.sendResumeFrom(id, applied + 1, session);
+        }
+      }
+    }
+  }
+}

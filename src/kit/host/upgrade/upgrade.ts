@@ -1,0 +1,175 @@
+import { type AeronError, AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
+import type { Cluster } from '../../../cluster/service/mod.ts';
+import { type AnyService, versionsOf } from '../../definition/mod.ts';
+import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { initialStateOf } from '../machine/handlers.ts';
+import { ServiceCore } from '../machine/service-core.ts';
+import { continueIn, decodeSnapshot, migratedCore, type SnapshotHeader } from '../machine/snapshot.ts';
+import {
+  answeredByOther,
+  findVersion,
+  namesVersion,
+  otherVersion,
+  versionInLogOf,
+  versionInTerm,
+} from './version-in-log.ts';
+import { VersionSwitch } from './version-switch.ts';
+
+type Phase = { readonly name: 'new' | 'serving' } | { readonly name: 'migrated'; readonly before: ServiceCore };
+
+const SERVING: Phase = { name: 'serving' };
+
+/**
+ * Keeps the core in the service version and log format that the log prescribes. It depends on the log alone.
+ *
+ *     new ── first call ─▶ serving ── PrepareVersion ─▶ paused ── UseVersion ─▶ serving
+ *                          serving ── a term names a later version ─▶ migrated ── first call ─▶ serving
+ *
+ * While the phase is `new` or `migrated`, the version in use has answered nothing, so the next term can name another one.
+ */
+export class Upgrade {
+  core!: ServiceCore;
+  readonly switch: VersionSwitch;
+  /** Whether the state was migrated without a switch since the last digest. Members do that at different positions. */
+  isHashUnknown = false;
+  readonly #program: AnyService;
+  readonly #cluster: Cluster;
+  readonly #report: (error: AeronError) => void;
+  readonly #onCore: (core: ServiceCore) => void;
+  #phase: Phase = { name: 'new' };
+  /** The version that first applied the following log entries, in the encoding of `versionInLogOf`. */
+  #versionInLog = 0;
+
+  /** @param program the newest definition, with the earlier ones as `previous` */
+  constructor(
+    program: AnyService,
+    cluster: Cluster,
+    report: (error: AeronError) => void,
+    onCore: (core: ServiceCore) => void,
+  ) {
+    this.#program = program;
+    this.#cluster = cluster;
+    this.#report = report;
+    this.#onCore = onCore;
+    this.switch = new VersionSwitch(program, report);
+  }
+
+  /** `paused` is stored in the core, because snapshots contain it. */
+  get phase(): Phase['name'] | 'paused' {
+    return this.core.pausedAt === 0 ? this.#phase.name : 'paused';
+  }
+
+  /** The version that answered the current entries of the log, unless it is the one in use. */
+  get otherVersion(): number | undefined {
+    return otherVersion(this.core.service, this.#versionInLog);
+  }
+
+  /** A log starts in format 1, and with the oldest version unless its first term names another one. */
+  startEmpty(): void {
+    const oldest = versionsOf(this.#program).at(-1)!;
+    this.use(new ServiceCore(oldest, initialStateOf(oldest), this.#report, 1));
+  }
+
+  /**
+   * Loads a snapshot into its own version, or migrates it to the next one that the program has.
+   * @throws AeronError INVALID_SNAPSHOT
+   */
+  restore(header: SnapshotHeader, bytes: Uint8Array): void {
+    const service = versionsOf(this.#program).findLast(({ version }) => version >= header.serviceVersion);
+    this.use(decodeSnapshot(service ?? this.#program, header, bytes, this.#report));
+    this.#phase = SERVING;
+    this.#versionInLog = versionInLogOf(header.serviceVersion);
+    this.isHashUnknown = header.serviceVersion !== this.core.service.version;
+  }
+
+  use(core: ServiceCore): void {
+    this.core = core;
+    this.#onCore(core);
+  }
+
+  onTerm(appVersion: number): void {
+    if (this.#phase.name === 'migrated' && otherVersion(this.core.service, appVersion) !== undefined) {
+      // Back to the version that answered the last call. Clients that were opened since then stay.
+      const { service, state, stateLength } = this.#phase.before;
+      this.#phase = SERVING;
+      this.use(continueIn(new ServiceCore(service, state.raw, this.#report, this.core.format, stateLength), this.core));
+    }
+    const isNew = this.#phase.name === 'new';
+    this.#versionInLog = versionInTerm(this.#versionInLog, appVersion, isNew ? undefined : this.core.service);
+    if (isNew) {
+      this.follow();
+    }
+  }
+
+  /**
+   * Continues with the version that a term has named. Returns that version if this program cannot.
+   * @throws AgentTerminationError if the migration fails
+   */
+  follow(): number | undefined {
+    const { core, otherVersion: other } = this;
+    if (other === undefined) {
+      return undefined;
+    }
+    const named = findVersion(this.#program, this.#versionInLog);
+    if (named !== undefined && this.#phase.name === 'new') {
+      this.use(continueIn(new ServiceCore(named, initialStateOf(named), this.#report), core));
+      return undefined;
+    }
+    if (named === undefined || named.version < core.service.version) {
+      return namesVersion(this.#cluster.context.appVersion) ? other : undefined;
+    }
+    if (this.#phase.name !== 'migrated') {
+      this.#phase = { name: 'migrated', before: core };
+    }
+    try {
+      this.use(continueIn(migratedCore(core, named, this.#report), core));
+    } catch (error) {
+      throw new AgentTerminationError(
+        `the log of service '${named.name}' continues with version ${named.version}, but on this member ${messageOf(error)}`,
+      );
+    }
+    this.isHashUnknown = true;
+    return undefined;
+  }
+
+  /**
+   * Returns the core for an entry that runs handlers.
+   * @throws AgentTerminationError if the entry is for a version that this program lacks
+   */
+  serve(): ServiceCore {
+    const other = this.follow();
+    if (other !== undefined) {
+      throw answeredByOther(this.core.service, other);
+    }
+    this.#phase = SERVING;
+    return this.core;
+  }
+
+  /**
+   * Applies the `UseVersion` that ends the pause. Returns whether the version has changed.
+   * @param mayStay whether a program that lacks the version stays with its own, instead of terminating
+   */
+  useVersion(version: number, mayStay: boolean): boolean {
+    const old = this.core;
+    const stays = mayStay && this.switch.nextAfter(old)?.version !== version;
+    const core = this.switch.use(old, stays ? 0 : version, this.#cluster.logPosition);
+    if (version !== 0) {
+      this.#versionInLog = versionInLogOf(version);
+    }
+    if (core !== old) {
+      this.use(core);
+    }
+    return core !== old;
+  }
+
+  /** @throws AgentTerminationError if this release does not support the format */
+  useFormat(format: number): void {
+    if (format > NEWEST_FORMAT) {
+      throw new AgentTerminationError(
+        `the log has format ${format} starting at position ${this.#cluster.logPosition}, and this release of aeron-ts supports formats up to ` +
+          `${NEWEST_FORMAT}; update aeron-ts on this member`,
+      );
+    }
+    this.core.useFormat(format as LogFormat);
+  }
+}
