@@ -138,7 +138,7 @@ describe('a service with a log of an earlier format', () => {
   });
 
   it('begins the hour again when a member returns to an earlier release', () => {
-    const choice = Object.assign(new FormatChoice(), { isLogUsed: true });
+    const choice = new FormatChoice({ phase: 'serving' });
     const isTime = (hours: number) => choice.isTimeForNewest(hours * 3_600_000, NEWEST_FORMAT - (hours === 2 ? 1 : 0));
     assert.deepEqual([1, 2, 3, 4].map(isTime), [false, false, false, true]);
   });
