@@ -8,8 +8,10 @@ import { members } from './members.js';
 const port = Number(process.argv[2] ?? 8080);
 
 await using client = await connect<typeof bank>({ members, service: 'bank' });
-const gateway = nodeListener(handler(client, { service: bank, basePath: '/api' }));
-const app = fastify({ forceCloseConnections: true });
+const handle = handler(client, { service: bank, basePath: '/api' });
+const gateway = nodeListener(handle);
+// The keep-alive is longer than the idle timeout of the load balancer, which must be the one to close a connection.
+const app = fastify({ keepAliveTimeout: 620_000, forceCloseConnections: true });
 app.register(async (scope) => {
   // The gateway reads bodies itself. Routes outside of this scope keep their parsers.
   scope.removeAllContentTypeParsers();
@@ -19,6 +21,6 @@ app.register(async (scope) => {
 await app.listen({ port, host: '127.0.0.1' });
 console.log(`listening at http://localhost:${port}/api`);
 
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => client.close());
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => handle.drain().then(client.close));
 await client.closed;
 await app.close();

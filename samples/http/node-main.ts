@@ -9,7 +9,8 @@ import { pageFiles } from './page-files.js';
 const port = Number(process.argv[2] ?? 8080);
 
 await using client = await connect<typeof bank>({ members, service: 'bank' });
-const gateway = nodeListener(handler(client, { service: bank, basePath: '/api' }));
+const handle = handler(client, { service: bank, basePath: '/api' });
+const gateway = nodeListener(handle);
 const server = createServer((request, response) => {
   const file = pageFiles.get(request.url!);
   if (file === undefined) {
@@ -19,8 +20,10 @@ const server = createServer((request, response) => {
   }
 });
 server.listen(port, '127.0.0.1', () => console.log(`open http://localhost:${port}`));
+// Longer than the idle timeout of the load balancer, which must be the one to close a connection.
+server.keepAliveTimeout = 620_000;
 
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => client.close());
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => handle.drain().then(client.close));
 await client.closed;
 server.close();
 server.closeAllConnections();

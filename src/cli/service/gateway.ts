@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { AnyService, Duration } from '../../kit/definition/mod.ts';
-import { handler, nodeListener } from '../../kit/http/mod.ts';
+import { type GatewayHandler, type GatewayOptions, handler, nodeListener } from '../../kit/http/mod.ts';
 import { connect } from '../../kit/mod.ts';
 import { ShutdownSignalBarrier } from '../../launch/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
@@ -10,6 +10,13 @@ import { definitionIn } from '../cluster/verify-determinism.ts';
 import { parseListenAddress } from '../listen-address.ts';
 
 const DEFAULT_ADDRESS = 'localhost:8080';
+/**
+ * Longer than the idle timeouts of common load balancers, which are 60 to 600 s. The balancer must close an idle connection
+ * first; otherwise it may send a request just as the gateway closes it, and answer 502.
+ */
+const KEEP_ALIVE_MS = 620_000;
+/** How long slow clients may take to read their last responses at a shutdown. */
+const LINGER_MS = 2000;
 
 /** `aeron gateway <members>`: answers HTTP requests by calling a service, until it receives a signal. */
 export async function gateway({ flags, words }: CommandLine): Promise<number> {
@@ -21,6 +28,7 @@ export async function gateway({ flags, words }: CommandLine): Promise<number> {
   const options = {
     service,
     origins: flags.get('--origins')?.split(','),
+    json: flags.get('--responses') as GatewayOptions['json'],
     deadline: flags.get('--deadline') as Duration | undefined,
   };
   const barrier = new ShutdownSignalBarrier();
@@ -31,7 +39,8 @@ export async function gateway({ flags, words }: CommandLine): Promise<number> {
       version: service?.version,
       signal: barrier.abortSignal,
     });
-    const server = createServer(nodeListener(handler(client, options)));
+    const handle = handler(client, options);
+    const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, nodeListener(handle));
     await once(server.listen(port, host), 'listening');
     console.log(
       `The gateway is at http://${host.includes(':') ? `[${host}]` : host}:${(server.address() as AddressInfo).port}`,
@@ -39,13 +48,24 @@ export async function gateway({ flags, words }: CommandLine): Promise<number> {
     try {
       await barrier.await({ ended: client.closed.then((reason) => (reason ? Promise.reject(reason) : undefined)) });
     } finally {
-      server.close();
-      server.closeAllConnections();
+      await shutDown(server, handle);
     }
-    return 0;
+  } catch (error) {
+    if (error !== barrier.abortSignal.reason) {
+      throw error;
+    }
   } finally {
     barrier.release();
   }
+  return 0;
+}
+
+async function shutDown(server: Server, handle: GatewayHandler): Promise<void> {
+  // The port stays open meanwhile, so that late requests learn that they were not applied.
+  await handle.drain();
+  const timer = setTimeout(() => server.closeAllConnections(), LINGER_MS);
+  await once(server.close(), 'close');
+  clearTimeout(timer);
 }
 
 async function serviceIn(module: string | undefined): Promise<AnyService | undefined> {

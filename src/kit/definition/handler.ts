@@ -95,6 +95,10 @@ export type Handle<State, Input, Ctx = Context> = (state: State, input: Input, c
  */
 export interface CheckedHandler<State, Input, Ctx = Context> {
   readonly input: Validator<Input>;
+  /** Describes the result in the gateway's OpenAPI document. Results are not validated. */
+  readonly output?: Validator;
+  /** Describes the `details` of each rejection code in the gateway's OpenAPI document. Rejections are not validated. */
+  readonly rejections?: Readonly<Record<string, Validator>>;
   readonly handle: Handle<State, Input, Ctx>;
 }
 

@@ -31,6 +31,12 @@ type Send = (path: string, init: RequestInit) => Promise<Response>;
 
 /** A connection that is silent for this long counts as lost. A gateway writes to a quiet stream every 15 s. */
 const SILENCE_MS = 40_000;
+/**
+ * Properties that the language, frameworks and test tools look up on any object, and call if they exist. This client does not
+ * know the names of the service, so the list must not contain likely names of commands, such as `next` or `size`.
+ */
+const HOOKS =
+  /^([$_@]{2}|(then|toJSON|[gs]etter|asymmetricMatch|nodeType|ngOn(Init|Destroy)|onModule(Init|Destroy)|(on|before)Application(Bootstrap|Shutdown))$)/;
 
 /**
  * Creates a client of the gateway at an address, such as '/api'. Each call gets an idempotency key, and is repeated with it until
@@ -43,9 +49,8 @@ export function httpClient<Defined>(url: string, options: HttpClientOptions = {}
   const send: Send = (path, init) => (options.fetch ?? fetch)(`${url.replace(/\/$/, '')}/${path}`, init);
   const members = { follow: (topic: string, how: FollowOptions = {}) => follow(send, topic, how) };
   return new Proxy(members, {
-    // The language and frameworks look for `then`, `toJSON`, `$$typeof` and the like on any object.
     get: (target, name) =>
-      typeof name === 'symbol' || name in target || /^(then$|toJSON$|[$_@]{2})/.test(name)
+      typeof name === 'symbol' || name in target || HOOKS.test(name)
         ? Reflect.get(target, name)
         : (input: unknown, how: CallOptions = {}) => call(send, name, input, how, giveUpAfterMs),
   }) as unknown as HttpClient<Defined>;
@@ -66,7 +71,11 @@ async function call(
       'an idempotency key has 1 to 255 ASCII characters, without spaces and quotes',
     );
   }
-  const headers = { 'Content-Type': 'application/json', 'Idempotency-Key': idempotencyKey };
+  const headers = {
+    Accept: 'application/json; json=tagged',
+    'Content-Type': 'application/json',
+    'Idempotency-Key': idempotencyKey,
+  };
   const body = input === undefined ? undefined : toJson(input);
   // Unlike timers, this clock continues while the device sleeps.
   const endMs = Date.now() + giveUpAfterMs;
@@ -155,7 +164,8 @@ async function* events(
     const path = `topics/${encodeURIComponent(topic)}${last === undefined ? '' : `?after=${last}`}`;
     let response: Response | undefined;
     try {
-      response = await send(path, { signal: watch.signal }).catch(() => undefined);
+      const headers = { Accept: 'text/event-stream; json=tagged' };
+      response = await send(path, { headers, signal: watch.signal }).catch(() => undefined);
       if (response?.headers.get('Content-Type')?.startsWith('text/event-stream')) {
         const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
         watch.signal.addEventListener('abort', () => reader.cancel().catch(() => {}));

@@ -19,6 +19,9 @@ import { notApplied } from './not-applied.ts';
 /** The depth of the encoding of the kit. It also ends circular references. */
 const MAX_DEPTH = 256;
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
+/** RFC 3339, and the six-digit years of JavaScript. */
+const DATE_TIME =
+  /^((?:[+-]\d\d)?\d{4}-\d\d-\d\d)[T ](\d\d:\d\d):([0-5]\d|60)(?:\.(\d+))?(Z|[+-](?:[01]\d|2[0-3]):[0-5]\d)$/;
 
 /**
  * Writes plain data as JSON, from which `fromJson` makes an equal value.
@@ -66,7 +69,7 @@ function tagged(value: unknown, path: string, depth: number): unknown {
     case 'Date':
       return { $date: (value as Date).toJSON() };
     case 'Uint8Array':
-      return { $bytes: btoa(Array.from(value as Uint8Array, (byte) => String.fromCharCode(byte)).join('')) };
+      return { $bytes: base64Of(value as Uint8Array) };
     case 'Object':
       if (Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) === null) {
         const entries = Object.entries(value as object);
@@ -74,6 +77,10 @@ function tagged(value: unknown, path: string, depth: number): unknown {
       }
   }
   throw notPlain(path, 'is a function, a symbol or an instance of a class; send its data instead');
+}
+
+export function base64Of(bytes: Uint8Array): string {
+  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 }
 
 export function escapedKey(key: string): string {
@@ -121,10 +128,8 @@ export function untagged(json: unknown, path: string, checkKeys?: (keys: readonl
       check(BASE64.test(text) && text.length % 4 === 0, '"base64, with padding"');
       return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
     case '$date': {
-      // Engines accept many other forms, some in the time zone of the machine, and the 30th of February.
-      const date = new Date(text);
-      const exact: string | null = date.toJSON();
-      check(content === exact || content === exact?.replace('.000', ''), '"2026-01-31T18:00:00.000Z"');
+      const date = dateOf(text);
+      check(content === null || date.toJSON() !== null, '"2026-01-31T18:00:00.000Z"');
       return date;
     }
     case '$set': {
@@ -147,6 +152,15 @@ export function untagged(json: unknown, path: string, checkKeys?: (keys: readonl
     default:
       throw invalid(`${path}.${tag}`, 'is not a known tag; begin an ordinary key with $$ instead of $');
   }
+}
+
+/** Drops digits beyond milliseconds, and reads a leap second as the second after it. Other text gives an invalid date. */
+function dateOf(text: string): Date {
+  const [, day, time, second, fraction = '', zone] = DATE_TIME.exec(text.toUpperCase()) ?? [];
+  const minute = `${day}T${time}:00.000`;
+  // Engines accept the 30th of February and 24:00.
+  const exists = new Date(`${minute}Z`).toJSON() === `${minute}Z`;
+  return new Date(exists ? Date.parse(minute + zone) + Number(second + `${fraction}000`.slice(0, 3)) : Number.NaN);
 }
 
 function isSafe(number: number): boolean {

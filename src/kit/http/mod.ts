@@ -9,13 +9,16 @@
  *     POST /hold             calls a command or a query, with its input as JSON
  *     GET  /topics/changes   follows a topic, as server-sent events
  *     GET  /openapi.json     describes both
+ *     GET  /healthz, /readyz liveness and readiness, for load balancers
  *
  * A gateway has no state of its own: the service remembers idempotency keys, and numbers the messages of topics. So any
  * gateway can continue what another one began. `aeron-ts/kit/browser` is the client for it.
  *
  * @module aeron-ts/kit/http
  */
-export { type GatewayOptions, handler, type RequestedCall } from './handler.ts';
+export type { GatewayOptions, RequestedCall } from './gateway-options.ts';
+export { type GatewayHandler, handler } from './handler.ts';
 export { fromJson, toJson } from './json.ts';
-export { type NodeRequest, type NodeResponse, nodeListener } from './node-listener.ts';
+export type { NodeRequest, NodeResponse } from './node-incoming.ts';
+export { nodeListener } from './node-listener.ts';
 export { openApi } from './open-api.ts';

@@ -1,4 +1,5 @@
 import { AeronError, parseIp } from '../../platform/mod.ts';
+import type { Incoming, Reply } from './exchange.ts';
 import { notApplied } from './not-applied.ts';
 
 /**
@@ -12,19 +13,22 @@ export class Origins {
   /** @throws AeronError CONFIGURATION */
   constructor(origins: readonly string[]) {
     for (const origin of origins) {
-      if (!URL.canParse(origin) || new URL(origin).origin !== origin || origin.includes('*')) {
+      if (!isOrigin(origin)) {
         throw new AeronError(
           'CONFIGURATION',
-          `'${origin}' in the origins of the gateway is not an origin; write it as in https://shop.example, without a path or a wildcard`,
+          `'${origin}' in the origins of the gateway is not an origin; write it as in https://shop.example or capacitor://localhost, without a path or a wildcard`,
         );
       }
     }
     this.#origins = new Set(origins);
-    this.#hostnames = new Set(origins.map((origin) => new URL(origin).hostname));
+    this.#hostnames = new Set(
+      origins.filter((origin) => /^https?:/.test(origin)).map((origin) => new URL(origin).hostname),
+    );
   }
 
   /** @throws CallError FORBIDDEN_ORIGIN */
-  check({ headers }: Request, { host, hostname }: URL): void {
+  check(request: Incoming): void {
+    const { host, hostname } = request.url;
     // In a DNS rebinding attack, the name of another site resolves to the gateway, and its pages count as the same origin.
     const isLocal = !hostname.includes('.') || hostname.endsWith('.localhost') || parseIp(hostname) !== undefined;
     if (!isLocal && !this.#hostnames.has(hostname)) {
@@ -33,8 +37,8 @@ export class Origins {
         `this gateway is not called '${hostname}'; if it is, add https://${host} to its origins`,
       );
     }
-    const origin = headers.get('Origin');
-    const site = headers.get('Sec-Fetch-Site');
+    const origin = request.header('origin');
+    const site = request.header('sec-fetch-site');
     // Browsers send Sec-Fetch-Site only by HTTPS and to localhost. Programs send neither header.
     const isOwn =
       site === null
@@ -49,18 +53,31 @@ export class Origins {
   }
 
   /** Lets a page of a listed origin read the response (CORS). */
-  share({ method, headers }: Request, response: Response): Response {
-    const origin = headers.get('Origin') ?? '';
-    if (this.#origins.has(origin)) {
-      response.headers.set('Access-Control-Allow-Origin', origin);
-      response.headers.set('Access-Control-Allow-Credentials', 'true');
-      response.headers.set('Access-Control-Expose-Headers', 'Retry-After');
-      response.headers.set('Vary', 'Origin');
-      if (method === 'OPTIONS') {
-        response.headers.set('Access-Control-Allow-Headers', headers.get('Access-Control-Request-Headers') ?? '');
-        response.headers.set('Access-Control-Max-Age', '600');
-      }
+  share(request: Incoming, reply: Reply): Reply {
+    const origin = request.header('origin') ?? '';
+    if (!this.#origins.has(origin)) {
+      return reply;
     }
-    return response;
+    const headers = {
+      ...reply.headers,
+      'Access-Control-Allow-Origin': origin,
+      'Access-Control-Allow-Credentials': 'true',
+      'Access-Control-Expose-Headers': 'Retry-After',
+      Vary: 'Origin',
+      ...(request.method === 'OPTIONS' && {
+        'Access-Control-Allow-Headers': request.header('access-control-request-headers') ?? '',
+        'Access-Control-Max-Age': '600',
+      }),
+    };
+    return { ...reply, headers };
   }
+}
+
+function isOrigin(text: string): boolean {
+  if (!URL.canParse(text) || text.includes('*')) {
+    return false;
+  }
+  // The `origin` of a URL is 'null' for the schemes of apps and browser extensions.
+  const { protocol, host } = new URL(text);
+  return host !== '' && text === `${protocol}//${host}`;
 }

@@ -1,37 +1,58 @@
 import { AeronError } from '../../platform/mod.ts';
 import { Collisions } from '../encoding/mod.ts';
+import type { Incoming } from './exchange.ts';
 import { untagged } from './json.ts';
 import { notApplied } from './not-applied.ts';
+import type { Slot } from './waiting-calls.ts';
 
 /** The maximum depth of arrays and objects in a request. With the call around it, an input stays within that of the encoding. */
 const MAX_DEPTH = 200;
+/** Estimates of the heap that parsed JSON needs, in bytes: for an object, an array or a key, and for each further element. */
+const OBJECT_LENGTH = 128;
+const ELEMENT_LENGTH = 24;
+
+const decoder = new TextDecoder('utf-8', { fatal: true });
+const EMPTY = new Uint8Array(0);
 
 /**
- * Reads the input of a call from the body of a request; undefined if that is empty.
- * @throws CallError INVALID_JSON, INVALID_REQUEST, MESSAGE_TOO_LONG, UNSUPPORTED_MEDIA_TYPE; the reason of the signal
+ * Parses the input of a call, which is undefined if the body is empty, and estimates its size in the heap.
+ * @throws CallError INVALID_JSON, UNSUPPORTED_MEDIA_TYPE
  */
-export async function inputOf(request: Request, maxBodyLength: number, signal: AbortSignal): Promise<unknown> {
-  const bytes = await bodyOf(request, maxBodyLength, signal);
+export function inputOf(request: Incoming, bytes: Uint8Array): { input: unknown; heapLength: number } {
   if (bytes.length === 0) {
-    return undefined;
+    return { input: undefined, heapLength: 0 };
   }
-  const type = request.headers.get('Content-Type') ?? '';
+  const encoding = request.header('content-encoding') ?? '';
+  // Some clients send the character set in this header.
+  if (!/^(identity|utf-?8)?$/i.test(encoding)) {
+    throw notApplied(
+      'UNSUPPORTED_MEDIA_TYPE',
+      `Content-Encoding is '${encoding.slice(0, 100)}'; send the body uncompressed`,
+    );
+  }
+  const type = request.header('content-type') ?? '';
   if (!/^application\/json\s*(;|$)/i.test(type)) {
     throw notApplied('UNSUPPORTED_MEDIA_TYPE', `Content-Type is '${type.slice(0, 100)}'; send application/json`);
   }
   let text: string;
   let json: unknown;
   try {
-    text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    text = decoder.decode(bytes);
     json = JSON.parse(text);
   } catch (error) {
     throw notApplied('INVALID_JSON', `the body is not JSON in UTF-8: ${(error as Error).message}`);
   }
-  checkStructure(text);
-  return untagged(json, 'input', checkKeys);
+  const heapLength = 2 * text.length + checkStructure(text);
+  return { input: untagged(json, 'input', checkKeys), heapLength };
 }
 
-async function bodyOf({ body, headers }: Request, maxLength: number, signal: AbortSignal): Promise<Uint8Array> {
+/** @throws CallError GATEWAY_BUSY, INVALID_REQUEST, MESSAGE_TOO_LONG; the reason of the signal */
+export async function bodyOf(
+  request: Incoming,
+  maxLength: number,
+  slot: Slot,
+  signal: AbortSignal,
+): Promise<Uint8Array> {
   const checkLength = (length: number) => {
     if (length > maxLength) {
       throw notApplied(
@@ -40,49 +61,44 @@ async function bodyOf({ body, headers }: Request, maxLength: number, signal: Abo
       );
     }
   };
-  checkLength(Number(headers.get('Content-Length')));
-  let bytes = new Uint8Array(0);
-  if (body === null) {
-    return bytes;
-  }
+  checkLength(Number(request.header('content-length')));
+  let bytes = EMPTY;
   let length = 0;
-  const reader: ReadableStreamDefaultReader<Uint8Array> = body.getReader();
-  const cancel = () => void reader.cancel().catch(() => {});
-  signal.addEventListener('abort', cancel);
-  try {
-    for (;;) {
-      const { value } = await reader.read().catch(() => {
-        throw notApplied('INVALID_REQUEST', 'the connection has ended before the body; send the request again');
-      });
-      signal.throwIfAborted();
-      if (value === undefined) {
-        return bytes.subarray(0, length);
-      }
-      checkLength(length + value.length);
-      // A list of chunks would need much more memory than their bytes, if each has only one.
-      if (length + value.length > bytes.length) {
-        const larger = new Uint8Array(2 * length + value.length);
-        larger.set(bytes);
-        bytes = larger;
-      }
-      bytes.set(value, length);
-      length += value.length;
+  const take = (chunk: Uint8Array) => {
+    checkLength(length + chunk.length);
+    // A list of chunks would need much more memory than their bytes, if each has only one.
+    if (length + chunk.length > bytes.length) {
+      const capacity = Math.min(2 * length + chunk.length, maxLength);
+      slot.hold(capacity);
+      const larger = new Uint8Array(capacity);
+      larger.set(bytes);
+      bytes = larger;
     }
+    bytes.set(chunk, length);
+    length += chunk.length;
+  };
+  try {
+    if (!(await request.read(take, signal))) {
+      throw notApplied('INVALID_REQUEST', 'the connection has ended before the body; send the request again');
+    }
+    slot.hold(length);
+    return bytes.subarray(0, length);
   } finally {
-    signal.removeEventListener('abort', cancel);
-    cancel();
+    // The server's request retains `take`.
+    bytes = EMPTY;
   }
 }
 
 /**
  * Refuses what `JSON.parse` accepts: deep nesting, and duplicate keys, of which a proxy may have checked the first while the
- * service would get the last.
+ * service would get the last. Returns an estimate of the heap that objects and elements need.
  * @param text valid JSON
  */
-function checkStructure(text: string): void {
+function checkStructure(text: string): number {
   /** The keys of each object that is open; undefined for an array. */
   const open: Array<Set<string> | undefined> = [];
   let [start, end] = [0, 0];
+  let heapLength = 0;
   for (let i = 0; i < text.length; i++) {
     const character = text[i];
     if (character === '"') {
@@ -100,8 +116,12 @@ function checkStructure(text: string): void {
         );
       }
       keys.add(key);
+      heapLength += OBJECT_LENGTH;
+    } else if (character === ',') {
+      heapLength += ELEMENT_LENGTH;
     } else if (character === '}' || character === ']') {
       open.pop();
+      heapLength += OBJECT_LENGTH;
     } else if (
       (character === '{' || character === '[') &&
       open.push(character === '{' ? new Set() : undefined) > MAX_DEPTH
@@ -109,6 +129,7 @@ function checkStructure(text: string): void {
       throw notApplied('INVALID_JSON', `the body is nested more than ${MAX_DEPTH} levels deep; flatten it`);
     }
   }
+  return heapLength;
 }
 
 /** The service would refuse such keys too, but together with the calls of other users in the same message. */

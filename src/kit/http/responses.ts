@@ -1,5 +1,6 @@
 import { CallError, Rejection } from '../definition/mod.ts';
-import { toJson } from './json.ts';
+import type { Reply } from './exchange.ts';
+import { JSON_WRITERS, type JsonForm } from './plain-json.ts';
 
 /** No cache may keep an answer, and no browser may take users' text in it for a page. */
 export const COMMON_HEADERS = { 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff' } as const;
@@ -16,28 +17,31 @@ const STATUS: ReadonlyMap<string, number> = new Map(
     422: ['IDEMPOTENCY_KEY_REUSED'],
     503: [
       ...['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'GATEWAY_BUSY', 'KEYS_UNAVAILABLE'],
-      ...['MEMORY_FULL', 'NOT_ACTIVE_YET', 'STORAGE_SPACE', 'TOO_MANY_KEYS'],
+      ...['MEMORY_FULL', 'NOT_ACTIVE_YET', 'STORAGE_SPACE', 'TOO_MANY_KEYS', 'WRONG_CLUSTER', 'WRONG_SERVICE'],
     ],
   }).flatMap(([status, codes]) => codes.map((code) => [code, Number(status)] as const)),
 );
 
-export function jsonResponse(status: number, json: string, headers: Readonly<Record<string, string>> = {}): Response {
-  return new Response(json, { status, headers: { ...COMMON_HEADERS, 'Content-Type': 'application/json', ...headers } });
+const JSON_HEADERS = { ...COMMON_HEADERS, 'Content-Type': 'application/json' };
+const RETRY_HEADERS = { ...JSON_HEADERS, 'Retry-After': '1' };
+
+export const NO_CONTENT: Reply = { status: 204, headers: COMMON_HEADERS };
+
+export function jsonReply(status: number, body: string): Reply {
+  return { status, headers: status === 503 ? RETRY_HEADERS : JSON_HEADERS, body };
 }
 
-export function resultResponse(result: unknown): Response {
-  return result === undefined
-    ? new Response(null, { status: 204, headers: COMMON_HEADERS })
-    : jsonResponse(200, toJson(result));
+export function resultReply(result: unknown, form: JsonForm): Reply {
+  return result === undefined ? NO_CONTENT : jsonReply(200, JSON_WRITERS[form](result));
 }
 
 /** @throws the error, unless it is a Rejection or a CallError */
-export function errorResponse(error: unknown, headers: Readonly<Record<string, string>> = {}): Response {
+export function errorReply(error: unknown, form: JsonForm = 'tagged'): Reply {
   if (Rejection.is(error)) {
     const { code, details } = error;
-    return jsonResponse(
+    return jsonReply(
       code === 'INVALID_INPUT' ? 422 : 409,
-      toJson(details === undefined ? { code } : { code, details }),
+      JSON_WRITERS[form](details === undefined ? { code } : { code, details }),
     );
   }
   if (!(error instanceof CallError)) {
@@ -47,5 +51,5 @@ export function errorResponse(error: unknown, headers: Readonly<Record<string, s
   // The client gives a cause when it cannot encode the input. With the same code, the service reports a faulty handler.
   const isBadInput = code === 'NOT_PLAIN_DATA' && error.cause !== undefined;
   const status = outcome === 'unknown' ? 503 : isBadInput ? 400 : (STATUS.get(code) ?? 500);
-  return jsonResponse(status, toJson({ code, message, outcome }), status === 503 ? { 'Retry-After': '1' } : headers);
+  return jsonReply(status, JSON.stringify({ code, message, outcome }));
 }

@@ -1,5 +1,16 @@
 import type { Following, FollowOptions } from '../definition/mod.ts';
-import { toJson } from './json.ts';
+import type { Incoming } from './exchange.ts';
+import { notApplied } from './not-applied.ts';
+import { JSON_WRITERS, type JsonForm } from './plain-json.ts';
+import { COMMON_HEADERS } from './responses.ts';
+
+/** Without `no-transform` and the last header, compression middleware and nginx hold events back until a buffer is full. */
+export const EVENT_HEADERS = {
+  ...COMMON_HEADERS,
+  'Cache-Control': 'no-store, no-transform',
+  'Content-Type': 'text/event-stream',
+  'X-Accel-Buffering': 'no',
+};
 
 /** The interval of comments, which keep proxies from closing a quiet stream. */
 const KEEP_ALIVE_MS = 15_000;
@@ -11,28 +22,55 @@ const MAX_QUEUED = 64;
 
 const encoder = new TextEncoder();
 
+interface Subscription {
+  readonly after: FollowOptions['after'];
+  readonly form: JsonForm;
+  /** Closes the stream when it is aborted. The stream aborts it when its reader has left or stalls. */
+  readonly ending: AbortController;
+  /** Called once, when the subscription has ended for whatever reason. */
+  readonly onEnd: () => void;
+}
+
 /**
- * The messages of a topic as server-sent events. The id of an event is the number after which a reader continues.
- * @param onEnd called once, when the subscription has ended for whatever reason
+ * Returns the position after which a request wants to continue.
+ * @throws CallError INVALID_REQUEST
  */
+export function lastEventOf(request: Incoming): FollowOptions['after'] {
+  // A browser repeats the address when it connects again, and adds the header.
+  const last = request.header('last-event-id') ?? request.url.searchParams.get('after');
+  if (last === null) {
+    return undefined;
+  }
+  if (/^\d{1,15}$/.test(last)) {
+    return Number(last);
+  }
+  throw notApplied(
+    'INVALID_REQUEST',
+    `Last-Event-ID or after is '${last.slice(0, 100)}'; use the id of the last event that you have, or 0 for all`,
+  );
+}
+
+/** The messages of a topic as server-sent events. The id of an event is the cursor after which a reader continues. */
 export function topicEvents(
   follow: (options: FollowOptions) => Following<unknown>,
-  after: number | undefined,
-  onEnd: () => void,
+  { after, form, ending, onEnd }: Subscription,
 ): ReadableStream<Uint8Array> {
-  const ended = new AbortController();
+  const { signal } = ending;
+  const toJson = JSON_WRITERS[form];
   let wake = () => {};
   let stalls = 0;
+  let isOpen = true;
   const end = () => {
-    ended.abort();
-    wake();
+    isOpen = false;
+    ending.abort();
   };
+  signal.addEventListener('abort', () => wake());
 
   async function pump(stream: ReadableStreamDefaultController<Uint8Array>): Promise<void> {
     const write = (text: string) => stream.enqueue(encoder.encode(text));
     const hasRoom = () => stream.desiredSize! > 0;
     const keepAlive = setInterval(() => {
-      if (ended.signal.aborted) {
+      if (signal.aborted) {
         return;
       }
       if (hasRoom()) {
@@ -44,17 +82,18 @@ export function topicEvents(
     }, KEEP_ALIVE_MS);
     try {
       write('retry: 1000\n\n');
+      signal.throwIfAborted();
       const messages = follow({
         after,
         maxQueued: MAX_QUEUED,
-        signal: ended.signal,
+        signal,
         // Without this id, a reader that loses its connection before the first message would miss those in between.
         onStart: (id) => write(`event: start\nid: ${id}\ndata: ${id}\n\n`),
         onGap: (gap) => write(`event: gap\nid: ${gap.to}\ndata: ${toJson(gap)}\n\n`),
       });
       for await (const message of messages) {
         write(`id: ${messages.lastNumber}\ndata: ${toJson(message)}\n\n`);
-        while (!hasRoom() && !ended.signal.aborted) {
+        while (!hasRoom() && !signal.aborted) {
           await new Promise<void>((resolve) => {
             wake = resolve;
           });
@@ -62,8 +101,9 @@ export function topicEvents(
       }
       stream.close();
     } catch (error) {
-      // This has no effect on a stream that its reader has cancelled.
-      stream.error(error);
+      if (isOpen) {
+        signal.aborted ? stream.close() : stream.error(error);
+      }
     } finally {
       clearInterval(keepAlive);
       onEnd();

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { before, beforeEach, describe, it } from 'node:test';
+import { setImmediate, setTimeout } from 'node:timers/promises';
+import { httpClient } from '../../../src/kit/http/browser.ts';
 import { type GatewayOptions, handler, type RequestedCall, toJson } from '../../../src/kit/http/mod.ts';
+import type { notes } from './notes.ts';
 import { SimulatedGateway, shown } from './simulated-gateway.ts';
 
 describe('a gateway', () => {
@@ -110,6 +113,87 @@ describe('a gateway', () => {
     assert.equal(headers.get('Access-Control-Allow-Headers'), 'idempotency-key');
   });
 
+  it('accepts the listed origins of apps and extensions', async () => {
+    const origins = ['capacitor://localhost', 'chrome-extension://abcdef', 'app://shop.example'];
+    gateway.with({ origins });
+    for (const Origin of origins) {
+      const { status, headers } = await gateway.settled(gateway.post('/echo', '1', { Origin }));
+      assert.deepEqual([status, headers.get('Access-Control-Allow-Origin')], [200, Origin]);
+    }
+    assert.match(await gateway.call('/echo', '1', { Origin: 'tauri://localhost' }), /^403 /);
+    assert.match(await gateway.call('http://shop.example/echo', '1'), /^403 /);
+  });
+
+  it('writes plain JSON when the option or the request asks for it', async () => {
+    const maps = [new Map([[1n, new Set([undefined])]]), new Map([['__proto__', 1]]), new Map().set(1, 2).set('1', 3)];
+    const tagged = toJson({ no: undefined, $n: 5n, at: new Date(5), bytes: Uint8Array.of(1, 2), maps });
+    const plain =
+      '{"$n":"5","at":"1970-01-01T00:00:00.005Z","bytes":"AQI=","maps":[{"1":[null]},{"__proto__":1},[[1,2],["1",3]]]}';
+    assert.equal(await gateway.call('/echo', tagged, { Accept: 'application/json; json=plain' }), `200 ${plain}`);
+    gateway.with({ json: 'plain' });
+    assert.equal(await gateway.call('/refuse', tagged), `409 {"code":"NO","details":${plain}}`);
+    const client = httpClient<typeof notes>('', { fetch: (url, init) => gateway.fetch(url, init) });
+    assert.equal(await gateway.settled(client.echo(5n)), 5n);
+  });
+
+  it('answers HEAD like GET, without a body and without opening a stream', async () => {
+    gateway.with({ maxStreams: 1 });
+    for (const path of ['/openapi.json', '/healthz', '/readyz', '/topics/said', '/topics/said']) {
+      assert.equal(await shown(gateway.fetch(path, { method: 'HEAD' })), '200 ');
+    }
+    assert.equal(await shown(gateway.fetch('/add', { method: 'HEAD' })), '405 ');
+  });
+
+  it('frees the slot of a request that is aborted, even if nobody reads the response', async () => {
+    gateway.with({
+      maxCalls: 1,
+      maxStreams: 1,
+      authorize: ({ url }) => !url.endsWith('slow') || new Promise(() => {}),
+    });
+    for (const [method, path] of [
+      ['GET', '/topics/said?slow'],
+      ['GET', '/topics/said'],
+      ['POST', '/total?slow'],
+      ['POST', '/total'],
+    ] as const) {
+      const leaving = new AbortController();
+      const abandoned = gateway.fetch(path, { method, signal: leaving.signal });
+      await setImmediate();
+      leaving.abort();
+      await abandoned;
+      await gateway.fetch(path, { method, signal: leaving.signal });
+      assert.match(await gateway.call('/total'), /^200 /);
+      assert.equal((await gateway.fetch('/topics/said', { method: 'HEAD' })).status, 200);
+    }
+  });
+
+  it('drains: answers the calls in progress, closes streams, and refuses new requests', async () => {
+    const [call, stream] = [gateway.post('/echo', '1'), await gateway.fetch('/topics/said')];
+    const drained = gateway.handle.drain().then(() => 'drained');
+    assert.equal(await stream.text(), 'retry: 1000\n\n');
+    assert.equal(await shown(gateway.fetch('/readyz')), '503 {"status":"draining"}');
+    assert.equal(await shown(gateway.fetch('/healthz')), '200 {"status":"ok"}');
+    for (const refused of [gateway.post('/total'), gateway.fetch('/topics/said')]) {
+      assert.match(await shown(refused), /^503 .*shutting down.*"not applied"/);
+    }
+    assert.equal(await Promise.race([drained, setTimeout(5, 'waiting')]), 'waiting');
+    assert.equal(await shown(gateway.settled(call)), '200 1');
+    await drained;
+  });
+
+  it('is ready while it has a leader, and healthy until its client is closed, under any host name', async () => {
+    const own = await SimulatedGateway.start();
+    const probes = () =>
+      Promise.all(['healthz', 'readyz'].map((path) => shown(own.fetch(`http://pod.example/${path}`))));
+    assert.deepEqual(await probes(), ['200 {"status":"ok"}', '200 {"status":"ok"}']);
+    const disconnected = new Promise((resolve) => own.client.on('disconnected', resolve));
+    own.service.cluster.members[0]!.kill();
+    await own.settled(disconnected);
+    assert.deepEqual(await probes(), ['200 {"status":"ok"}', '503 {"status":"no leader"}']);
+    await own.settled(own.client.close());
+    assert.equal(await shown(own.with({}).fetch('/healthz')), '503 {"status":"closed"}');
+  });
+
   it('asks authorize about each call and topic', async () => {
     const asked: RequestedCall[] = [];
     gateway.with({ authorize: async ({ headers }, call) => asked.push(call) > 0 && headers.has('Authorization') });
@@ -142,6 +226,10 @@ describe('a gateway', () => {
       { origin: [] },
       { origins: ['*'] },
       { origins: ['https://a.example/'] },
+      { origins: ['null'] },
+      { origins: ['file://'] },
+      { origins: ['tauri://localhost/'] },
+      { json: 'simple' },
       { basePath: 'api' },
       { deadline: 0 },
     ]) {

@@ -5,7 +5,8 @@ import { gzipSync } from 'node:zlib';
 import { rolldown } from 'rolldown';
 import { ROOT } from '../../../scripts/run.ts';
 import { CallError, type HttpClientOptions, httpClient, Rejection } from '../../../src/kit/http/browser.ts';
-import { type notes, SimulatedGateway } from './simulated-gateway.ts';
+import type { notes } from './notes.ts';
+import { SimulatedGateway } from './simulated-gateway.ts';
 
 type Fetch = NonNullable<HttpClientOptions['fetch']>;
 
@@ -116,6 +117,23 @@ describe('the client for browsers', () => {
       {
         code: 'FORBIDDEN_CALL',
       },
+    );
+  });
+
+  it('has no lifecycle hooks for dependency injection to call, but methods for ordinary names', () => {
+    const client = httpClient<typeof notes>('/api');
+    const hooks = [
+      'onModuleInit',
+      'onModuleDestroy',
+      'onApplicationBootstrap',
+      'beforeApplicationShutdown',
+      'ngOnDestroy',
+      'getter',
+    ];
+    const commands = ['next', 'size', 'render', 'onboard', 'getters'];
+    assert.deepEqual(
+      [...hooks, ...commands].filter((name) => Reflect.get(client, name) !== undefined),
+      commands,
     );
   });
 

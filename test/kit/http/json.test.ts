@@ -37,6 +37,23 @@ describe('plain data as JSON', () => {
     assert.equal((fromJson('{"$date":null}') as Date).getTime(), Number.NaN);
   });
 
+  it('accepts every date of RFC 3339, and none that does not exist', () => {
+    for (const [text, moment] of Object.entries({
+      '2026-01-31T18:00:00.1Z': '2026-01-31T18:00:00.100Z',
+      '2026-01-31t18:00:00.123999999z': '2026-01-31T18:00:00.123Z',
+      '2026-01-31 18:00:00-00:00': '2026-01-31T18:00:00.000Z',
+      '2024-03-01T00:15:07.05+05:45': '2024-02-29T18:30:07.050Z',
+      '2016-12-31T15:59:60-08:00': '2017-01-01T00:00:00.000Z',
+      '0001-01-01T00:00:00Z': '0001-01-01T00:00:00.000Z',
+      '-271821-04-20T00:00:00.000Z': '-271821-04-20T00:00:00.000Z',
+    })) {
+      assert.deepEqual(fromJson(`{"$date":"${text}"}`), new Date(moment), text);
+    }
+    for (const end of ['29T00:00:00+01:00', '01T24:00:00Z', '01T00:00:61Z', '01T00:00:00+24:00', '01T00:00:00.Z']) {
+      assert.throws(() => fromJson(`{"$date":"2026-02-${end}"}`), { code: 'INVALID_JSON' }, end);
+    }
+  });
+
   it('refuses what it would have to guess, and names the place', () => {
     for (const json of [
       ...['9007199254740992', '-9007199254740993', '1e999', '{"$ref":1}', '{"$undefined":false}', '{"$number":""}'],

@@ -54,12 +54,15 @@ describe('the adapter for node:http', () => {
     socket.write(`${head('Content-Length: 3')}12`);
     await until('the request has begun', () => answers.length);
     socket.destroy();
-    assert.equal((await answers[0]!).status, 400);
+    assert.match(await (await answers[0]!).text(), /"outcome":"not applied"/);
     assert.equal(inputs.includes(12), false);
   });
 
   it('refuses what a Request cannot express, and a path in the header Host', async (test) => {
-    const port = await listen(test, nodeListener(handler(client)));
+    const port = await listen(
+      test,
+      nodeListener((request) => handler(client)(request)),
+    );
     for (const text of [
       head('Connection: close', 'localhost/echo?'),
       head('Connection: close', '[:'),
@@ -67,6 +70,16 @@ describe('the adapter for node:http', () => {
     ]) {
       assert.match(await exchange(port, text), /^HTTP\/1.1 400 .*INVALID_REQUEST/s);
     }
+  });
+
+  it('builds no Request, Response or web stream for a plain call', async (test) => {
+    const port = await listen(test, nodeListener(handler(client)));
+    for (const name of ['Request', 'Response', 'ReadableStream'] as const) {
+      const original = globalThis[name];
+      test.after(() => Reflect.set(globalThis, name, original));
+      Reflect.set(globalThis, name, undefined);
+    }
+    assert.match(await exchange(port, LAST), /^HTTP\/1.1 200 .*Content-Length: 1\r\n.*7$/s);
   });
 
   it('says so when a parser of the framework has taken the body', async (test) => {

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { z } from 'zod';
 import { openApi, toJson } from '../../../src/kit/http/mod.ts';
+import { JSON_WRITERS } from '../../../src/kit/http/plain-json.ts';
 import { defineService, topic } from '../../../src/kit/mod.ts';
 
 const order = z.object({
@@ -62,6 +63,26 @@ describe('the OpenAPI document of a service', () => {
       JSON.stringify(components.schemas['plant-47--233-Input']),
       /"\$ref":"#\/components\/schemas\/plant-47--233-Input"/,
     );
+  });
+
+  it('describes results and rejections in the form of JSON that the gateway writes', async () => {
+    const result = { amount: 5n, until: new Date(0), tags: new Set(['a']), prices: new Map([['a', 1]]), $id: 'a' };
+    const get = { input: z.string(), output: order, rejections: { 'TOO LOW': z.bigint() }, handle: () => result };
+    const described = defineService({ name: 'orders', state: () => ({}), commands: { get } });
+    for (const json of ['tagged', 'plain'] as const) {
+      const validator = new Validator();
+      assert.deepEqual(await validator.validate(structuredClone(openApi(described, '', { json }))), { valid: true });
+      const { responses } = JSON.parse(JSON.stringify(validator.resolveRefs())).paths['/get'].post;
+      const accepts = (status: number, value: unknown) =>
+        z
+          .fromJSONSchema(responses[status].content['application/json'].schema)
+          .safeParse(JSON.parse(JSON_WRITERS[json](value))).success;
+      assert.deepEqual([accepts(200, result), accepts(200, { ...result, amount: 5 })], [true, false]);
+      assert.deepEqual(
+        [5n, 5].map((details) => accepts(409, { code: 'TOO LOW', details })),
+        [true, false],
+      );
+    }
   });
 
   it('says why it cannot describe an input', () => {

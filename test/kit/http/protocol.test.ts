@@ -12,7 +12,8 @@ import {
   Rejection,
   topic,
 } from '../../../src/kit/definition/mod.ts';
-import { type GatewayOptions, handler } from '../../../src/kit/http/handler.ts';
+import type { GatewayOptions } from '../../../src/kit/http/gateway-options.ts';
+import { handler } from '../../../src/kit/http/handler.ts';
 import { type HttpClientOptions, httpClient } from '../../../src/kit/http/http-client.ts';
 import { nodeListener } from '../../../src/kit/http/node-listener.ts';
 import { openApi } from '../../../src/kit/http/open-api.ts';
@@ -196,6 +197,7 @@ describe('a stream of events of a gateway', () => {
       const { headers, body } = await get('/topics/any');
       assert.deepEqual(Object.fromEntries(headers), {
         ...COMMON,
+        'cache-control': 'no-store, no-transform',
         'content-type': 'text/event-stream',
         'x-accel-buffering': 'no',
       });

@@ -1,32 +1,13 @@
-import { z } from 'zod';
-import { type GatewayOptions, handler } from '../../../src/kit/http/mod.ts';
-import { defineService, Rejection, type ServiceClient, topic } from '../../../src/kit/mod.ts';
+import { type GatewayHandler, type GatewayOptions, handler } from '../../../src/kit/http/mod.ts';
+import type { ServiceClient } from '../../../src/kit/mod.ts';
 import { SimulatedService } from '../simulated-service.ts';
-
-export const notes = defineService({
-  name: 'notes',
-  state: () => ({ total: 0n }),
-  commands: {
-    add: { input: z.bigint(), handle: (state, amount) => (state.total += amount) },
-    refuse(_, details: unknown) {
-      throw new Rejection('NO', details);
-    },
-    fail() {
-      throw new Error('a secret');
-    },
-    say(_, texts: string[], ctx) {
-      for (const text of texts) ctx.publish('said', text);
-    },
-  },
-  queries: { echo: (_, input: unknown) => input, total: ({ total }) => total },
-  topics: { said: topic<string>({ history: 100 }) },
-});
+import { notes } from './notes.ts';
 
 /** A gateway whose client calls a simulated cluster. The cluster runs only during `settled`. */
 export class SimulatedGateway {
   readonly service = new SimulatedService(notes, { seed: 5, memberCount: 1 });
   client!: ServiceClient<typeof notes>;
-  handle!: (request: Request) => Promise<Response>;
+  handle!: GatewayHandler;
 
   static async start(options: GatewayOptions = {}): Promise<SimulatedGateway> {
     const gateway = new SimulatedGateway();

@@ -1,0 +1,13 @@
+/** A gateway with the default limits, whose `authorize` never answers a request with the header `Stall`. */
+import { createServer } from 'node:http';
+import { handler, nodeListener, type RequestedCall } from '../../../src/kit/http/mod.ts';
+import { connect } from '../../../src/kit/mod.ts';
+
+const [members, port] = process.argv.slice(2) as [string, string];
+const client = await connect({ members: members.split(','), timeouts: 'upstream' });
+const authorize = ({ headers, signal }: Request, call: RequestedCall) =>
+  !headers.has('Stall') ||
+  new Promise<boolean>((resolve) => signal.addEventListener('abort', () => resolve(call.name === '')));
+createServer(nodeListener(handler(client, { authorize, deadline: '5m' }))).listen(Number(port), '127.0.0.1', 2048, () =>
+  console.log('listening'),
+);
