@@ -84,7 +84,7 @@ export interface FollowOptions {
    * with the oldest message that the service still keeps, and calls `onGap` if that is not the first one ever
    * published. By default, only new messages are delivered.
    */
-  readonly after?: number;
+  readonly after?: number | string;
   /**
    * The maximum number of messages buffered in the client, at least 1; 1024 by default. Further messages stay in the
    * history of the service until there is space.

@@ -7,9 +7,12 @@ import {
   durationMs,
   type Following,
   type FollowOptions,
+  parseCursor,
   Rejection,
+  resetError,
   type ServiceClient,
   type TopicGap,
+  type TopicReset,
 } from '../definition/mod.ts';
 import { fromJson, toJson } from './json.ts';
 import { notApplied } from './not-applied.ts';
@@ -122,32 +125,53 @@ async function call(
     : new CallError(failure!.code, failure!.message, { outcome, cause: failure!.cause });
 }
 
-function follow(send: Send, topic: string, { after, signal, onGap, onStart }: FollowOptions): Following<unknown> {
+function follow(send: Send, topic: string, options: FollowOptions): Following<unknown> {
+  const { after, signal, onGap, onReset, onStart } = options;
   const following = {
-    lastNumber: after,
+    lastNumber: parseCursor(after ?? '')?.number,
+    cursor: after?.toString(),
     async *[Symbol.asyncIterator]() {
       for await (const { event, id, data } of events(send, topic, after, signal)) {
+        const number = Number.parseInt(id!, 10);
+        const value = fromJson(data!);
+        checkExpected(event, value, options, following.lastNumber);
+        following.cursor = id;
         if (event === undefined) {
-          following.lastNumber = Number(id);
-          yield fromJson(data!);
+          following.lastNumber = number;
+          yield value;
         } else if (event === 'start') {
-          onStart?.(Number(id));
+          onStart?.(number);
         } else if (event === 'gap') {
-          const gap = fromJson(data!) as TopicGap;
-          // A reader that asks for the whole history does not miss what was dropped before it came.
-          if (onGap === undefined && (after !== 0 || following.lastNumber !== 0)) {
-            throw new AeronError(
-              'TOPIC_GAP',
-              `messages ${gap.from} to ${gap.to} of topic '${topic}' are no longer in the history of the service. Query the ` +
-                'state and follow again, or set onGap to continue',
-            );
-          }
-          onGap?.(gap);
+          onGap?.(value as TopicGap);
+        } else if (event === 'reset') {
+          following.lastNumber = number;
+          onReset!(value as TopicReset);
         }
       }
     },
   };
   return following;
+}
+
+/** @throws AeronError TOPIC_GAP, TOPIC_RESET if the program has no callback for such an event */
+function checkExpected(
+  event: string | undefined,
+  value: unknown,
+  { after, onGap, onReset }: FollowOptions,
+  lastNumber: number | undefined,
+): void {
+  if (event === 'reset' && onReset === undefined) {
+    throw resetError(value as TopicReset);
+  }
+  // A reader that asks for the whole history does not miss what was dropped before it came.
+  if (event === 'gap' && onGap === undefined && (Number(after) !== 0 || lastNumber !== 0)) {
+    const { from, to, topic } = value as TopicGap;
+    throw new AeronError(
+      'TOPIC_GAP',
+      `messages ${from} to ${to} of topic '${topic}' are no longer in the history of the service. Query the state and follow ` +
+        'again, or set onGap to continue',
+    );
+  }
 }
 
 /** The events of a topic that have an id, over one connection after the other. `EventSource` would give up at a 503. */
@@ -161,7 +185,7 @@ async function* events(
   for (let attempt = 0; ; attempt++) {
     signal?.throwIfAborted();
     const watch = watchdog(signal, SILENCE_MS);
-    const path = `topics/${encodeURIComponent(topic)}${last === undefined ? '' : `?after=${last}`}`;
+    const path = `topics/${encodeURIComponent(topic)}${last === undefined ? '' : `?after=${encodeURIComponent(last)}`}`;
     let response: Response | undefined;
     try {
       const headers = { Accept: 'text/event-stream; json=tagged' };
@@ -175,7 +199,7 @@ async function* events(
           const blocks = (rest + chunk).split('\n\n');
           rest = blocks.pop()!;
           for (const block of blocks) {
-            const fields = Object.fromEntries(block.split('\n').map((line) => line.split(/: (.*)/s)));
+            const fields = Object.fromEntries(block.split('\n').map((line) => line.split(/: ?(.*)/s)));
             if (fields.id !== undefined) {
               signal?.throwIfAborted();
               attempt = 0;

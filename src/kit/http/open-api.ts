@@ -155,7 +155,7 @@ function topicOperation(name: string): object {
   const after = {
     description:
       'The id of the last event that the reader has; 0 for the whole history. By default, only new messages are sent.',
-    schema: { type: 'integer', minimum: 0 },
+    schema: { type: 'string' },
   };
   return {
     operationId: `follow.${name}`,
@@ -167,7 +167,7 @@ function topicOperation(name: string): object {
     responses: {
       200: {
         description:
-          'Server-sent events: one without a name for each message, `start` at the beginning, `gap` for missed messages.',
+          'Server-sent events: one without a name for each message, `start` at the beginning, `gap` for missed messages, `reset` after a restore.',
         content: { 'text/event-stream': { schema: { type: 'string' } } },
       },
       503: response('Unavailable'),

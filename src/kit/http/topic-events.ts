@@ -1,4 +1,4 @@
-import type { Following, FollowOptions } from '../definition/mod.ts';
+import { type Following, type FollowOptions, parseCursor } from '../definition/mod.ts';
 import type { Incoming } from './exchange.ts';
 import { notApplied } from './not-applied.ts';
 import { JSON_WRITERS, type JsonForm } from './plain-json.ts';
@@ -41,13 +41,23 @@ export function lastEventOf(request: Incoming): FollowOptions['after'] {
   if (last === null) {
     return undefined;
   }
-  if (/^\d{1,15}$/.test(last)) {
-    return Number(last);
+  const cursor = parseCursor(last);
+  if (cursor !== undefined) {
+    return cursor.timeline === undefined ? cursor.number : last;
   }
   throw notApplied(
     'INVALID_REQUEST',
     `Last-Event-ID or after is '${last.slice(0, 100)}'; use the id of the last event that you have, or 0 for all`,
   );
+}
+
+/**
+ * By the standard, the last id of an event counts, and the space after the colon is optional. The `httpClient` of earlier releases
+ * needs a number, and sees only the line with the space.
+ */
+function idLines(cursor: string): string {
+  const { number, timeline } = parseCursor(cursor)!;
+  return timeline === undefined ? `id: ${number}\n` : `id: ${number}\nid:${cursor}\n`;
 }
 
 /** The messages of a topic as server-sent events. The id of an event is the cursor after which a reader continues. */
@@ -83,16 +93,19 @@ export function topicEvents(
     try {
       write('retry: 1000\n\n');
       signal.throwIfAborted();
-      const messages = follow({
+      const send = (head: string, number: number | string, data: unknown) =>
+        write(`${head}${idLines(messages.cursor ?? `${number}`)}data: ${toJson(data)}\n\n`);
+      const messages: Following<unknown> = follow({
         after,
         maxQueued: MAX_QUEUED,
         signal,
         // Without this id, a reader that loses its connection before the first message would miss those in between.
-        onStart: (id) => write(`event: start\nid: ${id}\ndata: ${id}\n\n`),
-        onGap: (gap) => write(`event: gap\nid: ${gap.to}\ndata: ${toJson(gap)}\n\n`),
+        onStart: (number) => send('event: start\n', number, number),
+        onGap: (gap) => send('event: gap\n', gap.to, gap),
+        onReset: (reset) => send('event: reset\n', reset.to, reset),
       });
       for await (const message of messages) {
-        write(`id: ${messages.lastNumber}\ndata: ${toJson(message)}\n\n`);
+        send('', messages.lastNumber!, message);
         while (!hasRoom() && !signal.aborted) {
           await new Promise<void>((resolve) => {
             wake = resolve;

@@ -66,8 +66,9 @@ describe('the OpenAPI document of a service', () => {
   });
 
   it('describes results and rejections in the form of JSON that the gateway writes', async () => {
-    const result = { amount: 5n, until: new Date(0), tags: new Set(['a']), prices: new Map([['a', 1]]), $id: 'a' };
-    const get = { input: z.string(), output: order, rejections: { 'TOO LOW': z.bigint() }, handle: () => result };
+    const result = { amount: 5n, until: new Date(0), tags: new Set(['a']), prices: new Map([['a', 1]]), $key: 'a' };
+    const output = order.omit({ $id: true }).extend({ $key: z.string() });
+    const get = { input: z.string(), output, rejections: { 'TOO LOW': z.bigint() }, handle: () => result };
     const described = defineService({ name: 'orders', state: () => ({}), commands: { get } });
     for (const json of ['tagged', 'plain'] as const) {
       const validator = new Validator();

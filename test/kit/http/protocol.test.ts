@@ -487,7 +487,6 @@ describe('the OpenAPI document of a gateway', () => {
         },
       },
     });
-    const id = { type: 'integer', minimum: 0 };
     assert.deepEqual([info, servers], [{ title: 'shop', version: '3' }, [{ url: '/' }]]);
     assert.deepEqual(paths, {
       '/buy': call('buy', 'commands', {
@@ -501,8 +500,8 @@ describe('the OpenAPI document of a gateway', () => {
           operationId: 'follow.sold',
           tags: ['topics'],
           parameters: [
-            { name: 'Last-Event-ID', in: 'header', schema: id },
-            { name: 'after', in: 'query', schema: id },
+            { name: 'Last-Event-ID', in: 'header', schema: string },
+            { name: 'after', in: 'query', schema: string },
           ],
           responses: { 200: { content: { 'text/event-stream': { schema: string } } }, ...failures },
         },
