@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { SECOND_NS } from '../../../src/agrona/mod.ts';
+import { endpointsOf } from '../../../src/simulation/member-components.ts';
+import { SimulatedMember } from '../../../src/simulation/simulated-member.ts';
+import { TextService } from '../text-service.ts';
+import { ThreeMembers } from './three-members.ts';
+
+const addition = { type: 'addMember', memberId: 1, endpoints: endpointsOf('10.0.0.2') } as const;
+
+async function runningCluster(memberCount: number) {
+  const members = new ThreeMembers({ memberCount });
+  await members.connect();
+  return { members, leader: await members.leader() };
+}
+
+describe('A membership change', () => {
+  it('blocks other changes, and is abandoned five seconds after its operator has gone', async () => {
+    const { members, leader } = await runningCluster(1);
+    const other = { ...addition, memberId: 2 };
+    assert.equal(leader.askForChange(1n, addition)?.status, 'UNDER_WAY');
+    await members.settle();
+    assert.match(leader.askForChange(2n, other)!.text, /another change is under way: member 1 is added/);
+    assert.equal(leader.askForChange(3n, addition)?.status, 'UNDER_WAY', 'the same change can be taken up again');
+    await members.settle(5.5 * SECOND_NS);
+    assert.equal(leader.askForChange(4n, other)?.status, 'UNDER_WAY');
+  });
+
+  it('is refused when the endpoints are too long', async () => {
+    const { leader } = await runningCluster(1);
+    assert.deepEqual(leader.askForChange(1n, { ...addition, endpoints: 'x'.repeat(2049) }), {
+      status: 'REFUSED',
+      text: 'the endpoints have more than 2048 characters',
+    });
+  });
+});
+
+describe('A member that waits to be added', () => {
+  it('says once how to add it, and once that it was invited with another id', async () => {
+    const { members, leader } = await runningCluster(1);
+    const reports: string[] = [];
+    const joining = new SimulatedMember(members.world.host('new', { addresses: ['10.0.0.2'] }), {
+      id: 1,
+      settings: { addresses: ['10.0.0.1', '10.0.0.2'], fileSyncLevel: 0, serviceCount: 1, consensusModule: {} },
+      onError: (_, error) => reports.push(String(error)),
+    });
+    joining.joinsCluster = true;
+    joining.start([new TextService()]);
+    await members.until(() => reports.length > 0);
+    leader.askForChange(1n, { ...addition, memberId: 4 });
+    await members.settle(2 * SECOND_NS);
+    assert.equal(reports.length, 2, reports.join('\n'));
+    assert.match(reports[0]!, /waits until it is added: .* add 1 10\.0\.0\.2/);
+    assert.match(reports[1]!, /cannot be added as member 4/);
+  });
+});
