@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { AtomicBuffer, CountersManager } from '../../src/agrona/mod.ts';
-import { Aeron, type AeronOptions, type BufferClaim, ControlledFragmentAction } from '../../src/client/mod.ts';
+import { type BufferClaim, ControlledFragmentAction } from '../../src/client/mod.ts';
 
 /** Notes the calls that a component makes to its neighbours, each as a name and its arguments. */
 export class Calls {
@@ -100,20 +100,4 @@ export function orThrow<T>(value: T): T {
 export function assertFields(actual: unknown, expected: Readonly<Record<string, unknown>>): void {
   const fields = Object.keys(expected).map((name) => [name, (actual as Record<string, unknown>)[name]]);
   assert.deepEqual(Object.fromEntries(fields), expected);
-}
-
-/** Lets `Aeron.connectBlocking` return `aeron` during an action. Returns the options of its last call. */
-export function optionsOfAeron(aeron: unknown, action: () => unknown): AeronOptions {
-  const { connectBlocking } = Aeron;
-  let given: AeronOptions = {};
-  Aeron.connectBlocking = (options = {}) => {
-    given = options;
-    return aeron as Aeron;
-  };
-  try {
-    action();
-    return given;
-  } finally {
-    Aeron.connectBlocking = connectBlocking;
-  }
 }

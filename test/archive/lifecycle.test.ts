@@ -44,6 +44,39 @@ describe('an archive', () => {
     world.close();
   });
 
+  it("shows upstream's counters until it closes", () => {
+    const world = new ArchiveWorld({ archiveId: 5n });
+    const labels = () => Array.from({ length: 12 }, (_, index) => world.labelsOf(101 + index)).flat();
+    assert.equal(labels().filter((label) => label.includes(' - archiveId=5')).length, 12);
+    world.archive.close();
+    world.until(() => labels().length === 0);
+  });
+
+  it('finishes the deletions of its predecessor, and deletes everything with deleteArchiveOnStart', () => {
+    const world = new ArchiveWorld();
+    const { files } = world.platform;
+    world.record(1);
+    world.client.purgeRecording(world.record(1).recordingId).block();
+    world.archive.close();
+    for (const name of ['1-0.rec', '2-0.rec.del']) {
+      files.writeWhole(`/archive/${name}`, new Uint8Array(32));
+    }
+    const segmentsAfterStart = (deleteArchiveOnStart: boolean) => {
+      SimulatedArchive.launch(world.host, { deleteArchiveOnStart }).close();
+      return files.list('/archive').filter((name) => /\.rec(\.del)?$/.test(name));
+    };
+    assert.deepEqual([false, true].map(segmentsAfterStart), [['0-0.rec'], []]);
+  });
+
+  it('names the option whose channel the driver refuses, and can be launched again at once', () => {
+    const world = new ArchiveWorld();
+    world.archive.close();
+    assert.throws(() => SimulatedArchive.launch(world.host, { controlChannel: 'aeron:udp?endpoint=10.9.9.9:8010' }), {
+      message: /^controlChannel=\S+ \(aeron.archive.control.channel\)/,
+    });
+    SimulatedArchive.launch(world.host).close();
+  });
+
   it('reports invalid options', () => {
     const world = new ArchiveWorld();
     const launch = (options: object) => () => SimulatedArchive.launch(world.host, { archiveDir: '/b', ...options });
