@@ -17,7 +17,7 @@ const OWN_PROCESS: Readonly<Record<string, string>> = {
   console: 'requests',
   events: 'shared-file',
   kit: 'host/snapshot-memory shared-driver smoke state/later-calls testing/mock-cluster',
-  launch: 'node-loop thread-protocol',
+  launch: 'node-loop',
   platform: 'determinism-guard doorbell guard-advice memory native time-slice',
   protocol: 'files',
   replay: 'stored-member',

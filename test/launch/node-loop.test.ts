@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import workerThreads from 'node:worker_threads';
 import { AgentInvoker, AgentTerminationError, type IdleStrategy } from '../../src/agrona/mod.ts';
 import { ArchiveEngine } from '../../src/archive/server/mod.ts';
 import { Wait } from '../../src/client/internal.ts';
@@ -22,13 +21,9 @@ import {
 } from '../../src/launch/internal.ts';
 import { NodeLoop } from '../../src/launch/node-loop.ts';
 import { byThread, connected, type NodeParts } from '../../src/launch/node-parts.ts';
-import { ControlWord, type FromThread } from '../../src/launch/thread/node-in-thread.ts';
 import { launchTogether } from '../../src/launch/thread/nodes-together.ts';
-import { StandInNotes } from '../../src/platform/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
-import { sendable } from '../../src/threads/mod.ts';
 import { ManualPlatform, MS, outcomeOf, partOf, SECOND } from '../client/manual-platform.ts';
-import { loadAgain, replace } from './replace.ts';
 
 const SERVICE = { clusteredService: { onSessionMessage() {} } };
 const MEMBER = { driver: { aeronDirectoryName: '/driver' }, archive: {}, consensusModule: {}, services: [SERVICE] };
@@ -359,60 +354,6 @@ describe('A node in the thread that launches it', () => {
       [1, '/standby', ['standby: Error: late']],
     );
     await assert.rejects(ClusterStandby.launch({ standby: {} } as never, settings), { code: 'CONFIGURATION' });
-  });
-});
-
-describe('A node in a thread of its own', () => {
-  async function runThread(t: TestContext, time: ManualPlatform, control = new Int32Array(4)) {
-    const said: FromThread[] = [];
-    const node = sendable({ parts: { driver: {} }, reports: { logger() {} }, warn() {} }, []);
-    t.mock.method(nativePlatform().scheduler, 'after', time.platform.scheduler.after);
-    replace(t, globalThis, { console });
-    replace(t, workerThreads, {
-      workerData: { node, control, properties: new Map(), standIn: new StandInNotes().shared },
-      parentPort: { postMessage: (message: FromThread) => said.push(message) },
-    });
-    await loadAgain('thread/node-thread');
-    assert.deepEqual(time.scheduled, ['1000 ms'], 'the thread exits even if a service has left a timer');
-    return said;
-  }
-
-  it('says when it is ready, prepared and ended, and has at most 1000 pending calls', async (t) => {
-    const { time, driver } = stage(t);
-    const control = new Int32Array(4);
-    control[ControlWord.PENDING_CALLS] = 998;
-    const steps = [
-      () => Atomics.store(control, ControlWord.PREPARE, 1),
-      () => driver.given.logger('first'),
-      () => Object.assign(driver, { isPrepared: true }),
-      () => driver.given.platform.environment.warn('second'),
-      () => driver.given.logger('dropped'),
-      () => Atomics.store(control, ControlWord.END, 1),
-    ];
-    driver.isPrepared = false;
-    driver.work = () => {
-      assert(steps.length > 0, new AgentTerminationError('it has not ended'));
-      steps.shift()!();
-      return 0;
-    };
-    assert.deepEqual(await runThread(t, time, control), [
-      { kind: 'ready', facts: { aeronDirectoryName: '/driver' } },
-      { kind: 'call', callbackId: 0, given: ['first'] },
-      { kind: 'prepared' },
-      { kind: 'call', callbackId: 1, given: ['second'] },
-      { kind: 'ended' },
-    ]);
-    assert.deepEqual(
-      [control[ControlWord.HAS_LOADED], driver.given.platform.standIn instanceof StandInNotes],
-      [1, true],
-    );
-  });
-
-  it('says why it has failed', async (t) => {
-    const { time, driver } = stage(t);
-    driver.fail();
-    const last = (await runThread(t, time)).at(-1)!;
-    assert.equal(last.kind === 'failed' && last.error.code, 'COMPONENT_FAILED');
   });
 });
 

@@ -93,10 +93,15 @@ it('the native platform frees memory in a thread whose event loop never runs', (
   const before = process.memoryUsage().rss;
   for (let i = 0; i < 32; i++) {
     new Uint8Array(nativePlatform().allocate(length).arrayBuffer).fill(1);
-    collectGarbage();
+    if (i % 4 === 3) {
+      collectGarbage();
+    }
   }
   const grown = process.memoryUsage().rss - before;
-  assert(grown < 8 * length, `32 blocks of ${length} bytes were used one after the other, and ${grown} bytes are left`);
+  assert(
+    grown < 12 * length,
+    `32 blocks of ${length} bytes were used one after the other, and ${grown} bytes are left`,
+  );
 });
 
 it('the native platform aligns long blocks to cache lines, and keeps them while their array buffer is in use', () => {

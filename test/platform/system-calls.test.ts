@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
@@ -11,7 +11,7 @@ import { allocateLasting } from '../../src/platform/native/native-memory.ts';
 import { NativePlatform } from '../../src/platform/native/native-platform.ts';
 import { system } from '../../src/platform/native/system.ts';
 import { fileError, systemError } from '../../src/platform/native/system-error.ts';
-import { lowerProcessPriority, lowerThreadPriority } from '../../src/platform/native/thread-priority.ts';
+import { hasFilter } from '../../src/platform/native/time-slice.ts';
 import { bytesAt, type Errno, failWith, int, longAt, longs, pretend, replaceCalls, SYSTEMS } from './fake-system.ts';
 
 const MIB = 2 ** 20;
@@ -458,29 +458,18 @@ describe('the native platform', () => {
     assert.equal(fileError('read', 'x', new Error('odd')).message, 'cannot read x: Odd (EIO)');
   });
 
-  for (const [name, isFiltered, nice, expected] of [
-    ['Linux', false, 2, [[7], [11, 12], [12, 12]]],
-    ['Linux', false, 15, [[19], [11, 19], [12, 19]]],
-    ['Linux', true, 2, []],
-    ['macOS', true, 2, [[process.pid, 12]]],
-  ] as const) {
-    it(`lowers priorities as far as it may, from ${nice} on ${name} ${isFiltered ? 'with' : 'without'} a filter of system calls`, (test) => {
-      pretend(test, name);
-      replaceCalls(test, { prctl: (...given) => (`${given}` === '21,0,0,0,0' && !isFiltered ? 0 : 2) });
-      const calls: number[][] = [];
-      test.mock.method(os, 'setPriority', (...given: number[]) => calls.push(given));
-      test.mock.method(os, 'getPriority', () => nice);
-      test.mock.method(fs, 'existsSync', () => name === 'Linux');
-      test.mock.method(fs, 'readdirSync', () => ['11', '12']);
-      syncBuiltinESMExports();
-      try {
-        lowerThreadPriority();
+  it('lowers the priority of a process by ten steps at a time, down to the lowest, but not under a seccomp filter', () => {
+    const program = `
+      import { getPriority } from 'node:os';
+      import { lowerProcessPriority } from '${new URL('../../src/platform/native/thread-priority.js', import.meta.url)}';
+      for (const _ of [1, 2]) {
         lowerProcessPriority();
-      } finally {
-        test.mock.restoreAll();
-        syncBuiltinESMExports();
-      }
-      assert.deepEqual(calls, expected);
-    });
-  }
+        console.log(String(getPriority()));
+      }`;
+    const step = process.platform === 'linux' && hasFilter(libc().prctl) ? 0 : 10;
+    assert.equal(
+      execFileSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' }),
+      [1, 2].map((times) => `${Math.min(os.getPriority() + times * step, 19)}\n`).join(''),
+    );
+  });
 });
