@@ -6,6 +6,8 @@ const FILES = {
   'member-count': 'root',
   /** Calls that an operator has excluded from the log. */
   'skipped-calls': 'root',
+  /** The last command or timer that the service has begun. Binary. */
+  'running-call': 'root',
   /** The name and the module of the service, for tools. */
   'service.json': 'root',
   /** The process that uses the directory. */
