@@ -1,64 +1,76 @@
+import { parseArgs } from 'node:util';
 import { didYouMean } from '../agrona/internal.ts';
+import type { ShutdownSignalBarrier } from '../launch/internal.ts';
 
-/**
- * The flags of a command, with their descriptions: `{ '--json': 'prints JSON', '--service <module.js>': '...' }`. A
- * flag that takes a value has a placeholder for it.
- */
-export type Flags = Readonly<Record<string, string>>;
-
-/**
- * A parsed command line: properties `-Dname=value`, as in upstream's programs, flags `--flag` and `--flag
- * value`, and other arguments.
- */
-export interface CommandLine {
-  readonly properties: ReadonlyMap<string, string>;
-  /** The values of the flags, by names such as '--service'; an empty string for a flag without a value. */
-  readonly flags: ReadonlyMap<string, string>;
-  readonly words: readonly string[];
+/** The declaration of a flag. `flags.ts` has one function for each type. */
+export interface Flag<T> {
+  readonly description: string;
+  /** Stands for the value in the help. A flag without a value has none. */
+  readonly placeholder?: string;
+  /** @param name the flag as typed, such as '--until'. @throws UsageError */
+  parse(text: string, name: string): T;
 }
 
-/**
- * @param flags the flags of the command
- * @param isStrict whether unknown arguments that begin with '-' are rejected
- * @throws UsageError
- */
-export function parseArguments(args: readonly string[], flags: Flags = {}, isStrict = true): CommandLine {
-  const properties = new Map<string, string>();
-  const given = new Map<string, string>();
-  const words: string[] = [];
-  const rest = [...args];
-  for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
-    const flag = Object.keys(flags).find((known) => nameOf(known) === arg);
-    if (flag !== undefined) {
-      given.set(arg, flag === arg ? '' : takeValue(flag, rest.shift()));
-    } else if (arg.startsWith('-D')) {
-      const definition = arg === '-D' ? (rest.shift() ?? '') : arg.slice(2);
-      const equals = definition.indexOf('=');
-      if (equals <= 0) {
-        throw new UsageError(`-D needs name=value, not '${definition}'`);
-      }
-      properties.set(definition.slice(0, equals), definition.slice(equals + 1));
-    } else if (isStrict && /^-\D/.test(arg)) {
-      throw new UsageError(`there is no flag '${arg}'${meantBy(arg, Object.keys(flags).map(nameOf))}`);
-    } else {
-      words.push(arg);
-    }
-  }
-  return { properties, flags: given, words };
+/** The flags of a command, by their names without dashes. */
+export type Flags<Values = Record<string, unknown>> = { readonly [Name in keyof Values]: Flag<Values[Name]> };
+
+/** A parsed command line: properties `-Dname=value`, as in upstream's programs, flags, and other arguments. */
+export interface CommandLine<Values = { json: boolean; watch: boolean }> {
+  readonly properties: ReadonlyMap<string, string>;
+  readonly flags: Readonly<Partial<Values>>;
+  readonly words: readonly string[];
+  /** From this call until the command returns, SIGINT and SIGTERM trigger the barrier instead of killing the process. */
+  readonly trapSignals: () => Promise<ShutdownSignalBarrier>;
 }
 
 /** An error in the command line, which is printed without a stack trace. */
 export class UsageError extends Error {}
 
-function nameOf(flag: string): string {
-  return flag.split(' ')[0]!;
+/**
+ * @param isStrict whether unknown arguments that begin with '-' are rejected
+ * @throws UsageError
+ */
+export function parseArguments(args: readonly string[], declared: Flags = {}, isStrict = true) {
+  const withValue = ['D', ...Object.keys(declared).filter((name) => declared[name]!.placeholder !== undefined)];
+  const options = Object.fromEntries(withValue.map((name) => [name, { type: 'string' } as const]));
+  const properties = new Map<string, string>();
+  const flags: Record<string, unknown> = {};
+  // By index, because a word such as -12 yields several tokens.
+  const words = new Map<number, string>();
+  for (const token of parseArgs({ args: [...args], options, strict: false, tokens: true }).tokens) {
+    const arg = args[token.index] ?? '--';
+    if (token.kind === 'option' && arg.startsWith('-D')) {
+      properties.set(...parseProperty(token.value));
+    } else if (token.kind === 'option' && Object.hasOwn(declared, token.name)) {
+      flags[token.name] = parseFlag(token.name, declared[token.name]!, token.value);
+    } else if (isStrict && token.kind === 'option' && /^-\D/.test(arg)) {
+      const known = Object.keys(declared).map((name) => `--${name}`);
+      throw new UsageError(`there is no flag '${arg}'${meantBy(arg, known)}`);
+    } else if (arg !== '--') {
+      words.set(token.index, arg);
+    }
+  }
+  return { properties, flags, words: [...words.values()] };
 }
 
-function takeValue(flag: string, value: string | undefined): string {
-  if (value === undefined) {
-    throw new UsageError(`needs ${flag}`);
+/** Formats a flag for the help: '--to <folder>'. */
+export function usageOf(name: string, { placeholder }: Flag<unknown>): string {
+  return placeholder === undefined ? `--${name}` : `--${name} <${placeholder}>`;
+}
+
+function parseProperty(definition = ''): [name: string, value: string] {
+  const equals = definition.indexOf('=');
+  if (equals <= 0) {
+    throw new UsageError(`-D needs name=value, not '${definition}'`);
   }
-  return value;
+  return [definition.slice(0, equals), definition.slice(equals + 1)];
+}
+
+function parseFlag(name: string, flag: Flag<unknown>, value: string | undefined): unknown {
+  if ((flag.placeholder === undefined) !== (value === undefined)) {
+    throw new UsageError(value === undefined ? `needs ${usageOf(name, flag)}` : `--${name} takes no value`);
+  }
+  return flag.parse(value ?? '', `--${name}`);
 }
 
 function meantBy(flag: string, known: readonly string[]): string {

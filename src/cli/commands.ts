@@ -1,25 +1,25 @@
-import type { Flags } from './arguments.ts';
-import type { Command } from './command.ts';
+import { type Command, command } from './command.ts';
+import { address, count, duration, list, modulePath, moment, retention, text, toggle } from './flags.ts';
 import { printVersion } from './help.ts';
 
-const SHOW_FLAGS: Flags = {
-  '--json': 'prints one line of JSON; docs/reference/tools.md lists its fields',
-  '--watch': 'prints again every second, until Ctrl-C',
+const SHOW_FLAGS = {
+  json: toggle('prints one line of JSON; docs/reference/tools.md lists its fields'),
+  watch: toggle('prints again every second, until Ctrl-C'),
 };
-const DESCRIBE_FLAGS: Flags = {
-  '--json': 'prints the output of `describe` as one line of JSON; docs/reference/tools.md lists its fields',
-  '--watch': 'prints it again every second, until Ctrl-C',
+const DESCRIBE_FLAGS = {
+  json: toggle('prints the output of `describe` as one line of JSON; docs/reference/tools.md lists its fields'),
+  watch: toggle('prints it again every second, until Ctrl-C'),
 };
-const MESSAGES_FLAG: Flags = {
-  '--json': 'prints a line of JSON for each message; docs/reference/tools.md lists its fields',
+const MESSAGES_FLAG = {
+  json: toggle('prints a line of JSON for each message; docs/reference/tools.md lists its fields'),
 };
 
-const SERVICE_FLAG: Flags = {
-  '--service <module.js>': 'the module with the definition; by default the one that `serve` has noted in the directory',
+const SERVICE_FLAG = {
+  service: modulePath('the module with the definition; by default the one that `serve` has noted in the directory'),
 };
-const RANGE_FLAGS: Flags = {
-  '--from <moment>': 'the beginning; by default the earliest one that the directory has',
-  '--to <moment>': 'the end; by default that of the log',
+const RANGE_FLAGS = {
+  from: moment('the beginning; by default the earliest one that the directory has'),
+  to: moment('the end; by default that of the log'),
 };
 const HISTORY_DETAILS =
   'The directory is that of a member, which may be running, a standby or a backup. It is only read, but the code of the service ' +
@@ -39,15 +39,15 @@ const ARCHIVE_CHANNELS =
 const DRIVER_WORDS = '[-Daeron.dir=<directory of the driver>]';
 
 export const COMMANDS: readonly Command[] = [
-  {
+  command({
     names: ['new'],
     group: 'service',
     words: '<folder>',
     summary: 'writes a project with a replicated service, its tests and a client',
     example: 'new my-service',
     run: async (line) => (await import('./service/new-project.ts')).newProject(line),
-  },
-  {
+  }),
+  command({
     names: ['media-driver'],
     group: 'components',
     words: COMPONENT_WORDS,
@@ -55,8 +55,8 @@ export const COMMANDS: readonly Command[] = [
     example: 'media-driver -Daeron.dir=/dev/shm/aeron-a',
     details: COMPONENT_DETAILS,
     run: async (line) => (await import('./components/media-driver.ts')).mediaDriver(line),
-  },
-  {
+  }),
+  command({
     names: ['archive'],
     group: 'components',
     words: COMPONENT_WORDS,
@@ -64,8 +64,8 @@ export const COMMANDS: readonly Command[] = [
     example: `archive ${ARCHIVE_CHANNELS}`,
     details: COMPONENT_DETAILS,
     run: async (line) => (await import('./components/archive.ts')).archive(line),
-  },
-  {
+  }),
+  command({
     names: ['archiving-media-driver'],
     group: 'components',
     words: COMPONENT_WORDS,
@@ -73,8 +73,8 @@ export const COMMANDS: readonly Command[] = [
     example: `archiving-media-driver ${ARCHIVE_CHANNELS}`,
     details: COMPONENT_DETAILS,
     run: async (line) => (await import('./components/archiving-media-driver.ts')).archivingMediaDriver(line),
-  },
-  {
+  }),
+  command({
     names: ['clustered-media-driver'],
     group: 'components',
     words: COMPONENT_WORDS,
@@ -82,8 +82,8 @@ export const COMMANDS: readonly Command[] = [
     example: 'clustered-media-driver member0.properties',
     details: COMPONENT_DETAILS,
     run: async (line) => (await import('./components/clustered-media-driver.ts')).clusteredMediaDriver(line),
-  },
-  {
+  }),
+  command({
     names: ['consensus-module'],
     group: 'components',
     words: COMPONENT_WORDS,
@@ -91,25 +91,25 @@ export const COMMANDS: readonly Command[] = [
     example: 'consensus-module member0.properties',
     details: COMPONENT_DETAILS,
     run: async (line) => (await import('./components/consensus-module.ts')).consensusModule(line),
-  },
-  {
+  }),
+  command({
     names: ['clustered-service-container'],
     group: 'components',
     words: COMPONENT_WORDS,
     flags: {
-      '--service <module.js>': 'the module whose default export is the service',
-      '--definition <module.js>': 'the module that exports a service of aeron-ts/kit',
+      service: modulePath('the module whose default export is the service'),
+      definition: modulePath('the module that exports a service of aeron-ts/kit'),
     },
     summary: 'a service of a cluster member',
     example: 'clustered-service-container --service build/service.js member0.properties',
     details: COMPONENT_DETAILS,
     run: async (line) => (await import('./components/clustered-service-container.ts')).clusteredServiceContainer(line),
-  },
-  {
+  }),
+  command({
     names: ['doctor'],
     group: 'cluster',
     words: '[-Dname=value ...] [properties file ...] [directory ...]',
-    flags: { '--json': 'prints one line of JSON; docs/reference/tools.md lists its fields' },
+    flags: { json: toggle('prints one line of JSON; docs/reference/tools.md lists its fields') },
     summary: 'finds problems of this machine, of the options for a launch, and of running components',
     example: 'doctor member0.properties',
     details:
@@ -117,8 +117,8 @@ export const COMMANDS: readonly Command[] = [
       'on this machine. See docs/operate/troubleshooting.md.',
     exitCodes: '0: no problem was found; 1: there are problems',
     run: async (line) => (await import('./doctor/doctor.ts')).doctor(line),
-  },
-  {
+  }),
+  command({
     names: ['top'],
     group: 'cluster',
     words: '[directory ...]',
@@ -127,19 +127,19 @@ export const COMMANDS: readonly Command[] = [
     example: 'top node0',
     details: 'Without a directory, it uses all components that run on this machine.',
     run: async (line) => (await import('./cluster/top.ts')).top(line),
-  },
-  {
+  }),
+  command({
     names: ['explain'],
     group: 'cluster',
     words: '[directory | event log ...]',
-    flags: { '--json': 'prints one line of JSON; docs/reference/tools.md lists its fields' },
+    flags: { json: toggle('prints one line of JSON; docs/reference/tools.md lists its fields') },
     summary: 'explains why a cluster has no leader, why a member is missing, or why a client was refused',
     example: 'explain node0 node1 node2 node0/events.log',
     details:
       'Without a directory or a log, it uses all components that run on this machine. See docs/operate/troubleshooting.md.',
     run: async (line) => (await import('./cluster/explain.ts')).explainCluster(line),
-  },
-  {
+  }),
+  command({
     names: ['aeron-stat', 'stat'],
     group: 'streams',
     words: `${DRIVER_WORDS} [watch=false] [delay=<seconds>] [type=<pattern>] ...`,
@@ -150,8 +150,8 @@ export const COMMANDS: readonly Command[] = [
       'Regular expressions choose counters: type=, identity=, session=, stream= and channel=. delay= is the time between ' +
       'two updates.',
     run: async (line) => (await import('./streams/aeron-stat.ts')).aeronStat(line),
-  },
-  {
+  }),
+  command({
     names: ['error-stat'],
     group: 'streams',
     words: DRIVER_WORDS,
@@ -159,8 +159,8 @@ export const COMMANDS: readonly Command[] = [
     summary: 'prints the distinct errors of a media driver, even if it has stopped',
     example: 'error-stat -Daeron.dir=/dev/shm/aeron-a',
     run: async (line) => (await import('./streams/error-stat.ts')).errorStat(line),
-  },
-  {
+  }),
+  command({
     names: ['loss-stat'],
     group: 'streams',
     words: DRIVER_WORDS,
@@ -168,8 +168,8 @@ export const COMMANDS: readonly Command[] = [
     summary: 'prints the data loss of each stream, as comma-separated values',
     example: 'loss-stat --watch',
     run: async (line) => (await import('./streams/loss-stat.ts')).lossStat(line),
-  },
-  {
+  }),
+  command({
     names: ['stream-stat'],
     group: 'streams',
     words: DRIVER_WORDS,
@@ -178,8 +178,8 @@ export const COMMANDS: readonly Command[] = [
     example: 'stream-stat --json | jq ".streams[].channel"',
     details: 'A position is printed as name:registration id:value.',
     run: async (line) => (await import('./streams/stream-stat.ts')).streamStat(line),
-  },
-  {
+  }),
+  command({
     names: ['backlog-stat'],
     group: 'streams',
     words: DRIVER_WORDS,
@@ -187,8 +187,8 @@ export const COMMANDS: readonly Command[] = [
     summary: 'prints the backlog of the publishers, senders and subscribers of each stream',
     example: 'backlog-stat --watch',
     run: async (line) => (await import('./streams/backlog-stat.ts')).backlogStat(line),
-  },
-  {
+  }),
+  command({
     names: ['driver-tool'],
     group: 'streams',
     words: `${DRIVER_WORDS} [pid | terminate]`,
@@ -198,8 +198,8 @@ export const COMMANDS: readonly Command[] = [
     details: 'A driver terminates only if its terminationValidator allows it, which it does not by default.',
     tool: async () => (await import('./streams/driver-tool.ts')).DRIVER_TOOL,
     run: async (line) => (await import('./streams/driver-tool.ts')).driverTool(line),
-  },
-  {
+  }),
+  command({
     names: ['log-inspector'],
     group: 'streams',
     words: '[-Daeron.log.inspector.data.format=ascii] <log buffer> [bytes of each message]',
@@ -210,8 +210,8 @@ export const COMMANDS: readonly Command[] = [
       'aeron.log.inspector.data.format is hex or ascii. aeron.log.inspector.skipDefaultHeader=true leaves out the default ' +
       'header, and aeron.log.inspector.scanOverZeroes=true continues after gaps.',
     run: async (line) => (await import('./streams/log-inspector.ts')).logInspector(line),
-  },
-  {
+  }),
+  command({
     names: ['segment-inspector'],
     group: 'streams',
     words: '[-Daeron.log.inspector.data.format=ascii] <segment file> [bytes of each message]',
@@ -219,8 +219,8 @@ export const COMMANDS: readonly Command[] = [
     summary: 'prints the messages in a segment file of an archive',
     example: 'segment-inspector archive/0-0.rec 32',
     run: async (line) => (await import('./streams/segment-inspector.ts')).segmentInspector(line),
-  },
-  {
+  }),
+  command({
     names: ['recording-replicator'],
     group: 'streams',
     words: COMPONENT_WORDS,
@@ -229,33 +229,33 @@ export const COMMANDS: readonly Command[] = [
     details: 'docs/reference/tools.md lists the properties.',
     exitCodes: '0: the copy is complete; 1: an error; 255: the operation was not confirmed',
     run: async (line) => (await import('./streams/recording-replicator.ts')).recordingReplicator(line),
-  },
-  {
+  }),
+  command({
     names: ['console'],
     group: 'service',
     words: '[directory ...]',
     flags: {
-      '--listen <address:port>': 'the address of the web page; localhost:7420 by default',
-      '--join <urls>': 'includes the machines of other consoles, separated by commas',
-      '--service <module>': 'the module that exports the service; by default the one that a member has noted',
+      listen: address('the address of the web page; localhost:7420 by default'),
+      join: list('includes the machines of other consoles, separated by commas', 'urls'),
+      service: modulePath('the module that exports the service; by default the one that a member has noted'),
     },
     summary: 'shows services with their state and history, and clusters, in a web page',
     example: 'console --join http://node-b:7420,http://node-c:7420',
     details: 'Without a directory, it uses all components that run on this machine. See docs/operate/monitoring.md.',
     run: async (line) => (await import('./service/console.ts')).webConsole(line),
-  },
-  {
+  }),
+  command({
     names: ['metrics'],
     group: 'cluster',
     words: '[directory ...]',
-    flags: { '--listen <address:port>': 'the address at which to serve them; localhost:7421 by default' },
+    flags: { listen: address('the address at which to serve them; localhost:7421 by default') },
     summary: 'serves metrics of drivers, archives and cluster members for Prometheus',
     example: 'metrics --listen 0.0.0.0:7421 node0',
     details:
       'Without a directory, it uses all components that run on this machine. docs/reference/metrics.md lists the metrics.',
     run: async (line) => (await import('./cluster/metrics.ts')).metrics(line),
-  },
-  {
+  }),
+  command({
     names: ['archive-tool'],
     group: 'streams',
     words: '<archive-dir> <command> ...',
@@ -265,8 +265,8 @@ export const COMMANDS: readonly Command[] = [
     exitCodes: '0: done; 1: an error; 255: an invalid command line, or damage that was found',
     tool: async () => (await import('../archive/tool/mod.ts')).ARCHIVE_TOOL,
     run: async (line) => (await import('./streams/archive-tool.ts')).archiveTool(line),
-  },
-  {
+  }),
+  command({
     names: ['cluster-tool'],
     group: 'cluster',
     words: '<cluster-dir> <command> ...',
@@ -276,8 +276,8 @@ export const COMMANDS: readonly Command[] = [
     exitCodes: '0: done; 1: the member cannot be reached, or is not the leader (is-leader); 255: any other error',
     tool: async () => (await import('../cluster/tool/mod.ts')).CLUSTER_TOOL,
     run: async (line) => (await import('./cluster/cluster-tool.ts')).clusterTool(line),
-  },
-  {
+  }),
+  command({
     names: ['members'],
     group: 'cluster',
     words: '<members> [add <id> <address> | remove <id> | lead <id> | steps <members>]',
@@ -288,199 +288,210 @@ export const COMMANDS: readonly Command[] = [
       'aeron.cluster.members in quotes, and the five endpoints of a new member. Start a new member with the option to join. ' +
       'By default, changes are accepted only from the machine of a member. Beside members of Java, the list is changed by ' +
       'restarts: steps takes the new list, checks the members, and names the next restart. See docs/operate/membership.md.',
+    interrupted: 'Stopped. A change that is in the log already will still be made: list the members to see.',
     run: async (line) => (await import('./cluster/members.ts')).members(line),
-  },
-  {
+  }),
+  command({
     names: ['backup'],
     group: 'cluster',
     words: '<members>',
     flags: {
-      '--to <folder>': 'gets a subdirectory for each backup',
-      '--file <file>': 'in place of --to: gets one backup as a .tar.gz; - is the standard output',
-      '--every <time>': 'continues until Ctrl-C, with a backup every 12h, for example',
-      '--keep <number or time>':
-        'deletes old backups: 7 keeps the last seven, 30d those of the last 30 days; all by default',
+      to: text('gets a subdirectory for each backup', 'folder'),
+      file: text('in place of --to: gets one backup as a .tar.gz; - is the standard output', 'file'),
+      every: duration('continues until Ctrl-C, with a backup every 12h, for example'),
+      keep: retention('deletes old backups: 7 keeps the last seven, 30d those of the last 30 days; all by default'),
     },
     summary: 'copies a running cluster: the latest snapshots, and the log after them',
     example: 'backup a:9000,b:9000,c:9000 --to backups --every 1d --keep 30d',
     details:
       'The members are listed as for serve(). For other clusters, give the value of aeron.cluster.members in quotes. A ' +
       'backup is made from a follower if one answers. It is like the directory of a stopped member. See docs/operate/backup-and-recovery.md.',
+    interrupted: 'The backup was cancelled.',
     run: async (line) => (await import('./cluster/backup.ts')).backup(line),
-  },
-  {
+  }),
+  command({
     names: ['restore'],
     group: 'cluster',
     words: '<backup>',
     flags: {
-      '--to <directory>': 'the directory of the new member, such as data/bank-0, which has no data yet',
-      '--members <number>': 'the number of members of the new cluster; by default as many as before',
-      '--until <position or time>': 'restores only what the log has up to there, such as 2026-01-31T18:00:00Z',
-      '--check': 'only reads the backup, to see whether it can be restored',
-      '--service <module.js>': 'with --check: loads the backup into this service',
+      to: text('the directory of the new member, such as data/bank-0, which has no data yet', 'directory'),
+      members: count('the number of members of the new cluster; by default as many as before'),
+      until: moment('restores only what the log has up to there, such as 2026-01-31T18:00:00Z'),
+      check: toggle('only reads the backup, to see whether it can be restored'),
+      service: modulePath('with --check: loads the backup into this service'),
     },
     summary: 'makes the directory of a cluster member from a backup',
     example: 'restore backups --to data/bank-0',
     details:
       'Of a folder with several backups, it takes the last one, or the one that reaches up to --until. The directory of a ' +
       'stopped member or standby can be used in place of a backup, and so can a file of `backup --file`; - is the standard input. See docs/operate/backup-and-recovery.md.',
-    run: async (line) => (await import('./restore.ts')).restore(line),
-  },
-  {
+    run: async (line) => (await import('./cluster/restore.ts')).restore(line),
+  }),
+  command({
     names: ['recover'],
     group: 'cluster',
     words: '<directory> ...',
     flags: {
-      '--to <directory>': 'the directory of the new member, such as data/bank-0, which has no data yet',
-      '--confirm <directory>':
+      to: text('the directory of the new member, such as data/bank-0, which has no data yet', 'directory'),
+      confirm: text(
         'the most complete directory, as the command has named it; without it, nothing is restored',
-      '--members <number>': 'the number of members of the new cluster; by default as many as before',
+        'directory',
+      ),
+      members: count('the number of members of the new cluster; by default as many as before'),
     },
     summary: 'compares what has survived the loss of a quorum, and restores the most complete copy',
     example: 'recover old/bank-0 standby backups',
     details:
       'The directories are those of stopped members, standbys and backups. See docs/operate/backup-and-recovery.md.',
     run: async (line) => (await import('./cluster/recover.ts')).recover(line),
-  },
-  {
+  }),
+  command({
     names: ['standby'],
     group: 'cluster',
     words: '<members> [-Dname=value ...] [properties file ...]',
     flags: {
-      '--dir <directory>': 'gets the log and the snapshots; `aeron restore` makes members out of it',
-      '--service <module.js>': 'runs this service on the log, and takes its snapshots',
-      '--address <host:port>': 'with --service: hands snapshots to the members, which copy them from here',
+      dir: text('gets the log and the snapshots; `aeron restore` makes members out of it', 'directory'),
+      service: modulePath('runs this service on the log, and takes its snapshots'),
+      address: text('with --service: hands snapshots to the members, which copy them from here', 'host:port'),
     },
     summary: 'follows the log of a running cluster, without a vote, until Ctrl-C',
     example: 'standby a:9000,b:9000,c:9000 --dir standby',
     details: 'The members are listed as for `aeron backup`. See docs/operate/standbys.md.',
     run: async (line) => (await import('./cluster/standby.ts')).standby(line),
-  },
-  {
+  }),
+  command({
     names: ['rollout'],
     group: 'cluster',
     words: '<members>',
     flags: {
-      '--replace <command>':
+      replace: text(
         'restarts one member with the new program; {member} and {host} stand for it. Without it, you are told whom to replace',
-      '--service <module.js>': 'the module with the new version, which is checked first, and must be active in the end',
-      '--replay <dir>':
+        'command',
+      ),
+      service: modulePath('the module with the new version, which is checked first, and must be active in the end'),
+      replay: text(
         'first applies the log in this directory to the new version, and stops if an answer would differ',
-      '--from <moment>': 'the beginning of that replay; 1h (ago) by default',
-      '--timeout <time>': 'how long each step may take; 10m by default',
-      '--check': 'only looks whether all members have the log, so that one may be replaced',
+        'dir',
+      ),
+      from: moment('the beginning of that replay; 1h (ago) by default'),
+      timeout: duration('how long each step may take; 10m by default'),
+      check: toggle('only looks whether all members have the log, so that one may be replaced'),
     },
     summary: 'replaces the members of a service of aeron-ts/kit one by one, while it runs',
     example: "rollout a:9000,b:9000,c:9000 --replace 'ssh {host} sudo systemctl restart ledger'",
     details:
       'The members are listed as for serve(). It takes the followers first, waits until each has caught up, and stops at the ' +
       'first doubt. You can stop it at any time, and start it again. See docs/operate/rolling-upgrades.md.',
+    interrupted: 'The rollout was stopped. You can start it again, or roll back to the old program.',
     run: async (line) => (await import('./cluster/rollout.ts')).rollout(line),
-  },
-  {
+  }),
+  command({
     names: ['gateway'],
     group: 'service',
     words: '<members>',
     flags: {
-      '--listen <address:port>': 'the address at which it takes requests; localhost:8080 by default',
-      '--service <module.js>': 'the module that exports the definition, from which it makes /openapi.json',
-      '--origins <origins>':
+      listen: address('the address at which it takes requests; localhost:8080 by default'),
+      service: modulePath('the module that exports the definition, from which it makes /openapi.json'),
+      origins: list(
         'its own origin, if it has a domain name, and those of sites that may use it, separated by commas',
-      '--deadline <time>': 'how long a call may take before it is answered with 503; 10s by default',
+        'origins',
+      ),
+      responses: text('the JSON form of responses: tagged (default), or plain for clients in other languages', 'form'),
+      deadline: duration('how long a call may take before it is answered with 503; 10s by default'),
     },
     summary: 'serves the commands, queries and topics of a service of aeron-ts/kit by HTTP',
     example: 'gateway a:9000,b:9000,c:9000 --service build/shop.js',
     details:
       'The members are listed as for serve(). Everybody who reaches the gateway can make all calls. See docs/build/http-gateway.md.',
     run: async (line) => (await import('./service/gateway.ts')).gateway(line),
-  },
-  {
+  }),
+  command({
     names: ['state'],
     group: 'service',
     words: '<dir> [path]',
     flags: {
-      '--at <moment>': 'the state as it was then; by default the latest one',
-      '--search <text>': 'lists only the children whose keys contain this text',
-      '--limit <number>': 'the number of children; 100 by default',
-      '--offset <number>': 'continues an earlier list',
+      at: moment('the state as it was then; by default the latest one'),
+      search: text('lists only the children whose keys contain this text'),
+      limit: count('the number of children; 100 by default'),
+      offset: count('continues an earlier list'),
       ...SERVICE_FLAG,
-      '--json': 'prints one line of JSON; docs/operate/history.md lists its fields',
+      json: toggle('prints one line of JSON; docs/operate/history.md lists its fields'),
     },
     summary: 'shows the state of a service, as it is or as it was',
     example: 'state data/ledger-0 accounts --at 14:03',
     details: HISTORY_DETAILS,
     run: async (line) => (await import('./service/state.ts')).state(line),
-  },
-  {
+  }),
+  command({
     names: ['history'],
     group: 'service',
     words: '<dir> [path]',
     flags: {
       ...RANGE_FLAGS,
-      '--limit <number>': 'the number of calls or messages; 100 by default',
-      '--before <id>': 'continues an earlier list, with the calls before this one',
-      '--call <id>': 'shows one call, with everything that it changed',
+      limit: count('the number of calls or messages; 100 by default'),
+      before: text('continues an earlier list, with the calls before this one', 'id'),
+      call: text('shows one call, with everything that it changed', 'id'),
       ...SERVICE_FLAG,
-      '--messages': 'lists the messages, timers and sessions of any clustered service, without its code',
-      '--schema <schema.xml>': 'lists the messages, decoded by this SBE schema',
-      '--session <id>': 'lists only the messages of this session',
-      '--json': 'prints a line of JSON for each call or message; docs/operate/history.md lists its fields',
+      messages: toggle('lists the messages, timers and sessions of any clustered service, without its code'),
+      schema: text('lists the messages, decoded by this SBE schema', 'schema.xml'),
+      session: count('lists only the messages of this session', 'id'),
+      json: toggle('prints a line of JSON for each call or message; docs/operate/history.md lists its fields'),
     },
     summary: 'lists the calls that changed a value of a service, or all calls, newest first',
     example: `history data/ledger-0 'accounts.get("ada")' --from yesterday`,
     details: HISTORY_DETAILS,
     run: async (line) => (await import('./service/history.ts')).history(line),
-  },
-  {
+  }),
+  command({
     names: ['what-if'],
     group: 'service',
     words: '<dir> <other.js>',
     flags: {
       ...RANGE_FLAGS,
-      '--limit <number>': 'the number of calls and of values that are listed; 100 by default',
+      limit: count('the number of calls and of values that are listed; 100 by default'),
       ...SERVICE_FLAG,
-      '--json': 'prints one line of JSON; docs/operate/history.md lists its fields',
+      json: toggle('prints one line of JSON; docs/operate/history.md lists its fields'),
     },
     summary: 'applies the log to another version of a service, and shows which calls and values would differ',
     example: 'what-if data/ledger-0 build/ledger-mended.js --from yesterday',
     details: HISTORY_DETAILS,
     exitCodes: '0: nothing would differ; 2: something would; 1: an error',
     run: async (line) => (await import('./service/what-if.ts')).whatIf(line),
-  },
-  {
+  }),
+  command({
     names: ['verify-determinism'],
     group: 'cluster',
     words: '[-Dname=value ...] <member-dir> ...',
-    flags: { '--service <module.js>': 'the module whose default export is the service' },
+    flags: { service: modulePath('the module whose default export is the service') },
     summary:
       'replays the logs of stopped members, and finds the first message after which the service behaves differently',
     example: 'verify-determinism --service build/service.js node0 node1',
     exitCodes: '0: the service behaves the same each time; 1: it does not, or an error',
     run: async (line) => (await import('./cluster/verify-determinism.ts')).verifyDeterminism(line),
-  },
-  {
+  }),
+  command({
     names: ['sbe'],
     group: 'other',
     words: '<schema.xml> <folder>',
-    flags: { '--ts-imports': "imports './x.ts', for programs that Node.js runs without a build" },
+    flags: { 'ts-imports': toggle("imports './x.ts', for programs that Node.js runs without a build") },
     summary: 'writes the TypeScript flyweights of a message schema',
     example: 'sbe messages.xml src/codecs',
     run: async (line) => (await import('./sbe.ts')).sbe(line),
-  },
-  {
+  }),
+  command({
     names: ['completion'],
     group: 'other',
     words: '<bash | zsh | fish>',
     summary: 'prints a completion script for commands, flags and properties',
     example: 'completion bash > ~/.local/share/bash-completion/completions/aeron',
     run: async (line) => (await import('./completion.ts')).completion(line, COMMANDS),
-  },
-  {
+  }),
+  command({
     names: ['version'],
     group: 'other',
     words: '',
     summary: 'prints the version of this package',
     example: 'version',
     run: async () => printVersion(),
-  },
+  }),
 ];

@@ -27,7 +27,7 @@ export async function completion({ words }: CommandLine, commands: readonly Comm
     commands.map(async ({ names, summary, flags = {}, tool }) => ({
       names,
       summary,
-      words: [...Object.keys(flags).map((flag) => flag.split(' ')[0]!), ...((await tool?.())?.commands ?? [])],
+      words: [...Object.keys(flags).map((flag) => `--${flag}`), ...((await tool?.())?.commands ?? [])],
     })),
   );
   const tables = await memberTables();

@@ -1,3 +1,4 @@
+import { usageOf } from './arguments.ts';
 import { type Command, GROUPS } from './command.ts';
 import { emphasised, wrapped } from './output/terminal.ts';
 import { packageInfo } from './package-info.ts';
@@ -24,10 +25,11 @@ export function printVersion(): number {
 /** Formats the help of one command. */
 export async function helpOf(command: Command): Promise<string> {
   const { names, words, flags = {}, summary, details, example, exitCodes = EXIT_CODES, tool } = command;
+  const rows = Object.entries(flags).map(([name, flag]) => [usageOf(name, flag), flag.description] as const);
   const parts = [
-    [`usage: ${['aeron', names[0], ...Object.keys(flags).map((flag) => `[${flag}]`), words].join(' ').trimEnd()}`],
+    [`usage: ${['aeron', names[0], ...rows.map(([flag]) => `[${flag}]`), words].join(' ').trimEnd()}`],
     wrapped(summary),
-    table(Object.entries(flags)),
+    table(rows),
     details === undefined ? [] : wrapped(details),
     [...((await tool?.())?.help.trimEnd().split('\n') ?? [])],
     [`${emphasised('example:')} aeron ${example}`, `${emphasised('exit code:')} ${exitCodes}`],

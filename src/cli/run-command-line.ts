@@ -1,4 +1,5 @@
 import { didYouMean, printable } from '../agrona/internal.ts';
+import type { ShutdownSignalBarrier } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { parseArguments, UsageError } from './arguments.ts';
 import { COMMANDS } from './commands.ts';
@@ -27,14 +28,25 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
     console.log(await helpOf(command));
     return 0;
   }
+  let barrier: ShutdownSignalBarrier | undefined;
+  const trapSignals = async () => {
+    barrier ??= new (await import('../launch/internal.ts')).ShutdownSignalBarrier();
+    return barrier;
+  };
   try {
-    return await command.run(parseArguments(rest, command.flags, command.tool === undefined));
+    return await command.run({ ...parseArguments(rest, command.flags, command.tool === undefined), trapSignals });
   } catch (error) {
+    if (barrier?.abortSignal.aborted && command.interrupted !== undefined) {
+      console.error(command.interrupted);
+      return 1;
+    }
     if (error instanceof UsageError || AeronError.is(error)) {
       console.error(`aeron ${command.names[0]}: ${error.message}`);
       return 1;
     }
     throw error;
+  } finally {
+    barrier?.release();
   }
 }
 

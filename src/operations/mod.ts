@@ -1,14 +1,21 @@
 /**
  * # operations
  *
- * What the commands of operators do with a cluster and with the files of its members. It needs parts of the archive and of the
- * consensus module. So it is not a part of `launch`, which every program loads.
+ * Administers a cluster from a program. The `aeron` commands for members, backups, recovery and rolling upgrades only
+ * parse arguments and print what these functions return.
  *
- *     cluster-operator   asks running members who they are, and for changes
- *     backup/            copies a running cluster into a directory like that of a stopped member, and makes members out of one
+ *     const admin = new ClusterAdmin({ members: ['a:9000', 'b:9000', 'c:9000'] });
+ *     await admin.backup({ to: 'backups', keep: { age: '30d' } });
+ *     await restore({ from: 'backups', to: 'data/ledger-0' });
+ *
+ * @module aeron-ts/admin
  */
-export { copyFromCluster } from './backup/copy-from-cluster.ts';
-export { readRecording } from './backup/read-log.ts';
-export { readState, type SavedState } from './backup/saved-state.ts';
-export { writeMember } from './backup/write-member.ts';
-export { ClusterOperator, type ListedMembers } from './cluster-operator.ts';
+export type { BackupInfo } from './backup-folder.ts';
+export { type ChangeOptions, ClusterAdmin, type ClusterStatus } from './cluster-admin.ts';
+export type { Health } from './cluster-health.ts';
+export type { AdminOptions } from './connection.ts';
+export { type RecoverOptions, type RecoverResult, recover } from './recover.ts';
+export { type RestoreOptions, type RestoreResult, restore } from './restore.ts';
+export type { RolloutOptions } from './rollout.ts';
+export type { BackupOptions, BackupResult, TakenBackup } from './take-backup.ts';
+export { readState, writeMember } from './backup/mod.ts';

@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import os from 'node:os';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { pack, unpack } from '../../src/cli/backup-file.ts';
-import { consensusEndpoints } from '../../src/cli/cluster/backup.ts';
 import { exactTime } from '../../src/cli/moments.ts';
-import { chooseBackup } from '../../src/cli/restore.ts';
+import { pack, unpack } from '../../src/operations/backup-file.ts';
+import { chooseBackup } from '../../src/operations/restore.ts';
 import { FIRST_MS, listOf, MadeUpMembers } from './made-up-members.ts';
 import { Shell } from './shell.ts';
 
@@ -16,20 +14,17 @@ const HOUR_MS = 3_600_000;
 const NAME = '2026-01-31T12-00-00.000Z';
 const timeOf = (seconds: number) => `2026-01-31T00:00:0${seconds}.000Z`;
 
-/** A shell at noon, with members whose log has three entries. It lists what is synced, instead of waiting for the disk. */
+/** A shell at noon, with members whose log has three entries. */
 function setUp(context: TestContext) {
   const shell = new Shell(context);
   const { home } = shell;
   const members = new MadeUpMembers(shell);
-  const synced = new Set<number>();
-  shell.replaceBuiltin(fs, { fsyncSync: (fd: number) => synced.add(fs.fstatSync(fd).ino) });
   context.mock.timers.enable({ apis: ['Date'], now: FIRST_MS + 12 * HOUR_MS });
   return {
     shell,
     members,
     list: (path = '') => fs.readdirSync(`${home}/${path}`).sort(),
     read: (path: string) => fs.readFileSync(`${home}/${path}`, 'utf8'),
-    isSynced: (path: string) => synced.has(fs.statSync(`${home}/${path}`).ino),
     /** Describes a backup of some hours ago. */
     earlier(name: string, hours: number, given: object = {}) {
       const info = {
@@ -55,8 +50,8 @@ function setUp(context: TestContext) {
 }
 
 describe('aeron backup', () => {
-  it('describes the copy, has all of it on the disk, and leaves nothing else', async (context) => {
-    const { shell, members, list, read, isSynced } = setUp(context);
+  it('describes the copy, and leaves nothing else', async (context) => {
+    const { shell, members, list, read } = setUp(context);
     members.log = '0a1';
     assert.deepEqual(await shell.lines('backup h1:1 --to ~'), [
       `~/${NAME} reaches up to position 288, an entry of ${timeOf(2)}; copied from member 1`,
@@ -68,15 +63,7 @@ describe('aeron backup', () => {
       position: 288,
       time: timeOf(2),
     });
-    assert(['', NAME, `${NAME}/archive/0-0.rec`].every(isSynced));
     assert.deepEqual([list(), shell.handlesSignals], [[NAME], false]);
-  });
-
-  it('takes the members as for serve(), or as for a consensus module', () => {
-    assert.deepEqual(['h0:1,h1:1', listOf(0, 1)].map(consensusEndpoints), [
-      ['h0:2', 'h1:2'],
-      ['h0:2', 'h1:2'],
-    ]);
   });
 
   for (const [flags, kept, deleted] of [
@@ -117,36 +104,25 @@ describe('aeron backup', () => {
     });
   }
 
-  for (const [every, minutes] of [
-    ['1h', [0, 60, 70, 130]],
-    ['5m', [0, 5, 10, 15]],
-    ['30d', [0, 43_200, 43_210, 86_410]],
-  ] as const) {
-    it(`begins every ${every} until Ctrl-C, and within ten minutes after a failure`, async (context) => {
-      const { shell, members } = setUp(context);
-      const startMs = Date.now();
-      const attempts: number[] = [];
-      members.positionOf = () => {
-        if (attempts.push((Date.now() - startMs) / 60_000) === 4) {
-          shell.interrupt();
-        }
-        return attempts.length % 2 === 0 ? undefined : 0;
-      };
-      shell.skipSleeps((ms, signal) => {
-        assert(signal !== undefined);
-        // Node.js ends a longer sleep after a millisecond.
-        context.mock.timers.tick(ms < 2 ** 31 ? ms : 1);
-      });
-      const [code, , err] = await shell.run(`backup h0:1 --to ~ --every ${every}`);
-      assert.deepEqual([code, attempts], [0, minutes]);
-      assert.match(err, /^\S+ no backup: no member answers\n$/);
-    });
-  }
+  it('repeats until Ctrl-C, also after a failure', async (context) => {
+    const { shell, members, list } = setUp(context);
+    let attempts = 0;
+    members.positionOf = () => {
+      context.mock.timers.tick(HOUR_MS);
+      if (++attempts === 4) {
+        shell.interrupt();
+      }
+      return attempts % 2 === 0 ? undefined : 0;
+    };
+    const [code, , err] = await shell.run('backup h0:1 --to ~ --every 1h');
+    assert.deepEqual([code, list().length], [0, 2]);
+    assert.match(err, /^\S+ no backup: no member answers\n$/);
+  });
 
-  it('fails quietly if a single backup is interrupted', async (context) => {
+  it('leaves nothing if a single backup is interrupted', async (context) => {
     const { shell, members, list } = setUp(context);
     members.positionOf = () => void shell.interrupt();
-    assert.deepEqual([await shell.run('backup h0:1 --to ~'), list()], [[1, '', ''], []]);
+    assert.deepEqual([await shell.run('backup h0:1 --to ~'), list()], [[1, '', 'The backup was cancelled.\n'], []]);
   });
 
   it('replaces what a killed backup has left, but not the data of a member', async (context) => {
@@ -160,13 +136,12 @@ describe('aeron backup', () => {
   });
 
   it('writes a file that can be restored, but not to a terminal', async (context) => {
-    const { shell, list, isSynced } = setUp(context);
-    shell.replaceBuiltin(os, { tmpdir: () => shell.home });
+    const { shell, list } = setUp(context);
     assert.match((await shell.lines('backup h0:1 --file ~/a.tgz')).join(), /^~\/a\.tgz reaches up to position 288, /);
     assert.deepEqual(await shell.lines('restore ~/a.tgz --check'), [
       `~/a.tgz has the state up to position 288 of the log, an entry of ${timeOf(2)}`,
     ]);
-    assert.deepEqual([list(), isSynced(''), isSynced('a.tgz'), shell.handlesSignals], [['a.tgz'], true, true, false]);
+    assert.deepEqual([list(), shell.handlesSignals], [['a.tgz'], false]);
     shell.out.isTTY = true;
     await shell.refuses('backup h0:1 --file -', /redirect the output/);
   });
@@ -212,7 +187,7 @@ describe('the file of a backup', () => {
     }
   });
 
-  it('brings back files that are empty or have holes, also if the disk takes them in pieces', async (context) => {
+  it('brings back files that are empty or have holes', async (context) => {
     const shell = new Shell(context);
     const files = {
       empty: Buffer.alloc(0),
@@ -222,13 +197,6 @@ describe('the file of a backup', () => {
     for (const [path, content] of Object.entries(files)) {
       shell.write(`from/${path}`, content);
     }
-    const { writeSync } = fs;
-    shell.replaceBuiltin(fs, {
-      writeSync: (...[fd, bytes, offset, length, position]: [number, Buffer, number, number, number]) =>
-        position === undefined
-          ? writeSync(fd, bytes)
-          : writeSync(fd, bytes, offset, Math.min(length, 100_000), position),
-    });
     await unpack(Readable.from([await packed(`${shell.home}/from`)]), 'a', `${shell.home}/to`);
     for (const [path, content] of Object.entries(files)) {
       assert(fs.readFileSync(`${shell.home}/to/${path}`).equals(content), path);

@@ -20,6 +20,7 @@ import { parseArguments } from '../../src/cli/arguments.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
 import { EntryType, RecordingLog } from '../../src/cluster/files/mod.ts';
 import { connect } from '../../src/kit/mod.ts';
+import { ShutdownSignalBarrier } from '../../src/launch/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { serve } from '../kit/bundled-serve.ts';
 import { ledger } from '../kit/ledger.ts';
@@ -31,11 +32,16 @@ const MEMBERS = [`localhost:${ownPorts()}`];
 /** Runs a command in this process. Resolves with what it prints. */
 async function aeron(...args: readonly string[]): Promise<string> {
   const command = COMMANDS.find(({ names }) => names.includes(args[0]!))!;
+  const barrier = new ShutdownSignalBarrier();
   const log = mock.method(console, 'log', () => {});
   try {
-    assert.equal(await command.run(parseArguments(args.slice(1), command.flags)), 0);
+    assert.equal(
+      await command.run({ ...parseArguments(args.slice(1), command.flags), trapSignals: async () => barrier }),
+      0,
+    );
     return log.mock.calls.map((call) => call.arguments.join(' ')).join('\n');
   } finally {
+    barrier.release();
     log.mock.restore();
   }
 }
@@ -106,7 +112,7 @@ describe('aeron backup, aeron restore', () => {
     const check = ['restore', backups, '--check', '--until'];
     await fails([...check, '0'], /begins at position \d+, a snapshot of 2.*: use an earlier backup/);
     await fails([...check, '999999999'], /reaches only up to position \d+, not 999999999/);
-    await fails([...check, 'noon'], /--until noon is neither a position of the log, such as 4096, nor a time/);
+    await fails([...check, 'noon'], /--until 'noon' is not a moment/);
   });
 
   it('streams a backup through a pipe, and refuses one that is incomplete, damaged or none', async () => {
@@ -116,7 +122,7 @@ describe('aeron backup, aeron restore', () => {
     const { stdout } = await promisify(exec)(pipe);
     assert.match(stdout, /^The input has the state of the service 'ledger' up to position/);
     assert.match(stdout, /^cluster\/recording\.log$/m);
-    await fails(['backup', MEMBERS.join(), '--file', file], /piped\.tar\.gz exists: nothing is written over data/);
+    await fails(['backup', MEMBERS.join(), '--file', file], /piped\.tar\.gz exists, and is never overwritten/);
     await fails(['backup', MEMBERS.join(), '--file', file, '--keep', '2'], /takes neither --to, --every nor --keep/);
     const whole = readFileSync(file);
     const target = join(directory, 'not-restored');
@@ -180,7 +186,10 @@ describe('aeron backup, aeron restore', () => {
   });
 
   it('writes over no data, and mixes no clusters', async () => {
-    await fails(['restore', backups, '--to', join(data, 'ledger-0')], /ledger-0 is not empty, it has \S+: nothing is/);
+    await fails(
+      ['restore', backups, '--to', join(data, 'ledger-0')],
+      /ledger-0 is not empty, it has \S+: data is never/,
+    );
     for (const other of [data, join(data, 'ledger-0'), join(backups, readdirSync(backups)[0]!)]) {
       await fails(['backup', MEMBERS.join(), '--to', other], /has the data of a member, or is a single backup/);
     }

@@ -47,7 +47,7 @@ describe('with --json, the fields are those of docs/reference/tools.md:', () => 
   for (const { flags = {}, names } of COMMANDS) {
     const [name = ''] = names;
     // history.test.ts checks the commands that need the log of a service.
-    if (!Object.hasOwn(flags, '--json') || ['state', 'history', 'what-if'].includes(name)) {
+    if (!Object.hasOwn(flags, 'json') || ['state', 'history', 'what-if'].includes(name)) {
       continue;
     }
     it(name, () => {

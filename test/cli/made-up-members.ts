@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import type { Procedure } from '../../src/agrona/internal.ts';
 import { Aeron, type BlockHandler } from '../../src/client/internal.ts';
+import { type Asking, MemberArchive } from '../../src/cluster/admin/mod.ts';
+import { Questions } from '../../src/cluster/admin/questions.ts';
 import {
   MessageHeaderEncoder,
   NewLeadershipTermEventEncoder,
   SessionMessageHeaderEncoder,
 } from '../../src/cluster/codecs/mod.ts';
-import { type Asking, MemberArchive } from '../../src/cluster/standby/mod.ts';
-import { Questions } from '../../src/cluster/standby/questions.ts';
+import type { LogIdentity } from '../../src/cluster/files/mod.ts';
+import { Members } from '../../src/cluster/protocol/mod.ts';
 import { MediaDriver } from '../../src/launch/internal.ts';
 import { AeronError } from '../../src/platform/mod.ts';
 import { sbeBuffer } from '../../src/sbe/mod.ts';
@@ -41,6 +43,8 @@ export class MadeUpMembers {
   clusterMembers = listOf(0, 1, 2);
   /** An entry of 96 bytes for each character, one per second: a digit begins that term, and a letter is a message. */
   log = '0ab';
+  identity: LogIdentity | undefined;
+  skippedCalls: string | undefined;
   firstMs = FIRST_MS;
   leaderOf = (_memberId: number) => 0;
   /** Returns how far a member has recorded the log; undefined if it does not answer. */
@@ -81,6 +85,9 @@ export class MadeUpMembers {
       memberId,
       leaderMemberId: this.leaderOf(memberId),
       clusterMembers: this.clusterMembers,
+      members: Members.parse(this.clusterMembers),
+      identity: this.identity,
+      skippedCalls: this.skippedCalls,
       logRecordingId: 0,
       snapshots: [],
     });

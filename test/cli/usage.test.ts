@@ -5,13 +5,13 @@ import { describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
 import { parseArguments } from '../../src/cli/arguments.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
+import { text, toggle } from '../../src/cli/flags.ts';
 import { helpOf } from '../../src/cli/help.ts';
 import { parseListenAddress } from '../../src/cli/listen-address.ts';
 import { parseMoment } from '../../src/cli/moments.ts';
-import { answerText, callText, changeLines } from '../../src/cli/output/history-output.ts';
+import { answerText, callText, changeLines, differenceLines } from '../../src/cli/output/history-output.ts';
 import { ProgressBar } from '../../src/cli/output/progress-bar.ts';
 import { aligned, print, printError, readLine, redraw, showStatus, wrapped } from '../../src/cli/output/terminal.ts';
-import { linesOf } from '../../src/cli/service/what-if.ts';
 import type { Call } from '../../src/kit/history/mod.ts';
 import { MediaDriver } from '../../src/launch/internal.ts';
 import { madeUpCall } from '../console/made-up-log.ts';
@@ -30,7 +30,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   recover: 'to confirm members',
   standby: 'dir service address',
   rollout: 'replace service replay from timeout check',
-  gateway: 'listen service origins deadline',
+  gateway: 'listen service origins responses deadline',
   state: 'at search limit offset service json',
   history: 'from to limit before call service messages schema session json',
   'what-if': 'from to limit service json',
@@ -89,7 +89,7 @@ describe('the help of aeron', () => {
 
   it('is wrapped in its columns to the width of the terminal', async (context) => {
     new Shell(context).out.columns = 50;
-    const flags = { '--a': `${'a'.repeat(38)} b c`, '--long': `${'d'.repeat(39)} e` };
+    const flags = { a: toggle(`${'a'.repeat(38)} b c`), long: toggle(`${'d'.repeat(39)} e`) };
     assert.deepEqual(
       (await helpOf({ ...COMMANDS[0]!, names: ['x'], words: '<y>', summary: 'does x', example: 'x 1', flags })).split(
         '\n\n',
@@ -120,13 +120,14 @@ describe('the help of aeron', () => {
 describe('a command line', () => {
   it('consists of properties, flags and words, in any order', () => {
     assert.deepEqual(
-      parseArguments('a -Dx=1=2 --to --json -D y= -5 --json -'.split(' '), { '--json': '', '--to <dir>': '' }),
+      parseArguments('a -Dx=1=2 --to --json -D y= -51 --json -'.split(' '), { json: toggle(''), to: text('') }),
       {
         properties: new Map(Object.entries({ x: '1=2', y: '' })),
-        flags: new Map(Object.entries({ '--to': '--json', '--json': '' })),
-        words: ['a', '-5', '-'],
+        flags: { to: '--json', json: true },
+        words: ['a', '-51', '-'],
       },
     );
+    assert.throws(() => parseArguments(['--json=no'], { json: toggle('') }), /--json takes no value/);
     assert.throws(() => parseArguments(['-x']), /there is no flag '-x'/);
   });
 
@@ -195,7 +196,7 @@ describe('a command line', () => {
       'gateway',
     ],
     [/--file makes one backup/, 'backup a:1 b:1 --file ~/a', 'backup a:1 --file ~/a --keep 1'],
-    [/~ exists: nothing is written over data/, 'backup a:1 --file ~'],
+    [/~ exists, and is never overwritten/, 'backup a:1 --file ~'],
     [/needs a backup, and either/, 'restore --check', 'restore ~', 'restore ~ ~ --check', 'restore ~ --check --to ~'],
     [/needs the directories that have survived/, 'recover', 'recover ~ --confirm ~'],
     [/--address needs --service/, 'standby a --dir ~ --address d:1', 'standby a --dir ~ --service ~/a --address d:0'],
@@ -353,10 +354,10 @@ describe('a call in the history', () => {
 
   it('is compared with what another version would run in its place', () => {
     const was = [`${TIME}  1000.0  a as a  a(a)`, '    was:       rejected with a a', '               a: a -> a'];
-    assert.deepEqual(linesOf({ was: call('a'), wouldBe: call('b', { changes: [] }) }), [
+    assert.deepEqual(differenceLines({ was: call('a'), wouldBe: call('b', { changes: [] }) }), [
       ...was,
       '    would be:  b(b) rejected with b b',
     ]);
-    assert.deepEqual(linesOf({ was: call('a'), wouldBe: undefined }), [...was, '    would be:  not run']);
+    assert.deepEqual(differenceLines({ was: call('a'), wouldBe: undefined }), [...was, '    would be:  not run']);
   });
 });

@@ -1,17 +1,19 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import { type Procedure, rethrowingErrorHandler } from '../../src/agrona/internal.ts';
 import { Aeron, Wait } from '../../src/client/internal.ts';
+import { createAdminContext, requestChange } from '../../src/cluster/admin/mod.ts';
 import { isValidSnapshot, RecordingLog } from '../../src/cluster/files/mod.ts';
 import { asyncAddClusterCounter } from '../../src/cluster/protocol/mod.ts';
 import { CommitBound } from '../../src/cluster/standby/mod.ts';
 import { runClusterTool } from '../../src/cluster/tool/mod.ts';
-import { MediaDriver, watchStandby } from '../../src/launch/internal.ts';
+import { watchStandby } from '../../src/launch/internal.ts';
 import { checkSnapshots } from '../../src/operations/backup/check-snapshots.ts';
-import { ClusterOperator, copyFromCluster, readState } from '../../src/operations/mod.ts';
+import { copyFromCluster, readState } from '../../src/operations/backup/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
 import { MemberFiles } from '../../src/replay/mod.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
-import { outcomeOf, SECOND, watchFiles } from '../client/manual-platform.ts';
+import { outcomeOf, SECOND } from '../client/manual-platform.ts';
 import { FakeAeron } from '../cluster/client/fake-aeron.ts';
 import { IDLE_NS } from '../idle-time.ts';
 
@@ -35,30 +37,36 @@ function running(snapshotCount: number) {
   return { world, tool, snapshots, files: new MemberFiles(platform, '/') };
 }
 
-/** The machine of an operator, whose embedded driver is a simulated one. */
-function operatorIn(t: TestContext, world: SimulatedWorld) {
+/** The machine of an operator. */
+function operatorIn(world: SimulatedWorld) {
   const { host, aeronDirectoryName } = SimulatedMediaDriver.launch(
     world.host('operator', { addresses: ['10.0.0.9'] }),
     { aeronDirectoryName: '/dev/shm/embedded' },
   );
-  const { platform, openFiles } = watchFiles(host.process('command').platform);
-  const close = t.mock.fn(async () => {});
-  t.mock.method(MediaDriver, 'launchEmbedded', async (_: unknown, settings: object) => {
-    assert.deepEqual(settings, { platform });
-    return { aeronDirectoryName, close, [Symbol.asyncDispose]: close };
+  const { platform } = host.process('command');
+  const aeron = Aeron.connectBlocking({
+    platform,
+    aeronDirectoryName,
+    useConductorAgentInvoker: true,
+    subscriberErrorHandler: rethrowingErrorHandler,
   });
-  const settle = async <T>(promise: Promise<T>) => {
-    const outcome = outcomeOf(promise);
-    assert(await world.settleUntil(() => Object.keys(outcome).length > 0, 5 * SECOND));
-    return promise;
+  const run = <T>(procedure: Procedure<T>): T => {
+    for (;;) {
+      aeron.conductorAgentInvoker!.invoke();
+      const step = procedure.next();
+      if (step.done) {
+        return step.value;
+      }
+      platform.park(SECOND / 1000);
+    }
   };
-  return { platform, openFiles, close, settle, signal: new AbortController().signal };
+  return { platform, run, asking: { aeron, context: createAdminContext(platform, ENDPOINTS) } };
 }
 
 describe('An operator of a running cluster', () => {
-  it('copies the latest snapshot, and for a later backup also the log since the last one', async (t) => {
+  it('copies the latest snapshot, and for a later backup also the log since the last one', () => {
     const { world, tool } = running(3);
-    const { platform, openFiles, settle, signal } = operatorIn(t, world);
+    const { platform, run, asking } = operatorIn(world);
     tool('suspend');
     for (const [since, start, positions] of [
       [undefined, 384, [384]],
@@ -66,10 +74,8 @@ describe('An operator of a running cluster', () => {
       [96, 0, [384]],
     ] as const) {
       const directory = `/since-${since}`;
-      const { offer, startPosition, log } = await settle(
-        copyFromCluster({ platform, endpoints: ENDPOINTS, directory, since, signal }),
-      );
-      assert.deepEqual([offer.memberId, startPosition, log.position, openFiles], [0, start, 480, []]);
+      const { offer, startPosition, log } = run(copyFromCluster(asking, directory, since));
+      assert.deepEqual([offer.memberId, startPosition, log.position], [0, start, 480]);
       const { files } = readState(platform, directory);
       assert.deepEqual(
         [files.catalog.startPosition(0), files.snapshotsOf(0).map(({ logPosition }) => logPosition)],
@@ -79,22 +85,12 @@ describe('An operator of a running cluster', () => {
     }
   });
 
-  it('lists the members, learns why a change is refused, and closes its driver', async (t) => {
-    const { platform, openFiles, close, settle, signal } = operatorIn(t, running(0).world);
-    const operator = await settle(ClusterOperator.connect(platform, ENDPOINTS, signal));
-    const listed = await settle(operator.list());
-    assert.deepEqual(
-      [listed.leaderMemberId, listed.members.map(({ endpoints }) => endpoints.consensus)],
-      [0, ENDPOINTS],
-    );
-    assert.match((await settle(operator.change(listed, { type: 'removeMember', memberId: 0 }, () => {}))).text, /\w/);
-    await operator[Symbol.asyncDispose]();
-    assert.deepEqual([openFiles, close.mock.callCount()], [[], 1]);
-    const aborted = await settle(ClusterOperator.connect(platform, ENDPOINTS, AbortSignal.abort()));
-    await assert.rejects(settle(aborted.list()), { name: 'AbortError' });
-    t.mock.method(Aeron, 'connect', () => Promise.reject(new Error('no client')));
-    await assert.rejects(ClusterOperator.connect(platform, ENDPOINTS, signal), /no client/);
-    assert.equal(close.mock.callCount(), 2);
+  it('may not change the members from another host', () => {
+    const { run, asking } = operatorIn(running(0).world);
+    assert.throws(() => run(requestChange(asking, ENDPOINTS, { kind: 'REMOVE', memberId: 0 }, () => {})), {
+      code: 'CHANGE_REFUSED',
+      message: /Not authorised/,
+    });
   });
 
   it('sees the recovery plan and the latest snapshot', () => {

@@ -9,7 +9,7 @@ import { readProperties } from '../read-properties.ts';
 
 /** `aeron cluster-tool <cluster-dir> <command>`: upstream's `ClusterTool`. */
 export async function clusterTool(line: CommandLine): Promise<number> {
-  if (line.flags.size > 0) {
+  if (line.flags.json || line.flags.watch) {
     return showObserved(line, ({ members }) => members[0]);
   }
   const { properties, words } = line;

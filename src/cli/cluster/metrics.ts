@@ -1,18 +1,17 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { ShutdownSignalBarrier } from '../../launch/internal.ts';
 import { Observer, type Problem, renderMetrics } from '../../observe/mod.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
-import { parseListenAddress } from '../listen-address.ts';
 
-const DEFAULT_ADDRESS = 'localhost:7421';
+const DEFAULT_ADDRESS = { host: 'localhost', port: 7421 };
 const MAX_CONNECTIONS = 64;
 
 /** `aeron metrics [--listen address:port] [dir ...]`: serves metrics for Prometheus until a signal ends it. */
-export async function metrics({ flags, words: directories }: CommandLine): Promise<number> {
-  const { host, port } = parseListenAddress(flags.get('--listen') ?? DEFAULT_ADDRESS);
-  const barrier = new ShutdownSignalBarrier();
+export async function metrics(line: CommandLine<{ listen: typeof DEFAULT_ADDRESS }>): Promise<number> {
+  const { flags, words: directories, trapSignals } = line;
+  const { host, port } = flags.listen ?? DEFAULT_ADDRESS;
+  const barrier = await trapSignals();
   const server = newMetricsServer(new Observer(nativePlatform(), { directories }));
   await new Promise<void>((resolve, reject) => {
     server.once('error', ({ message }) =>

@@ -4,24 +4,23 @@ import { SERVICE_OPTIONS } from '../../cluster/service/mod.ts';
 import { STANDBY_OPTIONS } from '../../cluster/standby/mod.ts';
 import { DRIVER_OPTIONS } from '../../driver/internal.ts';
 import { appVersionOf } from '../../kit/host/mod.ts';
-import { launchStandbyIn, type ServiceModule, ShutdownSignalBarrier } from '../../launch/internal.ts';
+import { launchStandbyIn, type ServiceModule } from '../../launch/internal.ts';
+import { definitionIn, parseAddresses, serviceOf } from '../../operations/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { readProperties } from '../read-properties.ts';
-import { consensusEndpoints } from './backup.ts';
-import { definitionIn, serviceOf } from './verify-determinism.ts';
 
 /** `aeron standby <members> --dir <directory>`: follows the log of a cluster until a signal ends it. */
-export async function standby(line: CommandLine): Promise<number> {
+export async function standby(line: CommandLine<{ dir: string; service: string; address: string }>): Promise<number> {
   const { flags } = line;
   const [members, ...words] = line.words;
-  const directory = flags.get('--dir');
+  const directory = flags.dir;
   if (members === undefined || directory === undefined) {
     throw new UsageError(
       'needs the members of the cluster and --dir, as in: aeron standby a:9000,b:9000 --dir standby',
     );
   }
-  const module = flags.get('--service');
-  const archiveEndpoint = flags.get('--address');
+  const module = flags.service;
+  const archiveEndpoint = flags.address;
   if (archiveEndpoint !== undefined && (module === undefined || !/^.+:[1-9]\d*$/.test(archiveEndpoint))) {
     throw new UsageError(
       '--address needs --service, and a host and a port at which the members reach this machine, as in d:9000',
@@ -31,27 +30,24 @@ export async function standby(line: CommandLine): Promise<number> {
   const properties = await readProperties('the standby', { ...line, words }, tables);
   const logger = (text: string) => console.log(`${new Date().toISOString()} ${text}`);
   const errorHandler = (error: unknown) => console.error(`${new Date().toISOString()} ${messageOf(error)}`);
+  const endpoints = parseAddresses(members).map(({ consensus }) => consensus);
   const options = {
-    standby: { clusterConsensusEndpoints: consensusEndpoints(members).join(), archiveEndpoint, logger, errorHandler },
+    standby: { clusterConsensusEndpoints: endpoints.join(), archiveEndpoint, logger, errorHandler },
     services: module === undefined ? [] : [await containerOf(module)],
   };
-  const barrier = new ShutdownSignalBarrier();
+  const barrier = await line.trapSignals();
   const settings = { properties, signal: barrier.abortSignal, logger: (text: string) => console.error(text) };
-  try {
-    for (;;) {
-      await using node = await launchStandbyIn(directory, options, settings);
-      logger(`Started a standby in ${directory}`);
-      try {
-        await barrier.await(node);
-        return 0;
-      } catch (error) {
-        if (!isBehind(error)) {
-          throw error;
-        }
+  for (;;) {
+    await using node = await launchStandbyIn(directory, options, settings);
+    logger(`Started a standby in ${directory}`);
+    try {
+      await barrier.await(node);
+      return 0;
+    } catch (error) {
+      if (!isBehind(error)) {
+        throw error;
       }
     }
-  } finally {
-    barrier.release();
   }
 }
 

@@ -33,7 +33,7 @@ const MAX_ERRORS = 5;
 export async function top(line: CommandLine): Promise<number> {
   const observer = new Observer(nativePlatform(), { directories: line.words });
   const rates = new Rates();
-  const isWatching = line.flags.has('--watch') || (process.stdout.isTTY && !line.flags.has('--json'));
+  const isWatching = line.flags.watch === true || (process.stdout.isTTY && !line.flags.json);
   return show(
     line,
     () => {

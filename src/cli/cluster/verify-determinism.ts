@@ -1,19 +1,16 @@
 import { AtomicBuffer, printable } from '../../agrona/internal.ts';
 import { MessageHeaderDecoder, SessionMessageHeaderDecoder } from '../../cluster/codecs/mod.ts';
 import { SERVICE_OPTIONS } from '../../cluster/service/mod.ts';
-import { firstNewest } from '../../kit/definition/mod.ts';
-import { type Service, serviceModuleOf } from '../../kit/mod.ts';
 import {
   type Difference,
   endOf,
   foreignSnapshots,
-  moduleUrl,
   ReplayComparison,
   type ReplayReport,
-  type ServiceModule,
 } from '../../launch/internal.ts';
+import { serviceOf } from '../../operations/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
-import { givenServiceModule } from '../components/clustered-service-container.ts';
+import { requiredService } from '../flags.ts';
 import { readProperties } from '../read-properties.ts';
 import { callsIn, stateDifference } from './describe-kit.ts';
 
@@ -25,8 +22,8 @@ type Names = readonly [string, string];
  * `aeron verify-determinism --service module.js [-Dname=value ...] <member-dir> ...`: replays the log of a member to the service
  * twice, and those of other members once, and reports the first message after which the service behaved differently.
  */
-export async function verifyDeterminism(line: CommandLine): Promise<number> {
-  const serviceModule = givenServiceModule(line);
+export async function verifyDeterminism(line: CommandLine<{ service: string }>): Promise<number> {
+  const serviceModule = requiredService(line.flags);
   const [first, ...others] = line.words;
   if (first === undefined) {
     throw new UsageError('needs <member-dir>, the directory that has those of the archive and the cluster of a member');
@@ -51,22 +48,6 @@ export async function verifyDeterminism(line: CommandLine): Promise<number> {
     await compare([first, other], [first, other], [report, replayed]);
   }
   return isSame ? 0 : 1;
-}
-
-/** Loads the service that a module exports, which may be one of `defineService`. */
-export async function serviceOf(path: string): Promise<ServiceModule> {
-  const url = moduleUrl(path);
-  const definition = await definitionIn(path);
-  return definition === undefined ? { serviceModule: url } : serviceModuleOf(url, definition.name);
-}
-
-/** Returns the service of aeron-ts/kit that a module without a default export has; undefined if there is none. */
-export async function definitionIn(path: string): Promise<Service | undefined> {
-  const exports: Readonly<Record<string, Service | undefined>> = await import(moduleUrl(path)).catch((error: Error) => {
-    throw new UsageError(`--service ${path} cannot be loaded: ${error.message}`);
-  });
-  const defined = Object.values(exports).filter((each) => each?.commands !== undefined && each.name !== undefined);
-  return exports['default'] === undefined ? firstNewest(defined as Service[]) : undefined;
 }
 
 /** Prints the result of a replay. Returns whether the member's snapshots match those that the service writes in the replay. */

@@ -7,6 +7,7 @@ import { runNode } from './run-node.ts';
 /** `aeron archive [-Dname=value ...] [properties file ...]`: an archive that uses a running media driver. */
 export async function archive(line: CommandLine): Promise<number> {
   return runNode(
+    line,
     'archive',
     await readProperties('the archive', line, [ARCHIVE_OPTIONS]),
     (settings) => Archive.launch({}, settings),

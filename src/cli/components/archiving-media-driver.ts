@@ -8,6 +8,7 @@ import { runNode } from './run-node.ts';
 /** `aeron archiving-media-driver [-Dname=value ...] [properties file ...]`: a media driver and an archive in one thread. */
 export async function archivingMediaDriver(line: CommandLine): Promise<number> {
   return runNode(
+    line,
     'archive and media driver',
     await readProperties('the archiving media driver', line, [DRIVER_OPTIONS, ARCHIVE_OPTIONS]),
     (settings) => ArchivingMediaDriver.launch({}, {}, settings),

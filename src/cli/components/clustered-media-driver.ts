@@ -14,6 +14,7 @@ import { runNode } from './run-node.ts';
 export async function clusteredMediaDriver(line: CommandLine): Promise<number> {
   const tables = [DRIVER_OPTIONS, ARCHIVE_OPTIONS, AERON_ARCHIVE_OPTIONS, CONSENSUS_MODULE_OPTIONS];
   return runNode(
+    line,
     'clustered media driver',
     await readProperties('the clustered media driver', line, tables),
     (settings) => ClusteredMediaDriver.launch({}, {}, {}, settings),

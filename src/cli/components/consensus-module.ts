@@ -11,7 +11,7 @@ import { runNode } from './run-node.ts';
  */
 export async function consensusModule(line: CommandLine): Promise<number> {
   const tables = [CONSENSUS_MODULE_OPTIONS, AERON_ARCHIVE_OPTIONS, LOCAL_CONTROL_OPTIONS];
-  return runNode('consensus module', await readProperties('the consensus module', line, tables), (settings) =>
+  return runNode(line, 'consensus module', await readProperties('the consensus module', line, tables), (settings) =>
     ConsensusModule.launch({}, settings),
   );
 }

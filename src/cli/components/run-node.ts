@@ -1,9 +1,5 @@
-import {
-  type LaunchedNode,
-  type LaunchSettings,
-  type Properties,
-  ShutdownSignalBarrier,
-} from '../../launch/internal.ts';
+import type { LaunchedNode, LaunchSettings, Properties } from '../../launch/internal.ts';
+import type { CommandLine } from '../arguments.ts';
 
 /**
  * Launches a node with the properties of a command line, and runs it until SIGINT, SIGTERM or its own end.
@@ -13,12 +9,13 @@ import {
  * @throws the error with which the node failed
  */
 export async function runNode<Node extends LaunchedNode>(
+  { trapSignals }: CommandLine<unknown>,
   what: string,
   properties: Properties,
   launch: (settings: LaunchSettings) => Promise<Node>,
   started: (node: Node) => string = () => what,
 ): Promise<number> {
-  const barrier = new ShutdownSignalBarrier();
+  const barrier = await trapSignals();
   const logger = (text: string) => console.error(text);
   const node = await launch({ properties, logger, signal: barrier.abortSignal });
   console.log(`Started ${started(node)}`);

@@ -3,23 +3,30 @@ import { printable } from '../../agrona/internal.ts';
 import {
   type Answer,
   type Call,
+  type CallDifference,
   type Change,
   moduleOf,
-  type Range,
   type Shown,
   type Source,
+  type When,
 } from '../../kit/history/mod.ts';
 import { toJson } from '../../kit/http/mod.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
-import { exactTime, parseMoment } from '../moments.ts';
+import { exactTime } from '../moments.ts';
 
 export const DEFAULT_LIMIT = 100;
 
-/** What `aeron state`, `history` and `what-if` have in common: their arguments, and how they print calls and values. */
+/** The command line of `aeron state`, `history` and `what-if`. */
+export type HistoryLine = CommandLine<
+  Record<'at' | 'from' | 'to', When> &
+    Record<'limit' | 'offset' | 'session', number> &
+    Record<'service' | 'search' | 'before' | 'call' | 'schema', string> &
+    Record<'json' | 'messages', boolean>
+>;
 
 /** @throws UsageError */
-export function sourceOf({ words, flags }: CommandLine, maxWords: number): Source {
+export function sourceOf({ words, flags }: HistoryLine, maxWords: number): Source {
   const [directory] = words;
   if (directory === undefined) {
     throw new UsageError('needs <dir>, the directory of a member, a standby or a backup, such as data/ledger-0');
@@ -29,7 +36,7 @@ export function sourceOf({ words, flags }: CommandLine, maxWords: number): Sourc
       `does not know what to do with '${printable(words[maxWords]!)}'; put a path or a time with spaces in quotes`,
     );
   }
-  return { directory, module: flags.get('--service'), withData: flags.has('--json') };
+  return { directory, module: flags.service, withData: flags.json === true };
 }
 
 /** Says which code is about to run. A directory from elsewhere may name any file. */
@@ -46,23 +53,6 @@ export function announceCode(source: Source): void {
 /** Prints a sentence that is not part of the result. */
 export function note(sentence: string): void {
   console.error(printable(sentence));
-}
-
-/** @throws UsageError */
-export function rangeOf({ flags }: CommandLine): Range {
-  const [from, to] = ['--from', '--to'].map((flag) =>
-    flags.has(flag) ? parseMoment(flag, flags.get(flag)!) : undefined,
-  );
-  return { from, to };
-}
-
-/** @throws UsageError */
-export function countOf({ flags }: CommandLine, flag: string): number | undefined {
-  const text = flags.get(flag);
-  if (text !== undefined && !/^\d{1,15}$/.test(text)) {
-    throw new UsageError(`${flag} '${printable(text)}' is not a whole number`);
-  }
-  return text === undefined ? undefined : Number(text);
 }
 
 export function printLines(lines: readonly string[]): void {
@@ -118,4 +108,16 @@ function withJsonValues(part: unknown): unknown {
   return Array.isArray(part)
     ? part.map(withJsonValues)
     : Object.fromEntries(Object.entries(part).map(([key, each]) => [key, withJsonValues(each)]));
+}
+
+/** Formats a call, and what each version has done in it. */
+export function differenceLines({ was, wouldBe }: CallDifference): string[] {
+  const side = (title: string, call: Call | undefined, shown: Call) => {
+    const otherCall = call === undefined || call.name === shown.name ? '' : `${call.name}(${call.input.text}) `;
+    const [first, ...rest] =
+      call === undefined ? ['not run'] : [otherCall + answerText(call.answer), ...changeLines(call)];
+    return [`    ${title}${first}`, ...rest.map((each) => `    ${' '.repeat(title.length)}${each}`)];
+  };
+  const shown = (was ?? wouldBe)!;
+  return [callText(shown), ...side('was:       ', was, shown), ...side('would be:  ', wouldBe, shown)];
 }

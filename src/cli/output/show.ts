@@ -1,4 +1,3 @@
-import { ShutdownSignalBarrier } from '../../launch/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { MAX_TIMER_MS } from '../../platform/native/internal.ts';
 import type { CommandLine } from '../arguments.ts';
@@ -23,11 +22,11 @@ interface Watching {
  * @throws AeronError from the first call of `read`. Later errors are printed instead of the text, because a driver may restart.
  */
 export async function show(
-  { flags }: CommandLine,
+  { flags, trapSignals }: CommandLine,
   read: () => Shown,
-  { isWatching = flags.has('--watch'), intervalMs = 1000 }: Watching = {},
+  { isWatching = flags.watch === true, intervalMs = 1000 }: Watching = {},
 ): Promise<number> {
-  const isJson = flags.has('--json');
+  const isJson = flags.json === true;
   const print = ({ data, text }: Shown) =>
     void process.stdout.write(isJson ? `${JSON.stringify(data, plain)}\n` : text);
   const first = read();
@@ -35,6 +34,7 @@ export async function show(
     print(first);
     return 0;
   }
+  const barrier = await trapSignals();
   let lines: string[] = [];
   const update = (shown: Shown) => {
     if (isJson || !process.stdout.isTTY) {
@@ -45,7 +45,7 @@ export async function show(
   };
   update(first);
   const timer = setInterval(() => update(readOrExplain(read)), Math.min(intervalMs, MAX_TIMER_MS));
-  await new ShutdownSignalBarrier().await();
+  await barrier.await();
   clearInterval(timer);
   return 0;
 }

@@ -1,21 +1,22 @@
 import { randomBytes } from 'node:crypto';
 import { ConsoleServer, JoinedConsole, Watcher } from '../../console/mod.ts';
-import { ShutdownSignalBarrier } from '../../launch/internal.ts';
 import { Observer } from '../../observe/mod.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { newLogReader } from '../console-logs.ts';
-import { parseListenAddress } from '../listen-address.ts';
 
-const DEFAULT_ADDRESS = 'localhost:7420';
+const DEFAULT_ADDRESS = { host: 'localhost', port: 7420 };
 
 /** `aeron console`: serves the web console until it receives a signal. */
-export async function webConsole({ flags, words: directories }: CommandLine): Promise<number> {
-  const { host, port } = parseListenAddress(flags.get('--listen') ?? DEFAULT_ADDRESS);
-  const joined = flags.get('--join')?.split(',') ?? [];
-  const barrier = new ShutdownSignalBarrier();
+export async function webConsole(
+  line: CommandLine<{ listen: typeof DEFAULT_ADDRESS; join: string[]; service: string }>,
+): Promise<number> {
+  const { flags, words: directories, trapSignals } = line;
+  const { host, port } = flags.listen ?? DEFAULT_ADDRESS;
+  const joined = flags.join ?? [];
+  const barrier = await trapSignals();
   const observer = new Observer(nativePlatform(), { directories });
-  const logReader = newLogReader(directories, flags.get('--service'));
+  const logReader = newLogReader(directories, flags.service);
   const observe = () => {
     const observation = observer.observe();
     // A backup has a log, but none of the files by which the observer knows a component.

@@ -1,15 +1,13 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { AnyService, Duration } from '../../kit/definition/mod.ts';
+import type { AnyService } from '../../kit/definition/mod.ts';
 import { type GatewayHandler, type GatewayOptions, handler, nodeListener } from '../../kit/http/mod.ts';
 import { connect } from '../../kit/mod.ts';
-import { ShutdownSignalBarrier } from '../../launch/internal.ts';
+import { kitServiceIn } from '../../operations/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
-import { definitionIn } from '../cluster/verify-determinism.ts';
-import { parseListenAddress } from '../listen-address.ts';
 
-const DEFAULT_ADDRESS = 'localhost:8080';
+const DEFAULT_ADDRESS = { host: 'localhost', port: 8080 };
 /**
  * Longer than the idle timeouts of common load balancers, which are 60 to 600 s. The balancer must close an idle connection
  * first; otherwise it may send a request just as the gateway closes it, and answer 502.
@@ -18,20 +16,24 @@ const KEEP_ALIVE_MS = 620_000;
 /** How long slow clients may take to read their last responses at a shutdown. */
 const LINGER_MS = 2000;
 
+type Line = CommandLine<{
+  listen: typeof DEFAULT_ADDRESS;
+  service: string;
+  origins: string[];
+  responses: string;
+  deadline: number;
+}>;
+
 /** `aeron gateway <members>`: answers HTTP requests by calling a service, until it receives a signal. */
-export async function gateway({ flags, words }: CommandLine): Promise<number> {
+export async function gateway({ flags, words, trapSignals }: Line): Promise<number> {
   if (words.length !== 1) {
     throw new UsageError('needs the members of the cluster, as in: aeron gateway a:9000,b:9000,c:9000');
   }
-  const { host, port } = parseListenAddress(flags.get('--listen') ?? DEFAULT_ADDRESS);
-  const service = await serviceIn(flags.get('--service'));
-  const options = {
-    service,
-    origins: flags.get('--origins')?.split(','),
-    json: flags.get('--responses') as GatewayOptions['json'],
-    deadline: flags.get('--deadline') as Duration | undefined,
-  };
-  const barrier = new ShutdownSignalBarrier();
+  const { host, port } = flags.listen ?? DEFAULT_ADDRESS;
+  const { origins, deadline, responses } = flags;
+  const barrier = await trapSignals();
+  const service = await serviceIn(flags.service);
+  const options = { service, origins, deadline, json: responses as GatewayOptions['json'] };
   try {
     await using client = await connect<AnyService>({
       members: words[0]!.split(','),
@@ -54,8 +56,6 @@ export async function gateway({ flags, words }: CommandLine): Promise<number> {
     if (error !== barrier.abortSignal.reason) {
       throw error;
     }
-  } finally {
-    barrier.release();
   }
   return 0;
 }
@@ -72,12 +72,7 @@ async function serviceIn(module: string | undefined): Promise<AnyService | undef
   if (module === undefined) {
     return undefined;
   }
-  const service = (await definitionIn(module)) as AnyService | undefined;
-  if (service === undefined) {
-    throw new UsageError(
-      `--service ${module} has no named export of defineService(); name the module of the definition`,
-    );
-  }
+  const service = (await kitServiceIn(module)) as AnyService;
   const unchecked = Object.entries(service.commands).filter(([, each]) => typeof each === 'function');
   if (unchecked.length > 0) {
     const names = unchecked.map(([name]) => name).join(', ');

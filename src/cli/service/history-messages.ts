@@ -1,18 +1,18 @@
 import { type LoggedMessage, messagesOf, type Source } from '../../kit/history/mod.ts';
-import type { CommandLine } from '../arguments.ts';
 import { exactTime } from '../moments.ts';
-import { countOf, DEFAULT_LIMIT, jsonLine, note, rangeOf } from '../output/history-output.ts';
+import { DEFAULT_LIMIT, type HistoryLine, jsonLine, note } from '../output/history-output.ts';
 import { printAll } from '../output/terminal.ts';
-import { schemaIn } from '../sbe.ts';
+import { withSchema } from '../schema-file.ts';
 
 /** `aeron history --messages`: prints the entries of the log of any service. */
-export async function printMessages(source: Source, line: CommandLine): Promise<void> {
-  const schemaPath = line.flags.get('--schema');
-  const limit = countOf(line, '--limit') ?? DEFAULT_LIMIT;
+export async function printMessages(source: Source, line: HistoryLine): Promise<void> {
+  const schemaPath = line.flags.schema;
+  const limit = line.flags.limit ?? DEFAULT_LIMIT;
   const messages = messagesOf(source, {
-    ...rangeOf(line),
-    schema: schemaPath === undefined ? undefined : schemaIn(schemaPath),
-    sessionId: countOf(line, '--session'),
+    from: line.flags.from,
+    to: line.flags.to,
+    schema: schemaPath === undefined ? undefined : withSchema(schemaPath, (schema) => schema),
+    sessionId: line.flags.session,
     onWarning: note,
   });
   function* lines(): Generator<string> {

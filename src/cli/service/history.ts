@@ -1,31 +1,30 @@
 import { type Call, callAt, historyOf, type Source } from '../../kit/history/mod.ts';
-import { type CommandLine, UsageError } from '../arguments.ts';
+import { UsageError } from '../arguments.ts';
 import {
   announceCode,
   answerText,
   callText,
   changeLines,
-  countOf,
   DEFAULT_LIMIT,
+  type HistoryLine,
   jsonLine,
   note,
   printLines,
-  rangeOf,
   sourceOf,
 } from '../output/history-output.ts';
 import { ProgressBar } from '../output/progress-bar.ts';
 
 /** `aeron history <dir> [path]`: prints the calls that changed a value, one call, or the messages of any service. */
-export async function history(line: CommandLine): Promise<number> {
+export async function history(line: HistoryLine): Promise<number> {
   const { flags } = line;
-  if (flags.has('--messages') || flags.has('--schema')) {
+  if (flags.messages === true || flags.schema !== undefined) {
     refuse(line, '--messages or --schema', ['--service', '--call', '--before']);
     // Only this reads the log in this process, and needs the engine.
     const { printMessages } = await import('./history-messages.ts');
     await printMessages(sourceOf(line, 1), line);
-  } else if (flags.has('--call')) {
+  } else if (flags.call !== undefined) {
     refuse(line, '--call', ['--from', '--to', '--before', '--limit', '--session']);
-    await printCall(sourceOf(line, 1), flags.get('--call')!);
+    await printCall(sourceOf(line, 1), flags.call);
   } else {
     refuse(line, 'calls, only for --messages', ['--session']);
     await printCalls(sourceOf(line, 2), line);
@@ -33,8 +32,8 @@ export async function history(line: CommandLine): Promise<number> {
   return 0;
 }
 
-function refuse({ flags }: CommandLine, mode: string, others: readonly string[]): void {
-  const useless = others.find((flag) => flags.has(flag));
+function refuse({ flags }: HistoryLine, mode: string, others: readonly string[]): void {
+  const useless = others.find((flag) => flag.slice(2) in flags);
   if (useless !== undefined) {
     throw new UsageError(`${useless} has no meaning for ${mode}`);
   }
@@ -54,13 +53,14 @@ async function printCall(source: Source, id: string): Promise<void> {
   printLines(linesOf(call, source.withData));
 }
 
-async function printCalls(source: Source, line: CommandLine): Promise<void> {
+async function printCalls(source: Source, line: HistoryLine): Promise<void> {
   const path = line.words[1];
   const options = {
-    ...rangeOf(line),
+    from: line.flags.from,
+    to: line.flags.to,
     path,
-    limit: countOf(line, '--limit') ?? DEFAULT_LIMIT,
-    before: line.flags.get('--before'),
+    limit: line.flags.limit ?? DEFAULT_LIMIT,
+    before: line.flags.before,
   };
   announceCode(source);
   using bar = new ProgressBar();

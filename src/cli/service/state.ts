@@ -1,20 +1,18 @@
 import { openState, type Page, parsePath } from '../../kit/history/mod.ts';
-import type { CommandLine } from '../arguments.ts';
-import { exactTime, parseMoment } from '../moments.ts';
-import { announceCode, countOf, jsonLine, note, printLines, sourceOf } from '../output/history-output.ts';
+import { exactTime } from '../moments.ts';
+import { announceCode, type HistoryLine, jsonLine, note, printLines, sourceOf } from '../output/history-output.ts';
 import { ProgressBar } from '../output/progress-bar.ts';
 
 /** `aeron state <dir> [path] --at <moment>`: prints a value of the state as it was, with its children. */
-export async function state(line: CommandLine): Promise<number> {
+export async function state(line: HistoryLine): Promise<number> {
   const { flags, words } = line;
   const source = sourceOf(line, 2);
   const [, path = ''] = words;
   parsePath(path);
-  const at = flags.has('--at') ? parseMoment('--at', flags.get('--at')!) : undefined;
-  const options = { search: flags.get('--search'), offset: countOf(line, '--offset'), limit: countOf(line, '--limit') };
+  const options = { search: flags.search, offset: flags.offset, limit: flags.limit };
   announceCode(source);
   using bar = new ProgressBar();
-  await using view = await openState(source, { at, onProgress: (progress) => bar.show(progress) });
+  await using view = await openState(source, { at: flags.at, onProgress: (progress) => bar.show(progress) });
   bar.clear();
   const page = await view.look(path, options);
   const isWhole = 'data' in page.value && Object.values(options).every((option) => option === undefined);

@@ -1,29 +1,26 @@
-import { type Call, type CallDifference, whatIf as replayBoth } from '../../kit/history/mod.ts';
-import { type CommandLine, UsageError } from '../arguments.ts';
+import { type CallDifference, whatIf as replayBoth } from '../../kit/history/mod.ts';
+import { UsageError } from '../arguments.ts';
 import { exactTime } from '../moments.ts';
 import {
   announceCode,
-  answerText,
-  callText,
-  changeLines,
-  countOf,
+  differenceLines,
+  type HistoryLine,
   jsonLine,
   note,
   printLines,
-  rangeOf,
   sourceOf,
   valueText,
 } from '../output/history-output.ts';
 import { ProgressBar } from '../output/progress-bar.ts';
 
 /** `aeron what-if <dir> <other.js>`: prints the calls and values that would differ with another version of the service. */
-export async function whatIf(line: CommandLine): Promise<number> {
+export async function whatIf(line: HistoryLine): Promise<number> {
   const source = sourceOf(line, 2);
   const [, other] = line.words;
   if (other === undefined) {
     throw new UsageError('needs <other.js>, the module with the version of the service that is to be tried');
   }
-  const options = { ...rangeOf(line), other, limit: countOf(line, '--limit') };
+  const options = { from: line.flags.from, to: line.flags.to, other, limit: line.flags.limit };
   announceCode(source);
   note(`Comparing it with the code in ${other}.`);
   using bar = new ProgressBar();
@@ -31,7 +28,10 @@ export async function whatIf(line: CommandLine): Promise<number> {
   const print = (calls: readonly CallDifference[]) => {
     if (calls.length > 0 && !source.withData) {
       bar.clear();
-      printLines([...(printed === 0 ? ['Calls that would differ, oldest first:'] : []), ...calls.flatMap(linesOf)]);
+      printLines([
+        ...(printed === 0 ? ['Calls that would differ, oldest first:'] : []),
+        ...calls.flatMap(differenceLines),
+      ]);
       printed += calls.length;
     }
   };
@@ -61,16 +61,4 @@ export async function whatIf(line: CommandLine): Promise<number> {
     note('Only the first ones are listed. Raise --limit to see more.');
   }
   return differentCallCount + differentValueCount === 0 ? 0 : 2;
-}
-
-/** Formats a call, and what each version has done in it. */
-export function linesOf({ was, wouldBe }: CallDifference): string[] {
-  const side = (title: string, call: Call | undefined, shown: Call) => {
-    const otherCall = call === undefined || call.name === shown.name ? '' : `${call.name}(${call.input.text}) `;
-    const [first, ...rest] =
-      call === undefined ? ['not run'] : [otherCall + answerText(call.answer), ...changeLines(call)];
-    return [`    ${title}${first}`, ...rest.map((each) => `    ${' '.repeat(title.length)}${each}`)];
-  };
-  const shown = (was ?? wouldBe)!;
-  return [callText(shown), ...side('was:       ', was, shown), ...side('would be:  ', wouldBe, shown)];
 }

@@ -45,7 +45,7 @@ export async function aeronStat(line: CommandLine): Promise<number> {
 
 function parseWords({ flags, words }: CommandLine): { filters: Filters; isWatching: boolean; intervalMs: number } {
   const filters: { -readonly [K in keyof Filters]: RegExp } = {};
-  let isWatching = flags.has('--watch') || !flags.has('--json');
+  let isWatching = flags.watch === true || !flags.json;
   let intervalMs = 1000;
   for (const word of words) {
     const equals = word.indexOf('=');

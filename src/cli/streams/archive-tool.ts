@@ -6,7 +6,7 @@ import { print, printError, readLine, showStatus } from '../output/terminal.ts';
 
 /** `aeron archive-tool <archive-dir> <command>`: upstream's `ArchiveTool`. */
 export async function archiveTool(line: CommandLine): Promise<number> {
-  if (line.flags.size > 0) {
+  if (line.flags.json || line.flags.watch) {
     return showObserved(line, ({ archives }) => archives[0]);
   }
   return runArchiveTool(nativePlatform(), line.words, {

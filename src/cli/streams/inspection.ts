@@ -32,7 +32,7 @@ export async function parseInspection(command: string, { flags, properties, word
     throw new UsageError(`${path} is a directory; name a file in it`);
   }
   const options = resolveOptions(LOG_INSPECTOR_OPTIONS, {}, platform);
-  return { ...options, platform, path, limit, isJson: flags.has('--json') };
+  return { ...options, platform, path, limit, isJson: flags.json === true };
 }
 
 /** Formats the title above the content of a file. */

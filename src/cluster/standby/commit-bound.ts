@@ -1,10 +1,8 @@
 import { NULL_POSITION, type Procedure } from '../../agrona/internal.ts';
-import { parseClusterMembers } from '../consensus/mod.ts';
-import { ClusterError } from '../protocol/mod.ts';
-import { type Asking, askMember } from './ask-member.ts';
+import { type Asking, askMember, MemberArchive, Questions } from '../admin/mod.ts';
+import { ClusterError, Members } from '../protocol/mod.ts';
+import type { StandbyContext } from './context.ts';
 import { readFollowedMembers } from './followed-members.ts';
-import { MemberArchive } from './member-archive.ts';
-import { Questions } from './questions.ts';
 
 interface Recorded {
   readonly member: MemberArchive;
@@ -17,13 +15,13 @@ interface Recorded {
  * alone would not do: it may have been replaced without knowing it.
  */
 export class CommitBound {
-  readonly #asking: Asking;
+  readonly #asking: Asking<StandbyContext>;
   /** The majority that has answered last, by consensus endpoint. */
   readonly #members = new Map<string, MemberArchive>();
   /** The members of which they are a majority, as the standby has noted them; undefined without a note. */
   #followed: string | undefined;
 
-  constructor(asking: Asking) {
+  constructor(asking: Asking<StandbyContext>) {
     this.#asking = asking;
   }
 
@@ -47,7 +45,7 @@ export class CommitBound {
       this.close();
       this.#followed = this.#readFollowed();
     }
-    const voters = this.#followed === undefined ? undefined : parseClusterMembers(this.#followed);
+    const voters = this.#followed === undefined ? undefined : Members.parse(this.#followed).all;
     const all = [...new Set([...endpoints, ...(voters ?? []).map((voter) => voter.endpoints.consensus)])];
     const asked = this.#members.size > 0 ? [...this.#members.keys()] : all;
     const questions = new Questions(asked, (endpoint) => this.#ask(endpoint));
@@ -56,7 +54,7 @@ export class CommitBound {
     const hasQuorum = () => {
       const ids = new Set(answers.map(({ member }) => member.offer.memberId));
       return voters === undefined
-        ? ids.size >= (answers[0]?.member.quorum ?? 1)
+        ? ids.size >= (answers[0]?.member.offer.members.quorum ?? 1)
         : 2 * voters.filter(({ id }) => ids.has(id)).length > voters.length;
     };
     yield* questions.run(() => hasQuorum() || platform.clock.nanoTime() >= endNs);

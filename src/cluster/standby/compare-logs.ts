@@ -1,8 +1,8 @@
 import type { Procedure } from '../../agrona/internal.ts';
 import { ArchiveError, ArchiveErrorCode, type RecordingDescriptor } from '../../archive/client/mod.ts';
+import { type MemberArchive, positionOf } from '../admin/mod.ts';
 import { shareMember } from './followed-members.ts';
-import type { MemberArchive } from './member-archive.ts';
-import { type LogFrame, positionOf, type StandbyLog } from './standby-log.ts';
+import type { LogFrame, StandbyLog } from './standby-log.ts';
 
 /**
  * Checks that the log of a member continues that of the standby. Returns how it does not; undefined when it does. Two logs

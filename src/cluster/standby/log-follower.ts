@@ -9,20 +9,19 @@ import {
 import type { RecordingDescriptor } from '../../archive/client/mod.ts';
 import type { Image } from '../../client/internal.ts';
 import { openClusterEventLog } from '../../events/mod.ts';
+import { type Asking, describeRecording, findSource, isOfType, MemberArchive, positionOf } from '../admin/mod.ts';
 import { awaitStopPosition } from '../consensus/mod.ts';
 import type { Snapshot } from '../files/mod.ts';
 import { ClusterError, ClusterEvent, discardRecording } from '../protocol/mod.ts';
-import type { Asking } from './ask-member.ts';
 import { compareLogs } from './compare-logs.ts';
-import { findSource, isOfType } from './find-source.ts';
+import type { StandbyContext } from './context.ts';
 import { readFollowedMembers, writeFollowedMembers } from './followed-members.ts';
-import { describeRecording, MemberArchive } from './member-archive.ts';
 import { RecordedCopy } from './recorded-copy.ts';
 import { STANDBY_STATES, type StandbyCounters, type StandbyState } from './standby-counters.ts';
-import { positionOf, type StandbyLog } from './standby-log.ts';
+import type { StandbyLog } from './standby-log.ts';
 import { trim } from './trim.ts';
 
-export interface LogFollowerParts extends Asking {
+export interface LogFollowerParts extends Asking<StandbyContext> {
   readonly log: StandbyLog;
   readonly counters: StandbyCounters;
   readonly report: ErrorHandler;
@@ -113,7 +112,7 @@ export class LogFollower {
       this.#lacking.clear();
       return;
     }
-    if (this.#lacking.add(memberId).size < member.quorum) {
+    if (this.#lacking.add(memberId).size < member.offer.members.quorum) {
       throw new ClusterError('BACKUP_FAILED', `member ${memberId} ${difference}`);
     }
     throw ending(

@@ -12,13 +12,8 @@
  * Without services, it is upstream's `ClusterBackup`. With them, it takes the snapshots that the log requests, using the
  * parts with which a consensus module does so. docs/operate/standbys.md is the guide.
  */
-export type { Asking } from './ask-member.ts';
 export { CommitBound } from './commit-bound.ts';
 export { createStandbyContext, type StandbyContext } from './context.ts';
-export { findSource } from './find-source.ts';
 export { readFollowedMembers, shareMember } from './followed-members.ts';
-export { describeRecording, MemberArchive } from './member-archive.ts';
 export { type ClusterBackupEventsListener, STANDBY_OPTIONS, type StandbyOptions } from './options.ts';
-export { requestChange } from './request-change.ts';
 export { StandbyEngine } from './standby-engine.ts';
-export { positionOf } from './standby-log.ts';

@@ -1,5 +1,4 @@
 import {
-  type CredentialsSupplier,
   defineOptions,
   type ErrorHandler,
   type GivenOptionsOf,
@@ -8,7 +7,8 @@ import {
   SECOND_NS,
 } from '../../agrona/internal.ts';
 import type { AeronArchiveOptions } from '../../archive/client/mod.ts';
-import { type BackupOffer, CONSENSUS_MODULE_OPTIONS as MODULE } from '../consensus/mod.ts';
+import { ADMIN_OPTIONS, type BackupOffer } from '../admin/mod.ts';
+import { CONSENSUS_MODULE_OPTIONS as MODULE } from '../consensus/mod.ts';
 import type { Snapshot } from '../files/mod.ts';
 
 /** Receives the steps of a standby, in its thread. Upstream: `io.aeron.cluster.ClusterBackupEventsListener`. */
@@ -41,11 +41,7 @@ export const STANDBY_OPTIONS = defineOptions({
     defaultText: 'as for `Aeron.connect`',
     description: 'Directory of the media driver of the standby.',
   }),
-  sourceType: Option.words(['ANY', 'LEADER', 'FOLLOWER'], {
-    property: 'aeron.cluster.backup.source.type',
-    default: 'ANY',
-    description: 'The members from which to copy. ANY prefers followers, and so spares the leader.',
-  }),
+  ...ADMIN_OPTIONS,
   initialReplayStart: Option.words(['BEGINNING', 'LATEST_SNAPSHOT'], {
     property: 'cluster.backup.initial.replay.start',
     default: 'BEGINNING',
@@ -65,42 +61,10 @@ export const STANDBY_OPTIONS = defineOptions({
     min: 1,
     description: 'Interval at which to ask for new snapshots. The log is copied continuously.',
   }),
-  clusterBackupResponseTimeoutNs: Option.duration({
-    property: 'aeron.cluster.backup.response.timeout',
-    default: 5 * SECOND_NS,
-    min: 1,
-    description: 'Time that a member and its archive have for an answer.',
-  }),
-  clusterBackupProgressTimeoutNs: Option.duration({
-    property: 'aeron.cluster.backup.progress.timeout',
-    default: 10 * SECOND_NS,
-    min: 1,
-    description:
-      'When nothing arrives for this long, the copy of a snapshot is abandoned, and the source of the log is asked whether it ' +
-      'still has a leader.',
-  }),
   clusterBackupCoolDownIntervalNs: Option.duration({
     property: 'aeron.cluster.backup.cool.down.interval',
     default: 30 * SECOND_NS,
     description: 'Pause after a failure, before the standby looks for a source again.',
-  }),
-  consensusChannel: Option.string({
-    property: 'aeron.cluster.consensus.channel',
-    default: 'aeron:udp',
-    description:
-      'Channel for queries to the members. They answer at its endpoint; without one, at a free port of the address that leads to them.',
-  }),
-  consensusStreamId: MODULE.consensusStreamId,
-  catchupEndpoint: Option.string({
-    property: 'aeron.cluster.backup.catchup.endpoint',
-    defaultText: 'a free port of the address that leads to the member',
-    description: 'Endpoint at which log and snapshots arrive.',
-  }),
-  catchupChannel: Option.string({
-    property: 'aeron.cluster.backup.catchup.channel',
-    default: 'aeron:udp?alias=backup|cc=cubic',
-    description:
-      'Channel on which log and snapshots arrive, without its endpoint. On a long link, raise `so-rcvbuf` and `rcv-wnd` here.',
   }),
   archiveEndpoint: Option.string({
     property: 'aeron.cluster.standby.archive.endpoint',
@@ -135,14 +99,6 @@ export const STANDBY_OPTIONS = defineOptions({
   archiveContext: Option.object<Omit<AeronArchiveOptions, 'aeron' | 'ownsAeronClient'>>({
     defaultText: '`localControlChannel` and `localControlStreamId` of the archive',
     description: 'Options of the client for the archive of the standby, which nothing else may record to.',
-  }),
-  clusterArchiveContext: Option.object<Omit<AeronArchiveOptions, 'aeron' | 'ownsAeronClient'>>({
-    defaultText: 'answers arrive at a free port',
-    description: 'Options of the client for the archives of the members, such as its credentials.',
-  }),
-  credentialsSupplier: Option.object<CredentialsSupplier>({
-    defaultText: 'no credentials',
-    description: 'Credentials for the `authenticatorSupplier` of the members.',
   }),
   eventsListener: Option.object<ClusterBackupEventsListener>({
     description: 'Receives the steps of the standby. It needs the setting `inThisThread`.',

@@ -7,10 +7,11 @@ import {
   type Procedure,
 } from '../../agrona/internal.ts';
 import { AeronArchive } from '../../archive/client/mod.ts';
+import type { Asking } from '../admin/mod.ts';
 import { ProcedureQueue } from '../consensus/mod.ts';
 import type { ClusterMarkFile, RecordingLog } from '../files/mod.ts';
 import { ClusterError } from '../protocol/mod.ts';
-import type { Asking } from './ask-member.ts';
+import type { StandbyContext } from './context.ts';
 import { LogFollower } from './log-follower.ts';
 import { ServiceFeed } from './service-feed.ts';
 import { STANDBY_STATES, type StandbyCounters, type StandbyState } from './standby-counters.ts';
@@ -20,7 +21,7 @@ import { StandbyLog } from './standby-log.ts';
 const CONNECTING_SLEEP_NS = MILLISECOND_NS;
 const WAITING: readonly StandbyState[] = ['BACKUP_QUERY', 'BACKING_UP', 'RESET_BACKUP'];
 
-export interface StandbyParts extends Asking {
+export interface StandbyParts extends Asking<StandbyContext> {
   readonly markFile: ClusterMarkFile;
   readonly recordingLog: RecordingLog;
   readonly counters: StandbyCounters;

@@ -1,6 +1,7 @@
 import { NULL_VALUE, type Procedure } from '../../agrona/internal.ts';
 import type { AeronArchive, RecordingDescriptor } from '../../archive/client/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor } from '../../protocol/internal.ts';
+import { describeRecording, positionOf } from '../admin/mod.ts';
 import { MemberListDecoder, MessageHeaderDecoder, NewLeadershipTermEventDecoder } from '../codecs/mod.ts';
 import { LocalReplay, readMemberList, stopLeftRecording } from '../consensus/mod.ts';
 import {
@@ -13,7 +14,6 @@ import {
 import { ClusterError } from '../protocol/mod.ts';
 import type { StandbyContext } from './context.ts';
 import { writeFollowedMembers } from './followed-members.ts';
-import { describeRecording } from './member-archive.ts';
 import { type BlockInspector, RecordedCopy } from './recorded-copy.ts';
 
 const { HEADER_LENGTH } = DataHeaderFlyweight;
@@ -167,7 +167,4 @@ export class StandbyLog {
   }
 }
 
-/** The log position of a set of snapshots; 0 when there are none. */
-export function positionOf(snapshots: readonly Snapshot[]): number {
-  return snapshots.at(-1)?.logPosition ?? 0;
-}
+export { positionOf };

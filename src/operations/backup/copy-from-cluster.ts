@@ -1,39 +1,20 @@
-import { type Procedure, rethrowingErrorHandler, SECOND_NS } from '../../agrona/internal.ts';
-import { Aeron, type BlockHandler, Wait } from '../../client/internal.ts';
-import type { BackupOffer } from '../../cluster/consensus/mod.ts';
-import { CONSENSUS_MODULE_SERVICE_ID, type EntryFields, EntryType } from '../../cluster/files/mod.ts';
+import type { Procedure } from '../../agrona/internal.ts';
+import type { BlockHandler } from '../../client/internal.ts';
 import {
   type Asking,
-  createStandbyContext,
+  type BackupOffer,
   describeRecording,
   findSource,
   MemberArchive,
   positionOf,
-} from '../../cluster/standby/mod.ts';
-import { complete, MediaDriver } from '../../launch/internal.ts';
-import type { Platform } from '../../platform/mod.ts';
+} from '../../cluster/admin/mod.ts';
+import { CONSENSUS_MODULE_SERVICE_ID, type EntryFields, EntryType } from '../../cluster/files/mod.ts';
 import { ArchiveCopy } from './archive-copy.ts';
 import { checkSnapshots } from './check-snapshots.ts';
 import { type LogContent, readLog } from './read-log.ts';
 import { writeRecordingLog } from './saved-state.ts';
 
-/** Longer than an election with upstream's timeouts. */
-const PATIENCE_NS = 30 * SECOND_NS;
 const BLOCK_LENGTH = 1024 * 1024;
-
-export interface CopyOptions {
-  readonly platform: Platform;
-  /** The consensus endpoints of the members. */
-  readonly endpoints: readonly string[];
-  /** The directory to fill. */
-  readonly directory: string;
-  /**
-   * The log position that the last backup has reached. The new one also gets the log since then, with a snapshot from before, as
-   * far as the members have them. Without it, it begins at the latest snapshot.
-   */
-  readonly since: number | undefined;
-  readonly signal: AbortSignal;
-}
 
 /** What was copied from a cluster. */
 export interface ClusterCopy {
@@ -50,28 +31,12 @@ export interface ClusterCopy {
  *     BackupQuery ──▶ members            BackupResponse ◀── members    which recordings, and the counter of the commit position
  *     replay ──▶ archive of the member   frames ◀── archive            the log up to the commit position, and the snapshots
  *
- * @throws AeronError BACKUP_FAILED; ClusterError BACKUP_REFUSED, INVALID_SNAPSHOT, DAMAGED_LOG; ArchiveError; the reason
- *   of the signal
+ * @param since the log position that the last backup has reached. The new one also gets the log since then, with a snapshot
+ *   from before, as far as the members have them. Without it, it begins at the latest snapshot.
+ * @throws AeronError BACKUP_FAILED; ClusterError BACKUP_REFUSED, INVALID_SNAPSHOT, DAMAGED_LOG; ArchiveError
  */
-export async function copyFromCluster(options: CopyOptions): Promise<ClusterCopy> {
-  const { endpoints, platform, signal } = options;
-  const context = createStandbyContext({
-    platform,
-    clusterConsensusEndpoints: endpoints.join(),
-    clusterBackupResponseTimeoutNs: PATIENCE_NS,
-    clusterBackupProgressTimeoutNs: PATIENCE_NS,
-  });
-  await using driver = await MediaDriver.launchEmbedded({}, { platform });
-  const { aeronDirectoryName } = driver;
-  await using aeron = await Aeron.connect({
-    platform,
-    aeronDirectoryName,
-    subscriberErrorHandler: rethrowingErrorHandler,
-  });
-  return await complete(copyAll({ aeron, context }, options), new Wait(platform, signal));
-}
-
-function* copyAll(asking: Asking, { platform, directory, since }: CopyOptions): Procedure<ClusterCopy> {
+export function* copyFromCluster(asking: Asking, directory: string, since?: number): Procedure<ClusterCopy> {
+  const { platform } = asking.context;
   using member = yield* MemberArchive.connect(asking, yield* findSource(asking));
   const { archive, offer } = member;
   const copy = new ArchiveCopy(platform, `${directory}/archive`);

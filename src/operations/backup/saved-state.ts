@@ -1,11 +1,14 @@
 import { AeronError, NULL_POSITION } from '../../agrona/internal.ts';
 import { CATALOG_JOURNAL_NAME, SegmentFiles, SegmentSumsReader } from '../../archive/server/mod.ts';
+import type { FragmentHandler, Image } from '../../client/internal.ts';
 import { type EntryFields, isValidSnapshot, RecordingLog, timestampMs } from '../../cluster/files/mod.ts';
+import { MessageHeaderDecoder, SnapshotBeginDecoder } from '../../kit/codecs/mod.ts';
+import { decode } from '../../kit/encoding/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { MemberFiles } from '../../replay/mod.ts';
 import { ArchiveCopy } from './archive-copy.ts';
 import { checkSnapshots } from './check-snapshots.ts';
-import { type ArchiveFiles, type EntryFilter, type LogContent, readLog } from './read-log.ts';
+import { type ArchiveFiles, type EntryFilter, type LogContent, readLog, readRecording } from './read-log.ts';
 
 /** The latest state in the directory of a backup, or of a stopped member or standby. All of it was read, and found intact. */
 export interface SavedState {
@@ -91,4 +94,24 @@ function checkHashes({ archiveDir, catalog, files }: ArchiveFiles, recordingId: 
       segment.close();
     }
   }
+}
+
+/** Returns the name of the aeron-ts/kit service whose snapshot is in a state; undefined if there is none. */
+export function serviceIn({ files, snapshots }: SavedState): string | undefined {
+  const [snapshot] = snapshots;
+  const begin = new SnapshotBeginDecoder();
+  const header = new MessageHeaderDecoder();
+  let name: string | undefined;
+  const onFragment: FragmentHandler = (buffer, offset) => {
+    if (name === undefined && begin.wrapAndApplyHeader(buffer, offset, header)) {
+      const bytes = new Uint8Array(begin.payloadLength());
+      begin.getPayload(bytes);
+      name = decode(bytes) as string;
+    }
+  };
+  if (snapshot !== undefined) {
+    const poll = (image: Image) => image.poll(onFragment, 1);
+    readRecording(files, snapshot.recordingId, NULL_POSITION, poll, () => name !== undefined);
+  }
+  return name;
 }

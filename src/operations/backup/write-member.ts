@@ -1,6 +1,5 @@
 import { CatalogEntry } from '../../archive/server/mod.ts';
-import type { EntryFields } from '../../cluster/files/mod.ts';
-import { noteRestoredTermId } from '../../cluster/protocol/mod.ts';
+import { type EntryFields, MemberDirectory } from '../../cluster/files/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { ArchiveCopy } from './archive-copy.ts';
 import { type ArchiveFiles, readRecording } from './read-log.ts';
@@ -18,7 +17,7 @@ export function writeMember(platform: Platform, { files, snapshots, log }: Saved
     });
     const terms = log.terms.map((term) => ({ ...term, recordingId: logRecordingId }));
     writeRecordingLog(platform, `${directory}/cluster`, terms, copies);
-    noteRestoredTermId(platform.files, `${directory}/cluster`, terms.at(-1)?.leadershipTermId ?? -1);
+    new MemberDirectory(platform.files, directory).replace('restored-term', `${terms.at(-1)?.leadershipTermId ?? -1}`);
   } finally {
     copy.close();
   }

@@ -31,6 +31,11 @@ export function* findSource(
   const source = best();
   if (source === undefined) {
     const reasons = questions.failures.join('; ') || `silent for ${formatDuration(timeoutNs)}`;
+    const cause = questions.errors.find((error) => AeronError.hasCode(error, 'BACKUP_REFUSED'));
+    if (cause !== undefined) {
+      const advice = 'pass credentials that the members accept, with --credentials or credentialsSupplier';
+      throw new AeronError('BACKUP_FAILED', `${reasons}; ${advice}`, { cause });
+    }
     throw new AeronError(
       'BACKUP_FAILED',
       questions.answers.length > 0

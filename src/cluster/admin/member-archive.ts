@@ -2,12 +2,9 @@ import { formatDuration, type Procedure, until, within } from '../../agrona/inte
 import { AeronArchive, type RecordingDescriptor, type ReplayParams } from '../../archive/client/mod.ts';
 import type { Image } from '../../client/internal.ts';
 import { ChannelUri } from '../../protocol/internal.ts';
-import type { BackupOffer } from '../consensus/mod.ts';
 import { ClusterError } from '../protocol/mod.ts';
 import { type Asking, askMember, type MemberAnswer } from './ask-member.ts';
-
-/** The index of the archive's endpoint in 'id,ingress,consensus,log,catchup,archive'. */
-const ARCHIVE_ENDPOINT = 5;
+import type { BackupOffer } from './query-backup.ts';
 
 /** A member, with a connection to its archive. */
 export class MemberArchive {
@@ -29,9 +26,8 @@ export class MemberArchive {
    */
   static *connect(asking: Asking, answer: MemberAnswer): Procedure<MemberArchive> {
     const { aeron, context } = asking;
-    const { clusterMembers, memberId } = answer.offer;
-    const members = clusterMembers.split('|').map((member) => member.split(','));
-    const endpoint = members.find(([id]) => Number(id) === memberId)?.[ARCHIVE_ENDPOINT];
+    const { members, memberId } = answer.offer;
+    const endpoint = members.all.find(({ id }) => id === memberId)?.endpoints.archive;
     const archive = yield* AeronArchive.asyncConnect({
       controlResponseChannel: `aeron:udp?endpoint=${answer.ownEndpoint}`,
       messageTimeoutNs: context.clusterBackupResponseTimeoutNs,
@@ -55,11 +51,6 @@ export class MemberArchive {
 
   get offer(): BackupOffer {
     return this.answer.offer;
-  }
-
-  /** The number of members that are a majority of the cluster. */
-  get quorum(): number {
-    return Math.floor(this.offer.clusterMembers.split('|').length / 2) + 1;
   }
 
   /**

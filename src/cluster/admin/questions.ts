@@ -5,6 +5,7 @@ export class Questions<T> {
   readonly answers: T[] = [];
   /** The procedures that have failed, each as 'endpoint: reason'. */
   readonly failures: string[] = [];
+  readonly errors: unknown[] = [];
   readonly #open: Map<string, Procedure<T>>;
 
   constructor(endpoints: readonly string[], ask: (endpoint: string) => Procedure<T>) {
@@ -33,6 +34,7 @@ export class Questions<T> {
           this.#open.delete(endpoint);
         }
       } catch (error) {
+        this.errors.push(error);
         this.failures.push(`${endpoint}: ${messageOf(error)}`);
         this.#open.delete(endpoint);
       }

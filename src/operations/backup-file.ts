@@ -12,8 +12,7 @@ import { dirname, join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import { messageOf } from '../agrona/internal.ts';
-import { UsageError } from './arguments.ts';
+import { AeronError, messageOf } from '../agrona/internal.ts';
 
 /*
  * A backup as one file is its directory in a tar archive, compressed by gzip, whose checksum finds any damage. Each file
@@ -34,7 +33,7 @@ const ZEROS = Buffer.alloc(CHUNK_LENGTH);
 const PATH = /^((archive|cluster)\/)?\w[\w.-]*$/;
 
 /** Writes the directory of a backup to a stream, and ends the stream. */
-export async function pack(directory: string, to: Writable, signal: AbortSignal): Promise<void> {
+export async function pack(directory: string, to: Writable, signal?: AbortSignal): Promise<void> {
   await pipeline(blocksOf(directory), createGzip({ level: 1 }), to, { signal });
 }
 
@@ -65,11 +64,12 @@ function headerOf(name: string, length: number, timeMs: number): Buffer {
 /**
  * Reads a stream of `pack` into an empty directory.
  * @param name the name of the stream, for errors
- * @throws UsageError when it is no backup, is damaged, or ends in the middle; errors of the file system
+ * @throws AeronError RESTORE_REFUSED when it is no backup, is damaged, or ends in the middle; errors of the file system
  */
 export async function unpack(from: Readable, name: string, directory: string): Promise<void> {
   const refusal = (why: string) =>
-    new UsageError(
+    new AeronError(
+      'RESTORE_REFUSED',
       `${name} is not a whole backup of \`aeron backup --file\` (${why}): copy it again, or use another one`,
     );
   const extract = async (source: AsyncIterable<Buffer>) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { RestartSteps } from '../../src/cli/restart-steps.ts';
+import { RestartSteps } from '../../src/operations/restart-steps.ts';
 
 const listOf = (...ids: number[]) => ids.map((id) => `${id},h${id}:1,h${id}:2,h${id}:3,h${id}:4,h${id}:5`).join('|');
 const [three, four] = [listOf(0, 1, 2), listOf(0, 1, 2, 3)];

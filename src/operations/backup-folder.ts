@@ -6,18 +6,15 @@ import {
   mkdtempSync,
   openSync,
   readdirSync,
-  readFileSync,
   renameSync,
   rmSync,
-  writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { messageOf } from '../agrona/internal.ts';
-import { UsageError } from './arguments.ts';
+import { AeronError, messageOf } from '../agrona/internal.ts';
+import { MemberDirectory } from '../cluster/files/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
 
-/** The file that describes a backup, and distinguishes it from other directories. */
-const FILE_NAME = 'backup.json';
 /** The subdirectory that is filled, and renamed when everything in it is on the device. */
 export const INCOMPLETE = 'incomplete';
 
@@ -41,17 +38,20 @@ export interface Backup extends BackupInfo {
 
 /**
  * Returns the description of a backup; undefined if the directory is none.
- * @throws UsageError when it is damaged
+ * @throws AeronError RESTORE_REFUSED when it is damaged
  */
 export function backupAt(directory: string): Backup | undefined {
-  const file = join(directory, FILE_NAME);
+  const file = sideFiles(directory).path('backup.json');
   if (!existsSync(file)) {
     return undefined;
   }
   try {
-    return { ...(JSON.parse(readFileSync(file, 'utf8')) as BackupInfo), directory };
+    return { ...(JSON.parse(sideFiles(directory).read('backup.json') ?? '') as BackupInfo), directory };
   } catch (error) {
-    throw new UsageError(`${file} is damaged (${messageOf(error)}): copy the backup again, or delete the directory`);
+    throw new AeronError(
+      'RESTORE_REFUSED',
+      `${file} is damaged (${messageOf(error)}): copy the backup again, or delete the directory`,
+    );
   }
 }
 
@@ -98,8 +98,8 @@ export async function withTemporaryDirectory<T>(use: (directory: string) => Prom
   }
 }
 
-export function describeBackup(directory: string, info: BackupInfo): void {
-  writeFileSync(join(directory, FILE_NAME), `${JSON.stringify(info, undefined, 2)}\n`);
+export function sideFiles(directory: string): MemberDirectory {
+  return new MemberDirectory(nativePlatform().files, directory);
 }
 
 /** Deletes a backup. If the process is killed meanwhile, the rest does not look like a backup. */

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
-import { printable } from '../agrona/internal.ts';
+import { AeronError, printable } from '../agrona/internal.ts';
 import { encodeClusterMembers, parseClusterMembers } from '../cluster/consensus/mod.ts';
-import { UsageError } from './arguments.ts';
-import { MemberLogs } from './member-logs.ts';
+import { ClusterHealth } from './cluster-health.ts';
+import type { AdminOptions } from './connection.ts';
 
 /** A member has caught up if it has what the leader had this long ago, in milliseconds. */
 const LAG_MS = 500;
@@ -31,14 +31,15 @@ export class RestartSteps {
   readonly #isAdded: boolean;
   readonly #all: Members;
 
-  /** @throws UsageError unless one list is the other with one more member */
+  /** @throws AeronError CHANGE_REFUSED unless one list is the other with one more member */
   constructor(oldList: string, newList: string) {
     const [before, after] = [parseClusterMembers(oldList), parseClusterMembers(newList)];
     this.#isAdded = after.length > before.length;
     const [fewer, more] = this.#isAdded ? [before, after] : [after, before];
     const changed = more.find(({ id }) => fewer.every((other) => other.id !== id));
     if (changed === undefined || textOf(more.filter((each) => each !== changed)) !== textOf(fewer)) {
-      throw new UsageError(
+      throw new AeronError(
+        'CHANGE_REFUSED',
         'the new list must add one member or remove one, and leave the others as they are: otherwise two leaders could be elected. ' +
           'To replace a host, add a member first, and remove the old one afterwards',
       );
@@ -50,31 +51,26 @@ export class RestartSteps {
     this.#all = more;
   }
 
-  /** Asks the members, and prints the next step. Returns the exit code: 1 while no step may be taken. */
-  async check(signal: AbortSignal): Promise<number> {
-    const all = this.#all;
-    await using logs = await MemberLogs.open(
-      all.map(({ endpoints }) => endpoints.consensus),
-      signal,
-    );
-    const before = await Promise.all(all.map((_, index) => logs.ask(index)));
-    await setTimeout(LAG_MS, undefined, { signal });
+  /** Asks the members, and returns the step of `next`. */
+  async check(options: AdminOptions): Promise<string> {
+    await using health = await ClusterHealth.open(options);
+    const before = await Promise.all(this.#all.map(({ endpoints }) => health.ask(endpoints.consensus)));
+    await setTimeout(LAG_MS, undefined, { signal: options.signal });
     const sightings = new Map<number, Sighting>();
-    for (const [index, { id }] of all.entries()) {
-      const answer = before[index] && (await logs.ask(index));
+    for (const earlier of before) {
+      const answer = earlier && (await health.ask(earlier.endpoint));
       if (answer !== undefined) {
-        const ofLeader = before[all.findIndex((member) => member.id === answer.leaderId)];
-        sightings.set(id, { ...answer, hasCaughtUp: answer.position >= (ofLeader?.position ?? Infinity) });
+        const { memberId, clusterMembers: members, leaderMemberId: leaderId, position } = answer;
+        const ofLeader = before.find((each) => each?.memberId === leaderId);
+        sightings.set(memberId, { members, leaderId, hasCaughtUp: position >= (ofLeader?.position ?? Infinity) });
       }
     }
-    const step = this.next(sightings);
-    console.log(printable(step));
-    return step.startsWith('Wait') ? 1 : 0;
+    return this.next(sightings);
   }
 
   /**
    * Returns a sentence that begins with 'Next', 'Wait' or 'Done'.
-   * @throws UsageError if a member has a third list
+   * @throws AeronError CHANGE_REFUSED if a member has a third list
    */
   next(sightings: ReadonlyMap<number, Sighting>): string {
     const changed = this.#changed;
@@ -112,7 +108,8 @@ export class RestartSteps {
   #hasOldList(id: number, { members }: Sighting): boolean {
     const list = textOf(parseClusterMembers(members));
     if (list !== this.#old && list !== this.#new) {
-      throw new UsageError(
+      throw new AeronError(
+        'CHANGE_REFUSED',
         `member ${id} has neither of the two lists, but '${printable(members)}': finish that change first, or take it back`,
       );
     }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { commonEnd, mostComplete } from '../../src/cli/most-complete.ts';
+import { commonEnd, mostComplete } from '../../src/operations/most-complete.ts';
 
 /** @param bases the positions at which the terms 0, 1, ... begin */
 const log = (bases: number[], position: number, isCommitted = false) => ({

@@ -1,0 +1,22 @@
+import type { When } from '../../kit/history/mod.ts';
+import { restore as restoreBackup } from '../../operations/internal.ts';
+import { type CommandLine, UsageError } from '../arguments.ts';
+import { printRestored } from '../output/restore-output.ts';
+
+type Line = CommandLine<{ to: string; members: number; until: When; check: boolean; service: string }>;
+
+/** `aeron restore <backup> --to <directory of a member>`, or `--check`. */
+export async function restore({ flags, words: [from, ...rest] }: Line): Promise<number> {
+  const { to, until, service, members: memberCount, check = false } = flags;
+  if (from === undefined || rest.length > 0 || check === (to !== undefined)) {
+    throw new UsageError('needs a backup, and either --check or --to, as in: aeron restore backups --to data/bank-0');
+  }
+  const result = await restoreBackup({ from: from === '-' ? process.stdin : from, to, until, service, memberCount });
+  printRestored(result, to);
+  if (service !== undefined) {
+    console.log(
+      `The service has loaded it, and applied the log from position ${result.startPosition} to ${result.position}`,
+    );
+  }
+  return 0;
+}

@@ -1,0 +1,35 @@
+import { printable } from '../agrona/internal.ts';
+import { type Duration, durationMs } from '../kit/definition/mod.ts';
+import { type Flag, UsageError } from './arguments.ts';
+import { parseListenAddress } from './listen-address.ts';
+import { parseMoment } from './moments.ts';
+
+const typed =
+  <T>(usual: string, parse: Flag<T>['parse']) =>
+  (description: string, placeholder = usual): Flag<T> => ({ description, placeholder, parse });
+
+export const toggle = (description: string): Flag<boolean> => ({ description, parse: () => true });
+export const text = typed('text', (given) => given);
+export const list = typed('list', (given) => given.split(','));
+export const modulePath = typed('module.js', (given) => given);
+export const address = typed('address:port', (given) => parseListenAddress(given));
+export const moment = typed('moment', (given, name) => parseMoment(name, given));
+/** In milliseconds. */
+export const duration = typed('time', (given) => durationMs(given as Duration));
+export const retention = typed('number or time', (given) =>
+  /^[1-9]\d*$/.test(given) ? { count: Number(given) } : { age: durationMs(given as Duration) },
+);
+export const count = typed('number', (given, name) => {
+  if (!/^\d{1,15}$/.test(given)) {
+    throw new UsageError(`${name} '${printable(given)}' is not a whole number`);
+  }
+  return Number(given);
+});
+
+/** Returns the value of `--service` where it is required. @throws UsageError */
+export function requiredService({ service }: { readonly service?: string }): string {
+  if (service === undefined) {
+    throw new UsageError('needs --service <module.js>, a module whose default export is a clustered service');
+  }
+  return service;
+}

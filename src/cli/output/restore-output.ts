@@ -1,0 +1,34 @@
+import { basename, resolve } from 'node:path';
+import type { RestoreResult } from '../../operations/internal.ts';
+
+/** Prints what was verified, or restored into the directory `to`. */
+export function printRestored(result: RestoreResult, to: string | undefined): void {
+  const { source, service, position, timeMs, memberCount } = result;
+  console.log(
+    `${source} has ${service === undefined ? 'the state' : `the state of the service '${service}'`} up to position ` +
+      `${position} of the log, an entry of ${new Date(timeMs).toISOString()}`,
+  );
+  if (result.isStandby) {
+    console.log(
+      'It is a standby: the cluster may have answered calls after that entry, and those are missing. If a member has survived, ' +
+        'compare with `aeron restore <its directory> --check`',
+    );
+  }
+  if (to !== undefined) {
+    console.log(adviceFor(to, memberCount!, service));
+  }
+}
+
+function adviceFor(to: string, members: number, service: string | undefined): string {
+  const others =
+    members === 1
+      ? 'It is the only one of its cluster'
+      : `It is one of ${members}: restore the others from the same backup before you start any of them`;
+  const isFound = service === undefined || new RegExp(`^${service}-\\d+$`).test(basename(resolve(to)));
+  return (
+    `${to} is now the directory of a member. ${others}.` +
+    (isFound
+      ? ''
+      : `\nWARNING: serve() looks for the data of member 0 in ${service}-0, not in ${basename(resolve(to))}`)
+  );
+}

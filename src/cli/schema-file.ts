@@ -1,0 +1,47 @@
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { decodeFileText } from '../agrona/internal.ts';
+import { parseSchema, SbeError, type Schema } from '../sbe/mod.ts';
+import { UsageError } from './arguments.ts';
+
+const MAX_FILE_LENGTH = 16 * 1024 * 1024;
+
+const XML_ENCODING = /^\s*<\?xml[^>]*?\sencoding\s*=\s*["']([^"']*)["']/;
+
+/** Reads a schema with its includes, and passes it to a function. @throws UsageError */
+export function withSchema<T>(schemaPath: string, use: (schema: Schema) => T): T {
+  const include = (path: string) => readSchema(resolve(dirname(schemaPath), path));
+  try {
+    return use(parseSchema(readSchema(schemaPath), include));
+  } catch (error) {
+    if (error instanceof SbeError) {
+      throw new UsageError(`${schemaPath}: ${error.message}`);
+    }
+    throw error;
+  }
+}
+
+/** @throws UsageError when the file cannot be read, or is a device or a pipe, which might be endless */
+function readSchema(path: string): string {
+  try {
+    const file = statSync(path);
+    if (!file.isFile() || file.size > MAX_FILE_LENGTH) {
+      throw new Error(file.isFile() ? `it has more than ${MAX_FILE_LENGTH} bytes` : 'it is not a file');
+    }
+    return textOf(path, readFileSync(path));
+  } catch (error) {
+    throw new UsageError(`cannot read ${path}: ${(error as Error).message}`);
+  }
+}
+
+/** Decodes a schema with the encoding in its XML declaration. Prints a warning if that is obviously wrong. */
+function textOf(path: string, content: Uint8Array): string {
+  const [, declared] = XML_ENCODING.exec(new TextDecoder('latin1').decode(content.subarray(0, 200))) ?? [];
+  const { text, encoding } = decodeFileText(content, declared);
+  if (encoding === 'windows-1252' && /^(utf-?8)?$/i.test(declared ?? '')) {
+    console.error(
+      `WARNING: ${path} is not in UTF-8, and is read as windows-1252; declare its encoding, or save it as UTF-8`,
+    );
+  }
+  return text;
+}

@@ -1,0 +1,106 @@
+import { type Procedure, SECOND_NS } from '../../agrona/internal.ts';
+import type { Aeron } from '../../client/internal.ts';
+import type { SbeBuffer } from '../../sbe/mod.ts';
+import {
+  BackupQueryEncoder,
+  BackupResponseDecoder,
+  MessageHeaderDecoder,
+  MessageHeaderEncoder,
+} from '../codecs/mod.ts';
+import { identityIn, type LogIdentity, parseIdentity, type Snapshot } from '../files/mod.ts';
+import { Members, PROTOCOL_SEMANTIC_VERSION, readTrailer } from '../protocol/mod.ts';
+import { type MemberLink, request } from './member-request.ts';
+
+/** The log and the snapshots that a member offers to backups. */
+export interface BackupOffer {
+  readonly correlationId: bigint;
+  readonly logRecordingId: number;
+  /** The id of the counter of the member's driver with the position up to which its log is committed. */
+  readonly commitPositionCounterId: number;
+  readonly leaderMemberId: number;
+  /** The id of the member that has answered. */
+  readonly memberId: number;
+  /** The latest snapshots of the services, followed by that of the consensus module; empty when there are none. */
+  readonly snapshots: readonly Snapshot[];
+  /** The endpoints of all members, in the format of the option `clusterMembers`. */
+  readonly clusterMembers: string;
+  readonly members: Members;
+  /** undefined if the member is Java's or of an earlier release, or its cluster has no identity yet. */
+  readonly identity: LogIdentity | undefined;
+  /** The text of the member's file `skipped-calls`, if it has one. */
+  readonly skippedCalls: string | undefined;
+}
+
+interface BackupQueryOptions extends MemberLink {
+  /** Asks for the latest snapshots at or before this position of the log; by default for the latest ones. */
+  readonly logPosition?: number | undefined;
+}
+
+/**
+ * Asks a member which recordings a backup needs. Repeats the query until it is answered, because a member does not
+ * answer during an election.
+ * @throws ClusterError BACKUP_REFUSED
+ */
+export function queryBackup(aeron: Aeron, options: BackupQueryOptions): Procedure<BackupOffer> {
+  const correlationId = BigInt(aeron.nextCorrelationId());
+  return request(aeron, options, {
+    correlationId,
+    retryNs: SECOND_NS,
+    encode: (buffer, responseChannel, credentials) =>
+      new BackupQueryEncoder()
+        .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+        .correlationId(correlationId)
+        .responseStreamId(options.streamId)
+        .version(PROTOCOL_SEMANTIC_VERSION)
+        .logPosition(options.logPosition ?? Number.MAX_SAFE_INTEGER)
+        .responseChannel(responseChannel)
+        .putEncodedCredentials(credentials).limit,
+    decode: (message) => readOffer(message, correlationId),
+  });
+}
+
+/** The log position of a set of snapshots; 0 when there are none. */
+export function positionOf(snapshots: readonly Snapshot[]): number {
+  return snapshots.at(-1)?.logPosition ?? 0;
+}
+
+function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | undefined {
+  const response = new BackupResponseDecoder();
+  if (
+    !response.wrapAndApplyHeader(message, 0, new MessageHeaderDecoder()) ||
+    response.correlationId() !== correlationId
+  ) {
+    return undefined;
+  }
+  const snapshots: Snapshot[] = [];
+  for (const group = response.snapshots(); group.hasNext(); ) {
+    group.next();
+    snapshots.push({
+      recordingId: group.recordingId(),
+      leadershipTermId: group.leadershipTermId(),
+      termBaseLogPosition: group.termBaseLogPosition(),
+      logPosition: group.logPosition(),
+      timestamp: group.timestamp(),
+      serviceId: group.serviceId(),
+    });
+  }
+  // A set of snapshots is valid as soon as it has that of the consensus module. Its id is the lowest, so it is added
+  // last.
+  snapshots.sort((a, b) => b.serviceId - a.serviceId);
+  const clusterMembers = response.clusterMembers();
+  const trailer = readTrailer(message, 0, message.u8.length) ?? '';
+  const record = parseIdentity(trailer);
+  const skipped: unknown = record && JSON.parse(trailer).skippedCalls;
+  return {
+    correlationId,
+    logRecordingId: response.logRecordingId(),
+    commitPositionCounterId: response.commitPositionCounterId(),
+    leaderMemberId: response.leaderMemberId(),
+    memberId: response.memberId(),
+    snapshots,
+    clusterMembers,
+    members: Members.parse(clusterMembers),
+    identity: record && identityIn(record),
+    skippedCalls: typeof skipped === 'string' && skipped !== '' ? skipped : undefined,
+  };
+}

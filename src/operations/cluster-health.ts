@@ -1,0 +1,136 @@
+import { setTimeout } from 'node:timers/promises';
+import { NULL_POSITION, type Procedure, SECOND_NS } from '../agrona/internal.ts';
+import { type BackupOffer, findSource, MemberArchive } from '../cluster/admin/mod.ts';
+import { AeronError } from '../platform/mod.ts';
+import { type AdminOptions, type Connection, openConnection } from './connection.ts';
+
+const ANSWER_TIMEOUT_NS = 5 * SECOND_NS;
+const POLL_MS = 50;
+/** A member has caught up if it lags by no more than this number of polls: about a second. */
+const MAX_ROUNDS = 20;
+
+/** What a member says about itself, and the position up to which it has recorded the log. */
+type Answer = BackupOffer & { readonly endpoint: string; readonly position: number };
+
+/** The leader of a cluster whose members have all caught up, or a sentence that says what is wrong. */
+export type Health = { readonly leaderMemberId: number; readonly problem?: undefined } | { readonly problem: string };
+
+/** Asks the members of a cluster how far they have the log. */
+export class ClusterHealth implements AsyncDisposable {
+  /** The consensus endpoints of all members by id, once one has answered. Those that the user has given are preferred. */
+  members = new Map<number, string>();
+  readonly #connection: Connection;
+  readonly #signal: AbortSignal | undefined;
+  readonly #archives = new Map<string, MemberArchive>();
+
+  private constructor(connection: Connection, signal: AbortSignal | undefined) {
+    this.#connection = connection;
+    this.#signal = signal;
+  }
+
+  static async open(options: AdminOptions): Promise<ClusterHealth> {
+    return new ClusterHealth(await openConnection(options, ANSWER_TIMEOUT_NS), options.signal);
+  }
+
+  /** Checks whether all members follow one leader, and have what its log had a moment ago. */
+  async check(): Promise<Health> {
+    const before = await this.#askAll();
+    if (typeof before === 'string') {
+      return { problem: before };
+    }
+    const { leaderMemberId } = before[0]!;
+    const leader = before.find(({ memberId }) => memberId === leaderMemberId);
+    for (let round = 1; ; round++) {
+      await setTimeout(POLL_MS, undefined, { signal: this.#signal });
+      const after = await this.#askAll();
+      if (typeof after === 'string') {
+        return { problem: after };
+      }
+      if (leader === undefined || [...before, ...after].some((answer) => answer.leaderMemberId !== leaderMemberId)) {
+        return { problem: 'the members are electing a leader' };
+      }
+      const late = after.find(({ position }) => position < leader.position);
+      if (late === undefined) {
+        return { leaderMemberId };
+      }
+      if (round === MAX_ROUNDS) {
+        return { problem: `member ${late.memberId} has not caught up with the log of the leader` };
+      }
+    }
+  }
+
+  /** Resolves with undefined unless the member follows a leader, and records its log. */
+  async ask(endpoint: string): Promise<Answer | undefined> {
+    const answer = await this.#run(endpoint, this.#ask(endpoint));
+    return answer?.position === NULL_POSITION ? undefined : answer;
+  }
+
+  /** Whether the process that has answered at the last check still answers. */
+  async isSameProcess(endpoint: string): Promise<boolean> {
+    const connected = this.#archives.get(endpoint);
+    return connected !== undefined && (await this.#run(endpoint, recordedBy(connected))) !== undefined;
+  }
+
+  /** Closes the connection to a member. The next question opens a new one. */
+  disconnect(endpoint: string): void {
+    this.#archives.get(endpoint)?.[Symbol.dispose]();
+    this.#archives.delete(endpoint);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const endpoint of this.#archives.keys()) {
+      this.disconnect(endpoint);
+    }
+    await this.#connection[Symbol.asyncDispose]();
+  }
+
+  /** Returns the answers of all members, or what is wrong with one. */
+  async #askAll(): Promise<readonly Answer[] | string> {
+    const askEach = async (endpoints: readonly string[]) =>
+      (await Promise.all(endpoints.map((each) => this.ask(each)))).filter((answer) => answer !== undefined);
+    const asked = [...new Set(this.members.size > 0 ? this.members.values() : this.#connection.context.endpoints)];
+    const answers = await askEach(asked);
+    const answerOf = (id: number) => answers.find(({ memberId }) => memberId === id);
+    const listed = answers[0]?.members.all;
+    if (listed !== undefined) {
+      const known = (id: number) => answerOf(id)?.endpoint ?? this.members.get(id);
+      this.members = new Map(listed.map(({ id, endpoints }) => [id, known(id) ?? endpoints.consensus]));
+      answers.push(...(await askEach([...this.members.values()].filter((each) => !asked.includes(each)))));
+    }
+    const silent = listed === undefined ? asked[0] : [...this.members].find(([id]) => answerOf(id) === undefined)?.[1];
+    return silent === undefined
+      ? [...this.members.keys()].map((id) => answerOf(id)!)
+      : `no member answers at ${silent}: it is not running, is still catching up, or has no leader`;
+  }
+
+  *#ask(endpoint: string): Procedure<Answer> {
+    let member = this.#archives.get(endpoint);
+    if (member === undefined) {
+      const { aeron, context } = this.#connection;
+      const asking = { aeron, context: { ...context, endpoints: [endpoint] } };
+      member = yield* MemberArchive.connect(asking, yield* findSource(asking));
+      this.#archives.set(endpoint, member);
+    } else {
+      yield* member.query();
+    }
+    return { ...member.offer, endpoint, position: yield* recordedBy(member) };
+  }
+
+  /** Returns undefined, and disconnects, if the member does not answer. Waiting would not help with a refusal. */
+  async #run<T>(endpoint: string, question: Procedure<T>): Promise<T | undefined> {
+    try {
+      return await this.#connection.run(question);
+    } catch (error) {
+      this.#signal?.throwIfAborted();
+      this.disconnect(endpoint);
+      if (AeronError.is(error) && AeronError.hasCode(error.cause, 'BACKUP_REFUSED')) {
+        throw error;
+      }
+      return undefined;
+    }
+  }
+}
+
+function* recordedBy({ archive, offer }: MemberArchive): Procedure<number> {
+  return yield* archive.getRecordingPosition(offer.logRecordingId);
+}

@@ -1,0 +1,79 @@
+import {
+  AeronError,
+  type CredentialsSupplier,
+  type Procedure,
+  printable,
+  rethrowingErrorHandler,
+  SECOND_NS,
+} from '../agrona/internal.ts';
+import { Aeron, Wait } from '../client/internal.ts';
+import { type Asking, createAdminContext } from '../cluster/admin/mod.ts';
+import { type MemberEndpoints, Members, parseMemberEndpoints } from '../cluster/protocol/mod.ts';
+import { complete, MediaDriver } from '../launch/internal.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
+
+export interface AdminOptions {
+  /**
+   * The addresses of members, as for `serve`: ['a:9000', 'b:9000'] or 'a:9000,b:9000'. One running member is enough. For
+   * other clusters, pass the value of the option `clusterMembers`.
+   */
+  readonly members: string | readonly string[];
+  /** Credentials for the authenticators of the consensus modules and the archives. */
+  readonly credentialsSupplier?: CredentialsSupplier | undefined;
+  /** Cancels running and later operations. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** An embedded media driver with a client, for the duration of one operation. */
+export interface Connection extends Asking, AsyncDisposable {
+  /** Runs a procedure on the event loop. @throws its error, or the reason of the signal */
+  run<T>(procedure: Procedure<T>): Promise<T>;
+}
+
+/** @param timeoutNs for each response; by default longer than an election with upstream's timeouts */
+export async function openConnection(
+  { members, credentialsSupplier, signal }: AdminOptions,
+  timeoutNs = 30 * SECOND_NS,
+): Promise<Connection> {
+  const platform = nativePlatform();
+  const endpoints = parseAddresses(members).map(({ consensus }) => consensus);
+  const context = createAdminContext(platform, endpoints, {
+    clusterBackupResponseTimeoutNs: timeoutNs,
+    clusterBackupProgressTimeoutNs: timeoutNs,
+    credentialsSupplier,
+    clusterArchiveContext: { credentialsSupplier },
+  });
+  const driver = await MediaDriver.launchEmbedded({}, { platform });
+  try {
+    // Members that exit cause errors, which show as missing responses.
+    const handlers = { errorHandler: () => {}, subscriberErrorHandler: rethrowingErrorHandler };
+    const aeron = await Aeron.connect({ platform, aeronDirectoryName: driver.aeronDirectoryName, ...handlers });
+    return {
+      aeron,
+      context,
+      run: (procedure) => complete(procedure, new Wait(platform, signal)),
+      async [Symbol.asyncDispose]() {
+        aeron.close();
+        await driver.close();
+      },
+    };
+  } catch (error) {
+    await driver.close();
+    throw error;
+  }
+}
+
+/** Parses the option `members`. @throws AeronError CONFIGURATION; ClusterError INVALID_CLUSTER_MEMBERS */
+export function parseAddresses(members: AdminOptions['members']): MemberEndpoints[] {
+  const text = String(members);
+  if (/^\d+,/.test(text)) {
+    return Members.parse(text).all.map(({ endpoints }) => endpoints);
+  }
+  return text.split(',').map((address) => {
+    const [, host, port] = /^([^/\s|=]+):(\d+)$/.exec(address.trim()) ?? [];
+    if (host === undefined) {
+      throw new AeronError('CONFIGURATION', `'${printable(address)}' must have a host and a port, as in a:9000`);
+    }
+    return parseMemberEndpoints([0, 1, 2, 3, 4].map((offset) => `${host}:${Number(port) + offset}`).join());
+  });
+}

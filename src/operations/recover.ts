@@ -1,0 +1,93 @@
+import { join, resolve } from 'node:path';
+import { NodeStateFile } from '../cluster/files/mod.ts';
+import { AeronError } from '../platform/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
+import { lastEntry, MemberFiles } from '../replay/mod.ts';
+import { readState } from './backup/mod.ts';
+import { commonEnd, lastTermOf, mostComplete, type SurvivingLog } from './most-complete.ts';
+import { chooseBackup, type RestoreOptions, type RestoreResult, refuseData, restoreFrom } from './restore.ts';
+
+interface Survivor extends SurvivingLog {
+  /** The directory as the user has named it. For a folder of backups, `directory` is the last of them. */
+  readonly name: string;
+  readonly directory: string;
+  readonly timeMs: number;
+}
+
+export interface RecoverOptions extends Pick<RestoreOptions, 'to' | 'memberCount'> {
+  /** The directories of stopped members, standbys and backups. */
+  readonly from: readonly string[];
+  /** The name of the most complete directory. Without it, the directories are only compared. */
+  readonly confirm?: string | undefined;
+}
+
+export interface RecoverResult {
+  /** The entries of a survivor after `commonPosition` are not in the most complete log. */
+  readonly survivors: readonly (Survivor & { readonly lastTermId: number; readonly commonPosition: number })[];
+  readonly best: Survivor;
+  readonly restored: RestoreResult | undefined;
+}
+
+/** Compares what has survived the loss of a quorum, and restores the most complete log. @throws as `restore` */
+export async function recover({ from, to, confirm, memberCount }: RecoverOptions): Promise<RecoverResult> {
+  if (!Array.isArray(from) || from.length === 0 || (to === undefined && confirm !== undefined)) {
+    throw new AeronError(
+      'CONFIGURATION',
+      'needs the directories that have survived, and --to with --confirm, as in: aeron recover old/bank-0 backups',
+    );
+  }
+  refuseData(to);
+  const logs = from.map(readSurvivor);
+  const best = mostComplete(logs);
+  const stranger = logs.find((survivor) => isOfOtherCluster(survivor, best));
+  if (stranger !== undefined) {
+    throw new AeronError(
+      'RESTORE_REFUSED',
+      `${stranger.name} and ${best.name} belong to different clusters; leave one of them out`,
+    );
+  }
+  const survivors = logs.map((log) => ({ ...log, lastTermId: lastTermOf(log), commonPosition: commonEnd(log, best) }));
+  if (confirm === undefined) {
+    return { survivors, best, restored: undefined };
+  }
+  if (resolve(confirm) !== resolve(best.name)) {
+    throw new AeronError(
+      'RESTORE_REFUSED',
+      `--confirm ${confirm} does not name the most complete directory, ${best.name}; \`aeron restore\` restores any other`,
+    );
+  }
+  return { survivors, best, restored: await restoreFrom(best.directory, best.name, { to, memberCount }) };
+}
+
+function readSurvivor(name: string): Survivor {
+  const platform = nativePlatform();
+  const directory = chooseBackup(name, {});
+  const { files, log, snapshots } = readState(platform, directory);
+  try {
+    // Standbys and backups have no vote, and get only what is committed.
+    const isCommitted = !platform.files.exists(join(files.clusterDir, NodeStateFile.FILENAME));
+    return { ...log, name, directory, isCommitted, snapshotTermId: snapshots.at(-1)?.leadershipTermId ?? 0 };
+  } finally {
+    files.close();
+  }
+}
+
+/** Compares the last entry that two logs should have in common, unless one of them has purged it. */
+function isOfOtherCluster(survivor: Survivor, best: Survivor): boolean {
+  if (!survivor.isCommitted && lastTermOf(survivor) + 1 < best.snapshotTermId) {
+    return false; // A term in between may have replaced that entry.
+  }
+  const common = commonEnd(survivor, best);
+  if (common === 0) {
+    return survivor.position > 0;
+  }
+  const [own, other] = [survivor, best].map(({ directory }) => {
+    const files = new MemberFiles(nativePlatform(), directory);
+    try {
+      return lastEntry(files, ({ position }) => position <= common);
+    } finally {
+      files.close();
+    }
+  });
+  return own !== undefined && other !== undefined && (own.position !== other.position || own.timeMs !== other.timeMs);
+}

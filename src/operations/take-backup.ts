@@ -1,0 +1,164 @@
+import { createWriteStream, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Writable } from 'node:stream';
+import { shareMember } from '../cluster/standby/mod.ts';
+import { checkNames, type Duration, durationMs } from '../kit/definition/mod.ts';
+import { ownDirectory } from '../launch/internal.ts';
+import { AeronError } from '../platform/mod.ts';
+import { copyFromCluster } from './backup/mod.ts';
+import { pack } from './backup-file.ts';
+import {
+  type BackupInfo,
+  backupAt,
+  backupsIn,
+  deleteBackup,
+  fillFolder,
+  INCOMPLETE,
+  sideFiles,
+  sync,
+  withTemporaryDirectory,
+} from './backup-folder.ts';
+import { type AdminOptions, openConnection } from './connection.ts';
+
+export interface BackupOptions {
+  /** The folder that gets a subdirectory for each backup. */
+  readonly to: string;
+  /** Deletes backups beyond this number, or older than this. By default, all are kept. */
+  readonly keep?: { readonly count?: number | undefined; readonly age?: Duration | undefined } | undefined;
+}
+
+export interface TakenBackup extends BackupInfo {
+  /** The log position at which the backup begins. */
+  readonly startPosition: number;
+  /** The member from which it was copied. */
+  readonly memberId: number;
+  readonly leaderMemberId: number;
+}
+
+export interface BackupResult extends TakenBackup {
+  readonly directory: string;
+  /** Set if the members have purged log since the previous backup: nothing covers the log from here to `startPosition`. */
+  readonly gapPosition: number | undefined;
+  /** The directories of the expired backups. */
+  readonly deleted: readonly string[];
+}
+
+export async function backUp(admin: AdminOptions, options: BackupOptions): Promise<BackupResult> {
+  checkNames('backup', options, { to: true, keep: true });
+  const { to: folder, keep = {} } = options;
+  const isKept = retentionOf(keep);
+  refuseOtherData(folder);
+  const leaveFolder = ownDirectory(folder, []);
+  try {
+    const since = backupsIn(folder).at(-1)?.position;
+    const directoryOf = ({ taken }: BackupInfo) => join(folder, taken.replaceAll(':', '-'));
+    const backup = await fillFolder(
+      folder,
+      (directory) => copyInto(directory, admin, since),
+      (directory, info) => {
+        refuseOtherCluster(folder, info);
+        renameSync(directory, directoryOf(info));
+      },
+    );
+    const expired = backupsIn(folder)
+      .reverse()
+      .filter((each, newer) => newer > 0 && !isKept(each, newer));
+    for (const each of expired) {
+      deleteBackup(folder, each);
+    }
+    const gapPosition = backup.startPosition > (since ?? Infinity) ? since : undefined;
+    return { ...backup, directory: directoryOf(backup), gapPosition, deleted: expired.map((each) => each.directory) };
+  } finally {
+    leaveFolder();
+  }
+}
+
+export async function backUpToFile(admin: AdminOptions, to: string | Writable): Promise<TakenBackup> {
+  const write = (open: () => Writable) =>
+    withTemporaryDirectory(async (directory) => {
+      const backup = await copyInto(directory, admin);
+      await pack(directory, open(), admin.signal);
+      return backup;
+    });
+  if (typeof to !== 'string') {
+    return write(() => to);
+  }
+  if (existsSync(to)) {
+    throw new AeronError('CONFIGURATION', `${to} exists, and is never overwritten. Choose another name`);
+  }
+  const incomplete = `${to}.incomplete`;
+  try {
+    const backup = await write(() => createWriteStream(incomplete));
+    sync(incomplete);
+    renameSync(incomplete, to);
+    sync(dirname(to));
+    return backup;
+  } finally {
+    rmSync(incomplete, { force: true });
+  }
+}
+
+async function copyInto(directory: string, admin: AdminOptions, since?: number): Promise<TakenBackup> {
+  const taken = new Date().toISOString();
+  await using connection = await openConnection(admin);
+  const { log, offer, startPosition } = await connection.run(copyFromCluster(connection, directory, since));
+  const info: BackupInfo = {
+    taken,
+    members: offer.clusterMembers,
+    leadershipTermId: log.terms.at(-1)!.leadershipTermId,
+    position: log.position,
+    time: new Date(log.timeMs).toISOString(),
+  };
+  sideFiles(directory).replace('backup.json', `${JSON.stringify(info, undefined, 2)}\n`);
+  return { ...info, startPosition, memberId: offer.memberId, leaderMemberId: offer.leaderMemberId };
+}
+
+function retentionOf(keep: NonNullable<BackupOptions['keep']>): (backup: BackupInfo, newer: number) => boolean {
+  const { count = Infinity, age } = keep;
+  if (typeof keep !== 'object' || !(count >= 1)) {
+    throw new AeronError(
+      'CONFIGURATION',
+      `option keep = ${JSON.stringify(keep)} must be like { count: 7 } or { age: '30d' }`,
+    );
+  }
+  checkNames('keep', keep, { count: true, age: true });
+  const maxAgeMs = age === undefined ? Infinity : durationMs(age);
+  return ({ taken }, newer) => newer < count && Date.now() - Date.parse(taken) <= maxAgeMs;
+}
+
+/** @throws AeronError CONFIGURATION when the folder has data that could be confused with backups */
+function refuseOtherData(folder: string): void {
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+  const below = names.filter((name) => name !== INCOMPLETE).map((name) => join(folder, name));
+  const other = [folder, ...below].find(
+    (directory) =>
+      existsSync(join(directory, 'archive')) && (directory === folder || backupAt(directory) === undefined),
+  );
+  if (other !== undefined) {
+    throw new AeronError(
+      'CONFIGURATION',
+      `${other} has the data of a member, or is a single backup: choose another directory for --to, which will get one ` +
+        'subdirectory for each backup',
+    );
+  }
+}
+
+/**
+ * @throws AeronError BACKUP_FAILED when the last backup in the folder is that of another cluster. The same holds if this cluster
+ *   has lost its data, or was restored from an earlier backup: its backups must not replace those from before.
+ */
+function refuseOtherCluster(folder: string, next: BackupInfo): void {
+  const last = backupsIn(folder).at(-1);
+  if (last === undefined) {
+    return;
+  }
+  const isEarlier =
+    next.leadershipTermId < last.leadershipTermId || (next.position < last.position && next.time > last.time);
+  if (!shareMember(last.members, next.members) || isEarlier) {
+    const other = isEarlier
+      ? `reaches up to term ${last.leadershipTermId} and position ${last.position}, and this cluster has only got to term ` +
+        `${next.leadershipTermId} and position ${next.position}: it has lost its data, or was restored from an earlier backup`
+      : `is of the cluster ${last.members}, and this one is ${next.members}`;
+    throw new AeronError('BACKUP_FAILED', `the last backup in ${folder} ${other}. Choose another directory for --to`);
+  }
+}
