@@ -43,11 +43,13 @@ export type Components = Awaited<ReturnType<typeof loadComponents>>;
 
 /**
  * Loads the code of the given components into this thread, and no other code.
+ * @param serviceName the name that messages use for the service, in place of its id
  * @throws AeronError CONFIGURATION when a module has no service
  */
 export async function loadComponents(
   { driver, archive, consensusModule, standby, services = [] }: NodeParts,
   platform: Platform,
+  serviceName?: string,
 ) {
   // Sequential, because Jest's module loader fails when two concurrent imports share modules.
   const loadedDriver = driver && (await loadDriver(driver));
@@ -62,7 +64,9 @@ export async function loadComponents(
     clients.push(await loadStandby(standby));
   }
   for (const service of services) {
-    clients.push(await loadServiceContainer(service, platform));
+    const container = await loadServiceContainer(service, platform);
+    const isNamed = serviceName !== undefined && services.length === 1;
+    clients.push(isNamed ? { ...container, name: `service '${serviceName}'` } : container);
   }
   return { driver: loadedDriver, clients };
 }

@@ -1,4 +1,5 @@
 import type { Platform } from '../platform/mod.ts';
+import type { LogOptions } from './log.ts';
 import type { NodeThreads } from './node-parts.ts';
 import type { Properties } from './properties.ts';
 
@@ -29,6 +30,11 @@ export interface LaunchSettings {
    * printed to standard error if the node has a consensus module or a service, and are otherwise only in the error log.
    */
   readonly errorHandler?: (component: string, text: string) => void;
+  /**
+   * Collects errors, warnings and messages in one log, except those that `errorHandler` and `logger` receive. `service` names
+   * the service in each entry. Without it, only errors are logged, and warnings are emitted on `process`.
+   */
+  readonly log?: LogOptions & { readonly service?: string };
   /** Cancels a launch in a worker thread, for instance while it waits for a driver. `launch` then rejects. */
   readonly signal?: AbortSignal;
   /** The platform to run on: native by default. On any other platform, the components run in this thread. */

@@ -4,6 +4,7 @@ import { nativePlatform } from '../platform/native/internal.ts';
 import { loadComponents } from './components.ts';
 import { newErrorPrinter } from './error-printer.ts';
 import type { LaunchSettings } from './launch-settings.ts';
+import { type Log, logMessage, logTargetOf, newLog, warnTo } from './log.ts';
 import { NodeInThisThread } from './loop/node-in-this-thread.ts';
 import { NodeLoop, type NodeReports, type RunningNode } from './node-loop.ts';
 import { amongThreads, byThread, connected, type NodeParts } from './node-parts.ts';
@@ -52,11 +53,13 @@ export async function launchNode(name: string, given: NodeParts, settings: Launc
   const ownPlatform = given.driver?.platform ?? given.archive?.platform;
   const platform = withProperties(settings.platform ?? ownPlatform ?? nativePlatform(), properties);
   const parts = connected(given, platform);
-  const reports = reportsOf(parts, settings, platform);
-  const warn = (text: string) => platform.environment.warn(text);
+  const target = logTargetOf({ ...settings.log, member: memberIdOf(parts, platform) }, platform.environment);
+  const log = newLog(target, platform.clock);
+  const reports = reportsOf(parts, settings, platform, log);
+  const warn = settings.log === undefined ? (text: string) => platform.environment.warn(text) : warnTo(log);
   const inThisThread = async (group: NodeParts, standIn?: StandInNotes) => {
-    const own = derivedPlatform(platform, { standIn });
-    return new NodeInThisThread(new NodeLoop(await loadComponents(group, own), own, reports));
+    const own = derivedPlatform(withProperties(platform, new Map(), warn), { standIn });
+    return new NodeInThisThread(new NodeLoop(await loadComponents(group, own, target.service), own, reports));
   };
   const launchGroup = async (group: NodeParts, standIn: StandInNotes | undefined): Promise<RunningNode> => {
     const hasObjects = group.services?.some((service) => !('serviceModule' in service));
@@ -66,7 +69,7 @@ export async function launchNode(name: string, given: NodeParts, settings: Launc
     // The thread prints errors itself: a client may cause more errors than it could send to this thread.
     const isPrinted = settings.errorHandler === undefined && isOfCluster(parts);
     const ownReports = isPrinted ? { logger: reports.logger } : reports;
-    return runInThread(name, { parts: group, reports: ownReports, warn }, properties, standIn, signal);
+    return runInThread(name, { parts: group, reports: ownReports, warn, log: target }, properties, standIn, signal);
   };
   const launch = async (group: NodeParts): Promise<RunningNode> => {
     // If the media driver of a member is silent, the other members consider it dead. While another component blocks the
@@ -108,9 +111,19 @@ function propertiesOf({ properties = new Map(), timeouts }: LaunchSettings): Pro
     : new Map([...properties, ['aeron.timeouts', { value: timeouts, origin: 'option timeouts' }]]);
 }
 
-function reportsOf(parts: NodeParts, { logger, errorHandler }: LaunchSettings, { clock }: Platform): NodeReports {
-  const defaultErrorHandler = isOfCluster(parts) ? newErrorPrinter(clock) : () => {};
-  return { logger: logger ?? (() => {}), errorHandler: errorHandler ?? defaultErrorHandler };
+function memberIdOf({ consensusModule }: NodeParts, { environment }: Platform): number | undefined {
+  return (
+    consensusModule && (consensusModule.clusterMemberId ?? Number(environment.get('AERON_CLUSTER_MEMBER_ID') ?? 0))
+  );
+}
+
+function reportsOf(parts: NodeParts, settings: LaunchSettings, { clock }: Platform, log: Log): NodeReports {
+  const hasLog = settings.log !== undefined;
+  const {
+    logger = hasLog ? (text) => logMessage(log, text) : () => {},
+    errorHandler = hasLog || isOfCluster(parts) ? newErrorPrinter(clock, log) : () => {},
+  } = settings;
+  return { logger, errorHandler };
 }
 
 /**

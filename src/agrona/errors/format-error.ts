@@ -1,5 +1,5 @@
 import { AeronError, AeronEvent } from '../../platform/mod.ts';
-import { printable, printableLines } from './printable.ts';
+import { printable } from './printable.ts';
 
 const MAX_CAUSES = 8;
 
@@ -64,7 +64,8 @@ function describe(error: unknown): string {
   if (!(error instanceof Error)) {
     return `thrown value: ${describeValue(error)}`;
   }
-  const parts = [`${error.name}${codeOf(error)}: ${describeMessage(error)}`];
+  // A message may quote a user's text, whose line breaks must not start a line of the log.
+  const parts = [printable(`${error.name}${codeOf(error)}: ${error.message}`)];
   if (!(error instanceof AeronEvent)) {
     parts.push(...stackFrames(error));
   }
@@ -74,14 +75,9 @@ function describe(error: unknown): string {
   return parts.join('\n');
 }
 
-/** Replaces the line breaks of a message, which may come from untrusted text. */
-function describeMessage(error: Error): string {
-  return AeronError.is(error) ? printable(error.message) : printableLines(error.message);
-}
-
 function describeValue(value: unknown): string {
   try {
-    return printableLines(String(value));
+    return printable(String(value));
   } catch {
     return 'an object that has no text form';
   }
@@ -89,7 +85,12 @@ function describeValue(value: unknown): string {
 
 /** Returns the lines of the stack, without the first ones, which repeat name and message. */
 function stackFrames(error: Error): string[] {
-  return (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
+  // Lines of the message may look like frames.
+  const message = String(error.message);
+  const stack = String(error.stack ?? '');
+  return (message.includes('\n') ? stack.replace(message, '') : stack)
+    .split('\n')
+    .filter((line) => /^\s+at /.test(line));
 }
 
 function causeOf(error: unknown): unknown {

@@ -2,6 +2,7 @@ import { AeronError } from '../../agrona/internal.ts';
 import type { StandInNotes } from '../../platform/mod.ts';
 import { nativePlatform, placeDoorbell, Thread, threadFile } from '../../platform/native/internal.ts';
 import { type Callback, type CrossingError, errorOf, sendable } from '../../threads/mod.ts';
+import type { LogTarget } from '../log.ts';
 import { endedBeforeStart, type NodeFacts, type NodeReports, type RunningNode } from '../node-loop.ts';
 import type { NodeParts } from '../node-parts.ts';
 import type { Properties } from '../properties.ts';
@@ -12,6 +13,7 @@ export interface NodeInThread {
   /** Receivers for the output of the components. Without an `errorHandler`, the thread prints errors itself. */
   readonly reports: Pick<NodeReports, 'logger'> & Partial<NodeReports>;
   readonly warn: (text: string) => void;
+  readonly log: LogTarget;
 }
 
 /** The data that the thread of a node receives when it starts. */

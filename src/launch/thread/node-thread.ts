@@ -5,6 +5,7 @@ import { nativePlatform } from '../../platform/native/internal.ts';
 import { describeError, received } from '../../threads/mod.ts';
 import { loadComponents } from '../components.ts';
 import { newErrorPrinter } from '../error-printer.ts';
+import { newLog } from '../log.ts';
 import { NodeLoop } from '../node-loop.ts';
 import { withProperties } from '../properties.ts';
 import { DirectOutput } from './direct-output.ts';
@@ -25,7 +26,7 @@ async function runNode({ node, properties, control, standIn }: ToThread): Promis
   // The console of a worker writes through the event loop, which is blocked while the node runs.
   globalThis.console = new Console({ stdout: new DirectOutput(1), stderr: new DirectOutput(2) });
   const say = (message: FromThread) => parentPort!.postMessage(message);
-  const { parts, reports, warn } = received(node, (callbackId, given) => {
+  const { parts, reports, warn, log } = received(node, (callbackId, given) => {
     if (Atomics.load(control, ControlWord.PENDING_CALLS) < MAX_PENDING_CALLS) {
       Atomics.add(control, ControlWord.PENDING_CALLS, 1);
       say({
@@ -47,12 +48,12 @@ async function runNode({ node, properties, control, standIn }: ToThread): Promis
     return Atomics.load(control, ControlWord.END) !== 0;
   };
   try {
-    const components = await loadComponents(parts, platform);
+    const components = await loadComponents(parts, platform, log.service);
     Atomics.store(control, ControlWord.HAS_LOADED, 1);
     loop = new NodeLoop(
       components,
       platform,
-      { errorHandler: newErrorPrinter(platform.clock), ...reports },
+      { errorHandler: newErrorPrinter(platform.clock, newLog(log, platform.clock)), ...reports },
       isToldToEnd,
     );
     say({ kind: 'ready', facts: loop.facts });

@@ -2,7 +2,7 @@ import { formatDuration, MILLISECOND_NS, utcDateTime } from '../../agrona/intern
 import { AeronCounters } from '../../protocol/internal.ts';
 import type { Evidence } from './event-log.ts';
 import type { Facts, MemberFacts } from './facts.ts';
-import type { Finding, Rule } from './rule.ts';
+import { type Finding, type Rule, serviceName } from './rule.ts';
 
 /**
  * A write that takes longer than this is reported, because it delays every response noticeably. Members also send
@@ -165,10 +165,12 @@ function findLags({ leader, members }: Facts): Finding[] {
     }
     return services
       .filter(({ position = commitPosition }) => commitPosition - position > LAG_LENGTH)
-      .map(({ position, serviceId }) => ({
-        sentence: `Service ${serviceId} of member ${id} has ${commitPosition - position!} bytes of the log left to read.`,
+      .map((service) => ({
+        sentence: `Service ${serviceName(service)} of member ${id} has ${commitPosition - service.position!} bytes of the log left to read.`,
         advice: 'It processes messages more slowly than they arrive.',
-        evidence: [{ source, text: `service ${serviceId}: log up to ${position} of ${commitPosition}` }],
+        evidence: [
+          { source, text: `service ${serviceName(service)}: log up to ${service.position} of ${commitPosition}` },
+        ],
       }));
   });
 }

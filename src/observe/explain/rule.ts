@@ -1,3 +1,4 @@
+import type { ServiceView } from '../observation.ts';
 import type { Evidence } from './event-log.ts';
 import type { Facts, MemberFacts } from './facts.ts';
 
@@ -28,4 +29,9 @@ export function joinWords(words: readonly string[]): string {
 
 export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** Returns the quoted name of a service of aeron-ts/kit, and the id of any other. */
+export function serviceName({ report, serviceId }: ServiceView): string {
+  return report === undefined ? `${serviceId}` : `'${report.name}'`;
 }

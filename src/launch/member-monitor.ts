@@ -1,0 +1,78 @@
+import { AeronError, MILLISECOND_NS } from '../agrona/internal.ts';
+import type { MemberView, Observation } from '../observe/mod.ts';
+import type { Platform } from '../platform/mod.ts';
+import { listenAddressOf } from './listen-address.ts';
+import { type MonitorServer, startMonitorServer } from './monitor-server.ts';
+
+/** Requests share an observation for this long, so that they cannot keep the process busy reading files. */
+const FRESH_NS = 250 * MILLISECOND_NS;
+/** A handler that has been running for this long makes its member unready. */
+const STALL_MS = 5000;
+const RUNNING_STATES = ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'];
+
+/**
+ * Serves `/healthz`, `/readyz` and `/metrics` for a member of this process, which may not have started yet. Health does not
+ * depend on the cluster: restarting a member that replays its log or lacks a quorum would only prolong the outage.
+ * @param given the address; by default that of AERON_MONITOR. Without either, there is no server.
+ * @param directories those of the member's consensus module and archive
+ * @throws AeronError CONFIGURATION
+ */
+export async function monitorMember(
+  given: string | number | undefined,
+  directories: readonly string[],
+  platform: Platform,
+): Promise<MonitorServer | undefined> {
+  const text = String(given ?? platform.environment.get('AERON_MONITOR') ?? '');
+  if (text === '') {
+    return undefined;
+  }
+  const address = listenAddressOf(text);
+  if (address === undefined) {
+    throw new AeronError(
+      'CONFIGURATION',
+      `option monitor (AERON_MONITOR) = '${text}' must be a port, or address:port, such as '0.0.0.0:7421'`,
+    );
+  }
+  const { Observer, renderMetrics } = await import('../observe/mod.ts');
+  const { clock } = platform;
+  let observer = new Observer(platform, { directories });
+  let last: Observation | undefined;
+  let lastNs = 0;
+  const observe = () => {
+    if (last === undefined || clock.nanoTime() - lastNs >= FRESH_NS) {
+      // An observer searches its directories only every ten seconds.
+      observer = last?.members.length === 0 ? new Observer(platform, { directories }) : observer;
+      last = observer.observe();
+      lastNs = clock.nanoTime();
+    }
+    return last;
+  };
+  const routes = {
+    '/healthz': () => probe('ok'),
+    '/readyz': () => {
+      const [member] = observe().members;
+      return probe(readinessOf(member), { role: member?.role, electionState: member?.electionState });
+    },
+    '/metrics': (accept: string | undefined) => renderMetrics(observe(), accept),
+  };
+  return startMonitorServer(address, routes, 'give each member its own TCP port in the option monitor (AERON_MONITOR)');
+}
+
+function probe(status: string, details = {}) {
+  const text = JSON.stringify({ status, ...details });
+  return { status: status === 'ok' ? 200 : 503, contentType: 'application/json', text };
+}
+
+/** A member is ready while it leads, or follows a leader with which it has caught up. */
+function readinessOf(member: MemberView | undefined): string {
+  if (member === undefined || !member.isAlive || !member.services.every(({ isAlive }) => isAlive)) {
+    return 'not running';
+  }
+  if (member.standsStill || member.services.some(({ busyWith }) => (busyWith?.forMs ?? 0) >= STALL_MS)) {
+    return 'stalled';
+  }
+  if (member.electionState !== 'CLOSED') {
+    return 'in election';
+  }
+  return RUNNING_STATES.includes(member.state ?? '') ? 'ok' : 'not running';
+}
