@@ -1,4 +1,4 @@
-import { totalmem } from 'node:os';
+import { freemem, totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
@@ -9,22 +9,31 @@ import { runInNewContext } from 'node:vm';
  */
 let youngLength = 48 * 1024 * 1024;
 
+/** The memory of a member without data, besides the heap of its service: code, other threads and term buffers. */
+const BASE_LENGTH = 96 * 1024 * 1024;
+
 /** The heap of this thread. V8 terminates the process when it is full. */
 export const heap = {
-  /** The used share of the heap, from 0 to 1, including garbage that has not been collected. */
+  /**
+   * The used share of the heap, or that of the machine or container if it is greater. It includes uncollected garbage. Byte
+   * arrays are outside the heap, and count only for the latter.
+   */
   get share(): number {
     // Two of the three equal parts of the young generation are the new space.
     const newSpace = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
     youngLength = Math.max(youngLength, 1.5 * (newSpace?.space_size ?? 0));
     const { used_heap_size, heap_size_limit } = getHeapStatistics();
-    return used_heap_size / (heap_size_limit - youngLength);
+    // A snapshot needs the byte arrays once more, and a fraction of the heap.
+    const needed = BASE_LENGTH + 1.25 * used_heap_size + 2 * process.memoryUsage().arrayBuffers;
+    return Math.max(used_heap_size / (heap_size_limit - youngLength), needed / (containerLimit() ?? totalmem()));
   },
   /**
    * Whether the machine or the container has the memory for a copy of this heap, and for its encoded data. Otherwise, the system
    * would kill the process.
    */
   get hasRoomForCopy(): boolean {
-    return availableMemory() > 2 * process.memoryUsage().heapUsed;
+    const { heapUsed, arrayBuffers } = process.memoryUsage();
+    return availableMemory() > 2 * (heapUsed + arrayBuffers);
   },
   /** The number of bytes that this heap can still grow by, within its own limit and that of the machine or the container. */
   get room(): number {
@@ -34,13 +43,23 @@ export const heap = {
   /** Runs a full garbage collection. It takes seconds for a heap of gigabytes. */
   collect(): void {
     setFlagsFromString('--expose-gc');
-    runInNewContext('gc')();
+    const gc = runInNewContext('gc');
+    gc();
+    // Byte arrays are freed in the background. The next collection waits for that.
+    gc({ type: 'minor' });
   },
 };
 
-function availableMemory(): number {
+/** Undefined without a limit, or if no member could run within it, which shows that it is not enforced. */
+function containerLimit(): number | undefined {
   const limit = process.constrainedMemory();
-  const isLimited = limit > 0 && limit < totalmem();
+  return limit > BASE_LENGTH && limit < totalmem() ? limit : undefined;
+}
+
+function availableMemory(): number {
+  const limit = containerLimit();
+  // Node.js has `availableMemory` since 20.13 and 22. `freemem` does not know about containers.
+  const available = process.availableMemory?.() ?? (limit === undefined ? freemem() : 0);
   // In a container, the files that the system has cached do not count as available, although it gives them up.
-  return Math.max(process.availableMemory(), isLimited ? limit - process.memoryUsage.rss() : 0);
+  return Math.max(available, limit === undefined ? 0 : limit - process.memoryUsage.rss());
 }

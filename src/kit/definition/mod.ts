@@ -34,4 +34,4 @@ export type {
   TopicReset,
 } from './service-client.ts';
 export { DEFAULT_HISTORY, type Topic, topic } from './topic.ts';
-export { firstNewest, mapVersions, versionsOf } from './versions.ts';
+export { firstNewest, versionsOf } from './versions.ts';

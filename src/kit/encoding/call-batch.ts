@@ -6,6 +6,8 @@ export interface CallBatch<Call = unknown> {
   /** The sequence number up to which the client has received all results. */
   readonly acknowledged: number;
   readonly calls: readonly Call[];
+  /** The encoded calls, in a batch that was read from the log. Valid only while its entry is applied. */
+  readonly payload?: Uint8Array | undefined;
 }
 
 /** The first element of an encoded outcome: see `Results` in schemas/aeron-kit-codecs.xml. */

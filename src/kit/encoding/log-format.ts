@@ -21,7 +21,15 @@
  * Changes in format 4:
  *
  * - The log can switch to another version of the service. No calls or timers are applied between `PrepareVersion` and `UseVersion`.
+ *
+ * Changes in format 5:
+ *
+ * - Client ids depend on cluster time, so that a restored log does not assign the ids of the lost one again.
+ * - The order of properties in the input does not count when a call is compared with the first one of its idempotency key.
+ * - Validator issues, rejections and failures have a maximum length.
+ * - An error thrown by a check of zod is treated like one of the handler.
+ * - While growth is limited, idempotency keys and long outcomes count as growth.
  */
-export type LogFormat = 1 | 2 | 3 | 4;
+export type LogFormat = 1 | 2 | 3 | 4 | 5;
 
-export const NEWEST_FORMAT: LogFormat = 4;
+export const NEWEST_FORMAT: LogFormat = 5;

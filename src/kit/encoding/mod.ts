@@ -46,3 +46,5 @@ export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts'
 export { roughLength } from './rough-length.ts';
 export { type ServiceFacts, timelineOf, type UpgradeFacts } from './service-facts.ts';
 export { areEqual, difference, show } from './show.ts';
+export { decodeSkipMessage, encodeSkipMessage, isPlace, type SkipMessage } from './skip-messages.ts';
+export { unorderedHashOf } from './unordered-hash.ts';

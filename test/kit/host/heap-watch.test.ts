@@ -22,7 +22,7 @@ class SmallHeap {
   holds(data: number, garbage = 0): boolean {
     Object.assign(this, { data, garbage });
     this.#nowNs += 1e9;
-    this.watch.poll(this.#nowNs, data);
+    this.watch.poll(this.#nowNs, { dataLength: data });
     return this.watch.isFull;
   }
 }
@@ -71,7 +71,7 @@ describe('the watch over the heap', () => {
     for (const [nowNs, length, share, afterCollection, isFull] of steps) {
       heap.share = share;
       dataShare = afterCollection;
-      watch.poll(nowNs, length);
+      watch.poll(nowNs, { dataLength: length });
       assert.equal(watch.isFull, isFull, `at ${nowNs} ns`);
     }
   });

@@ -84,6 +84,7 @@ describe('messages of service clients', () => {
       firstSequence: 2,
       acknowledged: 1,
       calls: [['a', 5]],
+      payload: encode([['a', 5]]),
     });
     const follow = new FollowEncoder().wrapAndApplyHeader(buffer(), 0, header).number(-1).putPayload(encode('news'));
     assert.deepEqual(decodeMessage(follow.buffer, 0, follow.limit), { kind: 'follow', topic: 'news', number: -1 });

@@ -270,7 +270,7 @@ describe('the end of a handler', () => {
   it('is followed by the next one under its own name, and by the first run of the next entry', () => {
     const { script, act } = acting();
     const seen: unknown[] = [];
-    script.core.onRun = (title) => seen.push(title);
+    script.core.observers = [{ onBegin: (title) => seen.push(title) }];
     for (const kind of ['command', 'command', 'query']) {
       act((_, context) => seen.push(HandlerContext.placeOf(context as HandlerContext).join('.')), kind);
     }

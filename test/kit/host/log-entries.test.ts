@@ -76,7 +76,7 @@ describe('a service with a new log', () => {
       [2, 'opened', 9, 200, FACTS],
     ]);
     member.open(3);
-    assert.deepEqual([member.takeSent(), member.offers], [[[3, 'opened', 9, 400, FACTS]], []]);
+    assert.deepEqual([member.takeSent(), member.offers], [[[3, 'opened', 9, member.clientId, FACTS]], []]);
   });
 
   it('repeats a lost offer after a second and in a new term, in which clients have to ask again', () => {
@@ -203,12 +203,8 @@ describe('the service of a leader', () => {
       [1, 'results', 200, 4, [[0, 3]]],
     ]);
     const copy = thread.copies[0]!;
-    const question = { name: 'sum', input: 'x', caller: { clientId: 200, principal: new Uint8Array() }, sequence: 2 };
-    assert.deepEqual(copy.asked[0], {
-      position: 400,
-      question: { question, entry: { position: 400, nowMs: 1000, isLeader: true } },
-    });
-    assert.deepEqual([member.work(), copy.position], [0, 400]);
+    // The copy stays before the entry, which ends at 400.
+    assert.deepEqual([member.work(), copy.asked[0]!.position, copy.position], [0, 399, 399]);
     copy.answer(resultOf(7), 50, [new AeronError('HANDLER_FAILED', 'in the copy')]);
     assert.deepEqual(
       [member.work(), member.takeSent(), codesOf(member)],

@@ -231,9 +231,9 @@ describe('the limits for slow queries', () => {
     );
   });
 
-  it('are ten runs in a row of up to 2 ms in the copy, after which a query is watched like a new one', () => {
+  it('are ten runs in a row of up to 10 ms in the copy, after which a query is watched like a new one', () => {
     assert.deepEqual(
-      [times(9, 2), times(10, 3), times(10, 2)].map((runs) => runsHere(99, ...runs, 1)),
+      [times(9, 2), times(10, 11), times(10, 10)].map((runs) => runsHere(99, ...runs, 1)),
       [false, false, true],
     );
     assert.equal(runsHere(99, ...times(10 + 19, 2), 99), false);

@@ -2,6 +2,9 @@ import type { ClientSession } from '../../../cluster/service/mod.ts';
 import type { Topics } from '../machine/topics.ts';
 import { type Egress, MAX_BATCH_LENGTH } from './egress.ts';
 
+/** The maximum length of a name that is remembered before its topic has any messages. */
+const MAX_NAME_LENGTH = 1024;
+
 /**
  * The subscriptions of clients to topics, on the leader. They are not replicated: clients subscribe again after each
  * change of leader, and when they were too slow. A client first receives the history in pages, one per request. After
@@ -24,9 +27,12 @@ export class Followers {
     this.#egress.sendTopicMessages(number > page.newest ? { ...page, unknownNumber: number } : page, [session]);
     this.unfollow(session, topic);
     const followers = this.#followers.get(topic) ?? new Map();
-    // The number of subscribed topics is limited, because a client can send any names. Beyond the limit, messages are
+    // Subscriptions to unused topics are limited, because a client can send any names. Beyond the limit, messages are
     // only sent when the client polls, every few seconds.
-    const hasRoom = followers.size > 0 || this.#followers.size < this.#maxTopics;
+    const hasRoom =
+      followers.size > 0 ||
+      topics.has(topic) ||
+      (this.#followers.size < this.#maxTopics && topic.length <= MAX_NAME_LENGTH);
     if (page.firstNumber + page.messages.length > page.newest && hasRoom) {
       this.#followers.set(topic, followers.set(session.id, session));
     }

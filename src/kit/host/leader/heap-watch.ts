@@ -7,6 +7,9 @@ const SUSPECT = 0.9;
 const FULL = 0.8;
 /** The share by which the data has to change before another garbage collection is worth its pause. */
 const CHANGE = 0.1;
+/** Above this share, a smaller change counts: few bytes of small objects can fill a heap beside many in byte arrays. */
+const CRITICAL = 0.95;
+const CRITICAL_CHANGE = 0.01;
 
 /** The heap of a member: see `heap` of 'aeron-ts/launch'. */
 export interface Heap {
@@ -31,17 +34,21 @@ export class HeapWatch {
 
   /**
    * Updates `isFull`. It can be called at any rate.
-   * @param dataLength the approximate length of all data, in bytes
+   * @param data the approximate length of all data in bytes, which is read only when it is time
    */
-  poll(nowNs: number, dataLength: number): void {
+  poll(nowNs: number, data: { readonly dataLength: number }): void {
     if (nowNs - this.#polledNs < INTERVAL_NS) {
       return;
     }
     this.#polledNs = nowNs;
     // An estimate can be 0 or less, of which each change would be a large share.
-    const length = Math.max(1, dataLength);
+    const length = Math.max(1, data.dataLength);
     const change = Math.abs(length - this.#collectedLength);
-    if (change > CHANGE * this.#collectedLength && (this.isFull || this.#heap.share > SUSPECT)) {
+    if (change <= CRITICAL_CHANGE * this.#collectedLength) {
+      return;
+    }
+    const { share } = this.#heap;
+    if (change > CHANGE * this.#collectedLength ? this.isFull || share > SUSPECT : !this.isFull && share > CRITICAL) {
       this.#heap.collect();
       this.#collectedLength = length;
       this.isFull = this.#heap.share > FULL;

@@ -1,4 +1,5 @@
 import { answerLater, type ClientSession } from '../../../cluster/service/mod.ts';
+import { unguarded } from '../../../platform/guard/mod.ts';
 import type { UpgradeFacts } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { OutcomeList } from '../machine/outcome-list.ts';
@@ -6,6 +7,7 @@ import type { HostParts } from '../parts.ts';
 import { Egress } from './egress.ts';
 import { Followers } from './followers.ts';
 import { HeapWatch } from './heap-watch.ts';
+import { identityIn } from './identity.ts';
 import { LeaderMessages } from './leader-messages.ts';
 import { SlowQueries } from './slow-queries.ts';
 
@@ -21,13 +23,16 @@ export class Leader {
   readonly #p: HostParts;
   readonly #heap: HeapWatch | undefined;
 
-  constructor(parts: HostParts) {
+  constructor(parts: HostParts, heap = parts.thread?.heap) {
     const { cluster, program, thread } = parts;
-    const egress = new Egress(cluster);
+    const egress = new Egress(cluster, () =>
+      unguarded(() => identityIn(cluster.context.clusterDir, cluster.aeron.context.platform)),
+    );
     this.#p = parts;
     this.egress = egress;
     this.messages = new LeaderMessages(cluster);
     this.followers = new Followers(egress, program.limits.maxTopics);
+    this.#heap = heap && new HeapWatch(heap);
     if (thread !== undefined) {
       const { errorHandler, platform } = cluster.aeron.context;
       const queries = new SlowQueries(program, thread, platform.clock, errorHandler, (sessionId, question, outcome) => {
@@ -40,12 +45,11 @@ export class Leader {
       });
       egress.query = (question, entry, to, run) => queries.run(question, entry, to.id, run);
       this.slowQueries = queries;
-      this.#heap = new HeapWatch(thread.heap);
     }
   }
 
   poll(nowNs: number): number {
-    this.#heap?.poll(nowNs, this.#p.upgrade.core.stateLength);
+    this.#heap?.poll(nowNs, this.#p.upgrade.core);
     return this.slowQueries?.poll(nowNs, this.#p.cluster.logPosition) ?? 0;
   }
 

@@ -2,6 +2,7 @@ import { AeronError, type ErrorHandler } from '../../../agrona/internal.ts';
 import { guardedPart, unguarded } from '../../../platform/guard/mod.ts';
 import type { Clock } from '../../../platform/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
+import { roughLength } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { failureOf } from '../machine/outcome-encoding.ts';
 import type { Question } from '../machine/service-core.ts';
@@ -23,13 +24,17 @@ const WATCHED_RUNS = 20;
  * If the copy answers a query within this time for a number of consecutive runs, the query is considered fast again:
  * the machine may have been busy before.
  */
-const SHORT_MS = 2;
+const SHORT_MS = LONG_MS / 2;
 const SHORT_RUNS = 10;
+/** The time limit of a slow query when there is no memory for a copy, in milliseconds: well below the election timeout. */
+const WITHOUT_MEMORY_MS = 250;
 /** The time after which an idle copy is closed, to free its memory. */
 const IDLE_NS = 600_000_000_000;
 
 /** The maximum number of queries waiting for the copy. */
 const MAX_WAITING = 1000;
+/** The maximum total length of their inputs and messages, in bytes. */
+const MAX_WAITING_LENGTH = 16 * 1024 * 1024;
 /** The number of answers that are stored for clients that resend a query, because its answer is still on the way or was lost. */
 const MAX_KEPT = 100;
 
@@ -61,8 +66,6 @@ export interface ServiceThread {
   /** Whether the machine has the memory for a copy. */
   readonly hasRoomForCopy: boolean;
   readonly heap: Heap;
-  /** Returns the definition with handlers that tell another thread when they run. */
-  watched?(service: AnyService): AnyService;
 }
 
 /** A question to the copy: a query, and its log entry. */
@@ -74,10 +77,13 @@ export interface CopyQuestion {
 interface Waiting extends CopyQuestion {
   /** The session that receives the answer. If a client has lost its session, it repeats the query in the next one. */
   sessionId: number;
+  readonly length: number;
 }
 
+type QuestionId = Pick<Question, 'caller' | 'sequence'>;
+
 interface Answered {
-  readonly question: Question;
+  readonly question: QuestionId;
   readonly outcome: Uint8Array;
 }
 
@@ -92,6 +98,8 @@ interface Experience {
 /**
  * Delegates slow queries to a copy of the service in another thread, so that they do not block the service. The copy is
  * created for the first of them. Fast queries run directly.
+ *
+ * The copy stays before the log entry of the oldest waiting query, so that a query sees the same state wherever it runs.
  */
 export class SlowQueries {
   /** Called for each query that was passed to the copy, with its time there if the copy has answered it. */
@@ -110,6 +118,8 @@ export class SlowQueries {
   /** The time at which the copy started to answer the first query; undefined while it is still reading the log. */
   #sinceNs: number | undefined;
   #idleSinceNs = 0;
+  /** Whether a copy has computed another state than the member, as the next one would. */
+  #doCopiesDiffer = false;
 
   /** @param send sends an outcome to a client */
   constructor(
@@ -144,10 +154,15 @@ export class SlowQueries {
     if (!experience.isLong && this.#runWatched(experience, run)) {
       return true;
     }
-    if (this.#waiting.length < MAX_WAITING) {
-      unguarded(() => this.#ask({ question, entry, sessionId }));
+    if (this.#doCopiesDiffer || (this.#copy === undefined && !unguarded(() => this.#thread.hasRoomForCopy))) {
+      return this.#runWithoutCopy(question, sessionId, run);
+    }
+    const length = roughLength(question.input) + (question.batch?.payload?.length ?? 0);
+    const waitingLength = this.#waiting.reduce((sum, each) => sum + each.length, 0);
+    if (this.#waiting.length < MAX_WAITING && waitingLength < MAX_WAITING_LENGTH) {
+      unguarded(() => this.#ask({ question: detached(question), entry, sessionId, length }));
     } else {
-      const text = `${MAX_WAITING} queries that take long wait already; ask again later`;
+      const text = `${this.#waiting.length} queries of ${waitingLength} bytes are waiting, and the limits for slow queries are ${MAX_WAITING} and ${MAX_WAITING_LENGTH} bytes; ask again later`;
       this.#send(sessionId, question, failureOf('QUERY_FAILED', text));
     }
     return false;
@@ -159,7 +174,7 @@ export class SlowQueries {
     if (copy === undefined) {
       return 0;
     }
-    copy.position = logPosition;
+    copy.position = (this.#waiting[0]?.entry.position ?? logPosition) - 1;
     const message = copy.take();
     if (message === undefined) {
       this.#checkTime(nowNs);
@@ -171,7 +186,8 @@ export class SlowQueries {
         break;
       case 'answer':
         message.errors.forEach(this.#report);
-        this.#onAnswer(message.answer as Uint8Array, message.elapsedMs, nowNs);
+        this.#noteSlowRun(this.#settle(message.answer as Uint8Array, message.elapsedMs).name, message.elapsedMs);
+        this.#idleSinceNs = nowNs;
         break;
       default:
         this.#onFailure(message.errors[0]!);
@@ -201,7 +217,9 @@ export class SlowQueries {
     let hasReturned = true;
     try {
       if (experience.runs < WATCHED_RUNS) {
-        hasReturned = this.#runWithin(experience.limitMs, run);
+        // A query that was fast before gets a second attempt, because the thread may have been descheduled.
+        hasReturned =
+          this.#runWithin(experience.limitMs, run) || (experience.runs > 0 && this.#runWithin(LONG_MS, run));
       } else {
         run();
       }
@@ -215,6 +233,38 @@ export class SlowQueries {
     return hasReturned;
   }
 
+  /** Runs a slow query in the thread of the member, where all other calls wait for it. Returns false if it was refused. */
+  #runWithoutCopy(question: Question, sessionId: number, run: () => void): boolean {
+    const { queryTimeoutMs } = this.#service.limits;
+    const limitMs = this.#doCopiesDiffer ? queryTimeoutMs : Math.min(queryTimeoutMs, WITHOUT_MEMORY_MS);
+    const startNs = this.#clock.nanoTime();
+    if (this.#runWithin(limitMs, run)) {
+      this.#noteSlowRun(question.name, (this.#clock.nanoTime() - startNs) / 1e6);
+      return true;
+    }
+    const error =
+      limitMs === queryTimeoutMs
+        ? this.#timeoutOf(question)
+        : new AeronError(
+            'MEMORY_FULL',
+            `query '${question.name}' of service '${this.#service.name}' takes more than ${limitMs} ms, and the leader has no memory ` +
+              'for the copy of the state that answers slow queries; ask for less, or give the members three times the memory of their data',
+          );
+    const outcome = failureOf(error.code, error.message);
+    this.#report(error);
+    this.#send(sessionId, question, outcome);
+    this.onSettled?.(question.name, outcome, undefined);
+    return false;
+  }
+
+  #timeoutOf({ name }: Question): AeronError {
+    return new AeronError(
+      'QUERY_TIMEOUT',
+      `query '${name}' of service '${this.#service.name}' had no result after ${this.#service.limits.queryTimeoutMs} ms, and was ended: ask for less, ` +
+        'or raise limits.queryTimeoutMs of the service',
+    );
+  }
+
   #ask(waiting: Waiting): void {
     this.#copy ??= this.#thread.openCopy(); // First: if this fails, nothing may be left waiting.
     this.#waiting.push(waiting);
@@ -223,13 +273,13 @@ export class SlowQueries {
 
   #pass({ question, entry }: Waiting): void {
     const asked: CopyQuestion = { question, entry };
-    this.#copy!.ask({ position: entry.position, question: asked });
+    this.#copy!.ask({ position: entry.position - 1, question: asked });
   }
 
   /** Removes the first waiting query, and stores its answer. */
   #settle(outcome: Uint8Array, elapsedMs?: number): Question {
     const { question, sessionId } = this.#waiting.shift()!;
-    this.#answered.push({ question, outcome });
+    this.#answered.push({ question: { caller: question.caller, sequence: question.sequence }, outcome });
     if (this.#answered.length > MAX_KEPT) {
       this.#answered.shift();
     }
@@ -239,14 +289,13 @@ export class SlowQueries {
     return question;
   }
 
-  #onAnswer(outcome: Uint8Array, elapsedMs: number, nowNs: number): void {
-    const experience = this.#experienceWith(this.#settle(outcome, elapsedMs).name);
+  #noteSlowRun(name: string, elapsedMs: number): void {
+    const experience = this.#experienceWith(name);
     experience.runs = elapsedMs <= SHORT_MS ? experience.runs + 1 : 0;
     if (experience.runs >= SHORT_RUNS) {
       experience.isLong = false;
       experience.runs = 0;
     }
-    this.#idleSinceNs = nowNs;
   }
 
   /** Cancels a query that exceeds its time limit, and closes an idle copy. */
@@ -259,16 +308,20 @@ export class SlowQueries {
     }
     const { queryTimeoutMs } = this.#service.limits;
     if (this.#sinceNs !== undefined && nowNs - this.#sinceNs >= queryTimeoutMs * 1e6) {
-      const text =
-        `query '${this.#waiting[0]!.question.name}' of service '${this.#service.name}' had no result after ${queryTimeoutMs} ms, and was ended: ask for less, ` +
-        'or raise limits.queryTimeoutMs of the service';
-      this.#report(new AeronError('QUERY_TIMEOUT', text));
-      this.#settle(failureOf('QUERY_TIMEOUT', text));
+      const error = this.#timeoutOf(this.#waiting[0]!.question);
+      this.#report(error);
+      this.#settle(failureOf(error.code, error.message));
       this.#startAgain();
     }
   }
 
-  #onFailure(cause: AeronError): void {
+  #onFailure(cause: AeronError<string>): void {
+    if (cause.code === 'COPY_DIFFERS') {
+      this.#doCopiesDiffer = true;
+      this.#report(cause);
+      this.clear();
+      return;
+    }
     const text = `the queries of service '${this.#service.name}' that take long cannot be answered now: ${cause.message}`;
     this.#report(new AeronError('QUERY_FAILED', text, { cause }));
     while (this.#waiting.length > 0) {
@@ -294,6 +347,15 @@ export class SlowQueries {
   }
 }
 
-function isSame(a: Question, b: Question): boolean {
+/** Copies what a question borrows from the log buffer, and drops the decoded calls of its batch. */
+function detached(question: Question): Question {
+  if (question.batch === undefined) {
+    return question;
+  }
+  const { clientId, firstSequence, acknowledged, payload } = question.batch;
+  return { ...question, batch: { clientId, firstSequence, acknowledged, payload: payload && new Uint8Array(payload) } };
+}
+
+function isSame(a: QuestionId, b: QuestionId): boolean {
   return a.sequence === b.sequence && a.caller.clientId === b.caller.clientId;
 }

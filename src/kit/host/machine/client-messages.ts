@@ -90,21 +90,23 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
   switch (header.templateId()) {
     case CallsDecoder.TEMPLATE_ID: {
       calls.wrap(buffer, start, blockLength, header.version());
-      const list = payloadOf(calls, end, format);
+      const payload = bytesOf(calls, end);
+      const list = decoded(payload, format);
       return {
         kind: 'calls',
         clientId: calls.clientId(),
         firstSequence: calls.firstSequence(),
         acknowledged: calls.acknowledged(),
         calls: Array.isArray(list) ? list : [list],
+        payload,
       };
     }
     case FollowDecoder.TEMPLATE_ID: {
-      const topic = payloadOf(follow.wrap(buffer, start, blockLength, header.version()), end, format);
+      const topic = decoded(bytesOf(follow.wrap(buffer, start, blockLength, header.version()), end), format);
       return typeof topic === 'string' ? { kind: 'follow', topic, number: follow.number() } : undefined;
     }
     case UnfollowDecoder.TEMPLATE_ID: {
-      const topic = payloadOf(unfollow.wrap(buffer, start, blockLength, header.version()), end, format);
+      const topic = decoded(bytesOf(unfollow.wrap(buffer, start, blockLength, header.version()), end), format);
       return typeof topic === 'string' ? { kind: 'unfollow', topic } : undefined;
     }
     case DigestDecoder.TEMPLATE_ID: {
@@ -147,14 +149,19 @@ interface WithPayload {
   payloadLength(): number;
 }
 
-/** Decodes the payload. Returns undefined if its length exceeds that of the message, and an AeronError if it is malformed. */
-function payloadOf(message: WithPayload, end: number, format: LogFormat): unknown {
+/** Returns the payload; undefined if its length exceeds that of the message. */
+function bytesOf(message: WithPayload, end: number): Uint8Array | undefined {
   const start = message.limit + LENGTH_OF_LENGTH;
   if (start > end || start + message.payloadLength() > end) {
     return undefined;
   }
+  return message.buffer.u8.subarray(start, start + message.payloadLength());
+}
+
+/** Returns an AeronError if the payload is malformed. */
+function decoded(payload: Uint8Array | undefined, format: LogFormat): unknown {
   try {
-    return decode(message.buffer.u8.subarray(start, start + message.payloadLength()), true, format);
+    return payload && decode(payload, true, format);
   } catch (error) {
     return error;
   }

@@ -26,6 +26,14 @@ export interface ClientLimits {
   readonly clientTimeoutMs: number;
 }
 
+/**
+ * The id of a client since format 5. A restored log repeats the positions of the lost one, but at other times. The factor is odd and
+ * positions are aligned, so that a difference in time rarely cancels one in position. The result is a safe integer.
+ */
+export function clientIdAt(position: number, nowMs: number): number {
+  return position + (Math.abs(nowMs) % 2 ** 42) * 1001;
+}
+
 /** The clients of the service, ordered by the time of their last message. */
 export class Clients {
   readonly #limits: ClientLimits;
@@ -39,6 +47,10 @@ export class Clients {
 
   get size(): number {
     return this.#clients.size;
+  }
+
+  get(id: number): Client | undefined {
+    return this.#clients.get(id);
   }
 
   open(id: number, sessionId: number, principal: Uint8Array, nowMs: number): void {

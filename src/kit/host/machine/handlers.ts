@@ -1,20 +1,15 @@
 import { messageOf } from '../../../agrona/internal.ts';
 import { guardedPart } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
-import {
-  type AnyHandler,
-  type AnyService,
-  type Context,
-  Rejection,
-  type ValidationIssue,
-  type Validator,
-} from '../../definition/mod.ts';
+import { type AnyHandler, type AnyService, type Context, Rejection } from '../../definition/mod.ts';
+import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import { addResult, failureOf, rejectionOf } from './outcome-encoding.ts';
 import type { OutcomeList } from './outcome-list.ts';
+import { validated } from './validation.ts';
 
 /** A handler with its validator, ready to be called. */
 export interface Run {
-  (state: unknown, input: unknown, context: Context): unknown;
+  (state: unknown, input: unknown, context: Context, format: LogFormat): unknown;
   /** A description for messages, such as "command 'deposit'". */
   readonly title: string;
 }
@@ -31,8 +26,8 @@ export function runsOf(
     Object.entries(handlers).map(([name, handler]) => [
       name,
       Object.assign(
-        guardedPart(`${kind} ${name}`, (state: unknown, input: unknown, context: Context) =>
-          run(handler, state, input, context),
+        guardedPart(`${kind} ${name}`, (state: unknown, input: unknown, context: Context, format: LogFormat) =>
+          run(handler, state, input, context, format),
         ),
         { title: `${kind} '${name}'` },
       ),
@@ -49,34 +44,22 @@ export function initialStateOf(service: AnyService): unknown {
  * Runs a handler, after validating its input.
  * @throws what the handler throws; Rejection INVALID_INPUT if its validator refuses the input; AeronError ASYNC_CALLBACK
  */
-export function run(handler: AnyHandler, state: unknown, input: unknown, context: Context): unknown {
+export function run(
+  handler: AnyHandler,
+  state: unknown,
+  input: unknown,
+  context: Context,
+  format = NEWEST_FORMAT,
+): unknown {
   const result =
     typeof handler === 'function'
       ? handler(state, input, context)
-      : handler.handle(state, validated(handler.input, input), context);
+      : handler.handle(state, validated(handler.input, input, format), context);
   if (result instanceof Promise) {
     result.catch(() => {}); // The code after its first `await` fails, because its views of the state are stale.
     throw new AeronError('ASYNC_CALLBACK', 'it returned a promise; members need the result itself, and at once');
   }
   return result;
-}
-
-function validated(validator: Validator, input: unknown): unknown {
-  const result = validator['~standard'].validate(input);
-  if (result instanceof Promise) {
-    throw new AeronError(
-      'ASYNC_CALLBACK',
-      'the validator of the input is asynchronous; members need its result at once',
-    );
-  }
-  if (result.issues !== undefined) {
-    throw new Rejection('INVALID_INPUT', result.issues.map(plainIssue));
-  }
-  return result.value;
-}
-
-function plainIssue({ message, path = [] }: ValidationIssue): { readonly message: string; readonly path: string } {
-  return { message, path: path.map((step) => String(typeof step === 'object' ? step.key : step)).join('.') };
 }
 
 /**

@@ -16,7 +16,7 @@ export interface KeyLimits {
 }
 
 /** The approximate memory that a call needs besides its key and outcome, in bytes. */
-const OVERHEAD = 400;
+export const KEY_OVERHEAD = 400;
 /** The maximum number of keys that are forgotten per log entry, so that many of them do not delay everything else. */
 const MAX_FORGOTTEN = 1000;
 
@@ -39,6 +39,11 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
 
   get size(): number {
     return this.#byKey.size;
+  }
+
+  /** The approximate memory of all keys and their outcomes, in bytes. */
+  get length(): number {
+    return this.#length;
   }
 
   get isFull(): boolean {
@@ -83,5 +88,5 @@ export function scopedKey(principal: Uint8Array, key: string): string {
 }
 
 function lengthOf({ key, outcome }: KeyedCall): number {
-  return OVERHEAD + key.length + outcome.length;
+  return KEY_OVERHEAD + key.length + outcome.length;
 }

@@ -57,3 +57,18 @@ export function shortened(outcome: Uint8Array): Uint8Array {
           'throw a Rejection with shorter details, or connect with a greater maxMessageLength',
   );
 }
+
+/** Replaces a rejection or a failure that is too long to store by a short failure with the same code. */
+export function bounded(outcome: Uint8Array, maxLength: number): Uint8Array {
+  if (outcome.length <= maxLength) {
+    return outcome;
+  }
+  const [kind, [code, text]] = decode(outcome) as [number, [string, unknown]];
+  return failureOf(
+    code.slice(0, SHORT_CODE),
+    kind === OutcomeCode.FAILURE
+      ? `${String(text).slice(0, SHORT_TEXT)}...`
+      : `the service has rejected the call, but the rejection has ${outcome.length} bytes and the limit is ${maxLength}; throw a ` +
+          'Rejection with shorter details, or raise limits.maxResultLength',
+  );
+}

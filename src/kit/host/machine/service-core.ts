@@ -9,14 +9,15 @@ import {
   type LogFormat,
   NEWEST_FORMAT,
   roughLength,
+  unorderedHashOf,
 } from '../../encoding/mod.ts';
 import { TrackedState } from '../../state/mod.ts';
-import { type Client, Clients } from './clients.ts';
+import { type Client, Clients, clientIdAt } from './clients.ts';
 import { type Effects, HandlerContext, type LogEntry } from './handler-context.ts';
 import { addOutcomeOf, outcomeOfError, type Run, runsOf } from './handlers.ts';
-import { IdempotencyKeys, scopedKey } from './idempotency-keys.ts';
+import { IdempotencyKeys, KEY_OVERHEAD, scopedKey } from './idempotency-keys.ts';
 import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './inherited-keys.ts';
-import { failureOf, isFailure, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
+import { bounded, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
 import { type Timer, Timers } from './timers.ts';
@@ -28,6 +29,12 @@ const MAX_TIMER_RUNS = 100;
 const MAX_LONG_RESULTS = 16;
 /** The minimum interval between two measurements of the state's size, which take long if the state is large. */
 const MEASURE_INTERVAL_MS = 10_000;
+/** Outcomes are sent when they have this length, in bytes: a short message can hold thousands of queries with long results. */
+const MAX_UNSENT_LENGTH = 256 * 1024;
+/** Rejections may have this length even if `maxResultLength` is less, so that the issues of a validator always fit. */
+const MIN_REJECTION_LIMIT = 32 * 1024;
+/** While growth is limited, the part of a result beyond this length counts as growth, because it is kept for its client. */
+const SHORT_RESULT_LENGTH = 1024;
 
 /** The sender of a message. */
 export interface Sender {
@@ -69,6 +76,8 @@ export interface CallObserver {
    */
   onCommand?(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void;
   onTimer?(timer: Timer, outcomes: OutcomeList): void;
+  /** Called when the service has stopped. */
+  close?(): void;
 }
 
 /** A query of a client. */
@@ -78,6 +87,11 @@ export interface Question {
   readonly caller: Caller;
   /** The sequence number of the call. */
   readonly sequence: number;
+  /** The hash of the member's state at the moment of the query. */
+  readonly stateHash?: number;
+  /** The message and the session of the query. A copy that has not applied that message starts with the calls before the query. */
+  readonly batch?: Omit<CallBatch, 'calls'> | undefined;
+  readonly sessionId?: number;
 }
 
 /**
@@ -105,9 +119,6 @@ export class ServiceCore implements Effects {
   skipped: ReadonlySet<string> = new Set();
   /** The cluster time of the last measurement of the state's size. */
   measuredMs = 0;
-  /** Called before each run of a handler. */
-  onRun: ((handler: string, input: unknown) => void) | undefined;
-  observer: CallObserver | undefined;
   observers: readonly CallObserver[] = [];
   readonly #report: (error: AeronError) => void;
   readonly #commands: ReadonlyMap<unknown, Run>;
@@ -115,6 +126,8 @@ export class ServiceCore implements Effects {
   readonly #timers: ReadonlyMap<unknown, Run>;
   /** The number of handlers that have run for the current log entry. */
   #runs = 0;
+  /** In a copy: the position of an entry whose first calls were applied in advance, for a query among them. */
+  #startedAt: number | undefined;
 
   /**
    * @param report receives the errors of handlers
@@ -144,6 +157,24 @@ export class ServiceCore implements Effects {
     return this.state.format;
   }
 
+  /** The approximate length of everything that calls have left behind, in bytes. */
+  get dataLength(): number {
+    const { stateLength, clients, keys, timers, topics } = this;
+    return (
+      stateLength + clients.length + keys.length + timers.length + timers.overhead + topics.length + topics.overhead
+    );
+  }
+
+  /** Registers a client, and returns its id. */
+  openClient(sender: Sender, { position, nowMs }: LogEntry): number {
+    let id = this.format >= 5 ? clientIdAt(position, nowMs) : position;
+    while (this.clients.get(id) !== undefined) {
+      id++; // Cluster time has gone back.
+    }
+    this.clients.open(id, sender.id, sender.encodedPrincipal, nowMs);
+    return id;
+  }
+
   /** Switches to another log format. A member that does not support it diverges, which the comparison of members detects. */
   useFormat(format: LogFormat): void {
     this.state.format = format;
@@ -162,26 +193,31 @@ export class ServiceCore implements Effects {
       return;
     }
     const isInUse = sender.id < client.sessionId;
-    if (!isInUse) {
+    const isStarted = entry.position === this.#startedAt;
+    if (!isInUse && !isStarted) {
       client.sessionId = sender.id;
       this.clients.acknowledge(client, batch.acknowledged);
     }
     if (this.pausedAt !== 0) {
       return; // After the pause, the leader asks all clients to send their calls again.
     }
-    if (this.keys.size > 0) {
+    if (!isStarted) {
       this.keys.expire(entry.nowMs);
+      this.#runs = 0;
     }
-    this.#runs = 0;
     const caller = { clientId, principal: sender.encodedPrincipal };
     let outcomes = new OutcomeList(calls.length);
     let sequence = firstSequence;
     for (const call of calls) {
+      if (outcomes.lengthOf(0, outcomes.length) > MAX_UNSENT_LENGTH) {
+        answers.sendResults(clientId, sequence - outcomes.length, outcomes, sender);
+        outcomes = new OutcomeList();
+      }
       if (sequence > client.applied && isInUse) {
         outcomes.add(CLIENT_IN_USE);
       } else if (sequence > client.applied + 1 || (sequence === client.applied + 1 && this.#isFull(client))) {
         break;
-      } else if (this.#answer(client, sequence, call, caller, entry, outcomes, answers, sender)) {
+      } else if (this.#answer(client, sequence, call, caller, entry, outcomes, answers, sender, batch)) {
         answers.pause?.();
       } else {
         // Send earlier results without waiting for the query.
@@ -200,8 +236,10 @@ export class ServiceCore implements Effects {
     }
   }
 
-  /** Runs a query on the current state. Returns its outcome. */
-  ask({ name, input, caller }: Question, entry: LogEntry): Uint8Array {
+  /** Runs a query after the calls that precede it in its message. Returns its outcome. */
+  ask(question: Question, entry: LogEntry): Uint8Array {
+    const { name, input, caller } = question;
+    this.#applyCallsBefore(question, entry);
     const outcomes = new OutcomeList();
     const query = this.#queries.get(name);
     if (query === undefined) {
@@ -233,10 +271,20 @@ export class ServiceCore implements Effects {
       const freed = timer.intervalMs === undefined ? timer.payload.length : 0;
       const outcomes = new OutcomeList();
       this.#change(handler, decode(timer.payload, false, this.format), undefined, entry, outcomes, freed);
-      this.observer?.onTimer?.(timer, outcomes);
       for (const observer of this.observers) {
         observer.onTimer?.(timer, outcomes);
       }
+    }
+  }
+
+  /** When the entry itself is applied, these calls are recognised as duplicates. */
+  #applyCallsBefore({ batch, caller, sequence, sessionId = 0 }: Question, entry: LogEntry): void {
+    const applied = this.clients.get(caller.clientId)?.applied ?? Infinity;
+    if (batch?.payload !== undefined && applied + 1 < sequence) {
+      const calls = (decode(batch.payload, true, this.format) as unknown[]).slice(0, sequence - batch.firstSequence);
+      const sender = { id: sessionId, encodedPrincipal: caller.principal };
+      this.call({ ...batch, calls }, sender, { ...entry, isLeader: false }, NO_ANSWERS);
+      this.#startedAt = entry.position;
     }
   }
 
@@ -252,6 +300,7 @@ export class ServiceCore implements Effects {
     outcomes: OutcomeList,
     answers: Answers<S>,
     sender: S,
+    batch: CallBatch,
   ): boolean {
     const isCall = Array.isArray(call);
     const head = isCall ? call[0] : undefined;
@@ -270,21 +319,21 @@ export class ServiceCore implements Effects {
       client.applied = sequence;
     }
     if (query !== undefined && entry.isLeader) {
-      return this.#query(query, { name, input, caller, sequence }, entry, outcomes, answers, sender);
+      const question = { name, input, caller, sequence, stateHash: this.state.hash, batch, sessionId: sender.id };
+      return this.#query(query, question, entry, outcomes, answers, sender);
     }
     if (query !== undefined || !isNew) {
       outcomes.add(UNKNOWN_OUTCOME);
       return true;
     }
     if (command === undefined) {
-      outcomes.add(this.#unknownCall(call, name));
+      outcomes.add(this.#bounded(this.#unknownCall(call, name)));
     } else if (isKeyed) {
       this.#changeOnce(command, head, input, caller, entry, outcomes);
     } else {
       this.#change(command, input, caller, entry, outcomes);
     }
     this.clients.keep(client, sequence, outcomes);
-    this.observer?.onCommand?.(name, caller, sequence, outcomes);
     for (const observer of this.observers) {
       observer.onCommand?.(name, caller, sequence, outcomes);
     }
@@ -302,27 +351,37 @@ export class ServiceCore implements Effects {
   ): void {
     const key = scopedKey(caller.principal, idempotencyKey);
     // The handler may change its input.
-    const callHash = hashOf(input, hashOf(name, 0));
+    const callHash = (this.format >= 5 ? unorderedHashOf : hashOf)(input, hashOf(name, 0));
     const earlier = this.keys.get(key);
     if (earlier !== undefined) {
-      outcomes.add(earlier.callHash === callHash ? earlier.outcome : KEY_REUSED);
+      // The key may be from before format 5.
+      const isSame = earlier.callHash === callHash || earlier.callHash === hashOf(input, hashOf(name, 0));
+      outcomes.add(isSame ? earlier.outcome : KEY_REUSED);
       return;
     }
     if (this.keys.isFull) {
       outcomes.add(tooManyKeys(this.service.limits));
       return;
     }
-    this.#change(command, input, caller, entry, outcomes);
+    const isLimited = this.isGrowthLimited && this.format >= 5;
+    this.#change(command, input, caller, entry, outcomes, isLimited ? -KEY_OVERHEAD - key.length : 0);
     const outcome = outcomes.at(outcomes.length - 1);
-    // A failure has changed nothing, and its cause may be gone at the next attempt.
-    if (!isFailure(outcome)) {
+    if (isFailure(outcome)) {
+      return; // A failure has changed nothing, and its cause may be gone at the next attempt.
+    }
+    if (isLimited && !isResult(outcome)) {
+      // A rejection is final only if it is stored.
+      outcomes.removeFrom(outcomes.length - 1);
+      outcomes.add(failureOf('MEMORY_FULL', memoryFull(true).message));
+    } else {
       this.keys.add({ key, callHash, timeMs: entry.nowMs, outcome });
     }
   }
 
   /**
    * Runs a handler that may change the state, atomically, and adds its outcome.
-   * @param freed the length of the payload that was removed with the expired timer: it can be set again while growth is limited
+   * @param freed the length of the payload that was removed with the expired timer: it can be set again while growth is limited.
+   *   Negative if the call has to make room for its idempotency key.
    */
   #change(
     handler: Run,
@@ -341,14 +400,17 @@ export class ServiceCore implements Effects {
         throw new AeronError('CALL_SKIPPED', `the members do not apply it, as ${SKIPPED_CALLS_FILE} says`);
       }
       // The result is encoded before the commit: if it cannot be sent, the command must not be applied.
-      const result = handler(this.state.writable, input, context);
+      const result = handler(this.state.writable, input, context, this.format);
       if (this.format > 1) {
         refuseInheritedKeys(inherited);
       }
       addOutcomeOf(result, this.service.limits.maxResultLength, outcomes);
       // Changes that only remove data are allowed even when the state is full.
-      const room = (this.isGrowthLimited ? freed : this.#room()) - context.length;
-      this.stateLength += this.state.commit(context.length === 0 ? Math.max(0, room) : room);
+      const isResultCounted = this.isGrowthLimited && this.format >= 5 && caller !== undefined;
+      const added =
+        context.length + (isResultCounted ? Math.max(0, outcomes.lengthOf(length) - SHORT_RESULT_LENGTH) : 0);
+      const room = (this.isGrowthLimited ? freed : this.#room()) - added;
+      this.stateLength += this.state.commit(added === 0 && freed >= 0 ? Math.max(0, room) : room);
       context.commit();
       if (this.state.isHashed) {
         this.state.hash = outcomes.hashOfLast(hashOf(context.hash, this.state.hash));
@@ -369,8 +431,8 @@ export class ServiceCore implements Effects {
         this.#change(handler, input, caller, entry, outcomes);
         return;
       }
-      const cause = isTooLarge && this.isGrowthLimited ? memoryFull() : error;
-      const outcome = rejection ?? this.#outcomeOf(handler, cause);
+      const cause = isTooLarge && this.isGrowthLimited ? memoryFull(freed < 0) : error;
+      const outcome = this.#bounded(rejection ?? this.#outcomeOf(handler, cause));
       // The hash does not include the messages of failures, because they may contain file names, which differ between members.
       this.state.hash = hashOf(Rejection.is(error) ? outcome : 'failure', this.state.hash);
       outcomes.add(outcome);
@@ -379,7 +441,6 @@ export class ServiceCore implements Effects {
   }
 
   #begin({ title }: Run, input: unknown, { position }: LogEntry, run: number): void {
-    this.onRun?.(title, input);
     for (const observer of this.observers) {
       observer.onBegin?.(title, input, position, run);
     }
@@ -425,7 +486,10 @@ export class ServiceCore implements Effects {
     const inherited = countInheritedKeys();
     this.#begin(run, input, entry, this.#runs);
     const answer = () => {
-      const result = this.state.query((state) => run(state, input, context));
+      // An interrupted attempt may precede this one.
+      this.state.rollback();
+      outcomes.removeFrom(length);
+      const result = this.state.query((state) => run(state, input, context, this.format));
       addOutcomeOf(result, this.service.limits.maxResultLength, outcomes);
     };
     try {
@@ -443,7 +507,7 @@ export class ServiceCore implements Effects {
     } catch (error) {
       removeInheritedKeys(inherited);
       outcomes.removeFrom(length);
-      outcomes.add(this.#outcomeOf(run, error));
+      outcomes.add(this.#bounded(this.#outcomeOf(run, error)));
       this.#end(error);
     } finally {
       this.state.rollback();
@@ -454,6 +518,12 @@ export class ServiceCore implements Effects {
 
   #outcomeOf({ title }: Run, error: unknown): Uint8Array {
     return outcomeOfError(`${title} of service '${this.service.name}'`, error, this.#report);
+  }
+
+  #bounded(outcome: Uint8Array): Uint8Array {
+    return this.format >= 5
+      ? bounded(outcome, Math.max(MIN_REJECTION_LIMIT, this.service.limits.maxResultLength))
+      : outcome;
   }
 
   #unknownCall(call: unknown, name: unknown): Uint8Array {
@@ -478,6 +548,8 @@ export class ServiceCore implements Effects {
   }
 }
 
+const NO_ANSWERS: Answers = { sendResults() {}, sendResumeFrom() {}, sendClientUnknown() {} };
+
 const CLIENT_IN_USE = failureOf(
   'CLIENT_IN_USE',
   'this client calls from two sessions at once; open a client for each connection, and do not copy client ids',
@@ -496,10 +568,11 @@ function tooManyKeys({ maxKeysLength, keyTimeoutMs }: ServiceLimits): Uint8Array
   );
 }
 
-function memoryFull(): AeronError {
+function memoryFull(hasKey: boolean): AeronError {
   return new AeronError(
     'MEMORY_FULL',
     'the members have nearly no memory left for data, and apply only what removes some; remove what is not needed, or start all members ' +
-      'with more, such as NODE_OPTIONS=--max-old-space-size=8000 for 8 GB',
+      'with more, such as NODE_OPTIONS=--max-old-space-size=8000 for 8 GB' +
+      (hasKey ? '. An idempotency key counts as data until limits.keyTimeoutMs has passed' : ''),
   );
 }

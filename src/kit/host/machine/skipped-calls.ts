@@ -1,5 +1,7 @@
 import { AeronError } from '../../../agrona/internal.ts';
+import { MemberDirectory } from '../../../cluster/files/mod.ts';
 import type { Platform } from '../../../platform/mod.ts';
+import { isPlace } from '../../encoding/mod.ts';
 
 /** The name of a file in the directory of a member that lists calls and timers to skip, one log position per line. */
 export const SKIPPED_CALLS_FILE = 'skipped-calls';
@@ -18,14 +20,14 @@ export function placeOf(position: number, run: number): string {
  * @throws AeronError CONFIGURATION for an invalid line
  */
 export function readSkippedCalls(directory: string, { files }: Platform): ReadonlySet<string> {
-  const file = `${directory}/${SKIPPED_CALLS_FILE}`;
-  const text = files.exists(file) ? new TextDecoder().decode(files.readWhole(file)) : '';
+  const member = new MemberDirectory(files, directory);
+  const text = member.read(SKIPPED_CALLS_FILE) ?? '';
   const places = text.split(/\s+/).filter((place) => place !== '');
-  const wrong = places.find((place) => !/^\d+\.\d+$/.test(place));
+  const wrong = places.find((place) => !isPlace(place));
   if (wrong !== undefined) {
     throw new AeronError(
       'CONFIGURATION',
-      `'${wrong}' in ${file} is not a position of a call: copy it from the member's warning, such as 8352.0`,
+      `'${wrong}' in ${member.path(SKIPPED_CALLS_FILE)} is not a position of a call: copy it from the member's warning, such as 8352.0`,
     );
   }
   return new Set(places);

@@ -28,6 +28,8 @@ export class Timers {
   readonly #byKey = new Map<string, Slot>();
   /** The total length of all payloads, in bytes. */
   length = 0;
+  /** The approximate memory of the timers besides their payloads, in bytes. */
+  overhead = 0;
 
   get size(): number {
     return this.#heap.length;
@@ -51,6 +53,7 @@ export class Timers {
       this.#byKey.set(timer.key, slot);
     }
     this.length += timer.payload.length;
+    this.overhead += overheadOf(timer);
     this.#heap.push(slot);
     this.#up(slot);
   }
@@ -92,6 +95,7 @@ export class Timers {
 
   #remove(slot: Slot): void {
     this.length -= slot.timer.payload.length;
+    this.overhead -= overheadOf(slot.timer);
     if (slot.timer.key !== undefined) {
       this.#byKey.delete(slot.timer.key);
     }
@@ -135,6 +139,10 @@ export class Timers {
     this.#heap[index] = slot;
     slot.index = index;
   }
+}
+
+function overheadOf({ key }: Timer): number {
+  return 300 + (key?.length ?? 0);
 }
 
 function isBefore(a: Timer, b: Timer): boolean {

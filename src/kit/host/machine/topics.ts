@@ -88,6 +88,15 @@ export class Topics {
     return this.#histories.size;
   }
 
+  /** The approximate memory of the topics besides the bytes of their messages. It takes time for each topic. */
+  get overhead(): number {
+    let overhead = 0;
+    for (const [name, { oldest, newest }] of this.#histories) {
+      overhead += String(name).length + 200 * (newest - oldest + 1);
+    }
+    return overhead;
+  }
+
   has(name: string): boolean {
     return this.#histories.has(name);
   }

@@ -1,0 +1,43 @@
+import { decode } from './decode.ts';
+import { encode } from './encode.ts';
+
+/**
+ * The datagrams between `aeron skip` and the consensus port of a member that has crashed in a call, before it launches again.
+ * The decision cannot go through the log, because no member gets past that call.
+ *
+ *     request   answer    the member
+ *     ask       crashed
+ *     hold      held      delays its launch
+ *     skip      skipped   has added the call to skipped-calls
+ */
+export interface SkipMessage {
+  readonly kind: 'ask' | 'crashed' | 'hold' | 'held' | 'skip' | 'skipped';
+  /** The call, such as '8352.0'. A member answers with the one in which it has crashed. */
+  readonly place: string;
+  /** The id of the member that answers, and the size of its cluster; 0 in requests. */
+  readonly memberId: number;
+  readonly memberCount: number;
+}
+
+const PROTOCOL = 'aeron-ts skip 1';
+
+export function encodeSkipMessage({ kind, place, memberId, memberCount }: SkipMessage): Uint8Array {
+  return encode([PROTOCOL, kind, place, memberId, memberCount]);
+}
+
+/** Returns undefined for any other datagram, such as those of running members. */
+export function decodeSkipMessage(bytes: Uint8Array): SkipMessage | undefined {
+  try {
+    const [protocol, kind, place, memberId, memberCount] = decode(bytes, true) as unknown[];
+    const isValid =
+      protocol === PROTOCOL && isPlace(place) && Number.isInteger(memberId) && Number.isInteger(memberCount);
+    return isValid ? ({ kind, place, memberId, memberCount } as SkipMessage) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether a value is the place of a call in the log, such as '8352.0'. */
+export function isPlace(value: unknown): value is string {
+  return typeof value === 'string' && /^\d+\.\d+$/.test(value);
+}
