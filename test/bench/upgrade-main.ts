@@ -8,8 +8,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { MemberLogs } from '../../src/cli/member-logs.ts';
 import { connect } from '../../src/kit/mod.ts';
+import { ClusterHealth } from '../../src/operations/cluster-health.ts';
 import { Draw } from '../../src/simulation/internal.ts';
 import type { Child } from '../interop/child.ts';
 import { ownPorts } from '../ports.ts';
@@ -43,23 +43,20 @@ async function restart(id: number, version: number, signal: NodeJS.Signals = 'SI
 }
 
 /** Waits until all members have the log, and returns their leader. */
-async function untilWell(logs: MemberLogs): Promise<number> {
+async function untilWell(logs: ClusterHealth): Promise<number> {
   for (const deadlineMs = Date.now() + PATIENCE_MS; ; ) {
-    const look = await logs.look();
-    if (look.doubt === undefined) {
-      return look.leader;
+    const look = await logs.check();
+    if (look.problem === undefined) {
+      return look.leaderMemberId;
     }
-    assert(Date.now() < deadlineMs, `${look.doubt}\n${processes.map(({ output }) => output).join('\n')}`);
+    assert(Date.now() < deadlineMs, `${look.problem}\n${processes.map(({ output }) => output).join('\n')}`);
   }
 }
 
 async function run(): Promise<void> {
   await Promise.all(IDS.map((id) => restart(id, 1)));
   await using client = await connect<typeof tally>({ members });
-  await using logs = await MemberLogs.open(
-    IDS.map((id) => `localhost:${ownPorts() + 5 * id + 1}`),
-    new AbortController().signal,
-  );
+  await using logs = await ClusterHealth.open({ members });
   let phase = 'start';
   const longestMs = new Map<string, number>();
   const inSwitch = { announcements: 0, disconnections: 0 };
@@ -89,7 +86,7 @@ async function run(): Promise<void> {
       left = left.filter((each) => each !== id);
       phase = id === leader ? 'the leader is replaced' : 'a follower is replaced';
       await restart(id, version);
-      logs.disconnect(id);
+      logs.disconnect(logs.members.get(id)!);
       leader = await untilWell(logs);
     }
     phase = 'the switch';
@@ -98,7 +95,7 @@ async function run(): Promise<void> {
       const id = draw.pick(IDS);
       phase = id === leader ? 'the leader is killed' : 'a follower is killed';
       await restart(id, version, 'SIGKILL');
-      logs.disconnect(id);
+      logs.disconnect(logs.members.get(id)!);
     }
     await until(`version ${version}`, () => active === version, PATIENCE_MS);
   };
