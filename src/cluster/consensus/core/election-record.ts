@@ -22,6 +22,8 @@ export interface Transition {
   readonly to: ElectionState;
   /** The reason, for the event log and for the report of a failure. */
   readonly reason: string;
+  /** Whether a failure is a part of normal operation, and so appears only in the event log. */
+  readonly isExpected?: boolean;
 }
 
 export function enter(to: ElectionState, reason = ''): Transition {

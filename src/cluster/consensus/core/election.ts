@@ -420,7 +420,7 @@ export class Election {
     }
     const { to, reason } = transition;
     if (to === ElectionState.INIT) {
-      this.#fail(reason);
+      transition.isExpected ? this.#beginAgain(reason) : this.#fail(reason);
       return;
     }
     if (to === ElectionState.CLOSED) {

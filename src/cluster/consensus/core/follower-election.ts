@@ -399,7 +399,10 @@ export class FollowerElection {
     const { core, isLeaderStartup, logPosition } = this.#record;
     if (joinPosition !== logPosition) {
       const relation = joinPosition < logPosition ? 'less than' : 'greater than';
-      return fail(`log joined at joinPosition=${joinPosition}, ${relation} logPosition=${logPosition}`);
+      const failure = fail(`log joined at joinPosition=${joinPosition}, ${relation} logPosition=${logPosition}`);
+      // The leader appends as soon as it has a quorum, so a follower that joins later has to catch up first.
+      const isLate = joinPosition > logPosition && this.#record.state === ElectionState.FOLLOWER_LOG_AWAIT;
+      return { ...failure, isExpected: isLate };
     }
     this.#isJoining = true;
     core.actions.push({ type: 'joinLogAsFollower', joinPosition, isStartup: isLeaderStartup });
