@@ -213,7 +213,7 @@ describe('formatError', () => {
     const channel = 'aeron:udp?alias=\x1b[2J\nAeronError [FORGED]: \u202ebackwards';
     const text = formatError(new AeronError('INVALID_CHANNEL', `channel=${channel}`));
     assert.match(text, /^.*alias=\\x1b\[2J\\x0aAeronError \[FORGED\]: \\u202ebackwards\n/);
-    assert.match(formatError(new Error('one\n\ttwo\x07')), /one\n\ttwo\\x07\n/);
+    assert.match(formatError(new Error('one\n\ttwo\x07')), /one\\x0a\\x09two\\x07\n/);
   });
 
   it('shows every error of an aggregate', () => {
