@@ -6,12 +6,17 @@ import { UsageError } from './arguments.ts';
 const POSITION = /^(\d{1,15})(?:\.\d+)?$/;
 const AGO = /^(\d{1,9}(?:ms|s|m|h|d))(?: ago)?$/;
 const DAY = String.raw`(today|yesterday)|(\d{4})-(\d\d)-(\d\d)`;
-const TIME = String.raw`([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(\.\d{1,3})?)?`;
+const TIME = String.raw`([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:(\.\d{1,3})\d*)?)?`;
 const LOCAL = new RegExp(`^(?:${DAY})?(?:(?:^|[ T])${TIME})?$`);
-const WITH_ZONE = /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[-+]\d\d:\d\d)$/;
+const WITH_ZONE = /^(\d{4}-\d\d-\d\d)[T ]([\d:.]+) ?(?:Z|UTC|GMT|([-+]\d\d):?(\d\d)?)$/;
+const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+/** As the system journal prints it: 'Dec 27 20:29:05'. */
+const WITHOUT_YEAR = new RegExp(String.raw`^(${MONTHS.join('|')}) +(\d\d?) (\d+:[\d:.]+)$`);
+/** As `date` and HTTP print it. `Date.parse` guesses wildly unless it has the name of a month, a day and a year. */
+const SPELLED_OUT = new RegExp(String.raw`^(?=.*(?:${MONTHS.join('|')}))(?=(?:.* )?\d\d?,? )(?=.* \d{4}\b)`);
 
 /**
- * Parses a position of the log, the id of a call, or a time, which is local unless it has a zone. A time without a day is the
+ * Parses a position of the log, the id of a call, or a time, which is local unless it has a zone. A time without a day or year is the
  * last one that has passed, and a day without a time is its beginning.
  * @throws UsageError
  */
@@ -22,13 +27,8 @@ export function parseMoment(flag: string, given: string, nowMs = Date.now()): Wh
     return { position: Number(position) };
   }
   const [, ago] = AGO.exec(text) ?? [];
-  const timeMs =
-    ago === undefined
-      ? WITH_ZONE.test(text)
-        ? Date.parse(text)
-        : localTime(text, nowMs)
-      : nowMs - durationMs(ago as '1s');
-  if (Number.isNaN(timeMs)) {
+  const timeMs = ago === undefined ? timeOf(text, nowMs) : nowMs - durationMs(ago as '1s');
+  if (Number.isNaN(new Date(timeMs).getTime())) {
     throw new UsageError(
       `${flag} '${printable(given)}' is not a moment; write a time such as 14:03, yesterday, 'yesterday 14:03:20', 2h (ago), ` +
         "'2026-01-31 14:03' or 2026-01-31T13:03Z, a position of the log, or the id of a call",
@@ -38,6 +38,22 @@ export function parseMoment(flag: string, given: string, nowMs = Date.now()): Wh
 }
 
 /** Returns NaN for a text that is not a time. */
+function timeOf(text: string, nowMs: number): number {
+  const [, date, time, zoneHours = '+00', zoneMinutes = '00'] = WITH_ZONE.exec(text) ?? [];
+  if (date !== undefined) {
+    return Number.isNaN(localTime(date, nowMs)) ? Number.NaN : Date.parse(`${date}T${time}${zoneHours}:${zoneMinutes}`);
+  }
+  const [, month, day, clock] = WITHOUT_YEAR.exec(text) ?? [];
+  if (month !== undefined) {
+    const monthAndDay = [MONTHS.indexOf(month) + 1, day].map((part) => `${part}`.padStart(2, '0')).join('-');
+    const year = new Date(nowMs).getFullYear();
+    // A time later today is more likely from another time zone than from last year.
+    const hasBegun = localTime(`${year}-${monthAndDay}`, nowMs) <= nowMs;
+    return localTime(`${hasBegun ? year : year - 1}-${monthAndDay} ${clock}`, nowMs);
+  }
+  return SPELLED_OUT.test(text) ? Date.parse(text) : localTime(text, nowMs);
+}
+
 function localTime(text: string, nowMs: number): number {
   const match = LOCAL.exec(text);
   if (match === null || text === '') {
