@@ -1,9 +1,30 @@
-import type { CommandLine } from './arguments.ts';
+import { readFileSync } from 'node:fs';
+import { type CredentialsSupplier, messageOf } from '../agrona/internal.ts';
+import { moduleUrl } from '../launch/internal.ts';
+import { type CommandLine, UsageError } from './arguments.ts';
 
 /** The command line of a command whose first argument is the members of a running cluster. */
-export type AdminLine<Values = unknown> = CommandLine<Values>;
+export type AdminLine<Values = unknown> = CommandLine<Values & { credentials: string }>;
 
 /** Returns the options of `ClusterAdmin`. SIGINT and SIGTERM abort their signal. */
-export async function adminOptionsOf({ words, trapSignals }: AdminLine) {
-  return { members: words[0]!, signal: (await trapSignals()).abortSignal };
+export async function adminOptionsOf({ flags, words, trapSignals }: AdminLine) {
+  const credentialsSupplier = flags.credentials === undefined ? undefined : await readCredentials(flags.credentials);
+  return { members: words[0]!, credentialsSupplier, signal: (await trapSignals()).abortSignal };
+}
+
+/** Credentials come from a file, because other users can read a command line. A module can also answer challenges. */
+async function readCredentials(path: string): Promise<CredentialsSupplier> {
+  try {
+    if (!/\.[cm]?[jt]s$/.test(path)) {
+      const bytes = Buffer.from(readFileSync(path, 'latin1').replace(/\r?\n$/, ''), 'latin1');
+      return { encodedCredentials: () => bytes, onChallenge: () => bytes };
+    }
+    const { default: supplier } = await import(moduleUrl(path));
+    if (typeof supplier?.encodedCredentials !== 'function' || typeof supplier.onChallenge !== 'function') {
+      throw new Error('its default export must have the methods encodedCredentials and onChallenge');
+    }
+    return supplier;
+  } catch (error) {
+    throw new UsageError(`--credentials ${path} cannot be used: ${messageOf(error)}`);
+  }
 }

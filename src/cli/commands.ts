@@ -14,6 +14,10 @@ const MESSAGES_FLAG = {
   json: toggle('prints a line of JSON for each message; docs/reference/tools.md lists its fields'),
 };
 
+const credentials = text(
+  'a file with credentials for the members, or a module whose default export is a CredentialsSupplier',
+  'file',
+);
 const SERVICE_FLAG = {
   service: modulePath('the module with the definition; by default the one that `serve` has noted in the directory'),
 };
@@ -281,6 +285,7 @@ export const COMMANDS: readonly Command[] = [
     names: ['members'],
     group: 'cluster',
     words: '<members> [add <id> <address> | remove <id> | lead <id> | steps <members>]',
+    flags: { credentials },
     summary: 'lists the members of a running cluster, adds or removes one, or lets one lead',
     example: 'members a:9000,b:9000,c:9000 add 3 d:9000',
     details:
@@ -300,6 +305,7 @@ export const COMMANDS: readonly Command[] = [
       file: text('in place of --to: gets one backup as a .tar.gz; - is the standard output', 'file'),
       every: duration('continues until Ctrl-C, with a backup every 12h, for example'),
       keep: retention('deletes old backups: 7 keeps the last seven, 30d those of the last 30 days; all by default'),
+      credentials,
     },
     summary: 'copies a running cluster: the latest snapshots, and the log after them',
     example: 'backup a:9000,b:9000,c:9000 --to backups --every 1d --keep 30d',
@@ -353,6 +359,7 @@ export const COMMANDS: readonly Command[] = [
       dir: text('gets the log and the snapshots; `aeron restore` makes members out of it', 'directory'),
       service: modulePath('runs this service on the log, and takes its snapshots'),
       address: text('with --service: hands snapshots to the members, which copy them from here', 'host:port'),
+      credentials,
     },
     summary: 'follows the log of a running cluster, without a vote, until Ctrl-C',
     example: 'standby a:9000,b:9000,c:9000 --dir standby',
@@ -376,6 +383,7 @@ export const COMMANDS: readonly Command[] = [
       from: moment('the beginning of that replay; 1h (ago) by default'),
       timeout: duration('how long each step may take; 10m by default'),
       check: toggle('only looks whether all members have the log, so that one may be replaced'),
+      credentials,
     },
     summary: 'replaces the members of a service of aeron-ts/kit one by one, while it runs',
     example: "rollout a:9000,b:9000,c:9000 --replace 'ssh {host} sudo systemctl restart ledger'",
@@ -398,6 +406,7 @@ export const COMMANDS: readonly Command[] = [
       ),
       responses: text('the JSON form of responses: tagged (default), or plain for clients in other languages', 'form'),
       deadline: duration('how long a call may take before it is answered with 503; 10s by default'),
+      credentials,
     },
     summary: 'serves the commands, queries and topics of a service of aeron-ts/kit by HTTP',
     example: 'gateway a:9000,b:9000,c:9000 --service build/shop.js',

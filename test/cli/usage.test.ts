@@ -25,12 +25,13 @@ const FLAGS: Readonly<Record<string, string>> = {
   'top aeron-stat error-stat loss-stat stream-stat backlog-stat driver-tool archive-tool cluster-tool': 'json watch',
   console: 'listen join service',
   metrics: 'listen',
-  backup: 'to file every keep',
+  members: 'credentials',
+  backup: 'to file every keep credentials',
   restore: 'to members until check service',
   recover: 'to confirm members',
-  standby: 'dir service address',
-  rollout: 'replace service replay from timeout check',
-  gateway: 'listen service origins responses deadline',
+  standby: 'dir service address credentials',
+  rollout: 'replace service replay from timeout check credentials',
+  gateway: 'listen service origins responses deadline credentials',
   state: 'at search limit offset service json',
   history: 'from to limit before call service messages schema session json',
   'what-if': 'from to limit service json',
@@ -148,6 +149,24 @@ describe('a command line', () => {
       ['14:03', '14:03:00.999', 'today 14:03:00.5'].map((text) => parseMoment('--at', text, at(20, 0).timeMs)),
       [at(20, 0), at(19, 999), at(20, 500)],
     );
+  });
+
+  it('has times as logs and other tools print them, and guesses none', () => {
+    const parsed = (given: string) => parseMoment('--until', given, new Date(2026, 0, 20).getTime());
+    assert.deepEqual(parsed('Dec 27 20:29'), { timeMs: new Date(2025, 11, 27, 20, 29).getTime() });
+    assert.deepEqual(parsed('Jan  5 08:00:01'), { timeMs: new Date(2026, 0, 5, 8, 0, 1).getTime() });
+    for (const given of [
+      '2026-01-05 08:00:00 UTC',
+      '2026-01-05T09:00:00+0100',
+      '2026-01-05 09:00:00.000123+01',
+      'Mon, 05 Jan 2026 08:00:00 GMT',
+      'Mon Jan  5 08:00:00 UTC 2026',
+    ]) {
+      assert.deepEqual(parsed(given), { timeMs: Date.UTC(2026, 0, 5, 8) }, given);
+    }
+    for (const given of ['Dec 27', 'Feb 30 10:00', '2026-02-31T10:00Z', '1/2/2026', 'call 2026', '99999999d 1']) {
+      assert.throws(() => parsed(given), /is not a moment/, given);
+    }
   });
 
   it('asks for the version by a command or a flag', async (context) => {

@@ -6,11 +6,12 @@ import { DRIVER_OPTIONS } from '../../driver/internal.ts';
 import { appVersionOf } from '../../kit/host/mod.ts';
 import { launchStandbyIn, type ServiceModule } from '../../launch/internal.ts';
 import { definitionIn, parseAddresses, serviceOf } from '../../operations/internal.ts';
-import { type CommandLine, UsageError } from '../arguments.ts';
+import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
+import { UsageError } from '../arguments.ts';
 import { readProperties } from '../read-properties.ts';
 
 /** `aeron standby <members> --dir <directory>`: follows the log of a cluster until a signal ends it. */
-export async function standby(line: CommandLine<{ dir: string; service: string; address: string }>): Promise<number> {
+export async function standby(line: AdminLine<{ dir: string; service: string; address: string }>): Promise<number> {
   const { flags } = line;
   const [members, ...words] = line.words;
   const directory = flags.dir;
@@ -31,8 +32,10 @@ export async function standby(line: CommandLine<{ dir: string; service: string; 
   const logger = (text: string) => console.log(`${new Date().toISOString()} ${text}`);
   const errorHandler = (error: unknown) => console.error(`${new Date().toISOString()} ${messageOf(error)}`);
   const endpoints = parseAddresses(members).map(({ consensus }) => consensus);
+  const { credentialsSupplier } = await adminOptionsOf(line);
+  const credentials = credentialsSupplier && { credentialsSupplier, clusterArchiveContext: { credentialsSupplier } };
   const options = {
-    standby: { clusterConsensusEndpoints: endpoints.join(), archiveEndpoint, logger, errorHandler },
+    standby: { clusterConsensusEndpoints: endpoints.join(), archiveEndpoint, logger, errorHandler, ...credentials },
     services: module === undefined ? [] : [await containerOf(module)],
   };
   const barrier = await line.trapSignals();

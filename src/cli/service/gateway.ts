@@ -5,7 +5,8 @@ import type { AnyService } from '../../kit/definition/mod.ts';
 import { type GatewayHandler, type GatewayOptions, handler, nodeListener } from '../../kit/http/mod.ts';
 import { connect } from '../../kit/mod.ts';
 import { kitServiceIn } from '../../operations/internal.ts';
-import { type CommandLine, UsageError } from '../arguments.ts';
+import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
+import { UsageError } from '../arguments.ts';
 
 const DEFAULT_ADDRESS = { host: 'localhost', port: 8080 };
 /**
@@ -16,7 +17,7 @@ const KEEP_ALIVE_MS = 620_000;
 /** How long slow clients may take to read their last responses at a shutdown. */
 const LINGER_MS = 2000;
 
-type Line = CommandLine<{
+type Line = AdminLine<{
   listen: typeof DEFAULT_ADDRESS;
   service: string;
   origins: string[];
@@ -25,13 +26,15 @@ type Line = CommandLine<{
 }>;
 
 /** `aeron gateway <members>`: answers HTTP requests by calling a service, until it receives a signal. */
-export async function gateway({ flags, words, trapSignals }: Line): Promise<number> {
+export async function gateway(line: Line): Promise<number> {
+  const { flags, words, trapSignals } = line;
   if (words.length !== 1) {
     throw new UsageError('needs the members of the cluster, as in: aeron gateway a:9000,b:9000,c:9000');
   }
   const { host, port } = flags.listen ?? DEFAULT_ADDRESS;
   const { origins, deadline, responses } = flags;
   const barrier = await trapSignals();
+  const { credentialsSupplier } = await adminOptionsOf(line);
   const service = await serviceIn(flags.service);
   const options = { service, origins, deadline, json: responses as GatewayOptions['json'] };
   try {
@@ -40,6 +43,7 @@ export async function gateway({ flags, words, trapSignals }: Line): Promise<numb
       service: service?.name,
       version: service?.version,
       signal: barrier.abortSignal,
+      ...(credentialsSupplier && { credentialsSupplier }),
     });
     const handle = handler(client, options);
     const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, nodeListener(handle));
