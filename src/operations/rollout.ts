@@ -14,6 +14,8 @@ import { type AdminOptions, parseAddresses } from './connection.ts';
 const POLL_MS = 100;
 /** The time after which a rollout says what it waits for. */
 const QUIET_MS = 2000;
+/** The time that a member gets after catching up to compare its digests with those of the others. */
+const COMPARISON_MS = 1500;
 
 export interface RolloutOptions {
   /** Restarts a member with the new program. The rollout then waits until the old process has exited. */
@@ -55,7 +57,8 @@ class Rollout {
 
   async run({ service: wanted, preflight, replace }: RolloutOptions): Promise<void> {
     this.#report(`All members have the log, and member ${await this.#untilHealthy()} leads.`);
-    if (wanted !== undefined && !isDue(wanted, await this.#facts(() => undefined))) {
+    const initial = await this.#facts(() => undefined);
+    if (wanted !== undefined && !isDue(wanted, initial)) {
       this.#report(`Version ${wanted.version} of service '${wanted.name}' is active already.`);
       return;
     }
@@ -67,6 +70,7 @@ class Rollout {
       leader = await this.#untilHealthy();
       this.#replaced.push(id);
       this.#report(`Member ${id} has caught up.`);
+      await this.#compare();
     }
     const { service, version, upgrade } = await this.#facts(({ upgrade }) =>
       upgrade?.stage === 'stuck' ? undefined : upgrade?.reason,
@@ -78,6 +82,9 @@ class Rollout {
       throw this.#stop(
         `service '${service}' has version ${version}, and its leader has no later one: install version ${wanted.version} on all members`,
       );
+    }
+    if (version !== initial.version) {
+      await this.#compare();
     }
     this.#report(`Version ${version} of service '${service}' is active.`);
   }
@@ -105,7 +112,12 @@ class Rollout {
     return leader;
   }
 
-  /** Returns the first description of the service that gives no reason to wait. */
+  async #compare(): Promise<void> {
+    await setTimeout(COMPARISON_MS, undefined, { signal: this.#admin.signal });
+    await this.#facts(() => undefined);
+  }
+
+  /** Returns the first description of the service that gives no reason to wait. Stops if members have diverged. */
   async #facts(reasonToWait: (facts: ServiceFacts) => string | undefined): Promise<ServiceFacts> {
     const { members, credentialsSupplier, signal } = this.#admin;
     await using client = await connect<Service>({
@@ -117,6 +129,10 @@ class Rollout {
     });
     const caller = callerOf(client);
     await this.#until(async () => {
+      const { divergence } = caller.latestFacts!;
+      if (divergence !== undefined) {
+        throw this.#stop(`the members have diverged (see docs/operate/divergence.md): ${divergence}`);
+      }
       caller.askForFacts();
       return reasonToWait(caller.latestFacts!);
     });
