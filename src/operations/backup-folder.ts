@@ -1,19 +1,10 @@
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AeronError, messageOf } from '../agrona/internal.ts';
 import { MemberDirectory } from '../cluster/files/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
+import { syncTree } from './backup/mod.ts';
 
 /** The subdirectory that is filled, and renamed when everything in it is on the device. */
 export const INCOMPLETE = 'incomplete';
@@ -77,11 +68,9 @@ export async function fillFolder<T>(
   mkdirSync(directory, { recursive: true });
   try {
     const result = await fill(directory);
-    for (const name of ['', ...readdirSync(directory, { recursive: true, encoding: 'utf8' })]) {
-      sync(join(directory, name));
-    }
+    syncTree(nativePlatform().files, directory);
     finish(directory, result);
-    sync(folder);
+    nativePlatform().files.syncDirectory(folder);
     return result;
   } finally {
     rmSync(directory, { recursive: true, force: true });
@@ -107,14 +96,4 @@ export function deleteBackup(folder: string, { directory }: Backup): void {
   const remains = join(folder, INCOMPLETE);
   renameSync(directory, remains);
   rmSync(remains, { recursive: true, force: true });
-}
-
-/** Waits until the device has a file, or the names in a directory. */
-export function sync(path: string): void {
-  const descriptor = openSync(path, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
 }

@@ -1,9 +1,9 @@
 import { join, resolve } from 'node:path';
-import { NodeStateFile } from '../cluster/files/mod.ts';
+import { type IdentityRecord, NodeStateFile, readIdentityRecord } from '../cluster/files/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
-import { lastEntry, MemberFiles } from '../replay/mod.ts';
 import { readState } from './backup/mod.ts';
+import { checkOneTimeline, entryUpTo } from './log-identity.ts';
 import { commonEnd, lastTermOf, mostComplete, type SurvivingLog } from './most-complete.ts';
 import { chooseBackup, type RestoreOptions, type RestoreResult, refuseData, restoreFrom } from './restore.ts';
 
@@ -12,6 +12,7 @@ interface Survivor extends SurvivingLog {
   readonly name: string;
   readonly directory: string;
   readonly timeMs: number;
+  readonly identity: IdentityRecord;
 }
 
 export interface RecoverOptions extends Pick<RestoreOptions, 'to' | 'memberCount'> {
@@ -38,6 +39,10 @@ export async function recover({ from, to, confirm, memberCount }: RecoverOptions
   }
   refuseData(to);
   const logs = from.map(readSurvivor);
+  checkOneTimeline(
+    logs.map(({ name, identity }) => [name, identity]),
+    'name only directories of the timeline that you want to continue',
+  );
   const best = mostComplete(logs);
   const stranger = logs.find((survivor) => isOfOtherCluster(survivor, best));
   if (stranger !== undefined) {
@@ -56,17 +61,25 @@ export async function recover({ from, to, confirm, memberCount }: RecoverOptions
       `--confirm ${confirm} does not name the most complete directory, ${best.name}; \`aeron restore\` restores any other`,
     );
   }
-  return { survivors, best, restored: await restoreFrom(best.directory, best.name, { to, memberCount }) };
+  const diverged = survivors.filter((log) => log.commonPosition < log.position).map(({ directory }) => directory);
+  return { survivors, best, restored: await restoreFrom(best.directory, best.name, { to, memberCount }, diverged) };
 }
 
 function readSurvivor(name: string): Survivor {
   const platform = nativePlatform();
   const directory = chooseBackup(name, {});
-  const { files, log, snapshots } = readState(platform, directory);
+  const { files, log, snapshots, directory: sideFiles } = readState(platform, directory);
   try {
     // Standbys and backups have no vote, and get only what is committed.
     const isCommitted = !platform.files.exists(join(files.clusterDir, NodeStateFile.FILENAME));
-    return { ...log, name, directory, isCommitted, snapshotTermId: snapshots.at(-1)?.leadershipTermId ?? 0 };
+    return {
+      ...log,
+      name,
+      directory,
+      isCommitted,
+      identity: readIdentityRecord(sideFiles),
+      snapshotTermId: snapshots.at(-1)?.leadershipTermId ?? 0,
+    };
   } finally {
     files.close();
   }
@@ -81,13 +94,6 @@ function isOfOtherCluster(survivor: Survivor, best: Survivor): boolean {
   if (common === 0) {
     return survivor.position > 0;
   }
-  const [own, other] = [survivor, best].map(({ directory }) => {
-    const files = new MemberFiles(nativePlatform(), directory);
-    try {
-      return lastEntry(files, ({ position }) => position <= common);
-    } finally {
-      files.close();
-    }
-  });
+  const [own, other] = [survivor, best].map(({ directory }) => entryUpTo(directory, common));
   return own !== undefined && other !== undefined && (own.position !== other.position || own.timeMs !== other.timeMs);
 }

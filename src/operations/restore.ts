@@ -2,15 +2,15 @@ import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { Members } from '../cluster/protocol/mod.ts';
-import { readFollowedMembers } from '../cluster/standby/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
 import { readMemberCount, writeMemberCount } from '../kit/host/mod.ts';
 import { replayInThread } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
-import { readState, serviceIn, writeMember } from './backup/mod.ts';
+import { copyState, readState, type SavedState, serviceIn, withWholeLog, writeMember } from './backup/mod.ts';
 import { unpack } from './backup-file.ts';
-import { backupAt, backupsIn, fillFolder, withTemporaryDirectory } from './backup-folder.ts';
+import { backupAt, backupsIn, fillFolder, sideFiles, withTemporaryDirectory } from './backup-folder.ts';
+import { checkOneTimeline, identityAt } from './log-identity.ts';
 import { serviceOf } from './service-module.ts';
 
 /** What the folder of a member may have before it is restored, such as the root of a file system. */
@@ -48,6 +48,10 @@ export interface RestoreResult {
   /** A standby may lack the last acknowledged calls. */
   readonly isStandby: boolean;
   readonly memberCount: number | undefined;
+  /** The ids of the members, if the new cluster has as many as the old one. */
+  readonly memberIds: readonly number[] | undefined;
+  /** Directories below `to` with the log entries that were left out. Each can be inspected and restored like a backup. */
+  readonly setAside: readonly string[];
 }
 
 /**
@@ -57,6 +61,9 @@ export interface RestoreResult {
 export async function restore(options: RestoreOptions): Promise<RestoreResult> {
   checkNames('restore', options, { from: true, to: true, until: true, memberCount: true, service: true });
   const { from, to, until = {} } = options;
+  if (options.until !== undefined && !Number.isFinite(until.position ?? until.timeMs)) {
+    throw new AeronError('CONFIGURATION', `option until = ${JSON.stringify(until)} must be { position } or { timeMs }`);
+  }
   refuseData(to);
   if (typeof from === 'string' && statSync(from, { throwIfNoEntry: false })?.isDirectory() !== false) {
     const directory = chooseBackup(from, until);
@@ -69,61 +76,104 @@ export async function restore(options: RestoreOptions): Promise<RestoreResult> {
   });
 }
 
-/** @param source what the user calls the directory */
+/**
+ * @param source what the user calls the directory
+ * @param diverged other directories with entries that this one lacks
+ */
 export async function restoreFrom(
   directory: string,
   source: string,
   options: Omit<RestoreOptions, 'from'>,
+  diverged: readonly string[] = [],
 ): Promise<RestoreResult> {
   const { to, until = {}, service } = options;
-  const platform = nativePlatform();
-  const state = readState(
-    platform,
-    directory,
-    (position, timeMs) => position <= (until.position ?? Infinity) && timeMs <= (until.timeMs ?? Infinity),
-  );
+  let isCut = false;
+  const state = readState(nativePlatform(), directory, (position, timeMs) => {
+    const isWanted = position <= (until.position ?? Infinity) && timeMs <= (until.timeMs ?? Infinity);
+    isCut ||= !isWanted;
+    return isWanted;
+  });
   try {
-    const { position, timeMs } = state.log;
+    const { position, timeMs, terms } = state.log;
+    if (terms.length === 0) {
+      const limit =
+        until.timeMs === undefined ? `position ${until.position ?? 0}` : new Date(until.timeMs).toISOString();
+      throw new AeronError(
+        'INVALID_POSITION',
+        `${source} has no log entry up to ${limit}, so nothing would be restored: choose a later --until`,
+      );
+    }
     const startPosition = state.snapshots.at(-1)?.logPosition ?? 0;
     if (service !== undefined) {
       const request = { service: await serviceOf(service), directory, startPosition, endPosition: position };
       await replayInThread(request, new Map());
     }
-    const followed = readFollowedMembers(platform.files, state.files.clusterDir);
-    const list = followed ?? backupAt(directory)?.members;
-    const { memberCount = list ? Members.parse(list).all.length : readMemberCount(directory, platform)?.members } =
-      options;
-    if (to !== undefined) {
-      const members = checkMemberCount(memberCount, source);
-      await fillFolder(
-        to,
-        async (incomplete) => {
-          writeMember(platform, state, incomplete);
-          writeMemberCount(incomplete, { members, format: 1 }, platform);
-        },
-        (incomplete) => {
-          for (const name of readdirSync(incomplete)) {
-            renameSync(join(incomplete, name), join(to, name));
-          }
-        },
-      );
+    const members = membersOf(state, options.memberCount);
+    const setAside = to === undefined ? [] : await createMember(state, to, members, isCut ? [directory] : diverged);
+    const isStandby = state.directory.has('followed-members');
+    return { source, service: serviceIn(state), startPosition, position, timeMs, isStandby, ...members, setAside };
+  } finally {
+    state.files.close();
+  }
+}
+
+function membersOf({ directory }: SavedState, wantedCount: number | undefined) {
+  const list = directory.read('followed-members') ?? backupAt(directory.root)?.members ?? directory.read('members');
+  const ids = list
+    ? Members.parse(list).all.map(({ id }) => id)
+    : directory.read('restored-members')?.split(',').map(Number);
+  const memberCount = wantedCount ?? ids?.length ?? readMemberCount(directory.root, nativePlatform())?.members;
+  return { memberCount, memberIds: memberCount === ids?.length ? ids?.toSorted((a, b) => a - b) : undefined };
+}
+
+/** @param discarded directories with entries that the state lacks. Returns their copies. */
+async function createMember(
+  state: SavedState,
+  to: string,
+  { memberCount, memberIds }: ReturnType<typeof membersOf>,
+  discarded: readonly string[],
+): Promise<string[]> {
+  const platform = nativePlatform();
+  const members = checkMemberCount(memberCount, state.directory.root);
+  const noteMembers = (directory: string) => {
+    sideFiles(directory).replace('restored-members', memberIds?.join());
+    writeMemberCount(directory, { members, format: 1 }, platform);
+  };
+  const asideIn = (root: string, index: number) => join(root, 'set-aside', `${index + 1}`);
+  const fill = async (incomplete: string) => {
+    writeMember(platform, state, incomplete);
+    noteMembers(incomplete);
+    for (const [index, directory] of discarded.entries()) {
+      setAside(directory, state, asideIn(incomplete, index));
+      noteMembers(asideIn(incomplete, index));
     }
-    return {
-      source,
-      service: serviceIn(state),
-      startPosition,
-      position,
-      timeMs,
-      isStandby: followed !== undefined,
-      memberCount,
-    };
+  };
+  await fillFolder(to, fill, (incomplete) => {
+    // In this order, `serve` refuses a directory that has only a part of the data.
+    for (const name of readdirSync(incomplete).sort()) {
+      renameSync(join(incomplete, name), join(to, name));
+    }
+  });
+  return discarded.map((_, index) => asideIn(to, index));
+}
+
+/** The source may be a pipe, a backup that expires, or a disk that is reused, and so is no safe place for discarded entries. */
+function setAside(directory: string, restored: SavedState, target: string): void {
+  const platform = nativePlatform();
+  if (directory === restored.directory.root) {
+    copyState(platform, withWholeLog(restored), target);
+    return;
+  }
+  const state = readState(platform, directory);
+  try {
+    copyState(platform, state, target);
   } finally {
     state.files.close();
   }
 }
 
 /**
- * Returns the directory of the backup that reaches up to `until`, the last one by default.
+ * Returns the directory of the backup that reaches up to `until`, by default the one that reaches furthest.
  * @param from a backup, a folder of backups, or the directory of a member
  */
 export function chooseBackup(from: string, until: Until, name = from): string {
@@ -132,11 +182,15 @@ export function chooseBackup(from: string, until: Until, name = from): string {
   }
   const single = backupAt(from);
   const backups = single === undefined ? backupsIn(from) : [single];
+  checkOneTimeline(
+    backups.map(({ directory }) => [directory, identityAt(directory)]),
+    `name one backup in ${name}`,
+  );
   const { position, timeMs = Infinity } = until;
   const found = backups.find((backup) =>
     position === undefined ? Date.parse(backup.taken) >= timeMs : backup.position >= position,
   );
-  const last = backups.at(-1);
+  const last = backups.toSorted((a, b) => a.position - b.position).at(-1);
   if (last === undefined && !existsSync(join(from, 'archive'))) {
     throw new AeronError('RESTORE_REFUSED', `there is no backup in ${name}`);
   }

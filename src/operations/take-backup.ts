@@ -5,9 +5,11 @@ import { shareMember } from '../cluster/standby/mod.ts';
 import { checkNames, type Duration, durationMs } from '../kit/definition/mod.ts';
 import { ownDirectory } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
-import { copyFromCluster } from './backup/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
+import { copyFromCluster, syncTree } from './backup/mod.ts';
 import { pack } from './backup-file.ts';
 import {
+  type Backup,
   type BackupInfo,
   backupAt,
   backupsIn,
@@ -15,10 +17,10 @@ import {
   fillFolder,
   INCOMPLETE,
   sideFiles,
-  sync,
   withTemporaryDirectory,
 } from './backup-folder.ts';
 import { type AdminOptions, openConnection } from './connection.ts';
+import { checkOneTimeline, entryUpTo, identityAt } from './log-identity.ts';
 
 export interface BackupOptions {
   /** The folder that gets a subdirectory for each backup. */
@@ -56,13 +58,15 @@ export async function backUp(admin: AdminOptions, options: BackupOptions): Promi
       folder,
       (directory) => copyInto(directory, admin, since),
       (directory, info) => {
-        refuseOtherCluster(folder, info);
+        refuseOtherLog(folder, { ...info, directory });
         renameSync(directory, directoryOf(info));
       },
     );
+    // A follower that lags, or a clock that was set back, must not cost the most complete backup.
     const expired = backupsIn(folder)
+      .filter(({ directory }) => directory !== directoryOf(backup))
       .reverse()
-      .filter((each, newer) => newer > 0 && !isKept(each, newer));
+      .filter((each, index) => each.position <= backup.position && !isKept(each, index + 1));
     for (const each of expired) {
       deleteBackup(folder, each);
     }
@@ -89,9 +93,9 @@ export async function backUpToFile(admin: AdminOptions, to: string | Writable): 
   const incomplete = `${to}.incomplete`;
   try {
     const backup = await write(() => createWriteStream(incomplete));
-    sync(incomplete);
+    syncTree(nativePlatform().files, incomplete);
     renameSync(incomplete, to);
-    sync(dirname(to));
+    nativePlatform().files.syncDirectory(dirname(to));
     return backup;
   } finally {
     rmSync(incomplete, { force: true });
@@ -144,13 +148,27 @@ function refuseOtherData(folder: string): void {
 }
 
 /**
- * @throws AeronError BACKUP_FAILED when the last backup in the folder is that of another cluster. The same holds if this cluster
- *   has lost its data, or was restored from an earlier backup: its backups must not replace those from before.
+ * A folder has the backups of one timeline. Otherwise retention could delete the only copy of calls that a restore has left out.
+ * @throws AeronError IDENTITY_MISMATCH; BACKUP_FAILED if a log has no identity
  */
-function refuseOtherCluster(folder: string, next: BackupInfo): void {
-  const last = backupsIn(folder).at(-1);
-  if (last === undefined) {
+function refuseOtherLog(folder: string, next: Backup): void {
+  const backups = backupsIn(folder);
+  const identity = identityAt(next.directory);
+  checkOneTimeline(
+    [['the cluster', identity], ...backups.map(({ directory }) => [directory, identityAt(directory)] as const)],
+    'no backup was added or deleted. After a restore, and for another cluster, choose a new folder for --to',
+  );
+  const last = backups.at(-1);
+  if (last === undefined || (identity.timeline && identityAt(last.directory).timeline)) {
     return;
+  }
+  const entry = next.position < last.position ? undefined : entryUpTo(next.directory, last.position);
+  if (entry !== undefined && (entry.position !== last.position || entry.timeMs !== Date.parse(last.time))) {
+    throw new AeronError(
+      'BACKUP_FAILED',
+      `the last backup in ${folder} has another entry at position ${last.position} than this cluster: it has lost its data, ` +
+        'or was restored from an earlier backup. Choose another directory for --to',
+    );
   }
   const isEarlier =
     next.leadershipTermId < last.leadershipTermId || (next.position < last.position && next.time > last.time);

@@ -12,6 +12,9 @@ import { Shell } from './shell.ts';
 
 const HOUR_MS = 3_600_000;
 const NAME = '2026-01-31T12-00-00.000Z';
+const FIRST = { cluster: 'c'.repeat(16), timeline: '1'.repeat(16), ancestors: [] };
+const FORKED = { ...FIRST, timeline: '2'.repeat(16), ancestors: [{ timeline: FIRST.timeline, forkPosition: 96 }] };
+const FOREIGN = { cluster: 'f'.repeat(16), timeline: '3'.repeat(16), ancestors: [] };
 const timeOf = (seconds: number) => `2026-01-31T00:00:0${seconds}.000Z`;
 
 /** A shell at noon, with members whose log has three entries. */
@@ -93,6 +96,7 @@ describe('aeron backup', () => {
     ['a follower that lags', { position: 384, time: timeOf(2) }, /^$/],
     ['a cluster whose members have changed', { members: listOf(2, 3) }, /^$/],
     ['a cluster that has begun again', { position: 384, time: timeOf(1) }, /it has lost its data/],
+    ['a longer log with other entries', { position: 192, time: timeOf(7) }, /another entry at position 192/],
     ['an earlier term', { leadershipTermId: 1 }, /it has lost its data/],
     ['other members', { members: listOf(3) }, /is of the cluster 3,h3/],
   ] as const) {
@@ -103,6 +107,33 @@ describe('aeron backup', () => {
       assert.deepEqual(list(), complaint.test('') ? [NAME, 'last'] : ['last']);
     });
   }
+
+  for (const [what, before, after, complaint] of [
+    ['a restore', FIRST, FORKED, /timeline 2{16} .* timeline 1{16}: .* choose a new folder/],
+    ['a restore of data without ids', undefined, FORKED, /timeline 2{16} .* timeline without id/],
+    ['a change of cluster', FIRST, FOREIGN, /cluster f{16}, .* cluster c{16}, /],
+    ['an upgrade that adds ids', undefined, FIRST, /^$/],
+  ] as const) {
+    it(`${complaint.test('') ? 'applies' : 'refuses'} retention after ${what}`, async (context) => {
+      const { shell, members, list } = setUp(context);
+      members.identity = before;
+      await shell.lines('backup h0:1 --to ~');
+      context.mock.timers.tick(HOUR_MS);
+      members.identity = after;
+      members.log += 'cd';
+      assert.match((await shell.run('backup h0:1 --to ~ --keep 1'))[2], complaint);
+      assert.deepEqual(list(), [complaint.test('') ? NAME.replace('T12', 'T13') : NAME]);
+    });
+  }
+
+  it('keeps, and restores, an earlier backup that reaches further than the copy of a lagging follower', async (context) => {
+    const { shell, members } = setUp(context);
+    await shell.lines('backup h0:1 --to ~');
+    context.mock.timers.tick(HOUR_MS);
+    members.log = '0a';
+    await shell.lines('backup h1:1 --to ~ --keep 1');
+    assert.match((await shell.lines('restore ~ --check')).join(), /up to position 288 /);
+  });
 
   it('repeats until Ctrl-C, also after a failure', async (context) => {
     const { shell, members, list } = setUp(context);
@@ -228,16 +259,55 @@ describe('aeron restore', () => {
       const state = `has the state up to position 192 of the log, an entry of ${timeOf(1)}`;
       assert.deepEqual(await shell.lines(`restore ~/backup --to ~/to --until ${until}`), [
         `~/backup ${state}`,
+        'The log entries that were left out are kept in ~/to/set-aside/1. Delete it when you no longer need them.',
         '~/to is now the directory of a member. It is one of 3: restore the others from the same backup before you start any of them.',
       ]);
       assert.deepEqual(
         [list('to'), read('to/member-count')],
-        [['archive', 'cluster', 'lost+found', 'member-count'], '3\n'],
+        [['archive', 'cluster', 'lost+found', 'member-count', 'set-aside'], '3\n'],
       );
       assert.deepEqual(await shell.lines('restore ~/to --check'), [`~/to ${state}`]);
       await shell.refuses('restore ~/backup --to ~/to', /is not empty/);
+      assert.match(
+        (await shell.lines('restore ~/to/set-aside/1 --to ~/undone')).join(),
+        /up to position 288 .* one of 3/,
+      );
     });
   }
+
+  it('refuses a moment before the first entry', async (context) => {
+    const { shell, survivor, list } = setUp(context);
+    await survivor('backup', '0ab');
+    for (const until of ['0', '95', '2001-12-27']) {
+      await shell.refuses(`restore ~/backup --to ~/to --until ${until}`, /nothing would be restored/);
+    }
+    assert(!list().includes('to'));
+  });
+
+  it('forks the timeline, and keeps the member ids and only the skipped calls before the fork', async (context) => {
+    const { shell, members, read } = setUp(context);
+    members.identity = FIRST;
+    members.skippedCalls = '192.1\n288.0';
+    members.clusterMembers = listOf(3, 1);
+    await shell.lines('backup h1:1 --file ~/a.tgz');
+    assert.match((await shell.lines('restore ~/a.tgz --to ~/to --until 192.1')).join(), /The member ids are 1, 3\./);
+    assert.deepEqual([read('to/skipped-calls'), read('to/set-aside/1/skipped-calls')], ['192.1\n', '192.1\n288.0']);
+    assert.deepEqual(JSON.parse(read('to/cluster/identity.json')), {
+      cluster: FIRST.cluster,
+      ancestors: [{ timeline: FIRST.timeline, forkPosition: 192 }],
+    });
+  });
+
+  it('does not choose between timelines, and neither does recover', async (context) => {
+    const { shell, members, survivor } = setUp(context);
+    members.identity = FIRST;
+    await survivor('old', '0abc');
+    members.identity = FORKED;
+    await survivor('restored', '0a');
+    for (const line of ['restore ~ --check', 'recover ~/old ~/restored']) {
+      await shell.refuses(line, /~\/old .* timeline 1{16}, but ~\/restored .* timeline 2{16}/);
+    }
+  });
 
   it('takes the number of members from the command line, or from what a standby has followed', async (context) => {
     const { shell, survivor } = setUp(context);
@@ -270,6 +340,7 @@ describe('aeron recover', () => {
       (await shell.lines(`${line} --to ~/new --confirm ~/backup/`)).at(-1)!,
       /^~\/new is now the directory of a member/,
     );
+    assert.match((await shell.lines('restore ~/new/set-aside/1 --check')).join(), /up to position 384 /);
   });
 
   it('prefers what is committed to a later term', async (context) => {

@@ -196,6 +196,7 @@ describe('aeron backup, aeron restore', () => {
     const folder = join(copyOfLast(), '..');
     const file = join(folder, 'backup/backup.json');
     const info = JSON.parse(readFileSync(file, 'utf8'));
+    rmSync(join(folder, 'backup/cluster/identity.json'), { force: true });
     const backUp = ['backup', MEMBERS.join(), '--to', folder];
     writeFileSync(file, JSON.stringify({ ...info, members: '0,a:9000' }));
     await fails(backUp, /the last backup in .* is of the cluster 0,a:9000, and this one is 0,localhost:\d+/);

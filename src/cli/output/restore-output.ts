@@ -3,7 +3,7 @@ import type { RestoreResult } from '../../operations/internal.ts';
 
 /** Prints what was verified, or restored into the directory `to`. */
 export function printRestored(result: RestoreResult, to: string | undefined): void {
-  const { source, service, position, timeMs, memberCount } = result;
+  const { source, service, position, timeMs, memberCount, memberIds } = result;
   console.log(
     `${source} has ${service === undefined ? 'the state' : `the state of the service '${service}'`} up to position ` +
       `${position} of the log, an entry of ${new Date(timeMs).toISOString()}`,
@@ -13,6 +13,12 @@ export function printRestored(result: RestoreResult, to: string | undefined): vo
       'It is a standby: the cluster may have answered calls after that entry, and those are missing. If a member has survived, ' +
         'compare with `aeron restore <its directory> --check`',
     );
+  }
+  for (const directory of result.setAside) {
+    console.log(`The log entries that were left out are kept in ${directory}. Delete it when you no longer need them.`);
+  }
+  if (memberIds?.some((id, index) => id !== index)) {
+    console.log(`The member ids are ${memberIds.join(', ')}. The option members may still list removed members.`);
   }
   if (to !== undefined) {
     console.log(adviceFor(to, memberCount!, service));

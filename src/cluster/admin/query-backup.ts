@@ -7,7 +7,15 @@ import {
   MessageHeaderDecoder,
   MessageHeaderEncoder,
 } from '../codecs/mod.ts';
-import { identityIn, type LogIdentity, parseIdentity, type Snapshot } from '../files/mod.ts';
+import {
+  identityIn,
+  type LogIdentity,
+  type MemberDirectory,
+  parseIdentity,
+  readIdentity,
+  type Snapshot,
+  writeIdentity,
+} from '../files/mod.ts';
 import { Members, PROTOCOL_SEMANTIC_VERSION, readTrailer } from '../protocol/mod.ts';
 import { type MemberLink, request } from './member-request.ts';
 
@@ -62,6 +70,18 @@ export function queryBackup(aeron: Aeron, options: BackupQueryOptions): Procedur
 /** The log position of a set of snapshots; 0 when there are none. */
 export function positionOf(snapshots: readonly Snapshot[]): number {
   return snapshots.at(-1)?.logPosition ?? 0;
+}
+
+/** Stores the side files that belong to a copy of the log: its identity, and the skipped calls in addition to known ones. */
+export function storeOffer(directory: MemberDirectory, { identity, skippedCalls }: BackupOffer): void {
+  if (identity !== undefined && readIdentity(directory) === undefined) {
+    writeIdentity(directory, identity);
+  }
+  const known = directory.read('skipped-calls')?.split(/\s+/) ?? [];
+  const added = (skippedCalls?.match(/\d+\.\d+/g) ?? []).filter((call) => !known.includes(call));
+  if (added.length > 0) {
+    directory.replace('skipped-calls', `${[...known, ...added].join('\n')}\n`);
+  }
 }
 
 function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | undefined {

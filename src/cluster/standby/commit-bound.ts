@@ -1,6 +1,8 @@
 import { NULL_POSITION, type Procedure } from '../../agrona/internal.ts';
 import { type Asking, askMember, MemberArchive, Questions } from '../admin/mod.ts';
+import { MemberDirectory } from '../files/mod.ts';
 import { ClusterError, Members } from '../protocol/mod.ts';
+import { compareIdentities } from './compare-logs.ts';
 import type { StandbyContext } from './context.ts';
 import { readFollowedMembers } from './followed-members.ts';
 
@@ -88,10 +90,19 @@ export class CommitBound {
     return readFollowedMembers(platform.files, clusterDir);
   }
 
+  /** The positions of another timeline say nothing about how current the standby is. */
+  *#connect(endpoint: string): Procedure<MemberArchive> {
+    const { clusterDir, platform } = this.#asking.context;
+    const answer = yield* askMember(this.#asking, endpoint);
+    const mismatch = compareIdentities(MemberDirectory.ofCluster(platform.files, clusterDir), answer.offer);
+    if (mismatch !== undefined) {
+      throw new ClusterError('BACKUP_FAILED', `it ${mismatch}`);
+    }
+    return yield* MemberArchive.connect(this.#asking, answer);
+  }
+
   *#ask(endpoint: string): Procedure<Recorded> {
-    const member =
-      this.#members.get(endpoint) ??
-      (yield* MemberArchive.connect(this.#asking, yield* askMember(this.#asking, endpoint)));
+    const member = this.#members.get(endpoint) ?? (yield* this.#connect(endpoint));
     this.#members.set(endpoint, member);
     const position = yield* member.archive.getRecordingPosition(member.offer.logRecordingId);
     if (position === NULL_POSITION) {

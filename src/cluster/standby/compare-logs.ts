@@ -1,8 +1,17 @@
 import type { Procedure } from '../../agrona/internal.ts';
 import { ArchiveError, ArchiveErrorCode, type RecordingDescriptor } from '../../archive/client/mod.ts';
-import { type MemberArchive, positionOf } from '../admin/mod.ts';
+import { type BackupOffer, type MemberArchive, positionOf } from '../admin/mod.ts';
+import { describeIdentity, type MemberDirectory, readIdentity } from '../files/mod.ts';
 import { shareMember } from './followed-members.ts';
 import type { LogFrame, StandbyLog } from './standby-log.ts';
+
+/** Returns how a member's identity differs from the standby's; undefined if it is the same, or one of them has none. */
+export function compareIdentities(standby: MemberDirectory, { identity }: BackupOffer): string | undefined {
+  const own = readIdentity(standby);
+  return own === undefined || identity === undefined || own.timeline === identity.timeline
+    ? undefined
+    : `has the data of ${describeIdentity(identity)}, and the standby that of ${describeIdentity(own)}`;
+}
 
 /**
  * Checks that the log of a member continues that of the standby. Returns how it does not; undefined when it does. Two logs

@@ -9,11 +9,19 @@ import {
 import type { RecordingDescriptor } from '../../archive/client/mod.ts';
 import type { Image } from '../../client/internal.ts';
 import { openClusterEventLog } from '../../events/mod.ts';
-import { type Asking, describeRecording, findSource, isOfType, MemberArchive, positionOf } from '../admin/mod.ts';
+import {
+  type Asking,
+  describeRecording,
+  findSource,
+  isOfType,
+  MemberArchive,
+  positionOf,
+  storeOffer,
+} from '../admin/mod.ts';
 import { awaitStopPosition } from '../consensus/mod.ts';
-import type { Snapshot } from '../files/mod.ts';
+import { MemberDirectory, type Snapshot } from '../files/mod.ts';
 import { ClusterError, ClusterEvent, discardRecording } from '../protocol/mod.ts';
-import { compareLogs } from './compare-logs.ts';
+import { compareIdentities, compareLogs } from './compare-logs.ts';
 import type { StandbyContext } from './context.ts';
 import { readFollowedMembers, writeFollowedMembers } from './followed-members.ts';
 import { RecordedCopy } from './recorded-copy.ts';
@@ -40,6 +48,7 @@ export class LogFollower {
   /** Whether the standby has had the latest snapshots of a member. Its services start then, and take the later ones. */
   isSettled = false;
   readonly #p: LogFollowerParts;
+  readonly #directory: MemberDirectory;
   readonly #events: ReturnType<typeof openClusterEventLog>;
   /** How often copying has failed since it last worked, by the consensus endpoint of the member. */
   readonly #failures = new Map<string, number>();
@@ -51,6 +60,7 @@ export class LogFollower {
 
   constructor(parts: LogFollowerParts) {
     this.#p = parts;
+    this.#directory = MemberDirectory.ofCluster(parts.context.platform.files, parts.context.clusterDir);
     this.#events = openClusterEventLog(parts.context.platform);
   }
 
@@ -87,7 +97,10 @@ export class LogFollower {
     const { clusterMembers, commitPositionCounterId, logRecordingId, memberId } = member.offer;
     const theirs = yield* describeRecording(member.archive, logRecordingId);
     const { clusterDir, platform } = context;
-    this.#refuse(member, yield* compareLogs(log, member, theirs, readFollowedMembers(platform.files, clusterDir)));
+    const followed = readFollowedMembers(platform.files, clusterDir);
+    const mismatch = compareIdentities(this.#directory, member.offer);
+    this.#refuse(member, mismatch ?? (yield* compareLogs(log, member, theirs, followed)));
+    storeOffer(this.#directory, member.offer);
     writeFollowedMembers(platform.files, clusterDir, clusterMembers);
     if (log.copy === undefined || theirs.startPosition > log.copy.position) {
       yield* this.#beginAgain(member, theirs);
@@ -199,6 +212,8 @@ export class LogFollower {
       // A member that has restarted answers queries, but its replay would take long to time out.
       yield* member.archive.getStartPosition(member.offer.logRecordingId);
       yield* member.query();
+      this.#refuse(member, compareIdentities(this.#directory, member.offer));
+      storeOffer(this.#directory, member.offer);
       if (!isOfType(member.answer, context.sourceType)) {
         throw new ClusterError(
           'BACKUP_FAILED',

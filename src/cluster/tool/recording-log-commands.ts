@@ -2,15 +2,18 @@ import { NULL_VALUE } from '../../agrona/internal.ts';
 import type { AeronArchive } from '../../archive/client/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import {
+  beginTimeline,
   CONSENSUS_MODULE_SERVICE_ID,
   type Entry,
   formatEntry,
   isValidSnapshot,
   isValidTerm,
+  MemberDirectory,
   type RecordingExtent,
   RecordingLog,
   type RecoveryLog,
   type RecoveryPlan,
+  readIdentityRecord,
   type Snapshot,
 } from '../files/mod.ts';
 import { javaLongMapOrder } from './java-long-map-order.ts';
@@ -65,6 +68,10 @@ export function seedRecordingLog(context: ToolContext): number {
   });
   const path = `${clusterDir}/${RecordingLog.FILE_NAME}`;
   platform.files.writeWhole(`${path}.bak`, platform.files.readWhole(path));
+  const directory = MemberDirectory.ofCluster(platform.files, clusterDir);
+  if (readIdentityRecord(directory).cluster !== undefined) {
+    beginTimeline(directory, directory, 0);
+  }
   RecordingLog.rewrite(platform, clusterDir, seeds);
   return SUCCESS;
 }

@@ -7,8 +7,9 @@ import {
   findSource,
   MemberArchive,
   positionOf,
+  storeOffer,
 } from '../../cluster/admin/mod.ts';
-import { CONSENSUS_MODULE_SERVICE_ID, type EntryFields, EntryType } from '../../cluster/files/mod.ts';
+import { CONSENSUS_MODULE_SERVICE_ID, type EntryFields, EntryType, MemberDirectory } from '../../cluster/files/mod.ts';
 import { ArchiveCopy } from './archive-copy.ts';
 import { checkSnapshots } from './check-snapshots.ts';
 import { type LogContent, readLog } from './read-log.ts';
@@ -70,6 +71,7 @@ export function* copyFromCluster(asking: Asking, directory: string, since?: numb
       copied.serviceId === CONSENSUS_MODULE_SERVICE_ID && copied.logPosition === startPosition;
     const log = readLog(copy, logId, copies.find(isFirst), () => true);
     writeRecordingLog(platform, `${directory}/cluster`, log.terms, copies);
+    storeOffer(new MemberDirectory(platform.files, directory), offer);
     return { offer, startPosition, log };
   } finally {
     copy.close();

@@ -5,5 +5,5 @@
  * `Platform`, so it also runs in the simulation.
  */
 export { copyFromCluster } from './copy-from-cluster.ts';
-export { readState, type SavedState, serviceIn } from './saved-state.ts';
-export { writeMember } from './write-member.ts';
+export { readState, type SavedState, serviceIn, withWholeLog } from './saved-state.ts';
+export { copyState, syncTree, writeMember } from './write-member.ts';

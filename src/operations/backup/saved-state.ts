@@ -1,7 +1,13 @@
 import { AeronError, NULL_POSITION } from '../../agrona/internal.ts';
 import { CATALOG_JOURNAL_NAME, SegmentFiles, SegmentSumsReader } from '../../archive/server/mod.ts';
 import type { FragmentHandler, Image } from '../../client/internal.ts';
-import { type EntryFields, isValidSnapshot, RecordingLog, timestampMs } from '../../cluster/files/mod.ts';
+import {
+  type EntryFields,
+  isValidSnapshot,
+  MemberDirectory,
+  RecordingLog,
+  timestampMs,
+} from '../../cluster/files/mod.ts';
 import { MessageHeaderDecoder, SnapshotBeginDecoder } from '../../kit/codecs/mod.ts';
 import { decode } from '../../kit/encoding/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
@@ -13,6 +19,7 @@ import { type ArchiveFiles, type EntryFilter, type LogContent, readLog, readReco
 /** The latest state in the directory of a backup, or of a stopped member or standby. All of it was read, and found intact. */
 export interface SavedState {
   readonly files: MemberFiles;
+  readonly directory: MemberDirectory;
   /** The snapshots of the services, followed by that of the consensus module; empty when there are none. */
   readonly snapshots: readonly EntryFields[];
   /** The log after the snapshots. */
@@ -42,10 +49,30 @@ export function readState(platform: Platform, directory: string, isWanted: Entry
       checkHashes(files, recordingId);
     }
     checkSnapshots(files, snapshots);
-    return { files, snapshots, log: readLog(files, files.logRecordingId, snapshots.at(-1), isWanted) };
+    const log = readLog(files, files.logRecordingId, snapshots.at(-1), isWanted);
+    return { files, snapshots, log, directory: new MemberDirectory(platform.files, directory, files.clusterDir) };
   } catch (error) {
     files.close();
     throw error;
+  }
+}
+
+/** Extends a state by the entries that `readState` has left out, as far as they are readable. */
+export function withWholeLog(state: SavedState): SavedState {
+  const read = (isWanted: EntryFilter) =>
+    readLog(state.files, state.files.logRecordingId, state.snapshots.at(-1), isWanted);
+  let reached = 0;
+  try {
+    const log = read((position) => {
+      reached = position;
+      return true;
+    });
+    return { ...state, log };
+  } catch (error) {
+    if (!AeronError.hasCode(error, 'DAMAGED_LOG')) {
+      throw error;
+    }
+    return { ...state, log: read((position) => position < reached) };
   }
 }
 

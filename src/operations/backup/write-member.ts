@@ -1,12 +1,25 @@
 import { CatalogEntry } from '../../archive/server/mod.ts';
-import { type EntryFields, MemberDirectory } from '../../cluster/files/mod.ts';
-import type { Platform } from '../../platform/mod.ts';
+import { BACKUP_FILES, beginTimeline, type EntryFields, MemberDirectory } from '../../cluster/files/mod.ts';
+import type { FileSystem, Platform } from '../../platform/mod.ts';
 import { ArchiveCopy } from './archive-copy.ts';
 import { type ArchiveFiles, readRecording } from './read-log.ts';
 import { type SavedState, writeRecordingLog } from './saved-state.ts';
 
-/** Writes a state into the directory of a new member, which does not exist yet. */
-export function writeMember(platform: Platform, { files, snapshots, log }: SavedState, directory: string): void {
+/** Writes a state durably into the directory of a new member, whose cluster begins a new timeline. */
+export function writeMember(platform: Platform, state: SavedState, directory: string): void {
+  const { position, terms } = state.log;
+  const target = copyState(platform, state, directory);
+  target.replace('restored-term', `${terms.at(-1)?.leadershipTermId ?? -1}`);
+  beginTimeline(state.directory, target, position);
+  // Later positions will belong to other calls.
+  const skipped = target.read('skipped-calls')?.split(/\s+/) ?? [];
+  const kept = skipped.filter((call) => Number.parseInt(call, 10) <= position);
+  target.replace('skipped-calls', kept.length === 0 ? undefined : `${kept.join('\n')}\n`);
+}
+
+/** Writes a state durably into a new directory, from which it can be restored. */
+export function copyState(platform: Platform, state: SavedState, directory: string): MemberDirectory {
+  const { files, snapshots, log } = state;
   const copy = new ArchiveCopy(platform, `${directory}/archive`);
   try {
     const from = snapshots.at(-1)?.logPosition ?? 0;
@@ -17,9 +30,31 @@ export function writeMember(platform: Platform, { files, snapshots, log }: Saved
     });
     const terms = log.terms.map((term) => ({ ...term, recordingId: logRecordingId }));
     writeRecordingLog(platform, `${directory}/cluster`, terms, copies);
-    new MemberDirectory(platform.files, directory).replace('restored-term', `${terms.at(-1)?.leadershipTermId ?? -1}`);
   } finally {
     copy.close();
+  }
+  const target = new MemberDirectory(platform.files, directory);
+  for (const name of BACKUP_FILES) {
+    target.replace(name, state.directory.read(name));
+  }
+  syncTree(platform.files, directory);
+  return target;
+}
+
+/** Calls fsync for a file, or for a directory and everything in it. */
+export function syncTree(files: FileSystem, path: string): void {
+  if (files.stat(path)?.kind === 'directory') {
+    for (const name of files.list(path)) {
+      syncTree(files, `${path}/${name}`);
+    }
+    files.syncDirectory(path);
+    return;
+  }
+  const file = files.open(path, 'r+');
+  try {
+    file.sync(true);
+  } finally {
+    file.close();
   }
 }
 
