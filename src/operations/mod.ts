@@ -18,4 +18,3 @@ export { type RecoverOptions, type RecoverResult, recover } from './recover.ts';
 export { type RestoreOptions, type RestoreResult, restore } from './restore.ts';
 export type { RolloutOptions } from './rollout.ts';
 export type { BackupOptions, BackupResult, TakenBackup } from './take-backup.ts';
-export { readState, writeMember } from './backup/mod.ts';

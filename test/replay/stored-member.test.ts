@@ -11,8 +11,8 @@ import { CopyWord, type FromCopy, POSITION_INDEX } from '../../src/launch/copy/s
 import { foreignSnapshots, ReplayComparison } from '../../src/launch/determinism/find-difference.ts';
 import { type ReplayReport, type ReplayRequest, replayMember } from '../../src/launch/determinism/replay-member.ts';
 import { ArchiveCopy } from '../../src/operations/backup/archive-copy.ts';
+import { readState, writeMember } from '../../src/operations/backup/mod.ts';
 import { writeRecordingLog } from '../../src/operations/backup/saved-state.ts';
-import { readState, writeMember } from '../../src/operations/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { LogCopy, lastEntry, MemberFiles, MemoryStream, RecordedStream } from '../../src/replay/mod.ts';
 import { newRecording } from '../archive/server/recorded.ts';

@@ -9,6 +9,7 @@ import {
 } from '../../agrona/internal.ts';
 import { Adding, type Image } from '../../client/internal.ts';
 import { ChannelUri } from '../../protocol/internal.ts';
+import { type Asking, handOver, positionOf } from '../admin/mod.ts';
 import { CloseReason } from '../codecs/mod.ts';
 import {
   ConsensusModuleAdapter,
@@ -29,16 +30,15 @@ import {
   LATER_ACK_ID,
   SNAPSHOT_FOLLOWS,
 } from '../protocol/mod.ts';
-import type { Asking } from './ask-member.ts';
-import { handOver } from './hand-over.ts';
+import type { StandbyContext } from './context.ts';
 import { ModuleReplica, type SnapshotRequest } from './module-replica.ts';
 import type { StandbyCounters } from './standby-counters.ts';
-import { positionOf, type StandbyLog } from './standby-log.ts';
+import type { StandbyLog } from './standby-log.ts';
 import { trim } from './trim.ts';
 
 const FRAGMENT_LIMIT = 1000;
 
-export interface ServiceFeedParts extends Asking {
+export interface ServiceFeedParts extends Asking<StandbyContext> {
   readonly log: StandbyLog;
   readonly counters: StandbyCounters;
   readonly report: ErrorHandler;

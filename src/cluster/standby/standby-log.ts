@@ -166,5 +166,3 @@ export class StandbyLog {
     }
   }
 }
-
-export { positionOf };
