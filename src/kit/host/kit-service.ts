@@ -241,14 +241,15 @@ export class KitService implements ClusteredService {
         }
         this.#conclude(entry);
         break;
-      case 'openClient':
+      case 'openClient': {
         this.upgrade.follow();
-        this.core.clients.open(entry.position, session.id, session.encodedPrincipal, entry.nowMs);
+        const clientId = this.core.openClient(session, entry);
         this.#driver.chooseFormat(entry, this.#checks.watch);
         this.#driver.format.whenChosen(this.format, () =>
-          leader.describe(entry.position, session, this.#driver.version?.facts, message.correlationId),
+          leader.describe(clientId, session, this.#driver.version?.facts, message.correlationId),
         );
         break;
+      }
       case 'follow':
         if (entry.isLeader) {
           leader.followers.follow(session, message.topic, message.number, this.core.topics);

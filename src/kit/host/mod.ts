@@ -15,6 +15,7 @@
 export { CHECK_TIMER_ID } from './cluster-timers.ts';
 export { type CopyRequest, type EncodedState, WHOLE_STATE } from './copied-state.ts';
 export { type HostOptions, KitService } from './kit-service.ts';
+export { identityIn } from './leader/identity.ts';
 export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './leader/slow-queries.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
 export { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
@@ -24,7 +25,7 @@ export { initialStateOf, run } from './machine/handlers.ts';
 export { isResult, rejectionOf, resultOf } from './machine/outcome-encoding.ts';
 export type { OutcomeList } from './machine/outcome-list.ts';
 export { type Answers, type CallObserver, type Sender, ServiceCore } from './machine/service-core.ts';
-export { placeOf, SKIPPED_CALLS_FILE } from './machine/skipped-calls.ts';
+export { placeOf, readSkippedCalls, SKIPPED_CALLS_FILE } from './machine/skipped-calls.ts';
 export { decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
 export { snapshotOf } from './machine/snapshot-stream.ts';
 export type { Timer } from './machine/timers.ts';

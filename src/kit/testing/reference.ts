@@ -105,7 +105,7 @@ export class Reference {
     } else if (message.kind === 'useFormat') {
       this.#core.useFormat(message.format as LogFormat);
     } else if (message.kind === 'openClient') {
-      this.#core.clients.open(position, sender!.id, sender!.encodedPrincipal, nowMs);
+      this.#core.openClient(sender!, entry);
     } else if (message.kind === 'calls') {
       this.#core.call(message, sender!, entry, {
         sendResults: (clientId, firstSequence, outcomes) =>

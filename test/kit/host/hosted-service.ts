@@ -189,7 +189,7 @@ export class HostedService {
 
   open(sessionId = 1): void {
     this.apply((...start) => new Codecs.OpenClientEncoder().wrapAndApplyHeader(...start).correlationId(9), sessionId);
-    this.clientId = this.cluster.logPosition;
+    this.clientId = [...this.service.core.clients].at(-1)!.id;
     this.sequence = 1;
   }
 

@@ -47,7 +47,7 @@ class SlowService extends KitService {
     super(
       service,
       ingressEndpoints,
-      { runWithin: () => false, openCopy: () => copy, hasRoomForCopy: false, heap },
+      { runWithin: () => false, openCopy: () => copy, hasRoomForCopy: true, heap },
       { isReporting: true },
     );
   }
