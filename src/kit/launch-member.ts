@@ -13,9 +13,15 @@ import {
   ClusterNode,
   type ClusterNodeOptions,
   FALLEN_BEHIND,
+  type LogOptions,
+  logTargetOf,
   moduleUrl,
+  monitorMember,
+  newLog,
   ownDirectory,
   ShutdownSignalBarrier,
+  warnTo,
+  withProperties,
 } from '../launch/internal.ts';
 import { defaultPlatform, type Platform, PlatformError, type SocketAddress, type UdpSocket } from '../platform/mod.ts';
 import { CommonContext } from '../protocol/internal.ts';
@@ -58,7 +64,7 @@ const SNAPSHOT_INTERVAL_NS = 24 * 3600 * SECOND_NS;
  */
 const MIN_MEMORY = 40 * MIB;
 
-export interface ServeOptions {
+export interface ServeOptions extends LogOptions {
   /** The index of this member in `members`, starting with 0. */
   readonly member: number;
   /**
@@ -102,6 +108,11 @@ export interface ServeOptions {
    * and by the other tools. All other calls wait while a handler runs. 100 ms by default; 0 disables the report.
    */
   readonly handlerBudgetMs?: number;
+  /**
+   * The TCP address at which the member serves `/healthz`, `/readyz` and `/metrics` over HTTP, without authentication:
+   * '0.0.0.0:7421', or a port of localhost. By default, it is the value of the variable AERON_MONITOR, or else there is no server.
+   */
+  readonly monitor?: string | number;
   /** Further options for the media driver, the archive and the consensus module, as for `ClusterNode.launch`. */
   readonly node?: Partial<Omit<ClusterNodeOptions, 'services'>>;
 }
@@ -116,6 +127,9 @@ const OPTIONS: Readonly<Record<keyof ServeOptions, true>> = {
   timeouts: true,
   determinismGuard: true,
   handlerBudgetMs: true,
+  monitor: true,
+  logger: true,
+  logFormat: true,
   node: true,
 };
 
@@ -156,7 +170,10 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
         'all members in the option members, in the same order on each',
     );
   }
-  const platform = defaultPlatform();
+  const { clock, environment } = defaultPlatform();
+  const log = { logger: options.logger, logFormat: options.logFormat, service: service.name };
+  const warn = warnTo(newLog(logTargetOf({ ...log, member }, environment), clock));
+  const platform = withProperties(defaultPlatform(), new Map(), warn);
   const directory = absolutePath(platform, `${options.dir}/${service.name}-${member}`);
   const aeronDirectoryName =
     options.node?.driver?.aeronDirectoryName ??
@@ -176,11 +193,18 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
       // Left by a process that was killed. No running process uses this directory, as it would also hold the ports.
       platform.files.removeTree(aeronDirectoryName);
       checkMemory(aeronDirectoryName, platform);
-      return ClusterNode.launch(nodeOptions(service, options, place, running), { timeouts });
+      return ClusterNode.launch(nodeOptions(service, options, place, running), { timeouts, log });
     };
-    const node = await launch();
+    const clusterDir = options.node?.consensusModule?.clusterDir ?? `${directory}/cluster`;
+    const archiveDir = options.node?.archive?.archiveDir ?? `${directory}/archive`;
+    const monitor = await monitorMember(options.monitor, [clusterDir, archiveDir], platform);
+    const node = await launch().catch((error) => {
+      monitor?.close();
+      throw error;
+    });
     const endWatch = watchHandlers(service as AnyService, running, platform, directory);
     return endedBySignals(node, launch, () => {
+      monitor?.close();
       endWatch();
       leaveDirectory();
     });

@@ -1,6 +1,6 @@
 import { AeronError, absolutePath, MILLISECOND_NS } from '../agrona/internal.ts';
 import { Wait } from '../client/internal.ts';
-import { launchStandbyIn, moduleUrl, ServiceCopy, watchStandby } from '../launch/internal.ts';
+import { type LogOptions, launchStandbyIn, moduleUrl, ServiceCopy, watchStandby } from '../launch/internal.ts';
 import { defaultPlatform } from '../platform/mod.ts';
 import { CopyQueries } from './copy-queries.ts';
 import { CopyTopics } from './copy-topics.ts';
@@ -22,7 +22,7 @@ import { serviceModuleOf } from './service-module.ts';
 /** The interval at which the copy of the service learns of new entries, when there are no queries. */
 const FOLLOW_INTERVAL_MS = 100;
 
-export interface StandbyOptions {
+export interface StandbyOptions extends LogOptions {
   /** The addresses of all members, as for `serve`. */
   readonly members: readonly string[];
   /** The directory for the log and the snapshots, as `--dir` of `aeron standby`. */
@@ -44,6 +44,8 @@ const OPTIONS: Readonly<Record<keyof StandbyOptions, true>> = {
   module: true,
   maxLag: true,
   giveUpAfter: true,
+  logger: true,
+  logFormat: true,
 };
 
 /** A standby of a service, with a method for each query, and `follow` for its topics. */
@@ -86,7 +88,8 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     archiveDir: `${directory}/archive`,
     clusterDir,
   };
-  const node = await launchStandbyIn(directory, { standby: { clusterConsensusEndpoints } }, {});
+  const log = { logger: options.logger, logFormat: options.logFormat, service: name };
+  const node = await launchStandbyIn(directory, { standby: { clusterConsensusEndpoints } }, { log });
   writeServiceNote(directory, { name, module: moduleUrl(module), determinismGuard: true }, platform);
   const watch = await watchStandby({ clusterConsensusEndpoints, aeronDirectoryName: node.aeronDirectoryName });
   const queries = new CopyQueries(() => new ServiceCopy(copied), clock, limits.queryTimeoutMs);
