@@ -5,12 +5,16 @@ import { notes } from './notes.ts';
 
 /** A gateway whose client calls a simulated cluster. The cluster runs only during `settled`. */
 export class SimulatedGateway {
-  readonly service = new SimulatedService(notes, { seed: 5, memberCount: 1 });
+  readonly service: SimulatedService;
   client!: ServiceClient<typeof notes>;
   handle!: GatewayHandler;
 
-  static async start(options: GatewayOptions = {}): Promise<SimulatedGateway> {
-    const gateway = new SimulatedGateway();
+  constructor(seed: number) {
+    this.service = new SimulatedService(notes, { seed, memberCount: 1 });
+  }
+
+  static async start(options: GatewayOptions = {}, seed = 5): Promise<SimulatedGateway> {
+    const gateway = new SimulatedGateway(seed);
     gateway.client = await gateway.service.connect<typeof notes>();
     return gateway.with(options);
   }
