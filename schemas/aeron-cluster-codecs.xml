@@ -705,4 +705,8 @@
     <field name="clusterSessionId" id="2" type="clusterSessionId_t"/>
     <data name="ingressEndpoints" id="3" type="varAsciiEncoding"/>
   </sbe:message>
+
+  <sbe:message name="StampCarrier" id="30011" description="Carries the trailer with the stamp of a member outside of elections">
+    <field name="memberId" id="1" type="int32" description="Member id of the sender"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -65,3 +65,4 @@ export * from './change-response.ts';
 export * from './member-list.ts';
 export * from './hello.ts';
 export * from './members-event.ts';
+export * from './stamp-carrier.ts';

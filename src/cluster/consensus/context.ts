@@ -19,6 +19,7 @@ import { type LocalArchiveOptions, localArchiveOptions } from '../../archive/cli
 import { defaultPlatform, type Platform } from '../../platform/mod.ts';
 import { ChannelUri, CommonContext } from '../../protocol/internal.ts';
 import { BackupQueryDecoder, HeartbeatRequestDecoder, StandbySnapshotDecoder } from '../codecs/mod.ts';
+import { MemberDirectory } from '../files/mod.ts';
 import { ClusterError } from '../protocol/mod.ts';
 import type { ClusterMember } from './core/cluster-member.ts';
 import { determineMember, parseClusterMembers } from './core/cluster-members.ts';
@@ -41,6 +42,7 @@ export type ConsensusModuleContext = ResolvedOptions & {
   readonly aeronDirectoryName: string;
   readonly clusterServicesDirectoryName: string;
   readonly markFileDir: string;
+  readonly directory: MemberDirectory;
   readonly ingressChannel: string;
   readonly replicationChannel: string;
   readonly agentRoleName: string;
@@ -105,6 +107,9 @@ export function createContext(given: ConsensusModuleOptions, givenSources?: Opti
       options.aeronDirectoryName ??
       CommonContext.defaultAeronDirectoryName(platform.environment),
     clusterServicesDirectoryName: options.clusterServicesDirectoryName || clusterDir,
+    directory: options.memberDir
+      ? new MemberDirectory(platform.files, options.memberDir, clusterDir)
+      : MemberDirectory.ofCluster(platform.files, clusterDir),
     markFileDir: options.markFileDir || clusterDir,
     ingressChannel: required(options, 'ingressChannel'),
     replicationChannel: required(options, 'replicationChannel'),

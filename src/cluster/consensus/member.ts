@@ -85,7 +85,7 @@ export class Member {
     const peers = new PeerSide(base, resources, connections, clients.requests, compatibility);
 
     const { failures, log, planner, recording, replicated, services, snapshotRecording, snapshots } = logSide;
-    const { catchups, clocks, links } = peers;
+    const { admission, catchups, clocks, links } = peers;
     this.farewell = new Farewell({ ...base, links });
     const copier = new RecordingCopier({
       ...base,
@@ -118,6 +118,7 @@ export class Member {
       nodeState,
       replicated,
       services,
+      admission,
       links,
       clocks,
       catchups,
@@ -160,6 +161,7 @@ export class Member {
         startFromLeader({
           ...files,
           core,
+          admission,
           links,
           consensus: peers.consensus,
           copier,

@@ -89,6 +89,12 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
     defaultText: '`clusterDir`',
     description: 'Directory in which the services have their mark files, for tools that read them.',
   }),
+  memberDir: Option.path({
+    property: 'aeron.cluster.member.dir',
+    defaultText: 'the parent of `clusterDir`',
+    description:
+      'Directory of the file `skipped-calls`, which the member passes on to backups and to members that copy its log.',
+  }),
   markFileDir: Option.path({
     property: 'aeron.cluster.mark.file.dir',
     defaultText: '`clusterDir`',

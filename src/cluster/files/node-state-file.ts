@@ -24,6 +24,8 @@ const LOG_POSITION_OFFSET = 16;
  * members leave it unchanged.
  */
 const COPY_OFFSET = 4096;
+/** The offset of the highest known commit position, in a page of its own. Upstream's members leave it unchanged. */
+const COMMIT_POSITION_OFFSET = 8192;
 
 /**
  * The state that a member must keep outside of the log and its snapshots: the last term in which it voted.
@@ -107,6 +109,16 @@ export class NodeStateFile {
     }
     this.updateCandidateTermId(candidateTermId, logPosition, timestampMs);
     return candidateTermId;
+  }
+
+  /** The highest position that the member knew to be committed; 0 for none. */
+  commitPosition(): number {
+    return this.buffer.getInt64(COMMIT_POSITION_OFFSET);
+  }
+
+  /** Does not wait for the device: the position survives the process, but a power cut may leave an earlier one. */
+  setCommitPosition(position: number): void {
+    this.buffer.putInt64Release(COMMIT_POSITION_OFFSET, position);
   }
 
   close(): void {

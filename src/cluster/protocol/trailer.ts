@@ -11,7 +11,7 @@ import type { AtomicBuffer } from '../../agrona/internal.ts';
 /** Negative and not ASCII, unlike the ids, positions and endpoints with which messages end. */
 const TAG = 0x9d1d_e7a1 | 0;
 const FOOTER_LENGTH = 8;
-const MAX_TEXT_LENGTH = 4096;
+const MAX_TEXT_LENGTH = 32 * 1024;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 

@@ -14,6 +14,7 @@ import type { ModuleState } from '../member/module-state.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import type { Roster } from '../member/roster.ts';
 import type { ModuleCounters } from '../module-counters.ts';
+import type { Admission } from '../peers/admission.ts';
 import type { CatchupReplays } from '../peers/catchup-replays.ts';
 import type { ConsensusEvents } from '../peers/consensus-events.ts';
 import type { MemberClocks } from '../peers/member-clocks.ts';
@@ -31,6 +32,7 @@ export interface ActionPerformerParts {
   readonly nodeState: NodeStateFile;
   readonly replicated: ReplicatedState;
   readonly services: Services;
+  readonly admission: Admission;
   readonly links: MemberLinks;
   /** undefined unless the members agree on the cluster time. */
   readonly clocks: MemberClocks | undefined;
@@ -71,6 +73,7 @@ export class ActionPerformer implements ActionExecutor {
         }
         return parts.links.send(action.to, action.message);
       case 'appendNewLeadershipTermEvent':
+        parts.admission.onQuorumJoined();
         return this.#appendNewLeadershipTermEvent(action);
       case 'setCommitPosition':
         this.#setCommitPosition(action.position);
@@ -149,12 +152,14 @@ export class ActionPerformer implements ActionExecutor {
   }
 
   #onElection(action: ActionOf<'electionStarted' | 'electionStateChanged'>): void {
-    const { context, counters, procedures, report } = this.#p;
+    const { admission, context, counters, procedures, report } = this.#p;
     if (action.type === 'electionStarted') {
       // The last heartbeats of this member as a leader or a follower must no longer be repeated.
       context.platform.standIn?.hush();
       counters.electionCount.incrementRelease();
-      if (!action.isNodeStartup && action.isPlanned !== true) {
+      if (action.isNodeStartup) {
+        admission.onFirstElection(action.appendPosition);
+      } else if (action.isPlanned !== true) {
         report(new ClusterEvent(action.reason));
       }
       return;
@@ -163,6 +168,10 @@ export class ActionPerformer implements ActionExecutor {
     if (action.to === ElectionState.INIT) {
       // The election starts over: its last attempt may wait for events that never happen.
       procedures.clear();
+    } else if (action.to === ElectionState.LEADER_LOG_REPLICATION) {
+      admission.onBallotWon();
+    } else if (action.to === ElectionState.CLOSED) {
+      admission.onCaughtUp(action.logPosition);
     }
   }
 
@@ -224,7 +233,10 @@ export class ActionPerformer implements ActionExecutor {
   }
 
   #setCommitPosition(position: number): void {
-    const { counters, replicated, view } = this.#p;
+    const { counters, nodeState, replicated, view } = this.#p;
+    if (position > nodeState.commitPosition()) {
+      nodeState.setCommitPosition(position);
+    }
     counters.commitPosition.setRelease(position);
     if (view.isLeader) {
       replicated.onCommitted(position);

@@ -120,6 +120,14 @@ export class Ballot {
     if (core.isLeader && !core.members.includes(follower)) {
       return undefined;
     }
+    follower.isNonVoter = message.isNonVoter === true;
+    if (follower.isNonVoter) {
+      follower.discount();
+      if (core.isLeader && message.logLeadershipTermId <= record.electionTermId) {
+        this.#asLeader.answerCanvass(follower, message);
+      }
+      return undefined;
+    }
     const isLooking = record.state === ElectionState.CANVASS || record.state === ElectionState.NOMINATE;
     if (isLooking && !follower.isHeard) {
       // The member may have begun its election after this one sent its position, and may have missed it.

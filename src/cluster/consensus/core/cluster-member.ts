@@ -18,6 +18,8 @@ export class ClusterMember {
   isBallotSent = false;
   /** The member's vote in the ballot of `candidateTermId`; undefined until it has answered. */
   vote: boolean | undefined = undefined;
+  /** Whether the member is running, but takes no part in the ballots of this one. */
+  isNonVoter = false;
   candidateTermId = NULL_VALUE;
   /** The last term of the member's log; -1 when it is unknown. `logPosition` is the end of that log. */
   logTermId = NULL_VALUE;
@@ -52,6 +54,7 @@ export class ClusterMember {
     this.isLive = false;
     this.isLogReplayed = false;
     this.vote = undefined;
+    this.isNonVoter = false;
     this.candidateTermId = NULL_VALUE;
     this.logTermId = NULL_VALUE;
     this.logPosition = NULL_VALUE;
@@ -62,6 +65,11 @@ export class ClusterMember {
     this.logTermId = leadershipTermId;
     this.logPosition = logPosition;
     this.timeOfLastAppendPositionNs = nowNs;
+  }
+
+  /** Called when the member must not count for any quorum until it reports a position again. */
+  discount(): void {
+    this.updateLogPosition(NULL_VALUE, NULL_VALUE, Number.MIN_SAFE_INTEGER);
   }
 
   /** Whether the member has reported the end of its log in this election. */

@@ -53,6 +53,8 @@ export interface RecoveredState {
   readonly logRecordingId: number;
   /** The newest term in which this member has voted, from the node state file; -1 when it has never voted. */
   readonly candidateTermId: number;
+  /** The highest position that this member knew to be committed before its start. */
+  readonly knownCommitPosition?: number;
   /** The valid terms of the recording log. */
   readonly terms: readonly TermEntry[];
   /** The list of members in the loaded snapshot, and those in the log after it. */
@@ -83,6 +85,8 @@ export class CoreState {
   /** The newest term in which this member has voted, as stored on the disk. */
   candidateTermId: number;
   commitPosition: number;
+  /** The part of the recovered log that is committed, although it may not be applied yet. */
+  readonly recoveredCommitPosition: number;
   logRecordingId: number;
   /** The position of the log publication of this member when it leads; -1 otherwise. */
   publicationPosition = NULL_VALUE;
@@ -117,6 +121,7 @@ export class CoreState {
     this.recoveredTermBaseLogPosition = recovered.termBaseLogPosition;
     this.candidateTermId = recovered.candidateTermId;
     this.commitPosition = recovered.commitPosition;
+    this.recoveredCommitPosition = Math.min(recovered.knownCommitPosition ?? 0, recovered.appendPosition);
     this.logRecordingId = recovered.logRecordingId;
     this.recordingStopPosition = recovered.appendPosition;
     this.terms = new TermLog(recovered.terms, {

@@ -209,7 +209,7 @@ export class Election {
   #truncate(message: NewLeadershipTerm): void {
     const record = this.#record;
     const { appendPosition, candidateTermId, core, electionTermId, logPosition, state } = record;
-    const { commitPosition } = core;
+    const commitPosition = Math.max(core.commitPosition, core.recoveredCommitPosition);
     const { logLeadershipTermId, nextTermBaseLogPosition: newPosition } = message;
     const positions =
       `commitPosition=${commitPosition} appendPosition=${appendPosition}` +

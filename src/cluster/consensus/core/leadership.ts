@@ -134,6 +134,9 @@ export class Leadership {
       return;
     }
     follower.updateLogPosition(message.logLeadershipTermId, message.logPosition, state.nowNs);
+    if (message.isNonVoter === true && state.members.includes(follower)) {
+      follower.discount();
+    }
     follower.isLive = false;
     this.#stopCatchupReplay(follower);
     follower.isCatchingUp = false;

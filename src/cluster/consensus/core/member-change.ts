@@ -179,7 +179,17 @@ export class MemberChange {
   }
 
   #awaitCommit({ memberId, type }: AddMember | RemoveMember): void {
-    const { members, membership } = this.#state;
+    const { members, membership, thisMember } = this.#state;
+    const listed = members.find(({ id }) => id === memberId);
+    if (
+      listed !== undefined &&
+      listed !== thisMember &&
+      membership.latest === this.#listAtBegin &&
+      !this.#isFollowing(listed)
+    ) {
+      this.progress = `member ${memberId} is already listed, and has to be started and catch up`;
+      return;
+    }
     this.progress = 'a quorum has to record the new list of members';
     if (membership.latest !== undefined && membership.latest === this.#listAtBegin) {
       // Nothing is left to change. But only a commit shows that this member still leads, and that its list is the latest.

@@ -17,6 +17,8 @@ export interface CanvassPosition {
   /** The newest term whose leader the sender knows. */
   readonly leadershipTermId: number;
   readonly followerMemberId: number;
+  /** Set by the receiver when the two must not vote for each other. The sender may still follow a leader. */
+  readonly isNonVoter?: boolean;
 }
 
 /** A candidate's request for a vote. */

@@ -80,13 +80,13 @@ export function hasQuorumAtPosition(
   return reached >= quorumThreshold(members.length);
 }
 
-/** Whether all members would vote for the candidate. A leader that has closed gracefully is ignored. */
+/** Whether all members would vote for the candidate. Non-voters and a leader that has closed gracefully are ignored. */
 export function isUnanimousCandidate(
   members: readonly ClusterMember[],
   candidate: ClusterMember,
   gracefulClosedLeaderId: number,
 ): boolean {
-  const voters = members.filter(({ id }) => id !== gracefulClosedLeaderId);
+  const voters = members.filter(({ id, isNonVoter }) => id !== gracefulClosedLeaderId && !isNonVoter);
   return voters.length >= quorumThreshold(members.length) && voters.every((member) => member.willVoteFor(candidate));
 }
 

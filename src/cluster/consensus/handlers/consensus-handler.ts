@@ -1,5 +1,5 @@
 import { type ErrorHandler, messageOf, printable } from '../../../agrona/internal.ts';
-import type { Header } from '../../../client/internal.ts';
+import type { Header, Image } from '../../../client/internal.ts';
 import { ClusterError, ClusterEvent, ConsensusModuleState } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { Change, ConsensusEvent } from '../core/events.ts';
@@ -8,16 +8,20 @@ import { refineResponseChannel } from '../member/channels.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { Roster } from '../member/roster.ts';
+import type { Admission } from '../peers/admission.ts';
 import type { BackupRequests } from '../peers/backup-requests.ts';
 import type { BackupRequest, ConsensusListener, StandbySnapshot } from '../peers/consensus-adapter.ts';
 import type { ConsensusEvents, LeaderContext } from '../peers/consensus-events.ts';
 import type { MemberAddresses } from '../peers/member-addresses.ts';
+import { type MemberStamp, parseStamp } from '../peers/member-stamp.ts';
 
 export interface ConsensusHandlerParts {
   readonly view: MemberView;
   readonly context: ConsensusModuleContext;
   readonly compatibility: Compatibility;
   readonly addresses: MemberAddresses;
+  readonly admission: Admission;
+  readonly sendStamp: (memberId: number) => void;
   readonly backups: BackupRequests;
   readonly roster: Roster;
   /** undefined when messages are not logged. */
@@ -32,16 +36,21 @@ export class ConsensusHandler implements ConsensusListener {
   readonly #p: ConsensusHandlerParts;
   /** The application version of the last leader that was refused, so that it is reported only once. */
   #refusedAppVersion: number | undefined;
+  readonly #stamps = new WeakMap<Image, MemberStamp>();
 
   constructor(parts: ConsensusHandlerParts) {
     this.#p = parts;
   }
 
   onConsensusMessage(message: ConsensusMessage, extra: number, { image }: Header, leader?: LeaderContext): void {
-    const { addresses, events, roster, step } = this.#p;
+    const { addresses, admission, events, roster, sendStamp, step, view } = this.#p;
+    const stamp = image && this.#stamps.get(image);
     if (message.type === 'hello') {
       // It may come from a member that is not known here yet.
-      step(message);
+      const hello = admission.admit(message, stamp);
+      if (hello !== undefined) {
+        step(hello);
+      }
       return;
     }
     const sender = senderOf(message);
@@ -53,8 +62,27 @@ export class ConsensusHandler implements ConsensusListener {
       return;
     }
     events?.onMessage(message, extra, leader);
-    if (leader === undefined || this.#isCompatible(leader)) {
-      step(message);
+    if (message.type === 'canvassPosition' && stamp !== undefined && !view.isInElection) {
+      // A member that has lost its storage waits for the followers to confirm their leader.
+      sendStamp(message.followerMemberId);
+    }
+    const admitted = admission.admit(message, stamp);
+    if (admitted !== undefined && (leader === undefined || this.#isCompatible(leader))) {
+      step(admitted);
+    }
+  }
+
+  onStamp(text: string, header: Header): void {
+    const { addresses, admission, roster } = this.#p;
+    const { image } = header;
+    const stamp = parseStamp(text);
+    if (stamp === undefined) {
+      this.onMalformedConsensusMessage('its stamp is invalid', header);
+    } else if (image !== undefined) {
+      this.#stamps.set(image, stamp);
+      if (roster.find(stamp.memberId) !== undefined && addresses.isHeard(stamp.memberId, image)) {
+        admission.hear(stamp);
+      }
     }
   }
 

@@ -26,7 +26,7 @@ import {
   VoteDecoder,
 } from '../../codecs/mod.ts';
 import type { Snapshot } from '../../files/mod.ts';
-import { ClusterError } from '../../protocol/mod.ts';
+import { ClusterError, readTrailer } from '../../protocol/mod.ts';
 import { parseClusterMembers, parseMemberEndpoints } from '../core/cluster-members.ts';
 import type { Change } from '../core/events.ts';
 import type { ConsensusMessage, Hello } from '../core/messages.ts';
@@ -75,6 +75,8 @@ export interface ConsensusListener {
   onConsensusChallengeResponse(correlationId: bigint, encodedCredentials: Uint8Array, header: Header): void;
   /** Called with the clock of a member, in milliseconds since 1970. */
   onMemberClock(memberId: number, epochMs: number, header: Header): void;
+  /** Called with the trailer of a message, before the message itself. */
+  onStamp?(text: string, header: Header): void;
   /** Called when a message is truncated, or does not belong to this protocol. */
   onMalformedConsensusMessage(reason: unknown, header: Header): void;
 }
@@ -133,6 +135,10 @@ export class ConsensusAdapter {
     } catch (error) {
       this.#listener.onMalformedConsensusMessage(error, header);
       return;
+    }
+    const stamp = readTrailer(buffer, offset, length);
+    if (stamp !== undefined) {
+      this.#listener.onStamp?.(stamp, header);
     }
     tell?.();
   }

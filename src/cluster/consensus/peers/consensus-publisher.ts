@@ -15,6 +15,7 @@ import {
   MessageHeaderEncoder,
   NewLeadershipTermEncoder,
   RequestVoteEncoder,
+  StampCarrierEncoder,
   StopCatchupEncoder,
   TakeOverEncoder,
   TerminationAckEncoder,
@@ -22,7 +23,7 @@ import {
   VoteEncoder,
 } from '../../codecs/mod.ts';
 import type { Entry, Snapshot } from '../../files/mod.ts';
-import { ClusterError, CONSENSUS_PROTOCOL_VERSION } from '../../protocol/mod.ts';
+import { ClusterError, CONSENSUS_PROTOCOL_VERSION, putTrailer } from '../../protocol/mod.ts';
 import type { ClusterSession } from '../clients/cluster-session.ts';
 import type { SessionResponse } from '../clients/session-response.ts';
 import type { ConsensusMessage, NewLeadershipTerm } from '../core/messages.ts';
@@ -53,6 +54,8 @@ export interface ConsensusPublisherContext {
   readonly standIn?: StandInNotes | undefined;
   /** The cluster time. */
   time(): bigint;
+  /** The trailer of an answer to a backup. */
+  backupTrailer?(): string;
 }
 
 /**
@@ -72,14 +75,14 @@ export class ConsensusPublisher {
   }
 
   /** Sends a message to a member. Also returns false while there is no publication to the member. */
-  send(publication: ExclusivePublication | undefined, message: ConsensusMessage): boolean {
+  send(publication: ExclusivePublication | undefined, message: ConsensusMessage, stamp?: string): boolean {
     if (publication === undefined) {
       return false;
     }
     const length = HEADER_LENGTH + this.#encode(message);
-    if (message.type === 'hello') {
+    if (stamp !== undefined || message.type === 'hello') {
       // It may be longer than a frame.
-      return attempts.offer(publication, this.#buffer, 0, length) > 0;
+      return attempts.offer(publication, this.#buffer, 0, this.#withTrailer(length, stamp)) > 0;
     }
     if (attempts.tryClaim(publication, length, this.#claim) < 0) {
       return false;
@@ -88,6 +91,18 @@ export class ConsensusPublisher {
     this.#claim.commit();
     this.#noteHeartbeat(publication, message, length);
     return true;
+  }
+
+  sendStamp(publication: ExclusivePublication, memberId: number, stamp: string): boolean {
+    const encoder = new StampCarrierEncoder().wrapAndApplyHeader(this.#buffer, 0, this.#header).memberId(memberId);
+    return (
+      attempts.offer(publication, this.#buffer, 0, this.#withTrailer(HEADER_LENGTH + encoder.encodedLength(), stamp)) >
+      0
+    );
+  }
+
+  #withTrailer(length: number, text: string | undefined): number {
+    return text === undefined ? length : putTrailer(this.#buffer, length, text);
   }
 
   /** Stores the last position sent to a member, which is repeated as a heartbeat while this member is busy. */
@@ -134,7 +149,7 @@ export class ConsensusPublisher {
         .serviceId(snapshot.serviceId);
     }
     encoder.clusterMembers(response.clusterMembers);
-    return this.#respond(session, encoder.encodedLength());
+    return this.#respond(session, encoder.encodedLength(), this.#context.backupTrailer?.());
   }
 
   /** Answers the heartbeat of a standby. */
@@ -150,8 +165,15 @@ export class ConsensusPublisher {
     return this.#respond(session, encodeChangeAnswer(this.#buffer, correlationId, answer));
   }
 
-  #respond(session: ClusterSession, encodedLength: number): boolean {
-    return answerAttempts.offer(session.response, this.#buffer, 0, HEADER_LENGTH + encodedLength) > 0;
+  #respond(session: ClusterSession, encodedLength: number, trailer?: string): boolean {
+    return (
+      answerAttempts.offer(
+        session.response,
+        this.#buffer,
+        0,
+        this.#withTrailer(HEADER_LENGTH + encodedLength, trailer),
+      ) > 0
+    );
   }
 
   /** Encodes a message into the buffer. Returns its length without the message header. */

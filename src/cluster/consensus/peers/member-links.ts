@@ -73,7 +73,7 @@ export class MemberLinks {
    */
   send(memberId: number, message: ConsensusMessage): boolean {
     try {
-      return this.#publisher.send(this.#publicationTo(memberId), message);
+      return this.#publisher.send(this.publicationTo(memberId), message);
     } catch (error) {
       this.#report(error);
       return false;
@@ -92,12 +92,12 @@ export class MemberLinks {
 
   /** Whether a message to a member can be sent now. */
   isConnected(memberId: number): boolean {
-    return this.#publicationTo(memberId)?.isConnected === true;
+    return this.publicationTo(memberId)?.isConnected === true;
   }
 
   /** Offers an encoded message to a member, once. A caller that needs an answer must retry. */
   offer(memberId: number, buffer: AtomicBuffer, length: number): void {
-    this.#publicationTo(memberId)?.offer(buffer, 0, length);
+    this.publicationTo(memberId)?.offer(buffer, 0, length);
   }
 
   /** Continues to add publications. Returns the number of added publications. */
@@ -117,7 +117,7 @@ export class MemberLinks {
     }
   }
 
-  #publicationTo(memberId: number): ExclusivePublication | undefined {
+  publicationTo(memberId: number): ExclusivePublication | undefined {
     return this.#links.find((link) => link.memberId === memberId)?.publication;
   }
 

@@ -1,8 +1,10 @@
+import { identityIn } from '../../files/mod.ts';
 import { NodeControlToggle } from '../../protocol/mod.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
 import { ConsensusHandler } from '../handlers/consensus-handler.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { MemberBase } from '../member/member-base.ts';
+import { Admission } from '../peers/admission.ts';
 import { BackupRequests } from '../peers/backup-requests.ts';
 import { CatchupReplays } from '../peers/catchup-replays.ts';
 import { ConsensusAdapter } from '../peers/consensus-adapter.ts';
@@ -11,12 +13,14 @@ import { ConsensusPublisher } from '../peers/consensus-publisher.ts';
 import { MemberAddresses } from '../peers/member-addresses.ts';
 import { MemberClocks } from '../peers/member-clocks.ts';
 import { MemberLinks } from '../peers/member-links.ts';
+import { StampingPublisher } from '../peers/stamping-publisher.ts';
 import type { Resources } from '../resources.ts';
 import type { MemberConnections } from '../start/member-connections.ts';
 import type { ClientSide } from './client-side.ts';
 
 /** The components of a member for the other members of the cluster, and for its backups. */
 export class PeerSide {
+  readonly admission: Admission;
   readonly links: MemberLinks;
   readonly consensus: ConsensusAdapter;
   readonly catchups: CatchupReplays;
@@ -26,6 +30,7 @@ export class PeerSide {
   readonly #base: MemberBase;
   readonly #resources: Resources;
   readonly #addresses: MemberAddresses;
+  readonly #stamping: StampingPublisher;
   readonly #backups: BackupRequests;
 
   constructor(
@@ -39,15 +44,23 @@ export class PeerSide {
     const { agreedClock, clock, members, platform } = context;
     const { aeron, counters, recordingLog } = resources;
     const memberId = context.thisMember.id;
+    const admission = new Admission(base, resources);
+    this.admission = admission;
     const publisher = new ConsensusPublisher({
       appVersion: context.appVersion,
       standIn: platform.standIn,
       time: () => clock.time(),
+      backupTrailer: () =>
+        JSON.stringify({
+          ...identityIn(admission.identity.record),
+          skippedCalls: context.directory.read('skipped-calls'),
+        }),
     });
+    this.#stamping = new StampingPublisher(publisher, admission, base.view);
     this.#base = base;
     this.#resources = resources;
     this.events = events === undefined ? undefined : new ConsensusEvents(events, memberId);
-    this.links = new MemberLinks(aeron, publisher, context, report);
+    this.links = new MemberLinks(aeron, this.#stamping, context, report);
     this.clocks =
       agreedClock === undefined
         ? undefined
@@ -88,6 +101,8 @@ export class PeerSide {
         ...base,
         events: this.events,
         compatibility,
+        admission,
+        sendStamp: (id) => this.#stamping.refresh(this.links.publicationTo(id), Number.POSITIVE_INFINITY),
         addresses: this.#addresses,
         backups: this.#backups,
       }),
@@ -105,6 +120,10 @@ export class PeerSide {
     const { commitPosition } = this.#resources.counters;
     this.clocks?.poll(nowNs);
     this.#addresses.poll(nowNs);
+    this.admission.poll(nowNs);
+    for (const { id } of this.#base.roster.peers) {
+      this.#stamping.refresh(this.links.publicationTo(id), nowNs);
+    }
     let workCount = this.links.poll(nowNs) + this.catchups.poll();
     workCount += this.#backups.processStandbySnapshots(commitPosition.getPlain(), nowNs);
     if (view.offersCopies) {

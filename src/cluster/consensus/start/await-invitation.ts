@@ -7,9 +7,10 @@ import { NO_ORIGIN } from '../core/member-list.ts';
 import { type Hello, MAX_MISSED_TERMS, newestTermOf } from '../core/messages.ts';
 import type { MemberCore } from '../member/member-core.ts';
 import type { Roster } from '../member/roster.ts';
+import type { Admission } from '../peers/admission.ts';
 import type { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
-import type { FoundLeader } from './find-leader.ts';
+import { emptyCanvass, type FoundLeader, meetIfListed } from './find-leader.ts';
 
 /** The time after which a member says that it is still waiting. */
 const REPORT_NS = 10 * SECOND_NS;
@@ -17,6 +18,7 @@ const REPORT_NS = 10 * SECOND_NS;
 export interface InvitationParts {
   readonly core: MemberCore;
   readonly context: ConsensusModuleContext;
+  readonly admission: Admission;
   readonly links: MemberLinks;
   readonly consensus: ConsensusAdapter;
   readonly roster: Roster;
@@ -24,11 +26,11 @@ export interface InvitationParts {
 }
 
 /**
- * Waits until a leader wants to add this member, which has no data, and has told it where the log ends. Other leaders are
- * ignored: one that still lists an earlier member with this id would count on what that one had recorded.
+ * Waits until a leader wants to add this member, which has no data, and has told it where the log ends. If it is listed
+ * already, it has lost its storage, and needs no invitation.
  */
 export function* awaitInvitation(parts: InvitationParts): Procedure<FoundLeader> {
-  const { consensus, context, core, links, report, roster } = parts;
+  const { admission, consensus, context, core, links, report, roster } = parts;
   const { memberId } = core;
   let inviterId = NULL_VALUE;
   let leader: FoundLeader | undefined;
@@ -43,17 +45,29 @@ export function* awaitInvitation(parts: InvitationParts): Procedure<FoundLeader>
         mistakenId = event.receiverMemberId;
         report(new ClusterEvent(`this is member ${memberId}, and cannot be added as member ${mistakenId}`));
       }
+    } else if (event.type === 'hello' && event.kind === 'NEWS') {
+      meetIfListed(event, parts);
     } else if (
       (event.type === 'newLeadershipTerm' || event.type === 'logPurged') &&
-      event.leaderMemberId === inviterId
+      (event.leaderMemberId === inviterId || admission.isListedBy(event.leaderMemberId))
     ) {
       leader = newestTermOf(event) < MAX_MISSED_TERMS ? event : leader;
     }
   };
   try {
     let reportNs = core.nowNs + REPORT_NS;
+    let canvassNs = core.nowNs;
     while (leader === undefined) {
-      if (core.nowNs >= reportNs) {
+      const listing = roster.peers.filter(({ id }) => admission.isListedBy(id));
+      if (core.nowNs >= canvassNs) {
+        canvassNs = core.nowNs + context.electionStatusIntervalNs;
+        for (const { id } of listing) {
+          links.send(id, emptyCanvass(memberId));
+        }
+      }
+      if (listing.length > 0) {
+        admission.poll(core.nowNs);
+      } else if (core.nowNs >= reportNs) {
         reportNs = Number.POSITIVE_INFINITY;
         const { ingress } = context.thisMember.endpoints;
         report(
@@ -90,11 +104,6 @@ function accept({ context, links, roster }: InvitationParts, { memberId: inviter
   if (members !== '') {
     // With the note, this member searches the copy for lists of members, even if its options have no other member.
     roster.note(members);
-    links.send(inviterId, {
-      type: 'canvassPosition',
-      ...nothing,
-      logLeadershipTermId: NULL_VALUE,
-      followerMemberId: id,
-    });
+    links.send(inviterId, emptyCanvass(id));
   }
 }

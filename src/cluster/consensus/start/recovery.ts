@@ -143,6 +143,7 @@ function createCore(
       appendPosition: plan.appendedLogPosition,
       logRecordingId: recording.recordingId,
       candidateTermId: nodeState.candidateTermId(),
+      knownCommitPosition: nodeState.commitPosition(),
       terms: recordingLog.entries.filter(({ type, isValid }) => isValid && type === EntryType.TERM),
       ...recoveredMembers,
     },

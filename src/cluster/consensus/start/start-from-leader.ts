@@ -11,7 +11,7 @@ import {
 import type { AeronArchive } from '../../../archive/client/mod.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import { EntryType, type NodeStateFile, type RecordingLog, readLagNote, removeLagNote } from '../../files/mod.ts';
-import { ClusterError, ClusterEvent, noteJoining } from '../../protocol/mod.ts';
+import { ClusterError, ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { awaitStopPosition } from '../log/log-recording.ts';
 import type { RecordingCopier } from '../log/recording-copier.ts';
@@ -19,6 +19,7 @@ import type { RecoveryPlanner } from '../log/recovery-planner.ts';
 import type { MemberCore } from '../member/member-core.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import type { Roster } from '../member/roster.ts';
+import type { Admission } from '../peers/admission.ts';
 import type { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import { awaitInvitation } from './await-invitation.ts';
@@ -36,6 +37,7 @@ export interface StartFromLeaderParts {
   readonly recordingLog: RecordingLog;
   readonly nodeState: NodeStateFile;
   readonly planner: RecoveryPlanner;
+  readonly admission: Admission;
   readonly links: MemberLinks;
   readonly consensus: ConsensusAdapter;
   readonly copier: RecordingCopier;
@@ -62,7 +64,7 @@ export interface StartFromLeaderParts {
  * implementation, because it has as much of the log as the leader.
  *
  * When a quorum has no files, the cluster is new. In that case, and when no leader answers, the member starts with its
- * own files.
+ * own files. After a failed copy it catches up in the election, without a vote: see `VotingRight`.
  *
  * @throws ClusterError INVALID_SNAPSHOT when its snapshots are damaged and there is no leader to copy from; DAMAGED_LOG
  *   when the only member of a cluster cannot read its log
@@ -71,9 +73,8 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   const { context, core, recordingLog, report } = parts;
   const isEmpty = recordingLog.entries.length === 0;
   const { files } = context.platform;
-  if (!isEmpty) {
-    noteJoining(files, context.clusterDir, false);
-  } else if (context.joinsCluster) {
+  parts.admission.onFilesOpened();
+  if (isEmpty && context.joinsCluster) {
     while (!(yield* tryToCopy(parts, yield* awaitInvitation(parts)))) {
       const retryNs = core.nowNs + RETRY_INTERVAL_NS;
       yield* untilTrue(() => core.nowNs >= retryNs);
@@ -136,17 +137,15 @@ function* copyAsNoted(parts: StartFromLeaderParts): Procedure<void> {
 
 /** Returns whether there was a leader, and this member has copied everything that it offers. */
 function* tryToCopy(parts: StartFromLeaderParts, leader: FoundLeader | undefined): Procedure<boolean> {
-  const { context, nodeState, recordingLog, report } = parts;
-  const { clusterDir, platform } = context;
+  const { context, nodeState, report } = parts;
+  const { platform } = context;
   if (leader === undefined) {
     return false;
   }
   // Before it lost its files, this member may have voted in any term up to this one. It must not vote in them again.
   nodeState.proposeMaxCandidateTermId(leader.leadershipTermId, 0, platform.clock.epochTimeMs());
   try {
-    noteJoining(platform.files, clusterDir, recordingLog.entries.length === 0);
     yield* copyFromLeader(parts, leader);
-    noteJoining(platform.files, clusterDir, false);
     return true;
   } catch (cause) {
     const why = messageOf(cause);
@@ -156,8 +155,9 @@ function* tryToCopy(parts: StartFromLeaderParts, leader: FoundLeader | undefined
 }
 
 function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Procedure<void> {
-  const { archive, background, context, copier, recordingLog } = parts;
-  const { snapshots, logRecordingId } = yield* askLeader(parts, leader.leaderMemberId);
+  const { admission, archive, background, context, copier, nodeState, recordingLog } = parts;
+  const { identity, snapshots, logRecordingId } = yield* askLeader(parts, leader.leaderMemberId);
+  admission.checkSource(leader.leaderMemberId, identity);
   if (snapshots.length > 0 && snapshots.length !== context.serviceCount + 1) {
     throw new ClusterError(
       'INVALID_SNAPSHOT',
@@ -167,6 +167,15 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Proc
   const { archive: endpoint } = parts.roster.find(leader.leaderMemberId)!.endpoints;
   const replaced = recordingLog.entries.filter(({ isValid, type }) => isValid && type !== EntryType.STANDBY_SNAPSHOT);
   const stopPosition = Math.max(leader.logPosition, snapshots[0]?.logPosition ?? 0);
+  if (stopPosition < nodeState.commitPosition()) {
+    throw new ClusterError(
+      'REPLICATION_FAILED',
+      `its log ends at position ${stopPosition}, and this member keeps its own, which is committed up to ${nodeState.commitPosition()}`,
+    );
+  }
+  if (admission.right.isNew && stopPosition > 0) {
+    admission.right.beginCopy();
+  }
   const log = { recordingId: logRecordingId, stopPosition };
   const recordingId = yield* copier.copyRecording(endpoint, log, 'LEADER_SNAPSHOT');
   try {
@@ -180,11 +189,15 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Proc
     const terms = yield* readTerms(parts, recordingId, snapshots[0], stopPosition);
     const copies = yield* copier.copySnapshots(endpoint, snapshots, 'LEADER_SNAPSHOT');
     const entries = copies.map((copy) => ({ ...copy, type: EntryType.SNAPSHOT, archiveEndpoint: undefined }));
+    if (identity !== undefined && replaced.length === 0) {
+      admission.identity.adopt(identity);
+    }
     recordingLog.replaceAll([...terms, ...entries]);
   } catch (error) {
     background.addCleanUp(copier.purge(recordingId));
     throw error;
   }
+  admission.onCaughtUp(stopPosition);
   // An archive that has lost its catalog assigns the same ids again.
   const inUse = new Set(recordingLog.entries.map((entry) => entry.recordingId));
   for (const each of new Set(replaced.map((entry) => entry.recordingId))) {

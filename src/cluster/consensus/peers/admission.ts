@@ -1,0 +1,330 @@
+import { NULL_VALUE, printable, SECOND_NS } from '../../../agrona/internal.ts';
+import { type IdentityRecord, identityMismatch } from '../../files/mod.ts';
+import { ClusterEvent } from '../../protocol/mod.ts';
+import { NO_ORIGIN } from '../core/member-list.ts';
+import {
+  type ConsensusMessage,
+  type Hello,
+  type LogPurged,
+  type NewLeadershipTerm,
+  senderOf,
+} from '../core/messages.ts';
+import { quorumThreshold } from '../core/quorum.ts';
+import type { MemberBase } from '../member/member-base.ts';
+import type { Resources } from '../resources.ts';
+import { MemberIdentity } from './member-identity.ts';
+import { areForeign, isForking, lacksTimelineOf, type MemberStamp } from './member-stamp.ts';
+import { VotingRight } from './voting-right.ts';
+
+/** A member that cannot vote and finds no leader says so after the first of these times, and repeats it after the second. */
+const FIRST_REPORT_NS = 5 * SECOND_NS;
+const REPORT_INTERVAL_NS = 60 * SECOND_NS;
+
+/**
+ * Stands between the consensus channel and the core, which assumes that all members share one history and never forget
+ * anything. It compares stamps, and withholds the messages for which that does not hold:
+ *
+ *     the sender has another cluster id or timeline, or is a host that was replaced    all messages
+ *     one of the two has lost storage, or has never accepted the other's timeline      ballots; it may follow a leader
+ *     this member has lost storage, and the others have not confirmed the leader       that leader's announcements
+ *
+ * To the core, that is message loss. Methods throw `PlatformError` when the member's directory cannot be written.
+ */
+export class Admission {
+  readonly identity: MemberIdentity;
+  readonly right: VotingRight;
+  readonly #base: MemberBase;
+  readonly #resources: Resources;
+  /** The latest stamp of each member that is not refused. */
+  readonly #stamps = new Map<number, MemberStamp>();
+  readonly #unstamped = new Set<number>();
+  /** The last refusal that was reported for each member. */
+  readonly #refusals = new Map<number, string>();
+  #isCoreRunning = false;
+  #reportNs: number | undefined;
+
+  constructor(base: MemberBase, resources: Resources) {
+    const { directory, platform } = base.context;
+    this.#base = base;
+    this.#resources = resources;
+    this.identity = new MemberIdentity(directory, platform.random);
+    this.right = new VotingRight(base, directory, this.#stamps);
+  }
+
+  /** The stamp of this member. */
+  get text(): string {
+    const { context, roster, view } = this.#base;
+    const { nodeState, recordingLog } = this.#resources;
+    const newestTermId = Math.max(
+      nodeState.candidateTermId(),
+      recordingLog.findLastTerm()?.leadershipTermId ?? NULL_VALUE,
+    );
+    return JSON.stringify({
+      ...this.identity.record,
+      memberId: view.memberId,
+      endpoint: context.thisMember.endpoints.consensus,
+      isEmpty: this.#isEmpty,
+      isNonVoter: this.right.obstacle !== undefined,
+      leaderId: view.isLeader ? view.memberId : view.isInElection ? NULL_VALUE : view.leaderMemberId,
+      termId: view.isInElection ? newestTermId : view.leadershipTermId,
+      voters: roster.voters.map(({ id }) => id),
+      unstamped: [...this.#unstamped],
+    } satisfies MemberStamp);
+  }
+
+  /** Whether another member counts this one among the voters. */
+  isListedBy(memberId: number): boolean {
+    return this.#stamps.get(memberId)?.voters.includes(this.#base.view.memberId) === true;
+  }
+
+  /** Called before this member talks to the others. */
+  onFilesOpened(): void {
+    const { nodeState, recordingLog } = this.#resources;
+    if (recordingLog.findLastTerm() === undefined) {
+      nodeState.setCommitPosition(0);
+    }
+    if (this.#isEmpty) {
+      this.identity.forget();
+      this.right.isNew = true;
+    }
+  }
+
+  onFirstElection(appendPosition: number): void {
+    this.#isCoreRunning = true;
+    this.right.isShortened = appendPosition < this.#resources.nodeState.commitPosition();
+  }
+
+  onBallotWon(): void {
+    this.identity.propose(this.#resources.nodeState.candidateTermId(), [...this.#stamps.values()]);
+  }
+
+  /** Called on a leader whose log a quorum has joined. Only then do the ids become final, so a quorum keeps them with a log. */
+  onQuorumJoined(): void {
+    const { roster, view } = this.#base;
+    const { voters } = roster;
+    const own = voters.some(({ id }) => id === view.memberId) ? 1 : 0;
+    const others = voters.flatMap(({ id }) => this.#stamps.get(id) ?? []);
+    this.identity.decide(others, quorumThreshold(voters.length) - own);
+  }
+
+  /** Called when this member has the log of a leader, up to `logPosition`. */
+  onCaughtUp(logPosition: number): void {
+    const { identity, right } = this;
+    const { memberId } = this.#base.view;
+    for (const stamp of this.#stamps.values()) {
+      this.#learnTimeline(stamp);
+    }
+    if (right.hasLostStorage && logPosition > 0) {
+      const known = [identity.record, ...this.#stamps.values()].map(({ generations }) => generations?.[memberId] ?? 0);
+      identity.raiseGeneration(memberId, Math.max(...known) + 1);
+    }
+    if (right.isShortened) {
+      this.#resources.nodeState.setCommitPosition(logPosition);
+    }
+    if (right.hasLostStorage || right.isShortened) {
+      right.onCaughtUp();
+    }
+  }
+
+  /** @throws AeronError IDENTITY_MISMATCH if a copy from a member would replace another history */
+  checkSource(memberId: number, source: IdentityRecord | undefined): void {
+    if (source !== undefined && this.#isForeign(source, false)) {
+      throw this.#mismatch(memberId, source);
+    }
+  }
+
+  /** Called with each stamp of a peer, before the message that carries it. */
+  hear(stamp: MemberStamp): void {
+    const { identity, right } = this;
+    const { roster, view } = this.#base;
+    const { memberId, generations } = stamp;
+    if (this.#isFormerHost(stamp)) {
+      const text = `member ${memberId} at ${printable(stamp.endpoint)} was replaced by the one at ${roster.find(memberId)?.endpoints.consensus}`;
+      this.#refuse(memberId, new ClusterEvent(`${text}, and is ignored: stop it, and keep it from starting again`));
+      return;
+    }
+    this.#unstamped.delete(memberId);
+    if (this.#isForeign(stamp, stamp.isEmpty)) {
+      this.#stamps.delete(memberId);
+      this.#refuse(memberId, this.#mismatch(memberId, stamp));
+      return;
+    }
+    this.#stamps.set(memberId, stamp);
+    this.#learnTimeline(stamp);
+    if (stamp.timeline !== undefined && stamp.timeline === identity.record.timeline) {
+      for (const { id } of roster.peers) {
+        identity.raiseGeneration(id, generations?.[id] ?? 0);
+      }
+      right.isSuperseded ||= (generations?.[view.memberId] ?? 0) > identity.generationOf(view.memberId);
+    }
+    if (!view.isInElection && view.isLeader && identity.record.proposal !== undefined) {
+      // In a rolling upgrade, the quorum comes together during a term.
+      this.onQuorumJoined();
+    }
+  }
+
+  /**
+   * Returns the message for the core; undefined if it is withheld.
+   * @param stamp the latest stamp on the stream of the message
+   */
+  admit(message: ConsensusMessage, stamp: MemberStamp | undefined): ConsensusMessage | undefined {
+    // A stamp that `hear` has not kept belongs to a refused sender.
+    const isRefused = stamp !== undefined && this.#stamps.get(stamp.memberId) !== stamp;
+    switch (message.type) {
+      case 'hello':
+        return this.#admitHello(message, stamp);
+      case 'canvassPosition':
+      case 'requestVote':
+      case 'vote': {
+        if (isRefused) {
+          // The election need not wait for a member with foreign data. A leader must not offer it the log.
+          const isAbsent =
+            message.type === 'canvassPosition' && !this.#base.view.isLeader && !this.#isFormerHost(stamp);
+          return isAbsent ? { ...message, isNonVoter: true } : undefined;
+        }
+        const senderId = senderOf(message)!;
+        if (stamp === undefined) {
+          this.#stamps.delete(senderId);
+          this.#unstamped.add(senderId);
+        }
+        if (message.type !== 'vote') {
+          this.right.onLogReport(senderId, message);
+        }
+        if (this.#mayBallotWith(stamp)) {
+          return message;
+        }
+        return message.type === 'canvassPosition' ? { ...message, isNonVoter: true } : undefined;
+      }
+      case 'newLeadershipTerm':
+      case 'logPurged':
+        return !isRefused && this.#acceptLeader(message, stamp) ? message : undefined;
+      case 'commitPosition':
+        return isRefused || (stamp !== undefined && lacksTimelineOf(stamp, this.identity.record)) ? undefined : message;
+      default:
+        return isRefused ? undefined : message;
+    }
+  }
+
+  /** Says what a member without a vote waits for. */
+  poll(nowNs: number): void {
+    const { report, view } = this.#base;
+    if (!view.isInElection) {
+      this.#reportNs = undefined;
+      if (this.right.hasLostStorage) {
+        this.onCaughtUp(this.#resources.counters.commitPosition.getPlain());
+      }
+      return;
+    }
+    this.#reportNs ??= nowNs + FIRST_REPORT_NS;
+    const obstacle = nowNs < this.#reportNs ? undefined : (this.right.obstacle ?? this.#missedTimeline);
+    if (obstacle !== undefined) {
+      this.#reportNs = nowNs + REPORT_INTERVAL_NS;
+      report(
+        new ClusterEvent(
+          `this member ${obstacle}. It does not vote until it has caught up, and waits for a leader that the other members ` +
+            'elect without it: start them. If a majority has lost its data, stop all members and run `aeron recover`',
+        ),
+      );
+    }
+  }
+
+  get #isEmpty(): boolean {
+    return this.#resources.recordingLog.entries.length === 0;
+  }
+
+  get #missedTimeline(): string | undefined {
+    const ahead = [...this.#stamps.values()].find((stamp) => lacksTimelineOf(this.identity.record, stamp));
+    return ahead && `has not yet followed timeline ${ahead.timeline} of member ${ahead.memberId}`;
+  }
+
+  #learnTimeline(stamp: MemberStamp): void {
+    const { view } = this.#base;
+    const hasSameLeader =
+      !view.isInElection && stamp.leaderId === view.leaderMemberId && stamp.termId === view.leadershipTermId;
+    if (stamp.timeline !== undefined && (hasSameLeader || !lacksTimelineOf(this.identity.record, stamp))) {
+      this.identity.adopt(stamp);
+    }
+  }
+
+  #mayBallotWith(stamp: MemberStamp | undefined): boolean {
+    const { identity, right } = this;
+    if (right.obstacle !== undefined) {
+      return false;
+    }
+    if (
+      stamp === undefined ||
+      (right.isPair && (stamp.isEmpty || this.#isEmpty || stamp.timeline === identity.record.timeline))
+    ) {
+      return true;
+    }
+    const wouldIgnoreRestore = stamp.isEmpty && this.#isEmpty && right.knowsOfRestore;
+    const isOtherTimeline = lacksTimelineOf(stamp, identity.record) || lacksTimelineOf(identity.record, stamp);
+    return !(stamp.isNonVoter || identity.isSuperseded(stamp) || isOtherTimeline || wouldIgnoreRestore);
+  }
+
+  /** Returns whether this member may take the log of a leader. If so, stores what it has to know before that. */
+  #acceptLeader({ logPosition }: NewLeadershipTerm | LogPurged, stamp: MemberStamp | undefined): boolean {
+    const { identity, right } = this;
+    if (stamp !== undefined && lacksTimelineOf(stamp, identity.record)) {
+      return false;
+    }
+    if (right.hasLostStorage) {
+      const isFounding =
+        right.obstacle === undefined && (logPosition === 0 || (stamp !== undefined && isForking(stamp)));
+      if (!isFounding && stamp !== undefined && !right.isConfirmed(stamp)) {
+        return false;
+      }
+      if (logPosition > 0) {
+        right.beginCopy();
+      } else if (isFounding && this.#isCoreRunning) {
+        right.isNew = false;
+      }
+    }
+    if (stamp !== undefined && this.#isEmpty) {
+      identity.adopt(stamp);
+    }
+    if (stamp !== undefined && this.#isCoreRunning) {
+      identity.accept(stamp, this.#resources.nodeState.candidateTermId());
+    }
+    return true;
+  }
+
+  /** The sender may be unknown, so that its stamp was not heard. */
+  #admitHello(hello: Hello, stamp: MemberStamp | undefined): Hello | undefined {
+    if (stamp === undefined || !this.#isForeign(stamp, stamp.isEmpty)) {
+      return hello;
+    }
+    // An attempt to add a member with foreign data ends with a refusal, not with silence.
+    const isAboutAdding = hello.kind === 'INVITATION' || hello.memberId === this.#base.roster.invited?.id;
+    return isAboutAdding ? { ...hello, origin: NO_ORIGIN } : undefined;
+  }
+
+  #isForeign(other: IdentityRecord, isOtherEmpty: boolean): boolean {
+    const own = this.identity.record;
+    const isBlank = (this.#isEmpty && own.timeline === undefined) || (isOtherEmpty && other.timeline === undefined);
+    return !isBlank && areForeign(own, other);
+  }
+
+  /** Members may spell an address differently, so a host counts as replaced only once the listed one has spoken. */
+  #isFormerHost({ endpoint, memberId }: MemberStamp): boolean {
+    const { roster } = this.#base;
+    const listed = roster.find(memberId)?.endpoints.consensus;
+    return roster.hasChanged && endpoint !== listed && this.#stamps.get(memberId)?.endpoint === listed;
+  }
+
+  #mismatch(memberId: number, other: IdentityRecord): Error {
+    return identityMismatch(
+      [`this member (${this.#base.context.clusterDir})`, this.identity.record],
+      [`member ${memberId}`, other],
+      'they ignore each other. Stop the one with the wrong data, and start it with the right directory, or move its ' +
+        'directory aside so that it copies from the leader',
+    );
+  }
+
+  #refuse(memberId: number, error: Error): void {
+    if (this.#refusals.get(memberId) !== error.message) {
+      this.#refusals.set(memberId, error.message);
+      this.#base.report(error);
+    }
+  }
+}

@@ -1,0 +1,101 @@
+import { NULL_VALUE } from '../../../agrona/internal.ts';
+import type { RandomSource } from '../../../platform/mod.ts';
+import { type IdentityRecord, type MemberDirectory, readIdentityRecord, writeIdentity } from '../../files/mod.ts';
+import type { MemberStamp } from './member-stamp.ts';
+
+/**
+ * The identity file of a member, and its part in agreeing on the ids. That is single-decree Paxos, with the ballot of
+ * the election as its first phase, so that the log stays as upstream writes it:
+ *
+ *     votes carry accepted proposals ─▶ the leader proposes the newest, or draws one ─▶ a quorum stores it ─▶ final
+ *
+ * Every change is on the disk before another member hears of it. Methods throw `PlatformError`.
+ */
+export class MemberIdentity {
+  /** Replaced by another object at each change. */
+  record: IdentityRecord;
+  readonly #directory: MemberDirectory;
+  readonly #random: RandomSource;
+
+  constructor(directory: MemberDirectory, random: RandomSource) {
+    this.#directory = directory;
+    this.#random = random;
+    this.record = readIdentityRecord(directory);
+  }
+
+  /** Called when there is no log that the identity could describe. */
+  forget(): void {
+    this.#directory.replace('identity.json', undefined);
+    this.record = { ancestors: [] };
+  }
+
+  /** Takes the identity of a member whose log this one has, or is about to get. */
+  adopt({ cluster, timeline, ancestors }: IdentityRecord): void {
+    if (this.record.timeline === undefined) {
+      this.#update({ cluster, timeline, ancestors, ...(timeline !== undefined && { proposal: undefined }) });
+    }
+  }
+
+  /** Called when this member has won a ballot. */
+  propose(termId: number, others: readonly IdentityRecord[]): void {
+    if (this.record.timeline === undefined) {
+      const [newest] = [this.record, ...others]
+        .flatMap(({ proposal }) => proposal ?? [])
+        .sort((a, b) => b.termId - a.termId);
+      const ids = newest ?? { cluster: this.record.cluster ?? this.#drawId(), timeline: this.#drawId() };
+      this.#update({ proposal: { ...ids, termId } });
+    }
+  }
+
+  /** Stores the proposal of a leader, unless this member has voted in a later term. */
+  accept({ proposal }: IdentityRecord, votedTermId: number): void {
+    const { timeline, proposal: own } = this.record;
+    if (
+      timeline === undefined &&
+      proposal !== undefined &&
+      proposal.termId >= Math.max(votedTermId, own?.termId ?? NULL_VALUE)
+    ) {
+      this.#update({ proposal });
+    }
+  }
+
+  /** Makes the proposal final if enough of the other voters have stored it. */
+  decide(others: readonly IdentityRecord[], needed: number): void {
+    const { ancestors, proposal: own } = this.record;
+    const agreeing = others.filter(
+      ({ proposal }) => proposal?.termId === own?.termId && proposal?.timeline === own?.timeline,
+    );
+    if (own !== undefined && agreeing.length >= needed) {
+      this.adopt({ ...own, ancestors });
+    }
+  }
+
+  generationOf(memberId: number): number {
+    return this.record.generations?.[memberId] ?? 0;
+  }
+
+  /** Notes that the storage of a member was replaced. */
+  raiseGeneration(memberId: number, generation: number): void {
+    if (generation > this.generationOf(memberId)) {
+      this.#update({ generations: { ...this.record.generations, [memberId]: generation } });
+    }
+  }
+
+  /** Whether a member runs on storage that has been replaced since. */
+  isSuperseded({ generations, memberId }: MemberStamp): boolean {
+    return (generations?.[memberId] ?? 0) < this.generationOf(memberId);
+  }
+
+  #update(change: Partial<IdentityRecord>): void {
+    const record = { ...this.record, ...change };
+    if (JSON.stringify(record) !== JSON.stringify(this.record)) {
+      writeIdentity(this.#directory, record);
+      this.record = record;
+    }
+  }
+
+  #drawId(): string {
+    const half = () => (this.#random.nextInt32() >>> 0).toString(16).padStart(8, '0');
+    return half() + half();
+  }
+}
