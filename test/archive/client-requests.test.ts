@@ -416,6 +416,19 @@ describe('messages of the archive that answer no request', () => {
     assert.match((await world.errorOf(lost)).message, /client is closed/);
   });
 
+  it('more than 4096 unread recording signals fail the loop over them', async () => {
+    const { world, fake, archive } = await connected();
+    const signals = archive.recordingSignals();
+    const first = signals.next();
+    fake.signal(3, RecordingSignal.START);
+    await world.settle(first);
+    for (let i = 0; i <= 4096; i++) {
+      fake.signal(3, RecordingSignal.SYNC);
+      await world.until(() => archive.pollForRecordingSignals() > 0);
+    }
+    await assert.rejects(world.settle(signals.next()), { code: 'TOO_MANY_SIGNALS' });
+  });
+
   it('errors go to the error handler, or can be polled', async () => {
     const { world, fake, archive } = await connected();
     fake.respond(123, ERROR, 11, 'disk full');

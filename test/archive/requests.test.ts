@@ -93,6 +93,33 @@ describe('An archive', () => {
     truncation.block();
   });
 
+  it('forgets the replay tokens of a session that has closed', () => {
+    const world = new ArchiveWorld({ errorHandler() {} });
+    const { recordingId } = world.record(1);
+    const other = world.connect();
+    const poller = other.controlResponsePoller;
+    other.archiveProxy.requestReplayToken(recordingId, 777, other.controlSessionId);
+    let replayToken: bigint | undefined;
+    world.until(() => {
+      poller.subscription.poll((buffer, offset) => {
+        replayToken ??= buffer.getInt64(offset + 16) === 777 ? buffer.getBigInt64(offset + 24) : undefined;
+      }, 10);
+      return replayToken !== undefined;
+    });
+    other.close();
+    world.until(() => world.counterOf(AeronCounters.ARCHIVE_CONTROL_SESSIONS_TYPE_ID) === 1);
+    world.client.archiveProxy.replay(
+      recordingId,
+      'aeron:udp?control-mode=response',
+      REPLAY_STREAM_ID,
+      { replayToken },
+      778,
+      0,
+    );
+    world.until(() => world.archive.errors().length > 0);
+    assert.match(world.archive.errors().join(), /Unknown session or token/);
+  });
+
   it("uses upstream's error numbers", () => {
     const names = `GENERIC ACTIVE_LISTING ACTIVE_RECORDING ACTIVE_SUBSCRIPTION UNKNOWN_SUBSCRIPTION UNKNOWN_RECORDING
       UNKNOWN_REPLAY MAX_REPLAYS MAX_RECORDINGS INVALID_EXTENSION AUTHENTICATION_REJECTED STORAGE_SPACE UNKNOWN_REPLICATION

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { SECOND_NS } from '../../../src/agrona/mod.ts';
+import { NodeStateFile } from '../../../src/cluster/files/mod.ts';
 import { endpointsOf } from '../../../src/simulation/member-components.ts';
 import { SimulatedMember } from '../../../src/simulation/simulated-member.ts';
 import { TextService } from '../text-service.ts';
@@ -52,5 +53,37 @@ describe('A member that waits to be added', () => {
     assert.equal(reports.length, 2, reports.join('\n'));
     assert.match(reports[0]!, /waits until it is added: .* add 1 10\.0\.0\.2/);
     assert.match(reports[1]!, /cannot be added as member 4/);
+  });
+});
+
+describe('A member that has lost files', () => {
+  it('does not vote in the next term after it has rebuilt its recording log', async () => {
+    const { members, leader } = await runningCluster(3);
+    const termId = leader.leadershipTermId!;
+    for (const member of members.cluster.members) {
+      member.kill();
+    }
+    const { platform } = leader.host.process('operator');
+    platform.files.remove('/cluster/recording.log');
+    leader.removeMarkFiles();
+    members.cluster.start(leader.id);
+    await members.settle();
+    assert.equal(new NodeStateFile(platform, '/cluster', false, 0).candidateTermId(), termId + 1);
+  });
+
+  it('refuses the snapshots of a leader with another number of services', async () => {
+    const { members, leader } = await runningCluster(3);
+    await members.until(() => leader.takeSnapshot());
+    await members.settle();
+    const wiped = members.cluster.members.find((member) => member !== leader)!;
+    wiped.wipe();
+    const reports: string[] = [];
+    const addresses = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
+    new SimulatedMember(wiped.host, {
+      id: wiped.id,
+      settings: { addresses, fileSyncLevel: 0, serviceCount: 2, consensusModule: {} },
+      onError: (_, error) => reports.push(String(error)),
+    }).start([new TextService(), new TextService()]);
+    await members.until(() => /snapshots of 1 services/.test(reports.join()));
   });
 });
