@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { SECOND_NS } from '../../../src/agrona/mod.ts';
+import { AtomicBuffer, SECOND_NS } from '../../../src/agrona/mod.ts';
+import { ChangeKind, ChangeRequestEncoder, MessageHeaderEncoder } from '../../../src/cluster/codecs/mod.ts';
 import { NodeStateFile } from '../../../src/cluster/files/mod.ts';
 import { endpointsOf } from '../../../src/simulation/member-components.ts';
 import { SimulatedMember } from '../../../src/simulation/simulated-member.ts';
 import { TextService } from '../text-service.ts';
+import { NodeWorld } from './node-world.ts';
 import { ThreeMembers } from './three-members.ts';
 
 const addition = { type: 'addMember', memberId: 1, endpoints: endpointsOf('10.0.0.2') } as const;
@@ -25,6 +27,34 @@ describe('A membership change', () => {
     assert.equal(leader.askForChange(3n, addition)?.status, 'UNDER_WAY', 'the same change can be taken up again');
     await members.settle(5.5 * SECOND_NS);
     assert.equal(leader.askForChange(4n, other)?.status, 'UNDER_WAY');
+  });
+
+  it("may come from a member's machine by default, but not when an authorisation service denies it", () => {
+    for (const isDenied of [false, true]) {
+      const node = new NodeWorld().start(isDenied ? { authorisationServiceName: 'DENY_ALL' } : {});
+      node.client();
+      const { aeron } = node.aeron('operator');
+      const responseChannel = 'aeron:udp?endpoint=10.0.0.1:9200';
+      const responses = aeron.asyncAddSubscription(responseChannel, 50);
+      const requests = aeron.asyncAddExclusivePublication('aeron:udp?endpoint=10.0.0.1:9003', 108);
+      const request = AtomicBuffer.allocate(256);
+      new ChangeRequestEncoder()
+        .wrapAndApplyHeader(request, 0, new MessageHeaderEncoder())
+        .kind(ChangeKind.HAND_OVER)
+        .responseStreamId(50)
+        .responseChannel(responseChannel);
+      node.until(() => aeron.getExclusivePublication(requests)?.isConnected === true);
+      aeron.getExclusivePublication(requests)!.offer(request);
+      node.pass(SECOND_NS);
+      const answers: string[] = [];
+      aeron
+        .getSubscription(responses)!
+        .poll((buffer, offset, length) => void answers.push(buffer.getStringWithoutLength(offset, length)), 10);
+      assert.deepEqual(
+        answers.map((text) => /not authorised/i.test(text)),
+        [isDenied],
+      );
+    }
   });
 
   it('is refused when the endpoints are too long', async () => {
@@ -57,14 +87,14 @@ describe('A member that waits to be added', () => {
 });
 
 describe('A member that has lost files', () => {
-  it('does not vote in the next term after it has rebuilt its recording log', async () => {
+  it('does not vote in the next term when the record of its votes is gone', async () => {
     const { members, leader } = await runningCluster(3);
     const termId = leader.leadershipTermId!;
     for (const member of members.cluster.members) {
       member.kill();
     }
     const { platform } = leader.host.process('operator');
-    platform.files.remove('/cluster/recording.log');
+    platform.files.remove('/cluster/node-state.dat');
     leader.removeMarkFiles();
     members.cluster.start(leader.id);
     await members.settle();
