@@ -220,6 +220,16 @@ describe('a cluster member whose service is slow to start or to join a log', () 
     assert.equal(node.errors.length, 1);
   });
 
+  it('does not report a service that is still making progress in the replay of a restart', () => {
+    const node = new NodeWorld().start({ leaderHeartbeatTimeoutNs: SECOND_NS });
+    node.client().send(...Array<string>(300).fill('work 0.01'));
+    node.pass(4 * SECOND_NS);
+    node.stopAll();
+    node.start({ leaderHeartbeatTimeoutNs: SECOND_NS });
+    node.until(() => node.counter(AeronCounters.CLUSTER_ELECTION_STATE_TYPE_ID).get() === ElectionState.CLOSED);
+    assert.doesNotMatch(node.errors.join(), /SERVICE_LATE/);
+  });
+
   it('reports that a service was not launched, and starts when it is', () => {
     const node = new NodeWorld();
     node.startDriver();

@@ -14,6 +14,8 @@ export interface ServicesParameters {
   readonly report: ErrorHandler;
   /** The time after which services that have not started, or not joined a log, count as late. */
   readonly lateAfterNs: number;
+  /** Changes while the services with these clients apply a replay. They are not late for the next log as long as it does. */
+  readonly replayProgress?: (clientIds: readonly number[]) => number;
   /** Called once, when services have not started in time. */
   readonly onLateStart: (serviceIds: readonly number[]) => void;
   /**
@@ -28,6 +30,7 @@ interface Joining {
   readonly hasGone: () => boolean;
   /** The time at which the services count as late; Infinity after that was reported. */
   lateNs: number;
+  progress: number | undefined;
 }
 
 /**
@@ -104,7 +107,8 @@ export class Services {
       this.#joining = undefined;
     }
     this.#p.proxy.joinLog(join);
-    this.#joining = { logPosition: join.logPosition, hasGone, lateNs: this.#lateNs() };
+    const progress = this.#p.replayProgress?.(this.#clientIds);
+    this.#joining = { logPosition: join.logPosition, hasGone, lateNs: this.#lateNs(), progress };
     yield* this.settle();
     if (this.#joining !== undefined) {
       throw new ClusterEvent(`the log has ended before all services joined it: logPosition=${join.logPosition}`);
@@ -137,7 +141,14 @@ export class Services {
   }
 
   #checkLate(joining: Joining): void {
-    if (this.#isPast(joining.lateNs)) {
+    if (!this.#isPast(joining.lateNs)) {
+      return;
+    }
+    const progress = this.#p.replayProgress?.(this.#clientIds);
+    if (progress !== joining.progress) {
+      joining.progress = progress;
+      joining.lateNs = this.#lateNs();
+    } else {
       joining.lateNs = Number.POSITIVE_INFINITY;
       this.#p.onLateJoin(this.#acks.missing, joining.logPosition);
     }

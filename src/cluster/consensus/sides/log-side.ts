@@ -15,6 +15,7 @@ import { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { Resources } from '../resources.ts';
 import { ConsensusModuleAdapter } from '../services/consensus-module-adapter.ts';
 import { LateServices } from '../services/late-services.ts';
+import { replayProgress } from '../services/replay-progress.ts';
 import { ServiceProxy } from '../services/service-proxy.ts';
 import { Services } from '../services/services.ts';
 import { discardSnapshots, recordSnapshot } from '../snapshots/record-snapshot.ts';
@@ -87,6 +88,7 @@ export class LogSide {
       clock: context.platform.clock,
       report,
       lateAfterNs: context.joinTimeoutNs,
+      replayProgress: (clientIds) => replayProgress(aeron.countersReader, clientIds, context.replayStreamId),
       onLateStart: (serviceIds) => lateServices.onLateStart(serviceIds),
       onLateJoin: (serviceIds, logPosition) => lateServices.onLateJoin(serviceIds, logPosition),
     });
