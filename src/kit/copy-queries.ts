@@ -1,10 +1,18 @@
-import { type AeronError, MILLISECOND_NS } from '../agrona/internal.ts';
+import { AeronError, MILLISECOND_NS } from '../agrona/internal.ts';
 import type { Wait } from '../client/internal.ts';
 import type { Clock } from '../platform/mod.ts';
 import { type Outcome, settle, type TopicMessages } from './client/mod.ts';
 import { CallError } from './definition/mod.ts';
 import { decode } from './encoding/mod.ts';
-import type { Copy, CopyQuestion, PageQuestion, TopicPage } from './host/mod.ts';
+import {
+  type AnswerTo,
+  type Copy,
+  type CopyQuestion,
+  type CopyRequest,
+  type PageQuestion,
+  PROOF,
+  type TopicPage,
+} from './host/mod.ts';
 
 /** The caller of a query that has not come through the cluster. */
 const NO_CALLER = { clientId: 0, principal: new Uint8Array() };
@@ -48,30 +56,35 @@ export class CopyQueries {
     return { ...page, messages: page.messages.map((message) => decode(message)) };
   }
 
+  /** @throws AeronError COPY_DIFFERS; and as `run` */
+  proof(position: number, wait: Wait) {
+    return this.#answer(PROOF, position, wait);
+  }
+
   close(): void {
     this.#copy?.close();
     this.#copy = undefined;
   }
 
-  async #answer(asked: CopyQuestion | PageQuestion, position: number, wait: Wait): Promise<Uint8Array> {
+  async #answer<Asked extends CopyRequest>(asked: Asked, position: number, wait: Wait): Promise<AnswerTo<Asked>> {
     // The first copy may have lost its log, when the standby began again with a snapshot.
     const first = await this.#ask(asked, position, wait);
-    const answer = first instanceof Uint8Array ? first : await this.#ask(asked, position, wait);
-    if (!(answer instanceof Uint8Array)) {
+    const answer = !AeronError.is(first) ? first : await this.#ask(asked, position, wait);
+    if (AeronError.is(answer)) {
       throw answer;
     }
-    return answer;
+    return answer as AnswerTo<Asked>;
   }
 
   /** Returns the encoded answer, or the error with which the copy has ended. */
-  async #ask(question: CopyQuestion | PageQuestion, position: number, wait: Wait): Promise<Uint8Array | AeronError> {
+  async #ask(question: CopyRequest, position: number, wait: Wait): Promise<unknown> {
     this.follow(position);
     const copy = this.#copy!;
     copy.ask({ position, question });
     for (let deadlineNs = Number.POSITIVE_INFINITY; ; ) {
       const message = copy.take();
       if (message?.kind === 'answer') {
-        return message.answer as Uint8Array;
+        return message.answer;
       }
       if (message?.kind === 'failed') {
         this.close();
@@ -79,7 +92,7 @@ export class CopyQueries {
       }
       if (message?.kind === 'begins') {
         deadlineNs = this.#clock.nanoTime() + this.#timeoutMs * MILLISECOND_NS;
-      } else if ('question' in question && this.#clock.nanoTime() >= deadlineNs) {
+      } else if (typeof question === 'object' && 'question' in question && this.#clock.nanoTime() >= deadlineNs) {
         this.close();
         throw new CallError(
           'QUERY_TIMEOUT',

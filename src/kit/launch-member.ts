@@ -32,7 +32,9 @@ import {
   changedMemberCount,
   KitService,
   memberCountFile,
+  outlineOf,
   readMemberCount,
+  type StopSignal,
   thisThread,
   writeMemberCount,
   writeServiceNote,
@@ -40,6 +42,7 @@ import {
 import { clusterMembersOf, endpointsOf, type MemberAddress, PORTS_OF_MEMBER, parseMembers } from './members.ts';
 import type { MemberThread } from './service-in-thread.ts';
 import { serviceModuleOf } from './service-module.ts';
+import { awaitStopSnapshot } from './stop-snapshot.ts';
 
 /**
  * The maximum number of connected clients, of which each member is one. The counters of a member are enough for 4800.
@@ -113,6 +116,16 @@ export interface ServeOptions extends LogOptions {
    * '0.0.0.0:7421', or a port of localhost. By default, it is the value of the variable AERON_MONITOR, or else there is no server.
    */
   readonly monitor?: string | number;
+  /**
+   * Whether a graceful stop takes a snapshot, so that the next start replays no call and can have other handlers. true by default.
+   * None is taken if only some members stop while commands keep arriving.
+   */
+  readonly snapshotOnStop?: boolean;
+  /**
+   * The value from an ANSWERS_CHANGED error, such as '8352-1f0c22ab'; by default AERON_ACCEPT_CHANGED_REPLAY. The member then starts
+   * although its replay gives other results than clients were told. The value names one difference, so it accepts no later change.
+   */
+  readonly acceptChangedReplay?: string;
   /** Further options for the media driver, the archive and the consensus module, as for `ClusterNode.launch`. */
   readonly node?: Partial<Omit<ClusterNodeOptions, 'services'>>;
 }
@@ -130,6 +143,8 @@ const OPTIONS: Readonly<Record<keyof ServeOptions, true>> = {
   monitor: true,
   logger: true,
   logFormat: true,
+  snapshotOnStop: true,
+  acceptChangedReplay: true,
   node: true,
 };
 
@@ -181,19 +196,34 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
   const leaveDirectory = await enterDirectory(directory, address, member, platform);
   try {
     checkMemberCount(directory, addresses.length, platform);
-    const module = options.module === undefined ? undefined : moduleUrl(options.module);
-    writeServiceNote(
-      directory,
-      { name: service.name, module, determinismGuard: options.determinismGuard ?? true },
-      platform,
-    );
-    const place = { addresses, address, directory, aeronDirectoryName };
+    let module = options.module === undefined ? undefined : moduleUrl(options.module);
+    const stopSignal = new Int32Array(new SharedArrayBuffer(4));
+    const place = { addresses, address, directory, aeronDirectoryName, stopSignal };
     const running = newRunningHandler();
-    const launch = () => {
+    const launch = async (): Promise<ClusterNode> => {
+      writeServiceNote(
+        directory,
+        { name: service.name, module, determinismGuard: options.determinismGuard ?? true },
+        platform,
+      );
       // Left by a process that was killed. No running process uses this directory, as it would also hold the ports.
       platform.files.removeTree(aeronDirectoryName);
       checkMemory(aeronDirectoryName, platform);
-      return ClusterNode.launch(nodeOptions(service, options, place, running), { timeouts, log });
+      try {
+        return await ClusterNode.launch(nodeOptions(service, options, { ...place, module }, running), {
+          timeouts,
+          log,
+        });
+      } catch (error) {
+        if (module === undefined || !AeronError.hasCode(error, 'COPY_DIFFERS')) {
+          throw error;
+        }
+        platform.environment.warn(
+          `${messageOf(error)}. The given one runs in this thread, which is slower; import it from that module to use a worker thread`,
+        );
+        module = undefined;
+        return launch();
+      }
     };
     const clusterDir = options.node?.consensusModule?.clusterDir ?? `${directory}/cluster`;
     const archiveDir = options.node?.archive?.archiveDir ?? `${directory}/archive`;
@@ -203,7 +233,9 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
       throw error;
     });
     const endWatch = watchHandlers(service as AnyService, running, platform, directory);
-    return endedBySignals(node, launch, () => {
+    const beforeStop = ({ ended }: ClusterNode) =>
+      options.snapshotOnStop === false ? undefined : awaitStopSnapshot(stopSignal, ended, platform);
+    return endedBySignals(node, launch, beforeStop, () => {
       monitor?.close();
       endWatch();
       leaveDirectory();
@@ -261,13 +293,23 @@ interface Place {
   readonly addresses: readonly MemberAddress[];
   readonly address: MemberAddress;
   readonly directory: string;
+  readonly module: string | undefined;
+  readonly stopSignal: StopSignal;
   readonly aeronDirectoryName: string;
 }
 
 function nodeOptions(
   service: Service,
-  { member, join, module, fileSyncLevel = 1, determinismGuard = true, handlerBudgetMs = 100, node = {} }: ServeOptions,
-  { addresses, address, directory, aeronDirectoryName }: Place,
+  {
+    member,
+    join,
+    acceptChangedReplay,
+    fileSyncLevel = 1,
+    determinismGuard = true,
+    handlerBudgetMs = 100,
+    node = {},
+  }: ServeOptions,
+  { addresses, address, directory, aeronDirectoryName, module, stopSignal }: Place,
   running: RunningHandler,
 ): ClusterNodeOptions {
   const replicationChannel = `aeron:udp?endpoint=${address.host}:0`;
@@ -280,7 +322,15 @@ function nodeOptions(
   const archiveDir = node.archive?.archiveDir ?? `${directory}/archive`;
   const clusterDir = node.consensusModule?.clusterDir ?? `${directory}/cluster`;
   const containerOptions = { determinismGuard, appVersion, handlerBudgetNs: handlerBudgetMs * MILLISECOND_NS };
-  const thread = { running, archiveDir, clusterDir, containerOptions };
+  const options = { isReporting: true, verifies: 'replay', acceptChangedReplay, directory, stopSignal } as const;
+  const thread = {
+    outline: outlineOf(service as AnyService),
+    options,
+    running,
+    archiveDir,
+    clusterDir,
+    containerOptions,
+  };
   return {
     driver: {
       aeronDirectoryName,
@@ -354,7 +404,7 @@ function serviceOf(
 ): ClusterNodeOptions['services'][number] {
   if (module === undefined) {
     return {
-      clusteredService: new KitService(service as AnyService, ingressEndpoints, undefined, { isReporting: true }),
+      clusteredService: new KitService(service as AnyService, ingressEndpoints, undefined, thread.options),
     };
   }
   const { serviceModule, serviceArguments = [] } = serviceModuleOf(moduleUrl(module), service.name, ingressEndpoints);
@@ -380,6 +430,7 @@ function checkMemory(aeronDirectoryName: string, { files }: Platform): void {
 function endedBySignals(
   first: ClusterNode,
   relaunch: () => Promise<ClusterNode>,
+  beforeStop: (node: ClusterNode) => Promise<void> | undefined,
   leaveDirectory: () => void,
 ): ServedMember {
   const barrier = new ShutdownSignalBarrier();
@@ -393,6 +444,7 @@ function endedBySignals(
       await node.close();
       return relaunch();
     }
+    await beforeStop(node);
     await node.close();
     return undefined;
   };

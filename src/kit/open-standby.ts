@@ -11,16 +11,20 @@ import {
   type Duration,
   durationMs,
   type QueriesOf,
+  Rejection,
   type Service,
   type ServiceClient,
 } from './definition/mod.ts';
 import { decode, encode } from './encoding/mod.ts';
-import { appVersionOf, writeServiceNote } from './host/mod.ts';
+import { appVersionOf, outlineOf, writeServiceNote } from './host/mod.ts';
 import { endpointsOf, parseMembers } from './members.ts';
 import { serviceModuleOf } from './service-module.ts';
 
 /** The interval at which the copy of the service learns of new entries, when there are no queries. */
 const FOLLOW_INTERVAL_MS = 100;
+const PROOF_INTERVAL_MS = 25;
+/** A cluster that has failed sends no digest for its last calls. A standby whose earlier digests were equal answers after this time. */
+const LAST_DIGEST_NS = 2000 * MILLISECOND_NS;
 
 export interface StandbyOptions extends LogOptions {
   /** The addresses of all members, as for `serve`. */
@@ -81,6 +85,13 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   const copied = {
     service: {
       ...serviceModuleOf(moduleUrl(module), name),
+      // The digests in the log decide whether other code is acceptable.
+      serviceArguments: [
+        moduleUrl(module),
+        name,
+        [],
+        { outline: { ...outlineOf(service as AnyService), logicHash: undefined } },
+      ],
       determinismGuard: true,
       appVersion: appVersionOf(service),
       clusterDir,
@@ -110,16 +121,33 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     watch.catchUp(nowNs - maxLagNs, nowNs + patienceNs, wait).catch((cause) => {
       throw AeronError.hasCode(cause, 'STANDBY_LATE') ? late(options, cause) : cause;
     });
+  /** Holds an answer back until the leader's digests have confirmed the state that it came from. */
+  const proven = async <T>(answer: Promise<T>): Promise<T> => {
+    await answer.catch((error) => (Rejection.is(error) ? undefined : Promise.reject(error)));
+    const startNs = clock.nanoTime();
+    const ask = () => inTurn(() => queries.proof(watch.position ?? position, wait));
+    let { changedAt, provenAt } = await ask();
+    while (provenAt < changedAt && (provenAt === 0 || clock.nanoTime() - startNs < LAST_DIGEST_NS)) {
+      if (clock.nanoTime() - startNs >= patienceNs) {
+        throw late(options, new Error('the log has no digest of the leader yet'));
+      }
+      await new Promise<void>((resolve) => scheduler.after(PROOF_INTERVAL_MS, resolve, { keepAlive: true }));
+      ({ provenAt } = await ask());
+    }
+    return answer;
+  };
   const query = async (query: string, given: unknown): Promise<unknown> => {
     const nowNs = clock.nanoTime();
     const input = decode(encode(given, 'input'));
-    return inTurn(async () => queries.run(query, input, await recentAt(nowNs), wait));
+    return proven(inTurn(async () => queries.run(query, input, await recentAt(nowNs), wait)));
   };
   let position = 0;
   // Which messages are new depends on the present state. The others are taken as they come.
   const topics = new CopyTopics((asked) =>
-    inTurn(async () =>
-      queries.page(asked, asked.number < 0 || position === 0 ? await recentAt(clock.nanoTime()) : position, wait),
+    proven(
+      inTurn(async () =>
+        queries.page(asked, asked.number < 0 || position === 0 ? await recentAt(clock.nanoTime()) : position, wait),
+      ),
     ),
   );
   const follow = () => {

@@ -1,4 +1,5 @@
 import {
+  AeronError,
   AgentTerminationError,
   type ErrorHandler,
   type IdleStrategy,
@@ -96,13 +97,14 @@ export class LogCopy {
   }
 
   /**
-   * Applies the log up to this position, which the cluster must have committed.
+   * Applies the entries that end at or before this position, which the cluster must have committed.
    * @throws AeronError INVALID_POSITION, MISSING_SEGMENT when the member does not record it
    */
   follow(position: number): void {
     const { clock } = this.#platform;
     const deadlineNs = clock.nanoTime() + PATIENCE_NS;
-    while (this.#log.image.position < position) {
+    this.#apply(ignore, position);
+    while (this.#log.readPosition < position) {
       try {
         this.#log.continueTo(position, true);
       } catch (error) {
@@ -110,8 +112,8 @@ export class LogCopy {
           throw error;
         }
       }
-      this.#apply(ignore);
-      if (this.#log.image.position < position) {
+      this.#apply(ignore, position);
+      if (this.#log.readPosition < position) {
         this.#platform.park(RETRY_NS);
       }
     }
@@ -137,16 +139,24 @@ export class LogCopy {
     this.#replay.close();
   }
 
-  #apply(onStep: () => void): void {
+  #apply(onStep: () => void, end = Infinity): void {
     let frames: number;
     do {
       frames = this.#log.feed(FRAGMENT_LIMIT);
-      while (this.#replay.poll() > 0) {
-        // One fragment at a time. At the end of a term there is none, and more after it.
+      const limit = this.#log.readPosition > end ? this.#log.lastFramePosition : Number.MAX_SAFE_INTEGER;
+      for (let before = -1; before !== this.position; this.#replay.poll(limit)) {
+        before = this.position;
       }
       onStep();
     } while (frames > 0);
   }
+}
+
+/** Returns the error for which the service of a copy has terminated itself, or else the given one. */
+export function reasonOf(error: unknown): unknown {
+  return error instanceof AgentTerminationError && AeronError.hasCode(error.cause, 'COPY_DIFFERS')
+    ? error.cause
+    : error;
 }
 
 function ignore(): void {}

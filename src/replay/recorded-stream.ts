@@ -9,6 +9,8 @@ const { HEADER_LENGTH } = DataHeaderFlyweight;
 
 /** Streams a recording from the directory of an archive, reading its files only as fast as the stream is consumed. */
 export class RecordedStream {
+  /** The position at which the last frame that was read begins. */
+  lastFramePosition = 0;
   readonly #stream: MemoryStream;
   readonly #newReader: (from: number, length?: number, isActive?: boolean) => RecordingReader;
   readonly #isContinued: boolean;
@@ -50,6 +52,11 @@ export class RecordedStream {
     );
   }
 
+  /** The position up to which the recording has been read. */
+  get readPosition(): number {
+    return this.#reader.replayPosition;
+  }
+
   get image(): Image {
     return this.#stream.image;
   }
@@ -61,6 +68,7 @@ export class RecordedStream {
     let frames = 0;
     while (frames < limit && !this.#reader.isDone && this.#stream.hasRoom) {
       frames += this.#reader.poll((buffer, offset, length, type) => {
+        this.lastFramePosition = publication.position;
         if (type === HeaderFlyweight.HDR_TYPE_PAD) {
           while (publication.appendPadding(length) === Publication.ADMIN_ACTION) {
             // The publication has moved to the next term.

@@ -90,9 +90,9 @@ export class ServiceReplay {
     this.#adapter.join(image, Number.MAX_SAFE_INTEGER);
   }
 
-  /** Passes the next fragment of the log to the service. Returns 0 if there is none. */
-  poll(): number {
-    return this.#adapter.poll(Number.MAX_SAFE_INTEGER);
+  /** Passes the next fragment of the log to the service, if it begins before `limit`. Returns 0 if there is none. */
+  poll(limit = Number.MAX_SAFE_INTEGER): number {
+    return this.#adapter.poll(limit);
   }
 
   /** Makes the service write its state, like for a snapshot. @throws what the service throws */

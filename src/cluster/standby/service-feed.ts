@@ -54,8 +54,8 @@ export class ServiceFeed {
   readonly #p: ServiceFeedParts;
   readonly #replica: ModuleReplica;
   readonly #recording: SnapshotRecording;
-  /** The recordings of snapshots that copies of the services have taken, by service id. */
-  readonly #later = new Map<number, number>();
+  /** The recordings of snapshots that copies of the services have taken, by service id and position. */
+  readonly #later = new Map<string, number>();
 
   constructor(parts: ServiceFeedParts) {
     this.#p = parts;
@@ -93,11 +93,26 @@ export class ServiceFeed {
     const image = yield* this.#join(services, yield* this.#start(services));
     const adapter = new LogAdapter(replica, FRAGMENT_LIMIT);
     adapter.image = image;
+    /** A snapshot that a service completes later. The log continues, because the service may need it to verify its state. */
+    let later: Procedure | undefined;
     for (;;) {
+      later = later?.next().done === false ? later : undefined;
       const fragments = adapter.poll(Number.MAX_SAFE_INTEGER);
       commitPosition.setRelease(adapter.position);
       if (replica.request !== undefined) {
-        yield* this.#takeSnapshot(services, replica.request);
+        const { request } = replica;
+        // The log waits, so the acks of the services follow their last timers and messages before the request.
+        const ids = (yield* until(() => services.takeAcks(request.logPosition))).map(({ relevantId }) => relevantId);
+        const completion = this.#completeSnapshot(request, replica.encode(request), ids);
+        // A service that has begun this snapshot has finished its part of the last one.
+        if (later !== undefined && !ids.includes(NULL_VALUE)) {
+          yield* later;
+        }
+        if (ids.includes(SNAPSHOT_FOLLOWS) && !ids.includes(NULL_VALUE)) {
+          later = completion;
+        } else {
+          yield* completion;
+        }
         replica.request = undefined;
       } else if (fragments === 0 && image.isClosed) {
         throw new ClusterError(
@@ -154,24 +169,25 @@ export class ServiceFeed {
     return image;
   }
 
-  /** The log waits meanwhile, and the acks of the services follow their last timers and messages before the request. */
-  *#takeSnapshot(services: Services, request: SnapshotRequest): Procedure {
+  /** @param ids the recordings of the services */
+  *#completeSnapshot(request: SnapshotRequest, open: ReturnType<ModuleReplica['encode']>, ids: number[]): Procedure {
     const { background, context, log, report } = this.#p;
     const { logPosition } = request;
-    const acks = yield* until(() => services.takeAcks(logPosition));
-    const open = this.#replica.encode(request);
-    const ids = acks.map(({ relevantId }) => relevantId);
-    for (const [serviceId, id] of ids.entries()) {
-      ids[serviceId] = id === SNAPSHOT_FOLLOWS ? yield* until(() => this.#later.get(serviceId)) : id;
-    }
-    this.#later.clear();
     try {
       const checksums = [];
-      for (const [serviceId, id] of ids.entries()) {
-        if (id === NULL_VALUE) {
-          throw new ClusterError('SNAPSHOT_FAILED', `service ${serviceId} has failed: its error log has the reason`);
+      for (const serviceId of ids.keys()) {
+        if (ids[serviceId] === SNAPSHOT_FOLLOWS && !ids.includes(NULL_VALUE)) {
+          const key = `${serviceId} ${logPosition}`;
+          ids[serviceId] = yield* until(() => this.#later.get(key));
+          this.#later.delete(key);
         }
-        checksums.push(yield* this.#recording.checksum(serviceId, id));
+        if (ids.includes(NULL_VALUE)) {
+          throw new ClusterError(
+            'SNAPSHOT_FAILED',
+            `service ${ids.indexOf(NULL_VALUE)} has failed: its error log has the reason`,
+          );
+        }
+        checksums.push(yield* this.#recording.checksum(serviceId, ids[serviceId]!));
       }
       const mainId = yield* this.#recording.take(open.end(checksums), () => {});
       const { termBaseLogPosition } = log.recordingLog.getTermEntry(request.leadershipTermId);
@@ -206,7 +222,7 @@ export class ServiceFeed {
       onCancelTimer: (correlationId) => state.timers.cancel(correlationId),
       onServiceAck: (ack) =>
         ack.ackId === LATER_ACK_ID
-          ? this.#later.set(ack.serviceId, ack.relevantId)
+          ? this.#later.set(`${ack.serviceId} ${ack.logPosition}`, ack.relevantId)
           : services.onAck(ack.serviceId, ack),
       onClusterMembersQuery: () => {},
       onChangeRequest: () => {},

@@ -1,5 +1,6 @@
 import type { CopiedState, WriteState } from '../../cluster/service/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
+import type { Proof } from './divergence/checks.ts';
 import type { Copy, CopyQuestion } from './leader/slow-queries.ts';
 import type { SnapshotHeader } from './machine/snapshot.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
@@ -9,12 +10,17 @@ import type { TRY_MIGRATION } from './upgrade/version-choice.ts';
 /** The question to a copy of a service for its whole state. */
 export const WHOLE_STATE = 'the whole state';
 
-export type CopyRequest = typeof WHOLE_STATE | typeof TRY_MIGRATION | CopyQuestion | PageQuestion;
+/** The question to the copy of a standby how far its state is confirmed. */
+export const PROOF = 'the proof';
+
+export type CopyRequest = typeof PROOF | typeof WHOLE_STATE | typeof TRY_MIGRATION | CopyQuestion | PageQuestion;
 export type AnswerTo<Asked> = Asked extends typeof WHOLE_STATE
   ? EncodedState
   : Asked extends typeof TRY_MIGRATION
     ? string | undefined
-    : Uint8Array;
+    : Asked extends typeof PROOF
+      ? Proof
+      : Uint8Array;
 
 /** The encoded state of a service, as in a snapshot. */
 export interface EncodedState {

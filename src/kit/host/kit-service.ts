@@ -12,9 +12,10 @@ import { guarded, unguarded } from '../../platform/guard/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { encode, type LogFormat, roughLength } from '../encoding/mod.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
-import { type AnswerTo, type CopyRequest, WHOLE_STATE } from './copied-state.ts';
-import { Checks } from './divergence/checks.ts';
+import { type AnswerTo, type CopyRequest, PROOF, WHOLE_STATE } from './copied-state.ts';
+import { Checks, type VerificationOptions } from './divergence/checks.ts';
 import { KnownMembers } from './divergence/known-members.ts';
+import { GracefulStop, type StopSignal } from './graceful-stop.ts';
 import { MAX_BATCH_LENGTH } from './leader/egress.ts';
 import { Leader } from './leader/leader.ts';
 import type { ServiceThread } from './leader/slow-queries.ts';
@@ -31,12 +32,14 @@ import { Upgrade } from './upgrade/upgrade.ts';
 import { UpgradeDriver } from './upgrade/upgrade-driver.ts';
 import { TRY_MIGRATION } from './upgrade/version-choice.ts';
 
-export interface HostOptions {
+export interface HostOptions extends VerificationOptions {
   /** Whether the service counts its calls for the console and the metrics. */
   readonly isReporting?: boolean;
   readonly observers?: readonly CallObserver[];
   /** The directory of the member; by default the parent of `clusterDir`. */
-  readonly directory?: string;
+  readonly directory?: string | undefined;
+  /** Set for a member that takes a snapshot at a graceful stop. */
+  readonly stopSignal?: StopSignal;
   /** Set for a replay that shows history. It writes no file, and keeps its version at a switch to one that it lacks. */
   readonly viewer?: { onSnapshot(header: SnapshotHeader): void };
 }
@@ -56,6 +59,7 @@ export class KitService implements ClusteredService {
   #driver!: UpgradeDriver;
   #checks!: Checks;
   #snapshots!: Snapshots;
+  #stop: GracefulStop | undefined;
   #statistics: Statistics | undefined;
   /** The deadline of the cluster timer in milliseconds; undefined when it is not set. */
   #timerMs: number | undefined;
@@ -80,9 +84,15 @@ export class KitService implements ClusteredService {
         const workCount = this.#checks.poll(nowNs);
         this.#statistics?.poll(nowNs, this.core, this.#leader.followers);
         this.#driver.version?.poll(nowNs);
+        this.#snapshots.poll();
+        this.#stop?.poll(nowNs);
         return workCount + this.#leader.poll(nowNs);
       };
     }
+  }
+
+  get cluster(): Cluster {
+    return this.#cluster;
   }
 
   get core(): ServiceCore {
@@ -129,7 +139,9 @@ export class KitService implements ClusteredService {
     const message = decodeMessage(buffer, offset, length, this.format);
     const entry = this.#entry(timestamp);
     if (message?.kind === 'digest') {
-      if (this.#checks.watch?.hear(message, session === undefined) === true) {
+      if (this.#checks.watch?.isStopAnnouncement(message)) {
+        this.#stop?.onAnnouncement(message.memberId, entry.nowMs);
+      } else if (this.#checks.hear(message, session === undefined)) {
         this.#driver.chooseVersion(message, entry);
       }
     } else if (session !== undefined) {
@@ -143,15 +155,15 @@ export class KitService implements ClusteredService {
     const entry = this.#entry(timestamp);
     if (correlationId === timerIdOf(this.#cluster, TIMER_ID)) {
       this.#timerMs = undefined;
-      this.upgrade.serve().expireTimers(entry);
+      this.#checks.beforeEntry(entry).expireTimers(entry);
       this.#conclude(entry);
     } else if (correlationId === timerIdOf(this.#cluster, CHECK_TIMER_ID)) {
-      const digest = this.#checks.take(this.#driver.version?.next);
+      const digest = this.#checks.take(entry, this.#driver.version?.next);
       this.#driver.version?.onCheck(entry.position);
       if (this.#checks.watch === undefined) {
         this.#driver.chooseVersion(digest, entry);
       }
-      this.#snapshots.isDue &&= !(entry.isLeader && this.#snapshots.request());
+      this.#snapshots.isDue &&= !(entry.isLeader && !this.#checks.isInDoubt && this.#snapshots.request());
       this.#continueUpgrade(entry);
     }
   }
@@ -167,10 +179,12 @@ export class KitService implements ClusteredService {
 
   onRoleChange(): void {
     this.#closeCopies();
+    this.#checks.member?.checkRole();
   }
 
   onTerminate(): void {
     this.#closeCopies();
+    this.#checks.member?.close();
   }
 
   onNewLeadershipTermEvent({ appVersion, timestamp }: NewLeadershipTerm): void {
@@ -191,6 +205,9 @@ export class KitService implements ClusteredService {
   answer<Asked extends CopyRequest>(asked: Asked): AnswerTo<Asked>;
   answer(asked: CopyRequest): unknown {
     this.upgrade.follow();
+    if (asked === PROOF) {
+      return this.#checks.proof;
+    }
     if (asked === TRY_MIGRATION) {
       const migrated = guarded('migrate', () => this.upgrade.switch.migrate(this.core))();
       return typeof migrated === 'string' ? migrated : undefined;
@@ -203,7 +220,7 @@ export class KitService implements ClusteredService {
     }
     // The copy may have applied later entries than that of the query.
     const nowMs = Math.max(asked.entry.nowMs, this.#entry(this.#cluster.time).nowMs);
-    return this.core.ask(asked.question, { ...asked.entry, nowMs });
+    return this.#checks.ask(asked.question, { ...asked.entry, nowMs });
   }
 
   #assemble(cluster: Cluster): void {
@@ -217,14 +234,18 @@ export class KitService implements ClusteredService {
     const skipped = unguarded(() => readSkippedCalls(this.#directory, platform));
     this.upgrade = new Upgrade(program, cluster, report, (core) => {
       core.skipped = skipped;
-      core.observers = all.filter((observer) => observer !== undefined);
+      core.observers = [this.#checks, ...all].filter((observer) => observer !== undefined);
       this.#driver.reset();
     });
     const parts = { program, cluster, members, report, upgrade: this.upgrade, thread: this.#thread };
     this.#leader = new Leader(parts);
     this.#driver = new UpgradeDriver(parts, this.#leader);
-    this.#checks = new Checks(parts);
+    this.#checks = new Checks(parts, this.#options, () => {
+      this.#snapshots.isDue = true;
+    });
     this.#snapshots = new Snapshots(parts, this.#checks, () => this.answer(WHOLE_STATE));
+    const { stopSignal } = this.#options;
+    this.#stop = stopSignal && new GracefulStop(parts, this.#checks, this.#snapshots, stopSignal);
     if (this.#leader.slowQueries !== undefined) {
       this.#leader.slowQueries.onSettled = (...query) => this.#statistics?.addSlowQuery(...query);
     }
@@ -235,9 +256,9 @@ export class KitService implements ClusteredService {
     switch (message?.kind) {
       case 'calls':
         this.#statistics?.clients.addCalls(session, message.calls.length);
-        this.upgrade.serve().call(message, session, entry, leader.egress);
+        this.#checks.beforeEntry(entry).call(message, session, entry, leader.egress);
         if (message.calls.length === 0 && entry.isLeader) {
-          leader.describe(message.clientId, session, this.#driver.version?.facts);
+          this.#describe(message.clientId, session);
         }
         this.#conclude(entry);
         break;
@@ -245,9 +266,7 @@ export class KitService implements ClusteredService {
         this.upgrade.follow();
         const clientId = this.core.openClient(session, entry);
         this.#driver.chooseFormat(entry, this.#checks.watch);
-        this.#driver.format.whenChosen(this.format, () =>
-          leader.describe(clientId, session, this.#driver.version?.facts, message.correlationId),
-        );
+        this.#driver.format.whenChosen(this.format, () => this.#describe(clientId, session, message.correlationId));
         break;
       }
       case 'follow':
@@ -277,10 +296,12 @@ export class KitService implements ClusteredService {
     } else if (message.kind === 'limitGrowth') {
       this.core.isGrowthLimited = message.isLimited;
     } else if (message.kind === 'prepareVersion') {
+      this.#checks.beforeEntry(entry);
       this.#driver.prepare(message.version, entry);
     } else if (message.kind === 'useVersion' && message.preparedAt === this.core.pausedAt) {
       if (this.upgrade.useVersion(message.version, this.#options.viewer !== undefined)) {
         this.#snapshots.isDue = this.#members.given.length > 0;
+        this.#checks.changedAt = entry.position;
       }
       if (entry.isLeader) {
         this.#leader.describeToAll(this.#driver.version?.facts, true);
@@ -300,6 +321,7 @@ export class KitService implements ClusteredService {
 
   /** Called after each entry that can change the state. */
   #conclude(entry: LogEntry): void {
+    this.#checks.afterEntry(entry);
     this.#driver.chooseFormat(entry, this.#checks.watch);
     this.#leader.afterEntry(entry);
     this.#driver.endPause(entry);
@@ -308,7 +330,18 @@ export class KitService implements ClusteredService {
       this.#timerMs = nextDeadlineMs;
       setTimer(this.#cluster, TIMER_ID, nextDeadlineMs);
     }
-    this.#checks.afterEntry(entry.nowMs);
+  }
+
+  #describe(clientId: number, to: ClientSession, correlationId = 0): void {
+    const { service } = this.core;
+    this.#leader.egress.sendOpened(
+      correlationId,
+      clientId,
+      service,
+      to,
+      this.#driver.version?.facts,
+      this.#checks.watch?.divergence,
+    );
   }
 
   #closeCopies(): void {

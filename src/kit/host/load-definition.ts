@@ -1,5 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
-import { type AnyService, firstNewest } from '../definition/mod.ts';
+import { type AnyService, firstNewest, versionsOf } from '../definition/mod.ts';
+import { findOutlined, type Outline } from './outline.ts';
 
 /**
  * Set while this thread loads the module of a service. That module must not start a member itself, which would load it again.
@@ -10,14 +11,21 @@ export const thisThread = { isLoadingService: false };
  * Loads a module, and returns the definition with this name that it exports. Without a name, it returns the first one.
  * It leaves out those that are `previous` of another one.
  * @param origin the words before the URL in errors, such as 'option module ='
+ * @param outline selects one among several definitions, and refuses any other; see `findOutlined`
  * @throws AeronError CONFIGURATION
  */
-export async function loadDefinition(module: string, name: string | undefined, origin: string): Promise<AnyService> {
+export async function loadDefinition(
+  module: string,
+  name: string | undefined,
+  origin: string,
+  outline?: Outline,
+): Promise<AnyService> {
   const exports = await load(module, origin);
   const objects = Object.values(exports).filter((each) => typeof each === 'object' && each !== null);
-  const service = firstNewest(
-    (objects as AnyService[]).filter((each) => (name === undefined ? each.commands !== undefined : each.name === name)),
+  const candidates = (objects as AnyService[]).filter(
+    (each) => each.commands !== undefined && each.name === (name ?? each.name),
   );
+  const service = firstNewest(candidates);
   if (service === undefined) {
     throw new AeronError(
       'CONFIGURATION',
@@ -25,7 +33,7 @@ export async function loadDefinition(module: string, name: string | undefined, o
         `${Object.keys(exports).join(', ') || 'nothing'}; write export const ${name ?? 'ledger'} = defineService({ ... }) there`,
     );
   }
-  return service;
+  return outline === undefined ? service : findOutlined(candidates.flatMap(versionsOf), outline, `${origin} ${module}`);
 }
 
 async function load(module: string, origin: string): Promise<Readonly<Record<string, unknown>>> {

@@ -6,14 +6,17 @@
  *     KitService      routes the callbacks of the cluster to these parts
  *       machine/      the replicated state machine: state, clients, keys, timers, topics. It follows from the log alone.
  *       upgrade/      the service version and log format in use, and the leader's decision to switch them
- *       divergence/   digests, and their comparison between members
+ *       divergence/   digests: compared between members, and verified in replays, copies and standbys
  *       leader/       results, subscribers, slow queries, memory
  *       statistics/   counts calls for the console and the metrics
  *       Snapshots     taken by the member or by a copy
+ *       GracefulStop  the last snapshot before a stop
  */
 
 export { CHECK_TIMER_ID } from './cluster-timers.ts';
-export { type CopyRequest, type EncodedState, WHOLE_STATE } from './copied-state.ts';
+export { type AnswerTo, type CopyRequest, type EncodedState, PROOF, WHOLE_STATE } from './copied-state.ts';
+export { copyDiffers } from './divergence/verifier.ts';
+export { StopPhase, type StopSignal } from './graceful-stop.ts';
 export { type HostOptions, KitService } from './kit-service.ts';
 export { identityIn } from './leader/identity.ts';
 export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './leader/slow-queries.ts';
@@ -31,8 +34,10 @@ export { snapshotOf } from './machine/snapshot-stream.ts';
 export type { Timer } from './machine/timers.ts';
 export type { PageQuestion, TopicPage } from './machine/topics.ts';
 export { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
+export { type Outline, outlineOf } from './outline.ts';
 export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.ts';
 export { handlersOf } from './statistics/statistics.ts';
+export { hashOfDefinition } from './upgrade/definition-hash.ts';
 export { TRY_MIGRATION } from './upgrade/version-choice.ts';
 export { appVersionOf } from './upgrade/version-in-log.ts';
 export { VersionSwitch } from './upgrade/version-switch.ts';

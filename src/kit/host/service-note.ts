@@ -1,3 +1,4 @@
+import { MemberDirectory } from '../../cluster/files/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
 
@@ -9,11 +10,9 @@ export interface ServiceNote {
   readonly determinismGuard: boolean;
 }
 
-const fileIn = (directory: string) => `${directory}/service.json`;
-
 export function writeServiceNote(directory: string, note: ServiceNote, platform: Platform): void {
   const text = JSON.stringify({ ...note, moduleHash: hashOfModule(note.module, platform) }, undefined, 2);
-  platform.files.writeWhole(fileIn(directory), new TextEncoder().encode(`${text}\n`));
+  new MemberDirectory(platform.files, directory).replace('service.json', `${text}\n`);
 }
 
 /**
@@ -25,7 +24,7 @@ export function readServiceNote(
   { files }: Platform,
 ): (ServiceNote & { readonly moduleHash: unknown }) | undefined {
   try {
-    const text = new TextDecoder().decode(files.readWhole(fileIn(directory)));
+    const text = new MemberDirectory(files, directory).read('service.json') ?? '{}';
     const { name, module, determinismGuard, moduleHash } = JSON.parse(text);
     const isFile = typeof module === 'string' && module.startsWith('file:');
     return typeof name === 'string'

@@ -1,11 +1,12 @@
 import { AeronError, AtomicCounter, block, messageOf } from '../../agrona/internal.ts';
 import type { ExclusivePublication } from '../../client/internal.ts';
 import { ClusterControlToggle, findClusterCounter } from '../../cluster/protocol/mod.ts';
-import { type CopiedState, continueDuringSnapshots } from '../../cluster/service/mod.ts';
+import { ClusterRole, type CopiedState, continueDuringSnapshots } from '../../cluster/service/mod.ts';
 import { AeronCounters } from '../../protocol/internal.ts';
 import { checkEncoded, hashOf } from '../encoding/mod.ts';
 import { copiedState, type EncodedState } from './copied-state.ts';
 import type { Checks } from './divergence/checks.ts';
+import type { Copy } from './leader/slow-queries.ts';
 import type { ServiceCore } from './machine/service-core.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
 import type { HostParts } from './parts.ts';
@@ -14,11 +15,16 @@ import type { HostParts } from './parts.ts';
 export class Snapshots {
   /** Whether a start from the last snapshot would still need older code. */
   isDue = false;
+  /** The position of the last snapshot that was begun, and is not known to have failed. */
+  begunAt = 0;
+  onBegin: (() => void) | undefined;
   readonly #p: HostParts;
   readonly #checks: Checks;
   readonly #encode: () => EncodedState;
   /** False while a copy is at work, and after one has failed. */
   #canCopy = true;
+  /** Whether the snapshot of a copy that differed still has to be replaced. */
+  #mustRepeat = false;
 
   constructor(parts: HostParts, checks: Checks, encode: () => EncodedState) {
     this.#p = parts;
@@ -28,17 +34,21 @@ export class Snapshots {
   }
 
   /** Asks the consensus module of this member for a snapshot, as `cluster-tool` does. Returns false unless it leads and is free. */
-  request(): boolean {
+  request(toggle: number = ClusterControlToggle.SNAPSHOT): boolean {
     const { aeron, context } = this.#p.cluster;
     const { countersReader } = aeron;
     const id = findClusterCounter(countersReader, AeronCounters.CLUSTER_CONTROL_TOGGLE_TYPE_ID, context.clusterId);
-    const { NEUTRAL, SNAPSHOT } = ClusterControlToggle;
-    return id !== undefined && new AtomicCounter(countersReader.valuesBuffer, id).compareAndSet(NEUTRAL, SNAPSHOT);
+    const { NEUTRAL } = ClusterControlToggle;
+    return id !== undefined && new AtomicCounter(countersReader.valuesBuffer, id).compareAndSet(NEUTRAL, toggle);
+  }
+
+  poll(): void {
+    this.#mustRepeat &&= this.#p.cluster.role === ClusterRole.LEADER && !this.request();
   }
 
   take(publication: ExclusivePublication): void {
     const { logPosition, idleStrategy } = this.#p.cluster;
-    this.#checkAgreement();
+    this.#begin();
     const state = this.#encode();
     this.#onTaken(logPosition, state);
     block(writeSnapshot(state.header, state.bytes, publication), idleStrategy);
@@ -46,17 +56,44 @@ export class Snapshots {
 
   /** Returns undefined if the member has to take the snapshot itself. */
   #copy(): CopiedState | undefined {
-    const { cluster, thread } = this.#p;
-    const { logPosition } = cluster;
-    if (!this.#canCopy || !thread?.hasRoomForCopy) {
+    const { cluster, thread, upgrade } = this.#p;
+    const { changedAt, provenAt } = this.#checks.proof;
+    if (provenAt < changedAt) {
+      this.#begin();
+      return this.#whenProven(cluster.logPosition, changedAt, this.#encode());
+    }
+    upgrade.follow();
+    // A copy could not prove that its migration had the same result.
+    const isFreshlyMigrated = upgrade.isOrigin && upgrade.phase !== 'new';
+    if (!this.#canCopy || isFreshlyMigrated || !thread?.hasRoomForCopy) {
       return undefined;
     }
-    this.#checkAgreement();
+    this.#begin();
+    return this.#byCopy(thread.openCopy(true), cluster.logPosition);
+  }
+
+  *#byCopy(copy: Copy, position: number): CopiedState {
     this.#canCopy = false;
-    return copiedState(thread.openCopy(true), logPosition, (state) => {
-      this.#canCopy = true;
-      this.#onTaken(logPosition, state);
-    });
+    try {
+      return yield* copiedState(copy, position, (state) => {
+        this.#canCopy = true;
+        this.#checkDoubt();
+        this.#onTaken(position, state);
+      });
+    } catch (error) {
+      this.begunAt = this.begunAt === position ? 0 : this.begunAt;
+      this.#mustRepeat = AeronError.is(error) && AeronError.hasCode(error.cause, 'COPY_DIFFERS');
+      throw error;
+    }
+  }
+
+  /** On a standby: holds a snapshot back until a digest of the leader has confirmed its last change. */
+  *#whenProven(position: number, changedAt: number, { header, bytes, hash }: EncodedState): CopiedState {
+    while (this.#checks.proof.provenAt < changedAt) {
+      yield;
+    }
+    this.#checks.onSnapshot(position, hash);
+    return (publication) => writeSnapshot(header, bytes, publication);
   }
 
   #onTaken(position: number, { header, hash }: EncodedState): void {
@@ -65,20 +102,25 @@ export class Snapshots {
   }
 
   /** @throws AeronError MEMBERS_DIFFER, OTHER_VERSION when the state of this member may be wrong */
-  #checkAgreement(): void {
+  #begin(): void {
     const other = this.#p.upgrade.follow();
     const { name, version } = this.#p.upgrade.core.service;
-    const refusal = `service '${name}' takes no snapshot, because`;
     if (other !== undefined) {
       throw new AeronError(
         'OTHER_VERSION',
-        `${refusal} this member has version ${version}, and the log version ${other}`,
+        `service '${name}' takes no snapshot, because this member has version ${version}, and the log version ${other}`,
       );
     }
-    if (this.#checks.watch?.isInDoubt) {
+    this.#checkDoubt();
+    this.begunAt = this.#p.cluster.logPosition;
+    this.onBegin?.();
+  }
+
+  #checkDoubt(): void {
+    if (this.#checks.isInDoubt) {
       throw new AeronError(
         'MEMBERS_DIFFER',
-        `${refusal} its state differs from that of other members: see the error log`,
+        `service '${this.#p.program.name}' takes no snapshot, because its state differs from that of other members: see the error log`,
       );
     }
   }

@@ -1,10 +1,14 @@
-import { MILLISECOND_NS } from '../../agrona/internal.ts';
+import { AeronError, MILLISECOND_NS } from '../../agrona/internal.ts';
+import type { Cluster } from '../../cluster/service/mod.ts';
+import { LogCopy, reasonOf } from '../../replay/mod.ts';
 import type { Draw } from '../../simulation/internal.ts';
+import type { AnyService } from '../definition/mod.ts';
 import {
   type Copy,
   type CopyMessage,
   type CopyQuestion,
-  type KitService,
+  type CopyRequest,
+  KitService,
   type ServiceThread,
   TRY_MIGRATION,
   WHOLE_STATE,
@@ -13,6 +17,8 @@ import {
 /** The share of queries that take too long for the thread of the service. */
 const SLOW = 0.1;
 const MAX_DELAY_MS = 100;
+
+type Original = Pick<KitService, 'answer'> & { readonly cluster?: Cluster };
 
 interface Asked {
   readonly answer: () => unknown;
@@ -29,9 +35,15 @@ export class SimulatedThread implements ServiceThread {
   readonly hasRoomForCopy = true;
   readonly #draw: Draw;
   readonly #nowNs: () => number;
-  readonly #service: () => Pick<KitService, 'answer'>;
+  readonly #service: () => Original;
+  readonly #onDisk: (() => AnyService) | undefined;
 
-  constructor(draw: Draw, nowNs: () => number, service: () => Pick<KitService, 'answer'>) {
+  /**
+   * @param onDisk returns the definition that a new copy loads. With it, copies replay the member's files and are verified, as real
+   *   ones are. Without it, the member answers in their place.
+   */
+  constructor(draw: Draw, nowNs: () => number, service: () => Original, onDisk?: () => AnyService) {
+    this.#onDisk = onDisk;
     this.#draw = draw;
     this.#nowNs = nowNs;
     this.#service = service;
@@ -44,11 +56,15 @@ export class SimulatedThread implements ServiceThread {
 
   openCopy(): Copy {
     let asked: Asked[] = [];
+    const replayed = this.#onDisk && new ReplayedCopy(this.#onDisk(), this.#service().cluster!);
     return {
       position: 0,
-      ask: ({ question }) => {
+      ask: ({ position, question }) => {
         const dueNs = this.#nowNs() + this.#draw.between(0, MAX_DELAY_MS) * MILLISECOND_NS;
-        asked.push({ answer: this.#answerLater(question), dueNs, hasBegun: false });
+        const answer = replayed
+          ? () => replayed.answer(question as CopyRequest, position)
+          : this.#answerLater(question);
+        asked.push({ answer, dueNs, hasBegun: false });
       },
       take: (): CopyMessage | undefined => {
         const next = asked[0];
@@ -60,10 +76,19 @@ export class SimulatedThread implements ServiceThread {
           return { kind: 'begins' };
         }
         asked.shift();
-        return { kind: 'answer', answer: next.answer(), elapsedMs: MAX_DELAY_MS, errors: [] };
+        try {
+          return { kind: 'answer', answer: next.answer(), elapsedMs: MAX_DELAY_MS, errors: [] };
+        } catch (error) {
+          const reason = reasonOf(error);
+          if (!AeronError.is(reason)) {
+            throw error;
+          }
+          return { kind: 'failed', errors: [reason] };
+        }
       },
       close: () => {
         asked = [];
+        replayed?.close();
       },
     };
   }
@@ -78,5 +103,31 @@ export class SimulatedThread implements ServiceThread {
       return () => this.#service().answer(TRY_MIGRATION);
     }
     return () => this.#service().answer(question as CopyQuestion);
+  }
+}
+
+class ReplayedCopy {
+  readonly #service: KitService;
+  readonly #member: Cluster;
+  #log: LogCopy | undefined;
+
+  constructor(definition: AnyService, member: Cluster) {
+    this.#service = new KitService(definition, [], undefined, { verifies: 'copy' });
+    this.#member = member;
+  }
+
+  answer(request: CopyRequest, position: number): unknown {
+    const { aeron, context } = this.#member;
+    const { clusterDir, appVersion } = context;
+    const directories = { clusterDir, archiveDir: clusterDir.slice(0, clusterDir.lastIndexOf('/') + 1) };
+    const options = { clusteredService: this.#service, clusterDir, appVersion };
+    this.#log ??= new LogCopy(aeron.context.platform, directories, options, () => {}, position);
+    this.#log.follow(position);
+    return this.#service.answer(request);
+  }
+
+  close(): void {
+    this.#log?.close();
+    this.#log = undefined;
   }
 }

@@ -1,7 +1,7 @@
 import { Console } from 'node:console';
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { lowerThreadPriority, nativePlatform, Thread, threadFile } from '../../platform/native/internal.ts';
-import { LogCopy } from '../../replay/mod.ts';
+import { LogCopy, reasonOf } from '../../replay/mod.ts';
 import { type CrossingError, describeError } from '../../threads/mod.ts';
 import { loadService } from '../service-module.ts';
 import { DirectOutput } from '../thread/direct-output.ts';
@@ -59,11 +59,23 @@ async function answerQuestions(): Promise<void> {
     const service = await loadService(member.service);
     /** The errors of the present answer. Undefined between two answers: the member itself reports errors from applying the log. */
     let errors: CrossingError[] | undefined;
-    const copy = new LogCopy(nativePlatform(), member, service, (error) => errors?.push(describeError(error)));
+    let copy: LogCopy | undefined;
     for (;;) {
       const seen = Atomics.load(words, CopyWord.QUESTIONS);
+      // Read first: a position that the member sets after a question must not overtake it.
+      const committed = positions[POSITION_INDEX]!;
       const asked = receiveMessageOnPort(port)?.message as Question | undefined;
-      copy.follow(Math.max(positions[POSITION_INDEX]!, asked?.position ?? 0));
+      const position = asked?.position ?? committed;
+      if (asked !== undefined || position > 0) {
+        copy ??= new LogCopy(
+          nativePlatform(),
+          member,
+          service,
+          (error) => errors?.push(describeError(error)),
+          position,
+        );
+        copy.follow(position);
+      }
       if (asked === undefined) {
         Atomics.wait(words, CopyWord.QUESTIONS, seen, INTERVAL_MS);
         continue;
@@ -76,7 +88,7 @@ async function answerQuestions(): Promise<void> {
       errors = undefined;
     }
   } catch (error) {
-    say({ kind: 'failed', errors: [describeError(error)] });
+    say({ kind: 'failed', errors: [describeError(reasonOf(error))] });
   }
 }
 

@@ -185,7 +185,8 @@ export class ServiceLogHandler {
       const flags = event.flags();
       const isForAll = flags === ClusterActionFlags.DEFAULT || flags === ClusterActionRequestDecoder.FLAGS_NULL;
       if (isForAll || (this.isStandby && (flags & ClusterActionFlags.STANDBY_SNAPSHOT) !== 0)) {
-        this.takeSnapshot(cluster.logPosition, event.leadershipTermId(), !isForAll);
+        // Nobody waits for the snapshot of a standby, which is no member.
+        this.takeSnapshot(cluster.logPosition, event.leadershipTermId(), !isForAll || cluster.memberId < 0);
       }
     }
   }

@@ -1,25 +1,88 @@
+import { AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
+import { ClusterRole } from '../../../cluster/service/mod.ts';
 import { hashOf, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import { CHECK_TIMER_ID, setTimer } from '../cluster-timers.ts';
+import type { LogEntry } from '../machine/handler-context.ts';
+import type { CallObserver, Question, ServiceCore } from '../machine/service-core.ts';
 import type { HostParts } from '../parts.ts';
 import { type NextVersion, NO_NEXT_VERSION } from '../upgrade/version-choice.ts';
 import type { Digest } from './comparison.ts';
-import { MemberWatch } from './member-watch.ts';
+import { CopyVerifier } from './copy-verifier.ts';
+import { MemberVerifier } from './member-verifier.ts';
+import { MemberWatch, offerDigest } from './member-watch.ts';
+import { StandbyVerifier } from './standby-verifier.ts';
+import { copyDiffers, type Verifier, type Window } from './verifier.ts';
 
 /** The delay between a change and the comparison of the members, in milliseconds. */
 const CHECK_DELAY_MS = 250;
+/** The first log format in which a single member puts digests into the log too. */
+const DIGEST_FORMAT = 5;
+const MAX_WINDOWS = 300;
 
-/** Takes the digests of this member, at log positions that are the same on all members. */
-export class Checks {
+export interface VerificationOptions {
+  /** 'replay' for the service of a member or a standby, 'copy' for a copy that runs on the files of a member. */
+  readonly verifies?: 'replay' | 'copy';
+  /** See `ServeOptions.acceptChangedReplay`. */
+  readonly acceptChangedReplay?: string | undefined;
+}
+
+/** How far the leader's digests have confirmed the state of a standby. */
+export interface Proof {
+  readonly changedAt: number;
+  readonly provenAt: number;
+}
+
+/** Takes the digests of a service, at log positions that are the same everywhere, and has them verified. */
+export class Checks implements CallObserver {
   /** Undefined while there has never been another member. */
   watch: MemberWatch | undefined;
+  /** The position of the last command, timer or switch since the start; 0 if there was none. */
+  changedAt = 0;
   readonly #p: HostParts;
+  readonly #options: VerificationOptions;
+  readonly #onAccepted: () => void;
+  readonly #startPosition: number;
+  #chosen: Verifier | undefined;
   #isSet = false;
-  /** The last snapshot that was taken or loaded. */
+  #takenAt: number;
+  /** The windows whose digest the leader has not published yet, by their end. */
+  readonly #windows = new Map<number, Window>();
+  /** The last snapshot that was taken or loaded. Before the first one, the hash is that of the initial state. */
   #snapshot = { snapshotPosition: -1, snapshotHash: 0 };
+  #firstHandler = '';
+  #runs = 0;
 
-  constructor(parts: HostParts) {
+  /** @param onAccepted called when an operator has accepted a changed replay */
+  constructor(parts: HostParts, options: VerificationOptions, onAccepted: () => void) {
     this.#p = parts;
+    this.#options = options;
+    this.#onAccepted = onAccepted;
+    this.#startPosition = parts.cluster.logPosition;
+    this.#takenAt = this.#startPosition;
     this.readMembers();
+  }
+
+  /** Whether the state may be wrong, so that no snapshot can be taken. */
+  get isInDoubt(): boolean {
+    return this.#chosen?.objection !== undefined || this.watch?.isInDoubt === true;
+  }
+
+  /**
+   * Only a standby has to wait for proof, and only if its log has digests.
+   * @throws AeronError ANSWERS_CHANGED, COPY_DIFFERS if the state is known to differ
+   */
+  get proof(): Proof {
+    const verifier = this.#chosen;
+    if (verifier?.objection !== undefined) {
+      throw verifier.objection;
+    }
+    const waits = verifier instanceof StandbyVerifier && (verifier.provenAt > 0 || this.#publishes);
+    return { changedAt: this.changedAt, provenAt: waits ? verifier.provenAt : Infinity };
+  }
+
+  /** Undefined unless this is a member that verifies its replay, and has applied an entry. */
+  get member(): MemberVerifier | undefined {
+    return this.#chosen instanceof MemberVerifier ? this.#chosen : undefined;
   }
 
   readMembers(): void {
@@ -38,15 +101,67 @@ export class Checks {
   }
 
   onSnapshot(snapshotPosition: number, hash?: number): void {
-    if (this.watch !== undefined) {
+    this.member?.onSnapshot();
+    if (this.watch !== undefined || this.#options.verifies === 'replay') {
       this.#snapshot = { snapshotPosition, snapshotHash: hash ?? hashOf(this.#p.upgrade.core.state.raw, 0) >>> 0 };
     }
   }
 
-  afterEntry(nowMs: number): void {
-    if (this.watch !== undefined && !this.#isSet && this.#p.upgrade.core.state.hash !== 0) {
-      this.schedule(nowMs);
+  onBegin(title: string): void {
+    if (this.#runs++ === 0) {
+      this.#firstHandler = title;
     }
+  }
+
+  onCommand(): void {
+    this.changedAt = this.#p.cluster.logPosition;
+  }
+
+  onTimer(): void {
+    this.onCommand();
+  }
+
+  /** Returns the core for an entry that runs handlers. @throws AgentTerminationError */
+  beforeEntry(entry: LogEntry): ServiceCore {
+    const { upgrade } = this.#p;
+    const isInitial = upgrade.phase === 'new';
+    const core = upgrade.serve();
+    this.#runs = 0;
+    if (upgrade.isOrigin) {
+      upgrade.isOrigin = false;
+      try {
+        this.#verifier.onOrigin?.(entry, core.state.raw);
+      } catch (error) {
+        throw this.#unverified(error);
+      }
+      if (isInitial && this.#options.verifies === 'replay' && this.#snapshot.snapshotPosition < 0) {
+        this.#snapshot.snapshotHash = hashOf(core.state.raw, 0) >>> 0;
+      }
+    }
+    return core;
+  }
+
+  /** @throws AgentTerminationError */
+  afterEntry(entry: LogEntry): void {
+    const { hash } = this.#p.upgrade.core.state;
+    this.#verify(entry, hash);
+    if (!this.#isSet && (hash !== 0 || this.changedAt > this.#takenAt) && this.#publishes) {
+      this.schedule(entry.nowMs);
+    }
+  }
+
+  /**
+   * Runs a query. The copy of a member first applies the earlier calls of its entry, which the journal does not cover yet.
+   * @throws AeronError COPY_DIFFERS
+   */
+  ask(question: Question, entry: LogEntry): Uint8Array {
+    const isCopy = this.#options.verifies === 'copy';
+    const core = isCopy ? this.beforeEntry(entry) : this.#p.upgrade.core;
+    const outcome = core.ask(question, entry);
+    if (isCopy && core.state.hash !== question.stateHash) {
+      throw copyDiffers(core.service.name, `it has another state than the member at query '${question.name}'`);
+    }
+    return outcome;
   }
 
   schedule(nowMs: number): void {
@@ -54,12 +169,13 @@ export class Checks {
     setTimer(this.#p.cluster, CHECK_TIMER_ID, nowMs + CHECK_DELAY_MS);
   }
 
-  /** Starts a comparison. Services with nobody to compare with also reset the hash, because it is part of the snapshot. */
-  take(next: NextVersion = NO_NEXT_VERSION): Digest {
+  /** Ends a window. Services with nobody to compare with also reset the hash, because it is part of the snapshot. */
+  take(entry: LogEntry, next: NextVersion = NO_NEXT_VERSION): Digest {
     const { cluster, upgrade } = this.#p;
     const { service, state } = upgrade.core;
-    const digest: Digest = {
-      position: cluster.logPosition,
+    this.#verify(entry, state.hash);
+    const own: Digest = {
+      position: entry.position,
       token: 0,
       memberId: cluster.memberId,
       serviceVersion: service.version,
@@ -68,10 +184,82 @@ export class Checks {
       newestFormat: NEWEST_FORMAT,
       ...next,
     };
+    if (this.#windows.size === MAX_WINDOWS) {
+      this.#windows.delete(this.#windows.keys().next().value!);
+    }
+    this.#windows.set(own.position, { from: this.#takenAt, own, isKnown: !upgrade.isHashUnknown });
+    this.#takenAt = own.position;
+    this.#isSet = false;
     state.hash = 0;
     upgrade.isHashUnknown = false;
-    this.#isSet = false;
-    this.watch?.check(digest);
-    return digest;
+    if (this.watch !== undefined) {
+      this.watch.check(own);
+    } else if (this.#publishes) {
+      offerDigest(cluster, own);
+    }
+    return own;
+  }
+
+  /** Returns whether the digest is from another member, or from this one while it has others. */
+  hear(digest: Digest, isFromService: boolean): boolean {
+    const isOfMember = this.watch?.hear(digest, isFromService) === true;
+    const window = isFromService ? this.#windows.get(digest.position) : undefined;
+    if (window !== undefined) {
+      this.#windows.delete(digest.position);
+      this.#verifier.onLeaderDigest?.(window, digest);
+    }
+    return isOfMember;
+  }
+
+  /** Standbys offer digests too, because the snapshot of a consensus module counts the offers of its services. */
+  get #publishes(): boolean {
+    return (
+      this.watch !== undefined ||
+      (this.#verifier.onLeaderDigest !== undefined && this.#p.upgrade.core.format >= DIGEST_FORMAT)
+    );
+  }
+
+  /** Chosen at the first entry, because a service learns only then whether it is that of a member. */
+  get #verifier(): Verifier {
+    this.#chosen ??= this.#newVerifier();
+    return this.#chosen;
+  }
+
+  #newVerifier(): Verifier {
+    const { verifies, acceptChangedReplay: override } = this.#options;
+    const { memberId, role } = this.#p.cluster;
+    if (verifies !== 'replay') {
+      return verifies === 'copy' ? new CopyVerifier(this.#p) : {};
+    }
+    if (memberId < 0) {
+      // A leader that is no member is the replay of a tool, which does its own comparing.
+      return role === ClusterRole.LEADER ? {} : new StandbyVerifier(this.#p);
+    }
+    const handlers = () =>
+      this.#runs === 0 ? 'no handler' : `${this.#firstHandler}${this.#runs > 1 ? ` and ${this.#runs - 1} more` : ''}`;
+    return new MemberVerifier(this.#p, {
+      startPosition: this.#startPosition,
+      override,
+      handlers,
+      onAccepted: this.#onAccepted,
+    });
+  }
+
+  #verify(entry: LogEntry, hash: number): void {
+    try {
+      this.#verifier.afterEntry?.(entry, hash);
+    } catch (error) {
+      throw this.#unverified(error);
+    }
+  }
+
+  /** The container would log any other error, and continue with the next entry. */
+  #unverified(cause: unknown): AgentTerminationError {
+    return cause instanceof AgentTerminationError
+      ? cause
+      : new AgentTerminationError(
+          `service '${this.#p.program.name}' cannot read or write its digests: ${messageOf(cause)}`,
+          { cause },
+        );
   }
 }

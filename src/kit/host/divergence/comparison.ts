@@ -96,6 +96,8 @@ export class Comparison {
   readonly #memberIds: () => readonly number[];
   readonly #report: (error: AeronError) => void;
   readonly #checks = new Map<number, Check>();
+  /** The findings about other members that have not agreed with this one since. Their checks are deleted once reported. */
+  readonly #wrong = new Map<number, string>();
   readonly #reported = new Set<string>();
   /** The latest value received from each member, by member id. */
   readonly #newestFormats = new Map<number, number>();
@@ -114,6 +116,17 @@ export class Comparison {
   /** Whether this member may be wrong: it is, or that cannot be determined yet. */
   get isInDoubt(): boolean {
     return [...this.#checks.values()].some(({ finding }) => finding !== undefined && finding.wrong !== 'others');
+  }
+
+  /** Describes a current difference between the members; undefined while all agree. */
+  get divergence(): string | undefined {
+    const findings = [...this.#checks.values()].map(({ finding }) => finding);
+    return (
+      findings.find((finding) => finding !== undefined)?.text ??
+      this.#memberIds()
+        .map((id) => this.#wrong.get(id))
+        .find(Boolean)
+    );
   }
 
   /** Whether this member should send its digests now, because there is a difference or many digests are pending. */
@@ -165,6 +178,7 @@ export class Comparison {
       this.#newestFormats.set(digest.memberId, digest.newestFormat);
       check.told.add(digest.memberId);
       this.#judge(check);
+      this.#noteWrong(check, digest.memberId);
     }
     return isOfMember;
   }
@@ -220,6 +234,13 @@ export class Comparison {
       }
     }
     return unsent;
+  }
+
+  #noteWrong({ finding }: Check, senderId: number): void {
+    this.#wrong.delete(senderId);
+    for (const id of finding?.who.match(/\d+/g) ?? []) {
+      this.#wrong.set(Number(id), finding!.text);
+    }
   }
 
   #judge(check: Check): void {

@@ -1,5 +1,6 @@
 import { SECOND_NS } from '../../../agrona/internal.ts';
-import { readNotedMembers } from '../../../cluster/protocol/mod.ts';
+import { MemberDirectory } from '../../../cluster/files/mod.ts';
+import { Members } from '../../../cluster/protocol/mod.ts';
 import type { Cluster } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 
@@ -36,11 +37,14 @@ export class KnownMembers {
   /** Reads the note of the consensus module. Copies and replays, which are given no members, do not. */
   read({ aeron, context }: Cluster): void {
     const { files } = aeron.context.platform;
-    const noted = this.given.length === 0 ? undefined : unguarded(() => readNotedMembers(files, context.clusterDir));
+    const noted =
+      this.given.length === 0
+        ? undefined
+        : unguarded(() => MemberDirectory.ofCluster(files, context.clusterDir).read('members'));
     if (noted !== undefined) {
-      const members = noted.split('|').map((member) => member.split(','));
-      this.ids = members.map(([id]) => Number(id));
-      this.ingressEndpoints = members.map(([id, ingress]) => `${id}=${ingress}`).join();
+      const members = Members.parse(noted).all;
+      this.ids = members.map(({ id }) => id);
+      this.ingressEndpoints = members.map(({ id, endpoints }) => `${id}=${endpoints.ingress}`).join();
       this.isShared = true;
     }
   }

@@ -19,6 +19,9 @@ const TALK_INTERVAL_NS = 1_000_000;
  */
 const TIME_TO_HEAR_NS = 3_000_000_000;
 
+/** No comparison has this position, so earlier releases ignore the announcement. */
+const STOP_POSITION = 0;
+
 const header = new MessageHeaderEncoder();
 const encoder = new DigestEncoder();
 
@@ -34,7 +37,10 @@ export class MemberWatch {
   readonly #service: AnyService;
   readonly #comparison: Comparison;
   readonly #session: MemberSession;
-  readonly #buffer = AtomicBuffer.allocate(128);
+  /** The last digest of a leader with a token. A copy of it with `STOP_POSITION` announces that a member is stopping. */
+  #ofLeader: Digest | undefined;
+  #isStopDue = false;
+  #isStopping = false;
   /**
    * A token known only to the services. 0 until background work has created one, because callbacks cannot use random numbers.
    */
@@ -66,18 +72,31 @@ export class MemberWatch {
 
   /** Offers the digest of this member at the current log position. All members do so at the same positions. */
   check(digest: Digest): void {
-    const { idleStrategy } = this.#cluster;
     const own = { ...digest, token: this.#token };
     this.#hasNextVersion = digest.nextVersion !== 0;
     this.#comparison.take(own);
-    const length = this.#encode(own);
-    while (this.#cluster.offer(this.#buffer, 0, length) < 0) {
-      idleStrategy.idle(0);
-    }
+    offerDigest(this.#cluster, own);
+  }
+
+  get divergence(): string | undefined {
+    return this.#comparison.divergence;
+  }
+
+  /** Tells the leader, through the log, that this member is stopping. */
+  announceStop(): void {
+    this.#isStopping = true;
+    this.#isStopDue = true;
+  }
+
+  isStopAnnouncement({ position, token }: Digest): boolean {
+    return position === STOP_POSITION && token === this.#ofLeader?.token;
   }
 
   /** Returns whether the digest is from a member. */
   hear(digest: Digest, isFromService: boolean): boolean {
+    if (isFromService && digest.token !== 0) {
+      this.#ofLeader = digest;
+    }
     return this.#comparison.hear(digest, isFromService);
   }
 
@@ -92,7 +111,7 @@ export class MemberWatch {
     if (memberId < 0 || nowNs < this.#nextWorkNs) {
       return 0;
     }
-    const isUrgent = nowNs < this.#judgesNs || this.#comparison.hasNews;
+    const isUrgent = nowNs < this.#judgesNs || this.#comparison.hasNews || this.#isStopping;
     const isTalking = isUrgent || this.#hasNextVersion;
     this.#nextWorkNs = nowNs + (isUrgent ? TALK_INTERVAL_NS : QUIET_INTERVAL_NS);
     this.#token ||= 1 + Math.floor(aeron.context.platform.random.nextDouble() * (Number.MAX_SAFE_INTEGER - 1));
@@ -117,9 +136,13 @@ export class MemberWatch {
     if (!canSend) {
       return 0;
     }
+    if (this.#isStopDue && this.#ofLeader !== undefined) {
+      this.#isStopDue = false;
+      this.#session.send(...encoded({ ...this.#ofLeader, position: STOP_POSITION, memberId }));
+    }
     const unsent = this.#comparison.takeUnsent(nowNs);
     for (const digest of unsent) {
-      this.#session.send(this.#buffer, this.#encode(digest));
+      this.#session.send(...encoded(digest));
     }
     return unsent.length;
   }
@@ -136,20 +159,29 @@ export class MemberWatch {
       this.#counter.setRelease(differsAt);
     }
   }
+}
 
-  #encode(digest: Digest): number {
-    encoder
-      .wrapAndApplyHeader(this.#buffer, 0, header)
-      .position(digest.position)
-      .token(digest.token)
-      .memberId(digest.memberId)
-      .serviceVersion(digest.serviceVersion)
-      .hash(digest.hash)
-      .snapshotPosition(digest.snapshotPosition)
-      .snapshotHash(digest.snapshotHash)
-      .newestFormat(digest.newestFormat)
-      .nextVersion(digest.nextVersion)
-      .nextHash(digest.nextHash);
-    return encoder.limit;
+/** Offers a digest to the log, which takes that of the leader. */
+export function offerDigest(cluster: Cluster, digest: Digest): void {
+  const [buffer, length] = encoded(digest);
+  while (cluster.offer(buffer, 0, length) < 0) {
+    cluster.idleStrategy.idle(0);
   }
+}
+
+function encoded(digest: Digest): readonly [buffer: AtomicBuffer, length: number] {
+  const buffer = AtomicBuffer.allocate(128);
+  encoder
+    .wrapAndApplyHeader(buffer, 0, header)
+    .position(digest.position)
+    .token(digest.token)
+    .memberId(digest.memberId)
+    .serviceVersion(digest.serviceVersion)
+    .hash(digest.hash)
+    .snapshotPosition(digest.snapshotPosition)
+    .snapshotHash(digest.snapshotHash)
+    .newestFormat(digest.newestFormat)
+    .nextVersion(digest.nextVersion)
+    .nextHash(digest.nextHash);
+  return [buffer, encoder.limit];
 }

@@ -5,10 +5,16 @@ import { hashOf } from '../../encoding/mod.ts';
  * Hashes a version of a service: its limits, and the names and source texts of its functions. It cannot see what these call, nor
  * the validators.
  */
-export function hashOfDefinition({ state, commands, queries, timers, migrate, topics, limits }: AnyService): number {
+export function hashOfDefinition(
+  { state, commands, queries, timers, migrate, topics, limits }: AnyService,
+  read = (source: string): unknown => source,
+): number {
   const sources = [commands, queries, timers, migrate].map((functions) =>
-    Object.entries(functions).map(([name, each]) => [name, String(typeof each === 'function' ? each : each.handle)]),
+    Object.entries(functions).map(([name, each]) => [
+      name,
+      read(String(typeof each === 'function' ? each : each.handle)),
+    ]),
   );
   const histories = Object.entries(topics).map(([name, { history }]) => [name, history]);
-  return hashOf([String(state), sources, histories, limits], 0) >>> 0;
+  return hashOf([read(String(state)), sources, histories, limits], 0) >>> 0;
 }

@@ -41,6 +41,9 @@ export class UpgradeDriver {
         thread,
         (reason) => report(upgradeFailed(upgrade.core.service, reason)),
       );
+    if (this.version !== undefined) {
+      this.version.onCopyDiffers = report;
+    }
   }
 
   /** Offers the newest format when all members are ready for it. */
@@ -73,7 +76,7 @@ export class UpgradeDriver {
   /** Applies `PrepareVersion`, after announcing a long pause to the clients. */
   prepare(version: number, entry: LogEntry): void {
     const { cluster, upgrade } = this.#p;
-    const core = upgrade.serve();
+    const { core } = upgrade;
     const announcement = entry.isLeader ? this.version?.announcement : undefined;
     if (announcement?.version === version) {
       this.#leader.describeToAll(announcement, false);

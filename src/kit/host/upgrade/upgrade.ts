@@ -32,6 +32,8 @@ export class Upgrade {
   readonly switch: VersionSwitch;
   /** Whether the state was migrated without a switch since the last digest. Members do that at different positions. */
   isHashUnknown = false;
+  /** Whether the state came from `state()` or such a migration, and no digest covers it yet. */
+  isOrigin = true;
   readonly #program: AnyService;
   readonly #cluster: Cluster;
   readonly #report: (error: AeronError) => void;
@@ -80,6 +82,7 @@ export class Upgrade {
     this.#phase = SERVING;
     this.#versionInLog = versionInLogOf(header.serviceVersion);
     this.isHashUnknown = header.serviceVersion !== this.core.service.version;
+    this.isOrigin = this.isHashUnknown;
   }
 
   use(core: ServiceCore): void {
@@ -129,6 +132,7 @@ export class Upgrade {
       );
     }
     this.isHashUnknown = true;
+    this.isOrigin = true;
     return undefined;
   }
 

@@ -26,7 +26,9 @@ export const NO_NEXT_VERSION: NextVersion = { nextVersion: 0, nextHash: 0 };
  */
 export class VersionChoice {
   readonly next: NextVersion;
-  readonly #thread: ServiceThread | undefined;
+  /** Called when the trial is left out, so that the members first try the migration at the switch. */
+  onCopyDiffers: ((error: AeronError) => void) | undefined;
+  #thread: ServiceThread | undefined;
   readonly #onFailure: (reason: string) => void;
   /** The latest digest of each member, by its id. */
   readonly #digests = new Map<number, Digest>();
@@ -134,6 +136,10 @@ export class VersionChoice {
     const message = this.#copy?.take();
     if (message?.kind === 'begins') {
       this.#trialNs = nowNs;
+    } else if (message?.kind === 'failed' && message.errors[0]!.code === 'COPY_DIFFERS') {
+      this.onCopyDiffers?.(message.errors[0]!);
+      this.close();
+      this.#thread = undefined;
     } else if (message?.kind === 'failed') {
       this.fail(`the copy that was to try the migration has ended: ${message.errors[0]!.message}`);
     } else if (typeof message?.answer === 'string') {

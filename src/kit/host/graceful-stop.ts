@@ -1,0 +1,108 @@
+import { MILLISECOND_NS } from '../../agrona/internal.ts';
+import { ClusterControlToggle } from '../../cluster/protocol/mod.ts';
+import { ClusterRole } from '../../cluster/service/mod.ts';
+import type { Checks } from './divergence/checks.ts';
+import { snapshotPositions } from './divergence/evidence.ts';
+import type { HostParts } from './parts.ts';
+import type { Snapshots } from './snapshots.ts';
+
+/** One word with a `StopPhase`, shared by the service and the thread that stops its member. */
+export type StopSignal = Int32Array;
+export const StopPhase = { RUNNING: 0, REQUESTED: 1, SNAPSHOT_BEGUN: 2, READY: 3 } as const;
+
+const POLL_INTERVAL_NS = 20 * MILLISECOND_NS;
+/** Members whose announcements are this close in the log are stopping together. No member restarts that fast. */
+const TOGETHER_MS = 200;
+/** How long the leader waits for the other members to stop too. */
+const GRACE_NS = 400 * MILLISECOND_NS;
+/** The time after which a member stops without a snapshot if commands keep arriving. */
+const BUSY_NS = 1000 * MILLISECOND_NS;
+
+/**
+ * Gets a snapshot taken before a member stops, so that its next start replays no call, and can have other code.
+ *
+ *     all members are stopping             ─▶ the leader shuts the cluster down with a snapshot
+ *     some are, and no commands arrive     ─▶ the leader requests a snapshot: the others may be stopped next
+ *     some are, and commands keep arriving ─▶ nothing, because a snapshot would be out of date at once
+ */
+export class GracefulStop {
+  readonly #p: HostParts;
+  readonly #checks: Checks;
+  readonly #snapshots: Snapshots;
+  readonly #signal: StopSignal;
+  /** The cluster time of the last announcement, by member id. */
+  readonly #announcedMs = new Map<number, number>();
+  #isAnnounced = false;
+  #nextNs = -Infinity;
+  #stoppingNs = Infinity;
+  /** The last change that this has seen, and when. */
+  #changedAt = 0;
+  #changedNs = 0;
+
+  constructor(parts: HostParts, checks: Checks, snapshots: Snapshots, signal: StopSignal) {
+    this.#p = parts;
+    this.#checks = checks;
+    this.#snapshots = snapshots;
+    this.#signal = signal;
+    snapshots.onBegin = () => Atomics.compareExchange(signal, 0, StopPhase.REQUESTED, StopPhase.SNAPSHOT_BEGUN);
+  }
+
+  /** Called when the log has the announcement of a member that is stopping. */
+  onAnnouncement(memberId: number, nowMs: number): void {
+    if (this.#p.cluster.role === ClusterRole.LEADER) {
+      this.#announcedMs.set(memberId, nowMs);
+      this.#isAnnounced = true;
+      this.#shutDownIfAllStop((id) => nowMs - (this.#announcedMs.get(id) ?? -Infinity) <= TOGETHER_MS);
+    }
+  }
+
+  poll(nowNs: number): void {
+    if (nowNs < this.#nextNs) {
+      return;
+    }
+    this.#nextNs = nowNs + POLL_INTERVAL_NS;
+    const isStopping = this.#isStopping;
+    if (!isStopping && !this.#isAnnounced) {
+      return;
+    }
+    this.#isAnnounced = false;
+    const { cluster } = this.#p;
+    const { changedAt, isInDoubt, watch } = this.#checks;
+    if (changedAt !== this.#changedAt) {
+      this.#changedAt = changedAt;
+      this.#changedNs = nowNs;
+    }
+    const hasBegun = this.#snapshots.begunAt >= changedAt;
+    if (isStopping) {
+      this.#stoppingNs = Math.min(this.#stoppingNs, nowNs);
+      const isBusy = !hasBegun && this.#changedNs - this.#stoppingNs >= BUSY_NS;
+      if (isBusy || isInDoubt || (snapshotPositions(cluster).at(-1) ?? 0) >= changedAt) {
+        Atomics.store(this.#signal, 0, StopPhase.READY);
+        return;
+      }
+      Atomics.store(this.#signal, 0, hasBegun ? StopPhase.SNAPSHOT_BEGUN : StopPhase.REQUESTED);
+    }
+    if (isStopping && !hasBegun) {
+      watch?.announceStop();
+      this.#shutDownIfAllStop((id) => id === cluster.memberId);
+    }
+    if (!hasBegun && cluster.role === ClusterRole.LEADER && nowNs - this.#changedNs >= GRACE_NS) {
+      this.#snapshots.request();
+    }
+  }
+
+  get #isStopping(): boolean {
+    const phase = Atomics.load(this.#signal, 0);
+    return phase === StopPhase.REQUESTED || phase === StopPhase.SNAPSHOT_BEGUN;
+  }
+
+  #shutDownIfAllStop(isStopping: (memberId: number) => boolean): void {
+    const { cluster, members } = this.#p;
+    if (this.#isStopping && cluster.role === ClusterRole.LEADER) {
+      members.read(cluster);
+      if (members.ids.every(isStopping)) {
+        this.#snapshots.request(ClusterControlToggle.SHUTDOWN);
+      }
+    }
+  }
+}
