@@ -350,6 +350,7 @@ function nodeOptions(
     consensusModule: {
       ...cluster,
       clusterDir,
+      memberDir: directory,
       clusterMemberId: member,
       clusterMembers: clusterMembersOf(addresses),
       ...(join !== undefined && { joinsCluster: join }),
