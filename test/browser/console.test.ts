@@ -37,7 +37,7 @@ describe('The console in a browser', { timeout: 540_000 }, () => {
   it('shows the leader, and that nothing is wrong', async () => {
     await leaderOn(page);
     await page.waitForFunction(() => / leads /.test((globalThis as unknown as { document: Titled }).document.title));
-    await page.getByText('Nothing is wrong.').waitFor();
+    await page.getByText('No problems found.').waitFor();
     await page.locator('.members > li:nth-child(3)').waitFor();
   });
 
@@ -85,7 +85,7 @@ describe('The console in a browser', { timeout: 540_000 }, () => {
   it('shows that a leader was killed, who leads now, and why', async () => {
     const old = await leaderOn(page);
     await members.nodes[old]!.kill('SIGKILL');
-    const alarm = page.getByRole('link', { name: `Member ${old} does not run` });
+    const alarm = page.getByRole('link', { name: `Member ${old} is down` });
     await alarm.waitFor();
     await page.getByRole('heading', { level: 1, name: new RegExp(`^Member [^${old}] leads$`) }).waitFor();
     await page

@@ -139,7 +139,7 @@ describe('The page of the console', { timeout: 540_000 }, () => {
   it('reconnects after a restart of the console, with the new token from the address', async () => {
     const { port } = new URL(server.url);
     await server.close();
-    await page.getByRole('heading', { name: 'The console does not answer' }).waitFor();
+    await page.getByRole('heading', { name: 'The console is not responding' }).waitFor();
     server = await start(Number(port), 'second');
     await page.getByRole('heading', { name: 'Member 0 leads' }).waitFor();
     await showPage(page, 'State');

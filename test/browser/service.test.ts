@@ -66,8 +66,8 @@ describe('A service in the console', { timeout: 540_000 }, () => {
     assert.match(calls[1]!, /hold .* added .*isPaid: false/s);
     await follow('link', 'hold');
     await page.getByRole('heading', { name: /^Call \d+\.0/ }).waitFor();
-    await follow('link', 'state after it');
-    await page.getByRole('heading', { name: /as it was at/ }).waitFor();
+    await follow('link', 'state after call');
+    await page.getByRole('heading', { name: /as of/ }).waitFor();
     await entry('"A1"').getByText('isPaid: false').waitFor();
   });
 
@@ -84,7 +84,7 @@ describe('A service in the console', { timeout: 540_000 }, () => {
     await page.getByRole('button', { name: 'Show' }).click();
     await page.getByText(/it is not code/).waitFor();
     assert.equal(await tickets.isFree('A1'), false);
-    await page.getByLabel('As it was at').fill('2001-02-03T04:05:06');
+    await page.getByLabel('As of').fill('2001-02-03T04:05:06');
     await page.getByRole('button', { name: 'Show' }).click();
     await page
       .getByRole('alert')
@@ -100,7 +100,7 @@ describe('A service in the console', { timeout: 540_000 }, () => {
       await page.getByRole('link', { name: 'Earlier calls' }).click();
       await page.getByText(older).first().waitFor();
     }
-    await page.getByText('rejected as TAKEN { isPaid: false }').waitFor();
+    await page.getByText('rejected with TAKEN { isPaid: false }').waitFor();
   });
 
   it('fits on a phone, and logs no error', async () => {

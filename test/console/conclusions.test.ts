@@ -68,7 +68,7 @@ describe('The findings of the console', () => {
     [
       'alarms first',
       { problems: [{ directory: '/x', reason: 'damaged' }], members: [member(0, { isAlive: false })] },
-      'alarm, cluster: Cluster 0 does not run',
+      'alarm, cluster: Cluster 0 is down',
       'warning, cluster: /x: damaged',
     ],
     [
@@ -86,7 +86,7 @@ describe('The findings of the console', () => {
         ],
       },
       'warning, cluster: The standby in /standby follows no member',
-      'warning, cluster: The standby in /standby does not run',
+      'warning, cluster: The standby in /standby is down',
     ],
     [
       'errors of the last ten minutes',
@@ -105,7 +105,7 @@ describe('The findings of the console', () => {
           member(id, { services: [service({ slowHandlers: [slow(ageMs)] })] }),
         ),
       },
-      'warning, cluster: Everything had to wait for onTimer of service 0, which took up to 90.0 s on member 0',
+      'warning, cluster: Calls were blocked by onTimer of service 0, which took up to 90.0 s on member 0',
     ],
   ] as const) {
     it(`have ${what}`, () => assert.deepEqual(findings(viewOf(seen)), expected));
@@ -134,7 +134,7 @@ describe('The findings of the console', () => {
       [],
       [
         'warning, cluster: Service 0 of member 0 lags behind its log by 300 B',
-        'warning, cluster: Member 1 lags behind the leader: it has lacked 100 B for more than 4 s',
+        'warning, cluster: Member 1 lags behind the leader by 100 B for more than 4 s',
       ],
     ]);
   });

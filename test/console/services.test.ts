@@ -22,7 +22,7 @@ describe('a service in the console', () => {
   it('tells members that do not run from those that are not in sight', () => {
     const dead = member(2, { isAlive: false, services: reporting() });
     assert.equal(membersText(servicesOf(viewOf(follower, leader, dead))[0]!), '2 of 3 members');
-    assert.equal(membersText(servicesOf(viewOf(follower))[0]!), '1 of 3 members in sight');
+    assert.equal(membersText(servicesOf(viewOf(follower))[0]!), '1 of 3 members visible');
     assert.equal(servicesOf(viewOf(dead))[0]!.callsPerSecond, 0);
   });
 

@@ -69,14 +69,14 @@ describe('The summary of the console', () => {
     assert.equal(headlineOf(view), 'No leader');
     assert.deepEqual(textsOf(view), [
       'Cluster 0 has no leader: member 0 is in CANVASS',
-      'Member 1 does not run: its last heartbeat was 0 s ago',
+      'Member 1 is down: its last heartbeat was 0 s ago',
     ]);
   });
 
   it('reports that a cluster is suspended, but not that it takes a snapshot', () => {
     const texts = (state: string) => textsOf(ofMembers(member(0), { ...leader, state }));
     assert.deepEqual(texts('SNAPSHOT'), []);
-    assert.deepEqual(texts('SUSPENDED'), ['Cluster 0 is suspended: it takes no messages until somebody resumes it']);
+    assert.deepEqual(texts('SUSPENDED'), ['Cluster 0 is suspended: it accepts no messages until it is resumed']);
   });
 
   it('does not report a missing leader when that may be on a machine that the console does not see', () => {
@@ -96,9 +96,7 @@ describe('The summary of the console', () => {
       );
       history.add({ ...view, timeMs: NOW_MS + second * 1_000 });
       if (second === 9) {
-        assert.deepEqual(textsOf(view, history), [
-          'Member 2 lags behind the leader: it has lacked 900 B for more than 8 s',
-        ]);
+        assert.deepEqual(textsOf(view, history), ['Member 2 lags behind the leader by 900 B for more than 8 s']);
       }
     }
   });
@@ -126,8 +124,8 @@ describe('The summary of the console', () => {
       },
     ];
     assert.deepEqual(textsOf(ofMembers({ ...leader, services }, member(0, { services }))), [
-      "Everything waits for command 'rebuild' of service 0, which has run for 3.1 s on members 0, 1",
-      "Everything had to wait for timer 'expire' of service 0, which took up to 0.3 s on members 0, 1",
+      "Calls are blocked by command 'rebuild' of service 0, which has run for 3.1 s on members 0, 1",
+      "Calls were blocked by timer 'expire' of service 0, which took up to 0.3 s on members 0, 1",
     ]);
   });
 
@@ -142,7 +140,7 @@ describe('The summary of the console', () => {
     );
     assert.deepEqual(textsOf(view), [
       'The disk of /node0/archive on a has only 2.0 GB left',
-      'Service 0 of member 1 does not run',
+      'Service 0 of member 1 is down',
       'An error in the last 10 minutes on a',
     ]);
   });

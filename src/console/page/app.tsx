@@ -43,9 +43,7 @@ export function App() {
   }, [chosen, JSON.stringify(parameters)]);
   if (live === undefined) {
     return (
-      <p class="waiting">
-        Waiting for the console … A browser connects only six tabs to it: close one if you have more.
-      </p>
+      <p class="waiting">Waiting for the console … Browsers allow six connections per host, so close any extra tabs.</p>
     );
   }
   const findings = findingsOf(live.view, live.history);
@@ -95,7 +93,7 @@ export function App() {
 /** An error boundary: if data from another console or a bug breaks one part of the page, the rest remains visible. */
 function Guarded({ content }: { readonly content: ComponentChild }) {
   const [error] = useErrorBoundary();
-  return error === undefined ? content : <p class="nothing">This cannot be shown: {String(error)}</p>;
+  return error === undefined ? content : <p class="nothing">Cannot display this page: {String(error)}</p>;
 }
 
 function Count({ findings }: { readonly findings: readonly Finding[] }) {
@@ -122,23 +120,23 @@ function Verdict({
 }) {
   const isSilent = silentMs > 0;
   const severity = isSilent ? 'alarm' : (findings[0]?.severity ?? 'fine');
-  const headline = isSilent ? 'The console does not answer' : summary;
+  const headline = isSilent ? 'The console is not responding' : summary;
   const isWrong = isSilent || findings.length > 0;
   useEffect(() => {
     document.title = `${isWrong ? '⚠ ' : ''}${headline} – Aeron`;
   }, [headline, isWrong]);
   return (
-    <section class={`verdict ${severity}`} aria-label="How things are">
+    <section class={`verdict ${severity}`} aria-label="Status">
       <div role="status">
         <h1>{headline}</h1>
         {isWrong && <span class="unseen">Problems: {findings.length}</span>}
       </div>
       {isSilent ? (
-        <p>What you see is {ageText(silentMs)} old. The page continues as soon as the console runs.</p>
+        <p>This data is {ageText(silentMs)} old. The page reconnects automatically.</p>
       ) : isWrong ? (
         <Findings findings={findings} />
       ) : (
-        <p class="all-well">Nothing is wrong.</p>
+        <p class="all-well">No problems found.</p>
       )}
     </section>
   );

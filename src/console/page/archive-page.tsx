@@ -57,7 +57,7 @@ function Archive({ archive, observation, history }: ArchiveProps) {
         Archive of {nameOf(observation, archive.driverDirectory)}
         <small>
           {observation.host}, <code>{archive.directory}</code>
-          {archive.isAlive ? '' : ', does not run'}
+          {archive.isAlive ? '' : ', is down'}
         </small>
       </h2>
       <dl class="facts">
@@ -69,7 +69,7 @@ function Archive({ archive, observation, history }: ArchiveProps) {
         </div>
         {diskFree !== undefined && (
           <div>
-            <dt>Free on its disk</dt>
+            <dt>Free disk space</dt>
             <dd>
               {bytesText(diskFree)} {diskSize !== undefined && <small>of {bytesText(diskSize)}</small>}
             </dd>
@@ -80,14 +80,14 @@ function Archive({ archive, observation, history }: ArchiveProps) {
           <dd>{fullText(diskFree, history.rates(seriesOf(archive, observation)))}</dd>
         </div>
         <div>
-          <dt>Could be purged</dt>
+          <dt>Purgeable</dt>
           <dd>{bytesText(purgeable.reduce((sum, each) => sum + each.bytes, 0))}</dd>
         </div>
       </dl>
       <Table
         caption="Recordings"
         nothing="This archive has recorded nothing."
-        heads={['Id', 'State', 'Stream', 'Channel', '#Length', '#On disk', '#Segments', 'Began']}
+        heads={['Id', 'State', 'Stream', 'Channel', '#Length', '#On disk', '#Segments', 'Started']}
         rows={recordings.toReversed().map((recording) => ({
           key: recording.recordingId,
           cells: [
@@ -105,8 +105,8 @@ function Archive({ archive, observation, history }: ArchiveProps) {
       {purgeable.length > 0 && (
         <>
           <Table
-            caption="Could be purged"
-            heads={['Recording', '#Bytes', 'What it is']}
+            caption="Purgeable"
+            heads={['Recording', '#Bytes', 'Description']}
             rows={purgeable.map(({ recordingId, bytes: length, reason }) => ({
               key: `${recordingId}${reason}`,
               cells: [recordingId, bytesText(length), reason],
@@ -137,7 +137,7 @@ function fullText(diskFree: number | undefined, rates: readonly (number | null)[
     return 'not known yet';
   }
   const mean = known.reduce((sum, rate) => sum + rate, 0) / known.length;
-  return mean < 1 ? 'it does not grow' : ageText((diskFree / mean) * 1000);
+  return mean < 1 ? 'not growing' : ageText((diskFree / mean) * 1000);
 }
 
 /** The minimum number of samples for an estimate. Less than a minute of data is not representative. */

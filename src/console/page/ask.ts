@@ -82,5 +82,5 @@ async function ask<Answer>(
   } catch {
     // The connection was lost, or this page has ended it.
   }
-  return { failure: 'The console does not answer.' };
+  return { failure: 'The console is not responding.' };
 }

@@ -51,7 +51,7 @@ function Standbys({ standbys }: { readonly standbys: readonly MemberState[] }) {
           machine.observation!.host,
           <code key="directory">{directory}</code>,
           !isRunning
-            ? 'does not run'
+            ? 'is down'
             : standby!.sourceMemberId === undefined
               ? standby!.isFollowing
                 ? 'a member'
@@ -77,19 +77,19 @@ function Cluster({ cluster, history, nowMs }: ClusterProps) {
     history.values(`append/${key}`).map((value, i) => (value === null ? null : Math.max(0, (log[i] ?? 0) - value)));
   const followers = members.filter((member) => member !== leader);
   const services = members.flatMap(({ key, view }) =>
-    view.services.map(({ serviceId }) => {
+    view.services.map(({ serviceId, report }) => {
       const commits = history.values(`commit/${key}`);
       const values = history
         .values(`service/${key}/${serviceId}`)
         .map((value, i) => (value === null ? null : Math.max(0, (commits[i] ?? 0) - value)));
-      return { label: `${serviceId} of member ${view.memberId}`, values };
+      return { label: `${report?.name ?? serviceId} on member ${view.memberId}`, values };
     }),
   );
   const { timesMs } = history;
   return (
     <section aria-labelledby={`cluster-${clusterId}`}>
       <h2 id={`cluster-${clusterId}`}>
-        Cluster {clusterId}
+        Cluster {cluster.name}
         <small>
           {leader !== undefined && `term ${leader.view.leadershipTermId}, `}log of {bytesText(logEnd)}
         </small>
@@ -107,12 +107,12 @@ function Cluster({ cluster, history, nowMs }: ClusterProps) {
           text={bytesText}
         />
         <Plot
-          title="Lag of followers"
+          title="Follower lag"
           timesMs={timesMs}
           lines={followers.map((member) => ({ label: `member ${member.view.memberId}`, values: lagIn(member) }))}
           text={bytesText}
         />
-        <Plot title="Lag of services" timesMs={timesMs} lines={services} text={bytesText} />
+        <Plot title="Service lag" timesMs={timesMs} lines={services} text={bytesText} />
       </div>
       <Operate cluster={cluster} />
       <h3>Elections and snapshots</h3>
@@ -134,16 +134,15 @@ function Member({ member, cluster }: { readonly member: MemberState; readonly cl
   const isElecting = isRunning && view.electionState !== undefined && view.electionState !== 'CLOSED';
   const role = !isRunning
     ? machine.problem === undefined
-      ? 'does not run'
-      : 'out of sight'
+      ? 'is down'
+      : 'unreachable'
     : isElecting
       ? view.electionState!.toLowerCase().replaceAll('_', ' ')
       : isLeader
         ? 'leader'
         : (view.role ?? 'unknown').toLowerCase();
   const lag = lagOf(member);
-  const lagText =
-    lag === undefined ? 'its log is not known' : lag === 0 ? 'has the whole log' : `lacks ${bytesText(lag)}`;
+  const lagText = lag === undefined ? 'position unknown' : lag === 0 ? 'up to date' : `behind by ${bytesText(lag)}`;
   return (
     <li class={isRunning ? (isLeader ? 'leader' : undefined) : 'dead'}>
       <h3>
@@ -157,10 +156,10 @@ function Member({ member, cluster }: { readonly member: MemberState; readonly cl
         <Fact name="Term" value={view.leadershipTermId} />
         <Fact name="Recorded" value={view.appendPosition} />
         <Fact name="Committed" value={view.commitPosition} />
-        {view.services.map(({ serviceId, isAlive, position }) => (
+        {view.services.map(({ serviceId, report, isAlive, position }) => (
           <div key={serviceId} class={isAlive ? undefined : 'wrong'}>
-            <dt>Service {serviceId}</dt>
-            <dd>{isAlive ? (position === undefined ? 'runs' : countText(position)) : 'does not run'}</dd>
+            <dt>Service {report?.name ?? serviceId}</dt>
+            <dd>{isAlive ? (position === undefined ? 'running' : countText(position)) : 'is down'}</dd>
           </div>
         ))}
         <Fact name="Elections" value={view.elections} />
@@ -192,7 +191,7 @@ function Fact({ name, value }: { readonly name: string; readonly value: number |
 
 function Events({ events, nowMs }: { readonly events: readonly ClusterEvent[]; readonly nowMs: number }) {
   if (events.length === 0) {
-    return <p class="nothing">The recording log of no member has a term yet.</p>;
+    return <p class="nothing">No leadership terms yet.</p>;
   }
   return (
     <ol class="events">

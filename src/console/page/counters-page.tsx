@@ -17,7 +17,7 @@ export function CountersPage({ view, before }: Live) {
       </label>
       <Table
         caption="Counters"
-        nothing={words === '' ? 'There is no driver on this machine.' : `None has the words '${words}'.`}
+        nothing={words === '' ? 'There is no driver on this machine.' : `No counters match '${words}'.`}
         heads={['Counter', '#Value', '#Change', 'Driver']}
         rows={counters.map(([key, { counter, directory }]) => {
           const change = counter.value - (old.get(key)?.counter.value ?? counter.value);

@@ -24,7 +24,7 @@ export function ErrorsPage({ view }: Live) {
       ...members.flatMap((member) => [
         ...logged(memberName(member), member.errors),
         ...member.services.flatMap((service) =>
-          logged(`service ${service.serviceId} of ${memberName(member)}`, service.errors),
+          logged(`service ${service.report?.name ?? service.serviceId} of ${memberName(member)}`, service.errors),
         ),
       ]),
     ];

@@ -46,17 +46,17 @@ function Calls(place: Place) {
         {path === undefined ? 'All calls' : <code>{path}</code>}
         <small>
           {path !== undefined && 'the calls that changed it, '}
-          {answer === undefined ? 'as far as they were found' : 'newest first'}
+          {answer === undefined ? 'partial results' : 'newest first'}
         </small>
       </h2>
       <p class="links">
-        {path !== undefined && <a href={linkTo('state', { in: parameters.in, path })}>As it is now</a>}
+        {path !== undefined && <a href={linkTo('state', { in: parameters.in, path })}>Current value</a>}
         {before === undefined ? (
           <button type="button" onClick={asked.askAgain}>
-            Look for newer calls
+            Refresh
           </button>
         ) : (
-          <a href={linkTo('history', { in: parameters.in, path })}>The newest calls</a>
+          <a href={linkTo('history', { in: parameters.in, path })}>Latest calls</a>
         )}
       </p>
       <Status asked={asked} />
@@ -127,7 +127,7 @@ function Entry({ call, parameters, nowMs }: { readonly call: Call } & Place) {
         </ul>
       </div>
       <a class="then" href={linkTo('state', { in: directory, path, position: `${position}` })}>
-        state after it
+        state after call
       </a>
     </li>
   );
@@ -137,13 +137,13 @@ function Answer({ answer }: Pick<Call, 'answer'>) {
   if (answer.kind === 'result') {
     return answer.value.type === 'undefined' ? null : (
       <p>
-        <small>answered</small> <code>{answer.value.text}</code>
+        <small>returned</small> <code>{answer.value.text}</code>
       </p>
     );
   }
   return (
     <p>
-      <small>{answer.kind === 'rejection' ? 'rejected as' : 'failed as'}</small> <b>{answer.code}</b>{' '}
+      <small>{answer.kind === 'rejection' ? 'rejected with' : 'failed with'}</small> <b>{answer.code}</b>{' '}
       {answer.kind === 'failure'
         ? answer.message
         : answer.details.type !== 'undefined' && <code>{answer.details.text}</code>}

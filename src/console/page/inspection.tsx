@@ -80,7 +80,7 @@ export function Status<Q extends Question>({ asked }: { readonly asked: Asked<Q>
       <form class="question" onSubmit={submit}>
         <p role="alert">{failure ?? 'The data of a service is shown to readers and operators only.'}</p>
         <label class="path">
-          Token, which aeron console has printed
+          Token printed by aeron console
           <input name="token" type="password" required autoComplete="off" />
         </label>
         <button type="submit">Use the token</button>

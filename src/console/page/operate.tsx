@@ -20,7 +20,7 @@ const ACTIONS: readonly Action[] = [
   },
   {
     name: 'transfer-leadership',
-    button: 'Hand over',
+    button: 'Transfer leadership',
     consequence:
       'Another member becomes the leader, and this one follows it. Clients keep their sessions, and wait for a moment.',
   },
@@ -40,7 +40,7 @@ const ACTIONS: readonly Action[] = [
     name: 'shutdown',
     button: 'Shut down',
     consequence:
-      'All members take a snapshot, and then end. The cluster is gone until you start its members again. They continue ' +
+      'All members take a snapshot, and then exit. The cluster is down until you start its members again. They continue ' +
       'from the snapshot.',
     isEnd: true,
   },
@@ -48,7 +48,7 @@ const ACTIONS: readonly Action[] = [
     name: 'abort',
     button: 'Abort',
     consequence:
-      'All members end at once, without a snapshot. The cluster is gone until you start its members again. They replay the ' +
+      'All members exit immediately, without a snapshot. The cluster is down until you start its members again. They replay the ' +
       'log since the last snapshot, which may take long.',
     isEnd: true,
   },
@@ -73,7 +73,7 @@ export function Operate({ cluster: { leader } }: { readonly cluster: ClusterStat
   const isSuspended = leader.view.state === 'SUSPENDED';
   const possible = ACTIONS.filter(({ name }) => (name === 'resume') === isSuspended);
   return (
-    <fieldset class="operate" aria-label="Tell the cluster what to do">
+    <fieldset class="operate" aria-label="Cluster controls">
       {possible.map((each) => (
         <button
           key={each.name}
@@ -107,7 +107,7 @@ function Confirmation({ action: { name, button, consequence, isEnd }, directory,
   const [state, setState] = useState<{ readonly text: string; readonly isBusy: boolean; readonly isDone: boolean }>();
   const send = async (event: Event) => {
     event.preventDefault();
-    setState({ text: 'The cluster has been told …', isBusy: true, isDone: false });
+    setState({ text: 'Waiting for the cluster …', isBusy: true, isDone: false });
     try {
       const { isDone, text } = await tell(token, directory, name);
       setState({ text, isBusy: false, isDone });
@@ -120,7 +120,7 @@ function Confirmation({ action: { name, button, consequence, isEnd }, directory,
       <h2 id="action">{button}?</h2>
       <p>{consequence}</p>
       <label>
-        Token, which <code>aeron console</code> has printed
+        Token printed by <code>aeron console</code>
         <input
           type="password"
           required

@@ -18,8 +18,8 @@ export function ServicePage({ view, history }: Live) {
   if (services.length === 0) {
     return (
       <p class="nothing">
-        No service runs here that <code>serve</code> of <code>aeron-ts/kit</code> has started. Other services are on the
-        page <a href="#cluster">Cluster</a>.
+        No kit service started with <code>serve</code> was found. Other services are on the page{' '}
+        <a href="#cluster">Cluster</a>.
       </p>
     );
   }
@@ -41,8 +41,8 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
       {!isOfLeader && (
         <p class="nothing">
           {running === 0
-            ? 'No member in sight runs. These are the last numbers that one of them has reported.'
-            : 'These are the numbers of a follower. Only the leader runs queries and serves topics.'}
+            ? 'All visible members are down. These are the last reported statistics.'
+            : 'These statistics are from a follower. Only the leader runs queries and serves topics.'}
         </p>
       )}
       {unseen > 0 && (
@@ -52,20 +52,20 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
         </p>
       )}
       <dl class="facts">
-        <Fact name="Calls a second">{rateText(service.callsPerSecond)}</Fact>
+        <Fact name="Calls per second">{rateText(service.callsPerSecond)}</Fact>
         <Fact name="Slowest handler">
           {slowest?.name ?? '–'} {slowest !== undefined && <small>p99 {durationText(slowest.p99Ns)}</small>}
         </Fact>
-        <Fact name="Size of the state">
+        <Fact name="State size">
           <small>about</small> {bytesText(report.stateLength)}
         </Fact>
-        <Fact name="Timers that wait">{countText(report.timers)}</Fact>
+        <Fact name="Pending timers">{countText(report.timers)}</Fact>
         <Fact name="Clients">{countText(report.clients.reduce((sum, each) => sum + each.connections, 0))}</Fact>
       </dl>
       <div class="beside">
         <Table
           caption="Handlers"
-          heads={['Name', '#A second', '#p50', '#p99']}
+          heads={['Name', '#Per second', '#p50', '#p99']}
           rows={report.handlers.map(({ kind, name, perSecond, p50Ns, p99Ns }) => ({
             key: `${kind} ${name}`,
             cells: [
@@ -79,7 +79,7 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
           }))}
         />
         <Plot
-          title="Calls a second"
+          title="Calls per second"
           timesMs={history.timesMs}
           lines={[
             { label: 'all', values: history.values(`calls/${clusterId}`) },
@@ -91,7 +91,7 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
       <div class="beside thirds">
         <Table
           caption="Rejections"
-          heads={['Code', '#A second', '#In all']}
+          heads={['Code', '#Per second', '#Total']}
           nothing="None since the member started."
           rows={report.handlers
             .flatMap(({ kind, name, rejections }) => rejections.map((each) => ({ ...each, kind, name })))
@@ -109,7 +109,7 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
         />
         <Table
           caption="Topics"
-          heads={['Name', '#A second', '#Followers']}
+          heads={['Name', '#Per second', '#Subscribers']}
           nothing="Nothing was published yet."
           rows={report.topics.map(({ name, perSecond, followers }) => ({
             key: name,
@@ -118,7 +118,7 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
         />
         <Table
           caption="Clients"
-          heads={['Name', '#Calls a second']}
+          heads={['Name', '#Calls per second']}
           nothing="None is connected."
           rows={report.clients
             .toSorted((a, b) => a.name.localeCompare(b.name))

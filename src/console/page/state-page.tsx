@@ -24,7 +24,7 @@ export function StatePage({ view: { sources = [], timeMs }, parameters }: PagePr
     <div key={JSON.stringify(parameters)}>
       <QuestionForm sources={sources} parameters={parameters} onSubmit={show}>
         <label>
-          As it was at
+          As of
           <input name="time" type="datetime-local" step={1} defaultValue={shownTime} />
         </label>
       </QuestionForm>
@@ -82,14 +82,14 @@ function State({ directory, parameters, nowMs }: StateProps) {
           <h2 id="value">
             {root === '' ? 'The state' : <code>{typeof top === 'string' ? root : top.path}</code>}
             <small>
-              {at === undefined ? 'live, up to' : 'as it was at'} {momentText(last.answer.at.timeMs, nowMs)}, position{' '}
+              {at === undefined ? 'live, up to' : 'as of'} {momentText(last.answer.at.timeMs, nowMs)}, position{' '}
               {countText(last.answer.at.position)}
             </small>
           </h2>
           <p class="links">
             {root !== '' && <a href={historyOf(root)}>History of this value</a>}
             {root !== '' && <a href={linkTo('state', { ...parameters, path: undefined })}>The whole state</a>}
-            {at !== undefined && <a href={linkTo('state', { in: parameters.in, path: root })}>As it is now</a>}
+            {at !== undefined && <a href={linkTo('state', { in: parameters.in, path: root })}>Current value</a>}
           </p>
           <Warnings warnings={last.answer.warnings} />
           {isEmptyOrSimple(top) ? (

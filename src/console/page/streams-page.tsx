@@ -36,7 +36,7 @@ export function StreamsPage({ view, before, history }: Live) {
             Driver of {name}
             <small>
               {host}, <code>{driver.directory}</code>
-              {driver.isAlive ? `, process ${driver.pid}` : ', does not run'}
+              {driver.isAlive ? `, process ${driver.pid}` : ', is down'}
             </small>
           </h2>
           <Publications driver={driver} rates={ratesOf(before, view, host, driver.directory, 'publications')} />
@@ -55,8 +55,8 @@ function Publications({ driver, rates }: { readonly driver: DriverView; readonly
   return (
     <Table
       caption="Publications"
-      nothing="Nobody publishes."
-      heads={['Stream', 'Channel', '#Per second', '#Position', '#Room', '#Lost', 'Held back by']}
+      nothing="No publications."
+      heads={['Stream', 'Channel', '#Per second', '#Position', '#Window', '#NAKs', 'Limited by']}
       rows={driver.publications
         .toSorted((a, b) => isHeldBack(b) - isHeldBack(a) || a.streamId - b.streamId)
         .map((each) => ({
@@ -83,7 +83,7 @@ function Images({ driver, rates }: { readonly driver: DriverView; readonly rates
     <Table
       caption="Images"
       nothing="Nothing is received from the network."
-      heads={['Stream', 'Channel', '#Per second', '#Position', '#Missing', '#Asked again', '#Slowest subscriber']}
+      heads={['Stream', 'Channel', '#Per second', '#Position', '#Missing', '#NAKs', '#Slowest subscriber']}
       rows={driver.images.map((each) => ({
         key: each.registrationId,
         cells: [
@@ -104,7 +104,7 @@ function Losses({ losses, nowMs }: { readonly losses: readonly LossView[]; reado
   return (
     <Table
       caption="Loss"
-      heads={['Stream', 'Channel', 'From', '#Bytes', '#Times', 'First', 'Last']}
+      heads={['Stream', 'Channel', 'From', '#Bytes', '#Count', 'First', 'Last']}
       rows={losses.map((each) => ({
         key: `${each.sessionId}/${each.streamId}/${each.source}/${each.firstMs}`,
         cells: [
@@ -134,7 +134,7 @@ function slowestText({ subscribers, position = 0 }: ImageView): string {
     return 'none';
   }
   const lag = Math.max(0, position - Math.min(...subscribers.map((each) => each.position)));
-  return lag === 0 ? 'has all' : `lacks ${bytesText(lag)}`;
+  return lag === 0 ? 'up to date' : `behind by ${bytesText(lag)}`;
 }
 
 function numberText(value: number | undefined): string {

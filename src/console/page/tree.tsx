@@ -39,7 +39,7 @@ export function Tree(props: TreeProps) {
       {(value.size! > FEW || search !== '') && (
         <KeySearch name={name} search={search} onSearch={(typed) => onChange(path, { search: typed, offsets: [] })} />
       )}
-      {children.length === 0 && <p class="nothing">{search === '' ? 'Nothing is here.' : 'No key contains this.'}</p>}
+      {children.length === 0 && <p class="nothing">{search === '' ? 'Empty.' : 'No matching keys.'}</p>}
       <ul>
         {children.map((child) => {
           const isOpen = child.path !== path && opened.has(child.path);

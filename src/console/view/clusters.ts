@@ -4,6 +4,8 @@ import type { ConsoleView, MachineView } from './console-view.ts';
 /** A cluster, with its known members. */
 export interface ClusterState {
   readonly clusterId: number;
+  /** The name of its kit service, or else its id. */
+  readonly name: string;
   /** The members, ordered by their ids. */
   readonly members: readonly MemberState[];
   readonly leader?: MemberState;
@@ -54,7 +56,9 @@ function clusterOf(clusterId: number, found: readonly MemberState[]): ClusterSta
   // A leader that was disconnected does not know yet that a later term has started.
   const leader = members.filter(isLeading).sort((a, b) => termOf(b) - termOf(a))[0];
   const ends = (leader === undefined ? members : [leader]).map(({ view }) => view.appendPosition ?? 0);
-  return { clusterId, members, ...(leader === undefined ? {} : { leader }), logEnd: Math.max(0, ...ends) };
+  const report = members.flatMap(({ view }) => view.services).find((each) => each.report !== undefined)?.report;
+  const name = report?.name ?? `${clusterId}`;
+  return { clusterId, name, members, ...(leader === undefined ? {} : { leader }), logEnd: Math.max(0, ...ends) };
 }
 
 function isLeading({ view, isRunning }: MemberState): boolean {

@@ -36,8 +36,8 @@ export function headlineOf(view: ConsoleView): string {
   }
   const isOnlyOne = clusters.length === 1;
   return clusters
-    .map(({ clusterId, leader, members }) => {
-      const cluster = isOnlyOne ? '' : `Cluster ${clusterId}: `;
+    .map(({ name, leader, members }) => {
+      const cluster = isOnlyOne ? '' : `Cluster ${name}: `;
       if (leader !== undefined) {
         return `${cluster}${isOnlyOne ? 'Member' : 'member'} ${leader.view.memberId} leads`;
       }
@@ -86,23 +86,23 @@ function clusterFindings(cluster: ClusterState, history: History): Finding[] {
   const warning = (text: string): Finding => ({ severity: 'warning', page: 'cluster', text });
   const running = members.filter(({ isRunning }) => isRunning);
   if (running.length === 0) {
-    return [alarm(`Cluster ${clusterId} does not run`)];
+    return [alarm(`Cluster ${cluster.name} is down`)];
   }
   const findings: Finding[] = [];
   if (leader === undefined && !running.some(isFollowingSomebody)) {
     const states = running.map(
       ({ view }) => `member ${view.memberId} is in ${view.electionState ?? 'an unknown state'}`,
     );
-    findings.push(alarm(`Cluster ${clusterId} has no leader: ${states.join(', ')}`));
+    findings.push(alarm(`Cluster ${cluster.name} has no leader: ${states.join(', ')}`));
   }
   if (leader?.view.state === 'SUSPENDED') {
-    findings.push(warning(`Cluster ${clusterId} is suspended: it takes no messages until somebody resumes it`));
+    findings.push(warning(`Cluster ${cluster.name} is suspended: it accepts no messages until it is resumed`));
   }
   for (const { key, view, machine, isRunning } of members) {
     const name = `Member ${view.memberId}`;
     if (!isRunning) {
       if (machine.problem === undefined) {
-        findings.push(alarm(`${name} does not run${sinceText(view.heartbeatMs, machine)}`));
+        findings.push(alarm(`${name} is down${sinceText(view.heartbeatMs, machine)}`));
       }
       continue;
     }
@@ -118,15 +118,17 @@ function clusterFindings(cluster: ClusterState, history: History): Finding[] {
     const lagMs = history.msAbove(`log/${clusterId}`, view.appendPosition ?? Number.POSITIVE_INFINITY);
     if (leader !== undefined && lagMs > MAX_LAG_MS) {
       const bytes = bytesText(cluster.logEnd - view.appendPosition!);
-      findings.push(warning(`${name} lags behind the leader: it has lacked ${bytes} for more than ${ageText(lagMs)}`));
+      findings.push(warning(`${name} lags behind the leader by ${bytes} for more than ${ageText(lagMs)}`));
     }
-    for (const { busyWith, serviceId, isAlive, position = Number.POSITIVE_INFINITY } of view.services) {
+    for (const { busyWith, serviceId, report, isAlive, position = Number.POSITIVE_INFINITY } of view.services) {
       const serviceLagMs = history.msAbove(`commit/${key}`, position);
       if (!isAlive) {
-        findings.push(alarm(`Service ${serviceId} of member ${view.memberId} does not run`));
+        findings.push(alarm(`Service ${report?.name ?? serviceId} of member ${view.memberId} is down`));
       } else if (serviceLagMs > MAX_LAG_MS && busyWith === undefined) {
         const bytes = bytesText((view.commitPosition ?? position) - position);
-        findings.push(warning(`Service ${serviceId} of member ${view.memberId} lags behind its log by ${bytes}`));
+        findings.push(
+          warning(`Service ${report?.name ?? serviceId} of member ${view.memberId} lags behind its log by ${bytes}`),
+        );
       }
     }
   }
@@ -137,7 +139,7 @@ function standbyFindings({ view, machine, isRunning }: MemberState): Finding[] {
   if (machine.problem !== undefined || (isRunning && view.standby!.isFollowing)) {
     return [];
   }
-  const what = isRunning ? 'follows no member' : `does not run${sinceText(view.heartbeatMs, machine)}`;
+  const what = isRunning ? 'follows no member' : `is down${sinceText(view.heartbeatMs, machine)}`;
   return [{ severity: 'warning', page: 'cluster', text: `The standby in ${view.directory} ${what}` }];
 }
 
@@ -146,9 +148,9 @@ function handlerFindings(running: readonly MemberState[]): string[] {
   const busy = new Map<string, Array<readonly [memberId: number, ms: number]>>();
   const slow: typeof busy = new Map();
   for (const { view, machine } of running) {
-    for (const { serviceId, busyWith, slowHandlers = [] } of view.services) {
+    for (const { serviceId, report, busyWith, slowHandlers = [] } of view.services) {
       const add = (found: typeof busy, handler: string, ms: number) => {
-        const key = `${handler} of service ${serviceId}`;
+        const key = `${handler} of service ${report?.name ?? serviceId}`;
         found.set(key, [...(found.get(key) ?? []), [view.memberId, ms]]);
       };
       if (busyWith !== undefined) {
@@ -167,10 +169,8 @@ function handlerFindings(running: readonly MemberState[]): string[] {
     return `${verb} ${seconds.toFixed(1)} s on member${ids.length === 1 ? '' : 's'} ${ids.join(', ')}`;
   };
   return [
-    ...[...busy].map(([handler, places]) => `Everything waits for ${handler}, which ${textOf(places, 'has run for')}`),
-    ...[...slow].map(
-      ([handler, places]) => `Everything had to wait for ${handler}, which ${textOf(places, 'took up to')}`,
-    ),
+    ...[...busy].map(([handler, places]) => `Calls are blocked by ${handler}, which ${textOf(places, 'has run for')}`),
+    ...[...slow].map(([handler, places]) => `Calls were blocked by ${handler}, which ${textOf(places, 'took up to')}`),
   ];
 }
 

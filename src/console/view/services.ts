@@ -52,7 +52,7 @@ export function servicesOf(view: ConsoleView): ServiceState[] {
 
 /** Returns "3 of 3 members". Members that the console does not watch may run as well. */
 export function membersText({ running, unseen, report: { memberCount } }: ServiceState): string {
-  return `${running} of ${memberCount} member${memberCount === 1 ? '' : 's'}${unseen > 0 ? ' in sight' : ''}`;
+  return `${running} of ${memberCount} member${memberCount === 1 ? '' : 's'}${unseen > 0 ? ' visible' : ''}`;
 }
 
 function rateOf(counted: ReadonlyArray<{ readonly perSecond: number }>): number {
