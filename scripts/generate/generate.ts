@@ -16,6 +16,8 @@ import { METRICS, sampleName } from '../../src/observe/mod.ts';
 import { ERROR_CODES, RENAMED_CODES } from '../../src/platform/mod.ts';
 import { generateTypeScript, parseSchema } from '../../src/sbe/mod.ts';
 import { ROOT } from '../run.ts';
+import { cliReference } from './cli-reference.ts';
+import { kitReference } from './kit-reference.ts';
 
 /** Schemas, and the folders that contain their generated codecs. */
 const CODECS: ReadonlyArray<readonly [schema: string, folder: string, runtimeModule: string]> = [
@@ -57,6 +59,8 @@ function generatedFiles(): Map<string, string> {
   files.set('docs/reference/configuration.md', configuration());
   files.set('docs/reference/errors.md', errors());
   files.set('docs/reference/metrics.md', metrics());
+  files.set('docs/reference/cli.md', cliReference());
+  files.set('docs/reference/kit-options.md', kitReference());
   return files;
 }
 
@@ -70,7 +74,7 @@ function configuration(): string {
         return `| ${title.split(':')[0]} | \`${name}\` | ${knobs} | ${description} |`;
       }),
   );
-  return `# Configuration
+  return `# Engine options
 
 Generated from the option tables by \`npm run generate\`.
 
@@ -85,8 +89,8 @@ only a shell replaces \`~\` and \`$HOME\`.
 ${COMPONENTS.map(([title, table]) => `## ${title}\n\n${renderOptionTable(table)}`).join('\n')}
 ## Timeouts for a local network
 
-With \`timeouts\` = \`local-network\` (\`aeron.timeouts\`, \`AERON_TIMEOUTS\`), these options have other defaults. What is set
-explicitly counts all the same. [When a leader fails](../concepts/failover.md) says what that changes.
+With \`timeouts\` = \`local-network\` (\`aeron.timeouts\`, \`AERON_TIMEOUTS\`), these options have other defaults. Explicit
+values take precedence. [Failover](../concepts/failover.md) explains the effect.
 
 | component | option | default | in a local network | reason |
 |---|---|---|---|---|
@@ -120,13 +124,16 @@ is the name of an error of the operating system; those that are not listed here 
 Warnings begin with \`WARN - \`: the component continues to work.
 
 Codes never change their names. Programs find an error by its code with \`AeronError.hasCode(error, 'ACTIVE_DRIVER')\`, where
-the compiler notices misspelt codes. It also knows the [names of the first release](#names-of-the-first-release).
+the compiler notices misspelt codes. It also knows the [codes of 0.1.0](#codes-renamed-in-020).
+
+For a kit call, check \`error.outcome\` as well: after \`CANCELLED\` or \`CLOSED\`, the call
+[may have been applied](../concepts/exactly-once.md#unknown-outcomes).
 
 | code | what happened | what to do |
 |---|---|---|
 ${rows.join('\n')}
 
-## Names of the first release
+## Codes renamed in 0.2.0
 
 \`error.code\` has the name on the right. \`AeronError.hasCode\` takes both. Programs that compare \`error.code\` with a name on
 the left need a change.
@@ -141,37 +148,36 @@ function metrics(): string {
   const sections = METRICS.map(({ title, labels, metrics }) => {
     const names = labels.map((label) => `\`${label}\``).join(', ');
     const rows = metrics.map((metric) => `| \`${sampleName(metric)}\` | ${metric.type} | ${metric.help} |`);
-    return `## ${title}\n\nLabels: ${names || 'none'}.\n\n| metric | type | what it says |\n|---|---|---|\n${rows.join('\n')}\n`;
+    return `## ${title}\n\nLabels: ${names || 'none'}.\n\n| metric | type | description |\n|---|---|---|\n${rows.join('\n')}\n`;
   });
   return `# Metrics
 
 Generated from the table of metrics by \`npm run generate\`.
 
-\`aeron metrics\` tells Prometheus what the media drivers, archives and cluster members of a machine do, whether they are of this
-package or of upstream. It reads their files, and sends them nothing:
+\`aeron metrics\` exports Prometheus metrics for the drivers, archives and members of a machine, TypeScript or Java,
+by reading their files:
 
     npx aeron metrics --listen 0.0.0.0:7421 [directory ...]
 
-Without \`--listen\`, only programs on the same machine can ask. Without directories, it finds what runs; otherwise name the
-directories of drivers, archives and members, or one above them. Then add the machines to \`prometheus.yml\`:
+Without \`--listen\`, it listens on localhost. With no directories, it discovers local processes. Then add the machines to \`prometheus.yml\`:
 
     rule_files: [aeron-alerts.yml]
     scrape_configs:
       - job_name: aeron
         static_configs: [{ targets: ['node-a:7421', 'node-b:7421', 'node-c:7421'] }]
 
-[aeron-alerts.yml](../monitoring/aeron-alerts.yml) has alerts, such as for a cluster without a leader, or a machine that is gone.
+[aeron-alerts.yml](../monitoring/aeron-alerts.yml) has alerts, such as for a cluster without a leader, or an unreachable machine.
 [aeron-dashboard.json](../monitoring/aeron-dashboard.json) is a dashboard to import into Grafana.
 
 Clusters with the same id need different jobs, or a label \`cluster\` at their targets. Prometheus then calls the id
-\`exported_cluster\`, which alerts and dashboard know.
+\`exported_cluster\`, which the alerts and the dashboard support.
 
-A replicated service is one that \`serve\` of \`aeron-ts/kit\` has started. Each of its members reports its own numbers once a second, so
+Each member of a kit service reports its own statistics once per second, so
 take the maximum over the members, not the sum:
 
     max by (service_name, name) (rate(aeron_kit_calls_total[1m]))
 
-Names, labels and units of metrics stay the same in later versions. A dead component has only the metric that says so.
+Names, labels and units of metrics stay the same in later versions. A stopped component reports only that it is down.
 
 ${sections.join('\n')}`;
 }

@@ -1,0 +1,43 @@
+import { DEFAULT_HISTORY } from '../../src/kit/definition/topic.ts';
+import { MAX_KEY_LENGTH } from '../../src/kit/encoding/call-batch.ts';
+import { MAX_BIGINT_BYTES, MAX_DEPTH } from '../../src/kit/encoding/format.ts';
+import { settingsOf } from '../../src/kit/http/gateway-options.ts';
+import { defineService } from '../../src/kit/mod.ts';
+
+const { limits } = defineService({ name: 'defaults', state: () => ({}), commands: {} });
+const gateway = settingsOf({});
+
+const count = (value: number) => value.toLocaleString('en-US');
+const time = (ms: number) => (ms >= 3_600_000 ? `${ms / 3_600_000} h` : `${ms / 1000} s`);
+const size = (bytes: number) => (bytes >= 2 ** 20 ? `${count(bytes / 2 ** 20)} MiB` : `${bytes / 1024} KiB`);
+const ofService = (name: keyof typeof limits, format = count) => [format(limits[name]), `\`limits.${name}\``];
+
+/** The limits of the kit and the gateway: what is limited, the default, the option, and what happens above it. */
+export const LIMITS: ReadonlyArray<readonly string[]> = [
+  ['Encoded input', '128 KiB', '`maxMessageLength` of `connect`', '`MESSAGE_TOO_LONG`'],
+  ['Encoded result', ...ofService('maxResultLength', size), '`RESULT_TOO_LONG`'],
+  ['Encoded state', ...ofService('maxStateLength', size), '`STATE_TOO_LARGE`'],
+  ['Memory of the leader', 'Heap and container limits', '`--max-old-space-size`', '`MEMORY_FULL`'],
+  ['Nesting depth of a value', count(MAX_DEPTH), '', '`NOT_PLAIN_DATA`'],
+  ['Size of a bigint', size(MAX_BIGINT_BYTES), '', '`NOT_PLAIN_DATA`'],
+  ['Validation issues per call', '20, of 250 characters', '', 'Truncated'],
+  ['Pending timers', ...ofService('maxTimers'), '`TOO_MANY_TIMERS`'],
+  ['Topics', ...ofService('maxTopics'), '`TOO_MANY_TOPICS`'],
+  ['Messages retained per topic', count(DEFAULT_HISTORY), '`history` of `topic`', '`TOPIC_GAP` for slow subscribers'],
+  ['Query duration', ...ofService('queryTimeoutMs', time), '`QUERY_TIMEOUT`'],
+  ['Characters in an idempotency key', count(MAX_KEY_LENGTH), '', 'The call is refused'],
+  ['Idempotency key storage', ...ofService('maxKeysLength', size), '`TOO_MANY_KEYS`'],
+  ['Idempotency key lifetime', ...ofService('keyTimeoutMs', time), 'A retry is applied again'],
+  ['Connected clients', '4,000', '`maxConcurrentSessions`', '`connect` waits'],
+  ['Remembered clients', ...ofService('maxClients'), 'The longest silent one is evicted'],
+  ['Client silence', ...ofService('clientTimeoutMs', time), 'Evicted; open calls get `CLIENT_FORGOTTEN`'],
+  ['Unconfirmed results per client', ...ofService('maxInFlight'), 'Its calls wait'],
+  ['Gateway: request body', size(gateway.maxBodyLength), '`maxBodyLength`', '413 `MESSAGE_TOO_LONG`'],
+  ['Gateway: JSON depth', '200', '', '400 `INVALID_JSON`'],
+  ['Gateway: calls in flight', count(gateway.maxCalls), '`maxCalls`', '503 `GATEWAY_BUSY`'],
+  ['Gateway: memory for their inputs', size(gateway.maxWaitingLength), '`maxWaitingLength`', '503 `GATEWAY_BUSY`'],
+  ['Gateway: call duration', time(gateway.deadline), '`deadline`', '503 `CALL_TIMEOUT`; the outcome may be unknown'],
+  ['Gateway: event streams', count(gateway.maxStreams), '`maxStreams`', '503 `GATEWAY_BUSY`'],
+  ['Gateway: buffer per stream', '16 KiB, plus 64 messages or 256 KiB', '', 'Disconnected after a 60 s stall'],
+  ['Gateway: characters in a name', '200', '', '404'],
+];
