@@ -16,7 +16,7 @@ const PACKAGE = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as 
 };
 
 /**
- * `node build/scripts/site/docs.js`: builds the guides, the playground and the API reference as a static site in build/site, and fails on
+ * `npm run docs`: builds the guides, the playground and the API reference as a static site in build/site, and fails on
  * broken links.
  */
 process.exitCode = await main();

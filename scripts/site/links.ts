@@ -50,6 +50,25 @@ export function brokenLinks(root: string, pages: readonly string[]): string[] {
     );
 }
 
+/**
+ * Paths of the manual, such as `docs/start/install.md#typescript`, that files mention but that do not exist, as `file: path`.
+ * @param folders relative to `root`
+ */
+export function brokenMentions(root: string, folders: readonly string[]): string[] {
+  const exists = (mention: string): boolean => {
+    const [path = '', anchor] = mention.split('#');
+    const page = join(root, path);
+    return existsSync(page) && (anchor === undefined || MARKDOWN.anchors(readFileSync(page, 'utf8')).includes(anchor));
+  };
+  return folders
+    .flatMap((folder) => filesBelow(join(root, folder)))
+    .flatMap((file) =>
+      all(readFileSync(file, 'utf8'), /\b(docs\/[\w/-]+\.\w+(?:#[\w-]+)?)/g)
+        .filter((mention) => !exists(mention))
+        .map((mention) => `${relative(root, file)}: ${mention}`),
+    );
+}
+
 function kindOf(file: string): PageKind | undefined {
   return file.endsWith('.md') ? MARKDOWN : /\.(html|svg)$/.test(file) ? HTML : undefined;
 }

@@ -7,7 +7,7 @@ import { codeBlocksOf } from './code-blocks.ts';
 const INDEX = 'docs/README.md';
 const IMAGE = /\.(?:svg|webp)$/;
 const README_PARTS =
-  /^# .*?\n\n(?<sentence>.*?)\n\n(?<code>```ts\n.*?\n```)\n\n(?<command>.*?)\n(?<playground>## .*?)\n!\[.*?\n(?<rest>## .*)$/s;
+  /^# .*?\n\n(?<sentence>.*?)\n\n(?<command>.*?)\n## Example\n\n(?<code>```ts\n.*?\n```)\n\n(?<usage>.*?)\n(?<playground>## .*?)\n!\[.*?\n(?<rest>## .*)$/s;
 
 /** A heading of docs/README.md, with the pages that are listed under it. */
 interface Group {
@@ -101,7 +101,7 @@ function partsOf(readme: string): Readonly<Record<string, string>> {
   const parts = README_PARTS.exec(readme)?.groups;
   if (parts === undefined) {
     throw new Error(
-      'README.md has to begin with a title, a sentence, a block of TypeScript, a command, and a section with a picture',
+      'README.md has to begin with a title, a sentence, commands, the section Example, and a section with a picture',
     );
   }
   return { ...parts, sentence: parts['sentence']!.replaceAll('\n', ' ') };

@@ -46,9 +46,6 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       CounterService: `typeof ${built('samples/counter/counter-service')}.CounterService`,
       cluster: `${AERON}.Cluster`,
       timestamp: 'bigint',
-      driver: `${NODE_OPTIONS}['driver']`,
-      archive: `${NODE_OPTIONS}['archive']`,
-      consensusModule: `${NODE_OPTIONS}['consensusModule']`,
       aeronDirectoryName: 'string',
       clusterDir: 'string',
     },
@@ -92,9 +89,11 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       userOf: '(cookie: string | null) => Promise<string | undefined>',
     },
   },
-  'docs/build/services.md': {
-    folder: 'test/kit',
+  'docs/build/topics.md': {
     names: { tickets: `${KIT}.ServiceClient<typeof ${built('test/kit/shop')}.shop>` },
+  },
+  'docs/build/validation.md': {
+    folder: 'test/kit',
     within: { 'hold:': "defineService({ name: 'shop', state: () => ({}), commands: { … } });" },
   },
   'docs/aeron/launching.md': { names: { options: NODE_OPTIONS } },

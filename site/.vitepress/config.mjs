@@ -1,4 +1,4 @@
-/** The configuration of VitePress. `node build/scripts/site/docs.js` writes the pages and `site.json`, and then runs it. */
+/** The configuration of VitePress. `npm run docs` writes the pages and `site.json`, and then runs it. */
 import { readFileSync } from 'node:fs';
 import { anchorOf } from '../../build/scripts/site/links.js';
 import { asOnGitHost, commandsAlone } from './markdown.mjs';

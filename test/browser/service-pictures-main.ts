@@ -2,11 +2,15 @@
  * `node build/test/browser/service-pictures-main.js`: takes the pictures of docs/operate/monitoring.md that show the shop of
  * docs/build/services.md.
  */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Page } from 'playwright-core';
+import { ROOT } from '../../scripts/run.ts';
 import { Place } from '../robustness/place.ts';
-import { openPage, showPage } from './console-page.ts';
+import { leaderOn, openPage, showPage, WIDE } from './console-page.ts';
 import { openShop, type ShopScene } from './shop-scene.ts';
-import { takeEachLook } from './take-picture.ts';
 
 const CUSTOMERS = ['ada', 'grace', 'alan', 'edsger', 'barbara', 'donald', 'leslie', 'frances'];
 const PAUSE_MS = 4_000;
@@ -33,25 +37,37 @@ try {
   await sleep(PAUSE_MS);
   await boxOffice!.pay({ seat: 'A12', customer: 'ada' });
   await showPage(page, 'Service');
-  await takeEachLook(page, 'service', 760);
+  await take(page, 'service', 760);
 
   await showPage(page, 'State');
   await page.getByRole('searchbox').fill('A1');
   await page.getByRole('button', { name: '"A12"' }).click();
   await page.getByRole('heading', { name: /^The state/ }).click();
-  await takeEachLook(page, 'state', 570, 860);
+  await take(page, 'state', 570);
 
   await page.getByRole('link', { name: 'History of seats.get("A12")', exact: true }).click();
   await page.getByText('newest first').waitFor();
-  await takeEachLook(page, 'history', 570, 860);
+  await take(page, 'history', 570);
 
-  await page.getByRole('link', { name: 'hold' }).first().click();
-  await page.getByRole('heading', { name: /^Call/ }).waitFor();
-  await takeEachLook(page, 'call', 340, 560);
+  await showPage(page, 'Cluster');
+  const leader = await leaderOn(page);
+  await scene.members.processes[leader]!.kill('SIGKILL');
+  await page.getByRole('link', { name: `Member ${leader} is down` }).waitFor();
+  await page.getByRole('heading', { level: 1, name: new RegExp(`^Member [^${leader}] leads$`) }).waitFor();
+  await take(page, 'failover', 860);
 } finally {
   await place.clear();
 }
 process.exit(0);
+
+async function take(page: Page, name: string, height: number): Promise<void> {
+  await page.setViewportSize({ ...WIDE, height });
+  // Plots are redrawn after a resize.
+  await sleep(PAUSE_MS);
+  const session = await page.context().newCDPSession(page);
+  const { data } = await session.send('Page.captureScreenshot', { format: 'webp', quality: 75 });
+  writeFileSync(join(ROOT, 'docs', 'pictures', `console-${name}.webp`), data, 'base64');
+}
 
 function startSelling(web: Tickets, boxOffice: Tickets, map: Tickets): void {
   const pick = (count: number) => Math.floor(Math.random() * count);

@@ -5,6 +5,21 @@ import { codeBlocksOf } from '../../scripts/site/code-blocks.ts';
 import { checkThatFits, NARROW, type OpenPage, openPage, WIDE } from './console-page.ts';
 import { type ServedSite, serveSite } from './serve-site.ts';
 
+/** Search terms, and the titles of the pages that they must find. */
+const SEARCHES = {
+  failover: 'Failover',
+  'rolling upgrade': 'Rolling upgrades',
+  rollback: 'Rolling upgrades',
+  fsync: 'Guarantees',
+  'point-in-time recovery': 'Backup and disaster recovery',
+  'disaster recovery': 'Backup and disaster recovery',
+  troubleshooting: 'Troubleshooting',
+  linearizability: 'Guarantees',
+  Kubernetes: 'Containers and Kubernetes',
+  docker: 'Containers and Kubernetes',
+  http: 'HTTP gateway',
+};
+
 describe('The site, below any path', () => {
   let site: ServedSite;
   let opened: OpenPage;
@@ -52,7 +67,7 @@ describe('The site, below any path', () => {
 
   it('leads from guide to guide, and copies a command without its prompt and output', async () => {
     await page.getByRole('link', { name: 'Get started' }).click();
-    await heading('Your first replicated service');
+    await heading('Quick start');
     assert.equal(await copy('member 2 has started'), 'npm start');
     const next = page.locator('.pager-link.next');
     const title = await next.locator('.title').innerText();
@@ -60,14 +75,17 @@ describe('The site, below any path', () => {
     await heading(title);
   });
 
-  it('finds "http" and "docker"', async () => {
-    await page.getByRole('button', { name: 'Search' }).click();
-    await page.getByRole('searchbox').fill('http');
-    await page.locator('a.result[href*="/docs/build/http-gateway.html"]').first().waitFor();
-    await page.getByRole('searchbox').fill('docker');
-    await page.locator('a.result[href*="/docs/operate/containers.html"]').first().click();
-    await heading('containers');
-  });
+  for (const [term, title] of Object.entries(SEARCHES)) {
+    it(`leads from the first search result for "${term}" to "${title}"`, async () => {
+      await page.goto(`${site.url}docs/index.html`);
+      await page.evaluate('sessionStorage.clear()');
+      await untilAlive();
+      await page.getByRole('button', { name: 'Search' }).click();
+      await page.getByRole('searchbox').fill(term);
+      await page.locator('a.result').first().click();
+      await heading(title);
+    });
+  }
 
   it('has the API reference beside the guides, with a way back', async () => {
     await page.setViewportSize({ ...WIDE, width: 1280 });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { brokenLinks } from '../../scripts/site/links.ts';
+import { brokenLinks, brokenMentions } from '../../scripts/site/links.ts';
 
 describe('brokenLinks', () => {
   it('finds missing files and anchors, and links that work only at the root of a server', (t) => {
@@ -19,5 +19,16 @@ describe('brokenLinks', () => {
       'index.html: b.html',
       'index.html: /index.html',
     ]);
+  });
+});
+
+describe('brokenMentions', () => {
+  it('finds missing pages and anchors in messages', (t) => {
+    const root = mkdtempSync(join(tmpdir(), 'aeron-links-'));
+    t.after(() => rmSync(root, { recursive: true }));
+    mkdirSync(join(root, 'docs'));
+    writeFileSync(join(root, 'docs/a.md'), '# Replace a disk');
+    writeFileSync(join(root, 'a.ts'), "'See docs/a.md. Or docs/a.md#replace-a-disk, docs/a.md#disk, docs/b/a.md.'");
+    assert.deepEqual(brokenMentions(root, ['a.ts']), ['a.ts: docs/a.md#disk', 'a.ts: docs/b/a.md']);
   });
 });
