@@ -254,6 +254,7 @@ export class SimulatedMember {
     const operator = this.host.process('operator');
     operator.platform.files.removeTree(CLUSTER_DIRECTORY);
     operator.platform.files.removeTree(ARCHIVE_DIRECTORY);
+    operator.platform.files.syncDirectory('/');
     operator.kill();
   }
 

@@ -6,6 +6,7 @@ import { endpointsOf } from '../member-components.ts';
 import type { ClusterClientProgram } from './cluster-client-program.ts';
 import type { ClusterStage } from './cluster-stage.ts';
 import { describeClusterFault } from './describe-cluster-scenario.ts';
+import { ForeignVolume } from './foreign-volume.ts';
 import type { OperatedMember } from './operated-member.ts';
 import type { ClusterFault, Edge, LeftOut, Whom } from './scenario.ts';
 
@@ -18,6 +19,7 @@ export class ClusterFaultScript {
   readonly #members: readonly OperatedMember[];
   readonly #clients: readonly ClusterClientProgram[];
   readonly #draw: Draw;
+  readonly #foreignVolume: ForeignVolume | undefined;
   /** Faults that are due, but wait for a particular event. */
   #waiting: ClusterFault[] = [];
   #underWay = 0;
@@ -29,6 +31,8 @@ export class ClusterFaultScript {
     this.#members = members;
     this.#clients = clients;
     this.#draw = Draw.seeded(stage.scenario.seed, 'fault script');
+    const { faults, seed } = stage.scenario;
+    this.#foreignVolume = faults.some(({ kind }) => kind === 'foreign-volume') ? new ForeignVolume(seed) : undefined;
   }
 
   /** Whether all temporary faults have ended. */
@@ -136,7 +140,8 @@ export class ClusterFaultScript {
         }
         break;
       case 'wipe':
-        this.#member(fault.member, atEdge).wipe(fault.restartAfterNs);
+      case 'foreign-volume':
+        this.#takeStorage(this.#member(fault.member, atEdge), fault);
         break;
       case 'stop':
         this.#member(fault.member, atEdge).stopSoon(fault.restartAfterNs);
@@ -222,9 +227,34 @@ export class ClusterFaultScript {
     }
   }
 
-  /** Does nothing while another member is being replaced. */
+  /** Whether a member is being replaced, or has no data. If a second one lost its storage, the cluster might need `recover`. */
+  get #isStorageMissing(): boolean {
+    return this.#isReplacing || this.#members.some(({ hasData }) => !hasData);
+  }
+
+  #takeStorage(member: OperatedMember, fault: Extract<ClusterFault, { kind: 'wipe' | 'foreign-volume' }>): void {
+    if (this.#isStorageMissing || member.hasDiskTrouble) {
+      this.#stage.story.tell('that is left out: storage is missing or broken already');
+    } else if (fault.kind === 'wipe') {
+      member.wipe(fault.restartAfterNs);
+    } else {
+      member.kill();
+      member.hasData = false;
+      const unmount = this.#foreignVolume!.mount(member.host);
+      const end = () => {
+        if (member.hasDiskTrouble) {
+          this.#for(RETRY_NS, end);
+        } else {
+          member.kill();
+          unmount();
+        }
+      };
+      this.#for(fault.forNs, end);
+    }
+  }
+
   #replace(member: OperatedMember, restartAfterNs: number): void {
-    if (this.#isReplacing) {
+    if (this.#isStorageMissing) {
       return;
     }
     this.#isReplacing = true;

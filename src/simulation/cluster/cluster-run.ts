@@ -174,6 +174,10 @@ export class ClusterRun implements ClusterStage {
   #awaitProgress(): void {
     const { leftOut } = this.scenario;
     if (leftOut !== undefined) {
+      // A member without data cannot be part of the remaining quorum.
+      if (!this.#runUntil(() => this.members.every(({ hasData }) => hasData), RECOVERY_NS)) {
+        this.fail('a member without data does not catch up after the faults have stopped');
+      }
       this.story.tell(describeLeftOut(leftOut));
       this.#script.leaveOut(leftOut);
     }

@@ -14,6 +14,7 @@ const FAULTS = new Set<ClusterFault['kind']>([
   ...KINDS,
   'kill-all',
   'wipe',
+  'foreign-volume',
   'busy',
   'fill',
   'restore',

@@ -58,6 +58,8 @@ export function describeClusterFault(fault: ClusterFault): string {
       return `all ${fault.isCrash ? 'machines crash' : 'members are killed'} within ${time(fault.spreadNs)}, back after ${time(fault.restartAfterNs)}`;
     case 'wipe':
       return `${whom(fault.member)} loses all its files, back after ${time(fault.restartAfterNs)}`;
+    case 'foreign-volume':
+      return `${whom(fault.member)} runs on the volume of another cluster for ${time(fault.forNs)}`;
     case 'stop':
       return `${whom(fault.member)} is told to end, back after ${time(fault.restartAfterNs)}`;
     case 'shut-down':

@@ -78,10 +78,6 @@ export interface FaultRange {
 export function drawClusterFaults(draw: Draw, range: FaultRange): ClusterFault[] {
   const { faultsNs } = range;
   const at = () => draw.between(2 * SECOND_NS, faultsNs);
-  if (draw.chance(0.04)) {
-    // This fault must be the only one: it removes data that a quorum has acknowledged.
-    return [{ kind: 'wipe', atNs: at(), member: drawWhom(draw, range), restartAfterNs: outageNs(draw) }];
-  }
   const kinds = draw.some(KINDS, draw.between(1, 8));
   const edges = draw.chance(0.7) ? draw.real(1) : 0;
   const faults = Array.from({ length: draw.magnitude(2, 16) }, () => {
@@ -138,6 +134,35 @@ export function drawChanges(draw: Draw, range: FaultRange, faults: readonly Clus
     }),
   );
   return [...handOvers, ...replacements];
+}
+
+/** Draws lost disks and foreign volumes. Half of them strike while a second member lags and a third one goes down. */
+export function drawStorageLoss(draw: Draw, range: FaultRange): ClusterFault[] {
+  const { faultsNs, memberCount } = range;
+  return Array.from({ length: draw.chance(0.5) ? draw.between(1, 3) : 0 }, (): ClusterFault[] => {
+    const atNs = draw.between(3 * SECOND_NS, faultsNs);
+    const member = draw.between(0, memberCount - 1);
+    const loss: ClusterFault = draw.chance(0.65)
+      ? { kind: 'wipe', atNs, member, restartAfterNs: outageNs(draw) }
+      : { kind: 'foreign-volume', atNs, member, forNs: draw.between(3, 15) * SECOND_NS };
+    if (draw.chance(0.5)) {
+      return [{ ...loss, edge: draw.chance(0.5) ? draw.pick(EDGES) : undefined }];
+    }
+    const forNs = draw.between(300, 2000) * MILLISECOND_NS;
+    const restartAfterNs = draw.between(2, 20) * SECOND_NS;
+    return [
+      {
+        kind: 'partition',
+        atNs: atNs - forNs,
+        member: (member + 1) % memberCount,
+        forNs,
+        companions: 0,
+        direction: 'both',
+      },
+      loss,
+      { kind: 'kill', atNs, member: (member + 2) % memberCount, afterOperations: 0, restartAfterNs },
+    ];
+  }).flat();
 }
 
 /** Draws disks that fill, and members that are restored. */

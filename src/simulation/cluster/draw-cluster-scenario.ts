@@ -7,6 +7,7 @@ import {
   drawDiskTrouble,
   drawLastWork,
   drawLeftOut,
+  drawStorageLoss,
 } from './draw-cluster-faults.ts';
 import {
   type ClusterClientScenario,
@@ -35,7 +36,6 @@ export function drawClusterScenario(seed: number): ClusterScenario {
   const range = { memberCount, clientCount: clients.length, faultsNs };
   const faults = drawClusterFaults(draw.fork('faults'), range);
   const hasCrash = faults.some((fault) => fault.kind === 'crash' || (fault.kind === 'kill-all' && fault.isCrash));
-  const isWiped = faults.some(({ kind }) => kind === 'wipe');
   const scenario: ClusterScenario = {
     seed,
     cycleNs: draw.magnitude(20_000, 200_000),
@@ -44,15 +44,14 @@ export function drawClusterScenario(seed: number): ClusterScenario {
     clients,
     links: { latencyNs, ...(draw.chance(0.3) && { loss: draw.real(0.01) }) },
     faultsNs,
-    faults: isWiped
-      ? faults
-      : [
-          ...faults,
-          ...drawBusyServices(draw.fork('busy'), range),
-          ...drawDiskTrouble(draw.fork('disk trouble'), range),
-          ...drawChanges(draw.fork('changes'), range, faults),
-        ],
-    leftOut: isWiped ? undefined : drawLeftOut(draw.fork('left out'), memberCount),
+    faults: [
+      ...faults,
+      ...drawBusyServices(draw.fork('busy'), range),
+      ...drawDiskTrouble(draw.fork('disk trouble'), range),
+      ...drawChanges(draw.fork('changes'), range, faults),
+      ...drawStorageLoss(draw.fork('storage loss'), range),
+    ],
+    leftOut: drawLeftOut(draw.fork('left out'), memberCount),
     timeouts,
     snapshotIntervalNs: draw.chance(0.7) ? draw.magnitude(SECOND_NS, 12 * SECOND_NS) : Number.POSITIVE_INFINITY,
     ownSnapshots: drawOwnSnapshots(draw.fork('own snapshots')),

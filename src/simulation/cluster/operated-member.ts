@@ -1,5 +1,6 @@
 import { AeronError, formatError, SECOND_NS } from '../../agrona/internal.ts';
 import type { Change, ChangeAnswer } from '../../cluster/consensus/mod.ts';
+import { ElectionState } from '../../cluster/protocol/mod.ts';
 import type { DiskFaults, SimulatedHost } from '../../platform/simulated/mod.ts';
 import type { ClusterSettings } from '../member-components.ts';
 import { SimulatedMember } from '../simulated-member.ts';
@@ -19,6 +20,8 @@ const NOT_YET = ['ACTIVE_MARK_FILE', 'ACTIVE_DRIVER', 'ACTIVE_MODULE', 'ACTIVE_A
 /** A member of a simulated cluster, and the operator who restarts it. */
 export class OperatedMember {
   readonly scenario: MemberScenario;
+  /** Whether it has caught up with the cluster since it last had empty or foreign directories. */
+  hasData = false;
   readonly #stage: ClusterStage;
   readonly #member: SimulatedMember;
   #services: readonly RegisterService[] = [];
@@ -124,6 +127,7 @@ export class OperatedMember {
     }
     if (member.isRunning) {
       const { leadershipTermId } = this;
+      this.hasData ||= member.electionState === ElectionState.CLOSED && (member.commitPosition ?? 0) > 0;
       if (leadershipTermId !== undefined && member.isLeader) {
         this.#stage.journals[0]!.onLeader(leadershipTermId, member.id, 'its counters');
       }
@@ -200,7 +204,8 @@ export class OperatedMember {
   }
 
   wipe(restartAfterNs: number): void {
-    this.#lostPosition = this.recordedPosition ?? 0;
+    this.hasData = false;
+    this.#lostPosition = this.recordedPosition ?? this.#stage.journals[0]!.endPosition;
     this.#end(() => this.#member.wipe(), restartAfterNs);
   }
 

@@ -133,6 +133,8 @@ type What =
     }
   /** The member loses all its files and is restarted without any. */
   | { readonly kind: 'wipe'; readonly member: Whom; readonly restartAfterNs: number }
+  /** The member runs on the directories of another cluster for a while, and then gets its own back. */
+  | { readonly kind: 'foreign-volume'; readonly member: Whom; readonly forNs: number }
   /** The member is shut down gracefully, and restarted. */
   | { readonly kind: 'stop'; readonly member: Whom; readonly restartAfterNs: number }
   /** The operator shuts the whole cluster down, with or without a snapshot, and restarts it. */
