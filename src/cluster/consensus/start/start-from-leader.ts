@@ -10,6 +10,7 @@ import {
 } from '../../../agrona/internal.ts';
 import type { AeronArchive } from '../../../archive/client/mod.ts';
 import type { Aeron } from '../../../client/internal.ts';
+import { type BackupOffer, queryBackup, storeOffer } from '../../admin/mod.ts';
 import { EntryType, type NodeStateFile, type RecordingLog, readLagNote, removeLagNote } from '../../files/mod.ts';
 import { ClusterError, ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
@@ -24,7 +25,6 @@ import type { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import { awaitInvitation } from './await-invitation.ts';
 import { type FoundLeader, findLeader } from './find-leader.ts';
-import { type BackupOffer, queryBackup } from './query-backup.ts';
 import { readTerms } from './read-terms.ts';
 
 const RETRY_INTERVAL_NS = SECOND_NS;
@@ -156,7 +156,8 @@ function* tryToCopy(parts: StartFromLeaderParts, leader: FoundLeader | undefined
 
 function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Procedure<void> {
   const { admission, archive, background, context, copier, nodeState, recordingLog } = parts;
-  const { identity, snapshots, logRecordingId } = yield* askLeader(parts, leader.leaderMemberId);
+  const offer = yield* askLeader(parts, leader.leaderMemberId);
+  const { identity, snapshots, logRecordingId } = offer;
   admission.checkSource(leader.leaderMemberId, identity);
   if (snapshots.length > 0 && snapshots.length !== context.serviceCount + 1) {
     throw new ClusterError(
@@ -192,6 +193,7 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Proc
     if (identity !== undefined && replaced.length === 0) {
       admission.identity.adopt(identity);
     }
+    storeOffer(context.directory, { ...offer, identity: undefined });
     recordingLog.replaceAll([...terms, ...entries]);
   } catch (error) {
     background.addCleanUp(copier.purge(recordingId));
