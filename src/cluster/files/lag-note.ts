@@ -1,6 +1,4 @@
-import type { FileSystem } from '../../platform/mod.ts';
-
-const FILE_NAME = 'copy-from-leader.json';
+import type { MemberDirectory } from './member-directory.ts';
 
 /**
  * What a member writes down when it has fallen behind the purged log of the leader. Its services have an older state, so it
@@ -15,27 +13,20 @@ export interface LagNote {
   readonly followerLogPosition: number;
 }
 
-/** Writes the note. It need not survive a crash: the leader tells the member again. @throws PlatformError */
-export function writeLagNote(files: FileSystem, clusterDir: string, note: LagNote): void {
+/** @throws PlatformError */
+export function writeLagNote(directory: MemberDirectory, note: LagNote): void {
   const { leaderMemberId, leadershipTermId, logPosition, followerLogPosition } = note;
   const text = JSON.stringify({ leaderMemberId, leadershipTermId, logPosition, followerLogPosition });
-  files.writeWhole(`${clusterDir}/${FILE_NAME}`, new TextEncoder().encode(text));
+  directory.replace('copy-from-leader.json', text);
 }
 
 /** Reads the note; undefined when there is none, or a crash has left it incomplete. */
-export function readLagNote(files: FileSystem, clusterDir: string): LagNote | undefined {
+export function readLagNote(directory: MemberDirectory): LagNote | undefined {
   try {
-    const note: LagNote = JSON.parse(new TextDecoder().decode(files.readWhole(`${clusterDir}/${FILE_NAME}`)));
+    const note: LagNote = JSON.parse(directory.read('copy-from-leader.json') ?? '');
     const numbers = [note.leaderMemberId, note.leadershipTermId, note.logPosition, note.followerLogPosition];
     return numbers.every(Number.isSafeInteger) ? note : undefined;
   } catch {
     return undefined;
-  }
-}
-
-/** @throws PlatformError */
-export function removeLagNote(files: FileSystem, clusterDir: string): void {
-  if (files.exists(`${clusterDir}/${FILE_NAME}`)) {
-    files.remove(`${clusterDir}/${FILE_NAME}`);
   }
 }

@@ -28,7 +28,7 @@ export {
   type ClusterMarkFileOptions,
 } from './cluster-mark-file.ts';
 export { NULL_VALUE } from './deprecated.ts';
-export { type LagNote, readLagNote, removeLagNote, writeLagNote } from './lag-note.ts';
+export { type LagNote, readLagNote, writeLagNote } from './lag-note.ts';
 export {
   beginTimeline,
   describeIdentity,

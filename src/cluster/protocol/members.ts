@@ -1,4 +1,5 @@
 import { withMissingBrackets } from '../../protocol/internal.ts';
+import type { MemberDirectory } from '../files/mod.ts';
 import { ClusterError } from './errors.ts';
 
 /** The endpoints of a member, as `clusterMembers` gives them: host and port, or a name for the name resolver. */
@@ -46,6 +47,16 @@ export class Members {
   private constructor(all: readonly ListedMember[]) {
     this.all = all;
     this.quorum = (all.length >> 1) + 1;
+  }
+
+  /** The latest list of a member; undefined if the members have never changed. A damaged file is rewritten from the log. */
+  static read(directory: MemberDirectory): Members | undefined {
+    const text = directory.read('members');
+    try {
+      return text === undefined ? undefined : Members.parse(text);
+    } catch {
+      return undefined;
+    }
   }
 
   /** @throws ClusterError INVALID_CLUSTER_MEMBERS for a missing, superfluous or invalid field, or a repeated id */

@@ -1,4 +1,5 @@
-import { readNotedMembers } from '../../cluster/protocol/mod.ts';
+import { MemberDirectory } from '../../cluster/files/mod.ts';
+import { Members } from '../../cluster/protocol/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import type { LogFormat } from '../encoding/mod.ts';
 
@@ -16,30 +17,23 @@ export const memberCountFile = (directory: string) => `${directory}/member-count
 
 /** Returns undefined if the file is missing or invalid. Once the members have changed, their number is that of the log. */
 export function readMemberCount(directory: string, { files }: Platform): MemberCount | undefined {
-  const file = memberCountFile(directory);
-  const [members = 0, format = 1] = files.exists(file)
-    ? new TextDecoder().decode(files.readWhole(file)).trim().split('.').map(Number)
-    : [];
-
+  const [members = 0, format = 1] =
+    new MemberDirectory(files, directory).read('member-count')?.split('.').map(Number) ?? [];
   return members > 0
     ? { members: changedMemberCount(directory, { files }) ?? members, format: format as LogFormat }
     : undefined;
 }
 
 /** The number of members in the log; undefined unless members were added or removed. */
-export function changedMemberCount(directory: string, { files }: Pick<Platform, 'files'>): number | undefined {
-  return readNotedMembers(files, `${directory}/cluster`)?.split('|').length;
+export function changedMemberCount(
+  directory: string,
+  { files }: Pick<Platform, 'files'>,
+  clusterDir?: string,
+): number | undefined {
+  return Members.read(new MemberDirectory(files, directory, clusterDir))?.all.length;
 }
 
 /** Writes the file durably, so that it cannot be lost in a power failure while the data remains. */
 export function writeMemberCount(directory: string, { members, format }: MemberCount, { files }: Platform): void {
-  const file = memberCountFile(directory);
-  files.writeWhole(file, new TextEncoder().encode(`${members}${format === 1 ? '' : `.${format}`}\n`));
-  const written = files.open(file, 'r+');
-  try {
-    written.sync(true);
-  } finally {
-    written.close();
-  }
-  files.syncDirectory(directory);
+  new MemberDirectory(files, directory).replace('member-count', `${members}${format === 1 ? '' : `.${format}`}\n`);
 }

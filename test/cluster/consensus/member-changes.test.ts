@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Change, ChangeAnswer, ConsensusModuleOptions } from '../../../src/cluster/consensus/mod.ts';
-import { noteRestoredTermId } from '../../../src/cluster/protocol/mod.ts';
+import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
 import { endpointsOf } from '../../../src/simulation/member-components.ts';
 import { SimulatedMember } from '../../../src/simulation/simulated-member.ts';
 import { TextService } from '../text-service.ts';
@@ -210,7 +210,7 @@ describe('the members of a simulated cluster', () => {
     second.wipe();
     const { files } = first.host.process('restore').platform;
     files.remove('/cluster/members');
-    noteRestoredTermId(files, '/cluster', termId);
+    new MemberDirectory(files, '').replace('restored-term', String(termId));
     site.restart(0);
     await site.three.connect();
     await site.count();

@@ -6,15 +6,14 @@ import {
   ClusterMarkFile,
   type Entry,
   EntryType,
+  MemberDirectory,
   NodeStateFile,
   RecordingLog,
   readLagNote,
-  removeLagNote,
   timestampMs,
   writeLagNote,
 } from '../../../src/cluster/files/mod.ts';
 import { MarkFileHeaderEncoder } from '../../../src/cluster/mark-codecs/mod.ts';
-import { writeDurably } from '../../../src/cluster/protocol/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
 
@@ -425,14 +424,15 @@ describe('the mark file of a member', () => {
 describe('the note of a member that has to copy from the leader', () => {
   it('counts until it is removed, and not when it is incomplete', () => {
     const { files } = directory();
+    const member = MemberDirectory.ofCluster(files, DIR);
     const note = { leaderMemberId: 1, leadershipTermId: 2, logPosition: 640, followerLogPosition: 64 };
     for (const text of ['{"leaderMemberId":1', '{"leaderMemberId":1}']) {
       files.writeWhole(`${DIR}/copy-from-leader.json`, new TextEncoder().encode(text));
-      assert.equal(readLagNote(files, DIR), undefined);
+      assert.equal(readLagNote(member), undefined);
     }
-    writeLagNote(files, DIR, note);
-    assert.deepEqual(readLagNote(files, DIR), note);
-    removeLagNote(files, DIR);
+    writeLagNote(member, note);
+    assert.deepEqual(readLagNote(member), note);
+    member.replace('copy-from-leader.json', undefined);
     assert.deepEqual(files.list(DIR), []);
   });
 });
@@ -440,7 +440,7 @@ describe('the note of a member that has to copy from the leader', () => {
 describe('a text that is written durably', () => {
   it('is on the disk and closed before it gets its name', () => {
     const { platform, did } = directory();
-    writeDurably(platform.files, DIR, 'note', 'text');
+    MemberDirectory.ofCluster(platform.files, DIR).replace('members', 'text');
     assert.equal(did(), 'open syncAll close rename syncDirectory');
   });
 });

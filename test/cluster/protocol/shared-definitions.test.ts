@@ -12,7 +12,6 @@ import {
   SnapshotMarkerEncoder,
 } from '../../../src/cluster/codecs/mod.ts';
 import * as Protocol from '../../../src/cluster/protocol/mod.ts';
-import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
 
 /** The counters of a driver, and a client whose requests return the id of the new counter. */
 function driver() {
@@ -248,41 +247,5 @@ describe('the markers of a snapshot', () => {
       () => new Protocol.SnapshotMarkReader(CONSENSUS_MODULE).onMarker(marker(BEGIN)),
       /type: 2, expected is 1/,
     );
-  });
-});
-
-describe('the notes in the directory of a member', () => {
-  function noted(seed: number) {
-    const host = new SimulatedWorld({ seed }).host('a', { addresses: ['10.0.0.1'] });
-    const { files } = host.process('member').platform;
-    files.makeDirectories('/cluster');
-    files.syncDirectory('/');
-    const read = () => {
-      const { platform } = host.process('reader');
-      return [Protocol.readNotedMembers, Protocol.readRestoredTermId, Protocol.isJoining].map((note) =>
-        note(platform.files, '/cluster'),
-      );
-    };
-    assert.deepEqual(read(), [undefined, undefined, false]);
-    Protocol.noteJoining(files, '/cluster', true);
-    Protocol.noteRestoredTermId(files, '/cluster', 0);
-    Protocol.noteMembers(files, '/cluster', 'old');
-    Protocol.noteMembers(files, '/cluster', 'new');
-    return { host, files, read };
-  }
-
-  it('survive a power failure', () => {
-    for (let seed = 0; seed < 8; seed++) {
-      const { host, read } = noted(seed);
-      host.crash();
-      assert.deepEqual(read(), ['new', 0, true]);
-    }
-  });
-
-  it('leave no file when they no longer hold', () => {
-    const { files } = noted(1);
-    Protocol.noteJoining(files, '/cluster', false);
-    Protocol.noteMembers(files, '/cluster', undefined);
-    assert.deepEqual(files.list('/cluster'), ['restored-term']);
   });
 });

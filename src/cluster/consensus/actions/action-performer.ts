@@ -144,7 +144,7 @@ export class ActionPerformer implements ActionExecutor {
 
   #restartFromSnapshot({ message }: ActionOf<'restartFromSnapshot'>): never {
     const { context, failures } = this.#p;
-    writeLagNote(context.platform.files, context.clusterDir, message);
+    writeLagNote(context.directory, message);
     return failures.terminate(
       `${FALLEN_BEHIND}: its own ends at position ${message.followerLogPosition}, and that of the leader is ` +
         `purged up to ${message.logStartPosition}; it copies the latest snapshot at its next start`,

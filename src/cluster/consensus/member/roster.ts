@@ -1,8 +1,8 @@
 import { type ErrorHandler, messageOf } from '../../../agrona/internal.ts';
-import { ClusterEvent, noteMembers, readNotedMembers } from '../../protocol/mod.ts';
+import { ClusterEvent, Members } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
-import type { ClusterMember } from '../core/cluster-member.ts';
-import { encodeIngressEndpoints, parseClusterMembers } from '../core/cluster-members.ts';
+import { ClusterMember } from '../core/cluster-member.ts';
+import { encodeIngressEndpoints } from '../core/cluster-members.ts';
 import { MAX_MEMBERS } from '../core/member-list.ts';
 import type { Membership } from '../core/membership.ts';
 
@@ -31,9 +31,11 @@ export class Roster {
   constructor(context: ConsensusModuleContext, report: ErrorHandler) {
     this.#context = context;
     this.#report = report;
-    this.#noted = readNotedMembers(context.platform.files, context.clusterDir);
+    this.#noted = context.directory.read('members');
 
-    this.voters = this.#readNote() ?? context.members;
+    this.voters =
+      Members.read(context.directory)?.all.map(({ id, endpoints }) => new ClusterMember(id, endpoints)) ??
+      context.members;
     this.#given = this.#othersOf([...context.members, ...this.voters]);
     this.peers = this.#given;
     this.ingressEndpoints = encodeIngressEndpoints(this.voters);
@@ -95,17 +97,8 @@ export class Roster {
   /** Writes a list of members to the cluster directory. @throws PlatformError */
   note(members: string | undefined): void {
     if (members !== this.#noted) {
-      noteMembers(this.#context.platform.files, this.#context.clusterDir, members);
+      this.#context.directory.replace('members', members);
       this.#noted = members;
-    }
-  }
-
-  #readNote(): readonly ClusterMember[] | undefined {
-    try {
-      return this.#noted === undefined ? undefined : parseClusterMembers(this.#noted);
-    } catch {
-      // The note is written again from the log.
-      return undefined;
     }
   }
 

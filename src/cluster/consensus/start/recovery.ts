@@ -1,7 +1,7 @@
 import { MILLISECOND_NS, NULL_VALUE, type Procedure, until } from '../../../agrona/internal.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import { EntryType, type NodeStateFile, type RecordingLog, type RecoveryPlan } from '../../files/mod.ts';
-import { asyncAddRecoveryStateCounter, ClusterError, readRestoredTermId } from '../../protocol/mod.ts';
+import { asyncAddRecoveryStateCounter, ClusterError } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { ConsensusCore } from '../core/consensus-core.ts';
 import type { RecoveredState } from '../core/core-state.ts';
@@ -94,7 +94,7 @@ function* findMembers(parts: RecoveryParts, from: number, to: number): Procedure
     // `seed-recording-log-from-snapshot` has made the snapshot the beginning of a new cluster.
     replicated.memberList = undefined;
   }
-  const restoredTermId = readRestoredTermId(context.platform.files, context.clusterDir);
+  const restoredTermId = Number(context.directory.read('restored-term') ?? NULL_VALUE);
   const memberLists = replicated.memberList === undefined ? [] : [replicated.memberList];
   lists.position = from;
   if (from < to && (roster.hasChanged || !roster.isAlone)) {

@@ -8,7 +8,7 @@ import {
   type NodeStateFile,
   RecordingLog,
 } from '../../files/mod.ts';
-import { ClusterError, ClusterEvent, isJoining, SnapshotType } from '../../protocol/mod.ts';
+import { ClusterError, ClusterEvent, SnapshotType } from '../../protocol/mod.ts';
 import { listRecordings } from '../../purge/mod.ts';
 import { stopLeftRecording } from '../log/log-recording.ts';
 import { type ReadingParts, readRecording } from '../log/log-replay.ts';
@@ -53,7 +53,7 @@ interface SnapshotRequest {
  */
 export function* restoreRecordingLog(parts: RestoreParts): Procedure<void> {
   const { context, nodeState, recordingLog, report } = parts;
-  const isNew = context.deleteDirOnStart || isJoining(context.platform.files, context.clusterDir);
+  const isNew = context.deleteDirOnStart || context.directory.has('joining');
   if (recordingLog.entries.length === 0 && !isNew) {
     const entries = yield* findEntries(parts);
     if (entries.length > 0) {

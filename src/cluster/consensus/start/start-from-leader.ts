@@ -11,7 +11,7 @@ import {
 import type { AeronArchive } from '../../../archive/client/mod.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import { type BackupOffer, queryBackup, storeOffer } from '../../admin/mod.ts';
-import { EntryType, type NodeStateFile, type RecordingLog, readLagNote, removeLagNote } from '../../files/mod.ts';
+import { EntryType, type NodeStateFile, type RecordingLog, readLagNote } from '../../files/mod.ts';
 import { ClusterError, ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { awaitStopPosition } from '../log/log-recording.ts';
@@ -72,7 +72,6 @@ export interface StartFromLeaderParts {
 export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   const { context, core, recordingLog, report } = parts;
   const isEmpty = recordingLog.entries.length === 0;
-  const { files } = context.platform;
   parts.admission.onFilesOpened();
   if (isEmpty && context.joinsCluster) {
     while (!(yield* tryToCopy(parts, yield* awaitInvitation(parts)))) {
@@ -87,7 +86,7 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   if (!isCopied && damage === undefined) {
     yield* copyAsNoted(parts);
   }
-  removeLagNote(files, context.clusterDir);
+  context.directory.replace('copy-from-leader.json', undefined);
   if (damage === undefined) {
     return;
   }
@@ -116,7 +115,7 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
  */
 function* copyAsNoted(parts: StartFromLeaderParts): Procedure<void> {
   const { context, planner, report } = parts;
-  const note = readLagNote(context.platform.files, context.clusterDir);
+  const note = readLagNote(context.directory);
   if (note !== undefined && parts.roster.find(note.leaderMemberId) === undefined && !parts.roster.isAlone) {
     // A member that was added while this one was away introduces itself.
     yield* findLeader(parts);
