@@ -90,7 +90,11 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
     },
   },
   'docs/build/topics.md': {
-    names: { tickets: `${KIT}.ServiceClient<typeof ${built('test/kit/shop')}.shop>` },
+    names: {
+      tickets: `${KIT}.ServiceClient<typeof ${built('test/kit/shop')}.shop>`,
+      savedCursor: 'string | undefined',
+      save: '(change: object, cursor: string | undefined) => Promise<void>',
+    },
   },
   'docs/build/validation.md': {
     folder: 'test/kit',
