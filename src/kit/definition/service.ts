@@ -32,6 +32,7 @@ export interface Definition<State, Commands, Queries, Timers, Topics, Version ex
    * with that version until all of them have this one, and then switch at one position of the log. See docs/operate/rolling-upgrades.md.
    */
   readonly previous?: Service | undefined;
+  /** Overrides the default limits. They affect results, so all members need the same ones. */
   readonly limits?: Partial<ServiceLimits>;
   /**
    * The names of fields whose values the console and the tools for history do not show, at any depth of the state, of inputs
