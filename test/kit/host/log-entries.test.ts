@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError } from '../../../src/agrona/mod.ts';
+import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
 import { type Cluster, ClusterRole, ClusterTimeUnit } from '../../../src/cluster/mod.ts';
-import { ClusterControlToggle, noteMembers } from '../../../src/cluster/protocol/mod.ts';
+import { ClusterControlToggle } from '../../../src/cluster/protocol/mod.ts';
 import * as Codecs from '../../../src/kit/codecs/mod.ts';
 import { decode, encode, hashOf, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { copiedState } from '../../../src/kit/host/copied-state.ts';
@@ -324,7 +325,10 @@ describe('the digest of a member', () => {
     const member = new HostedService(one, ALONE).begin();
     member.call(['add', 1]);
     assert.deepEqual([{ ...member.timers }, member.service.doBackgroundWork], [{}, undefined]);
-    noteMembers(member.platform.files, '/data/cluster', '0,a:1,a:2|4,e:1,e:2');
+    new MemberDirectory(member.platform.files, '/data').replace(
+      'members',
+      '0,a:1,a:2,a:3,a:4,a:5|4,e:1,e:2,e:3,e:4,e:5',
+    );
     member.term();
     assert.equal(digestAfter(member, 1).serviceVersion, 1);
   });
@@ -494,7 +498,10 @@ describe('a single member with the next version', () => {
   it('waits for a member that has just been added', () => {
     const member = new HostedService(two, ALONE).begin(one);
     member.expire('check');
-    noteMembers(member.platform.files, '/data/cluster', '0,a:1|1,b:1');
+    new MemberDirectory(member.platform.files, '/data').replace(
+      'members',
+      '0,a:1,a:2,a:3,a:4,a:5|1,b:1,b:2,b:3,b:4,b:5',
+    );
     member.expire('check');
     assert.deepEqual(member.offers, []);
   });
@@ -609,7 +616,7 @@ describe('the notes in the directory of a member', () => {
     const { platform, cluster } = new HostedService(one);
     writeMemberCount('/data', { members: 1, format: 1 }, platform);
     assert.equal(new TextDecoder().decode(platform.files.readWhole('/data/member-count')), '1\n');
-    noteMembers(platform.files, '/data/cluster', '0,a:1,a:2|4,e:1,e:2');
+    new MemberDirectory(platform.files, '/data').replace('members', '0,a:1,a:2,a:3,a:4,a:5|4,e:1,e:2,e:3,e:4,e:5');
     assert.deepEqual(
       [readMemberCount('/data', platform), readMemberCount('/', platform)],
       [{ members: 2, format: 1 }, undefined],
