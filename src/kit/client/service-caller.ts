@@ -142,7 +142,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       const isQuery = this.#queries.includes(name);
       const key = isQuery ? undefined : options?.idempotencyKey;
       const bytes = this.#encoded(name, input, key);
-      const traced = (error: unknown) => rejectWithCaller(error, resolve, reject);
+      const traced = tracing(resolve, reject);
       const fail = this.#awaitedVersion === undefined ? traced : this.#explainingVersion(name, traced);
       const call = { bytes, isQuery, resolve, reject: key === undefined ? fail : explainingKeys(fail) };
       this.#calls.add(signal === undefined ? call : this.#cancellable(call, signal));
@@ -458,6 +458,11 @@ function rejectWithCaller(error: unknown, resolve: (result: unknown) => void, re
       reject(error);
     })
     .then(resolve);
+}
+
+/** A closure inside `call` would retain the input, which can be many times larger than its encoding. */
+function tracing(resolve: (result: unknown) => void, reject: (error: unknown) => void): (error: unknown) => void {
+  return (error) => rejectWithCaller(error, resolve, reject);
 }
 
 function encodedCall(name: string, input: unknown, key: string | undefined): Uint8Array {
