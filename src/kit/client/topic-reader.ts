@@ -7,6 +7,7 @@ import {
   resetError,
   type TopicGap,
 } from '../definition/mod.ts';
+import { roughLength } from '../encoding/mod.ts';
 import type { Follower } from './followed-topics.ts';
 
 /** The parts of the client that a `TopicReader` uses. */
@@ -18,7 +19,7 @@ export interface Followed {
 
 /** `number` and `timeline` are the place of the reader after the item. */
 type Item = { readonly number: number; readonly timeline: string | undefined } & (
-  | { readonly kind: 'message'; readonly message: unknown }
+  | { readonly kind: 'message'; readonly message: unknown; readonly length: number }
   | { readonly kind: 'gap'; readonly gap: TopicGap }
   | { readonly kind: 'start' }
   | { readonly kind: 'reset'; readonly topic: string }
@@ -34,6 +35,8 @@ export class TopicReader implements Following<unknown>, Follower {
   #lastRead: number | undefined;
   readonly #options: FollowOptions;
   readonly #maxQueued: number;
+  readonly #maxLength: number;
+  #length = 0;
   /** When the queue has drained to this length, the client requests the messages that did not fit. */
   readonly #lowMark: number;
   readonly #followed: Followed;
@@ -42,7 +45,7 @@ export class TopicReader implements Following<unknown>, Follower {
 
   /** @throws AeronError CONFIGURATION */
   constructor(options: FollowOptions, followed: Followed) {
-    const { after, maxQueued = 1024 } = options;
+    const { after, maxQueued = 1024, maxQueuedLength = Infinity } = options;
     this.#place = after === undefined ? undefined : parseCursor(after);
     if (after !== undefined && this.#place === undefined) {
       throw invalid(
@@ -54,7 +57,11 @@ export class TopicReader implements Following<unknown>, Follower {
     if (!(maxQueued >= 0)) {
       throw invalid('maxQueued', maxQueued, 'the maximum number of buffered messages, such as 1024');
     }
+    if (!(maxQueuedLength > 0)) {
+      throw invalid('maxQueuedLength', maxQueuedLength, 'a positive number of bytes');
+    }
     this.#options = options;
+    this.#maxLength = maxQueuedLength;
     // The queue must hold at least one message.
     this.#maxQueued = Math.max(1, maxQueued);
     this.#lowMark = Math.floor(this.#maxQueued / 2);
@@ -73,14 +80,16 @@ export class TopicReader implements Following<unknown>, Follower {
   }
 
   hasRoom(): boolean {
-    return this.#items.length <= this.#lowMark;
+    return this.#items.length <= this.#lowMark && this.#length <= this.#maxLength / 2;
   }
 
   push(number: number, message: unknown): boolean {
-    if (this.#items.length >= this.#maxQueued) {
+    if (this.#items.length >= this.#maxQueued || this.#length >= this.#maxLength) {
       return false;
     }
-    this.#add({ kind: 'message', number, timeline: this.timeline, message });
+    const length = this.#maxLength === Infinity ? 0 : roughLength(message);
+    this.#length += length;
+    this.#add({ kind: 'message', number, timeline: this.timeline, message, length });
     return true;
   }
 
@@ -105,6 +114,7 @@ export class TopicReader implements Following<unknown>, Follower {
   reset(topic: string, number: number): void {
     // Unread messages of the abandoned timeline may describe changes that no longer exist.
     this.#items = this.#items.filter(({ kind }) => kind === 'start');
+    this.#length = 0;
     this.#add({ kind: 'reset', number, timeline: this.timeline, topic });
   }
 
@@ -121,7 +131,7 @@ export class TopicReader implements Following<unknown>, Follower {
     try {
       for (;;) {
         signal?.throwIfAborted();
-        const item = this.#items.shift();
+        const item = this.#take();
         if (item === undefined) {
           if (this.#end !== undefined) {
             if (this.#end.reason !== undefined) {
@@ -133,9 +143,6 @@ export class TopicReader implements Following<unknown>, Follower {
             this.#wake = resolve;
           });
           continue;
-        }
-        if (this.#items.length === this.#lowMark) {
-          this.#followed.wantMore();
         }
         if (item.kind !== 'message') {
           this.#notify(item);
@@ -149,6 +156,16 @@ export class TopicReader implements Following<unknown>, Follower {
       signal?.removeEventListener('abort', abort);
       this.#followed.end(this);
     }
+  }
+
+  #take(): Item | undefined {
+    const hadRoom = this.hasRoom();
+    const item = this.#items.shift();
+    this.#length -= item?.kind === 'message' ? item.length : 0;
+    if (!hadRoom && this.hasRoom()) {
+      this.#followed.wantMore();
+    }
+    return item;
   }
 
   /** @throws AeronError TOPIC_GAP, TOPIC_RESET if the program has no callback for them; the cursor then stays where it was */

@@ -90,6 +90,8 @@ export interface FollowOptions {
    * history of the service until there is space.
    */
   readonly maxQueued?: number;
+  /** Limits the same buffer in bytes of encoded messages, which it exceeds by one message at most. Unlimited by default. */
+  readonly maxQueuedLength?: number;
   /**
    * Called when messages have been missed and are no longer available. Without it, the iteration fails with the error TOPIC_GAP.
    */

@@ -37,6 +37,14 @@ describe('a reader of a topic', () => {
     assert.deepEqual(gaps, [{ topic: 'news', from: 1, to: 2 }]);
   });
 
+  it('buffers no more than maxQueuedLength, and asks for the rest once it has been read', async () => {
+    const limited = reader({ after: 2, maxQueuedLength: 10 });
+    const topics = received(limited);
+    assert.equal(topics.takeFollow(), undefined);
+    assert.deepEqual(await read(limited, 2), [3, 4]);
+    assert.equal(topics.takeFollow()?.number, 4);
+  });
+
   it('fails when messages after its last one are gone', async () => {
     const [one, all] = [reader({ after: 1 }), reader({ after: 0 })];
     const topics = received(one, all);
