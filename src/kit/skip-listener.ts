@@ -1,0 +1,79 @@
+import { MILLISECOND_NS, SECOND_NS } from '../agrona/internal.ts';
+import type { MemberDirectory } from '../cluster/files/mod.ts';
+import type { Platform, SocketAddress } from '../platform/mod.ts';
+import { decodeSkipMessage, encodeSkipMessage } from './encoding/mod.ts';
+import type { InterruptedCall } from './running-call.ts';
+
+/** One exit during a call is usually a coincidence, so the member listens only long enough for a tool that is already waiting. */
+const SHORT_NS = 400 * MILLISECOND_NS;
+/** The wait after repeated crashes, and after each request to hold. */
+const LONG_NS = 10 * SECOND_NS;
+const POLL_MS = 20;
+const SLOTS = 64;
+const MAX_LENGTH = 128;
+
+interface StoppedMember {
+  readonly directory: MemberDirectory;
+  readonly consensusAddress: SocketAddress;
+  readonly memberId: number;
+  readonly memberCount: number;
+  /** The addresses of all members, for the advice. */
+  readonly members: readonly string[];
+}
+
+/** Says which call was running when a member exited, and lists the ways out. */
+export function describeInterruption({ title, place, attempts }: InterruptedCall, members: readonly string[]): string {
+  return (
+    `this member exited ${attempts === 1 ? '' : `${attempts} times `}while it ran ${title}, call ${place}. The call is in the log, so every ` +
+    'member runs it at each start. If it exhausts the memory or never returns, fix the handler, give the members more memory, or skip ' +
+    `the call in the whole cluster: aeron skip ${members.join()} ${place}`
+  );
+}
+
+/** Gives `aeron skip` the chance to skip a call before the member runs it again. No other call can be skipped this way. */
+export async function listenForSkip(call: InterruptedCall, member: StoppedMember, platform: Platform): Promise<void> {
+  const { clock, environment, network, scheduler } = platform;
+  const { directory, memberId, memberCount } = member;
+  const { place } = call;
+  const skipped = directory.read('skipped-calls')?.split(/\s+/) ?? [];
+  let isSkipped = skipped.includes(place);
+  if (isSkipped) {
+    return;
+  }
+  const socket = network.openUdp({ bind: member.consensusAddress });
+  try {
+    environment.warn(describeInterruption(call, member.members));
+    const batch = network.createReceiveBatch(SLOTS, MAX_LENGTH);
+    const bytes = new Uint8Array(batch.memory.arrayBuffer, batch.memory.byteOffset, batch.memory.length);
+    for (let endNs = clock.nanoTime() + (call.attempts > 1 ? LONG_NS : SHORT_NS); clock.nanoTime() < endNs; ) {
+      await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, { keepAlive: true }));
+      for (let slot = 0, count = socket.receive(batch); slot < count; slot++) {
+        const start = slot * batch.slotLength;
+        const request = decodeSkipMessage(bytes.subarray(start, start + batch.lengths[slot]!));
+        if (request === undefined || !['ask', 'hold', 'skip'].includes(request.kind)) {
+          continue;
+        }
+        const isObeyed = request.kind !== 'ask' && request.place === place;
+        if (isObeyed && !isSkipped) {
+          isSkipped = request.kind === 'skip';
+          if (isSkipped) {
+            directory.replace('skipped-calls', `${[...skipped, place].join('\n')}\n`);
+            environment.warn(`call ${place}, ${call.title}, is skipped at the request of ${batch.source(slot)}`);
+          }
+          // After a skip the member lingers, in case its answer is lost.
+          endNs = clock.nanoTime() + (isSkipped ? SHORT_NS : LONG_NS);
+        }
+        const answer = encodeSkipMessage({
+          kind: isSkipped ? 'skipped' : isObeyed ? 'held' : 'crashed',
+          place,
+          memberId,
+          memberCount,
+        });
+        bytes.set(answer, start);
+        socket.send(batch.memory, start, answer.length, batch.source(slot));
+      }
+    }
+  } finally {
+    socket.close();
+  }
+}

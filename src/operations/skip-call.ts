@@ -1,0 +1,164 @@
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { setTimeout } from 'node:timers/promises';
+import { AeronError, printable } from '../agrona/internal.ts';
+import { decodeSkipMessage, encodeSkipMessage, isPlace, type SkipMessage } from '../kit/encoding/mod.ts';
+import { type AdminOptions, parseAddresses } from './connection.ts';
+
+/** Several requests fit into the shortest time for which a member listens. */
+const INTERVAL_MS = 100;
+/** An answer counts for this long: much less than the time for which a member holds. */
+const VALID_MS = 3000;
+
+interface SkipOptions extends Pick<AdminOptions, 'members' | 'signal'> {
+  /** The call as the members name it, such as '8352.0'. */
+  readonly call: string;
+  /** Skips the call on the listed members even if the cluster has others. */
+  readonly force?: boolean | undefined;
+  readonly timeoutMs: number;
+  /** Called when the members that are awaited change. */
+  readonly onProgress?: (text: string) => void;
+}
+
+/**
+ * Makes all members skip a command or timer in which they crash. Each must first confirm that it has never completed the call,
+ * so no client has its result. Members are held only when all have crashed: until then, the last one may need the others to
+ * reach the call.
+ * @throws AeronError CONFIGURATION, SKIP_REFUSED
+ */
+export async function skipCall({ members, call, force, timeoutMs, signal, onProgress }: SkipOptions): Promise<void> {
+  if (!isPlace(call)) {
+    throw new AeronError(
+      'CONFIGURATION',
+      `'${printable(call)}' is not a call: copy it from a member's log, such as 8352.0`,
+    );
+  }
+  const peers = parseAddresses(members).map(({ ingress, consensus }) => new Peer(ingress, consensus));
+  const deadlineMs = performance.now() + timeoutMs;
+  let reported = '';
+  const repeat = async (kind: SkipMessage['kind'], isDone: (peer: Peer) => boolean) => {
+    for (;;) {
+      for (const peer of peers) {
+        peer.send({ kind, place: call, memberId: 0, memberCount: 0 });
+      }
+      await setTimeout(INTERVAL_MS, undefined, { signal });
+      checkAnswers(peers, call, force === true);
+      const missing = peers.flatMap((peer) => (isDone(peer) ? [] : [peer.name])).join();
+      if (missing === '') {
+        return;
+      }
+      if (performance.now() > deadlineMs + (kind === 'skip' ? VALID_MS : 0)) {
+        throw timedOut(missing, call, kind === 'skip');
+      }
+      if (missing !== reported) {
+        reported = missing;
+        onProgress?.(
+          `Waiting for ${missing}. A member answers when it starts after a crash in the call: restart it if nothing else does.`,
+        );
+      }
+    }
+  };
+  try {
+    await repeat('ask', ({ answer }) => answer !== undefined);
+    await repeat(
+      'hold',
+      ({ answer, heardMs }) =>
+        answer?.kind === 'skipped' || (answer?.kind === 'held' && performance.now() - heardMs < VALID_MS),
+    );
+    await repeat('skip', ({ answer }) => answer?.kind === 'skipped');
+  } finally {
+    for (const peer of peers) {
+      peer.close();
+    }
+  }
+}
+
+function checkAnswers(peers: readonly Peer[], call: string, isForced: boolean): void {
+  const names = new Map<number, string>();
+  for (const { name, answer } of peers) {
+    if (answer === undefined) {
+      continue;
+    }
+    if (answer.place !== call) {
+      throw new AeronError(
+        'SKIP_REFUSED',
+        `${name} has crashed in call ${answer.place}, not in ${call}; copy the call from its log`,
+      );
+    }
+    if (names.has(answer.memberId)) {
+      throw new AeronError(
+        'SKIP_REFUSED',
+        `${names.get(answer.memberId)} and ${name} are both member ${answer.memberId}; list each member once`,
+      );
+    }
+    if (answer.memberCount > peers.length && !isForced) {
+      throw new AeronError(
+        'SKIP_REFUSED',
+        `the cluster has ${answer.memberCount} members, and the list has ${peers.length}; list all, because another one may have ` +
+          'applied the call. If the others are lost or have skipped it already, add --force',
+      );
+    }
+    names.set(answer.memberId, name);
+  }
+}
+
+function timedOut(missing: string, call: string, isDecided: boolean): AeronError {
+  return new AeronError(
+    'SKIP_REFUSED',
+    isDecided
+      ? `${missing} did not confirm the skip; if it crashes again, run: aeron skip ${missing} ${call} --force`
+      : `nothing was skipped, because ${missing} did not report a crash in call ${call}. If that member has applied the call, a client may ` +
+          'have its result: give the others as much memory. If it is lost or has never reached the call, list only the others and add --force',
+  );
+}
+
+/** A member that may be restarting. Its name is resolved for each request, and failures show as missing answers. */
+class Peer {
+  readonly name: string;
+  answer: SkipMessage | undefined;
+  heardMs = 0;
+  readonly #host: string;
+  readonly #port: number;
+  readonly #sockets = { 4: createSocket('udp4'), 6: createSocket('udp6') };
+  #isSending = false;
+
+  constructor(name: string, endpoint: string) {
+    const colon = endpoint.lastIndexOf(':');
+    this.name = name;
+    this.#host = endpoint.slice(0, colon).replace(/^\[|\]$/g, '');
+    this.#port = Number(endpoint.slice(colon + 1));
+    for (const socket of Object.values(this.#sockets)) {
+      socket.on('error', () => {});
+      socket.on('message', (bytes) => {
+        const answer = decodeSkipMessage(bytes);
+        if (answer !== undefined) {
+          this.answer = answer;
+          this.heardMs = performance.now();
+        }
+      });
+    }
+  }
+
+  send(message: SkipMessage): void {
+    if (this.#isSending) {
+      return;
+    }
+    this.#isSending = true;
+    void lookup(this.#host, { all: true })
+      .then((addresses) => {
+        for (const { address, family } of addresses) {
+          this.#sockets[family === 4 ? 4 : 6].send(encodeSkipMessage(message), this.#port, address);
+        }
+      })
+      .catch(() => {})
+      .finally(() => {
+        this.#isSending = false;
+      });
+  }
+
+  close(): void {
+    for (const socket of Object.values(this.#sockets)) {
+      socket.close();
+    }
+  }
+}
