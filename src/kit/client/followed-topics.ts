@@ -79,6 +79,8 @@ export class FollowedTopics {
   follow(name: string, follower: Follower): void {
     const topic = this.#topics.get(name) ?? { followers: new Set(), asked: undefined, next: undefined, isQuiet: false };
     topic.followers.add(follower);
+    // Only a page shows whether the place of the new follower belongs to this topic.
+    topic.next = undefined;
     this.#topics.set(name, topic);
     this.#left.delete(name);
   }

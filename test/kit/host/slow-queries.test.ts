@@ -27,34 +27,37 @@ class Threads {
   nowNs = 0;
   /** How long the next queries take in the thread of the member. */
   queryMs = 0;
+  /** The number of next runs during which the thread is descheduled. */
+  stalls = 0;
   readonly copies: Array<{ readonly asked: number[]; readonly messages: CopyMessage[]; isClosed: boolean }> = [];
   readonly sent: Array<[sessionId: number, sequence: number, outcome: unknown]> = [];
   readonly errors: string[] = [];
+  readonly thread = {
+    runWithin: (limitMs: number, task: () => void) => {
+      if (this.stalls-- > 0 || this.queryMs > limitMs) {
+        return false;
+      }
+      task();
+      return true;
+    },
+    hasRoomForCopy: true,
+    openCopy: (): Copy => {
+      const copy = { asked: [] as number[], messages: [] as CopyMessage[], isClosed: false };
+      this.copies.push(copy);
+      return {
+        position: 0,
+        ask: ({ question }) => copy.asked.push((question as CopyQuestion).question.sequence),
+        take: () => copy.messages.shift(),
+        close() {
+          copy.isClosed = true;
+        },
+      };
+    },
+    heap: { share: 0, collect() {} },
+  };
   readonly queries = new SlowQueries(
     service,
-    {
-      runWithin: (limitMs, task) => {
-        if (this.queryMs > limitMs) {
-          return false;
-        }
-        task();
-        return true;
-      },
-      hasRoomForCopy: true,
-      openCopy: (): Copy => {
-        const copy = { asked: [] as number[], messages: [] as CopyMessage[], isClosed: false };
-        this.copies.push(copy);
-        return {
-          position: 0,
-          ask: ({ question }) => copy.asked.push((question as CopyQuestion).question.sequence),
-          take: () => copy.messages.shift(),
-          close() {
-            copy.isClosed = true;
-          },
-        };
-      },
-      heap: { share: 0, collect() {} },
-    },
+    this.thread,
     { nanoTime: () => this.nowNs, epochTimeMs: () => 0, epochTimeNs: () => 0n },
     (error) => this.errors.push((error as { code: string }).code),
     (sessionId, { sequence }, outcome) => this.sent.push([sessionId, sequence, decode(outcome)]),
@@ -126,6 +129,32 @@ describe('queries of a service', () => {
     threads.queryMs = 0;
     assert(threads.ask(52));
     assert.equal(threads.copies.length, 0);
+  });
+
+  it('get a second attempt when the thread was descheduled', () => {
+    const threads = new Threads();
+    threads.ask(1);
+    threads.stalls = 1;
+    assert.deepEqual([threads.ask(2), threads.ask(3), threads.copies], [true, true, []]);
+  });
+
+  it('start no copy without memory: they run for up to 250 ms, and are then refused', () => {
+    const threads = Object.assign(new Threads(), { queryMs: 250 });
+    threads.thread.hasRoomForCopy = false;
+    assert(threads.ask(1));
+    threads.queryMs++;
+    assert.deepEqual([threads.ask(2), threads.copies, threads.errors], [false, [], ['MEMORY_FULL']]);
+    assert.match(threads.sent.join(), /^1,2,2,MEMORY_FULL,query 'list'/);
+  });
+
+  it('run in the member once a copy has differed from it', () => {
+    const threads = Object.assign(new Threads(), { queryMs: 3000 });
+    threads.ask(1);
+    threads.hear({ kind: 'failed', errors: [new AeronError('COPY_DIFFERS', '')] });
+    assert.deepEqual(
+      [threads.ask(1), threads.sent, threads.copies.length, threads.errors],
+      [true, [], 1, ['COPY_DIFFERS']],
+    );
   });
 
   it('may take longer the first time, when they fill variables of the module', () => {
