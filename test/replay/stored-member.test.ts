@@ -4,8 +4,7 @@ import workerThreads from 'node:worker_threads';
 import { AtomicBuffer, rethrowingErrorHandler } from '../../src/agrona/mod.ts';
 import { ArchiveMarkFile, CatalogEntry } from '../../src/archive/server/mod.ts';
 import * as C from '../../src/cluster/codecs/mod.ts';
-import { type EntryFields, EntryType } from '../../src/cluster/files/mod.ts';
-import { readRestoredTermId } from '../../src/cluster/protocol/mod.ts';
+import { type EntryFields, EntryType, MemberDirectory } from '../../src/cluster/files/mod.ts';
 import { type Cluster, type ClusteredService, ClusterRole } from '../../src/cluster/service/mod.ts';
 import { CopyWord, type FromCopy, POSITION_INDEX } from '../../src/launch/copy/service-copy.ts';
 import { foreignSnapshots, ReplayComparison } from '../../src/launch/determinism/find-difference.ts';
@@ -164,7 +163,7 @@ describe('The saved state of a member', () => {
       const state = readState(platform, '/member', (position) => position <= limit);
       writeMember(platform, state, `/${limit}`);
       assert.deepEqual(
-        [summaryOf(state), readRestoredTermId(platform.files, `/${limit}/cluster`) ?? -1],
+        [summaryOf(state), Number(new MemberDirectory(platform.files, `/${limit}`).read('restored-term') ?? -1)],
         [expected, restoredTermId],
       );
       if (limit > 0) {

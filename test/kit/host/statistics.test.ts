@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { noteMembers, serviceReportPath } from '../../../src/cluster/protocol/mod.ts';
+import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
+import { serviceReportPath } from '../../../src/cluster/protocol/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { clientNameIn, roughLength, withClientName } from '../../../src/kit/encoding/mod.ts';
 import { failureOf, resultOf } from '../../../src/kit/host/machine/outcome-encoding.ts';
@@ -300,7 +301,10 @@ describe('the file with the report of a service', () => {
   it('has the members that were added, and up to 100 topics with up to 200 characters', () => {
     const { member, reportAt } = reporting();
     member.call(['say', 'x'.repeat(300)], ...range(105).map((n) => ['say', `${n}`]));
-    noteMembers(member.platform.files, '/data/cluster', '0,a:1|1,b:1');
+    new MemberDirectory(member.platform.files, '/data').replace(
+      'members',
+      '0,a:1,a:2,a:3,a:4,a:5|1,b:1,b:2,b:3,b:4,b:5',
+    );
     member.cluster.memberId = -1; // It opens no session to the other member before it knows its id.
     const { memberCount, topics } = reportAt(0);
     assert.deepEqual([memberCount, topics.length, topics[0]!.name.length], [2, 100, 200]);
