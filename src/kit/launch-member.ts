@@ -8,11 +8,12 @@ import {
   SECOND_NS,
 } from '../agrona/internal.ts';
 import { Wait } from '../client/internal.ts';
-import { ClusterMarkFile } from '../cluster/files/mod.ts';
+import { ClusterMarkFile, MemberDirectory } from '../cluster/files/mod.ts';
 import {
   ClusterNode,
   type ClusterNodeOptions,
   FALLEN_BEHIND,
+  heap,
   type LogOptions,
   logTargetOf,
   moduleUrl,
@@ -40,8 +41,10 @@ import {
   writeServiceNote,
 } from './host/mod.ts';
 import { clusterMembersOf, endpointsOf, type MemberAddress, PORTS_OF_MEMBER, parseMembers } from './members.ts';
+import { RunningCall, readInterruptedCall } from './running-call.ts';
 import type { MemberThread } from './service-in-thread.ts';
 import { serviceModuleOf } from './service-module.ts';
+import { describeInterruption, listenForSkip } from './skip-listener.ts';
 import { awaitStopSnapshot } from './stop-snapshot.ts';
 
 /**
@@ -227,6 +230,14 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
     };
     const clusterDir = options.node?.consensusModule?.clusterDir ?? `${directory}/cluster`;
     const archiveDir = options.node?.archive?.archiveDir ?? `${directory}/archive`;
+    const files = new MemberDirectory(platform.files, directory);
+    const interrupted = readInterruptedCall(service as AnyService, files, platform);
+    if (interrupted !== undefined) {
+      const consensusAddress = (await addressOf(address.host, platform)).withPort(address.port + 1);
+      const memberCount = changedMemberCount(directory, platform) ?? addresses.length;
+      const stopped = { directory: files, consensusAddress, memberId: member, memberCount, members: options.members };
+      await listenForSkip(interrupted, stopped, platform);
+    }
     const monitor = await monitorMember(options.monitor, [clusterDir, archiveDir], platform);
     const node = await launch().catch((error) => {
       monitor?.close();
@@ -239,6 +250,10 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
       monitor?.close();
       endWatch();
       leaveDirectory();
+      const call = readInterruptedCall(service as AnyService, files, platform);
+      if (call !== undefined) {
+        platform.environment.warn(describeInterruption(call, options.members));
+      }
     });
   } catch (error) {
     leaveDirectory();
@@ -404,8 +419,13 @@ function serviceOf(
   thread: MemberThread,
 ): ClusterNodeOptions['services'][number] {
   if (module === undefined) {
+    const observers = [new RunningCall(service as AnyService, thread.options.directory!)];
     return {
-      clusteredService: new KitService(service as AnyService, ingressEndpoints, undefined, thread.options),
+      clusteredService: new KitService(service as AnyService, ingressEndpoints, undefined, {
+        ...thread.options,
+        heap,
+        observers,
+      }),
     };
   }
   const { serviceModule, serviceArguments = [] } = serviceModuleOf(moduleUrl(module), service.name, ingressEndpoints);

@@ -15,8 +15,8 @@ import {
   type Service,
   type ServiceClient,
 } from './definition/mod.ts';
-import { decode, encode } from './encoding/mod.ts';
-import { appVersionOf, outlineOf, writeServiceNote } from './host/mod.ts';
+import { decode, encode, timelineOf } from './encoding/mod.ts';
+import { appVersionOf, identityIn, outlineOf, writeServiceNote } from './host/mod.ts';
 import { endpointsOf, parseMembers } from './members.ts';
 import { serviceModuleOf } from './service-module.ts';
 
@@ -148,7 +148,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
       inTurn(async () =>
         queries.page(asked, asked.number < 0 || position === 0 ? await recentAt(clock.nanoTime()) : position, wait),
       ),
-    ),
+    ).then((page) => ({ ...page, timeline: timelineOf(identityIn(clusterDir, platform)) })),
   );
   const follow = () => {
     const before = position;

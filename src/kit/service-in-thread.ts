@@ -11,6 +11,7 @@ import {
   type ServiceThread,
 } from './host/mod.ts';
 import { type LoadedCode, loadedCode } from './loaded-code.ts';
+import { RunningCall } from './running-call.ts';
 import { serviceModuleOf } from './service-module.ts';
 
 const ORIGIN = 'option module =';
@@ -76,7 +77,10 @@ export default async function loadKitService(
     },
     heap,
   };
-  return new KitService(found, ingressEndpoints, copies, { ...options, observers: [runningObserver(found, running)] });
+  return new KitService(found, ingressEndpoints, copies, {
+    ...options,
+    observers: [runningObserver(found, running), new RunningCall(found, options.directory!)],
+  });
 }
 
 async function loadSameCode(module: string, name: string, outline: Outline, ofMember: LoadedCode) {

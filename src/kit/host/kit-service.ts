@@ -35,6 +35,8 @@ import { TRY_MIGRATION } from './upgrade/version-choice.ts';
 export interface HostOptions extends VerificationOptions {
   /** Whether the service counts its calls for the console and the metrics. */
   readonly isReporting?: boolean;
+  /** The heap to watch; by default that of the thread. */
+  readonly heap?: ServiceThread['heap'];
   readonly observers?: readonly CallObserver[];
   /** The directory of the member; by default the parent of `clusterDir`. */
   readonly directory?: string | undefined;
@@ -185,6 +187,9 @@ export class KitService implements ClusteredService {
   onTerminate(): void {
     this.#closeCopies();
     this.#checks.member?.close();
+    for (const observer of this.#options.observers ?? []) {
+      observer.close?.();
+    }
   }
 
   onNewLeadershipTermEvent({ appVersion, timestamp }: NewLeadershipTerm): void {
@@ -238,7 +243,7 @@ export class KitService implements ClusteredService {
       this.#driver.reset();
     });
     const parts = { program, cluster, members, report, upgrade: this.upgrade, thread: this.#thread };
-    this.#leader = new Leader(parts);
+    this.#leader = new Leader(parts, this.#options.heap);
     this.#driver = new UpgradeDriver(parts, this.#leader);
     this.#checks = new Checks(parts, this.#options, () => {
       this.#snapshots.isDue = true;

@@ -28,7 +28,7 @@ export { initialStateOf, run } from './machine/handlers.ts';
 export { isResult, rejectionOf, resultOf } from './machine/outcome-encoding.ts';
 export type { OutcomeList } from './machine/outcome-list.ts';
 export { type Answers, type CallObserver, type Sender, ServiceCore } from './machine/service-core.ts';
-export { placeOf, readSkippedCalls, SKIPPED_CALLS_FILE } from './machine/skipped-calls.ts';
+export { placeOf, SKIPPED_CALLS_FILE } from './machine/skipped-calls.ts';
 export { decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
 export { snapshotOf } from './machine/snapshot-stream.ts';
 export type { Timer } from './machine/timers.ts';
