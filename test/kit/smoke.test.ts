@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { connect } from 'aeron-ts/kit';
+import { Observer } from '../../src/observe/mod.ts';
+import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { Place, until } from '../robustness/place.ts';
 import type { ledger } from './ledger.ts';
 import { MemberProcesses } from './member-processes.ts';
@@ -16,7 +18,10 @@ it('three real members apply each call once through a snapshot, a failover and a
   const deposit = () => Promise.all(Array.from({ length: 100 }, () => client.deposit({ account: 'ada', amount: 1n })));
 
   await deposit();
-  await until('a leader', () => bank.leader >= 0);
+  // A member counts towards the quorum only after it has caught up once.
+  const observer = new Observer(nativePlatform(), { directories: [bank.dir] });
+  const haveJoined = () => observer.observe().members.filter(({ electionState }) => electionState === 'CLOSED');
+  await until('all members have joined', () => bank.leader >= 0 && haveJoined().length === 3);
   await bank.takeSnapshot();
 
   const leader = await until('a leader', () => bank.processes[bank.leader]);
