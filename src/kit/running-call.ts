@@ -1,5 +1,4 @@
 import { MemberDirectory } from '../cluster/files/mod.ts';
-import { unguarded } from '../platform/guard/mod.ts';
 import { defaultPlatform, type MappedFile, type Platform } from '../platform/mod.ts';
 import { type AnyService, versionsOf } from './definition/mod.ts';
 import { hashOf } from './encoding/mod.ts';
@@ -66,7 +65,7 @@ export class RunningCall implements CallObserver {
 
   close(): void {
     this.#fields = new Float64Array(FIELDS);
-    unguarded(() => this.#file?.unmap());
+    this.#file?.unmap();
     this.#file = undefined;
   }
 

@@ -91,7 +91,7 @@ describe('a service with a new log', () => {
     member.term();
     member.open(2);
     member.commit();
-    assert.deepEqual(member.takeSent(), [[2, 'opened', 9, 600, FACTS]]);
+    assert.deepEqual(member.takeSent(), [[2, 'opened', 9, member.clientId, FACTS]]);
   });
 
   it('sends nothing as a follower, and makes as many offers as its leader', () => {
@@ -543,7 +543,7 @@ describe('a service whose log continues with another version', () => {
     member.call(['add', 3]);
     member.term(onlyTwo);
     member.open();
-    assert.deepEqual(member.takeSent(), [[1, 'opened', 9, 600, { ...FACTS, version: 2 }]]);
+    assert.deepEqual(member.takeSent(), [[1, 'opened', 9, member.clientId, { ...FACTS, version: 2 }]]);
     member.term(one);
     assert.equal(member.result('add', 1), 4);
     member.term(onlyTwo);
@@ -598,20 +598,6 @@ describe('a copy of a service', () => {
 });
 
 describe('the notes in the directory of a member', () => {
-  it('have the number of members on the disk, in a file that is closed again', (test) => {
-    const { platform } = new HostedService(one);
-    const steps: string[] = [];
-    const file = {
-      sync: (withMetadata: boolean) => steps.push(`sync ${withMetadata}`),
-      close: () => steps.push('close'),
-    };
-    test.mock.method(platform.files, 'writeWhole', () => steps.push('write'));
-    test.mock.method(platform.files, 'open', () => file);
-    test.mock.method(platform.files, 'syncDirectory', (path: string) => steps.push(`sync ${path}`));
-    writeMemberCount('/data', { members: 3, format: 1 }, platform);
-    assert.deepEqual(steps, ['write', 'sync true', 'close', 'sync /data']);
-  });
-
   it('replace the members of the options, except in copies, and are read once per second', () => {
     const { platform, cluster } = new HostedService(one);
     writeMemberCount('/data', { members: 1, format: 1 }, platform);

@@ -1,4 +1,4 @@
-import { answerLater, type ClientSession } from '../../../cluster/service/mod.ts';
+import { answerLater } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { UpgradeFacts } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
@@ -72,16 +72,12 @@ export class Leader {
     }
   }
 
-  describe(clientId: number, to: ClientSession, facts: UpgradeFacts | undefined, correlationId = NO_OPENING): void {
-    this.egress.sendOpened(correlationId, clientId, this.#p.upgrade.core.service, to, facts);
-  }
-
   /** @param resumes whether the clients must resend the calls that a pause has dropped */
   describeToAll(facts: UpgradeFacts | undefined, resumes: boolean): void {
     for (const { id, sessionId, applied } of this.#p.upgrade.core.clients) {
       const session = this.#p.cluster.getClientSession(sessionId);
       if (session !== undefined) {
-        this.describe(id, session, facts);
+        this.egress.sendOpened(NO_OPENING, id, this.#p.upgrade.core.service, session, facts);
         if (resumes) {
           this.egress.sendResumeFrom(id, applied + 1, session);
         }

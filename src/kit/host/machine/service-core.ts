@@ -279,8 +279,7 @@ export class ServiceCore implements Effects {
 
   /** When the entry itself is applied, these calls are recognised as duplicates. */
   #applyCallsBefore({ batch, caller, sequence, sessionId = 0 }: Question, entry: LogEntry): void {
-    const applied = this.clients.get(caller.clientId)?.applied ?? Infinity;
-    if (batch?.payload !== undefined && applied + 1 < sequence) {
+    if (batch?.payload !== undefined && (this.clients.get(batch.clientId)?.applied ?? Infinity) + 1 < sequence) {
       const calls = (decode(batch.payload, true, this.format) as unknown[]).slice(0, sequence - batch.firstSequence);
       const sender = { id: sessionId, encodedPrincipal: caller.principal };
       this.call({ ...batch, calls }, sender, { ...entry, isLeader: false }, NO_ANSWERS);
