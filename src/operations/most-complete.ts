@@ -8,8 +8,8 @@ export interface SurvivingLog {
   readonly terms: readonly Pick<EntryFields, 'leadershipTermId' | 'termBaseLogPosition'>[];
   /** The term of its latest snapshot; 0 without one. The positions of earlier terms are not known. */
   readonly snapshotTermId: number;
-  /** Whether all of it is known to be committed. The log of a member may end with entries that are not. */
-  readonly isCommitted: boolean;
+  /** The position up to which it is known to be committed. The log of a member may end with entries that are not. */
+  readonly commitPosition: number;
 }
 
 /**
@@ -17,9 +17,8 @@ export interface SurvivingLog {
  * committed take part, because a later term alone does not prove that.
  */
 export function mostComplete<Log extends SurvivingLog>(logs: readonly Log[]): Log {
-  const committed = logs.filter(({ isCommitted }) => isCommitted);
   const ranked = logs.toSorted((a, b) => lastTermOf(b) - lastTermOf(a) || b.position - a.position);
-  return ranked.find((log) => committed.every((other) => commonEnd(other, log) === other.position)) ?? ranked[0]!;
+  return ranked.find((log) => logs.every((other) => commonEnd(other, log) >= other.commitPosition)) ?? ranked[0]!;
 }
 
 /** Returns the position up to which the entries of a log may also be in another one, whose last term is not earlier. */

@@ -70,13 +70,11 @@ function readSurvivor(name: string): Survivor {
   const directory = chooseBackup(name, {});
   const { files, log, snapshots, directory: sideFiles } = readState(platform, directory);
   try {
-    // Standbys and backups have no vote, and get only what is committed.
-    const isCommitted = !platform.files.exists(join(files.clusterDir, NodeStateFile.FILENAME));
     return {
       ...log,
       name,
       directory,
-      isCommitted,
+      commitPosition: Math.min(log.position, commitPositionIn(files.clusterDir)),
       identity: readIdentityRecord(sideFiles),
       snapshotTermId: snapshots.at(-1)?.leadershipTermId ?? 0,
     };
@@ -85,9 +83,24 @@ function readSurvivor(name: string): Survivor {
   }
 }
 
+function commitPositionIn(clusterDir: string): number {
+  const platform = nativePlatform();
+  if (!platform.files.exists(join(clusterDir, NodeStateFile.FILENAME))) {
+    return Infinity; // Standbys and backups have no vote, and get only what is committed.
+  }
+  try {
+    const state = new NodeStateFile(platform, clusterDir, false, 0);
+    const position = state.commitPosition();
+    state.close();
+    return position;
+  } catch {
+    return 0; // A damaged or read-only file must not prevent the recovery of the log.
+  }
+}
+
 /** Compares the last entry that two logs should have in common, unless one of them has purged it. */
 function isOfOtherCluster(survivor: Survivor, best: Survivor): boolean {
-  if (!survivor.isCommitted && lastTermOf(survivor) + 1 < best.snapshotTermId) {
+  if (survivor.commitPosition < survivor.position && lastTermOf(survivor) + 1 < best.snapshotTermId) {
     return false; // A term in between may have replaced that entry.
   }
   const common = commonEnd(survivor, best);

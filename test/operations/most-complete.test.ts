@@ -5,7 +5,7 @@ import { commonEnd, mostComplete } from '../../src/operations/most-complete.ts';
 /** @param bases the positions at which the terms 0, 1, ... begin */
 const log = (bases: number[], position: number, isCommitted = false) => ({
   position,
-  isCommitted,
+  commitPosition: isCommitted ? position : 0,
   snapshotTermId: 0,
   terms: bases.map((termBaseLogPosition, leadershipTermId) => ({ leadershipTermId, termBaseLogPosition })),
 });
@@ -33,7 +33,8 @@ describe('the most complete log of a lost cluster', () => {
     chooses(member, log([0, 200], 300, true));
   });
 
-  it('is not one of a later term that lacks what a standby knows to be committed', () => {
+  it('is not one of a later term that lacks what a standby or a member knows to be committed', () => {
+    chooses({ ...log([0], 500), commitPosition: 300 }, log([0, 200], 600));
     chooses(log([0], 500, true), log([0, 200], 600));
     chooses(log([0], 700), log([0], 500, true), log([0, 200], 600));
   });
