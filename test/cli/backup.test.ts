@@ -198,8 +198,11 @@ describe('aeron backup, aeron restore', () => {
     const info = JSON.parse(readFileSync(file, 'utf8'));
     rmSync(join(folder, 'backup/cluster/identity.json'), { force: true });
     const backUp = ['backup', MEMBERS.join(), '--to', folder];
-    writeFileSync(file, JSON.stringify({ ...info, members: '0,a:9000' }));
-    await fails(backUp, /the last backup in .* is of the cluster 0,a:9000, and this one is 0,localhost:\d+/);
+    writeFileSync(file, JSON.stringify({ ...info, members: '0,a:1,a:2,a:3,a:4,a:5' }));
+    await fails(
+      backUp,
+      /the last backup in .* is of the cluster 0,a:1,a:2,a:3,a:4,a:5, and this one is 0,localhost:\d+/,
+    );
     writeFileSync(file, JSON.stringify({ ...info, leadershipTermId: 7 }));
     await fails(backUp, /reaches up to term 7 .* it has lost its data, or was restored.*Choose another/);
     assert.deepEqual(readdirSync(folder), ['backup']);

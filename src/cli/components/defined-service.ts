@@ -1,5 +1,6 @@
 import { findOption } from '../../agrona/internal.ts';
 import { CONSENSUS_MODULE_OPTIONS } from '../../cluster/consensus/mod.ts';
+import { Members } from '../../cluster/protocol/mod.ts';
 import { SERVICE_OPTIONS } from '../../cluster/service/mod.ts';
 import { serviceModuleOf } from '../../kit/mod.ts';
 import { moduleUrl, type Properties, type ServiceModule, withProperties } from '../../launch/internal.ts';
@@ -24,7 +25,6 @@ export function definedService(path: string, properties: Properties): ServiceMod
 
 /** Returns the first endpoint of each member in '0,a:9000,...|1,b:9000,...'; none if the ids are not 0, 1, 2, ... */
 function ingressEndpointsOf(members: string): string[] {
-  const fields = members.split('|').map((member) => member.split(','));
-  fields.sort(([a], [b]) => Number(a) - Number(b));
-  return fields.every(([id], index) => Number(id) === index) ? fields.map(([, ingress]) => ingress!) : [];
+  const all = Members.parse(members).all.toSorted((a, b) => a.id - b.id);
+  return all.every(({ id }, index) => id === index) ? all.map(({ endpoints }) => endpoints.ingress) : [];
 }

@@ -1,5 +1,6 @@
 import type { FileSystem } from '../../platform/mod.ts';
 import { MemberDirectory } from '../files/mod.ts';
+import { Members } from '../protocol/mod.ts';
 
 /** Returns undefined if the directory is not that of a standby, or the standby has never had a source. */
 export function readFollowedMembers(files: FileSystem, clusterDir: string): string | undefined {
@@ -15,5 +16,6 @@ export function writeFollowedMembers(files: FileSystem, clusterDir: string, memb
 
 /** Whether two values of `clusterMembers` can be those of one cluster at different times: they have a member in common. */
 export function shareMember(members: string, others: string): boolean {
-  return members.split('|').some((member) => others.split('|').includes(member));
+  const texts = (list: string) => Members.parse(list).all.map((member) => JSON.stringify(member));
+  return texts(members).some((member) => texts(others).includes(member));
 }
