@@ -1,0 +1,100 @@
+import { type AtomicCounter, MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
+import { ClusterControlToggle, ConsensusModuleState, consensusModuleStateName } from '../../protocol/mod.ts';
+import type { ChangeAnswer } from './change-requests.ts';
+import type { MemberView } from './member-view.ts';
+
+/** How long a leader that has stopped its cluster waits to be asked for the result, and then for the answer to be sent. */
+const ASK_NS = 2 * SECOND_NS;
+const SEND_NS = 300 * MILLISECOND_NS;
+/** The number of requests that are remembered, so that a repetition is not carried out again. */
+const KEPT_REQUESTS = 64;
+
+export const CONTROL_ACTIONS = ['SNAPSHOT', 'SUSPEND', 'RESUME', 'SHUTDOWN', 'ABORT'] as const;
+type Action = (typeof CONTROL_ACTIONS)[number];
+
+export interface Control {
+  readonly type: 'control';
+  readonly action: Action;
+}
+
+type Counters = Readonly<Record<'controlToggle' | 'snapshotCount', AtomicCounter>>;
+
+/**
+ * Sets the control toggle for operators on the network, as `cluster-tool` does through shared memory. Like a change of
+ * members, a request is repeated with the same id until it is complete.
+ */
+export class ControlRequests {
+  readonly #view: MemberView;
+  readonly #counters: Counters;
+  readonly #begun = new Map<bigint, { readonly termId: number; readonly snapshotCount: number }>();
+  #isStopRequested = false;
+  #exit: (() => never) | undefined;
+  #exitNs = 0;
+
+  constructor(view: MemberView, counters: Counters) {
+    this.#view = view;
+    this.#counters = counters;
+  }
+
+  ask(id: bigint, action: Action): ChangeAnswer {
+    const { isInElection, isLeader, leadershipTermId, memberId, nowNs } = this.#view;
+    if (isInElection || !isLeader) {
+      return { status: 'NOT_LEADER', text: `member ${memberId} is not the leader` };
+    }
+    const begun = this.#begun.get(id);
+    // An election resets the toggle.
+    if (begun?.termId !== leadershipTermId) {
+      return this.#begin(id, action);
+    }
+    if (!this.#isComplete(action)) {
+      return { status: 'UNDER_WAY', text: `${action} is in progress` };
+    }
+    this.#exitNs = Math.min(this.#exitNs, nowNs + SEND_NS);
+    const needsSnapshot = action === 'SNAPSHOT' || action === 'SHUTDOWN';
+    return needsSnapshot && this.#counters.snapshotCount.get() === begun.snapshotCount
+      ? { status: 'REFUSED', text: `${action} finished without a snapshot; see the errors of member ${memberId}` }
+      : { status: 'DONE', text: `Member [${memberId}]: ${action} applied successfully` };
+  }
+
+  /** Called when the cluster has stopped. Calls `exit` at once, or from `poll` when the operator has been told. */
+  beforeExit(exit: () => never): void {
+    if (!this.#isStopRequested) {
+      exit();
+    }
+    this.#exit = exit;
+    this.#exitNs = this.#view.nowNs + ASK_NS;
+  }
+
+  poll(): void {
+    if (this.#exit !== undefined && this.#view.nowNs >= this.#exitNs) {
+      this.#exit();
+    }
+  }
+
+  #begin(id: bigint, action: Action): ChangeAnswer {
+    const { leadershipTermId: termId, state } = this.#view;
+    const { controlToggle, snapshotCount } = this.#counters;
+    const { ACTIVE, SNAPSHOT, SUSPENDED } = ConsensusModuleState;
+    if (state !== SNAPSHOT && state !== (action === 'RESUME' ? SUSPENDED : ACTIVE)) {
+      return { status: 'REFUSED', text: `unable to ${action} while the cluster is ${consensusModuleStateName(state)}` };
+    }
+    const free = state === SUSPENDED ? controlToggle.get() : ClusterControlToggle.NEUTRAL;
+    if (state === SNAPSHOT || !controlToggle.compareAndSet(free, ClusterControlToggle[action])) {
+      return { status: 'UNDER_WAY', text: 'an earlier snapshot or request is in progress' };
+    }
+    this.#begun.set(id, { termId, snapshotCount: snapshotCount.get() });
+    if (this.#begun.size > KEPT_REQUESTS) {
+      this.#begun.delete(this.#begun.keys().next().value!);
+    }
+    this.#isStopRequested = action === 'SHUTDOWN' || action === 'ABORT';
+    return { status: 'UNDER_WAY', text: `${action} is in progress` };
+  }
+
+  #isComplete(action: Action): boolean {
+    if (action === 'SHUTDOWN' || action === 'ABORT') {
+      return this.#exit !== undefined;
+    }
+    const isSuspended = action === 'SUSPEND' && this.#view.state === ConsensusModuleState.SUSPENDED;
+    return isSuspended || this.#counters.controlToggle.get() !== ClusterControlToggle[action];
+  }
+}
