@@ -367,6 +367,22 @@ export const COMMANDS: readonly Command[] = [
     run: async (line) => (await import('./cluster/standby.ts')).standby(line),
   }),
   command({
+    names: ['skip'],
+    group: 'cluster',
+    words: '<members> <call>',
+    flags: {
+      timeout: duration('how long to wait for the members; 15m by default'),
+      force: toggle('accepts an incomplete list of members. Use it only if none of the others has applied the call'),
+    },
+    summary: 'skips a command or timer that crashes or blocks every member',
+    example: 'skip a:9000,b:9000,c:9000 8352.0',
+    details:
+      'Copy the command from the log of a member. A member answers on its consensus port when it starts after exiting during the ' +
+      'call, so restart members that are blocked or have no supervisor. Nothing is skipped until all confirm that they have not applied it.',
+    interrupted: 'Stopped. Run the command again if members keep crashing.',
+    run: async (line) => (await import('./cluster/skip.ts')).skip(line),
+  }),
+  command({
     names: ['rollout'],
     group: 'cluster',
     words: '<members>',

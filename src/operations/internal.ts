@@ -2,3 +2,4 @@ export { parseAddresses } from './connection.ts';
 export * from './mod.ts';
 export { RestartSteps } from './restart-steps.ts';
 export { definitionIn, kitServiceIn, serviceOf } from './service-module.ts';
+export { skipCall } from './skip-call.ts';
