@@ -72,11 +72,11 @@ describe('the console', () => {
       await Promise.all([cluster.members[old]!.kill(), services[old]!.kill()]);
       await untilSaid(
         watcher,
-        `that member ${old} does not run, and another one leads because the leader was silent or gone`,
+        `that member ${old} is down, and another one leads because the leader was silent or gone`,
         ({ headline, alarms, election }) =>
           ![undefined, old].includes(leaderIn(headline)) &&
           alarms.length === 1 &&
-          alarms[0]!.startsWith(`Member ${old} does not run: `) &&
+          alarms[0]!.startsWith(`Member ${old} is down: `) &&
           election?.leaderMemberId === leaderIn(headline) &&
           /^leader (?:heartbeat timeout|has ended)/.test(election?.reason ?? ''),
       );
