@@ -33,6 +33,7 @@ export {
   type ServiceLimits,
   type Topic,
   type TopicGap,
+  type TopicReset,
   topic,
   type Validator,
 } from './definition/mod.ts';
