@@ -16,6 +16,7 @@ const ARCHIVE_CLIENT = [...BASE, 'client', 'archive/codecs'];
 const CLUSTER_FILES = [...BASE, 'cluster/codecs', 'cluster/mark-codecs', 'cluster/node-state-codecs'];
 const CLUSTER_PROTOCOL = [...CLUSTER_FILES, 'cluster/files', 'client'];
 const CLUSTER = [...CLUSTER_PROTOCOL, 'cluster/protocol', 'archive/client', 'archive/codecs'];
+const REPLAY_TOOL = ['platform', 'agrona', 'platform/native', 'cluster/service', 'threads', 'replay'];
 const KIT_BASE = ['platform', 'agrona', 'kit/definition'];
 const KIT = [
   ...KIT_BASE,
@@ -73,8 +74,10 @@ const MODULES: Readonly<Record<string, Module>> = {
     folders: 'core member services log clients replicated snapshots peers handlers actions start sides',
   },
   'cluster/tool': { imports: [...CLUSTER, 'cluster/purge', 'cluster/admin'] },
-  threads: { imports: ['agrona', 'platform/native'], access: 'node' },
+  threads: { imports: ['platform', 'agrona', 'platform/native', 'cluster/service'], access: 'node' },
   replay: { imports: [...BASE, 'client', 'archive/server', 'cluster/codecs', 'cluster/files', 'cluster/service'] },
+  'replay/worker': { imports: REPLAY_TOOL, access: 'node' },
+  'replay/determinism': { imports: REPLAY_TOOL },
   observe: {
     imports: [
       'platform',
@@ -105,9 +108,9 @@ const MODULES: Readonly<Record<string, Module>> = {
     imports: [...KIT, 'cluster/codecs', 'cluster/files', 'observe', 'platform/native', 'threads', 'replay', 'kit/host'],
   },
   'kit/http': { imports: ['platform', 'kit/definition', 'kit/encoding'], access: 'globals' },
-  'kit/testing': { imports: [...KIT, 'platform/guard', 'simulation', 'kit/host', 'kit/client'] },
+  'kit/testing': { imports: [...KIT, 'platform/guard', 'simulation', 'replay', 'kit/host', 'kit/client'] },
   kit: { imports: [...KIT, 'protocol', 'cluster/files', 'launch', 'kit/host', 'kit/client'] },
-  launch: { imports: 'all', folders: 'loop thread determinism copy', access: 'node' },
+  launch: { imports: 'all', folders: 'loop thread', access: 'node' },
   operations: { imports: 'all', folders: 'backup', access: 'node' },
   simulation: { imports: 'all', folders: 'transport archive cluster standby' },
   cli: { imports: 'all', folders: 'output doctor streams components cluster service', access: 'node' },

@@ -1,5 +1,6 @@
-import { AeronError, MILLISECOND_NS } from '../agrona/internal.ts';
+import { AeronError } from '../agrona/internal.ts';
 import type { Wait } from '../client/internal.ts';
+import { complete } from '../launch/internal.ts';
 import type { Clock } from '../platform/mod.ts';
 import { type Outcome, settle, type TopicMessages } from './client/mod.ts';
 import { CallError } from './definition/mod.ts';
@@ -11,6 +12,7 @@ import {
   type CopyRequest,
   type PageQuestion,
   PROOF,
+  request,
   type TopicPage,
 } from './host/mod.ts';
 
@@ -46,7 +48,7 @@ export class CopyQueries {
       question: { name, input, caller: NO_CALLER, sequence: 0 },
       entry: { position, nowMs: 0, isLeader: true },
     };
-    const answer = await this.#answer(asked, position, wait);
+    const answer = await this.#answer(asked, position, wait, name);
     return new Promise((resolve, reject) => settle({ isQuery: true, resolve, reject }, decode(answer) as Outcome));
   }
 
@@ -66,43 +68,33 @@ export class CopyQueries {
     this.#copy = undefined;
   }
 
-  async #answer<Asked extends CopyRequest>(asked: Asked, position: number, wait: Wait): Promise<AnswerTo<Asked>> {
+  async #answer<Asked extends CopyRequest>(
+    asked: Asked,
+    position: number,
+    wait: Wait,
+    query?: string,
+  ): Promise<AnswerTo<Asked>> {
+    const ask = async () => {
+      this.follow(position);
+      const limit = { ms: query === undefined ? Infinity : this.#timeoutMs, nowNs: () => this.#clock.nanoTime() };
+      try {
+        return await complete(request(this.#copy!, asked, position, limit), wait);
+      } catch (error) {
+        this.close();
+        throw error;
+      }
+    };
     // The first copy may have lost its log, when the standby began again with a snapshot.
-    const first = await this.#ask(asked, position, wait);
-    const answer = !AeronError.is(first) ? first : await this.#ask(asked, position, wait);
-    if (AeronError.is(answer)) {
-      throw answer;
+    const reply = await ask().catch((error) => (AeronError.hasCode(error, 'CLOSED') ? Promise.reject(error) : ask()));
+    if (reply === undefined) {
+      this.close();
+      throw new CallError(
+        'QUERY_TIMEOUT',
+        `query '${query}' had no result after ${this.#timeoutMs} ms, and was ended: ask for less, or raise ` +
+          'limits.queryTimeoutMs of the service',
+        { outcome: 'not applied' },
+      );
     }
-    return answer as AnswerTo<Asked>;
-  }
-
-  /** Returns the encoded answer, or the error with which the copy has ended. */
-  async #ask(question: CopyRequest, position: number, wait: Wait): Promise<unknown> {
-    this.follow(position);
-    const copy = this.#copy!;
-    copy.ask({ position, question });
-    for (let deadlineNs = Number.POSITIVE_INFINITY; ; ) {
-      const message = copy.take();
-      if (message?.kind === 'answer') {
-        return message.answer;
-      }
-      if (message?.kind === 'failed') {
-        this.close();
-        return message.errors[0]!;
-      }
-      if (message?.kind === 'begins') {
-        deadlineNs = this.#clock.nanoTime() + this.#timeoutMs * MILLISECOND_NS;
-      } else if (typeof question === 'object' && 'question' in question && this.#clock.nanoTime() >= deadlineNs) {
-        this.close();
-        throw new CallError(
-          'QUERY_TIMEOUT',
-          `query '${question.question.name}' had no result after ${this.#timeoutMs} ms, and was ended: ask for less, or raise ` +
-            'limits.queryTimeoutMs of the service',
-          { outcome: 'not applied' },
-        );
-      } else {
-        await wait.next();
-      }
-    }
+    return reply.answer;
   }
 }

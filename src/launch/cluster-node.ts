@@ -3,9 +3,9 @@ import type { GivenArchiveOptions } from '../archive/server/mod.ts';
 import type { ConsensusModuleOptions } from '../cluster/consensus/mod.ts';
 import type { GivenServiceOptions } from '../cluster/service/mod.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
+import type { ServiceModule } from '../threads/mod.ts';
 import type { LaunchSettings } from './launch-settings.ts';
 import { LaunchedNode, launchNode } from './node.ts';
-import type { ServiceModule } from './service-module.ts';
 
 /** The options of the components of a member. The launcher sets those by which the components find each other. */
 export interface ClusterNodeOptions {

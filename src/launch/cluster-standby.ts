@@ -3,9 +3,9 @@ import type { GivenArchiveOptions } from '../archive/server/mod.ts';
 import type { GivenServiceOptions } from '../cluster/service/mod.ts';
 import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
+import type { ServiceModule } from '../threads/mod.ts';
 import type { LaunchSettings } from './launch-settings.ts';
 import { LaunchedNode, launchNode } from './node.ts';
-import type { ServiceModule } from './service-module.ts';
 
 const UNUSED_ENDPOINT = 'localhost:0';
 

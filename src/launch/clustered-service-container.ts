@@ -1,7 +1,7 @@
 import type { GivenServiceOptions } from '../cluster/service/mod.ts';
+import type { ServiceModule } from '../threads/mod.ts';
 import type { LaunchSettings } from './launch-settings.ts';
 import { LaunchedNode, launchNode } from './node.ts';
-import type { ServiceModule } from './service-module.ts';
 
 /**
  * A container with one service. It uses a media driver, an archive and a consensus module that are already running.

@@ -13,8 +13,8 @@ import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
 import { installGuard } from '../platform/guard/mod.ts';
 import type { Platform } from '../platform/mod.ts';
+import { loadService, type ServiceModule } from '../threads/mod.ts';
 import type { NodeParts } from './node-parts.ts';
-import { loadService, type ServiceModule } from './service-module.ts';
 
 /** The options that a node sets for each of its components. */
 export interface ComponentWorld {

@@ -4,7 +4,17 @@ import { setDefaultPlatform } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 
 export { FALLEN_BEHIND } from '../cluster/protocol/mod.ts';
-export { heap, moduleUrl } from '../threads/mod.ts';
+export type { ReplayReport } from '../replay/determinism/mod.ts';
+export {
+  type Difference,
+  endOf,
+  foreignSnapshots,
+  ReplayComparison,
+  replayInProcess,
+} from '../replay/determinism/mod.ts';
+export { ServiceCopy } from '../replay/worker/mod.ts';
+export type { ServiceModule } from '../threads/mod.ts';
+export { heap, moduleUrl, type Properties, type Property, runWithin, withProperties } from '../threads/mod.ts';
 export { Archive } from './archive.ts';
 export { ArchivingMediaDriver } from './archiving-media-driver.ts';
 export { ClusterNode, type ClusterNodeOptions } from './cluster-node.ts';
@@ -13,11 +23,6 @@ export { ClusteredMediaDriver } from './clustered-media-driver.ts';
 export { ClusteredServiceContainer } from './clustered-service-container.ts';
 export { complete } from './complete.ts';
 export { ConsensusModule } from './consensus-module.ts';
-export { runWithin } from './copy/interruptible.ts';
-export { ServiceCopy } from './copy/service-copy.ts';
-export { type Difference, endOf, foreignSnapshots, ReplayComparison } from './determinism/find-difference.ts';
-export { replayInThread } from './determinism/replay-in-thread.ts';
-export type { ReplayReport } from './determinism/replay-member.ts';
 export { ownDirectory } from './directory-owner.ts';
 export type { LaunchSettings } from './launch-settings.ts';
 export { type ListenAddress, listenAddressOf } from './listen-address.ts';
@@ -27,8 +32,6 @@ export { monitorMember } from './member-monitor.ts';
 export { startMonitorServer } from './monitor-server.ts';
 export { LaunchedNode } from './node.ts';
 export type { NodeParts, NodeThreads } from './node-parts.ts';
-export { type Properties, type Property, withProperties } from './properties.ts';
-export type { ServiceModule } from './service-module.ts';
 export { ShutdownSignalBarrier } from './shutdown-signal-barrier.ts';
 export { launchStandbyIn, watchStandby } from './standby-directory.ts';
 

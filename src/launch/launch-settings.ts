@@ -1,7 +1,7 @@
 import type { Platform } from '../platform/mod.ts';
+import type { Properties } from '../threads/mod.ts';
 import type { LogOptions } from './log.ts';
 import type { NodeThreads } from './node-parts.ts';
-import type { Properties } from './properties.ts';
 
 /** Launch settings that apply to all components, such as threads, logging and error handling. */
 export interface LaunchSettings {

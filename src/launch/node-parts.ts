@@ -7,7 +7,7 @@ import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
 import type { Platform } from '../platform/mod.ts';
 import { CommonContext } from '../protocol/internal.ts';
-import { type ServiceModule, withLocation } from './service-module.ts';
+import { type ServiceModule, withLocation } from '../threads/mod.ts';
 
 /** The options of the components of a node: all components of a member, or only some. */
 export interface NodeParts {

@@ -1,6 +1,7 @@
 import { AeronError, formatError } from '../agrona/internal.ts';
 import { derivedPlatform, type Platform, StandInNotes } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
+import { type Properties, withProperties } from '../threads/mod.ts';
 import { loadComponents } from './components.ts';
 import { newErrorPrinter } from './error-printer.ts';
 import type { LaunchSettings } from './launch-settings.ts';
@@ -8,7 +9,6 @@ import { type Log, logMessage, logTargetOf, newLog, warnTo } from './log.ts';
 import { NodeInThisThread } from './loop/node-in-this-thread.ts';
 import { NodeLoop, type NodeReports, type RunningNode } from './node-loop.ts';
 import { amongThreads, byThread, connected, type NodeParts } from './node-parts.ts';
-import { type Properties, withProperties } from './properties.ts';
 import { runInThread } from './thread/node-in-thread.ts';
 import { launchTogether } from './thread/nodes-together.ts';
 import { startStandIn } from './thread/start-stand-in.ts';

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { Members } from '../cluster/protocol/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
 import { readMemberCount, writeMemberCount } from '../kit/host/mod.ts';
-import { replayInThread } from '../launch/internal.ts';
+import { replayInProcess } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { copyState, readState, type SavedState, serviceIn, withWholeLog, writeMember } from './backup/mod.ts';
@@ -106,7 +106,7 @@ export async function restoreFrom(
     const startPosition = state.snapshots.at(-1)?.logPosition ?? 0;
     if (service !== undefined) {
       const request = { service: await serviceOf(service), directory, startPosition, endPosition: position };
-      await replayInThread(request, new Map());
+      await replayInProcess(request, new Map());
     }
     const members = membersOf(state, options.memberCount);
     const setAside = to === undefined ? [] : await createMember(state, to, members, isCut ? [directory] : diverged);

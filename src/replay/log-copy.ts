@@ -5,20 +5,33 @@ import {
   type IdleStrategy,
   NULL_POSITION,
   NULL_VALUE,
+  rethrowingErrorHandler,
   SECOND_NS,
 } from '../agrona/internal.ts';
-import { ClusterRole, type GivenServiceOptions, ServiceReplay } from '../cluster/service/mod.ts';
+import { type FragmentHandler, type Image, ImageFragmentAssembler } from '../client/internal.ts';
+import { ClusterRole, type GivenServiceOptions, loadContainerState, ServiceReplay } from '../cluster/service/mod.ts';
 import type { Platform } from '../platform/mod.ts';
 import { MemberFiles } from './member-files.ts';
 import { MemoryStream } from './memory-stream.ts';
 import { RecordedStream } from './recorded-stream.ts';
 
-/** The stream that receives the messages of the copy to the cluster, such as its timers. They are discarded. */
-const OUTBOX = { termLength: 64 * 1024, initialTermId: 0, streamId: 1, position: 0 };
+/** The term lengths for messages of the copy that are discarded, and for those that are watched: the default of IPC. */
+const SHORT_TERM_LENGTH = 64 * 1024;
+const TERM_LENGTH = 64 * 1024 * 1024;
 const FRAGMENT_LIMIT = 100;
 /** The interval and the time limit for retries when the member has committed entries but not recorded them yet. */
 const RETRY_NS = 1_000_000;
 const PATIENCE_NS = 10 * SECOND_NS;
+
+/** Watches a replay. The service then has the role of the leader, so that it sends its answers, and its errors are only reported. */
+export interface ReplayHooks {
+  /** Called before `step` applies a frame. Padding has no content. */
+  onFrame(content: Uint8Array | undefined): void;
+  /** Receives each message that the service sends. */
+  readonly onOutput: FragmentHandler;
+  /** Called where the log asks for a snapshot. */
+  onSnapshot(logPosition: number): void;
+}
 
 /**
  * Runs a copy of a service on the log of a running member, starting from its latest snapshot. It only reads
@@ -28,6 +41,10 @@ export class LogCopy {
   readonly #platform: Platform;
   readonly #log: RecordedStream;
   readonly #replay: ServiceReplay;
+  readonly #hooks: ReplayHooks | undefined;
+  readonly #idleStrategy: IdleStrategy;
+  /** Moves a snapshot on while the service waits. */
+  #whileWaiting = ignore;
 
   /**
    * @param maxPosition the copy starts from the latest snapshot that is not after this position
@@ -39,37 +56,26 @@ export class LogCopy {
     service: GivenServiceOptions,
     report: ErrorHandler,
     maxPosition = Infinity,
+    hooks?: ReplayHooks,
   ) {
     this.#platform = platform;
-    const outbox = new MemoryStream(OUTBOX, ignore);
-    let feed = () => {};
-    const idleStrategy: IdleStrategy = {
-      alias: 'copy',
-      reset: () => {},
-      idle: () => {
-        while (outbox.image.poll(ignore, FRAGMENT_LIMIT) > 0) {
-          outbox.release();
-        }
-        feed();
-      },
+    this.#hooks = hooks;
+    const { publication: outbox, drain } = newOutbox(hooks?.onOutput);
+    const idle = () => {
+      drain();
+      this.#whileWaiting();
     };
-    this.#replay = new ServiceReplay(
-      service,
-      { environment: platform.environment },
-      {
-        role: ClusterRole.FOLLOWER,
-        outbox: outbox.publication,
-        platform,
-        idleStrategy,
-        errorHandler: (error) => {
-          if (error instanceof AgentTerminationError) {
-            throw error;
-          }
-          report(error);
-        },
-        onSnapshot: () => {},
-      },
-    );
+    const errorHandler = (error: unknown) =>
+      error instanceof AgentTerminationError ? rethrowingErrorHandler(error) : report(error);
+    this.#idleStrategy = { alias: 'copy', reset: ignore, idle };
+    this.#replay = new ServiceReplay(service, platform, {
+      role: hooks ? ClusterRole.LEADER : ClusterRole.FOLLOWER,
+      outbox,
+      platform,
+      idleStrategy: this.#idleStrategy,
+      errorHandler,
+      onSnapshot: hooks?.onSnapshot ?? ignore,
+    });
     const member = new MemberFiles(platform, archiveDir, clusterDir);
     try {
       const snapshot = member
@@ -78,18 +84,12 @@ export class LogCopy {
       if (snapshot === undefined) {
         this.#replay.start(undefined, { logPosition: 0, leadershipTermId: NULL_VALUE, timestamp: 0n });
       } else {
-        const recorded = new RecordedStream(member, snapshot.recordingId, NULL_POSITION, rethrow);
-        feed = () => void recorded.feed(FRAGMENT_LIMIT);
-        try {
-          feed();
-          this.#replay.start(recorded.image, snapshot);
-        } finally {
-          feed = () => {};
-          recorded.close();
-        }
+        this.#read(member, snapshot.recordingId, (image) => this.#replay.start(image, snapshot));
       }
       const position = snapshot?.logPosition ?? 0;
-      this.#log = new RecordedStream(member, member.logRecordingId, position, rethrow, position);
+      this.#log = hooks
+        ? new RecordedStream(member, member.logRecordingId, position, errorHandler)
+        : new RecordedStream(member, member.logRecordingId, position, rethrowingErrorHandler, position);
       this.#replay.join(this.#log.image);
     } finally {
       member.close();
@@ -134,9 +134,53 @@ export class LogCopy {
     this.#apply(onStep);
   }
 
+  /** With hooks: applies the next frame. Returns false at the end of the log. */
+  step(): boolean {
+    const contents: Uint8Array[] = [];
+    if (this.#log.feed(1, (content) => contents.push(content)) === 0) {
+      return false;
+    }
+    this.#hooks?.onFrame(contents[0]);
+    this.#replay.poll();
+    this.#idleStrategy.idle(0);
+    return true;
+  }
+
+  /** Makes the service take a snapshot, and passes its messages to a handler. */
+  writeState(onMessage: FragmentHandler): void {
+    const { publication, drain } = newOutbox(onMessage);
+    this.#whileWaiting = drain;
+    this.#replay.writeState(publication);
+    this.#whileWaiting = ignore;
+    drain();
+  }
+
+  /** Passes the service's messages in a snapshot of the member to a handler. */
+  readState(member: MemberFiles, recordingId: number, onMessage: FragmentHandler): void {
+    const { onFragment } = new ImageFragmentAssembler(onMessage);
+    this.#read(member, recordingId, (image) => {
+      loadContainerState(image, this.#idleStrategy);
+      while (!image.isEndOfStream) {
+        this.#idleStrategy.idle(image.poll(onFragment, FRAGMENT_LIMIT));
+      }
+    });
+  }
+
   close(): void {
     this.#log.close();
     this.#replay.close();
+  }
+
+  #read(member: MemberFiles, recordingId: number, read: (image: Image) => void): void {
+    const recorded = new RecordedStream(member, recordingId, NULL_POSITION, rethrowingErrorHandler);
+    this.#whileWaiting = () => void recorded.feed(FRAGMENT_LIMIT);
+    try {
+      this.#whileWaiting();
+      read(recorded.image);
+    } finally {
+      this.#whileWaiting = ignore;
+      recorded.close();
+    }
   }
 
   #apply(onStep: () => void, end = Infinity): void {
@@ -161,6 +205,14 @@ export function reasonOf(error: unknown): unknown {
 
 function ignore(): void {}
 
-function rethrow(error: unknown): never {
-  throw error;
+function newOutbox(onMessage: FragmentHandler | undefined) {
+  const termLength = onMessage ? TERM_LENGTH : SHORT_TERM_LENGTH;
+  const stream = new MemoryStream({ termLength, initialTermId: 0, streamId: 1, position: 0 }, rethrowingErrorHandler);
+  const onFragment = onMessage ? new ImageFragmentAssembler(onMessage).onFragment : ignore;
+  const drain = () => {
+    while (stream.image.poll(onFragment, FRAGMENT_LIMIT) > 0) {
+      stream.release();
+    }
+  };
+  return { publication: stream.publication, drain };
 }

@@ -40,7 +40,7 @@ export interface Moment {
 export type EntryHandler = (moment: Moment, buffer: AtomicBuffer, offset: number, length: number) => boolean;
 
 /** Returns the time of an entry of a log, in milliseconds since 1970; undefined if it has none. */
-export function timeOfEntry(buffer: AtomicBuffer, offset: number, length: number): number | undefined {
+function timeOfEntry(buffer: AtomicBuffer, offset: number, length: number): number | undefined {
   if (length < HEADER_LENGTH) {
     return undefined;
   }
@@ -55,17 +55,24 @@ export function timeOfEntry(buffer: AtomicBuffer, offset: number, length: number
 }
 
 /**
- * Passes the entries after a position to a handler, until it has enough or the recorded log ends.
+ * Passes the entries after a position to a handler, until it has enough or the recorded log ends. Returns the position reached.
+ * @param startMs the time at `from`. With it, entries without a time are passed too, with that of the entry before.
  * @throws AeronError INVALID_POSITION, MISSING_SEGMENT; what the handler throws
  */
-export function readEntries(member: MemberFiles, from: number, onEntry: EntryHandler): void {
+export function readEntries(
+  member: Pick<MemberFiles, 'files' | 'archiveDir' | 'catalog' | 'logRecordingId'>,
+  from: number,
+  onEntry: EntryHandler,
+  startMs?: number,
+): number {
   const { files, archiveDir, catalog, logRecordingId } = member;
   const reader = new RecordingReader(files, archiveDir, catalog.recordingSummary(logRecordingId), from);
   let isWanted = true;
+  let timeMs = startMs;
   /** The fragments so far of an entry whose beginning was read. */
   const entry = new BufferBuilder();
   const onWhole = (buffer: AtomicBuffer, offset: number, length: number, position: number) => {
-    const timeMs = timeOfEntry(buffer, offset, length);
+    timeMs = timeOfEntry(buffer, offset, length) ?? (startMs === undefined ? undefined : timeMs);
     isWanted = timeMs === undefined || onEntry({ position, timeMs }, buffer, offset, length);
   };
   const onFrame = (buffer: AtomicBuffer, offset: number, length: number, type: number, flags: number) => {
@@ -90,6 +97,7 @@ export function readEntries(member: MemberFiles, from: number, onEntry: EntryHan
     while (isWanted && !reader.isDone) {
       reader.poll(onFrame, 1);
     }
+    return reader.replayPosition;
   } finally {
     reader.close();
   }

@@ -5,6 +5,10 @@
  * the heap. It loads nothing of the engine, so a command can start such a process at once.
  */
 export { type Callback, type CrossingError, describeError, errorOf, received, sendable } from './crossing.ts';
+export { DirectOutput } from './direct-output.ts';
 export { heap } from './heap.ts';
+export { runWithin } from './interruptible.ts';
 export { moduleUrl } from './module-url.ts';
+export { type Properties, type Property, withProperties } from './properties.ts';
+export { loadService, type ServiceModule, withLocation } from './service-module.ts';
 export { type Report, serveTasks, TaskProcess } from './task-process.ts';

@@ -4,7 +4,7 @@ import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { DirectOutput } from '../../src/launch/thread/direct-output.ts';
+import { DirectOutput } from '../../src/threads/direct-output.ts';
 
 const LINE = `${'x'.repeat(8000)}\n`;
 

@@ -1,23 +1,19 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import workerThreads from 'node:worker_threads';
 import { AtomicBuffer, rethrowingErrorHandler } from '../../src/agrona/mod.ts';
 import { ArchiveMarkFile, CatalogEntry } from '../../src/archive/server/mod.ts';
 import * as C from '../../src/cluster/codecs/mod.ts';
 import { type EntryFields, EntryType, MemberDirectory } from '../../src/cluster/files/mod.ts';
 import { type Cluster, type ClusteredService, ClusterRole } from '../../src/cluster/service/mod.ts';
-import { CopyWord, type FromCopy, POSITION_INDEX } from '../../src/launch/copy/service-copy.ts';
-import { foreignSnapshots, ReplayComparison } from '../../src/launch/determinism/find-difference.ts';
-import { type ReplayReport, type ReplayRequest, replayMember } from '../../src/launch/determinism/replay-member.ts';
 import { ArchiveCopy } from '../../src/operations/backup/archive-copy.ts';
 import { readState, writeMember } from '../../src/operations/backup/mod.ts';
 import { writeRecordingLog } from '../../src/operations/backup/saved-state.ts';
-import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { foreignSnapshots, ReplayComparison } from '../../src/replay/determinism/find-difference.ts';
+import { type ReplayReport, type ReplayRequest, replayMember } from '../../src/replay/determinism/replay-member.ts';
 import { LogCopy, lastEntry, MemberFiles, MemoryStream, RecordedStream } from '../../src/replay/mod.ts';
 import { newRecording } from '../archive/server/recorded.ts';
 import { ManualPlatform, MS, partOf, SECOND } from '../client/manual-platform.ts';
 import { encoded } from '../cluster/client/fake-aeron.ts';
-import { loadAgain, replace } from '../launch/replace.ts';
 
 const SERVICE_MODULE = 'data:text/javascript,export default (service) => service';
 const START_MS = 1_700_000_000_000;
@@ -338,43 +334,14 @@ describe('A copy of a service', () => {
     }
   });
 
-  it('answers in its thread at the position of the question or a later committed one, and sleeps in between', async (t) => {
-    const { platform, time } = stored({ states: [] });
+  it('applies no entry that ends after the position, and continues with it later', () => {
     const { service, texts } = listing();
-    const control = new SharedArrayBuffer(24);
-    const bytes = Uint8Array.of(1);
-    const answer = (question: string) => {
-      time.run(7 * MS);
-      return { text: `${question} ${texts}`, bytes };
+    const copy = new LogCopy(stored().platform, DIRECTORIES, { clusteredService: service }, rethrowingErrorHandler, 0);
+    const textsAt = (position: number) => {
+      copy.follow(position);
+      return texts.join('');
     };
-    const questions = [
-      { position: 96, question: 'first' },
-      { position: 480, question: 'second' },
-    ];
-    const said: unknown[] = [];
-    const postMessage = (sent: FromCopy, moved: unknown[]) =>
-      said.push(sent.kind === 'failed' ? sent.errors[0]!.message : sent, ...moved);
-    const member = {
-      ...DIRECTORIES,
-      service: { serviceModule: SERVICE_MODULE, serviceArguments: [{ ...service, answer }] },
-    };
-    new Float64Array(control)[POSITION_INDEX] = 288;
-    replace(t, globalThis, { console });
-    replace(t, performance, { now: () => time.nowMs });
-    replace(t, nativePlatform(), { files: platform.files });
-    replace(t, Atomics, { wait: (...given: unknown[]) => assert.fail(`ended in a sleep of ${given[3]} ms`) });
-    replace(t, workerThreads, {
-      workerData: { member, control, isWatched: true, port: { postMessage } },
-      receiveMessageOnPort: () => ({ message: questions.shift() }),
-    });
-    await loadAgain('copy/copy-thread');
-    const answered = (text: string) => [
-      { kind: 'begins' },
-      { kind: 'answer', answer: { text, bytes }, elapsedMs: 7, errors: [] },
-      bytes.buffer,
-    ];
-    assert.deepEqual(said, [...answered('first a'), ...answered('second a,b'), 'ended in a sleep of 100 ms']);
-    assert.equal(new Int32Array(control)[CopyWord.MESSAGES], 5);
+    assert.deepEqual([479, 479, 480, 767, 768].map(textsAt), ['a', 'a', 'ab', 'ab', 'abc']);
   });
 
   it('follows a log that was not being recorded when it started, as during an election', () => {

@@ -1,17 +1,19 @@
-import type { CopiedState, WriteState } from '../../cluster/service/mod.ts';
-import { AeronError } from '../../platform/mod.ts';
+import { AeronError, messageOf, type Procedure } from '../../agrona/internal.ts';
+import type { CopiedState } from '../../cluster/service/mod.ts';
 import type { Proof } from './divergence/checks.ts';
 import type { Copy, CopyQuestion } from './leader/slow-queries.ts';
 import type { SnapshotHeader } from './machine/snapshot.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
 import type { PageQuestion } from './machine/topics.ts';
-import type { TRY_MIGRATION } from './upgrade/version-choice.ts';
 
 /** The question to a copy of a service for its whole state. */
 export const WHOLE_STATE = 'the whole state';
 
 /** The question to the copy of a standby how far its state is confirmed. */
 export const PROOF = 'the proof';
+
+/** The question to a copy of a service whether it can migrate its state. It answers why not, or with undefined. */
+export const TRY_MIGRATION = 'try the migration';
 
 export type CopyRequest = typeof PROOF | typeof WHOLE_STATE | typeof TRY_MIGRATION | CopyQuestion | PageQuestion;
 export type AnswerTo<Asked> = Asked extends typeof WHOLE_STATE
@@ -31,31 +33,49 @@ export interface EncodedState {
 }
 
 /**
+ * Asks a copy for an answer at a log position. Returns undefined if it takes too long, not counting the time to get there.
+ * @throws AeronError the reason why the copy has ended
+ */
+export function* request<Asked extends CopyRequest>(
+  copy: Copy,
+  question: Asked,
+  position: number,
+  limit = { ms: Infinity, nowNs: () => 0 },
+): Procedure<{ readonly answer: AnswerTo<Asked>; readonly elapsedMs: number } | undefined> {
+  copy.ask({ position, question });
+  for (let deadlineNs = Infinity; ; yield) {
+    const message = copy.take();
+    if (message?.kind === 'failed') {
+      throw message.errors[0];
+    }
+    if (message?.kind === 'answer') {
+      return { answer: message.answer as AnswerTo<Asked>, elapsedMs: message.elapsedMs };
+    }
+    if (message?.kind === 'begins') {
+      deadlineNs = limit.nowNs() + limit.ms * 1e6;
+    } else if (limit.nowNs() > deadlineNs) {
+      return undefined;
+    }
+  }
+}
+
+/**
  * Waits until a copy of the service has applied the log up to a position, and returns how to write its state.
  * @param onState called with the state when it has arrived
  * @throws AeronError SNAPSHOT_FAILED
  */
 export function* copiedState(copy: Copy, position: number, onState: (state: EncodedState) => void): CopiedState {
   try {
-    copy.ask({ position, question: WHOLE_STATE });
-    for (;;) {
-      const message = copy.take();
-      if (message?.kind === 'failed') {
-        const [cause] = message.errors;
-        throw new AeronError(
-          'SNAPSHOT_FAILED',
-          `a copy of the service could not take the snapshot at position ${position}; the service will take the next one itself, and stand ` +
-            `still meanwhile: ${cause!.message}`,
-          { cause },
-        );
-      }
-      if (message?.kind === 'answer') {
-        const state = message.answer as EncodedState;
-        onState(state);
-        return (publication: Parameters<WriteState>[0]) => writeSnapshot(state.header, state.bytes, publication);
-      }
-      yield;
-    }
+    const { answer } = (yield* request(copy, WHOLE_STATE, position))!;
+    onState(answer);
+    return (publication) => writeSnapshot(answer.header, answer.bytes, publication);
+  } catch (cause) {
+    throw new AeronError(
+      'SNAPSHOT_FAILED',
+      `a copy of the service could not take the snapshot at position ${position}; the service will take the next one itself, and ` +
+        `stall meanwhile: ${messageOf(cause)}`,
+      { cause },
+    );
   } finally {
     copy.close();
   }

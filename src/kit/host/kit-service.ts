@@ -12,7 +12,7 @@ import { guarded, unguarded } from '../../platform/guard/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { encode, type LogFormat, roughLength } from '../encoding/mod.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
-import { type AnswerTo, type CopyRequest, PROOF, WHOLE_STATE } from './copied-state.ts';
+import { type AnswerTo, type CopyRequest, PROOF, TRY_MIGRATION, WHOLE_STATE } from './copied-state.ts';
 import { Checks, type VerificationOptions } from './divergence/checks.ts';
 import { KnownMembers } from './divergence/known-members.ts';
 import { GracefulStop, type StopSignal } from './graceful-stop.ts';
@@ -30,7 +30,6 @@ import { checkedState, Snapshots } from './snapshots.ts';
 import { Statistics } from './statistics/statistics.ts';
 import { Upgrade } from './upgrade/upgrade.ts';
 import { UpgradeDriver } from './upgrade/upgrade-driver.ts';
-import { TRY_MIGRATION } from './upgrade/version-choice.ts';
 
 export interface HostOptions extends VerificationOptions {
   /** Whether the service counts its calls for the console and the metrics. */

@@ -14,7 +14,15 @@
  */
 
 export { CHECK_TIMER_ID } from './cluster-timers.ts';
-export { type AnswerTo, type CopyRequest, type EncodedState, PROOF, WHOLE_STATE } from './copied-state.ts';
+export {
+  type AnswerTo,
+  type CopyRequest,
+  type EncodedState,
+  PROOF,
+  request,
+  TRY_MIGRATION,
+  WHOLE_STATE,
+} from './copied-state.ts';
 export { copyDiffers } from './divergence/verifier.ts';
 export { StopPhase, type StopSignal } from './graceful-stop.ts';
 export { type HostOptions, KitService } from './kit-service.ts';
@@ -38,6 +46,5 @@ export { type Outline, outlineOf } from './outline.ts';
 export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.ts';
 export { handlersOf } from './statistics/statistics.ts';
 export { hashOfDefinition } from './upgrade/definition-hash.ts';
-export { TRY_MIGRATION } from './upgrade/version-choice.ts';
 export { appVersionOf } from './upgrade/version-in-log.ts';
 export { VersionSwitch } from './upgrade/version-switch.ts';

@@ -1,11 +1,11 @@
 import { AeronError } from '../../agrona/internal.ts';
 import type { StandInNotes } from '../../platform/mod.ts';
 import { nativePlatform, placeDoorbell, Thread, threadFile } from '../../platform/native/internal.ts';
+import type { Properties } from '../../threads/mod.ts';
 import { type Callback, type CrossingError, errorOf, sendable } from '../../threads/mod.ts';
 import type { LogTarget } from '../log.ts';
 import { endedBeforeStart, type NodeFacts, type NodeReports, type RunningNode } from '../node-loop.ts';
 import type { NodeParts } from '../node-parts.ts';
-import type { Properties } from '../properties.ts';
 
 /** A node, with the functions that it calls in the launching thread. */
 export interface NodeInThread {

@@ -2,13 +2,11 @@ import { Console } from 'node:console';
 import { parentPort, workerData } from 'node:worker_threads';
 import { derivedPlatform, StandInNotes } from '../../platform/mod.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
-import { describeError, received } from '../../threads/mod.ts';
+import { DirectOutput, describeError, received, withProperties } from '../../threads/mod.ts';
 import { loadComponents } from '../components.ts';
 import { newErrorPrinter } from '../error-printer.ts';
 import { newLog } from '../log.ts';
 import { NodeLoop } from '../node-loop.ts';
-import { withProperties } from '../properties.ts';
-import { DirectOutput } from './direct-output.ts';
 import { ControlWord, type FromThread, type ToThread } from './node-in-thread.ts';
 
 /**

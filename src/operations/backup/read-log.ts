@@ -1,12 +1,11 @@
 import { messageOf, rethrowingErrorHandler } from '../../agrona/internal.ts';
-import type { FragmentHandler, Image } from '../../client/internal.ts';
+import type { Image } from '../../client/internal.ts';
+import { MessageHeaderDecoder, NewLeadershipTermEventDecoder } from '../../cluster/codecs/mod.ts';
 import { TermCollector } from '../../cluster/consensus/mod.ts';
 import { type EntryFields, type Snapshot, timestampMs } from '../../cluster/files/mod.ts';
 import { ClusterError } from '../../cluster/protocol/mod.ts';
-import { FrameDescriptor } from '../../protocol/internal.ts';
-import { type MemberFiles, RecordedStream, timeOfEntry } from '../../replay/mod.ts';
+import { type EntryHandler, type MemberFiles, RecordedStream, readEntries } from '../../replay/mod.ts';
 
-const { BEGIN_FRAG_FLAG, END_FRAG_FLAG } = FrameDescriptor;
 export const FRAGMENT_LIMIT = 1000;
 
 /** The directory of an archive, whose recordings are read without an archive. */
@@ -52,29 +51,26 @@ export function readLog(
   }
   let position = from;
   let timeMs = snapshot === undefined ? 0 : timestampMs(snapshot.timestamp);
-  let nextMs = timeMs;
   let isPast = false;
-  const onFragment: FragmentHandler = (buffer, offset, length, header) => {
-    const { flags, position: end } = header;
-    if ((flags & BEGIN_FRAG_FLAG) !== 0) {
-      nextMs = timeOfEntry(buffer, offset, length) ?? nextMs;
+  const [header, term] = [new MessageHeaderDecoder(), new NewLeadershipTermEventDecoder()];
+  const onEntry: EntryHandler = (moment, buffer, offset) => {
+    isPast = !isWanted(moment.position, moment.timeMs);
+    if (isPast) {
+      return false;
     }
-    isPast ||= !isWanted(end, nextMs);
-    if (!isPast) {
-      terms.onFragment(buffer, offset, length, header);
-      if ((flags & END_FRAG_FLAG) !== 0) {
-        position = end;
-        timeMs = nextMs;
-      }
+    ({ position, timeMs } = moment);
+    if (term.wrapAndApplyHeader(buffer, offset, header)) {
+      terms.enter({
+        leadershipTermId: term.leadershipTermId(),
+        termBaseLogPosition: term.termBaseLogPosition(),
+        timestamp: term.timestamp(),
+      });
     }
+    return true;
   };
-  const end = readRecording(
-    archive,
-    recordingId,
-    from,
-    (image) => image.poll(onFragment, FRAGMENT_LIMIT),
-    () => isPast,
-  );
+  const { files, archiveDir, catalog } = archive;
+  const log = { files, archiveDir, catalog, logRecordingId: recordingId };
+  const end = reading(archive, recordingId, from, () => readEntries(log, from, onEntry, timeMs));
   if (!isPast && end < stopPosition) {
     throw new ClusterError(
       'DAMAGED_LOG',
@@ -97,7 +93,12 @@ export function readRecording(
   poll: (image: Image) => void,
   isEnough = (_image: Image): boolean => false,
 ): number {
-  const stream = openRecording(archive, recordingId, from);
+  const stream = reading(
+    archive,
+    recordingId,
+    from,
+    () => new RecordedStream(archive, recordingId, from, rethrowingErrorHandler),
+  );
   const { image } = stream;
   try {
     while (!isEnough(image) && stream.feed(FRAGMENT_LIMIT) > 0) {
@@ -112,9 +113,9 @@ export function readRecording(
   }
 }
 
-function openRecording(archive: ArchiveFiles, recordingId: number, from: number): RecordedStream {
+function reading<T>(archive: ArchiveFiles, recordingId: number, from: number, read: () => T): T {
   try {
-    return new RecordedStream(archive, recordingId, from, rethrowingErrorHandler);
+    return read();
   } catch (cause) {
     throw new ClusterError(
       'DAMAGED_LOG',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { encodeJoined, encodePairInto } from '../../../src/kit/encoding/mod.ts';
-import { runWithin } from '../../../src/launch/copy/interruptible.ts';
+import { runWithin } from '../../../src/threads/interruptible.ts';
 
 /** Returns where in its buffer an encoding begins, and the length of that buffer. */
 function buffer(): { readonly start: number; readonly length: number } {

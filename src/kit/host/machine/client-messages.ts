@@ -12,7 +12,7 @@ import {
   UseVersionDecoder,
 } from '../../codecs/mod.ts';
 import { type CallBatch, decode, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
-import type { Digest } from '../divergence/comparison.ts';
+import type { Digest } from './digest.ts';
 
 /** A decoded message from a client, or from the session of another member. */
 export type ClientMessage =

@@ -1,11 +1,9 @@
-import { AeronError, MILLISECOND_NS } from '../../../agrona/internal.ts';
+import { AeronError, messageOf, type Procedure } from '../../../agrona/internal.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { UpgradeFacts } from '../../encoding/mod.ts';
+import { request, TRY_MIGRATION } from '../copied-state.ts';
 import type { Digest } from '../divergence/comparison.ts';
 import type { Copy, ServiceThread } from '../leader/slow-queries.ts';
-
-/** The question to a copy of a service whether it can migrate its state. It answers why not, or with undefined. */
-export const TRY_MIGRATION = 'try the migration';
 
 /** A digest counts for this number of comparisons: after that, its member may run another program. */
 const RECENT_CHECKS = 8;
@@ -38,8 +36,8 @@ export class VersionChoice {
   /** The position at which all members had first shown the version. Only later comparisons show that all run at the same time. */
   #shownAt: number | undefined;
   #copy: Copy | undefined;
-  /** The time at which the copy has begun to migrate. */
-  #trialNs = Infinity;
+  #trial: Procedure | undefined;
+  #nowNs = 0;
   /** The time that the copy has needed; undefined unless it has succeeded. */
   #pauseMs: number | undefined;
   #hasFailed = false;
@@ -133,26 +131,32 @@ export class VersionChoice {
 
   /** Takes the answer of the copy. Call this in every duty cycle. */
   poll(nowNs: number): void {
-    const message = this.#copy?.take();
-    if (message?.kind === 'begins') {
-      this.#trialNs = nowNs;
-    } else if (message?.kind === 'failed' && message.errors[0]!.code === 'COPY_DIFFERS') {
-      this.onCopyDiffers?.(message.errors[0]!);
-      this.close();
-      this.#thread = undefined;
-    } else if (message?.kind === 'failed') {
-      this.fail(`the copy that was to try the migration has ended: ${message.errors[0]!.message}`);
-    } else if (typeof message?.answer === 'string') {
-      this.fail(`on a copy of the state, ${message.answer}`);
-    } else if (message !== undefined) {
-      this.#pauseMs = message.elapsedMs;
-      this.close();
-    } else if (nowNs - this.#trialNs > MAX_MS * MILLISECOND_NS) {
-      this.fail(
-        `on a copy of the state, the migration takes more than ${MAX_MS / 1000} s, for which all calls would wait. Let the handlers ` +
-          "convert each entry when they use it, or upgrade with a stop, without 'previous'",
-      );
+    this.#nowNs = nowNs;
+    this.#trial?.next();
+  }
+
+  *#try(copy: Copy, position: number): Procedure {
+    try {
+      const reply = yield* request(copy, TRY_MIGRATION, position, { ms: MAX_MS, nowNs: () => this.#nowNs });
+      if (reply === undefined) {
+        this.fail(
+          `on a copy of the state, the migration takes more than ${MAX_MS / 1000} s, for which all calls would wait. Let the handlers ` +
+            "convert each entry when they use it, or upgrade with a stop, without 'previous'",
+        );
+      } else if (reply.answer === undefined) {
+        this.#pauseMs = reply.elapsedMs;
+      } else {
+        this.fail(`on a copy of the state, ${reply.answer}`);
+      }
+    } catch (error) {
+      if (AeronError.is(error) && error.code === 'COPY_DIFFERS') {
+        this.onCopyDiffers?.(error);
+        this.#thread = undefined;
+      } else {
+        this.fail(`the copy that was to try the migration has ended: ${messageOf(error)}`);
+      }
     }
+    this.close();
   }
 
   fail(reason: string): void {
@@ -165,13 +169,14 @@ export class VersionChoice {
   close(): void {
     unguarded(() => this.#copy?.close());
     this.#copy = undefined;
-    this.#trialNs = Infinity;
+    this.#trial = undefined;
   }
 
   #beginTrial(thread: ServiceThread, position: number): void {
     if (thread.hasRoomForCopy) {
       this.#copy = thread.openCopy();
-      this.#copy.ask({ position, question: TRY_MIGRATION });
+      this.#trial = this.#try(this.#copy, position);
+      this.#trial.next();
     } else {
       this.fail(
         "the machine has no memory for a copy of the state, which the migration needs. Give it more, or upgrade with a stop, without 'previous'",

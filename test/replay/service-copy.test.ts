@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type FromCopy, ServiceCopy } from '../../src/launch/copy/service-copy.ts';
+import { type FromCopy, ServiceCopy } from '../../src/replay/worker/service-copy.ts';
 
 const PATIENCE_MS = 30_000;
 

@@ -2,8 +2,7 @@ import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:wor
 import { AeronError } from '../../agrona/internal.ts';
 import type { ClusteredService } from '../../cluster/service/mod.ts';
 import { Thread, threadFile } from '../../platform/native/internal.ts';
-import { type CrossingError, errorOf } from '../../threads/mod.ts';
-import { type ServiceModule, withLocation } from '../service-module.ts';
+import { type CrossingError, errorOf, type ServiceModule, withLocation } from '../../threads/mod.ts';
 
 /** The member whose service is copied. It may be running. */
 export interface CopiedMember {

@@ -1,6 +1,6 @@
 import { AeronError } from '../agrona/internal.ts';
 import type { ClusteredService, GivenServiceOptions } from '../cluster/service/mod.ts';
-import { moduleUrl } from '../threads/mod.ts';
+import { moduleUrl } from './module-url.ts';
 
 /** A service given as a module, which can be loaded in another thread, with the options of its container. */
 export interface ServiceModule extends Omit<GivenServiceOptions, 'clusteredService'> {

@@ -1,7 +1,16 @@
-import type { Properties } from '../properties.ts';
-import type { ServiceModule } from '../service-module.ts';
-import { replayInThread } from './replay-in-thread.ts';
-import type { ReplayReport, StateAt } from './replay-member.ts';
+import { type Properties, type ServiceModule, TaskProcess, withLocation } from '../../threads/mod.ts';
+import type { ReplayReport, ReplayRequest, StateAt } from './replay-member.ts';
+import type { ReplayTasks } from './replay-tasks.ts';
+
+/**
+ * Replays a log in a new process, so that no module state of the service is left over from another replay.
+ * @throws as `replayMember` and `TaskProcess.run`
+ */
+export function replayInProcess(request: ReplayRequest, properties: Properties): Promise<ReplayReport> {
+  const located = { ...request, service: withLocation(request.service) };
+  const tasks = new TaskProcess<ReplayTasks>('replay-tasks.js', import.meta.url);
+  return tasks.run('replay', [located, properties]).finally(() => tasks.close());
+}
 
 /** The first log message after which two replays differ. */
 export interface Difference {
@@ -28,7 +37,7 @@ export class ReplayComparison {
    */
   replay(directory: string, endPosition?: number): Promise<ReplayReport> {
     const request = { service: this.#service, directory, ...(endPosition !== undefined && { endPosition }) };
-    return replayInThread(request, this.#properties);
+    return replayInProcess(request, this.#properties);
   }
 
   /**

@@ -1,10 +1,8 @@
 import { Console } from 'node:console';
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { lowerThreadPriority, nativePlatform, Thread, threadFile } from '../../platform/native/internal.ts';
-import { LogCopy, reasonOf } from '../../replay/mod.ts';
-import { type CrossingError, describeError } from '../../threads/mod.ts';
-import { loadService } from '../service-module.ts';
-import { DirectOutput } from '../thread/direct-output.ts';
+import { type CrossingError, DirectOutput, describeError, loadService } from '../../threads/mod.ts';
+import { LogCopy, reasonOf } from '../mod.ts';
 import {
   type AnsweringService,
   CopyWord,

@@ -1,0 +1,137 @@
+import { AtomicBuffer, crc32c, findOption } from '../../agrona/internal.ts';
+import { type GivenServiceOptions, SERVICE_OPTIONS } from '../../cluster/service/mod.ts';
+import type { Platform } from '../../platform/mod.ts';
+import { loadService, type ServiceModule } from '../../threads/mod.ts';
+import { LogCopy, MemberFiles } from '../mod.ts';
+
+const MAX_KEPT_LENGTH = 64 * 1024;
+
+export interface ReplayRequest {
+  readonly service: ServiceModule;
+  /** The directory that contains those of the archive and the consensus module. */
+  readonly directory: string;
+  /** The log position of the snapshot to begin with, or 0; by default the earliest one that is possible. */
+  readonly startPosition?: number;
+  /** The log position at which to stop; by default the end of the log. */
+  readonly endPosition?: number;
+}
+
+/** The state of the service at a log position, as a checksum of its snapshot. */
+export interface StateAt {
+  readonly logPosition: number;
+  readonly checksum: number;
+}
+
+/** The behaviour of a service during a replay. The same service and log always give the same report. */
+export interface ReplayReport {
+  /** The log position at which the replay started: 0, or that of a snapshot. */
+  readonly startPosition: number;
+  /** The log position after each frame. */
+  readonly positions: readonly number[];
+  /** The checksum of each frame. */
+  readonly inputs: readonly number[];
+  /** A checksum of the messages sent and the errors thrown by the service after each frame. */
+  readonly outputs: readonly number[];
+  /** The states at the positions of snapshots, followed by the final state. */
+  readonly states: readonly StateAt[];
+  /** The states in the snapshots that the member itself took. */
+  readonly recordedStates: readonly StateAt[];
+  /** The last frame, and the messages and errors of the service after it. */
+  readonly lastInput: Uint8Array;
+  readonly lastOutputs: readonly Uint8Array[];
+  /** The final snapshot, up to 64 KB. */
+  readonly lastState: readonly Uint8Array[];
+}
+
+/**
+ * Replays the log of a member to a service, from the beginning, or from the oldest snapshot if the archive no
+ * longer has the beginning.
+ * @throws AeronError when the files are damaged, or the service does not start
+ */
+export async function replayMember(platform: Platform, request: ReplayRequest): Promise<ReplayReport> {
+  const service = await loadService(request.service);
+  const member = new MemberFiles(platform, request.directory);
+  try {
+    const serviceId = findOption(SERVICE_OPTIONS, 'serviceId', service, platform) ?? 0;
+    return replay(platform, member, { clusterDir: member.clusterDir, ...service, serviceId }, request);
+  } finally {
+    member.close();
+  }
+}
+
+/** The checksum of the messages of a stream, with copies of the first ones. */
+class Digest {
+  checksum = 0;
+  kept: Uint8Array[] = [];
+  #room = MAX_KEPT_LENGTH;
+
+  readonly add = (buffer: AtomicBuffer, offset: number, length: number): void => {
+    this.checksum = crc32c().compute(buffer, offset, length, (this.checksum + length) | 0);
+    if (this.#room > 0) {
+      this.kept.push(buffer.copyBytes(offset, Math.min(length, this.#room)));
+      this.#room -= length;
+    }
+  };
+}
+
+function replay(
+  platform: Platform,
+  member: MemberFiles,
+  service: GivenServiceOptions & { readonly serviceId: number },
+  request: ReplayRequest,
+): ReplayReport {
+  const snapshots = member.snapshotsOf(service.serviceId);
+  const earliest = member.catalog.startPosition(member.logRecordingId) === 0 ? 0 : snapshots[0]?.logPosition;
+  const { startPosition = earliest ?? 0, endPosition = Infinity } = request;
+  const [positions, inputs, outputs]: [number[], number[], number[]] = [[], [], []];
+  const states: StateAt[] = [];
+  let output = new Digest();
+  let lastInput: Uint8Array = new Uint8Array();
+  // Errors thrown by the service are part of its behaviour, and are compared as well.
+  const onError = (error: unknown) => {
+    const text = AtomicBuffer.ofString(String(error));
+    output.add(text, 0, text.capacity);
+  };
+  const onSnapshot = (logPosition: number) => {
+    const digest = new Digest();
+    copy.writeState(digest.add);
+    states.push({ logPosition, checksum: digest.checksum });
+    return digest.kept;
+  };
+  const copy: LogCopy = new LogCopy(platform, member, service, onError, startPosition, {
+    onFrame(content) {
+      lastInput = content ?? lastInput;
+      output = new Digest();
+    },
+    onOutput: (buffer, offset, length) => output.add(buffer, offset, length),
+    onSnapshot,
+  });
+  try {
+    while (copy.position < endPosition && copy.step()) {
+      positions.push(copy.position);
+      inputs.push(crc32c().compute(AtomicBuffer.copyOf(lastInput), 0, lastInput.length));
+      outputs.push(output.checksum);
+    }
+    const lastState = onSnapshot(copy.position);
+    const recordedStates = snapshots
+      .filter(({ logPosition }) => logPosition > startPosition && logPosition <= copy.position)
+      .map(({ recordingId, logPosition }) => {
+        const digest = new Digest();
+        copy.readState(member, recordingId, digest.add);
+        return { logPosition, checksum: digest.checksum };
+      });
+    return {
+      startPosition,
+      positions,
+      inputs,
+      outputs,
+      states,
+      recordedStates,
+      lastInput,
+      lastOutputs: output.kept,
+      lastState,
+    };
+  } finally {
+    copy.close();
+  }
+}

@@ -1,0 +1,2 @@
+/** Runs a `LogCopy` of a live member in a worker thread, where it answers requests. */
+export { ServiceCopy } from './service-copy.ts';
