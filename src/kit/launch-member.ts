@@ -40,7 +40,8 @@ import {
   writeMemberCount,
   writeServiceNote,
 } from './host/mod.ts';
-import { clusterMembersOf, endpointsOf, type MemberAddress, PORTS_OF_MEMBER, parseMembers } from './members.ts';
+import { endpointsOf, type MemberAddress, PORTS_OF_MEMBER, parseMembers } from './members.ts';
+import { chooseClusterMembers } from './restored-members.ts';
 import { RunningCall, readInterruptedCall } from './running-call.ts';
 import type { MemberThread } from './service-in-thread.ts';
 import { serviceModuleOf } from './service-module.ts';
@@ -198,10 +199,11 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
     `${CommonContext.defaultAeronDirectoryName(platform.environment)}-${service.name}-${member}-${address.port}`;
   const leaveDirectory = await enterDirectory(directory, address, member, platform);
   try {
+    const clusterMembers = chooseClusterMembers(new MemberDirectory(platform.files, directory), addresses, member);
     checkMemberCount(directory, addresses.length, platform);
     let module = options.module === undefined ? undefined : moduleUrl(options.module);
     const stopSignal = new Int32Array(new SharedArrayBuffer(4));
-    const place = { addresses, address, directory, aeronDirectoryName, stopSignal };
+    const place = { addresses, address, clusterMembers, directory, aeronDirectoryName, stopSignal };
     const running = newRunningHandler();
     const launch = async (): Promise<ClusterNode> => {
       writeServiceNote(
@@ -307,6 +309,7 @@ function checkMemberCount(directory: string, memberCount: number, platform: Plat
 interface Place {
   readonly addresses: readonly MemberAddress[];
   readonly address: MemberAddress;
+  readonly clusterMembers: string;
   readonly directory: string;
   readonly module: string | undefined;
   readonly stopSignal: StopSignal;
@@ -324,7 +327,7 @@ function nodeOptions(
     handlerBudgetMs = 100,
     node = {},
   }: ServeOptions,
-  { addresses, address, directory, aeronDirectoryName, module, stopSignal }: Place,
+  { addresses, address, clusterMembers, directory, aeronDirectoryName, module, stopSignal }: Place,
   running: RunningHandler,
 ): ClusterNodeOptions {
   const replicationChannel = `aeron:udp?endpoint=${address.host}:0`;
@@ -367,7 +370,7 @@ function nodeOptions(
       clusterDir,
       memberDir: directory,
       clusterMemberId: member,
-      clusterMembers: clusterMembersOf(addresses),
+      clusterMembers,
       ...(join !== undefined && { joinsCluster: join }),
       ingressChannel: 'aeron:udp',
       logChannel: `aeron:udp?term-length=${TERM_LENGTH}`,
