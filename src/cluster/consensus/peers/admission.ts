@@ -198,6 +198,11 @@ export class Admission {
       case 'newLeadershipTerm':
       case 'logPurged':
         return !isRefused && this.#acceptLeader(message, stamp) ? message : undefined;
+      case 'appendPosition':
+        if (stamp === undefined && !this.#stamps.has(message.followerMemberId)) {
+          this.#unstamped.add(message.followerMemberId);
+        }
+        return isRefused ? undefined : message;
       case 'commitPosition':
         return isRefused || (stamp !== undefined && lacksTimelineOf(stamp, this.identity.record)) ? undefined : message;
       default:
