@@ -17,7 +17,6 @@
  *     timer-origin.ts        where in the log a service has scheduled a timer
  *     snapshot-duration.ts   counters for the duration of snapshots
  *     discard-recording.ts   deletes the recording of a failed snapshot
- *     member-notes.ts        the files with the members of a cluster whose members have changed
  *     members.ts             parses a list of members
  *     trailer.ts             text after one of upstream's messages
  *     no-room.ts             the message for clients while the disks are full
@@ -32,15 +31,6 @@ export { discardRecording, type RecordingRemover } from './discard-recording.ts'
 export { ElectionState, electionStateName } from './election-state.ts';
 export { ClusterError, ClusterEvent } from './errors.ts';
 export { LATER_ACK_ID, SNAPSHOT_FOLLOWS } from './later-snapshots.ts';
-export {
-  isJoining,
-  noteJoining,
-  noteMembers,
-  noteRestoredTermId,
-  readNotedMembers,
-  readRestoredTermId,
-  writeDurably,
-} from './member-notes.ts';
 export { invalidMembers, type MemberEndpoints, Members, parseMemberEndpoints } from './members.ts';
 export {
   ClusterActionFlags,
