@@ -88,6 +88,11 @@
       <validValue name="HAND_OVER" description="Another member is to lead">0</validValue>
       <validValue name="ADD" description="A member is to be added">1</validValue>
       <validValue name="REMOVE" description="A member is to be removed">2</validValue>
+      <validValue name="SNAPSHOT" description="The members are to take a snapshot">3</validValue>
+      <validValue name="SUSPEND" description="The log is to be suspended">4</validValue>
+      <validValue name="RESUME" description="The log is to be resumed">5</validValue>
+      <validValue name="SHUTDOWN" description="The cluster is to stop after a snapshot">6</validValue>
+      <validValue name="ABORT" description="The cluster is to stop without a snapshot">7</validValue>
     </enum>
     <enum name="HelloKind" encodingType="int32" description="Why a member introduces itself">
       <validValue name="NEWS" description="It passes on its list of members">0</validValue>

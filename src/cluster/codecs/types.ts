@@ -113,6 +113,16 @@ export const ChangeKind = {
   ADD: 1,
   /** A member is to be removed */
   REMOVE: 2,
+  /** The members are to take a snapshot */
+  SNAPSHOT: 3,
+  /** The log is to be suspended */
+  SUSPEND: 4,
+  /** The log is to be resumed */
+  RESUME: 5,
+  /** The cluster is to stop after a snapshot */
+  SHUTDOWN: 6,
+  /** The cluster is to stop without a snapshot */
+  ABORT: 7,
   /** The null value. */
   NULL_VAL: -2147483648,
 } as const;

@@ -263,6 +263,7 @@ export class MemberRounds {
     this.#tick.hasRoom = disk.look();
     this.#tick.earlySnapshotLength = disk.earlySnapshotLength;
     purger.poll(nowNs);
+    this.#p.controls.poll();
     let workCount = this.pollArchive() + peers.slowTick(nowNs);
     if (core.isLeader && !core.isInElection) {
       workCount += toggles.checkCluster();

@@ -10,6 +10,7 @@ import { RecordingCopier } from './log/recording-copier.ts';
 import { validateRecordingLog } from './log/validate-recording-log.ts';
 import { ChangeRequests } from './member/change-requests.ts';
 import { Compatibility } from './member/compatibility.ts';
+import { ControlRequests } from './member/control-requests.ts';
 import { DiskRoom } from './member/disk-room.ts';
 import { Farewell } from './member/farewell.ts';
 import type { Liveness } from './member/liveness.ts';
@@ -70,7 +71,8 @@ export class Member {
     const core = new MemberCore(context, state, roster);
     const changes = new ChangeRequests(core, core.step);
     this.changes = changes;
-    const base: MemberBase = { changes, context, events, report, roster, state, step: core.step, view: core };
+    const controls = new ControlRequests(core, counters);
+    const base: MemberBase = { controls, changes, context, events, report, roster, state, step: core.step, view: core };
     const compatibility = new Compatibility(context);
     const publisher = new LogPublisher(context.logChannel);
     const clients = new ClientSide(base, resources, publisher);

@@ -74,7 +74,6 @@ export { LogAdapter, type LogListener } from './log/log-adapter.ts';
 export { awaitStopPosition, stopLeftRecording, withinMessageTimeout } from './log/log-recording.ts';
 export { LocalReplay } from './log/log-replay.ts';
 export { readMemberList } from './log/member-list-entry.ts';
-export { encodeChangeRequest, readChangeAnswer } from './member/change-messages.ts';
 export type { ChangeAnswer } from './member/change-requests.ts';
 export type { ClusterClock } from './member/cluster-clock.ts';
 export { ProcedureQueue } from './member/procedure-queue.ts';
@@ -92,11 +91,4 @@ export { encodeSnapshot, type OpenSnapshot } from './snapshots/snapshot-encoder.
 export { type SnapshotListener, SnapshotLoader } from './snapshots/snapshot-loader.ts';
 export { SnapshotRecording } from './snapshots/snapshot-recording.ts';
 export { IGNORING_SNAPSHOT } from './start/find-damage.ts';
-export {
-  answerTo,
-  type BackupOffer,
-  type BackupQueryOptions,
-  queryBackup,
-  readResponse,
-} from './start/query-backup.ts';
 export { TermCollector } from './start/read-terms.ts';

@@ -8,6 +8,7 @@ import type { ActionOf, ConsensusAction } from '../core/actions.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { MemberLog } from '../log/member-log.ts';
 import type { ChangeRequests } from '../member/change-requests.ts';
+import type { ControlRequests } from '../member/control-requests.ts';
 import type { Failures } from '../member/failures.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { ModuleState } from '../member/module-state.ts';
@@ -41,6 +42,7 @@ export interface ActionPerformerParts {
   readonly logActions: LogActions;
   readonly pause: ClientPause;
   readonly changes: ChangeRequests;
+  readonly controls: ControlRequests;
   readonly roster: Roster;
   /** Passes an event to the core. */
   readonly step: (event: ConsensusEvent) => void;
@@ -103,8 +105,11 @@ export class ActionPerformer implements ActionExecutor {
         parts.services.terminate(action.logPosition);
         return true;
       case 'terminate':
-        parts.state.set(ConsensusModuleState.CLOSED, 'expected termination');
-        throw new AgentTerminationError('the cluster was shut down', { isExpected: true });
+        parts.controls.beforeExit(() => {
+          parts.state.set(ConsensusModuleState.CLOSED, 'expected termination');
+          throw new AgentTerminationError('the cluster was shut down', { isExpected: true });
+        });
+        return true;
       case 'appendMemberList':
         this.#appendMemberList(action);
         return true;

@@ -6,6 +6,7 @@ import type { Change, ConsensusEvent } from '../core/events.ts';
 import { type ConsensusMessage, senderOf } from '../core/messages.ts';
 import { refineResponseChannel } from '../member/channels.ts';
 import type { Compatibility } from '../member/compatibility.ts';
+import type { Control } from '../member/control-requests.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { Roster } from '../member/roster.ts';
 import type { Admission } from '../peers/admission.ts';
@@ -117,10 +118,11 @@ export class ConsensusHandler implements ConsensusListener {
   }
 
   /** The default authorisation allows the machines of members, which could also send in the name of a member. */
-  onChangeRequest(request: BackupRequest, change: Change): void {
+  onChangeRequest(request: BackupRequest, change: Change | Control): void {
     const { addresses, backups, context } = this.#p;
     const { image } = request.header;
-    if (this.#canAnswer() && image !== undefined) {
+    const isStopping = change.type === 'control' && this.#p.view.state === ConsensusModuleState.TERMINATING;
+    if ((isStopping || this.#canAnswer()) && image !== undefined) {
       backups.onChangeRequest(
         this.#refined(request),
         change,

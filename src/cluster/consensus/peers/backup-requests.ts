@@ -30,6 +30,7 @@ import type { SessionResponse } from '../clients/session-response.ts';
 import { WaitingSessions } from '../clients/waiting-sessions.ts';
 import type { Change } from '../core/events.ts';
 import type { ChangeAnswer } from '../member/change-requests.ts';
+import type { Control } from '../member/control-requests.ts';
 import type { BackupRequest, StandbySnapshot } from './consensus-adapter.ts';
 import type { ConsensusPublisher } from './consensus-publisher.ts';
 
@@ -49,7 +50,7 @@ const SCHEMA_ID = BackupQueryDecoder.SCHEMA_ID;
 type Wish =
   | { readonly kind: 'backup'; readonly logPosition: number }
   | { readonly kind: 'heartbeat' }
-  | { readonly kind: 'change'; readonly id: bigint; readonly change: Change; readonly isAuthorised: boolean }
+  | { readonly kind: 'change'; readonly id: bigint; readonly change: Change | Control; readonly isAuthorised: boolean }
   | { readonly kind: 'standbySnapshot'; readonly snapshots: readonly StandbySnapshot[] };
 
 const WISHES = {
@@ -77,7 +78,7 @@ export interface BackupRequestsParameters {
   readonly memberId: number;
   readonly serviceCount: number;
   readonly clusterMembers: () => string;
-  readonly askForChange: (id: bigint, change: Change) => ChangeAnswer;
+  readonly askForChange: (id: bigint, change: Change | Control) => ChangeAnswer;
   readonly commitPositionCounterId: number;
   readonly sessionTimeoutNs: number;
   readonly acceptStandbySnapshots: boolean;
@@ -131,7 +132,7 @@ export class BackupRequests {
   }
 
   /** @param isAuthorised whether the request needs no permission of the authorisation service */
-  onChangeRequest(request: BackupRequest, change: Change, isAuthorised: boolean): void {
+  onChangeRequest(request: BackupRequest, change: Change | Control, isAuthorised: boolean): void {
     this.#add(request, PROTOCOL_SEMANTIC_VERSION, { kind: 'change', id: request.correlationId, change, isAuthorised });
   }
 
@@ -276,7 +277,10 @@ export class BackupRequests {
       !isAuthorised &&
       !this.#p.authorisationService.isAuthorised(SCHEMA_ID, actionId, undefined, session.encodedPrincipal)
     ) {
-      session.reject('AUTHENTICATION_REJECTED', `Not authorised for ${name}`);
+      session.reject(
+        'AUTHENTICATION_REJECTED',
+        `Not authorised for ${wish.kind === 'change' && wish.change.type === 'control' ? wish.change.action : name}`,
+      );
       return false;
     }
     switch (wish.kind) {

@@ -31,6 +31,7 @@ import { parseClusterMembers, parseMemberEndpoints } from '../core/cluster-membe
 import type { Change } from '../core/events.ts';
 import type { ConsensusMessage, Hello } from '../core/messages.ts';
 import { readChange } from '../member/change-messages.ts';
+import type { Control } from '../member/control-requests.ts';
 import { readBytes, readLooseInteger, readSnapshot } from '../member/wire.ts';
 import type { LeaderContext } from './consensus-events.ts';
 
@@ -69,7 +70,7 @@ export interface ConsensusListener {
   /** @param logPosition the highest position of the snapshots; undefined for the latest snapshots */
   onBackupQuery(request: BackupRequest, version: number, logPosition: number | undefined): void;
   onHeartbeatRequest(request: BackupRequest): void;
-  onChangeRequest(request: BackupRequest, change: Change): void;
+  onChangeRequest(request: BackupRequest, change: Change | Control): void;
   onStandbySnapshot(request: BackupRequest, version: number, snapshots: readonly StandbySnapshot[]): void;
   /** Called when a backup has answered a challenge. Clients answer theirs on the ingress. */
   onConsensusChallengeResponse(correlationId: bigint, encodedCredentials: Uint8Array, header: Header): void;

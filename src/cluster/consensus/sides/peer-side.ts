@@ -80,7 +80,8 @@ export class PeerSide {
       ...requests,
       serviceCount: context.serviceCount,
       clusterMembers: () => encodeClusterMembers(roster.voters),
-      askForChange: (id, change) => changes.ask(id, change),
+      askForChange: (id, change) =>
+        change.type === 'control' ? base.controls.ask(id, change.action) : changes.ask(id, change),
       commitPositionCounterId: counters.commitPosition.id,
       acceptStandbySnapshots: context.acceptStandbySnapshots,
       standbySnapshotNotificationProcessingDelayNs: context.standbySnapshotNotificationProcessingDelayNs,

@@ -12,7 +12,6 @@ import * as Codecs from '../../../../src/cluster/codecs/mod.ts';
 import type { ClusterSession } from '../../../../src/cluster/consensus/clients/cluster-session.ts';
 import type { ConsensusAction } from '../../../../src/cluster/consensus/core/actions.ts';
 import type { ConsensusMessage } from '../../../../src/cluster/consensus/core/messages.ts';
-import { encodeChangeRequest } from '../../../../src/cluster/consensus/member/change-messages.ts';
 import { readSnapshot } from '../../../../src/cluster/consensus/member/wire.ts';
 import { ConsensusAdapter, type ConsensusListener } from '../../../../src/cluster/consensus/peers/consensus-adapter.ts';
 import { ConsensusEvents } from '../../../../src/cluster/consensus/peers/consensus-events.ts';
@@ -221,11 +220,11 @@ describe('a request of a backup, a standby or an operator', () => {
   it('arrives with its channel, its credentials and its content', () => {
     assert.deepEqual(heard(encoded(new Codecs.HeartbeatRequestEncoder(), fill)), ['onHeartbeatRequest', request]);
     const change = { type: 'addMember', memberId: 3, endpoints: endpointsAt(3) } as const;
-    assert.deepEqual(heard(encodeChangeRequest(11n, change, { responseChannel, streamId: 50, credentials }).u8), [
-      'onChangeRequest',
-      request,
-      change,
-    ]);
+    const addition = encoded(new Codecs.ChangeRequestEncoder(), (each) => {
+      fill(each.kind(Codecs.ChangeKind.ADD).memberId(3));
+      each.endpoints(change.endpoints);
+    });
+    assert.deepEqual(heard(addition), ['onChangeRequest', request, change]);
     const response = encoded(new Codecs.ChallengeResponseEncoder(), (each) =>
       each.correlationId(12n).putEncodedCredentials(credentials),
     );
