@@ -108,7 +108,7 @@ function* findMembers(parts: RecoveryParts, from: number, to: number): Procedure
     }
   }
   lists.position = to;
-  if (restoredTermId !== undefined && roster.hasChanged && memberLists.length === 0) {
+  if (restoredTermId !== NULL_VALUE && roster.hasChanged && memberLists.length === 0) {
     // The log was restored to before the members changed. A void list makes the leader append the current one.
     memberLists.push({ leadershipTermId: restoredTermId, logPosition: from, origin: 0, members: '' });
   }
