@@ -7,9 +7,14 @@ export function copyMember(source: SimulatedHost, target: SimulatedHost): void {
   const writer = target.process('operator');
   const from = reader.platform.files;
   const to = writer.platform.files;
-  for (const directory of [CLUSTER_DIRECTORY, ARCHIVE_DIRECTORY]) {
+  const directories = [CLUSTER_DIRECTORY, ARCHIVE_DIRECTORY];
+  for (const directory of directories) {
     to.makeDirectories(directory);
     for (const name of from.list(directory).filter((each) => !each.includes('-mark'))) {
+      if (from.stat(`${directory}/${name}`)?.kind === 'directory') {
+        directories.push(`${directory}/${name}`);
+        continue;
+      }
       const content = from.readWhole(`${directory}/${name}`);
       const file = to.open(`${directory}/${name}`, 'wx+');
       file.write(content, 0, content.length, 0);

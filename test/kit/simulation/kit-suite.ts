@@ -31,18 +31,25 @@ function suiteOf(name: string, description: string, scenarioOf: (seed: number) =
       ...['topic: message', 'topic: gap', 'switch: done', 'switch: a kill in it', 'switch: a removal in it'],
     ],
     run: (seed: number, options: SuiteOptions = {}) => play(scenarioOf(seed), options),
-    async simplify(seed: number): Promise<SeedOutcome> {
-      let scenario = scenarioOf(seed);
-      let outcome = await play(scenario, {});
-      for (let way = 0; way < simpler(scenario).length; way++) {
-        const next = await play(simpler(scenario)[way]!, {});
-        if (next.failure !== undefined) {
-          [scenario, outcome, way] = [simpler(scenario)[way]!, next, -1];
-        }
-      }
-      return outcome;
-    },
+    simplify: (seed: number) => simplest(scenarioOf(seed), play, simpler),
   };
+}
+
+/** Simplifies a scenario for as long as it still fails. */
+export async function simplest<S>(
+  first: S,
+  play: (scenario: S, options: SuiteOptions) => Promise<SeedOutcome>,
+  simpler: (scenario: S) => readonly S[],
+): Promise<SeedOutcome> {
+  let scenario = first;
+  let outcome = await play(scenario, {});
+  for (let way = 0; way < simpler(scenario).length; way++) {
+    const next = await play(simpler(scenario)[way]!, {});
+    if (next.failure !== undefined) {
+      [scenario, outcome, way] = [simpler(scenario)[way]!, next, -1];
+    }
+  }
+  return outcome;
 }
 
 async function play(scenario: KitScenario, options: SuiteOptions): Promise<SeedOutcome> {
