@@ -19,11 +19,11 @@ const credentials = text(
   'file',
 );
 const SERVICE_FLAG = {
-  service: modulePath('the module with the definition; by default the one that `serve` has noted in the directory'),
+  service: modulePath('the module that exports the service; by default from service.json'),
 };
 const RANGE_FLAGS = {
-  from: moment('the beginning; by default the earliest one that the directory has'),
-  to: moment('the end; by default that of the log'),
+  from: moment('the start of the range; by default the oldest entry'),
+  to: moment('the end of the range; by default the newest entry'),
 };
 const HISTORY_DETAILS =
   'The directory is that of a member, which may be running, a standby or a backup. It is only read, but the code of the service ' +
@@ -47,7 +47,7 @@ export const COMMANDS: readonly Command[] = [
     names: ['new'],
     group: 'service',
     words: '<folder>',
-    summary: 'writes a project with a replicated service, its tests and a client',
+    summary: 'creates a project with a replicated service, its tests and a client',
     example: 'new my-service',
     run: async (line) => (await import('./service/new-project.ts')).newProject(line),
   }),
@@ -114,7 +114,7 @@ export const COMMANDS: readonly Command[] = [
     group: 'cluster',
     words: '[-Dname=value ...] [properties file ...] [directory ...]',
     flags: { json: toggle('prints one line of JSON; docs/reference/tools.md lists its fields') },
-    summary: 'finds problems of this machine, of the options for a launch, and of running components',
+    summary: 'checks this machine, launch options and running components for problems',
     example: 'doctor member0.properties',
     details:
       'Pass it the options of a component before you start it. Without a directory, it examines all components that run ' +
@@ -129,7 +129,7 @@ export const COMMANDS: readonly Command[] = [
     flags: SHOW_FLAGS,
     summary: 'shows the activity of members, archives and media drivers, updated every second on a terminal',
     example: 'top node0',
-    details: 'Without a directory, it uses all components that run on this machine.',
+    details: 'With no arguments, it discovers local processes.',
     run: async (line) => (await import('./cluster/top.ts')).top(line),
   }),
   command({
@@ -139,8 +139,7 @@ export const COMMANDS: readonly Command[] = [
     flags: { json: toggle('prints one line of JSON; docs/reference/tools.md lists its fields') },
     summary: 'explains why a cluster has no leader, why a member is missing, or why a client was refused',
     example: 'explain node0 node1 node2 node0/events.log',
-    details:
-      'Without a directory or a log, it uses all components that run on this machine. See docs/operate/troubleshooting.md.',
+    details: 'With no arguments, it discovers local processes. See docs/operate/troubleshooting.md.',
     run: async (line) => (await import('./cluster/explain.ts')).explainCluster(line),
   }),
   command({
@@ -241,22 +240,21 @@ export const COMMANDS: readonly Command[] = [
     flags: {
       listen: address('the address of the web page; localhost:7420 by default'),
       join: list('includes the machines of other consoles, separated by commas', 'urls'),
-      service: modulePath('the module that exports the service; by default the one that a member has noted'),
+      service: modulePath('the module that exports the service; by default from service.json'),
     },
-    summary: 'shows services with their state and history, and clusters, in a web page',
+    summary: 'serves a web console for clusters, service state and history',
     example: 'console --join http://node-b:7420,http://node-c:7420',
-    details: 'Without a directory, it uses all components that run on this machine. See docs/operate/monitoring.md.',
+    details: 'With no arguments, it discovers local processes. See docs/operate/monitoring.md.',
     run: async (line) => (await import('./service/console.ts')).webConsole(line),
   }),
   command({
     names: ['metrics'],
     group: 'cluster',
     words: '[directory ...]',
-    flags: { listen: address('the address at which to serve them; localhost:7421 by default') },
+    flags: { listen: address('the address to listen on; localhost:7421 by default') },
     summary: 'serves metrics of drivers, archives and cluster members for Prometheus',
     example: 'metrics --listen 0.0.0.0:7421 node0',
-    details:
-      'Without a directory, it uses all components that run on this machine. docs/reference/metrics.md lists the metrics.',
+    details: 'With no arguments, it discovers local processes. docs/reference/metrics.md lists the metrics.',
     run: async (line) => (await import('./cluster/metrics.ts')).metrics(line),
   }),
   command({
@@ -273,11 +271,17 @@ export const COMMANDS: readonly Command[] = [
   command({
     names: ['cluster-tool'],
     group: 'cluster',
-    words: '<cluster-dir> <command> ...',
-    flags: DESCRIBE_FLAGS,
-    summary: 'inspects and controls a cluster member',
+    words: '<cluster-dir | members> <command> ...',
+    flags: { ...DESCRIBE_FLAGS, credentials },
+    details:
+      'Given member addresses instead of a directory, it finds the leader for snapshot, suspend, resume, shutdown, abort, ' +
+      'transfer-leadership and list-members. By default, the leader accepts changes only from the host of a member.',
+    interrupted: 'Stopped. A request that the leader has accepted is still carried out.',
+    summary: 'inspects a member, or snapshots, suspends and shuts down its cluster',
     example: 'cluster-tool node0/cluster list-members',
-    exitCodes: '0: done; 1: the member cannot be reached, or is not the leader (is-leader); 255: any other error',
+    exitCodes:
+      '0: done; 1: the member is unreachable, is not the leader (is-leader), or did not complete the request; 255: ' +
+      'any other error',
     tool: async () => (await import('../cluster/tool/mod.ts')).CLUSTER_TOOL,
     run: async (line) => (await import('./cluster/cluster-tool.ts')).clusterTool(line),
   }),
@@ -286,13 +290,14 @@ export const COMMANDS: readonly Command[] = [
     group: 'cluster',
     words: '<members> [add <id> <address> | remove <id> | lead <id> | steps <members>]',
     flags: { credentials },
-    summary: 'lists the members of a running cluster, adds or removes one, or lets one lead',
+    summary: 'lists, adds or removes members, or transfers leadership',
     example: 'members a:9000,b:9000,c:9000 add 3 d:9000',
     details:
-      'The members are listed as for serve(), and one that runs is enough. For other clusters, give the value of ' +
-      'aeron.cluster.members in quotes, and the five endpoints of a new member. Start a new member with the option to join. ' +
-      'By default, changes are accepted only from the machine of a member. Beside members of Java, the list is changed by ' +
-      'restarts: steps takes the new list, checks the members, and names the next restart. See docs/operate/membership.md.',
+      'List the members as for serve(); one running member is enough. For other clusters, pass the value of ' +
+      'aeron.cluster.members in quotes, and the five endpoints of a new member. Start a new member with the join ' +
+      'option. By default, the leader accepts changes only from the host of a member. A cluster with Java members ' +
+      'needs a rolling restart instead: steps takes the new list and prints the next restart. See ' +
+      'docs/operate/membership.md.',
     interrupted: 'Stopped. A change that is in the log already will still be made: list the members to see.',
     run: async (line) => (await import('./cluster/members.ts')).members(line),
   }),
@@ -301,17 +306,18 @@ export const COMMANDS: readonly Command[] = [
     group: 'cluster',
     words: '<members>',
     flags: {
-      to: text('gets a subdirectory for each backup', 'folder'),
-      file: text('in place of --to: gets one backup as a .tar.gz; - is the standard output', 'file'),
-      every: duration('continues until Ctrl-C, with a backup every 12h, for example'),
-      keep: retention('deletes old backups: 7 keeps the last seven, 30d those of the last 30 days; all by default'),
+      to: text('the backup folder, with one subdirectory per backup', 'folder'),
+      file: text('writes one backup as a .tar.gz instead; - is standard output', 'file'),
+      every: duration('repeats at this interval, such as 12h, until Ctrl-C'),
+      keep: retention('retention: 7 keeps seven backups, 30d keeps 30 days; unlimited by default'),
       credentials,
     },
-    summary: 'copies a running cluster: the latest snapshots, and the log after them',
+    summary: 'backs up a running cluster: the latest snapshot and the log after it',
     example: 'backup a:9000,b:9000,c:9000 --to backups --every 1d --keep 30d',
     details:
-      'The members are listed as for serve(). For other clusters, give the value of aeron.cluster.members in quotes. A ' +
-      'backup is made from a follower if one answers. It is like the directory of a stopped member. See docs/operate/backup-and-recovery.md.',
+      'List the members as for serve(), or pass the value of aeron.cluster.members in quotes. The data comes from a ' +
+      'follower if possible. A folder holds one timeline, so use a new folder after a restore. See ' +
+      'docs/operate/backup-and-recovery.md.',
     interrupted: 'The backup was cancelled.',
     run: async (line) => (await import('./cluster/backup.ts')).backup(line),
   }),
@@ -320,17 +326,19 @@ export const COMMANDS: readonly Command[] = [
     group: 'cluster',
     words: '<backup>',
     flags: {
-      to: text('the directory of the new member, such as data/bank-0, which has no data yet', 'directory'),
-      members: count('the number of members of the new cluster; by default as many as before'),
-      until: moment('restores only what the log has up to there, such as 2026-01-31T18:00:00Z'),
-      check: toggle('only reads the backup, to see whether it can be restored'),
-      service: modulePath('with --check: loads the backup into this service'),
+      to: text('the empty data directory of the new member, such as data/bank-0', 'directory'),
+      members: count('the size of the new cluster; unchanged by default'),
+      until: moment('point-in-time recovery: stops at a time (local unless it has a zone), log position or call id'),
+      check: toggle('verifies the backup without restoring it'),
+      service: modulePath('also verifies that this service can load and replay the backup'),
     },
-    summary: 'makes the directory of a cluster member from a backup',
+    summary: "creates a member's data directory from a backup, or promotes a standby",
     example: 'restore backups --to data/bank-0',
     details:
-      'Of a folder with several backups, it takes the last one, or the one that reaches up to --until. The directory of a ' +
-      'stopped member or standby can be used in place of a backup, and so can a file of `backup --file`; - is the standard input. See docs/operate/backup-and-recovery.md.',
+      'The source is a backup, a backup folder, the directory of a stopped member or standby, or a file from ' +
+      '`backup --file`; - is standard input. From a folder, it takes the latest backup, or the first that covers ' +
+      '--until. Restore all members to the same position. They start a new timeline. Entries after --until are kept ' +
+      'in set-aside. See docs/operate/backup-and-recovery.md.',
     run: async (line) => (await import('./cluster/restore.ts')).restore(line),
   }),
   command({
@@ -338,17 +346,15 @@ export const COMMANDS: readonly Command[] = [
     group: 'cluster',
     words: '<directory> ...',
     flags: {
-      to: text('the directory of the new member, such as data/bank-0, which has no data yet', 'directory'),
-      confirm: text(
-        'the most complete directory, as the command has named it; without it, nothing is restored',
-        'directory',
-      ),
-      members: count('the number of members of the new cluster; by default as many as before'),
+      to: text('the empty data directory of the new member, such as data/bank-0', 'directory'),
+      confirm: text('the directory reported as most complete; required to restore', 'directory'),
+      members: count('the size of the new cluster; unchanged by default'),
     },
-    summary: 'compares what has survived the loss of a quorum, and restores the most complete copy',
+    summary: 'disaster recovery: finds and restores the most complete log after the loss of a quorum',
     example: 'recover old/bank-0 standby backups',
     details:
-      'The directories are those of stopped members, standbys and backups. See docs/operate/backup-and-recovery.md.',
+      'Pass the directories of stopped members, standbys and backups. Logs with conflicting entries are kept in ' +
+      'set-aside. See docs/operate/backup-and-recovery.md.',
     run: async (line) => (await import('./cluster/recover.ts')).recover(line),
   }),
   command({
@@ -356,12 +362,12 @@ export const COMMANDS: readonly Command[] = [
     group: 'cluster',
     words: '<members> [-Dname=value ...] [properties file ...]',
     flags: {
-      dir: text('gets the log and the snapshots; `aeron restore` makes members out of it', 'directory'),
+      dir: text('the data directory of the standby; promote it with `aeron restore`', 'directory'),
       service: modulePath('runs this service on the log, and takes its snapshots'),
-      address: text('with --service: hands snapshots to the members, which copy them from here', 'host:port'),
+      address: text('with --service: the address from which members copy its snapshots', 'host:port'),
       credentials,
     },
-    summary: 'follows the log of a running cluster, without a vote, until Ctrl-C',
+    summary: 'runs a non-voting replica of a cluster until Ctrl-C',
     example: 'standby a:9000,b:9000,c:9000 --dir standby',
     details: 'The members are listed as for `aeron backup`. See docs/operate/standbys.md.',
     run: async (line) => (await import('./cluster/standby.ts')).standby(line),
@@ -387,25 +393,20 @@ export const COMMANDS: readonly Command[] = [
     group: 'cluster',
     words: '<members>',
     flags: {
-      replace: text(
-        'restarts one member with the new program; {member} and {host} stand for it. Without it, you are told whom to replace',
-        'command',
-      ),
-      service: modulePath('the module with the new version, which is checked first, and must be active in the end'),
-      replay: text(
-        'first applies the log in this directory to the new version, and stops if an answer would differ',
-        'dir',
-      ),
-      from: moment('the beginning of that replay; 1h (ago) by default'),
-      timeout: duration('how long each step may take; 10m by default'),
-      check: toggle('only looks whether all members have the log, so that one may be replaced'),
+      replace: text('a shell command that restarts {member} on {host}; without it, you are prompted', 'command'),
+      service: modulePath('the new version: checked for compatibility first, and required to become active'),
+      replay: text('first replays the log in this directory, and stops if a result would differ', 'dir'),
+      from: moment('the start of that replay; 1h (ago) by default'),
+      timeout: duration('the timeout of each step; 10m by default'),
+      check: toggle('only checks that all members have caught up, so that one can be restarted'),
       credentials,
     },
-    summary: 'replaces the members of a service of aeron-ts/kit one by one, while it runs',
+    summary: 'performs a rolling upgrade or restart of a kit service',
     example: "rollout a:9000,b:9000,c:9000 --replace 'ssh {host} sudo systemctl restart ledger'",
     details:
-      'The members are listed as for serve(). It takes the followers first, waits until each has caught up, and stops at the ' +
-      'first doubt. You can stop it at any time, and start it again. See docs/operate/rolling-upgrades.md.',
+      'List the members as for serve(); one running member is enough. It restarts followers first, waits until each ' +
+      'has caught up, and stops if a step fails or members diverge. It is safe to interrupt and run again. See ' +
+      'docs/operate/rolling-upgrades.md.',
     interrupted: 'The rollout was stopped. You can start it again, or roll back to the old program.',
     run: async (line) => (await import('./cluster/rollout.ts')).rollout(line),
   }),
@@ -414,20 +415,18 @@ export const COMMANDS: readonly Command[] = [
     group: 'service',
     words: '<members>',
     flags: {
-      listen: address('the address at which it takes requests; localhost:8080 by default'),
-      service: modulePath('the module that exports the definition, from which it makes /openapi.json'),
-      origins: list(
-        'its own origin, if it has a domain name, and those of sites that may use it, separated by commas',
-        'origins',
-      ),
+      listen: address('the address to listen on; localhost:8080 by default'),
+      service: modulePath('the module that exports the service, for /openapi.json'),
+      origins: list('allowed origins, separated by commas; include its own if it has a domain name', 'origins'),
       responses: text('the JSON form of responses: tagged (default), or plain for clients in other languages', 'form'),
-      deadline: duration('how long a call may take before it is answered with 503; 10s by default'),
+      deadline: duration('the timeout of a call, after which the response is 503; 10s by default'),
       credentials,
     },
-    summary: 'serves the commands, queries and topics of a service of aeron-ts/kit by HTTP',
+    summary: 'serves the commands, queries and topics of a kit service over HTTP',
     example: 'gateway a:9000,b:9000,c:9000 --service build/shop.js',
     details:
-      'The members are listed as for serve(). Everybody who reaches the gateway can make all calls. See docs/build/http-gateway.md.',
+      'List the members as for serve(). Anyone who can reach the gateway can make any call. See ' +
+      'docs/build/http-gateway.md.',
     run: async (line) => (await import('./service/gateway.ts')).gateway(line),
   }),
   command({
@@ -435,14 +434,14 @@ export const COMMANDS: readonly Command[] = [
     group: 'service',
     words: '<dir> [path]',
     flags: {
-      at: moment('the state as it was then; by default the latest one'),
+      at: moment('the point in time; the latest state by default'),
       search: text('lists only the children whose keys contain this text'),
       limit: count('the number of children; 100 by default'),
       offset: count('continues an earlier list'),
       ...SERVICE_FLAG,
       json: toggle('prints one line of JSON; docs/operate/history.md lists its fields'),
     },
-    summary: 'shows the state of a service, as it is or as it was',
+    summary: 'shows the current or a past state of a service',
     example: 'state data/ledger-0 accounts --at 14:03',
     details: HISTORY_DETAILS,
     run: async (line) => (await import('./service/state.ts')).state(line),
@@ -477,8 +476,8 @@ export const COMMANDS: readonly Command[] = [
       ...SERVICE_FLAG,
       json: toggle('prints one line of JSON; docs/operate/history.md lists its fields'),
     },
-    summary: 'applies the log to another version of a service, and shows which calls and values would differ',
-    example: 'what-if data/ledger-0 build/ledger-mended.js --from yesterday',
+    summary: 'replays the log with another version of a service, and shows the differences',
+    example: 'what-if data/ledger-0 build/ledger-fixed.js --from yesterday',
     details: HISTORY_DETAILS,
     exitCodes: '0: nothing would differ; 2: something would; 1: an error',
     run: async (line) => (await import('./service/what-if.ts')).whatIf(line),
@@ -499,7 +498,7 @@ export const COMMANDS: readonly Command[] = [
     group: 'other',
     words: '<schema.xml> <folder>',
     flags: { 'ts-imports': toggle("imports './x.ts', for programs that Node.js runs without a build") },
-    summary: 'writes the TypeScript flyweights of a message schema',
+    summary: 'generates TypeScript codecs from an SBE schema',
     example: 'sbe messages.xml src/codecs',
     run: async (line) => (await import('./sbe.ts')).sbe(line),
   }),

@@ -71,6 +71,31 @@ export class ClusterAdmin {
     return this.#change({ kind: 'HAND_OVER', memberId }, options);
   }
 
+  /** Takes a snapshot. Resolves when the leader has stored it. */
+  snapshot(options?: ChangeOptions): Promise<string> {
+    return this.#change({ kind: 'SNAPSHOT' }, options);
+  }
+
+  /** Stops appending to the log, so that calls wait until `resume`. */
+  suspend(options?: ChangeOptions): Promise<string> {
+    return this.#change({ kind: 'SUSPEND' }, options);
+  }
+
+  /** Ends a suspension. */
+  resume(options?: ChangeOptions): Promise<string> {
+    return this.#change({ kind: 'RESUME' }, options);
+  }
+
+  /** Stops the cluster after a snapshot. Resolves when it is stored, and the followers have stopped or timed out. */
+  shutdown(options?: ChangeOptions): Promise<string> {
+    return this.#change({ kind: 'SHUTDOWN' }, options);
+  }
+
+  /** Stops the cluster without a snapshot. */
+  abort(options?: ChangeOptions): Promise<string> {
+    return this.#change({ kind: 'ABORT' }, options);
+  }
+
   /** Adds a backup to a folder, and then deletes expired ones. @throws AeronError BACKUP_FAILED, IDENTITY_MISMATCH */
   backup(options: BackupOptions): Promise<BackupResult> {
     return backUp(this.#options, options);

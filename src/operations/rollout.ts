@@ -182,7 +182,7 @@ function isDue(wanted: Service, { service, version }: ServiceFacts): boolean {
       'ROLLOUT_STOPPED',
       `version ${version} of service '${service}' is active, and --service has version ${wanted.version}` +
         (wanted.version < version
-          ? '; there is no way back after a switch, so release a later version'
+          ? '; rollback is not possible after the switch, so release a later version'
           : ` without that one; add the definition of version ${version} to it, as 'previous'`),
     );
   }

@@ -97,7 +97,7 @@ describe('the commands of docs/operate/standbys.md', () => {
 
     const restored = await run('restore standby --to site/ledger-0');
     assert.match(restored, /has the state of the service 'ledger' up to position/);
-    assert.match(restored, /It is a standby: the cluster may have answered calls after that entry/);
+    assert.match(restored, /It is a standby: the cluster may have acknowledged calls after that entry/);
     const second = await serveIn('site');
     assert.equal(await second.client.balance('ada'), 7n);
     assert.deepEqual([...notRun], []);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { type Procedure, rethrowingErrorHandler } from '../../src/agrona/internal.ts';
 import { Aeron, Wait } from '../../src/client/internal.ts';
-import { createAdminContext, requestChange } from '../../src/cluster/admin/mod.ts';
+import { type ChangeRequest, createAdminContext, findSource, requestChange } from '../../src/cluster/admin/mod.ts';
 import { isValidSnapshot, RecordingLog } from '../../src/cluster/files/mod.ts';
 import { asyncAddClusterCounter } from '../../src/cluster/protocol/mod.ts';
 import { CommitBound } from '../../src/cluster/standby/mod.ts';
@@ -38,11 +38,10 @@ function running(snapshotCount: number) {
 }
 
 /** The machine of an operator. */
-function operatorIn(world: SimulatedWorld) {
-  const { host, aeronDirectoryName } = SimulatedMediaDriver.launch(
-    world.host('operator', { addresses: ['10.0.0.9'] }),
-    { aeronDirectoryName: '/dev/shm/embedded' },
-  );
+function operatorIn(world: SimulatedWorld, machine = world.host('operator', { addresses: ['10.0.0.9'] })) {
+  const { host, aeronDirectoryName } = SimulatedMediaDriver.launch(machine, {
+    aeronDirectoryName: '/dev/shm/embedded',
+  });
   const { platform } = host.process('command');
   const aeron = Aeron.connectBlocking({
     platform,
@@ -85,8 +84,33 @@ describe('An operator of a running cluster', () => {
     }
   });
 
-  it('may not change the members from another host', () => {
+  for (const [kind, memberCount, snapshotCount] of [
+    ['SHUTDOWN', 3, 2],
+    ['ABORT', 1, 1],
+  ] as const) {
+    it(`is told by the leader of ${memberCount} when a snapshot, a suspension and ${kind} are complete`, () => {
+      const world = new SimulatedWorld({ seed: 1, idleNs: IDLE_NS });
+      const cluster = SimulatedCluster.launch(world, { memberCount, newService: () => ({ onSessionMessage() {} }) });
+      assert(world.runUntil(() => cluster.leader !== undefined, 10 * SECOND));
+      const { run, asking } = operatorIn(world, cluster.members[0]!.host);
+      const endpoints = run(findSource(asking)).offer.members.all.map((member) => member.endpoints.consensus);
+      const ask = (request: ChangeRequest['kind']) =>
+        run(requestChange(asking, endpoints, { kind: request }, () => {}));
+      assert.throws(() => ask('RESUME'), /unable to RESUME while the cluster is ACTIVE/);
+      for (const request of ['SNAPSHOT', 'SUSPEND', 'RESUME', kind] as const) {
+        assert.match(ask(request), new RegExp(`${request} applied successfully`));
+      }
+      for (const { host } of cluster.members) {
+        const snapshots = RecordingLog.read(host.process('reader').platform, '/cluster').filter(isValidSnapshot);
+        assert.equal(snapshots.length, 2 * snapshotCount);
+      }
+      assert(world.runUntil(() => cluster.leader === undefined, SECOND));
+    });
+  }
+
+  it('may neither change nor stop the cluster from another host', () => {
     const { run, asking } = operatorIn(running(0).world);
+    assert.throws(() => run(requestChange(asking, ENDPOINTS, { kind: 'ABORT' }, () => {})), /Not authorised for ABORT/);
     assert.throws(() => run(requestChange(asking, ENDPOINTS, { kind: 'REMOVE', memberId: 0 }, () => {})), {
       code: 'CHANGE_REFUSED',
       message: /Not authorised/,

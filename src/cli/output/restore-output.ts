@@ -10,7 +10,7 @@ export function printRestored(result: RestoreResult, to: string | undefined): vo
   );
   if (result.isStandby) {
     console.log(
-      'It is a standby: the cluster may have answered calls after that entry, and those are missing. If a member has survived, ' +
+      'It is a standby: the cluster may have acknowledged calls after that entry, and those are missing. If a member has survived, ' +
         'compare with `aeron restore <its directory> --check`',
     );
   }

@@ -39,7 +39,7 @@ export async function webConsole(
   });
   console.log(
     `The console is at ${server.url}#token=${token}\n` +
-      'With this token, you can see the state and the history of services, take snapshots, and suspend and end clusters.\n' +
+      'With this token, you can see the state and the history of services, take snapshots, and suspend and shut down clusters.\n' +
       `For readers, who can only see: ${server.url}#token=${readerToken}\n` +
       'Without a token, the page shows numbers, names and errors, but neither state nor history.',
   );

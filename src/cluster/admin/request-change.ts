@@ -22,6 +22,8 @@ import { Questions } from './questions.ts';
 
 /** The time between an answer and the next request. */
 const REPEAT_NS = 100 * MILLISECOND_NS;
+/** A leader that shares its thread with the service is silent while that writes a snapshot. */
+const SNAPSHOT_NS = 300 * SECOND_NS;
 
 /** What an operator asks the leader for. */
 export interface ChangeRequest {
@@ -47,9 +49,11 @@ export function* requestChange(
 ): Procedure<string> {
   const { clusterBackupResponseTimeoutNs: timeoutNs, platform } = asking.context;
   const id = BigInt(Math.floor(platform.random.nextDouble() * Number.MAX_SAFE_INTEGER));
+  let patienceNs = timeoutNs;
   let deadlineNs = platform.clock.nanoTime() + timeoutNs;
   const onUnderWay = (text: string) => {
-    deadlineNs = platform.clock.nanoTime() + timeoutNs;
+    patienceNs = change.kind === 'SNAPSHOT' || change.kind === 'SHUTDOWN' ? SNAPSHOT_NS : timeoutNs;
+    deadlineNs = platform.clock.nanoTime() + patienceNs;
     onProgress(printable(text));
   };
   const questions = new Questions(endpoints, (endpoint) =>
@@ -63,7 +67,7 @@ export function* requestChange(
   }
   const reason = isRefused()
     ? `${questions.failures.join('; ')}. By default, only the machines of members may ask; otherwise their authorisation service decides`
-    : `no leader has answered for ${formatDuration(timeoutNs)}. Check that a majority of the members is running. A leader of ` +
+    : `no leader has answered for ${formatDuration(patienceNs)}, so the outcome is unknown. Check that a majority of the members is running. A leader of ` +
       "Java's, or of an earlier release, does not know this request";
   throw new AeronError('CHANGE_REFUSED', printable(answer?.text ?? reason));
 }

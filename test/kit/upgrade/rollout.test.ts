@@ -107,18 +107,14 @@ describe('aeron rollout', () => {
       await Promise.all([
         expect(rollout, 1, /another rollout for .* is running: process \d+/),
         runBlock('check'),
-        expect(
-          `npx aeron rollout ${members[2]},${members[0]} --check`,
-          1,
-          /the cluster has 3 members, and the list has the members 2, 0: list each/,
-        ),
+        expect(`npx aeron rollout ${members[2]},${members[0]} --check`, 0, /All members have the log/),
       ]);
       assert.equal(await byHand.kill('SIGINT'), 1);
       assert.match(byHand.output, /The rollout was stopped/);
       await expect(
         `${rollout} --replace 'exit 3'`,
         1,
-        /command for member \d has ended with exit code 3\. Members replaced: none/,
+        /command for member \d failed with exit code 3\. Members replaced: none/,
       );
       await expect(`${rollout} --replace true --timeout 1s`, 1, /after 1 s \(--timeout\), /);
       await expect(
@@ -140,7 +136,7 @@ describe('aeron rollout', () => {
     assert.doesNotMatch(outputs.join('\n'), /MEMBERS_DIFFER|UPGRADE_FAILED/);
 
     await expect(`${rollout} --service build/ledger.js`, 0, /Version 2 of service 'ledger' is active already/);
-    await expect(`${rollout} --service build/ledger-1.js`, 1, /no way back after a switch/);
+    await expect(`${rollout} --service build/ledger-1.js`, 1, /rollback is not possible/);
   });
 
   it('leaves a log that the tools replay through the switch', async () => {
