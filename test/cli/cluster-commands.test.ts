@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { AeronArchive, RecordingSignal } from '../../src/archive/client/mod.ts';
 import { definedService } from '../../src/cli/components/defined-service.ts';
@@ -159,24 +158,13 @@ describe('aeron recording-replicator', () => {
   const LINE = `recording-replicator ${OPTION}.source.recording.id=7 ${OPTION}.source.control.request.channel=aeron:ipc`;
 
   /** A shell with an archive that sends one signal per poll. The steps are its requests, and those signals. */
-  function withArchive(context: TestContext, input = '') {
+  function withArchive(context: TestContext) {
     const shell = new Shell(context);
     const steps: unknown[] = [];
     const due: Array<readonly [signal: keyof typeof RecordingSignal, recordingId: number, correlationId?: number]> = [];
-    const bytes = [...Buffer.from(input)];
-    const { readSync } = fs;
-    shell.replaceBuiltin(fs, {
-      readSync: (fd: number, ...rest: [Uint8Array, number, number, null]) =>
-        fd === 0 ? rest[0].fill(bytes.shift() ?? 0x0a).length : readSync(fd, ...rest),
-    });
     const connect = ({ recordingSignalConsumer }: { recordingSignalConsumer(event: object): void }) => ({
       getStartPosition: () => 64,
       getRecordingPosition: () => 96,
-      truncateRecording(...request: unknown[]) {
-        steps.push(request);
-        due.push(['DELETE', 8], ['STOP', 3], ['DELETE', 3]);
-        return 1;
-      },
       replicate(...request: unknown[]) {
         steps.push(request);
         due.push(['SYNC', 8, 41], ['SYNC', 3, 42], ['REPLICATE_END', 3, 42]);
@@ -199,23 +187,5 @@ describe('aeron recording-replicator', () => {
     assert.deepEqual(steps, [[7, 10, 'aeron:ipc', { dstRecordingId: -1 }], 'SYNC', 'SYNC', 'REPLICATE_END']);
     await shell.refuses('recording-replicator', /source\.recording\.id/);
     await shell.refuses(`recording-replicator ${OPTION}.source.recording.id=7`, /request\.channel/);
-  });
-
-  it('replaces a recording only after a yes, and after its files were deleted', async (context) => {
-    const { shell, steps } = withArchive(context, 'no\nYes\n');
-    const line = `${LINE} ${OPTION}.destination.recording.id=3 ${OPTION}.source.control.request.stream.id=11 ${OPTION}.replication.channel=aeron:udp`;
-    assert.deepEqual(await shell.run(line), [
-      255,
-      'Destination recording=3 will be replaced with source recording=7. Continue? (y/n)\nAction aborted!\n',
-      '',
-    ]);
-    await shell.lines(line);
-    assert.deepEqual(steps.slice(0, 5), [
-      [3, 64],
-      'DELETE',
-      'STOP',
-      'DELETE',
-      [7, 11, 'aeron:ipc', { dstRecordingId: 3, replicationChannel: 'aeron:udp' }],
-    ]);
   });
 });

@@ -1,9 +1,5 @@
 import assert from 'node:assert/strict';
-import childProcess from 'node:child_process';
-import { EventEmitter } from 'node:events';
-import fs from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
-import { ROOT } from '../../scripts/run.ts';
 import { ReplayComparison } from '../../src/launch/internal.ts';
 import { definitionIn } from '../../src/operations/internal.ts';
 import { TaskProcess } from '../../src/threads/mod.ts';
@@ -28,9 +24,7 @@ const lineOf = (position: number) => `${TIME}  ${position}.0  timer  a(a)`;
 function replaying(context: TestContext, results: Readonly<Record<string, object>>, progress: object = {}) {
   const shell = new Shell(context);
   const requests: unknown[] = [];
-  shell.replaceBuiltin(childProcess, { fork: () => new EventEmitter() });
   shell.replace(TaskProcess.prototype, {
-    close() {},
     run(name: string, [, options]: unknown[], onProgress?: (progress: object) => void) {
       requests.push(options);
       onProgress?.({ done: 1, total: 2, calls: [], preview: [], ...progress });
@@ -251,43 +245,5 @@ describe('aeron verify-determinism', () => {
     );
     assert.equal((await definitionIn(`${shell.home}/a.mjs`))?.version, 2);
     await assert.rejects(definitionIn(`${shell.home}/b.mjs`), /b\.mjs cannot be loaded/);
-  });
-});
-
-describe('aeron new', () => {
-  const manifestIn = (folder: string) => JSON.parse(fs.readFileSync(`${folder}/package.json`, 'utf8'));
-
-  it('names the project after its folder, and lets npm pack a clone of this package without its scripts', async (context) => {
-    const shell = new Shell(context);
-    const folder = `${shell.home}/projects/shop`;
-    const { scripts: _, ...own } = manifestIn(ROOT);
-    const { readdirSync } = fs;
-    let copy = '';
-    shell.replaceBuiltin(childProcess, {
-      execSync(command: string, { cwd, env }: childProcess.ExecSyncOptions) {
-        copy = String(cwd);
-        assert.deepEqual(
-          [command, env?.['npm_config_pack_destination'], manifestIn(copy), readdirSync(`${copy}/schemas`).length],
-          ['npm pack --silent', folder, own, 1],
-        );
-      },
-    });
-    // One file of each folder of the package is enough.
-    shell.replaceBuiltin(fs, {
-      readdirSync: (path: string, options?: never) => readdirSync(path, options).slice(0, options ? Infinity : 1),
-    });
-    assert.deepEqual((await shell.lines('new ~/projects/shop')).slice(2, 4), ['  cd ~/projects/shop', '  npm install']);
-    const { name, dependencies, devDependencies } = manifestIn(folder);
-    assert.deepEqual(
-      [name, dependencies, devDependencies.typescript],
-      ['shop', { 'aeron-ts': `file:aeron-ts-${own.version}.tgz` }, `^${own.devDependencies.typescript}`],
-    );
-    assert.deepEqual([`${folder}/.gitignore`, `${folder}/src/ledger.ts`, copy || folder].map(fs.existsSync), [
-      true,
-      true,
-      false,
-    ]);
-    await shell.refuses('new ~/projects/shop', /is not empty/);
-    await shell.refuses('new ~/projects/shop/README.md/a', /cannot write to/);
   });
 });

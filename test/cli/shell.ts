@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -84,23 +83,6 @@ export class Shell {
         before ? Object.defineProperty(target, name, before) : Reflect.deleteProperty(target, name),
       );
     }
-  }
-
-  /** Replaces functions of a module of Node.js, also where they are imported by name. */
-  replaceBuiltin<T extends object>(module: T, fakes: { readonly [Name in keyof T]?: unknown }): void {
-    this.#undo.unshift(syncBuiltinESMExports);
-    this.replace(module, fakes);
-    syncBuiltinESMExports();
-  }
-
-  /** Ends each sleep at once, after `pass` has got its length in milliseconds. */
-  skipSleeps(pass: (ms: number, signal?: AbortSignal) => unknown = () => {}): void {
-    const setTimeout = async (ms: number, _: unknown, options?: { readonly signal?: AbortSignal }) => {
-      options?.signal?.throwIfAborted();
-      pass(ms, options?.signal);
-      options?.signal?.throwIfAborted();
-    };
-    this.replaceBuiltin(timers, { setTimeout });
   }
 
   /** Ends a command as Ctrl-C does. Handlers do not get the name of the signal, so that they do not raise it again. */

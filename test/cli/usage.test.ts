@@ -22,10 +22,12 @@ import { Shell } from './shell.ts';
 const FLAGS: Readonly<Record<string, string>> = {
   'clustered-service-container': 'service definition',
   'doctor explain log-inspector segment-inspector': 'json',
-  'top aeron-stat error-stat loss-stat stream-stat backlog-stat driver-tool archive-tool cluster-tool': 'json watch',
+  'top aeron-stat error-stat loss-stat stream-stat backlog-stat driver-tool archive-tool': 'json watch',
+  'cluster-tool': 'json watch credentials',
   console: 'listen join service',
   metrics: 'listen',
   members: 'credentials',
+  skip: 'timeout force',
   backup: 'to file every keep credentials',
   restore: 'to members until check service',
   recover: 'to confirm members',
@@ -227,6 +229,8 @@ describe('a command line', () => {
       ...['add 3', 'add x d:1', 'remove', 'lead 1 2', 'drop 1', 'steps'].map((words) => `members a:1 ${words}`),
     ],
     [/'d' must have a host and a port/, 'members a:1 add 3 d', 'members d'],
+    [/the others need the cluster directory/, 'cluster-tool a:1 errors', 'cluster-tool a:1,b:1 snapshot 1'],
+    [/--credentials ~\/a cannot be used: ENOENT/, 'members a:1 --credentials ~/a'],
     [/needs <dir>/, 'state', 'history', 'what-if'],
     [
       /does not know what to do with 'x'/,
@@ -342,13 +346,9 @@ describe('the terminal', () => {
     const shell = new Shell(context);
     shell.write('input', 'jä\n\nn');
     const input = fs.openSync(`${shell.home}/input`, 'r');
-    const { readSync } = fs;
-    shell.replaceBuiltin(fs, {
-      readSync: (fd: number, ...rest: [Uint8Array, number, number, null]) => (fd === 0 ? readSync(input, ...rest) : 0),
-    });
-    const lines = Array.from({ length: 4 }, readLine);
+    const lines = Array.from({ length: 4 }, () => readLine(input));
     fs.closeSync(input);
-    assert.deepEqual([...lines, readLine()], ['jä', '', 'n', undefined, undefined]);
+    assert.deepEqual([...lines, readLine(input)], ['jä', '', 'n', undefined, undefined]);
   });
 });
 

@@ -82,10 +82,10 @@ export async function printAll(pieces: Iterable<string>): Promise<void> {
 }
 
 /** Blocks until the user has entered a line. Returns undefined at the end of the input. */
-export function readLine(): string | undefined {
+export function readLine(descriptor = 0): string | undefined {
   const bytes: number[] = [];
   const byte = new Uint8Array(1);
-  while (readByte(byte)) {
+  while (readByte(descriptor, byte)) {
     if (byte[0] === 0x0a) {
       return new TextDecoder().decode(Uint8Array.from(bytes));
     }
@@ -94,9 +94,9 @@ export function readLine(): string | undefined {
   return bytes.length === 0 ? undefined : new TextDecoder().decode(Uint8Array.from(bytes));
 }
 
-function readByte(byte: Uint8Array): boolean {
+function readByte(descriptor: number, byte: Uint8Array): boolean {
   try {
-    return readSync(0, byte, 0, 1, null) === 1;
+    return readSync(descriptor, byte, 0, 1, null) === 1;
   } catch {
     return false;
   }

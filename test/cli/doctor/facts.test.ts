@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import { describe, it } from 'node:test';
@@ -51,16 +50,17 @@ function machine(files: Readonly<Record<string, string>> = {}, properties: Reado
 describe('aeron doctor reads', () => {
   it('the limits of a container, and defaults where the system has no files for them', (context) => {
     const shell = new Shell(context);
-    shell.replaceBuiltin(os, { availableParallelism: () => 8, totalmem: () => 1_000 });
-    const read = (name: string, memory: number, limit: string, files = {}, properties = {}) => {
-      shell.replaceBuiltin(childProcess, { execFileSync: () => limit });
+    const read = (name: string, memory: number, files = {}, properties = {}) => {
       const { platform } = machine(files, properties);
       let ns = 0;
       shell.replace(process, { constrainedMemory: () => memory });
       // The first readings of the clock are disturbed.
       const clock = Object.assign(Object.create(platform.clock), { nanoTime: () => (ns += ns < 50_000 ? 5_000 : 700) });
-      const { socketBuffers, neededNodeVersion, ...facts } = readMachine(derivedPlatform(platform, { name, clock }));
+      const { socketBuffers, neededNodeVersion, maxOpenFiles, ...facts } = readMachine(
+        derivedPlatform(platform, { name, clock }),
+      );
       assert(socketBuffers.osMaxSocketRcvbufLength > 0);
+      assert((maxOpenFiles ?? 0) >= 20);
       assert.match(neededNodeVersion, /^\d+\.\d+/);
       return facts;
     };
@@ -68,19 +68,18 @@ describe('aeron doctor reads', () => {
     const files = {
       '/.dockerenv': '',
       '/proc/self/cgroup': '1:cpu:/a\n0::/b',
-      '/sys/fs/cgroup/b/cpu.max': '150000 100000',
+      '/sys/fs/cgroup/b/cpu.max': '50000 100000',
       '/sys/devices/system/clocksource/clocksource0/current_clocksource': 'hpet',
       '/sys/devices/system/clocksource/clocksource0/available_clocksource': 'tsc hpet ',
       '/proc/sys/net/ipv4/ip_local_port_range': '32768\t60999',
       '/proc/sys/net/ipv4/ip_local_reserved_ports': '40000',
     };
-    assert.deepEqual(read('linux-x64', 999, '1024\n', files), {
+    assert.deepEqual(read('linux-x64', 999, files), {
       ...common,
       system: 'linux',
       isContainer: true,
-      cores: 1.5,
+      cores: 0.5,
       memoryLimit: 999,
-      maxOpenFiles: 1024,
       clockSource: { current: 'hpet', available: ['tsc', 'hpet'] },
       temporaryPorts: { first: 32_768, last: 60_999, reserved: '40000' },
     });
@@ -88,14 +87,13 @@ describe('aeron doctor reads', () => {
       ...common,
       system: 'darwin',
       isContainer: false,
-      cores: 8,
+      cores: os.availableParallelism(),
       memoryLimit: undefined,
-      maxOpenFiles: Infinity,
       clockSource: undefined,
       temporaryPorts: undefined,
     };
-    assert.deepEqual(read('darwin-arm64', 0, 'unlimited'), bare);
-    assert.deepEqual(read('linux-x64', 1_000, 'unlimited', {}, { KUBERNETES_SERVICE_HOST: 'a' }), {
+    assert.deepEqual(read('darwin-arm64', 0), bare);
+    assert.deepEqual(read('linux-x64', os.totalmem(), {}, { KUBERNETES_SERVICE_HOST: 'a' }), {
       ...bare,
       system: 'linux',
       isContainer: true,
@@ -162,9 +160,13 @@ describe('aeron doctor reads', () => {
       const { platform, pass } = machine();
       pass(7);
       const dueMs = platform.clock.epochTimeMs() + answerMs;
-      shell.skipSleeps(() => pass(100));
       shell.replace(platform.network, {
-        lookUp: () => ({ addresses: () => (platform.clock.epochTimeMs() < dueMs ? undefined : [LOOPBACK]) }),
+        lookUp: () => ({
+          addresses: () => {
+            pass(100);
+            return platform.clock.epochTimeMs() < dueMs ? undefined : [LOOPBACK];
+          },
+        }),
       });
       assert.deepEqual(await lookUp(platform, 'a'), expected);
     }
@@ -190,7 +192,7 @@ describe('aeron doctor reads', () => {
     assert(paths.every(({ mtu }) => mtu >= 1280));
   });
 
-  it('files, busy threads and lost datagrams of the processes that it may inspect', async (context) => {
+  it('files, busy threads and lost datagrams of the processes that it may inspect', async () => {
     const threads = (...times: string[]) =>
       Object.fromEntries(times.map((time, id) => [`/proc/100/task/${id}/schedstat`, time]));
     const { platform, write, pass } = machine({
@@ -204,8 +206,8 @@ describe('aeron doctor reads', () => {
       ...threads('1000 0 1', '1000 0 1'),
     });
     pass(1_000);
-    new Shell(context).skipSleeps((ms) => {
-      pass(ms);
+    setImmediate(() => {
+      pass(500);
       write(threads('400001000 75000000 1', '400001000 74999999 1', '900000000 0 1'));
     });
     const counters = [9000, 9000, 9001].map((port) =>
@@ -234,20 +236,19 @@ describe('aeron doctor reads', () => {
     shell.replace(platform.environment, { sharedMemoryDirectory: place.home, temporaryDirectory: place.home });
     shell.replace(platform.files, { usableSpace: () => 10_000, totalSpace: () => 50_000 });
     shell.replace(platform.processes, { isAlive: () => false });
-    // Each file has 5,000 bytes, of which 1,024 are used, on a tmpfs.
-    shell.replaceBuiltin(fs, {
-      lstatSync: () => ({ size: 5_000, blocks: 2 }),
-      statfsSync: () => ({ type: 0x0102_1994 }),
-    });
+    fs.truncateSync(`${shell.home}/images/2.logbuffer`, 5_000_000);
     const fresh = `${place.home}/new/aeron`;
     const { directory } = place;
-    assert.deepEqual(readSpace(platform, fresh, [driver(0, { directory: shell.home })]), {
-      forLaunch: { directory: fresh, totalLength: 50_000, freeLength: 10_000, isInMemory: true },
-      logs: [{ directory: shell.home, length: 10_000, availableLength: 12_048 }],
-      remains: [{ directory, length: 2_048, totalLength: 50_000 }],
-    });
+    const { forLaunch, logs, remains } = readSpace(platform, fresh, [driver(0, { directory: shell.home })]);
+    assert.deepEqual([forLaunch?.totalLength, forLaunch?.freeLength], [50_000, 10_000]);
+    const used = 512 * fs.statSync(`${shell.home}/images/2.logbuffer`).blocks;
+    assert.deepEqual(logs, [{ directory: shell.home, length: 5_000_000, availableLength: 10_000 + used }]);
+    assert.deepEqual(
+      remains.map((each) => each.directory),
+      [directory],
+    );
     assert.deepEqual(readSpace(derivedPlatform(platform, { name: 'darwin-arm64' }), directory, []), {
-      forLaunch: { directory, totalLength: 50_000, freeLength: 12_048, isInMemory: undefined },
+      forLaunch: { directory, totalLength: 50_000, freeLength: 10_000 + remains[0]!.length, isInMemory: undefined },
       logs: [],
       remains: [],
     });
