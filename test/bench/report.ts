@@ -1,67 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../scripts/run.ts';
-import { draw } from './chart.ts';
 import type { Benchmark } from './compare.ts';
 import { type KeptResult, readResults } from './results.ts';
-import { median, TITLES } from './table.ts';
 
-/** A chart of one value of all rows that match. The groups of the pattern are the labels. */
-interface ChartOfRows {
-  readonly benchmark: string;
-  readonly title: string;
-  readonly pattern: RegExp;
-  /** The name of the value, and the unit of the chart with its size. See `Measure`. */
-  readonly value: readonly [key: string, unit: string, size: number];
-}
-
-const RATE = ['rate', 'k msg/s', 1e3] as const;
-const TIME = ['p50', 'µs', 1e3] as const;
-
-const CHARTS: readonly ChartOfRows[] = [
-  {
-    benchmark: 'cluster',
-    title: 'Messages through three members, window 1000',
-    pattern: /^3 members, (sync level \d), window 1000, 32 B, (load from \w+)$/,
-    value: RATE,
-  },
-  {
-    benchmark: 'cluster',
-    title: 'Round trip through three members, median',
-    pattern: /^3 members, (sync level \d), one outstanding, 32 B, (load from \w+)$/,
-    value: TIME,
-  },
-  { benchmark: 'growth', title: 'Messages by length, window 100', pattern: /window 100, (\d+ B)/, value: RATE },
-  { benchmark: 'growth', title: 'Messages by number of clients', pattern: /(\d+ clients)/, value: RATE },
-  {
-    benchmark: 'growth',
-    title: 'Messages by number of members',
-    pattern: /^(\d members?),.* window 1000/,
-    value: RATE,
-  },
-  {
-    benchmark: 'growth',
-    title: 'Process start to leader, no snapshot',
-    pattern: /^1 member started, (.* M messages)/,
-    value: ['no snapshot', 'ms', 1e6],
-  },
-  {
-    benchmark: 'kit',
-    title: 'Calls, window 1000',
-    pattern: /(\d members?, sync level \d), window 1000/,
-    value: ['rate', 'k calls/s', 1e3],
-  },
-  {
-    benchmark: 'kit',
-    title: 'One call at a time, median',
-    pattern: /(\d members?, sync level \d), one outstanding/,
-    value: TIME,
-  },
-  { benchmark: 'peers', title: 'One write at a time, median', pattern: /(.*)/, value: TIME },
-  { benchmark: 'peers', title: '1000 writes at a time', pattern: /(.*)/, value: ['many-rate', 'k writes/s', 1e3] },
-];
-
-/** Fills the tables of docs/reference/benchmarks.md, and draws its charts. Returns the names of the benchmarks that had results. */
+/** Fills the tables of docs/reference/benchmarks.md. Returns the names of the benchmarks that had results. */
 export function report(benchmarks: Readonly<Record<string, Benchmark>>): string[] {
   const docs = join(ROOT, 'docs/reference');
   const page = join(docs, 'benchmarks.md');
@@ -69,12 +12,7 @@ export function report(benchmarks: Readonly<Record<string, Benchmark>>): string[
   for (const [name, benchmark] of Object.entries(benchmarks)) {
     const results = latestResults(readResults(), name, benchmark.names);
     if (results.length > 0) {
-      const images = CHARTS.filter((chart) => chart.benchmark === name).map((chart, index) => {
-        const file = `benchmarks-${name}-${index + 1}.svg`;
-        writeFileSync(join(docs, file), chartOf(chart, results));
-        return `![${chart.title}; the table has the same values](${file})`;
-      });
-      sections.set(name, [sourceOf(results), ...images, tableOf(benchmark, results)].join('\n\n'));
+      sections.set(name, [sourceOf(results), tableOf(benchmark, results)].join('\n\n'));
     }
   }
   writeFileSync(page, fillPage(readFileSync(page, 'utf8'), sections));
@@ -138,19 +76,4 @@ function sourceOf(results: readonly KeptResult[]): string {
 
 function tableOf({ heading, rows }: Benchmark, results: readonly KeptResult[]): string {
   return [heading(Object.keys(results[0]!.sides)), ...results.map(rows)].join('\n');
-}
-
-function chartOf({ title, pattern, value: [key, unit, size] }: ChartOfRows, results: readonly KeptResult[]): string {
-  const shown = results.filter(({ name }) => pattern.test(name));
-  return draw({
-    title,
-    unit,
-    series: Object.keys(shown[0]?.sides ?? {}).map((side) => TITLES[side] ?? ''),
-    groups: shown.map(({ name, sides }) => ({
-      label: pattern.exec(name)!.slice(1).join(', '),
-      values: Object.values(sides).map(
-        (rounds) => median(rounds.map((measure) => measure[key]!).sort((a, b) => a - b)) / size,
-      ),
-    })),
-  });
 }

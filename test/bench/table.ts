@@ -1,4 +1,3 @@
-import { short } from './chart.ts';
 import type { Measure } from './measurement.ts';
 
 /** What one run of the benchmark has measured for one row, or for several with the same beginning. */
@@ -86,4 +85,9 @@ function unitOf(key: string, value: number): { unit: string; size: number } {
     return value >= 1e6 ? { unit: 'M msg/s', size: 1e6 } : { unit: 'k msg/s', size: 1e3 };
   }
   return value >= 1e7 ? { unit: 'ms', size: 1e6 } : { unit: 'µs', size: 1e3 };
+}
+
+/** Three digits, or all digits before the point. */
+function short(value: number): string {
+  return value.toFixed(value < 10 ? 2 : value < 100 ? 1 : 0);
 }
