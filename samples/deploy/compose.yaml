@@ -1,10 +1,24 @@
 # Three members on one machine, to try the image: docker compose up --build
-x-member: &member
+#
+# To replace a member in a rolling upgrade (without --force-recreate, Compose keeps a container whose image is unchanged):
+#   docker compose up -d --no-deps --build --force-recreate ledger-0
+x-image: &image
   build: .
   environment:
     MEMBERS: ledger-0:9000,ledger-1:9000,ledger-2:9000
+    AERON_MONITOR: 0.0.0.0:7421
   shm_size: 512mb
+
+x-member: &member
+  <<: *image
   restart: on-failure
+  # Time for the snapshot that is taken when the whole cluster stops.
+  stop_grace_period: 2m
+  healthcheck:
+    # The image has no curl, and starting Node.js for each probe would be expensive.
+    test: [CMD, bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/7421 && printf "GET /readyz HTTP/1.0\r\n\r\n" >&3 && grep -q "^HTTP/1.1 200" <&3']
+    interval: 5s
+    start_period: 1m
 
 services:
   ledger-0:
@@ -21,10 +35,14 @@ services:
     volumes: ['data-2:/ledger/data']
   # docker compose run --rm client
   client:
-    <<: *member
+    <<: *image
     entrypoint: [node, /app/build/client.js]
-    restart: 'no'
     profiles: [client]
+  # The names of the members resolve only in this network: docker compose run --rm aeron members ledger-0:9000
+  aeron:
+    <<: *image
+    entrypoint: [aeron]
+    profiles: [tools]
 
 volumes:
   data-0:

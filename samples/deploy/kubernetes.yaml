@@ -24,6 +24,7 @@ spec:
   template:
     metadata:
       labels: { app: ledger }
+      annotations: { prometheus.io/scrape: 'true', prometheus.io/port: '7421' }
     spec:
       affinity:
         podAntiAffinity:
@@ -31,6 +32,8 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: { app: ledger }
+      # Time for the snapshot that is taken when the whole cluster stops.
+      terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
@@ -52,11 +55,19 @@ spec:
               value: ledger.$(NAMESPACE).svc.cluster.local
             - name: MEMBERS
               value: ledger-0.$(DOMAIN):9000,ledger-1.$(DOMAIN):9000,ledger-2.$(DOMAIN):9000
+            - { name: AERON_MONITOR, value: '0.0.0.0:7421' }
+            - { name: AERON_LOG_FORMAT, value: json }
+          ports:
+            - { name: monitor, containerPort: 7421 }
           # A member is ready when it leads, or has caught up with the leader.
           readinessProbe:
-            exec:
-              command: [sh, -c, 'aeron top --json data | grep -q ''"electionState":"CLOSED"''']
+            httpGet: { path: /readyz, port: monitor }
+            periodSeconds: 2
+          # A member stays healthy during a long replay and without a quorum, when a restart would not help.
+          livenessProbe:
+            httpGet: { path: /healthz, port: monitor }
             timeoutSeconds: 5
+            failureThreshold: 12
           # No limit for the processor: a member that is throttled misses its heartbeats.
           resources:
             requests: { cpu: '1', memory: 2Gi }
@@ -92,7 +103,7 @@ spec:
   selector:
     matchLabels: { app: ledger }
 ---
-# Only members, and pods with the label ledger-client, reach the members.
+# Only members, labelled pods and Prometheus reach the members. Policies do not block the probes of the kubelet.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -110,3 +121,15 @@ spec:
             matchLabels: { ledger-client: 'true' }
       ports:
         - { protocol: UDP, port: 9000 }
+    # Backups, standbys, `aeron rollout` and `aeron members` also use the consensus and archive ports, and ephemeral ones.
+    - from:
+        - podSelector:
+            matchLabels: { ledger-admin: 'true' }
+      ports:
+        - { protocol: UDP }
+    # Put in the namespace of your Prometheus.
+    - from:
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: monitoring }
+      ports:
+        - { protocol: TCP, port: 7421 }
