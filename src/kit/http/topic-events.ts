@@ -19,6 +19,7 @@ const MAX_STALLS = 4;
 /** What waits in the gateway for a slow reader: bytes of events, and then messages. The rest waits in the topic's history. */
 const MAX_BUFFERED_LENGTH = 16 * 1024;
 const MAX_QUEUED = 64;
+const MAX_QUEUED_LENGTH = 256 * 1024;
 
 const encoder = new TextEncoder();
 
@@ -98,6 +99,7 @@ export function topicEvents(
       const messages: Following<unknown> = follow({
         after,
         maxQueued: MAX_QUEUED,
+        maxQueuedLength: MAX_QUEUED_LENGTH,
         signal,
         // Without this id, a reader that loses its connection before the first message would miss those in between.
         onStart: (number) => send('event: start\n', number, number),

@@ -85,7 +85,9 @@ describe('a gateway process', () => {
       const { pid } = cluster.processes[0]!;
       process.kill(pid, 'SIGSTOP');
       test.after(() => process.kill(pid, 'SIGCONT'));
-      const { refusal } = await overload(test, 350, '/total', JSON.stringify('x'.repeat(120_000)));
+      // The parsed rows would fill the heap if waiting calls retained them.
+      const upload = JSON.stringify({ text: 'x'.repeat(100_000), rows: Array(10_000).fill({}) });
+      const { refusal } = await overload(test, 300, '/total', upload);
       assert.match(refusal, /maxWaitingLength/);
       const served = assertServed();
       process.kill(pid, 'SIGCONT');
