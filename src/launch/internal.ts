@@ -25,7 +25,6 @@ export { complete } from './complete.ts';
 export { ConsensusModule } from './consensus-module.ts';
 export { ownDirectory } from './directory-owner.ts';
 export type { LaunchSettings } from './launch-settings.ts';
-export { type ListenAddress, listenAddressOf } from './listen-address.ts';
 export { type LogFields, type Logger, type LogOptions, logTargetOf, newLog, warnTo } from './log.ts';
 export { MediaDriver } from './media-driver.ts';
 export { monitorMember } from './member-monitor.ts';
