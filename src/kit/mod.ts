@@ -17,6 +17,8 @@
  *
  * @module aeron-ts/kit
  */
+
+export type { LogFields, Logger, LogOptions } from '../launch/internal.ts';
 export { connect } from './connect.ts';
 export {
   CallError,
