@@ -5,6 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { rolldown } from 'rolldown';
 import { ROOT } from '../../../scripts/run.ts';
 import { CallError, type HttpClientOptions, httpClient, Rejection } from '../../../src/kit/http/browser.ts';
+import type { FollowOptions } from '../../../src/kit/mod.ts';
 import type { notes } from './notes.ts';
 import { SimulatedGateway } from './simulated-gateway.ts';
 
@@ -118,6 +119,30 @@ describe('the client for browsers', () => {
         code: 'FORBIDDEN_CALL',
       },
     );
+  });
+
+  it('resumes at a cursor, and is reset by another cluster whose topic has overtaken it', async () => {
+    const [first, other] = [await SimulatedGateway.start(), await SimulatedGateway.start({}, 6)];
+    await first.settled(first.client.say(['a', 'b']));
+    await other.settled(other.client.say(['x', 'y', 'z']));
+    const next = async (at: SimulatedGateway, options: FollowOptions) => {
+      const following = scripted([(url, init) => at.fetch(url, init)]).follow('said', options);
+      const iterator = following[Symbol.asyncIterator]();
+      const { value } = await at.settled(iterator.next());
+      await iterator.return?.();
+      return { value, cursor: following.cursor!, lastNumber: following.lastNumber };
+    };
+    const { cursor: after } = await next(first, { after: 0 });
+    assert.match(after, /^1~\w+\.\w+$/);
+    assert.deepEqual(await next(first, { after }), { value: 'b', cursor: after.replace('1', '2'), lastNumber: 2 });
+    await assert.rejects(next(other, { after }), { code: 'TOPIC_RESET' });
+
+    const resets: unknown[] = [];
+    const { value, cursor } = await next(other, {
+      after,
+      onReset: (reset) => resets.push(reset) && other.client.say(['new']),
+    });
+    assert.deepEqual([value, resets], ['new', [{ topic: 'said', from: after, to: cursor.replace('4', '3') }]]);
   });
 
   it('has no lifecycle hooks for dependency injection to call, but methods for ordinary names', () => {
