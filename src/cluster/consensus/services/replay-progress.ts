@@ -10,7 +10,8 @@ export function replayProgress(counters: CountersReader, clientIds: readonly num
       key.getInt32(StreamCounter.STREAM_ID_OFFSET) === replayStreamId &&
       clientIds.includes(counters.getCounterOwnerId(id))
     ) {
-      sum += counters.getCounterValue(id);
+      // Without the 1, a replay at position 0 would look like one that has ended.
+      sum += 1 + counters.getCounterValue(id);
     }
   });
   return sum;
