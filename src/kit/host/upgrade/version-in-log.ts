@@ -8,6 +8,9 @@ const MARK = 0x8000;
  * releases see no version of a service there, and follow such a leader.
  */
 const HAS_PREVIOUS = 0x100_0000;
+/** The bits above that flag say how far back the oldest version of the program lies; 0 if that is unknown, or does not fit. */
+const SPAN_SHIFT = 25;
+const MAX_SPAN = 63;
 
 /** Encodes the version of a service that answers the entries of a log. */
 export function versionInLogOf(serviceVersion: number): number {
@@ -18,19 +21,29 @@ export function versionInLogOf(serviceVersion: number): number {
  * Encodes the version of a service as the application version that the leader's consensus module writes to the log at
  * the start of its term. The major version, which determines whether members are compatible, is always 0.
  */
-export function appVersionOf({ version, previous }: Service): number {
-  return previous === undefined ? versionInLogOf(version) : HAS_PREVIOUS | (version % MARK);
+export function appVersionOf(program: Service): number {
+  const { version } = program;
+  const span = version - versionsOf(program).at(-1)!.version;
+  return span === 0
+    ? versionInLogOf(version)
+    : HAS_PREVIOUS | ((span > MAX_SPAN ? 0 : span) << SPAN_SHIFT) | (version % MARK);
 }
 
 /**
  * Returns the version that answers the entries of a new term. A leader with one version answers with that. A leader with
- * several continues with the version of the log, and begins a new log with its newest one.
+ * several continues with the version of the log, and begins a new log with its newest one. If the log is older than all of
+ * them, as in an old backup, it continues with its oldest one, to which it has migrated the snapshot.
  * @param ofLog the version before the term; 0 at the beginning of the log
  * @param ofLeader the application version of the term
  * @param inUse the version that has answered earlier entries, if there are any
  */
 export function versionInTerm(ofLog: number, ofLeader: number, inUse: AnyService | undefined): number {
   if ((ofLeader & HAS_PREVIOUS) !== 0) {
+    const span = ofLeader >> SPAN_SHIFT;
+    const oldest = (ofLeader % MARK) - span;
+    if (span > 0 && (ofLog & MARK) !== 0 && ofLog % MARK < oldest) {
+      return versionInLogOf(oldest);
+    }
     return ofLog === 0 && inUse === undefined ? versionInLogOf(ofLeader) : ofLog;
   }
   // A member that lacks the new version may be elected before it has applied the switch. It ends there, and answers nothing.
