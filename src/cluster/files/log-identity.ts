@@ -46,8 +46,8 @@ export function readIdentityRecord(directory: MemberDirectory): IdentityRecord {
   if (record === undefined) {
     throw new AeronError(
       'INVALID_NODE_STATE',
-      `${directory.path('identity.json')} is damaged, so it is unknown which cluster the data belongs to: copy the file ` +
-        'from another member of the same cluster, or delete it if there is none',
+      `${directory.path('identity.json')} is damaged, so it is unknown which cluster the data belongs to: restore the file, ` +
+        'copy it from another member of the same cluster, or delete it if there is none',
     );
   }
   return record;

@@ -217,8 +217,8 @@ describe('a cluster member with damaged files', () => {
     assert(sound.has(LAST_OF_LOG) && sound.has(OF_MODULE), [...sound.keys()].join(' '));
   });
 
-  it('behaves as the table in docs/internals/testing.md says', () => {
-    const text = readFileSync(new URL('../../../../docs/internals/testing.md', import.meta.url), 'utf8');
+  it('behaves as the table in docs/operate/troubleshooting.md says', () => {
+    const text = readFileSync(new URL('../../../../docs/operate/troubleshooting.md', import.meta.url), 'utf8');
     const whatFollows = { repaired: 'copied from the leader', sound: 'harmless' };
     const rows = TABLE.map(
       ([name, , outcome]) => `| ${name} | ${outcome instanceof RegExp ? 'refused' : whatFollows[outcome]} |\n`,

@@ -9,11 +9,10 @@ const FORGOTTEN_NS = 11 * SECOND_NS;
 /** Starts members again that were killed, and waits until they follow the leader. */
 async function restart(three: ThreeMembers, ...members: readonly SimulatedMember[]): Promise<void> {
   for (const { id } of members) {
-    three.logs[id]!.length = 0;
     three.cluster.start(id);
   }
   for (const { id } of members) {
-    await three.until(() => three.logs[id]!.some((line) => line.startsWith('TERM')), `member ${id} follows`);
+    await three.until(() => three.cluster.members[id]!.electionState === 17, `member ${id} follows`);
   }
 }
 
@@ -50,8 +49,7 @@ describe('a member whose host name has moved to another address', () => {
     other.wipe();
     world.move(one.host.name, ['10.0.5.1']);
     world.move(other.host.name, [`10.0.0.${one.id + 1}`]);
-    await restart(three, other);
     world.run(FORGOTTEN_NS);
-    await restart(three, one);
+    await restart(three, other, one);
   });
 });

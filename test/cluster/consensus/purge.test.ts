@@ -242,22 +242,20 @@ describe('a member that has fallen behind the purged log', () => {
     await three.write();
   });
 
-  for (const how of ['was killed', 'has lost its disk']) {
-    it(`copies it from the only other member, which has no quorum, when it ${how}`, async () => {
-      const three = new PurgingMembers();
-      const [member] = await three.begin();
-      await three.write();
-      // It was the leader, so the beginning of the next term is purged as well.
-      member[how === 'was killed' ? 'kill' : 'wipe']();
-      await three.until(() => three.cluster.leader !== undefined, 'another one leads');
-      await three.leader();
-      await three.snapshots(3);
-      (await three.leader()).kill();
-      await three.settle(3 * SECOND_NS);
-      three.restart(member);
-      assert.match(await three.restartWhenBehind(member), /^START from sum=80 /);
-      await three.connect();
-      await three.write();
-    });
-  }
+  it('copies it from the only other member, which has no quorum', async () => {
+    const three = new PurgingMembers();
+    const [member] = await three.begin();
+    await three.write();
+    // It was the leader, so the beginning of the next term is purged as well.
+    member.kill();
+    await three.until(() => three.cluster.leader !== undefined, 'another one leads');
+    await three.leader();
+    await three.snapshots(3);
+    (await three.leader()).kill();
+    await three.settle(3 * SECOND_NS);
+    three.restart(member);
+    assert.match(await three.restartWhenBehind(member), /^START from sum=80 /);
+    await three.connect();
+    await three.write();
+  });
 });

@@ -144,12 +144,13 @@ describe('a member that has lost all of its files', () => {
     assert.deepEqual(starts, ['START from sum=20', 'START new', 'START new'], errors.join('\n'));
   });
 
-  it('replays the whole log when the other members cannot elect a leader without it', async () => {
-    const three = new ThreeMembers();
+  it('replays the whole log when the leader refuses a copy', async () => {
+    const three = new ThreeMembers({ consensusModule: { authenticatorSupplier: askTwice } });
     const leader = await withSnapshot(three);
     const [member, other] = three.cluster.members.filter((each) => each !== leader);
-    other!.kill();
     await wipe(three, member!);
+    await three.until(() => member!.electionState === 17);
+    other!.kill();
     assert.equal(three.logs[member!.id]![0], 'START new');
     await three.connect();
     three.send('add 4');
