@@ -76,6 +76,7 @@ export {
   SECOND_NS,
 } from './numbers.ts';
 export { didYouMean, didYouMeanDirectory } from './options/did-you-mean.ts';
+export { type ListenAddress, listenAddressOf } from './options/listen-address.ts';
 export * as Option from './options/option.ts';
 export {
   defineOptions,
