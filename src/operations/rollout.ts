@@ -7,9 +7,9 @@ import { callerOf } from '../kit/client/mod.ts';
 import { checkNames, type Duration, durationMs, type Service, versionsOf } from '../kit/definition/mod.ts';
 import { hashOf, type ServiceFacts } from '../kit/encoding/mod.ts';
 import { connect } from '../kit/mod.ts';
-import { ownDirectory } from '../launch/internal.ts';
 import { ClusterHealth } from './cluster-health.ts';
 import { type AdminOptions, parseAddresses } from './connection.ts';
+import { lockDirectory } from './lock-directory.ts';
 
 const POLL_MS = 100;
 /** The time after which a rollout says what it waits for. */
@@ -193,7 +193,11 @@ function isDue(wanted: Service, { service, version }: ServiceFacts): boolean {
 function lock(members: string): () => void {
   const directory = join(tmpdir(), `aeron-rollout-${process.getuid?.()}-${(hashOf(members, 0) >>> 0).toString(16)}`);
   try {
-    ownDirectory(directory, []);
+    const unlock = lockDirectory(directory);
+    return () => {
+      unlock();
+      rmSync(directory, { recursive: true, force: true });
+    };
   } catch (error) {
     throw AeronError.hasCode(error, 'ACTIVE_MARK_FILE')
       ? new AeronError(
@@ -202,5 +206,4 @@ function lock(members: string): () => void {
         )
       : error;
   }
-  return () => rmSync(directory, { recursive: true, force: true });
 }

@@ -3,7 +3,6 @@ import { dirname, join } from 'node:path';
 import type { Writable } from 'node:stream';
 import { shareMember } from '../cluster/standby/mod.ts';
 import { checkNames, type Duration, durationMs } from '../kit/definition/mod.ts';
-import { ownDirectory } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { copyFromCluster, syncTree } from './backup/mod.ts';
@@ -20,6 +19,7 @@ import {
   withTemporaryDirectory,
 } from './backup-folder.ts';
 import { type AdminOptions, openConnection } from './connection.ts';
+import { lockDirectory } from './lock-directory.ts';
 import { checkOneTimeline, entryUpTo, identityAt } from './log-identity.ts';
 
 export interface BackupOptions {
@@ -50,7 +50,7 @@ export async function backUp(admin: AdminOptions, options: BackupOptions): Promi
   const { to: folder, keep = {} } = options;
   const isKept = retentionOf(keep);
   refuseOtherData(folder);
-  const leaveFolder = ownDirectory(folder, []);
+  const leaveFolder = lockDirectory(folder);
   try {
     const since = backupsIn(folder).at(-1)?.position;
     const directoryOf = ({ taken }: BackupInfo) => join(folder, taken.replaceAll(':', '-'));

@@ -6,6 +6,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { exactTime } from '../../src/cli/moments.ts';
 import { pack, unpack } from '../../src/operations/backup-file.ts';
+import { ClusterAdmin } from '../../src/operations/mod.ts';
 import { chooseBackup } from '../../src/operations/restore.ts';
 import { FIRST_MS, listOf, MadeUpMembers } from './made-up-members.ts';
 import { Shell } from './shell.ts';
@@ -111,6 +112,7 @@ describe('aeron backup', () => {
   for (const [what, before, after, complaint] of [
     ['a restore', FIRST, FORKED, /timeline 2{16} .* timeline 1{16}: .* choose a new folder/],
     ['a restore of data without ids', undefined, FORKED, /timeline 2{16} .* timeline without id/],
+    ['a restore whose timeline is not known yet', FIRST, { ...FORKED, timeline: undefined }, /forked from 1{16}/],
     ['a change of cluster', FIRST, FOREIGN, /cluster f{16}, .* cluster c{16}, /],
     ['an upgrade that adds ids', undefined, FIRST, /^$/],
   ] as const) {
@@ -133,6 +135,14 @@ describe('aeron backup', () => {
     members.log = '0a';
     await shell.lines('backup h1:1 --to ~ --keep 1');
     assert.match((await shell.lines('restore ~ --check')).join(), /up to position 288 /);
+  });
+
+  it('refuses a second backup into a folder while one runs in the same process', async (context) => {
+    const { shell, list } = setUp(context);
+    const admin = new ClusterAdmin({ members: 'h0:1' });
+    const first = admin.backup({ to: shell.home });
+    await assert.rejects(admin.backup({ to: shell.home }), { code: 'ACTIVE_MARK_FILE' });
+    assert.deepEqual([(await first).position, list()], [288, [NAME]]);
   });
 
   it('repeats until Ctrl-C, also after a failure', async (context) => {

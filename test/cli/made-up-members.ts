@@ -8,7 +8,7 @@ import {
   NewLeadershipTermEventEncoder,
   SessionMessageHeaderEncoder,
 } from '../../src/cluster/codecs/mod.ts';
-import type { LogIdentity } from '../../src/cluster/files/mod.ts';
+import type { IdentityRecord } from '../../src/cluster/files/mod.ts';
 import { Members } from '../../src/cluster/protocol/mod.ts';
 import { MediaDriver } from '../../src/launch/internal.ts';
 import { AeronError } from '../../src/platform/mod.ts';
@@ -43,7 +43,7 @@ export class MadeUpMembers {
   clusterMembers = listOf(0, 1, 2);
   /** An entry of 96 bytes for each character, one per second: a digit begins that term, and a letter is a message. */
   log = '0ab';
-  identity: LogIdentity | undefined;
+  identity: IdentityRecord | undefined;
   skippedCalls: string | undefined;
   firstMs = FIRST_MS;
   leaderOf = (_memberId: number) => 0;
@@ -86,7 +86,7 @@ export class MadeUpMembers {
       leaderMemberId: this.leaderOf(memberId),
       clusterMembers: this.clusterMembers,
       members: Members.parse(this.clusterMembers),
-      identity: this.identity,
+      lineage: this.identity,
       skippedCalls: this.skippedCalls,
       logRecordingId: 0,
       snapshots: [],

@@ -9,6 +9,6 @@ export { type Asking, askMember } from './ask-member.ts';
 export { findSource, isOfType } from './find-source.ts';
 export { describeRecording, MemberArchive } from './member-archive.ts';
 export { ADMIN_OPTIONS, createAdminContext } from './options.ts';
-export { type BackupOffer, positionOf, queryBackup, storeOffer } from './query-backup.ts';
+export { type BackupOffer, mayShareTimeline, positionOf, queryBackup, storeOffer } from './query-backup.ts';
 export { Questions } from './questions.ts';
 export { type ChangeRequest, requestChange } from './request-change.ts';

@@ -8,6 +8,7 @@ import {
   MessageHeaderEncoder,
 } from '../codecs/mod.ts';
 import {
+  type IdentityRecord,
   identityIn,
   type LogIdentity,
   type MemberDirectory,
@@ -35,6 +36,8 @@ export interface BackupOffer {
   readonly members: Members;
   /** undefined if the member is Java's or of an earlier release, or its cluster has no identity yet. */
   readonly identity: LogIdentity | undefined;
+  /** Like `identity`, but also set for a restored member that knows its fork, and not yet its new timeline. */
+  readonly lineage: IdentityRecord | undefined;
   /** The text of the member's file `skipped-calls`, if it has one. */
   readonly skippedCalls: string | undefined;
 }
@@ -72,10 +75,19 @@ export function positionOf(snapshots: readonly Snapshot[]): number {
   return snapshots.at(-1)?.logPosition ?? 0;
 }
 
+/**
+ * Whether two logs can be on one timeline. Without an id, as for data of an earlier release or just after a restore, that takes
+ * the same fork, or none.
+ */
+export function mayShareTimeline(a: IdentityRecord, b: IdentityRecord): boolean {
+  const forkOf = ({ ancestors }: IdentityRecord) => `${ancestors.at(-1)?.timeline} ${ancestors.at(-1)?.forkPosition}`;
+  return a.timeline === undefined || b.timeline === undefined ? forkOf(a) === forkOf(b) : a.timeline === b.timeline;
+}
+
 /** Stores the side files that belong to a copy of the log: its identity, and the skipped calls in addition to known ones. */
-export function storeOffer(directory: MemberDirectory, { identity, skippedCalls }: BackupOffer): void {
-  if (identity !== undefined && readIdentity(directory) === undefined) {
-    writeIdentity(directory, identity);
+export function storeOffer(directory: MemberDirectory, { lineage, skippedCalls }: BackupOffer): void {
+  if (lineage !== undefined && readIdentity(directory) === undefined) {
+    writeIdentity(directory, lineage);
   }
   const known = directory.read('skipped-calls')?.split(/\s+/) ?? [];
   const added = (skippedCalls?.match(/\d+\.\d+/g) ?? []).filter((call) => !known.includes(call));
@@ -121,6 +133,7 @@ function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | und
     clusterMembers,
     members: Members.parse(clusterMembers),
     identity: record && identityIn(record),
+    lineage: record?.timeline || record?.ancestors.length ? record : undefined,
     skippedCalls: typeof skipped === 'string' && skipped !== '' ? skipped : undefined,
   };
 }

@@ -1,16 +1,16 @@
 import type { Procedure } from '../../agrona/internal.ts';
 import { ArchiveError, ArchiveErrorCode, type RecordingDescriptor } from '../../archive/client/mod.ts';
-import { type BackupOffer, type MemberArchive, positionOf } from '../admin/mod.ts';
+import { type BackupOffer, type MemberArchive, mayShareTimeline, positionOf } from '../admin/mod.ts';
 import { describeIdentity, type MemberDirectory, readIdentity } from '../files/mod.ts';
 import { shareMember } from './followed-members.ts';
 import type { LogFrame, StandbyLog } from './standby-log.ts';
 
 /** Returns how a member's identity differs from the standby's; undefined if it is the same, or one of them has none. */
-export function compareIdentities(standby: MemberDirectory, { identity }: BackupOffer): string | undefined {
+export function compareIdentities(standby: MemberDirectory, { lineage }: BackupOffer): string | undefined {
   const own = readIdentity(standby);
-  return own === undefined || identity === undefined || own.timeline === identity.timeline
+  return own === undefined || lineage === undefined || mayShareTimeline(own, lineage)
     ? undefined
-    : `has the data of ${describeIdentity(identity)}, and the standby that of ${describeIdentity(own)}`;
+    : `has the data of ${describeIdentity(lineage)}, and the standby that of ${describeIdentity(own)}`;
 }
 
 /**
