@@ -1,4 +1,3 @@
-import { identityIn } from '../../files/mod.ts';
 import { NodeControlToggle } from '../../protocol/mod.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
 import { ConsensusHandler } from '../handlers/consensus-handler.ts';
@@ -52,7 +51,9 @@ export class PeerSide {
       time: () => clock.time(),
       backupTrailer: () =>
         JSON.stringify({
-          ...identityIn(admission.identity.record),
+          ...admission.identity.record,
+          proposal: undefined,
+          generations: undefined,
           skippedCalls: context.directory.read('skipped-calls'),
         }),
     });
