@@ -106,7 +106,7 @@ export function manualBell() {
 }
 
 /** Returns a platform that lists the paths of the files that it has opened or mapped, until they are closed. */
-export function watchFiles(platform: Platform): { platform: Platform; openFiles: readonly string[] } {
+function watchFiles(platform: Platform): { platform: Platform; openFiles: readonly string[] } {
   const openFiles: string[] = [];
   const endings: Record<string, string> = { open: 'close', map: 'unmap', createMapped: 'unmap' };
   const files = new Proxy(platform.files, {
