@@ -111,6 +111,14 @@ export {
   DENY_ALL,
 } from './security/authorisation-service.ts';
 export { type CredentialsSupplier, NullCredentialsSupplier } from './security/credentials-supplier.ts';
+export {
+  CREDENTIAL_ROLES,
+  type CredentialRole,
+  encodePrincipal,
+  type Identity,
+  identityOf,
+  isPrivileged,
+} from './security/identity.ts';
 export * as SemanticVersion from './semantic-version.ts';
 export { CachedEpochClock, CachedNanoClock, type EpochClock, type NanoClock } from './time/clocks.ts';
 export { livedTime, machineClock } from './time/lived-time.ts';

@@ -86,6 +86,7 @@ export class DriverEventsHandler implements DriverEventsListener {
       sessionId: ready.sessionId,
       correlationId: ready.correlationId,
       sourceIdentity: ready.sourceIdentity,
+      peer: ready.peer,
       subscriberPositionId: ready.subscriberPositionId,
       countersValues: connection.countersValues,
       subscriberPositionOffset: CountersDescriptor.counterOffset(ready.subscriberPositionId),

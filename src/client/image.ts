@@ -51,6 +51,7 @@ export interface ImageParameters {
   readonly sessionId: number;
   readonly correlationId: number;
   readonly sourceIdentity: string;
+  readonly peer?: string | undefined;
   readonly subscriberPositionId: number;
   readonly countersValues: AtomicBuffer;
   /** The offset of the subscriber position in `countersValues`, in bytes. */
@@ -72,6 +73,8 @@ export class Image {
   readonly correlationId: number;
   /** The address of the publisher, such as '127.0.0.1:40123'; 'aeron:ipc' for IPC. */
   readonly sourceIdentity: string;
+  /** The publisher's credential, such as 'client:checkout'; undefined for IPC and plain text. */
+  readonly peer: string | undefined;
   /** The position from which this subscriber receives the stream. */
   readonly joinPosition: number;
   readonly initialTermId: number;
@@ -104,6 +107,7 @@ export class Image {
     this.sessionId = parameters.sessionId;
     this.correlationId = parameters.correlationId;
     this.sourceIdentity = parameters.sourceIdentity;
+    this.peer = parameters.peer;
     this.subscriberPositionId = parameters.subscriberPositionId;
     this.logBuffers = logBuffers;
     this.countersValues = parameters.countersValues;

@@ -7,10 +7,11 @@ import type {
   ErrorHandler,
 } from '../agrona/internal.ts';
 import type { DriverEventLog } from '../events/mod.ts';
-import type { Platform } from '../platform/mod.ts';
+import type { Platform, SocketAddress } from '../platform/mod.ts';
 import type { LossReport, SystemCounterDescriptor } from '../protocol/internal.ts';
 import type { DriverOptions } from './driver-options.ts';
 import type { ReadableSockets } from './media/readable-sockets.ts';
+import type { TransportSecurity } from './media/transport-security.ts';
 import type { WildcardPortManager } from './media/wildcard-port-manager.ts';
 
 /** The context that all parts of a driver share: its options, and the objects created from them. */
@@ -33,6 +34,10 @@ export interface DriverContext extends Omit<DriverOptions, 'platform' | 'aeronDi
   readonly lossReport: LossReport;
   /** undefined when no event is logged */
   readonly eventLog: DriverEventLog | undefined;
+  /** undefined without credentials. */
+  readonly security?: TransportSecurity | undefined;
+  /** Called when a driver without credentials receives an encrypted datagram. */
+  readonly onSecuredPeer?: (source: SocketAddress) => void;
   readonly senderPortManager: WildcardPortManager;
   readonly receiverPortManager: WildcardPortManager;
   /** All sockets of the driver. It determines which of them are readable, and wakes an idle driver. */

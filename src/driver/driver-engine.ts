@@ -67,6 +67,7 @@ export class DriverEngine {
       readability(context),
       this.#counted(receiver),
       this.#conductor,
+      ...(context.security === undefined ? [] : [context.security]),
       ...notesForStandIn(context, sender, receiver),
     ]);
     const agent = this.#newAgent(agents);

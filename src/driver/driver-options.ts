@@ -16,7 +16,7 @@ import {
   TIMEOUTS,
 } from '../agrona/internal.ts';
 import type { Platform } from '../platform/mod.ts';
-import { LogBufferDescriptor, SetupFlyweight } from '../protocol/internal.ts';
+import { describeCredentials, LogBufferDescriptor, SetupFlyweight } from '../protocol/internal.ts';
 
 const GIB = 1024 * MIB;
 const INT32_MAX = 2 ** 31 - 1;
@@ -129,6 +129,15 @@ export const DRIVER_OPTIONS = defineOptions({
       'Delete the directory when the driver is closed. Keep it to examine counters and errors afterwards. `true` ' +
       'by default in a `ClusterNode` and for `launchEmbedded`.',
   }),
+  credentials: {
+    ...Option.string({
+      property: 'aeron.credentials',
+      description:
+        'The path or the contents of a file from `aeron credentials`. The driver then encrypts and authenticates all UDP ' +
+        'traffic, and refuses multicast. It follows changes of the file within a second.',
+    }),
+    format: (value: string | undefined) => describeCredentials(value ?? ''),
+  },
   threadingMode: Option.words(THREADING_MODES, {
     property: 'aeron.threading.mode',
     default: 'SHARED',

@@ -24,6 +24,7 @@ import type { DriverOptions } from './driver-options.ts';
 import type { DriverMemory } from './logs/driver-memory.ts';
 import { LogFactory } from './logs/log-factory.ts';
 import { ReadableSockets } from './media/readable-sockets.ts';
+import { TransportSecurity } from './media/transport-security.ts';
 import { parsePortRange, WildcardPortManager } from './media/wildcard-port-manager.ts';
 
 /**
@@ -90,12 +91,28 @@ export class DriverRuntime {
       onWarning: errorHandler,
       onMapped: (bytes) => bytesMapped.getAndAddRelease(bytes),
     });
+    const clock = new CachedNanoClock();
+    const invalidPackets = systemCounters.get(SystemCounterDescriptor.INVALID_PACKETS);
+    const { credentials } = options;
+    let hasWarned = credentials !== undefined;
     this.context = {
       ...options,
       ...system,
       platform,
       aeronDirectoryName,
-      cachedNanoClock: new CachedNanoClock(),
+      security:
+        credentials === undefined
+          ? undefined
+          : new TransportSecurity(credentials, { platform, clock, countersManager, invalidPackets, errorHandler }),
+      onSecuredPeer: (source) => {
+        if (!hasWarned) {
+          hasWarned = true;
+          platform.environment.warn(
+            `${source} sends encrypted datagrams, but this side has no credentials: set the option credentials or AERON_CREDENTIALS`,
+          );
+        }
+      },
+      cachedNanoClock: clock,
       cachedEpochClock,
       ...newTrackers(options, systemCounters),
       errorHandler,

@@ -11,6 +11,7 @@ export function derivedPlatform(platform: Platform, changes: Partial<Platform>):
     random: platform.random,
     environment: platform.environment,
     scheduler: platform.scheduler,
+    cryptography: platform.cryptography,
     standIn: platform.standIn,
     allocate: (length) => platform.allocate(length),
     park: (durationNs) => platform.park(durationNs),

@@ -215,6 +215,10 @@ export const ERROR_CODES = {
     'The driver has no free counter left, and each publication, subscription and image needs some.',
     'Close what is not used, or raise `aeron.counters.buffer.length` of the driver.',
   ],
+  CREDENTIALS_INVALID: [
+    'The credentials cannot be read, were revoked, or have the wrong role.',
+    'Use a current file from `aeron credentials`. Admin commands, backups and standbys need that of an operator.',
+  ],
   DAMAGED_LOG: [
     'A member cannot read the log that came after its latest snapshot.',
     'Restore the files of the archive from a backup, or begin with the snapshot: `cluster-tool <dir> seed-recording-log-from-snapshot`.',
@@ -616,6 +620,10 @@ export const ERROR_CODES = {
     'Correct the offset or the length. The message has the capacity.',
   ],
   OUT_OF_RANGE: ['A number is beyond its limits.', 'The message has the limits.'],
+  PEER_REFUSED: [
+    'A secured driver has dropped a datagram that was not encrypted, not authentic or not permitted.',
+    'If the sender that the message names is yours, give it current credentials of this cluster.',
+  ],
   PENDING_MESSAGES_FULL: [
     'A service has sent messages to its own cluster faster than they are written to the log.',
     'Send fewer at a time, and the next ones when the first were delivered.',

@@ -19,10 +19,12 @@ export { type AeronErrorCode, ERROR_CODES, type KnownErrorCode } from './error-c
 export { AeronError, AeronEvent, PlatformError } from './errors.ts';
 export type {
   Clock,
+  Cryptography,
   Doorbell,
   Environment,
   FileStat,
   FileSystem,
+  KeyPair,
   MappedFile,
   Memory,
   NameLookUp,
@@ -41,4 +43,4 @@ export type {
 } from './platform.ts';
 export { RENAMED_CODES, type RenamedErrorCode } from './renamed-codes.ts';
 export { parseIp, SocketAddress } from './socket-address.ts';
-export { type NotedDatagram, StandInNotes } from './stand-in-notes.ts';
+export { type NotedDatagram, type SealingKey, StandInNotes } from './stand-in-notes.ts';

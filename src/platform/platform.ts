@@ -15,6 +15,8 @@ export interface Platform {
   readonly random: RandomSource;
   readonly environment: Environment;
   readonly scheduler: Scheduler;
+  /** Only drivers with credentials need it. */
+  readonly cryptography?: Cryptography | undefined;
   /**
    * Datagrams and messages that another thread repeats while this thread is busy; undefined when there is no such
    * thread.
@@ -332,6 +334,29 @@ export interface RandomSource {
   /** A uniformly distributed number in [0, 1). */
   nextDouble(): number;
   fill(target: Uint8Array): void;
+}
+
+/** SHA-256, X25519 and AES-256-GCM. Keys have 32 bytes and must not be modified, nonces have 12, and tags 16. */
+export interface Cryptography {
+  sha256(data: Uint8Array): Uint8Array;
+  hmac(key: Uint8Array, data: Uint8Array): Uint8Array;
+  /** Compares in constant time. */
+  areEqual(a: Uint8Array, b: Uint8Array): boolean;
+  keyPair(secret: Uint8Array): KeyPair;
+  /** Returns the ciphertext, followed by the tag. */
+  encrypt(key: Uint8Array, nonce: Uint8Array, associated: Uint8Array, plain: Uint8Array): Uint8Array;
+  /** Returns undefined if the tag is wrong. */
+  decrypt(key: Uint8Array, nonce: Uint8Array, associated: Uint8Array, sealed: Uint8Array): Uint8Array | undefined;
+  /** Like `encrypt` without associated data, for hot paths. The two ranges start at the same byte, or do not overlap. */
+  seal(key: Uint8Array, nonce: Uint8Array, from: Memory, offset: number, length: number, to: Memory, at: number): void;
+  /** Decrypts `length` bytes in place. Returns false if the tag after them is wrong; they must not be used then. */
+  open(key: Uint8Array, nonce: Uint8Array, memory: Memory, offset: number, length: number): boolean;
+}
+
+export interface KeyPair {
+  readonly publicKey: Uint8Array;
+  /** Returns the shared secret; undefined if the other public key is invalid. */
+  agree(publicKey: Uint8Array): Uint8Array | undefined;
 }
 
 export interface Environment {

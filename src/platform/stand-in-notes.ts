@@ -1,7 +1,8 @@
 import { SocketAddress } from './socket-address.ts';
 
 /*
- * The memory that a thread and its stand-in share: some words, then datagrams, then messages.
+ * The memory that a thread and its stand-in share: some words, datagrams, messages, and credentials. Each
+ * datagram is followed by the receiver's index (0 for plain text) and the key with which it is sealed.
  *
  *     datagram   0            4      8       12        16        32      36        40        56       60          128
  *                +------------+------+-------+---------+---------+-------+---------+---------+--------+-----------+
@@ -20,8 +21,12 @@ const LOCK = 1;
 const END = 2;
 const DATAGRAMS = 3;
 const MESSAGES = 4;
+const CREDENTIALS_LENGTH = 5;
+const SEALED_COUNT_OFFSET = 32;
 const HEADER_LENGTH = 64;
-const ENTRY_LENGTH = 128;
+const INDEX_BYTES = 128;
+const KEY_BYTES = 132;
+const ENTRY_LENGTH = 164;
 const ENTRY_WORDS = ENTRY_LENGTH / 4;
 const DATAGRAM_BYTES = 60;
 const MESSAGE_BYTES = 12;
@@ -34,7 +39,8 @@ const MAX_DATAGRAMS = 10_000;
 const MAX_MESSAGES = 32;
 const FIRST_DATAGRAM = HEADER_LENGTH / 4;
 const FIRST_MESSAGE = FIRST_DATAGRAM + MAX_DATAGRAMS * ENTRY_WORDS;
-const LENGTH = HEADER_LENGTH + (MAX_DATAGRAMS + MAX_MESSAGES) * ENTRY_LENGTH;
+const CREDENTIALS_OFFSET = HEADER_LENGTH + (MAX_DATAGRAMS + MAX_MESSAGES) * ENTRY_LENGTH;
+const LENGTH = CREDENTIALS_OFFSET + 1024;
 const NO_SOCKET = -1;
 /** How long the thread sleeps at a time while its stand-in reads. */
 const LOCKED_MS = 1;
@@ -50,6 +56,13 @@ interface Source {
   readonly localAddress: SocketAddress;
 }
 
+/** The sending half of a secured session. */
+export interface SealingKey {
+  /** Identifies the session at the receiver; never 0. */
+  readonly remoteIndex: number;
+  readonly sendKey: Uint8Array;
+}
+
 /** A datagram that the stand-in sends repeatedly. */
 export interface NotedDatagram {
   /** See `UdpSocket.descriptor`. */
@@ -58,6 +71,8 @@ export interface NotedDatagram {
   readonly from: SocketAddress;
   readonly to: SocketAddress;
   readonly bytes: Uint8Array;
+  /** Missing for plain text. */
+  readonly key?: SealingKey;
 }
 
 /**
@@ -119,10 +134,11 @@ export class StandInNotes {
     offset: number,
     length: number,
     to: SocketAddress,
+    key?: SealingKey,
   ): void {
     const { words, bytes } = this;
     const index = words[DATAGRAMS]!;
-    if (index === MAX_DATAGRAMS || length > ENTRY_LENGTH - DATAGRAM_BYTES) {
+    if (index === MAX_DATAGRAMS || length > INDEX_BYTES - DATAGRAM_BYTES) {
       return;
     }
     words[DATAGRAMS] = index + 1;
@@ -137,6 +153,10 @@ export class StandInNotes {
     words[word + 9] = from.bytes.length;
     bytes.set(from.bytes, word * 4 + 40);
     words[word + 14] = length;
+    words[word + INDEX_BYTES / 4] = key?.remoteIndex ?? 0;
+    if (key !== undefined) {
+      bytes.set(key.sendKey, word * 4 + KEY_BYTES);
+    }
     bytes.set(new Uint8Array(memory.arrayBuffer, memory.byteOffset + offset, length), word * 4 + DATAGRAM_BYTES);
   }
 
@@ -180,7 +200,27 @@ export class StandInNotes {
     this.unlock();
   }
 
+  /** Sets the credentials for the stand-in's own sockets, at most 1 KiB. */
+  setCredentials(text: string): void {
+    const encoded = new TextEncoder().encode(text);
+    this.lock();
+    this.bytes.set(encoded, CREDENTIALS_OFFSET);
+    this.words[CREDENTIALS_LENGTH] = encoded.length;
+    this.unlock();
+  }
+
   // ---- Called by the stand-in ----
+
+  /** Only valid within `read`. */
+  get credentials(): string {
+    const end = CREDENTIALS_OFFSET + this.words[CREDENTIALS_LENGTH]!;
+    return new TextDecoder().decode(this.bytes.slice(CREDENTIALS_OFFSET, end));
+  }
+
+  /** Returns a counter for sealing a noted datagram. It is stored with the keys, so that it never repeats for one of them. */
+  nextCounter(): number {
+    return new Float64Array(this.shared, SEALED_COUNT_OFFSET, 1)[0]!++;
+  }
 
   /** Changes with each duty cycle of the thread. */
   get beats(): number {
@@ -211,11 +251,15 @@ export class StandInNotes {
           const toEnd = start + 16 + words[word + 3]!;
           const fromEnd = start + 40 + words[word + 9]!;
           const bytesStart = start + DATAGRAM_BYTES;
+          const remoteIndex = words[word + INDEX_BYTES / 4]!;
           onDatagram({
             descriptor: words[word]!,
             from: SocketAddress.fromBytes(bytes.subarray(start + 40, fromEnd), 0, words[word + 8]!),
             to: SocketAddress.fromBytes(bytes.subarray(start + 16, toEnd), words[word + 1]!, words[word + 2]!),
             bytes: bytes.subarray(bytesStart, bytesStart + words[word + 14]!),
+            ...(remoteIndex !== 0 && {
+              key: { remoteIndex, sendKey: bytes.slice(start + KEY_BYTES, start + ENTRY_LENGTH) },
+            }),
           });
         }
       }

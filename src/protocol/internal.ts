@@ -91,6 +91,19 @@ export { isMulticastEndpoint, isMulticastHost } from './multicast-address.ts';
 export { NameLimit } from './name-limit.ts';
 export { writePaddingFrame } from './padding-frame.ts';
 export { limitResponseChannel } from './response-channel.ts';
+export {
+  CREDENTIALS_FORMAT,
+  describeCredentials,
+  MEMBER_ID,
+  type MemberCredentials,
+  parseCredentials,
+  peerOf,
+  readCredentials,
+} from './security/credentials.ts';
+export { Keyring, toHex } from './security/keyring.ts';
+export { isSealed, PacketCipher } from './security/packets.ts';
+export { NO_DATAGRAM, SealedSocket } from './security/sealed-socket.ts';
+export type { Refusal, SecurityContext } from './security/security-context.ts';
 export { StandIn } from './stand-in.ts';
 export * as AeronCounters from './status/aeron-counters.ts';
 export * as ChannelEndpointStatus from './status/channel-endpoint-status.ts';

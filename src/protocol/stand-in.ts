@@ -8,6 +8,10 @@ import * as HeaderFlyweight from './frames/header-flyweight.ts';
 import * as NakFlyweight from './frames/nak-flyweight.ts';
 import * as SetupFlyweight from './frames/setup-flyweight.ts';
 import { TERM_MIN_LENGTH } from './log-buffer-descriptor.ts';
+import { parseCredentials } from './security/credentials.ts';
+import { Keyring } from './security/keyring.ts';
+import { Lane, OVERHEAD, PacketCipher } from './security/packets.ts';
+import { NO_DATAGRAM, SealedSocket } from './security/sealed-socket.ts';
 
 /** The interval at which the stand-in checks whether the thread is busy, in milliseconds. */
 const LOOK_INTERVAL_MS = 50;
@@ -56,6 +60,9 @@ export class StandIn {
   #toDriver: ManyToOneRingBuffer | undefined;
   /** The stand-in's own sockets, by the address from which the thread sends. */
   readonly #sockets = new Map<string, UdpSocket>();
+  /** The secured sides of these sockets. They are dropped with the streams, so their sessions last a minute at most. */
+  readonly #sealed = new Map<UdpSocket, SealedSocket>();
+  #cipher: PacketCipher | undefined;
   /** The stand-in's own streams, by the session id of the publication. */
   readonly #streams = new Map<number, OwnStream>();
   #beats = 0;
@@ -90,6 +97,7 @@ export class StandIn {
       this.#beats = beats;
       this.#looks = 0;
       this.#streams.clear();
+      this.#sealed.clear();
       return;
     }
     const busyLooks = ++this.#looks - LOOKS_UNTIL_BUSY;
@@ -97,6 +105,9 @@ export class StandIn {
       this.#listen();
       this.#notes.read(this.#repeat);
       this.#showLife();
+    } else if (this.#sealed.size > 0 && busyLooks < LOOKS_UNTIL_DEAD) {
+      // Completes the handshakes before the next turn.
+      this.#listen();
     }
   }
 
@@ -112,9 +123,16 @@ export class StandIn {
   }
 
   readonly #repeat = (datagram: NotedDatagram): void => {
-    const { descriptor, from, to, bytes } = datagram;
+    const { descriptor, from, to, bytes, key } = datagram;
     this.#buffer.putBytes(0, bytes, 0, bytes.length);
-    this.#platform.network.sendFrom(descriptor, from.family, this.#memory, 0, bytes.length, to);
+    const { network, cryptography } = this.#platform;
+    if (key === undefined) {
+      network.sendFrom(descriptor, from.family, this.#memory, 0, bytes.length, to);
+    } else {
+      this.#cipher ??= new PacketCipher(this.#platform, cryptography!, MTU + OVERHEAD);
+      const length = this.#cipher.seal(key, Lane.STAND_IN, this.#notes.nextCounter(), this.#memory, 0, bytes.length, 0);
+      network.sendFrom(descriptor, from.family, this.#cipher.memory, 0, length, to);
+    }
     if (HeaderFlyweight.headerType(this.#buffer, 0) === HeaderFlyweight.HDR_TYPE_DATA) {
       const sessionId = DataHeaderFlyweight.sessionId(this.#buffer, 0);
       const streamId = DataHeaderFlyweight.streamId(this.#buffer, 0);
@@ -130,8 +148,8 @@ export class StandIn {
   };
 
   /** Sends the next message of a stream, and retransmits the first of those that were lost. */
-  #say({ from, to }: NotedDatagram, publicationSessionId: number, streamId: number, message: Uint8Array): void {
-    const socket = this.#socketOf(from);
+  #say({ from, to, key }: NotedDatagram, publicationSessionId: number, streamId: number, message: Uint8Array): void {
+    const socket = key === undefined ? this.#socketOf(from, from.key) : this.#sealedSocketOf(from);
     const stream = this.#streamFor(publicationSessionId);
     const end = stream.position + alignFrameLength(DataHeaderFlyweight.HEADER_LENGTH + message.length);
     if (stream.missing !== undefined) {
@@ -191,11 +209,25 @@ export class StandIn {
     return stream;
   }
 
-  #socketOf(from: NotedDatagram['from']): UdpSocket {
-    let socket = this.#sockets.get(from.key);
+  #sealedSocketOf(from: NotedDatagram['from']): SealedSocket {
+    const socket = this.#socketOf(from, `sealed ${from.key}`);
+    let sealed = this.#sealed.get(socket);
+    if (sealed === undefined) {
+      const { clock, random } = this.#platform;
+      const cryptography = this.#platform.cryptography!;
+      const keyring = new Keyring(parseCredentials(this.#notes.credentials), cryptography);
+      const unreported = { onRefusal: () => {}, onPlaintext: () => {} };
+      sealed = new SealedSocket(socket, { clock, random, cryptography, keyring, cipher: this.#cipher!, ...unreported });
+      this.#sealed.set(socket, sealed);
+    }
+    return sealed;
+  }
+
+  #socketOf(from: NotedDatagram['from'], name: string): UdpSocket {
+    let socket = this.#sockets.get(name);
     if (socket === undefined) {
       socket = this.#platform.network.openUdp({ bind: from });
-      this.#sockets.set(from.key, socket);
+      this.#sockets.set(name, socket);
     }
     return socket;
   }
@@ -206,7 +238,7 @@ export class StandIn {
     for (const socket of this.#sockets.values()) {
       let count: number;
       do {
-        count = socket.receive(this.#batch);
+        count = (this.#sealed.get(socket) ?? socket).receive(this.#batch);
         for (let i = 0; i < count; i++) {
           this.#onFeedback(i * slotLength, lengths[i]!);
         }
@@ -217,6 +249,7 @@ export class StandIn {
   #onFeedback(offset: number, length: number): void {
     const buffer = this.#received;
     if (
+      length === NO_DATAGRAM ||
       validateFrame(buffer, offset, length) !== FrameRefusal.NONE ||
       HeaderFlyweight.headerType(buffer, offset) !== HeaderFlyweight.HDR_TYPE_NAK
     ) {

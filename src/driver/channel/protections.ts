@@ -14,8 +14,8 @@ const PROPERTIES: Readonly<Record<string, RegExp>> = {
 };
 
 const REFUSAL =
-  'asks for transport security, which this driver does not provide. Remove it to send plain text, and protect the ' +
-  'network instead: see docs/operate/security.md';
+  'asks for transport security, which this driver provides only through the option credentials (AERON_CREDENTIALS). ' +
+  'Remove it, and see docs/operate/security.md';
 
 /** @throws AeronError INVALID_CHANNEL if a parameter asks for transport security */
 export function refuseSecuredChannel(uri: ChannelUri): void {

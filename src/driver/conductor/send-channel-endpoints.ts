@@ -134,8 +134,8 @@ export class SendChannelEndpoints {
   }
 }
 
-/** Whether two channels have equal addresses, and no tags that distinguish them. */
+/** Whether two channels have equal addresses, admit the same peers, and have no tags that distinguish them. */
 export function canShare(existing: UdpChannel, requested: UdpChannel): boolean {
   const hasOtherTag = existing.hasTag && requested.hasTag && existing.tag !== requested.tag;
-  return existing.canonicalForm === requested.canonicalForm && !hasOtherTag;
+  return existing.canonicalForm === requested.canonicalForm && existing.admit === requested.admit && !hasOtherTag;
 }

@@ -112,6 +112,7 @@ export class SubscriptionLinker implements SubscriberNotices {
       subscriberPositionId: position.id,
       logFileName: stream.rawLog.fileName,
       sourceIdentity: stream.sourceIdentity,
+      peer: stream.peer,
     });
   }
 

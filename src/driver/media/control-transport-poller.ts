@@ -1,5 +1,6 @@
 import { AtomicBuffer, type ErrorHandler } from '../../agrona/internal.ts';
 import type { Platform, ReceiveBatch } from '../../platform/mod.ts';
+import { NO_DATAGRAM } from '../../protocol/internal.ts';
 import type { ReadableSockets } from './readable-sockets.ts';
 import type { EndpointResolver, SendChannelEndpoint } from './send-channel-endpoint.ts';
 
@@ -96,8 +97,10 @@ export class ControlTransportPoller {
         endpoint.checkRefusal();
         for (let i = 0; i < count; i++) {
           const length = batch.lengths[i]!;
-          bytesReceived += length;
-          endpoint.onDatagram(buffer, i * batch.slotLength, length, batch.source(i));
+          if (length !== NO_DATAGRAM) {
+            bytesReceived += length;
+            endpoint.onDatagram(buffer, i * batch.slotLength, length, batch.source(i));
+          }
         }
       } while (count === batch.slots && sum < endpoint.publicationCount);
     } catch (error) {

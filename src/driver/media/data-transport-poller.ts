@@ -1,5 +1,6 @@
 import { AtomicBuffer, type ErrorHandler } from '../../agrona/internal.ts';
 import type { Network, ReceiveBatch, UdpSocket } from '../../platform/mod.ts';
+import { NO_DATAGRAM } from '../../protocol/internal.ts';
 import type { ReadableSockets } from './readable-sockets.ts';
 import type { ControlResolver, ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { UdpChannelTransport } from './udp-channel-transport.ts';
@@ -108,8 +109,11 @@ export class DataTransportPoller {
       count = this.receive(entry);
       sum += count;
       for (let i = 0; i < count; i++) {
-        bytesReceived += this.batch.lengths[i]!;
-        this.dispatch(entry, i);
+        const length = this.batch.lengths[i]!;
+        if (length !== NO_DATAGRAM) {
+          bytesReceived += length;
+          this.dispatch(entry, i);
+        }
       }
     } while (count === this.batch.slots && sum < references.imageCount);
     return bytesReceived;
@@ -127,6 +131,7 @@ export class DataTransportPoller {
   private dispatch(entry: ChannelAndTransport, slot: number): void {
     const batch = this.batch;
     try {
+      entry.channelEndpoint.framePeer = entry.transport.sealedSocket?.peers[slot];
       entry.channelEndpoint.onFrame(
         this.buffer,
         slot * BATCH_SLOT_LENGTH,

@@ -73,6 +73,8 @@ const MAX_JOIN_POSITION = Number.MAX_SAFE_INTEGER / 2;
 export class ReceiveChannelEndpoint extends UdpChannelTransport implements Feedback {
   /** Processes received frames. The receiver sets it when it registers the endpoint; earlier frames are ignored. */
   frameSink: DataFrameSink | undefined;
+  /** The credential of the frame that is being dispatched, as 'role:name'; undefined for plain text. */
+  framePeer: string | undefined = undefined;
   readonly references = new EndpointReferences();
   /** 64 random bits by which senders distinguish receivers. */
   readonly receiverId: bigint;

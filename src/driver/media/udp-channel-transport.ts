@@ -12,6 +12,8 @@ import {
   ChannelEndpointStatus,
   describeRefusal,
   FrameRefusal,
+  isSealed,
+  type SealedSocket,
   SystemCounterDescriptor,
   validateFrame,
 } from '../../protocol/internal.ts';
@@ -53,6 +55,8 @@ export abstract class UdpChannelTransport {
   readonly udpChannel: UdpChannel;
   readonly socketSndbufLength: number;
   readonly socketRcvbufLength: number;
+  /** All datagrams pass through this if the driver has credentials. */
+  sealedSocket: SealedSocket | undefined = undefined;
   protected readonly context: DriverContext;
   protected readonly invalidPackets: AtomicCounter;
   /** The destination of all datagrams; undefined when each datagram has its own. */
@@ -127,6 +131,7 @@ export abstract class UdpChannelTransport {
         this.hasManagedPort = true;
         this.sendSocket = this.openSocket({ bind: this.bindAddress });
         this.socketForReceive = this.sendSocket;
+        this.sealedSocket = this.context.security?.secure(this.sendSocket, this.udpChannel.admit);
         this.connect();
       }
     } catch (cause) {
@@ -156,7 +161,7 @@ export abstract class UdpChannelTransport {
 
   /** Receives into `batch`. Returns the number of datagrams; 0 while the transport is closed. @throws PlatformError */
   receive(batch: ReceiveBatch): number {
-    return this.socketForReceive === undefined ? 0 : this.socketForReceive.receive(batch);
+    return this.socketForReceive === undefined ? 0 : (this.sealedSocket ?? this.socketForReceive).receive(batch);
   }
 
   /**
@@ -173,6 +178,9 @@ export abstract class UdpChannelTransport {
       return true;
     }
     this.invalidPackets.increment();
+    if (isSealed(buffer, offset, length)) {
+      this.context.onSecuredPeer?.(source);
+    }
     if ((this.reportedRefusals & (1 << refusal)) === 0) {
       this.reportedRefusals |= 1 << refusal;
       const what = describeRefusal(refusal, buffer, offset, length);
@@ -192,14 +200,14 @@ export abstract class UdpChannelTransport {
       return false;
     }
     if (this.standIn?.isOpen === true) {
-      this.standIn.add(this.sendSocket, memory, offset, length, to);
+      this.note(memory, offset, length, to);
       return true;
     }
     if (this.framesOut !== undefined) {
       logFrame(this.framesOut, 'FRAME_OUT', to, AtomicBuffer.over(memory, offset, length), 0);
     }
     try {
-      const isSent = this.sendSocket.send(memory, offset, length, to);
+      const isSent = (this.sealedSocket ?? this.sendSocket).send(memory, offset, length, to);
       this.onSent(isSent, to);
       return isSent;
     } catch (error) {
@@ -218,7 +226,7 @@ export abstract class UdpChannelTransport {
     }
     if (this.standIn?.isOpen === true) {
       for (let i = 0; i < batch.count; i++) {
-        this.standIn.add(this.sendSocket, batch.memory, batch.offsets[i]!, batch.lengths[i]!, to);
+        this.note(batch.memory, batch.offsets[i]!, batch.lengths[i]!, to);
       }
       return batch.count;
     }
@@ -229,12 +237,26 @@ export abstract class UdpChannelTransport {
       }
     }
     try {
-      const sent = this.sendSocket.sendBatch(batch.memory, batch.offsets, batch.lengths, batch.count, to);
+      const sent = (this.sealedSocket ?? this.sendSocket).sendBatch(
+        batch.memory,
+        batch.offsets,
+        batch.lengths,
+        batch.count,
+        to,
+      );
       this.onSent(sent > 0, to);
       return sent;
     } catch (error) {
       this.onSendError(error, to);
       return ifRefused;
+    }
+  }
+
+  private note(memory: Memory, offset: number, length: number, to: SocketAddress): void {
+    const { sealedSocket } = this;
+    const key = sealedSocket?.keyFor(to);
+    if (sealedSocket === undefined || key !== undefined || sealedSocket.allowsPlaintext) {
+      this.standIn!.add(this.sendSocket!, memory, offset, length, to, key);
     }
   }
 
@@ -274,6 +296,12 @@ export abstract class UdpChannelTransport {
   }
 
   private openMulticast(): void {
+    if (this.context.security !== undefined) {
+      throw new AeronError(
+        'INVALID_CHANNEL',
+        'multicast cannot be encrypted, and this driver has credentials. Use multi-destination-cast (control-mode), or a driver without credentials',
+      );
+    }
     const { localInterface, family } = this.udpChannel;
     this.ttl = this.udpChannel.multicastTtl === 0 ? this.context.socketMulticastTtl : this.udpChannel.multicastTtl;
     const sending = { multicastInterface: localInterface, multicastTtl: this.ttl };
@@ -313,6 +341,10 @@ export abstract class UdpChannelTransport {
   }
 
   private closeSockets(): void {
+    if (this.sealedSocket !== undefined) {
+      this.context.security?.release(this.sealedSocket);
+      this.sealedSocket = undefined;
+    }
     if (this.socketForReceive !== this.sendSocket) {
       this.socketForReceive?.close();
     }

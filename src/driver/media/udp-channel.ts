@@ -73,6 +73,8 @@ export class UdpChannel {
   /** The interface on which multicast is sent and received. */
   readonly localInterface: NetworkInterface | undefined;
   readonly canonicalForm: string;
+  /** The credentials that a secured driver talks to: 'any', one 'role:name', or by default members and operators. */
+  readonly admit: string | undefined;
   /** `ttl=`, or 0 when there is none. */
   readonly multicastTtl: number;
   /** The channel's tag, undefined when it has none. */
@@ -105,6 +107,7 @@ export class UdpChannel {
     this.family = addresses.remoteData.family;
     this.localInterface = addresses.localInterface;
     this.canonicalForm = addresses.canonicalForm;
+    this.admit = channelUri.get('admit');
     this.multicastTtl = this.isMulticast ? parseTtl(channelUri) : 0;
     this.tag = parseTag(channelUri);
     this.socketRcvbufLength = parseBufferLength(channelUri, 'so-rcvbuf');
@@ -213,6 +216,9 @@ export class UdpChannel {
       return false;
     }
     const uris = `${this.originalUriString} <> ${other.originalUriString}`;
+    if (this.admit !== undefined && this.admit !== other.admit) {
+      throw invalid(`matching tag=${this.tag} has mismatched admit: ${uris}`);
+    }
     if (this.controlMode !== ControlMode.NONE && this.controlMode !== other.controlMode) {
       throw invalid(`matching tag=${this.tag} has mismatched control-mode: ${uris}`);
     }

@@ -39,6 +39,7 @@ export interface ImageRequest {
   readonly flags: number;
   readonly controlAddress: SocketAddress;
   readonly sourceAddress: SocketAddress;
+  readonly peer?: string | undefined;
   readonly channelEndpoint: ReceiveChannelEndpoint;
 }
 
@@ -206,7 +207,9 @@ export class DataPacketDispatcher implements DataFrameSink {
     const sessionId = DataHeaderFlyweight.sessionId(buffer, offset);
     const image = interest.activeImages.get(sessionId);
     if (image !== undefined) {
-      image.insertPacket(buffer, offset, length, transportIndex, source);
+      if (this.isFromOwner(image)) {
+        image.insertPacket(buffer, offset, length, transportIndex, source);
+      }
     } else if (
       !interest.sessionStates.has(sessionId) &&
       !DataHeaderFlyweight.isEndOfStream(buffer, offset) &&
@@ -226,7 +229,9 @@ export class DataPacketDispatcher implements DataFrameSink {
     const sessionId = SetupFlyweight.sessionId(buffer, offset);
     const image = interest.activeImages.get(sessionId);
     if (image !== undefined) {
-      image.sources.onOtherFrame(transportIndex, source);
+      if (this.isFromOwner(image)) {
+        image.sources.onOtherFrame(transportIndex, source);
+      }
       return true;
     }
     const state = interest.sessionStates.get(sessionId);
@@ -243,7 +248,7 @@ export class DataPacketDispatcher implements DataFrameSink {
     const streamId = RttMeasurementFlyweight.streamId(buffer, offset);
     const sessionId = RttMeasurementFlyweight.sessionId(buffer, offset);
     const image = this.streamInterests.get(streamId)?.activeImages.get(sessionId);
-    if (image === undefined) {
+    if (image === undefined || !this.isFromOwner(image)) {
       return;
     }
     if ((HeaderFlyweight.flags(buffer, offset) & RttMeasurementFlyweight.REPLY_FLAG) !== 0) {
@@ -265,6 +270,16 @@ export class DataPacketDispatcher implements DataFrameSink {
     if (interest?.sessionStates.get(sessionId) === state) {
       interest.sessionStates.delete(sessionId);
     }
+  }
+
+  /**
+   * Whether the current frame has the credential of the image, so that no client can write into the stream of another.
+   * An image that began as plain text belongs to the first credential that continues it.
+   */
+  private isFromOwner(image: PublicationImage): boolean {
+    const { framePeer } = this.channelEndpoint;
+    image.peer ??= framePeer;
+    return image.peer === framePeer;
   }
 
   private elicitSetupMessage(
@@ -327,6 +342,7 @@ export class DataPacketDispatcher implements DataFrameSink {
       flags: HeaderFlyweight.flags(buffer, offset),
       controlAddress: channelEndpoint.controlAddressFor(transportIndex, source),
       sourceAddress: source,
+      peer: channelEndpoint.framePeer,
       channelEndpoint,
     });
   }

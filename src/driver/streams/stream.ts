@@ -62,6 +62,8 @@ export interface Stream {
   readonly channel: string;
   /** The source of the stream, as clients see it: 'host:port', or 'aeron:ipc'. */
   readonly sourceIdentity: string;
+  /** The sender's credential as 'role:name', if the stream is a secured image. */
+  readonly peer?: string | undefined;
   readonly rawLog: RawLog;
   readonly state: StreamState;
   readonly isAcceptingSubscribers: boolean;

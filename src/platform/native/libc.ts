@@ -140,6 +140,11 @@ export function libc(): Libc {
   return loaded;
 }
 
+/** Loads functions that the process already has, such as those of OpenSSL; undefined if one is missing. */
+export function loadFromProcess(definitions: readonly string[]): Record<string, unknown> | undefined {
+  return uninterrupted(() => loadOptional(loadFfi(), definitions));
+}
+
 function load(): Libc {
   const ffi = loadFfi();
   const library = ffi.load(null);
@@ -180,9 +185,9 @@ function functionsOf(library: FfiLibrary, definitions: readonly string[]): Recor
 function loadOptional(
   ffi: Ffi,
   definitions: readonly string[],
-  otherLibrary: string,
+  ...otherLibraries: string[]
 ): Record<string, unknown> | undefined {
-  for (const name of [null, otherLibrary]) {
+  for (const name of [null, ...otherLibraries]) {
     try {
       return functionsOf(ffi.load(name), definitions);
     } catch {

@@ -26,3 +26,4 @@
 
 export * from './deprecated.ts';
 export { nativePlatform } from './internal.ts';
+export { NodeCryptography } from './node-cryptography.ts';

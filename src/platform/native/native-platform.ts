@@ -2,6 +2,7 @@ import type { Doorbell, Memory, Platform } from '../mod.ts';
 import { hasSyncEnded, longestSleepNs } from './background-sync.ts';
 import { libc } from './libc.ts';
 import { NativeClock } from './native-clock.ts';
+import { NativeCryptography } from './native-cryptography.ts';
 import { findDoorbell } from './native-doorbell.ts';
 import { NativeEnvironment } from './native-environment.ts';
 import { NativeFileSystem } from './native-file-system.ts';
@@ -22,6 +23,7 @@ export class NativePlatform implements Platform {
   readonly random = new NativeRandomSource();
   readonly environment = new NativeEnvironment();
   readonly scheduler = new NativeScheduler();
+  readonly cryptography = new NativeCryptography();
   private parkTime: Timespec | undefined;
 
   /**

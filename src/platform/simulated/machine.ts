@@ -1,3 +1,4 @@
+import type { Cryptography } from '../mod.ts';
 import { AeronError, parseIp, SocketAddress } from '../mod.ts';
 import { HostNetwork } from './host-network.ts';
 import type { NetworkFabric } from './network-fabric.ts';
@@ -38,6 +39,8 @@ export interface HostWorld {
   record(kind: string, host: string, detail: string, bytes?: Uint8Array): void;
   readonly fabric: NetworkFabric;
   readonly startEpochMs: number;
+  readonly cryptography: Cryptography | undefined;
+  readonly variablesOf: ((host: string) => Readonly<Record<string, string>>) | undefined;
 }
 
 interface Location {

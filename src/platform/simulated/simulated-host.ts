@@ -18,7 +18,9 @@ export class SimulatedHost extends Machine {
   process(name: string, options: { variables?: Readonly<Record<string, string>> } = {}): SimulatedProcess {
     this.network.isDown = false;
     const pid = this.#nextPid++;
-    const variables = new Map(Object.entries({ ...this.#variables, ...options.variables }));
+    const variables = new Map(
+      Object.entries({ ...this.world.variablesOf?.(this.name), ...this.#variables, ...options.variables }),
+    );
     const started = new SimulatedProcess(this.world, this, name, pid, variables);
     this.processes.set(pid, started);
     this.record('start', `${name} pid ${pid}`);

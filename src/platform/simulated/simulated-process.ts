@@ -147,6 +147,7 @@ export class SimulatedProcess implements Runner {
       random: this.#createRandom(random),
       environment: this.#createEnvironment(variables),
       scheduler: this.#createScheduler(),
+      cryptography: this.#world.cryptography,
       allocate: (length) => this.#allocate(length),
       doorbell: () => undefined,
       park: (durationNs) => {

@@ -1,3 +1,4 @@
+import type { Cryptography } from '../mod.ts';
 import { AeronError, type ScheduledCall, SocketAddress } from '../mod.ts';
 import type { Link, LinkFaults } from './link.ts';
 import type { HostOptions, HostWorld } from './machine.ts';
@@ -20,6 +21,10 @@ export interface WorldOptions {
   readonly seed: number;
   /** The system time when the world begins, in epoch milliseconds; 2026-01-01 by default. */
   readonly startEpochMs?: number;
+  /** For drivers with credentials: `new NodeCryptography()` of 'aeron-ts/platform/native'. Session keys come from the seed. */
+  readonly cryptography?: Cryptography;
+  /** Returns environment variables for a host, such as AERON_CREDENTIALS. Its own options take precedence. */
+  readonly variablesOf?: (host: string) => Readonly<Record<string, string>>;
   /** Initial properties of the links between hosts. By default, the latency is 50 µs and there are no faults. */
   readonly links?: Partial<LinkFaults>;
   /** Duration of a round in which an agent did work; 10 µs by default. */
@@ -57,6 +62,8 @@ export class SimulatedWorld {
       turnNs: cycleNs,
       fabric: this.#fabric,
       startEpochMs: options.startEpochMs ?? DEFAULT_START_EPOCH_MS,
+      cryptography: options.cryptography,
+      variablesOf: options.variablesOf,
       takeAddress: (length) => this.#takeAddress(length),
       record: (kind, host, detail, bytes) => {
         this.#trace.record(this.#loop.now, kind, host, detail, bytes);

@@ -18,6 +18,8 @@ import { readLong, readString, requireLength } from './message-reader.ts';
  *      +--------+--------+--------+--------+--------+--------+--------+--------+
  *      |      source identity length       |        source identity ...        |
  *      +--------+--------+--------+--------+--------+--------+--------+--------+
+ *
+ * For a secured image, the peer follows as a further string, at the next multiple of 4. Other clients ignore it.
  */
 const LOG_FILE_NAME_OFFSET = 28;
 const MINIMUM_LENGTH = 36;
@@ -31,6 +33,8 @@ export interface ImageBuffersReady {
   readonly logFileName: string;
   /** Address of the sender as 'host:port', or 'aeron:ipc'. */
   readonly sourceIdentity: string;
+  /** The sender's credential as 'role:name', if the image is secured. */
+  readonly peer?: string | undefined;
 }
 
 /** Returns the length of the message. */
@@ -42,7 +46,9 @@ export function encode(buffer: AtomicBuffer, offset: number, message: ImageBuffe
   buffer.putInt32(offset + 24, message.subscriberPositionId);
   const nameLength = buffer.putString(offset + LOG_FILE_NAME_OFFSET, message.logFileName) - 4;
   const sourceOffset = sourceIdentityOffset(nameLength);
-  return sourceOffset + buffer.putString(offset + sourceOffset, message.sourceIdentity);
+  const length = sourceOffset + buffer.putString(offset + sourceOffset, message.sourceIdentity);
+  const peerOffset = (length + 3) & ~3;
+  return message.peer === undefined ? length : peerOffset + buffer.putString(offset + peerOffset, message.peer);
 }
 
 /** @throws ControlProtocolError MALFORMED_COMMAND */
@@ -51,6 +57,8 @@ export function decode(msgTypeId: number, buffer: AtomicBuffer, offset: number, 
   const end = offset + length;
   const logFileName = readString(msgTypeId, buffer, offset + LOG_FILE_NAME_OFFSET, end, 'log file name');
   const sourceOffset = sourceIdentityOffset(buffer.getInt32(offset + LOG_FILE_NAME_OFFSET));
+  const sourceIdentity = readString(msgTypeId, buffer, offset + sourceOffset, end, 'source identity');
+  const peerOffset = offset + sourceOffset + 4 + ((buffer.getInt32(offset + sourceOffset) + 3) & ~3);
   return {
     correlationId: readLong(msgTypeId, buffer, offset),
     sessionId: buffer.getInt32(offset + 8),
@@ -58,7 +66,8 @@ export function decode(msgTypeId: number, buffer: AtomicBuffer, offset: number, 
     subscriptionRegistrationId: readLong(msgTypeId, buffer, offset + 16),
     subscriberPositionId: buffer.getInt32(offset + 24),
     logFileName,
-    sourceIdentity: readString(msgTypeId, buffer, offset + sourceOffset, end, 'source identity'),
+    sourceIdentity,
+    ...(peerOffset + 4 < end && { peer: readString(msgTypeId, buffer, peerOffset, end, 'peer') }),
   };
 }
 

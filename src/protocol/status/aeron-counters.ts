@@ -86,3 +86,6 @@ export const CLUSTER_ELECTION_COUNT_TYPE_ID = 238;
 export const CLUSTER_LEADERSHIP_TERM_ID_TYPE_ID = 239;
 export const CLUSTER_BACKUP_SNAPSHOT_RETRIEVE_COUNT_TYPE_ID = 240;
 export const CLUSTER_SESSION_TYPE_ID = 241;
+
+/** Not upstream's. Only a driver with credentials has it; it counts the datagrams that were accepted as plain text. */
+export const TRANSPORT_SECURITY_TYPE_ID = 1230;

@@ -3,6 +3,7 @@ import { DRIVER_TARGETS } from './driver.ts';
 import { FILE_TARGETS } from './files.ts';
 import { KIT_TARGETS } from './kit.ts';
 import { MESSAGE_TARGETS } from './messages.ts';
+import { SECURITY_TARGETS } from './security.ts';
 import { TEXT_TARGETS } from './text.ts';
 
 export const TARGETS: readonly Target[] = [
@@ -11,4 +12,5 @@ export const TARGETS: readonly Target[] = [
   ...KIT_TARGETS,
   ...FILE_TARGETS,
   ...DRIVER_TARGETS,
+  ...SECURITY_TARGETS,
 ];

@@ -46,6 +46,7 @@ export interface PublicationImageOptions extends ImageSourcesOptions {
   readonly rebuildPosition: AtomicCounter;
   readonly receiverNaksSent: AtomicCounter;
   readonly sourceIdentity: string;
+  readonly peer?: string | undefined;
   readonly congestionControl: CongestionControl;
 }
 
@@ -69,6 +70,7 @@ export class PublicationImage implements Stream {
   readonly sessionId: number;
   readonly streamId: number;
   readonly sourceIdentity: string;
+  peer: string | undefined;
   readonly channelEndpoint: ReceiveChannelEndpoint;
   readonly rawLog: RawLog;
   /** Whether the sender has requested the session id of its responses. */
@@ -102,6 +104,7 @@ export class PublicationImage implements Stream {
     this.sessionId = sessionId;
     this.streamId = streamId;
     this.sourceIdentity = options.sourceIdentity;
+    this.peer = options.peer;
     this.channelEndpoint = channelEndpoint;
     this.rawLog = rawLog;
     this.hasSendResponseSetup = (options.flags & SetupFlyweight.SEND_RESPONSE_SETUP_FLAG) !== 0;

@@ -1,0 +1,71 @@
+import type { Cryptography, KeyPair } from '../../platform/mod.ts';
+import {
+  CREDENTIALS_FORMAT,
+  type Credentials,
+  type IssuedCredentials,
+  invalidCredentials,
+  MEMBER_ID,
+} from './credentials.ts';
+
+/** What a credential knows of one secret of the cluster. */
+export interface ClusterKey {
+  /** Equal for the same secret and credential, also after a reload. */
+  readonly name: string;
+  /** The members' public key. Only holders of credentials know it. */
+  readonly members: Uint8Array;
+  readonly psk: Uint8Array;
+  /** Authenticates handshake packets, so that a stranger causes no key agreement, no state and no answer. */
+  readonly macKey: Uint8Array;
+  /** Only members have this, so only they can respond to a handshake. */
+  readonly responder: { readonly keyPair: KeyPair; pskOf(id: string): Uint8Array } | undefined;
+}
+
+/** The keys of one credentials file. */
+export class Keyring {
+  readonly id: string;
+  /** The newest first. */
+  readonly keys: readonly ClusterKey[];
+  readonly revoked: ReadonlySet<string>;
+  readonly allowsPlaintext: boolean;
+  readonly canRespond: boolean;
+
+  /** @throws AeronError CREDENTIALS_INVALID */
+  constructor(credentials: Credentials, cryptography: Cryptography) {
+    const isMember = 'secrets' in credentials;
+    this.id = isMember ? MEMBER_ID : credentials.id;
+    this.revoked = new Set(isMember ? credentials.revoked : []);
+    this.allowsPlaintext = isMember && credentials.allowPlaintext;
+    this.canRespond = isMember;
+    const derive = (key: Uint8Array, purpose: string) => cryptography.hmac(key, new TextEncoder().encode(purpose));
+    const keyOf = (members: Uint8Array, psk: Uint8Array, responder?: ClusterKey['responder']): ClusterKey => {
+      if (cryptography.keyPair(psk).agree(members) === undefined) {
+        throw invalidCredentials(this.id, 'have an invalid public key');
+      }
+      return { name: `${toHex(members)} ${this.id}`, members, psk, macKey: derive(members, 'mac'), responder };
+    };
+    this.keys = isMember
+      ? credentials.secrets.map(fromHex).map((secret) => {
+          const keyPair = cryptography.keyPair(derive(secret, 'static key'));
+          const pskOf = (id: string) => derive(secret, `psk ${id}`);
+          return keyOf(keyPair.publicKey, pskOf(MEMBER_ID), { keyPair, pskOf });
+        })
+      : credentials.keys.map(({ members, psk }) => keyOf(fromHex(members), fromHex(psk)));
+  }
+
+  /** Derives a credential. Only for the keyring of a member. */
+  issue(id: string): IssuedCredentials {
+    const keys = this.keys.map(({ members, responder }) => ({
+      members: toHex(members),
+      psk: toHex(responder!.pskOf(id)),
+    }));
+    return { format: CREDENTIALS_FORMAT, id, keys };
+  }
+}
+
+export function toHex(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
+function fromHex(text: string): Uint8Array {
+  return Uint8Array.from(text.match(/../g)!, (pair) => Number.parseInt(pair, 16));
+}
