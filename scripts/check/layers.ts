@@ -39,7 +39,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   'platform/native': { imports: ['platform', 'platform/timers'], access: 'node' },
   'platform/simulated': { imports: ['platform'] },
   agrona: { imports: ['sbe', 'platform'], folders: 'buffers time counters errors options agents files security' },
-  protocol: { imports: ['sbe', 'platform', 'agrona'], folders: 'status frames commands' },
+  protocol: { imports: ['sbe', 'platform', 'agrona'], folders: 'status frames commands security' },
   events: { imports: ['sbe', 'platform', 'agrona', 'protocol'] },
   client: { imports: BASE },
   driver: {
