@@ -5,7 +5,6 @@ import { CHECK_TIMER_ID, setTimer } from '../cluster-timers.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import type { CallObserver, Question, ServiceCore } from '../machine/service-core.ts';
 import type { HostParts } from '../parts.ts';
-import { type NextVersion, NO_NEXT_VERSION } from '../upgrade/version-choice.ts';
 import type { Digest } from './comparison.ts';
 import { CopyVerifier } from './copy-verifier.ts';
 import { MemberVerifier } from './member-verifier.ts';
@@ -170,7 +169,7 @@ export class Checks implements CallObserver {
   }
 
   /** Ends a window. Services with nobody to compare with also reset the hash, because it is part of the snapshot. */
-  take(entry: LogEntry, next: NextVersion = NO_NEXT_VERSION): Digest {
+  take(entry: LogEntry, next = { nextVersion: 0, nextHash: 0 }): Digest {
     const { cluster, upgrade } = this.#p;
     const { service, state } = upgrade.core;
     this.#verify(entry, state.hash);

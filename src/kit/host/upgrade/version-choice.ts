@@ -15,8 +15,6 @@ const MAX_MS = 30_000;
 /** The version to which a member can switch, as in its digests. */
 export type NextVersion = Pick<Digest, 'nextVersion' | 'nextHash'>;
 
-export const NO_NEXT_VERSION: NextVersion = { nextVersion: 0, nextHash: 0 };
-
 /**
  * Decides when the leader's service switches the log to the next version. It lasts for one term and one version.
  *
