@@ -199,11 +199,18 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
     `${CommonContext.defaultAeronDirectoryName(platform.environment)}-${service.name}-${member}-${address.port}`;
   const leaveDirectory = await enterDirectory(directory, address, member, platform);
   try {
-    const clusterMembers = chooseClusterMembers(new MemberDirectory(platform.files, directory), addresses, member);
-    checkMemberCount(directory, addresses.length, platform);
+    const files = new MemberDirectory(
+      platform.files,
+      directory,
+      options.node?.consensusModule?.clusterDir,
+      options.node?.archive?.archiveDir,
+    );
+    const { clusterDir, archiveDir } = files;
+    const clusterMembers = chooseClusterMembers(files, addresses, member);
+    checkMemberCount(files, addresses.length, platform);
     let module = options.module === undefined ? undefined : moduleUrl(options.module);
     const stopSignal = new Int32Array(new SharedArrayBuffer(4));
-    const place = { addresses, address, clusterMembers, directory, aeronDirectoryName, stopSignal };
+    const place = { addresses, address, clusterMembers, files, aeronDirectoryName, stopSignal };
     const running = newRunningHandler();
     const launch = async (): Promise<ClusterNode> => {
       writeServiceNote(
@@ -230,13 +237,10 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
         return launch();
       }
     };
-    const clusterDir = options.node?.consensusModule?.clusterDir ?? `${directory}/cluster`;
-    const archiveDir = options.node?.archive?.archiveDir ?? `${directory}/archive`;
-    const files = new MemberDirectory(platform.files, directory);
     const interrupted = readInterruptedCall(service as AnyService, files, platform);
     if (interrupted !== undefined) {
       const consensusAddress = (await addressOf(address.host, platform)).withPort(address.port + 1);
-      const memberCount = changedMemberCount(directory, platform) ?? addresses.length;
+      const memberCount = changedMemberCount(directory, platform, clusterDir) ?? addresses.length;
       const stopped = { directory: files, consensusAddress, memberId: member, memberCount, members: options.members };
       await listenForSkip(interrupted, stopped, platform);
     }
@@ -285,7 +289,11 @@ async function enterDirectory(
  * Checks that the data belongs to a cluster with the same number of members. In a smaller cluster, this member may lack
  * entries that the removed members had; in a larger one, the new members could form a majority without any data.
  */
-function checkMemberCount(directory: string, memberCount: number, platform: Platform): void {
+function checkMemberCount(
+  { root: directory, clusterDir }: MemberDirectory,
+  memberCount: number,
+  platform: Platform,
+): void {
   const before = readMemberCount(directory, platform);
   if (before === undefined) {
     if (platform.files.exists(`${directory}/archive/archive.catalog`)) {
@@ -297,7 +305,7 @@ function checkMemberCount(directory: string, memberCount: number, platform: Plat
       );
     }
     writeMemberCount(directory, { members: memberCount, format: 1 }, platform);
-  } else if (before.members !== memberCount && changedMemberCount(directory, platform) === undefined) {
+  } else if (before.members !== memberCount && changedMemberCount(directory, platform, clusterDir) === undefined) {
     throw new AeronError(
       'CONFIGURATION',
       `${directory} has the data of a cluster of ${before.members} members, but the option members lists ${memberCount}, which could lose data: ` +
@@ -310,7 +318,7 @@ interface Place {
   readonly addresses: readonly MemberAddress[];
   readonly address: MemberAddress;
   readonly clusterMembers: string;
-  readonly directory: string;
+  readonly files: MemberDirectory;
   readonly module: string | undefined;
   readonly stopSignal: StopSignal;
   readonly aeronDirectoryName: string;
@@ -327,7 +335,15 @@ function nodeOptions(
     handlerBudgetMs = 100,
     node = {},
   }: ServeOptions,
-  { addresses, address, clusterMembers, directory, aeronDirectoryName, module, stopSignal }: Place,
+  {
+    addresses,
+    address,
+    clusterMembers,
+    files: { root: directory, clusterDir, archiveDir },
+    aeronDirectoryName,
+    module,
+    stopSignal,
+  }: Place,
   running: RunningHandler,
 ): ClusterNodeOptions {
   const replicationChannel = `aeron:udp?endpoint=${address.host}:0`;
@@ -337,8 +353,6 @@ function nodeOptions(
   const ownClusterId = () => clusterIdIn(`${directory}/cluster`, defaultPlatform()) ?? clusterIdOf(service.name);
   const clusterId = node.consensusModule?.clusterId ?? (isNumbered ? undefined : ownClusterId());
   const cluster = clusterId === undefined ? {} : { clusterId };
-  const archiveDir = node.archive?.archiveDir ?? `${directory}/archive`;
-  const clusterDir = node.consensusModule?.clusterDir ?? `${directory}/cluster`;
   const containerOptions = { determinismGuard, appVersion, handlerBudgetNs: handlerBudgetMs * MILLISECOND_NS };
   const options = { isReporting: true, verifies: 'replay', acceptChangedReplay, directory, stopSignal } as const;
   const thread = {

@@ -1,4 +1,4 @@
-import { MILLISECOND_NS } from '../../agrona/internal.ts';
+import { MIB, MILLISECOND_NS } from '../../agrona/internal.ts';
 import { ClusterControlToggle } from '../../cluster/protocol/mod.ts';
 import { ClusterRole } from '../../cluster/service/mod.ts';
 import type { Checks } from './divergence/checks.ts';
@@ -10,6 +10,8 @@ import type { Snapshots } from './snapshots.ts';
 export type StopSignal = Int32Array;
 export const StopPhase = { RUNNING: 0, REQUESTED: 1, SNAPSHOT_BEGUN: 2, READY: 3 } as const;
 
+/** Clients do not notice when a leader encodes a state of this length itself. */
+const SMALL_STATE_LENGTH = MIB;
 const POLL_INTERVAL_NS = 20 * MILLISECOND_NS;
 /** Members whose announcements are this close in the log are stopping together. No member restarts that fast. */
 const TOGETHER_MS = 200;
@@ -75,6 +77,8 @@ export class GracefulStop {
     const hasBegun = this.#snapshots.begunAt >= changedAt;
     if (isStopping) {
       this.#stoppingNs = Math.min(this.#stoppingNs, nowNs);
+      this.#snapshots.isUrgent =
+        cluster.role !== ClusterRole.LEADER || this.#p.upgrade.core.stateLength < SMALL_STATE_LENGTH;
       const isBusy = !hasBegun && this.#changedNs - this.#stoppingNs >= BUSY_NS;
       if (isBusy || isInDoubt || (snapshotPositions(cluster).at(-1) ?? 0) >= changedAt) {
         Atomics.store(this.#signal, 0, StopPhase.READY);

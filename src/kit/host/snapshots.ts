@@ -17,6 +17,8 @@ export class Snapshots {
   isDue = false;
   /** The position of the last snapshot that was begun, and is not known to have failed. */
   begunAt = 0;
+  /** Whether the member waits for the snapshot in order to stop. It is faster than a copy. */
+  isUrgent = false;
   onBegin: (() => void) | undefined;
   readonly #p: HostParts;
   readonly #checks: Checks;
@@ -65,7 +67,7 @@ export class Snapshots {
     upgrade.follow();
     // A copy could not prove that its migration had the same result.
     const isFreshlyMigrated = upgrade.isOrigin && upgrade.phase !== 'new';
-    if (!this.#canCopy || isFreshlyMigrated || !thread?.hasRoomForCopy) {
+    if (!this.#canCopy || this.isUrgent || isFreshlyMigrated || !thread?.hasRoomForCopy) {
       return undefined;
     }
     this.#begin();

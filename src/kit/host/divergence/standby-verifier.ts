@@ -24,6 +24,9 @@ export class StandbyVerifier implements Verifier {
     const isSameBase = own.snapshotPosition === leader.snapshotPosition && own.serviceVersion === leader.serviceVersion;
     if (this.#hasDiverged) {
       this.#object(`a call between log positions ${from} and ${own.position} has other results or changes`);
+    } else if (own.serviceVersion !== leader.serviceVersion && leader.hash !== 0) {
+      this.#hasDiverged = true;
+      this.#object(`it has another version at log position ${own.position}`);
     } else if (
       isSameBase &&
       own.snapshotHash !== 0 &&

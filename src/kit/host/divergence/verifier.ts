@@ -23,7 +23,7 @@ export interface Verifier {
 }
 
 export function contradicts({ own, isKnown }: Window, leader: Digest): boolean {
-  return isKnown && leader.hash !== 0 && leader.serviceVersion === own.serviceVersion && leader.hash !== own.hash;
+  return isKnown && leader.hash !== 0 && leader.hash !== own.hash;
 }
 
 /** Wraps an error so that it terminates the service. */
