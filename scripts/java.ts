@@ -35,9 +35,9 @@ export const JAVA_OPTIONS: readonly string[] = [
   '--add-opens=java.base/sun.nio.ch=ALL-UNNAMED',
   '--add-opens=java.base/java.util.zip=ALL-UNNAMED',
   // Tests start many short programs, for which the optimising compiler only costs time. Benchmarks need it.
-  ...(process.env['IS_WHOLE_RUN'] === undefined
-    ? ['-XX:+UseParallelGC']
-    : ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']),
+  ...(process.argv.at(-1)!.endsWith('.test.js')
+    ? ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
+    : ['-XX:+UseParallelGC']),
 ];
 
 /** The class path with the jars of a version, and our own classes compiled against them. */
