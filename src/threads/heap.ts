@@ -27,6 +27,10 @@ export const heap = {
     const needed = BASE_LENGTH + 1.25 * used_heap_size + 2 * process.memoryUsage().arrayBuffers;
     return Math.max(used_heap_size / (heap_size_limit - youngLength), needed / (containerLimit() ?? totalmem()));
   },
+  /** The size of the heap for long-lived objects, in bytes. */
+  get limit(): number {
+    return getHeapStatistics().heap_size_limit - youngLength;
+  },
   /**
    * Whether the machine or the container has the memory for a copy of this heap, and for its encoded data. Otherwise, the system
    * would kill the process.

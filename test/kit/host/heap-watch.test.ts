@@ -37,6 +37,12 @@ describe('A heap', () => {
     assert(heap.holds(91));
   });
 
+  it('is full earlier if a snapshot needs room', () => {
+    const watch = new HeapWatch({ share: 0.6, limit: 100, collect() {} });
+    watch.poll(0, { dataLength: 60, snapshotReserve: 35 });
+    assert(watch.isFull);
+  });
+
   it('is not full of garbage, which is collected once for the same data', () => {
     const heap = new SmallHeap();
     for (let i = 0; i < 100; i++) {

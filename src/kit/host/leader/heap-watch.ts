@@ -14,7 +14,15 @@ const CRITICAL_CHANGE = 0.01;
 /** The heap of a member: see `heap` of 'aeron-ts/launch'. */
 export interface Heap {
   readonly share: number;
+  /** The size of the heap in bytes. A simulated one has none. */
+  readonly limit?: number;
   collect(): void;
+}
+
+/** The data of a service, in bytes: see `ServiceCore`. */
+interface Data {
+  readonly dataLength: number;
+  readonly snapshotReserve?: number;
 }
 
 /**
@@ -32,11 +40,8 @@ export class HeapWatch {
     this.#heap = heap;
   }
 
-  /**
-   * Updates `isFull`. It can be called at any rate.
-   * @param data the approximate length of all data in bytes, which is read only when it is time
-   */
-  poll(nowNs: number, data: { readonly dataLength: number }): void {
+  /** Updates `isFull`. It can be called at any rate. */
+  poll(nowNs: number, data: Data): void {
     if (nowNs - this.#polledNs < INTERVAL_NS) {
       return;
     }
@@ -47,11 +52,12 @@ export class HeapWatch {
     if (change <= CRITICAL_CHANGE * this.#collectedLength) {
       return;
     }
-    const { share } = this.#heap;
+    const reserve = (data.snapshotReserve ?? 0) / (this.#heap.limit ?? Infinity);
+    const share = this.#heap.share + reserve;
     if (change > CHANGE * this.#collectedLength ? this.isFull || share > SUSPECT : !this.isFull && share > CRITICAL) {
       this.#heap.collect();
       this.#collectedLength = length;
-      this.isFull = this.#heap.share > FULL;
+      this.isFull = this.#heap.share + reserve > FULL;
     }
   }
 }

@@ -165,6 +165,11 @@ export class ServiceCore implements Effects {
     );
   }
 
+  /** The additional heap for writing or loading a snapshot, in bytes: both create objects for each key and timer. */
+  get snapshotReserve(): number {
+    return 250 * (this.keys.size + this.timers.size);
+  }
+
   /** Registers a client, and returns its id. */
   openClient(sender: Sender, { position, nowMs }: LogEntry): number {
     let id = this.format >= 5 ? clientIdAt(position, nowMs) : position;
