@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { describe, it } from 'node:test';
+import { ClusterAdmin, restore } from 'aeron-ts/admin';
+import { connect, serve } from 'aeron-ts/kit';
+import type { Authenticator, SessionProxy } from '../../src/agrona/mod.ts';
+import { isValidSnapshot, RecordingLog } from '../../src/cluster/files/mod.ts';
+import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { until } from '../robustness/place.ts';
+import { notes } from './notes.ts';
+import { newSite, PATIENCE_MS } from './site.ts';
+
+/** Accepts 'secret', and challenges 'ask me' to repeat it. */
+function authenticatorSupplier(): Authenticator {
+  const given = new Map<number, string>();
+  const note = (sessionId: number, credentials: Uint8Array) =>
+    void given.set(sessionId, Buffer.from(credentials).toString());
+  const decide = (session: SessionProxy, isChallenged: boolean) => {
+    const credentials = given.get(session.sessionId);
+    if (credentials === 'secret') {
+      session.authenticate(Buffer.from('admin'));
+    } else if (credentials !== 'ask me') {
+      session.reject();
+    } else if (!isChallenged) {
+      session.challenge(Buffer.from('secret'));
+    }
+  };
+  return {
+    onConnectRequest: note,
+    onChallengeResponse: note,
+    onConnectedSession: (session) => decide(session, false),
+    onChallengedSession: (session) => decide(session, true),
+  };
+}
+
+describe('The admin client', () => {
+  it('passes credentials and answers challenges', async (context) => {
+    const { aeron, members, root } = newSite(context, 1);
+    const node = { consensusModule: { authenticatorSupplier } };
+    await using _member = await serve(notes, { member: 0, members, dir: root, fileSyncLevel: 0, node });
+    const address = members[0]!;
+    writeFileSync(`${root}/token`, 'secret\n');
+    writeFileSync(
+      `${root}/supplier.mjs`,
+      "export default { encodedCredentials: () => Buffer.from('ask me'), onChallenge: (bytes) => bytes };",
+    );
+    assert.match(
+      await aeron(0, 'members', address, '--credentials', `${root}/token`),
+      /^0 {2}localhost:\d+ {2}leader$/m,
+    );
+    await assert.rejects(new ClusterAdmin({ members }).health(), /has refused the request: .* pass credentials/);
+    await aeron(0, 'cluster-tool', address, 'snapshot', '--credentials', `${root}/supplier.mjs`);
+    await aeron(0, 'backup', address, '--to', `${root}/backups`, '--credentials', `${root}/supplier.mjs`);
+    assert.equal((await restore({ from: `${root}/backups` })).service, 'notes');
+  });
+
+  it('finds the leader from one address, and reports a shutdown when every member has the snapshot', async (context) => {
+    const { aeron, members, root, start } = newSite(context, 3);
+    const processes = [0, 1, 2].map((id) => start(id, 'data'));
+    await using client = await connect<typeof notes>({ members });
+    const admin = new ClusterAdmin({ members: members[0]! });
+    while ((await admin.health()).problem !== undefined) {}
+    await admin.transferLeadership(2);
+    await assert.rejects(admin.removeMember(7), { code: 'CHANGE_REFUSED', message: /the members are 0, 1, 2/ });
+    await admin.suspend();
+    await assert.rejects(admin.snapshot(), /unable to SNAPSHOT while the cluster is SUSPENDED/);
+    await admin.resume();
+    await client.add('kept');
+    await client.close();
+    assert.match(await aeron(0, 'cluster-tool', members[0]!, 'shutdown'), /SHUTDOWN applied successfully/);
+    for (const [id, member] of processes.entries()) {
+      const entries = RecordingLog.read(nativePlatform(), `${root}/data/notes-${id}/cluster`);
+      assert(entries.some(isValidSnapshot), member.output);
+    }
+    assert.deepEqual(await Promise.all(processes.map((member) => member.exit(PATIENCE_MS))), [0, 0, 0]);
+  });
+
+  it('stops a rollout at the first member that diverges', async (context) => {
+    const { members, start } = newSite(context, 3);
+    const processes = [0, 1, 2].map((id) => start(id, 'data'));
+    await using client = await connect<typeof notes>({ members });
+    const admin = new ClusterAdmin({ members });
+    const replace = async ({ id }: { id: number }) => {
+      await processes[id]!.kill('SIGTERM', PATIENCE_MS);
+      const member = start(id, 'data', { NOTES_SUFFIX: '!' });
+      await member.line(/^started with/, PATIENCE_MS);
+      while ((await admin.health()).problem !== undefined) {}
+      await client.sign();
+      await until('the comparison', () => processes.some(({ output }) => output.includes('MEMBERS_DIFFER')));
+    };
+    await assert.rejects(admin.rollout({ replace }), {
+      code: 'ROLLOUT_STOPPED',
+      message: /have diverged .* Members replaced: \d\. /,
+    });
+  });
+});
