@@ -16,7 +16,7 @@ const ofService = (name: keyof typeof limits, format = count) => [format(limits[
 export const LIMITS: ReadonlyArray<readonly string[]> = [
   ['Encoded input', '128 KiB; at most 512 KiB', '`maxMessageLength` of `connect`', '`MESSAGE_TOO_LONG`'],
   ['Encoded result', ...ofService('maxResultLength', size), '`RESULT_TOO_LONG`'],
-  ['Encoded rejection', 'As a result; at least 32 KiB', '', 'A `CallError` with its code'],
+  ['Encoded rejection', 'Same as a result, at least 32 KiB', '', 'A `CallError` with its code'],
   ['Encoded state', ...ofService('maxStateLength', size), '`STATE_TOO_LARGE`'],
   ['Memory of the leader', '80% of heap or container', '`--max-old-space-size`', '`MEMORY_FULL`'],
   ['Nesting depth of a value', count(MAX_DEPTH), '', '`NOT_PLAIN_DATA`'],
