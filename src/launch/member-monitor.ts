@@ -1,7 +1,6 @@
-import { AeronError, MILLISECOND_NS } from '../agrona/internal.ts';
+import { AeronError, listenAddressOf, MILLISECOND_NS } from '../agrona/internal.ts';
 import type { MemberView, Observation } from '../observe/mod.ts';
 import type { Platform } from '../platform/mod.ts';
-import { listenAddressOf } from './listen-address.ts';
 import { type MonitorServer, startMonitorServer } from './monitor-server.ts';
 
 /** Requests share an observation for this long, so that they cannot keep the process busy reading files. */

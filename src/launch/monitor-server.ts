@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { AeronError, messageOf } from '../agrona/internal.ts';
-import type { ListenAddress } from './listen-address.ts';
+import { AeronError, type ListenAddress, messageOf } from '../agrona/internal.ts';
 
 const MAX_CONNECTIONS = 256;
 /** Silent connections are closed after this time, so that they cannot keep probes out. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
+import http2 from 'node:http2';
 import { type AddressInfo, connect } from 'node:net';
 import { describe, it, type TestContext } from 'node:test';
 import express from 'express';
@@ -70,6 +71,24 @@ describe('the adapter for node:http', () => {
     ]) {
       assert.match(await exchange(port, text), /^HTTP\/1.1 400 .*INVALID_REQUEST/s);
     }
+  });
+
+  it('does not call with the part of a body whose HTTP/2 connection was cut', async (test) => {
+    const handle = handler(client);
+    const server = http2.createServer(nodeListener(handle)).listen(0, '127.0.0.1');
+    test.after(() => server.close());
+    await once(server, 'listening');
+    const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
+    const session = http2.connect('http://localhost', { createConnection: () => socket }).on('error', () => {});
+    const stream = session
+      .request({ ':method': 'POST', ':path': '/echo', 'content-type': 'application/json' })
+      .on('error', () => {});
+    const [request] = await once(server, 'request');
+    stream.write('34');
+    await once(request, 'data');
+    socket.destroy();
+    await handle.drain();
+    assert.equal(inputs.includes(34), false);
   });
 
   it('builds no Request, Response or web stream for a plain call', async (test) => {
