@@ -53,8 +53,12 @@ export class HeapWatch {
       return;
     }
     const reserve = (data.snapshotReserve ?? 0) / (this.#heap.limit ?? Infinity);
-    const share = this.#heap.share + reserve;
-    if (change > CHANGE * this.#collectedLength ? this.isFull || share > SUSPECT : !this.isFull && share > CRITICAL) {
+    const { share } = this.#heap;
+    if (
+      change > CHANGE * this.#collectedLength
+        ? this.isFull || share + reserve > SUSPECT
+        : !this.isFull && share > CRITICAL
+    ) {
       this.#heap.collect();
       this.#collectedLength = length;
       this.isFull = this.#heap.share + reserve > FULL;
