@@ -120,7 +120,7 @@ it('A command that takes long is named by all tools, which do not call the disk 
     assert.deepEqual(
       texts.filter(
         (text) =>
-          !/^(Service 0 has (been busy|taken)|Calls (are|were) blocked by|Cluster .* has no leader) ?/.test(
+          !/^(Service \S+ has (been busy|taken)|Calls (are|were) blocked by|Cluster .* has no leader) ?/.test(
             text,
           ),
       ),
