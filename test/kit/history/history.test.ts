@@ -61,7 +61,9 @@ describe('The history of a service', { timeout: 240_000 }, () => {
       `join({ name: "ada", password: (hidden) }) = undefined; ${ADA}: undefined to { coins: 0, password: (hidden) }`,
     ]);
     assert.deepEqual([hasMore, warnings], [false, []]);
-    assert.deepEqual({ position: calls[3]!.position, timeMs: calls[3]!.timeMs }, early);
+    // A digest may have followed the call before `early` was read.
+    assert(calls[3]!.position <= early.position && early.position < calls[2]!.position);
+    assert(calls[3]!.timeMs <= early.timeMs && early.timeMs < calls[2]!.timeMs);
     assert.equal(calls[0]!.caller!.name, 'front desk'); // Its session was opened before the snapshot.
     assert.deepEqual(await callAt(source, calls[0]!.id), calls[0]);
   });
