@@ -166,9 +166,8 @@ export class Gateway {
   async #call(request: Incoming, name: string, method: Method, pending: Pending): Promise<unknown> {
     const { slot, signal } = pending;
     const body = await bodyOf(request, this.#settings.maxBodyLength, slot, signal);
-    const { input, heapLength } = inputOf(request, body);
+    const input = inputOf(request, body, this.#settings.authorize && slot);
     if (this.#settings.authorize !== undefined) {
-      slot.hold(body.length + heapLength);
       await this.#admit(request, { kind: 'call', name, input }, signal);
       slot.hold(body.length);
     }

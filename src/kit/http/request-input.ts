@@ -15,12 +15,13 @@ const decoder = new TextDecoder('utf-8', { fatal: true });
 const EMPTY = new Uint8Array(0);
 
 /**
- * Parses the input of a call, which is undefined if the body is empty, and estimates its size in the heap.
- * @throws CallError INVALID_JSON, UNSUPPORTED_MEDIA_TYPE
+ * Parses the input of a call, which is undefined if the body is empty.
+ * @param slot if the parsed input will have to wait, it is charged with its estimated size in the heap
+ * @throws CallError GATEWAY_BUSY, INVALID_JSON, UNSUPPORTED_MEDIA_TYPE
  */
-export function inputOf(request: Incoming, bytes: Uint8Array): { input: unknown; heapLength: number } {
+export function inputOf(request: Incoming, bytes: Uint8Array, slot: Slot | undefined): unknown {
   if (bytes.length === 0) {
-    return { input: undefined, heapLength: 0 };
+    return undefined;
   }
   const encoding = request.header('content-encoding') ?? '';
   // Some clients send the character set in this header.
@@ -43,7 +44,8 @@ export function inputOf(request: Incoming, bytes: Uint8Array): { input: unknown;
     throw notApplied('INVALID_JSON', `the body is not JSON in UTF-8: ${(error as Error).message}`);
   }
   const heapLength = 2 * text.length + checkStructure(text);
-  return { input: untagged(json, 'input', checkKeys), heapLength };
+  slot?.hold(bytes.length + heapLength);
+  return untagged(json, 'input', checkKeys);
 }
 
 /** @throws CallError GATEWAY_BUSY, INVALID_REQUEST, MESSAGE_TOO_LONG; the reason of the signal */

@@ -8,6 +8,9 @@ const client = await connect({ members: members.split(','), timeouts: 'upstream'
 const authorize = ({ headers, signal }: Request, call: RequestedCall) =>
   !headers.has('Stall') ||
   new Promise<boolean>((resolve) => signal.addEventListener('abort', () => resolve(call.name === '')));
-createServer(nodeListener(handler(client, { authorize, deadline: '5m' }))).listen(Number(port), '127.0.0.1', 2048, () =>
-  console.log('listening'),
+createServer({ keepAliveTimeout: 620_000 }, nodeListener(handler(client, { authorize, deadline: '5m' }))).listen(
+  Number(port),
+  '127.0.0.1',
+  2048,
+  () => console.log('listening'),
 );
