@@ -15,7 +15,7 @@ export interface Mutant {
   readonly patch: string;
   /** The files that the patch changes, such as 'src/cluster/consensus/core/ballot.ts'. */
   readonly files: readonly string[];
-  /** The test file that has to find the fault, such as 'test/cluster/consensus/core/elections.test.ts'. */
+  /** The test file that has to find the fault, such as 'test/cluster/consensus/core/elections.slow.test.ts'. */
   readonly test: string;
   /** What simulations have found, such as 'election seed 17'; undefined when none has looked for the fault. */
   readonly simulated: string | undefined;

@@ -63,7 +63,7 @@ const nothingWrong = (results: readonly WorkerResult[]) =>
     [],
   );
 
-describe('threads that share a mapped file', { timeout: 300_000 }, () => {
+describe('threads that share a mapped file', () => {
   it('lose, tear and reorder no message of a ring buffer', async () => {
     const count = 20_000;
     const length = CAPACITY + RingBufferDescriptor.TRAILER_LENGTH;

@@ -13,7 +13,7 @@ describe('the installation of the package', () => {
   const directory = mkdtempSync(join(tmpdir(), 'aeron-install-'));
   after(() => rmSync(directory, { recursive: true, force: true }));
 
-  it('from git builds the files that git does not contain', { timeout: 120_000 }, () => {
+  it('from git builds the files that git does not contain', () => {
     const clone = join(directory, 'clone');
     const project = join(directory, 'project');
     mkdirSync(clone);

@@ -50,7 +50,7 @@ describe('`aeron new`, from the package', () => {
     );
   });
 
-  it('writes a project in which the commands of docs/start/quick-start.md work', { timeout: 300_000 }, async () => {
+  it('writes a project in which the commands of docs/start/quick-start.md work', async () => {
     mkdirSync(join(place.directory, 'clone'));
     const running = new Map<string, Child>();
     const curl = async (command: string) => {
@@ -118,7 +118,7 @@ describe('`aeron new`, from the package', () => {
     }
   });
 
-  it('comes with a README.md whose first program runs', { timeout: 240_000 }, async () => {
+  it('comes with a README.md whose first program runs', async () => {
     const readme = readFileSync(join(place.folder, 'README.md'), 'utf8');
     const program = /^```ts\n([^`]* defineService[\s\S]*?)^```$/m.exec(readme)![1]!;
     writeFileSync(

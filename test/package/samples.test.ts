@@ -90,7 +90,7 @@ describe('the samples in an installed package', () => {
     rmSync(memory, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 });
   });
 
-  it('compile unchanged, and work', { timeout: 300_000 }, async () => {
+  it('compile unchanged, and work', async () => {
     assert.equal(project.compile('samples', { outDir: 'build', rootDir: 'samples', skipLibCheck: true }), '');
     const sampleOf = (file: string) => file.split('/')[0];
     for (const sample of new Set(Object.keys({ ...SERVERS, ...PROGRAMS }).map(sampleOf))) {
@@ -119,7 +119,7 @@ describe('the samples in an installed package', () => {
     assert.deepEqual(programs.sort(), Object.keys({ ...SERVERS, ...PROGRAMS }).sort());
   });
 
-  it('also work in the repository', { timeout: 240_000 }, async () => {
+  it('also work in the repository', async () => {
     const file = join(project.folder, 'build', 'samples', 'hello.js');
     const child = new Child('hello', process.execPath, [file], {}, project.directory);
     children.push(child);

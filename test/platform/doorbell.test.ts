@@ -7,7 +7,7 @@ import { nativePlatform, placeDoorbell } from '../../src/platform/native/interna
 const NAME = '/test/doorbell';
 
 describe('a doorbell between processes', () => {
-  it('is never missed between the last look and the sleep of a listener', { timeout: 240_000 }, async () => {
+  it('is never missed between the last look and the sleep of a listener', async () => {
     const remove = placeDoorbell(NAME);
     const doorbell = nativePlatform().doorbell(NAME)!;
     const words = new Int32Array(new SharedArrayBuffer(8));

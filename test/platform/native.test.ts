@@ -390,7 +390,7 @@ describe('the native platform', () => {
     assert.equal(status, 0);
   });
 
-  it('works in several threads at once, with the same clock', { timeout: 240_000 }, async () => {
+  it('works in several threads at once, with the same clock', async () => {
     const path = `${scratchDirectory}/shared`;
     const file = platform.files.createMapped(path, 4096);
     const words = new Int32Array(file.arrayBuffer);

@@ -159,9 +159,7 @@ class Inspection {
 const place = new Place();
 after(() => place.clear());
 
-it(`a driver serves its clients during ${SECONDS} s of random frames and commands`, {
-  timeout: (SECONDS + 180) * 1_000,
-}, async (t) => {
+it(`a driver serves its clients during ${SECONDS} s of random frames and commands`, async (t) => {
   t.diagnostic(`AERON_FUZZ_SEED=${SEED}`);
   const directory = place.directory();
   const driver = await place.driverProcess(directory, DRIVER);
