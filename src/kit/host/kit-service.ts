@@ -191,11 +191,10 @@ export class KitService implements ClusteredService {
     }
   }
 
-  onNewLeadershipTermEvent({ appVersion, timestamp }: NewLeadershipTerm): void {
+  onNewLeadershipTermEvent({ appVersion, leaderMemberId, timestamp }: NewLeadershipTerm): void {
     this.upgrade.onTerm(appVersion);
     this.#leader.onTerm();
-    this.#checks.readMembers();
-    this.#checks.watch?.startTerm();
+    this.#checks.onTerm(leaderMemberId);
     this.#driver.format.onTerm();
     this.#driver.reset();
     this.#continueUpgrade(this.#entry(timestamp));

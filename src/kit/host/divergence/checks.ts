@@ -16,6 +16,7 @@ import { copyDiffers, type Verifier, type Window } from './verifier.ts';
 const CHECK_DELAY_MS = 250;
 /** The first log format in which a single member puts digests into the log too. */
 const DIGEST_FORMAT = 5;
+const UNKNOWN_LEADER = -1;
 const MAX_WINDOWS = 300;
 
 export interface VerificationOptions {
@@ -48,6 +49,10 @@ export class Checks implements CallObserver {
   readonly #windows = new Map<number, Window>();
   /** The last snapshot that was taken or loaded. Before the first one, the hash is that of the initial state. */
   #snapshot = { snapshotPosition: -1, snapshotHash: 0 };
+  /** Unknown in the term of the snapshot from which the service has started. */
+  #leaderId = UNKNOWN_LEADER;
+  /** The leaders during the calls of the current window. */
+  #leaders: number[] = [];
   #firstHandler = '';
   #runs = 0;
 
@@ -58,7 +63,7 @@ export class Checks implements CallObserver {
     this.#onAccepted = onAccepted;
     this.#startPosition = parts.cluster.logPosition;
     this.#takenAt = this.#startPosition;
-    this.readMembers();
+    this.#readMembers();
   }
 
   /** Whether the state may be wrong, so that no snapshot can be taken. */
@@ -84,7 +89,7 @@ export class Checks implements CallObserver {
     return this.#chosen instanceof MemberVerifier ? this.#chosen : undefined;
   }
 
-  readMembers(): void {
+  #readMembers(): void {
     const { cluster, members, program, report } = this.#p;
     members.read(cluster);
     if (members.isShared) {
@@ -92,9 +97,15 @@ export class Checks implements CallObserver {
     }
   }
 
+  onTerm(leaderId: number): void {
+    this.#leaderId = leaderId;
+    this.#readMembers();
+    this.watch?.startTerm();
+  }
+
   poll(nowNs: number): number {
     if (this.#p.members.isDue(nowNs)) {
-      this.readMembers();
+      this.#readMembers();
     }
     return this.watch?.doBackgroundWork(nowNs) ?? 0;
   }
@@ -144,6 +155,9 @@ export class Checks implements CallObserver {
   afterEntry(entry: LogEntry): void {
     const { hash } = this.#p.upgrade.core.state;
     this.#verify(entry, hash);
+    if (this.changedAt === entry.position && !this.#leaders.includes(this.#leaderId)) {
+      this.#leaders.push(this.#leaderId);
+    }
     if (!this.#isSet && (hash !== 0 || this.changedAt > this.#takenAt) && this.#publishes) {
       this.schedule(entry.nowMs);
     }
@@ -178,7 +192,8 @@ export class Checks implements CallObserver {
       token: 0,
       memberId: cluster.memberId,
       serviceVersion: service.version,
-      hash: upgrade.isHashUnknown ? 0 : state.hash >>> 0,
+      // A member that contradicts a leader vouches for nothing: it may be elected before it terminates.
+      hash: upgrade.isHashUnknown || this.member?.objection !== undefined ? 0 : state.hash >>> 0,
       ...this.#snapshot,
       newestFormat: NEWEST_FORMAT,
       ...next,
@@ -186,8 +201,14 @@ export class Checks implements CallObserver {
     if (this.#windows.size === MAX_WINDOWS) {
       this.#windows.delete(this.#windows.keys().next().value!);
     }
-    this.#windows.set(own.position, { from: this.#takenAt, own, isKnown: !upgrade.isHashUnknown });
+    this.#windows.set(own.position, {
+      from: this.#takenAt,
+      own,
+      leaders: this.#leaders,
+      isKnown: !upgrade.isHashUnknown,
+    });
     this.#takenAt = own.position;
+    this.#leaders = [];
     this.#isSet = false;
     state.hash = 0;
     upgrade.isHashUnknown = false;
@@ -205,7 +226,8 @@ export class Checks implements CallObserver {
     const window = isFromService ? this.#windows.get(digest.position) : undefined;
     if (window !== undefined) {
       this.#windows.delete(digest.position);
-      this.#verifier.onLeaderDigest?.(window, digest);
+      const isSameTerm = this.#leaderId === UNKNOWN_LEADER;
+      this.#verifier.onLeaderDigest?.(isSameTerm ? { ...window, leaders: [digest.memberId] } : window, digest);
     }
     return isOfMember;
   }

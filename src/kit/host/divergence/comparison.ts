@@ -163,7 +163,7 @@ export class Comparison {
       this.#newestFormats.set(digest.memberId, digest.newestFormat);
       check.told.add(digest.memberId);
       this.#judge(check);
-      this.#noteWrong(check, digest.memberId);
+      this.#noteWrong(check, digest);
     }
     return isOfMember;
   }
@@ -221,8 +221,10 @@ export class Comparison {
     return unsent;
   }
 
-  #noteWrong({ finding }: Check, senderId: number): void {
-    this.#wrong.delete(senderId);
+  #noteWrong({ finding }: Check, { memberId, hash }: Digest): void {
+    if (hash !== 0) {
+      this.#wrong.delete(memberId);
+    }
     for (const id of finding?.who.match(/\d+/g) ?? []) {
       this.#wrong.set(Number(id), finding!.text);
     }

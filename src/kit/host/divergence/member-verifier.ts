@@ -86,7 +86,9 @@ export class MemberVerifier implements Verifier {
   }
 
   onLeaderDigest(window: Window, leader: Digest): void {
-    if (this.objection !== undefined || this.#ignoresLeaders || !contradicts(window, leader)) {
+    // A new leader also appends the digests that it took as a follower. No client has seen those results.
+    const hasAnswered = window.leaders.includes(leader.memberId);
+    if (!hasAnswered || this.objection !== undefined || this.#ignoresLeaders || !contradicts(window, leader)) {
       return;
     }
     const what = `a call between log positions ${window.from} and ${leader.position}, which member ${leader.memberId} answered, has other results or changes`;

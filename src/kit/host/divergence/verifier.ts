@@ -6,6 +6,8 @@ import type { Digest } from './comparison.ts';
 export interface Window {
   readonly from: number;
   readonly own: Digest;
+  /** The ids of the members that led during its calls. */
+  readonly leaders: readonly number[];
   /** Whether the hash can be compared; see `Upgrade.isHashUnknown`. */
   readonly isKnown: boolean;
 }
