@@ -65,6 +65,10 @@ describe('a standby', () => {
     member.wipe();
     restart(0);
     standby.start(members, []);
+    assert.match(ending().message, /member 0 has the data of cluster \w+, .* and the standby that of cluster \w+/);
+    // Without ids, as with members of Java, the logs are compared.
+    onHost(standby.host, ({ files }) => files.remove('/cluster/identity.json'));
+    standby.start(members, []);
     assert.match(ending().message, /member 0 has the log only up to position \d+, and the standby up to \d+/);
     writer.isWriting = true;
     until(() => (member.recordedLogPosition ?? 0) > 2 * position);
