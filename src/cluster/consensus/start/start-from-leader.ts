@@ -210,8 +210,9 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Proc
 
 function* askLeader(parts: StartFromLeaderParts, leaderMemberId: number): Procedure<BackupOffer> {
   const { aeron, context, core, links } = parts;
-  const { joinTimeoutNs } = context;
-  const deadlineNs = core.nowNs + joinTimeoutNs;
+  // A leader ignores the query while its election ends, so there must be time to repeat it.
+  const timeoutNs = Math.max(context.joinTimeoutNs, 3 * RETRY_INTERVAL_NS);
+  const deadlineNs = core.nowNs + timeoutNs;
   const query = queryBackup(aeron, {
     responseChannel: context.replicationChannel,
     streamId: context.consensusStreamId,
@@ -233,7 +234,7 @@ function* askLeader(parts: StartFromLeaderParts, leaderMemberId: number): Proced
     () =>
       new ClusterError(
         'LEADER_SILENT',
-        `the leader has not answered a backup query within ${formatDuration(joinTimeoutNs)}`,
+        `the leader has not answered a backup query within ${formatDuration(timeoutNs)}`,
       ),
   );
 }
