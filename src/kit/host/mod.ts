@@ -17,7 +17,6 @@ export { CHECK_TIMER_ID } from './cluster-timers.ts';
 export {
   type AnswerTo,
   type CopyRequest,
-  type EncodedState,
   PROOF,
   request,
   TRY_MIGRATION,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { Comparison, type Digest } from '../../../src/kit/host/divergence/comparison.ts';
+import { Comparison } from '../../../src/kit/host/divergence/comparison.ts';
+import type { Digest } from '../../../src/kit/host/machine/digest.ts';
 
 const TOKEN = 77;
 

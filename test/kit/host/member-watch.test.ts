@@ -4,9 +4,9 @@ import type { AeronError, AtomicBuffer } from '../../../src/agrona/mod.ts';
 import { AeronCluster, AuthenticationError, type Cluster, ClusterRole } from '../../../src/cluster/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
-import type { Digest } from '../../../src/kit/host/divergence/comparison.ts';
 import { KnownMembers } from '../../../src/kit/host/divergence/known-members.ts';
 import { MemberWatch } from '../../../src/kit/host/divergence/member-watch.ts';
+import type { Digest } from '../../../src/kit/host/machine/digest.ts';
 import { decodeMessage } from '../../../src/kit/host/mod.ts';
 
 const ENDPOINTS = ['a:1', 'b:2', 'c:3'];

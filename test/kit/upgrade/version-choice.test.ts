@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { AeronError } from '../../../src/agrona/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { defineService } from '../../../src/kit/definition/mod.ts';
-import type { Digest } from '../../../src/kit/host/divergence/comparison.ts';
+import type { Digest } from '../../../src/kit/host/machine/digest.ts';
 import { appVersionOf, type CopyMessage, type ServiceThread } from '../../../src/kit/host/mod.ts';
 import { hashOfDefinition } from '../../../src/kit/host/upgrade/definition-hash.ts';
 import { VersionChoice } from '../../../src/kit/host/upgrade/version-choice.ts';

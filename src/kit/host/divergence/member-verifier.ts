@@ -1,9 +1,9 @@
 import { AeronError, AeronEvent } from '../../../agrona/internal.ts';
 import { ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
+import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import type { HostParts } from '../parts.ts';
-import type { Digest } from './comparison.ts';
 import { Evidence, originOf } from './evidence.ts';
 import { contradicts, fatal, type Verifier, type Window } from './verifier.ts';
 

@@ -3,7 +3,8 @@ import type { Counter } from '../../../client/internal.ts';
 import { type Cluster, ClusterRole } from '../../../cluster/service/mod.ts';
 import { DigestEncoder, MessageHeaderEncoder } from '../../codecs/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
-import { Comparison, type Digest, START_AGAIN } from './comparison.ts';
+import type { Digest } from '../machine/digest.ts';
+import { Comparison, START_AGAIN } from './comparison.ts';
 import type { KnownMembers } from './known-members.ts';
 import { MemberSession } from './member-session.ts';
 

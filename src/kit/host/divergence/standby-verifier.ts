@@ -1,6 +1,6 @@
 import { AeronError } from '../../../agrona/internal.ts';
+import type { Digest } from '../machine/digest.ts';
 import type { HostParts } from '../parts.ts';
-import type { Digest } from './comparison.ts';
 import { contradicts, type Verifier, type Window } from './verifier.ts';
 
 /** Compares the service of a standby with the leader's digests in the log. After a difference, the standby still keeps the log. */

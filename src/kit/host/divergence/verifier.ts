@@ -1,6 +1,6 @@
 import { AeronError, AgentTerminationError } from '../../../agrona/internal.ts';
+import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
-import type { Digest } from './comparison.ts';
 
 /** The log entries between two digests, as this service has applied them. */
 export interface Window {

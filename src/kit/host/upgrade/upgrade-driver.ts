@@ -1,6 +1,6 @@
 import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
-import type { Digest } from '../divergence/comparison.ts';
 import type { Leader } from '../leader/leader.ts';
+import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import type { HostParts } from '../parts.ts';
 import { hashOfDefinition } from './definition-hash.ts';

@@ -2,8 +2,8 @@ import { AeronError, messageOf, type Procedure } from '../../../agrona/internal.
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { UpgradeFacts } from '../../encoding/mod.ts';
 import { request, TRY_MIGRATION } from '../copied-state.ts';
-import type { Digest } from '../divergence/comparison.ts';
 import type { Copy, ServiceThread } from '../leader/slow-queries.ts';
+import type { Digest } from '../machine/digest.ts';
 
 /** A digest counts for this number of comparisons: after that, its member may run another program. */
 const RECENT_CHECKS = 8;
@@ -13,7 +13,7 @@ const LONG_MS = 100;
 const MAX_MS = 30_000;
 
 /** The version to which a member can switch, as in its digests. */
-export type NextVersion = Pick<Digest, 'nextVersion' | 'nextHash'>;
+type NextVersion = Pick<Digest, 'nextVersion' | 'nextHash'>;
 
 /**
  * Decides when the leader's service switches the log to the next version. It lasts for one term and one version.
