@@ -116,6 +116,6 @@ describe('docs/operate/backup-and-recovery.md', () => {
     await balanceIn(MEMBERS.slice(0, 1), 'other');
     const mixed = aeron(['recover', 'old/ledger-0', 'other/ledger-0']);
     assert.equal(await mixed.exit(), 1);
-    assert.match(mixed.output, /belong to different clusters/);
+    assert.match(mixed.output, /has the data of cluster \w+, .* has that of cluster \w+/);
   });
 });
