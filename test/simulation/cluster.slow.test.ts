@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { ClusterRun } from '../../src/simulation/cluster/cluster-run.ts';
+import { drawClusterScenario } from '../../src/simulation/cluster/draw-cluster-scenario.ts';
 import { findSuite, formatStoryLine, type SeedOutcome } from '../../src/simulation/internal.ts';
 
 const suite = findSuite('cluster');
@@ -23,12 +25,21 @@ describe('simulated clusters', () => {
     assert(first.story.some(({ text }) => /answers are linearizable/.test(text)));
   });
 
-  it('lose none when members are restored, and one falls behind the purged log', () => {
+  it('lose none when disks are lost or foreign, and a member falls behind the purged log', () => {
     const story = passes(39)
       .story.map(({ text }) => text)
       .join('\n');
-    assert.match(story, /is restored from/);
+    assert.match(story, /loses all its files/);
+    assert.match(story, /on the volume of another cluster/);
+    assert.doesNotMatch(story, /that is left out/);
     assert.match(story, /has copied the latest snapshot/);
+  });
+
+  it('lose none when members are restored', () => {
+    const faults = [{ kind: 'restore', atNs: 4e9, restartAfterNs: 1e8 }] as const;
+    const run = new ClusterRun({ ...drawClusterScenario(6), faults, faultsNs: 5e9 }, {});
+    run.play();
+    assert(run.story.lines.some(({ text }) => text.includes('is restored from')));
   });
 
   it('can be resumed when they lose their leader while suspended (seed of an earlier fault)', () => {
