@@ -7,8 +7,8 @@ import { ClusterControlToggle } from '../../../src/cluster/protocol/mod.ts';
 import * as Codecs from '../../../src/kit/codecs/mod.ts';
 import { decode, encode, hashOf, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { copiedState } from '../../../src/kit/host/copied-state.ts';
-import type { Digest } from '../../../src/kit/host/divergence/comparison.ts';
 import { KnownMembers } from '../../../src/kit/host/divergence/known-members.ts';
+import type { Digest } from '../../../src/kit/host/machine/digest.ts';
 import {
   type CopyQuestion,
   hashOfModule,
