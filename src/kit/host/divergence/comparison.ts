@@ -1,8 +1,6 @@
 import { AeronError, AeronEvent } from '../../../platform/mod.ts';
 import type { Digest } from '../machine/digest.ts';
 
-export type { Digest };
-
 /** A log position at which the members compare their digests. */
 interface Check {
   readonly own: Digest;
