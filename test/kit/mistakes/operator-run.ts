@@ -10,6 +10,8 @@ import { Site } from './site.ts';
 export const MISTAKES = ['lost disk', 'foreign volume', 'edited code', 'rebuild', 'restore'] as const;
 export const FAULTS = ['lagging member', 'snapshot', 'reboot', 'power cut', 'partition'] as const;
 const ELECTION_CLOSED = 17;
+/** How long a process takes to start. */
+const START_MS = 300;
 
 /** Mistakes and faults that overlap. */
 export interface Incident {
@@ -55,6 +57,8 @@ export class OperatorRun {
         await this.#correct();
       }
       // A wrong snapshot shows only when it is loaded.
+      this.site.cluster.members.forEach((member) => void member.kill());
+ await this.site.sleep(START_MS);
       this.site.cluster.members.forEach((member) => void this.site.restart(member));
       await this.#untilHealthy();
     });
@@ -147,6 +151,7 @@ export class OperatorRun {
     const live = readState(source.host.process('backup').platform, '/.');
     copyState(vault, live, folder);
     live.files.close();
+    await site.sleep(START_MS);
     site.restart(source);
     await this.#untilHealthy();
     return (member) => {

@@ -112,6 +112,10 @@ export class Site {
     this.story.tell(`member ${id}: ${String(error).slice(0, 400)}`);
     for (let cause = error; AeronError.is(cause); cause = cause.cause) {
       this.story.visit(`reported: ${cause.code}`);
+      if (cause.code === 'FALLEN_BEHIND') {
+        // `serve` relaunches such a member.
+        this.beside(this.sleep(0).then(() => this.restart(this.cluster.members[id]!)));
+      }
     }
   }
 }
