@@ -12,7 +12,6 @@ import { ClusterMarkFile, MemberDirectory } from '../cluster/files/mod.ts';
 import {
   ClusterNode,
   type ClusterNodeOptions,
-  FALLEN_BEHIND,
   heap,
   type LogOptions,
   logTargetOf,
@@ -476,7 +475,7 @@ function endedBySignals(
     try {
       await barrier.await(node);
     } catch (error) {
-      if (!messageOf(error).includes(FALLEN_BEHIND)) {
+      if (!hasFallenBehind(error)) {
         throw error;
       }
       await node.close();
@@ -565,4 +564,8 @@ async function addressOf(host: string, platform: Platform): Promise<SocketAddres
     }
     await wait.next();
   }
+}
+
+function hasFallenBehind(error: unknown): boolean {
+  return error instanceof Error && (hasFallenBehind(error.cause) || AeronError.hasCode(error, 'FALLEN_BEHIND'));
 }

@@ -3,7 +3,6 @@
 import { setDefaultPlatform } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 
-export { FALLEN_BEHIND } from '../cluster/protocol/mod.ts';
 export type { ReplayReport } from '../replay/determinism/mod.ts';
 export {
   type Difference,

@@ -2,7 +2,7 @@ import { AeronError, messageOf, printable, printableLines } from '../agrona/inte
 import { unguarded } from '../platform/guard/mod.ts';
 import type { Clock, Environment } from '../platform/mod.ts';
 
-export type LogLevel = 'info' | 'warn' | 'error';
+type LogLevel = 'info' | 'warn' | 'error';
 
 /** The fields of a log entry, besides time, level and message. */
 export interface LogFields {

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { codeBlocksOf } from '../../scripts/site/code-blocks.ts';
 import { ROOT } from '../../scripts/run.ts';
+import { codeBlocksOf } from '../../scripts/site/code-blocks.ts';
 import { PACKAGE, PackedProject } from './packed-project.ts';
 
 const { exports, name, version } = PACKAGE;

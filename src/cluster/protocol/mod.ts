@@ -41,7 +41,6 @@ export {
 } from './module-state.ts';
 export { NO_ROOM } from './no-room.ts';
 export { asyncAddRecoveryStateCounter, findRecoveryState, type RecoveryState } from './recovery-state.ts';
-export { FALLEN_BEHIND } from './restart-reason.ts';
 export { ClusterRole, clusterRoleName } from './role.ts';
 export {
   type ClientReport,

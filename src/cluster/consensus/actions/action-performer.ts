@@ -1,6 +1,6 @@
 import { AgentTerminationError, type ErrorHandler } from '../../../agrona/internal.ts';
 import { type NodeStateFile, type RecordingLog, writeLagNote } from '../../files/mod.ts';
-import { ClusterEvent, ConsensusModuleState, ElectionState, FALLEN_BEHIND } from '../../protocol/mod.ts';
+import { ClusterError, ClusterEvent, ConsensusModuleState, ElectionState } from '../../protocol/mod.ts';
 import type { ClientPause } from '../clients/client-pause.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionExecutor } from '../core/action-queue.ts';
@@ -151,8 +151,9 @@ export class ActionPerformer implements ActionExecutor {
     const { context, failures } = this.#p;
     writeLagNote(context.directory, message);
     return failures.terminate(
-      `${FALLEN_BEHIND}: its own ends at position ${message.followerLogPosition}, and that of the leader is ` +
+      `this member has fallen behind the log: its own ends at position ${message.followerLogPosition}, and that of the leader is ` +
         `purged up to ${message.logStartPosition}; it copies the latest snapshot at its next start`,
+      { cause: new ClusterError('FALLEN_BEHIND', 'the missing log was purged') },
     );
   }
 

@@ -9,7 +9,7 @@ export interface Failures {
   /** Reports an error after which the member can continue: it is counted and written to the error log. */
   readonly report: ErrorHandler;
   /** Terminates this member, which cannot continue. @throws AgentTerminationError always */
-  terminate(reason: string): never;
+  terminate(reason: string, options?: ErrorOptions): never;
   /**
    * Terminates this member when the error means that its disk has failed: the system refuses access to its directory,
    * or the archive cannot record the log. Only a restart can determine which data such a disk still has; meanwhile the
@@ -47,10 +47,10 @@ export class MemberFailures implements Failures {
     this.#state = parts.state;
   }
 
-  terminate(reason: string): never {
+  terminate(reason: string, options?: ErrorOptions): never {
     this.#proxy.terminationPosition(0, true);
     this.#state.set(ConsensusModuleState.CLOSED, reason);
-    throw new AgentTerminationError(reason);
+    throw new AgentTerminationError(reason, options);
   }
 
   terminateWithoutStorage(error: unknown): void {
