@@ -138,6 +138,21 @@ describe('queries of a service', () => {
     assert.deepEqual([threads.ask(2), threads.ask(3), threads.copies], [true, true, []]);
   });
 
+  it('are trusted after twenty short runs, however long their supervision took', () => {
+    const threads = new Threads();
+    let supervised = 0;
+    threads.thread.runWithin = (_limitMs, task) => {
+      supervised++;
+      task();
+      threads.nowNs += SECOND_NS;
+      return true;
+    };
+    for (let i = 1; i <= 50; i++) {
+      threads.ask(i);
+    }
+    assert.equal(supervised, 20);
+  });
+
   it('start no copy without memory: they run for up to 250 ms, and are then refused', () => {
     const threads = Object.assign(new Threads(), { queryMs: 250 });
     threads.thread.hasRoomForCopy = false;

@@ -93,6 +93,8 @@ interface Experience {
   limitMs: number;
   runs: number;
   isLong: boolean;
+  /** Whether any run in the thread of the member was short. */
+  wasEverShort?: boolean;
 }
 
 /**
@@ -213,19 +215,30 @@ export class SlowQueries {
 
   /** Returns false if the query was interrupted. */
   #runWatched(experience: Experience, run: () => void): boolean {
-    const startNs = this.#clock.nanoTime();
+    let elapsedNs = 0;
+    // Supervision starts and joins a thread, which can take long on a busy machine, so only the query itself is timed.
+    const timed = () => {
+      const startNs = this.#clock.nanoTime();
+      try {
+        run();
+      } finally {
+        elapsedNs = this.#clock.nanoTime() - startNs;
+      }
+    };
     let hasReturned = true;
     try {
       if (experience.runs < WATCHED_RUNS) {
         // A query that was fast before gets a second attempt, because the thread may have been descheduled.
         hasReturned =
-          this.#runWithin(experience.limitMs, run) || (experience.runs > 0 && this.#runWithin(LONG_MS, run));
+          this.#runWithin(experience.limitMs, timed) ||
+          (experience.wasEverShort === true && this.#runWithin(LONG_MS, timed));
       } else {
-        run();
+        timed();
       }
     } finally {
       // After a long run that has returned, the next ones are watched again: the machine may have been busy.
-      const wasShort = hasReturned && this.#clock.nanoTime() - startNs <= LONG_MS * 1e6;
+      const wasShort = hasReturned && elapsedNs <= LONG_MS * 1e6;
+      experience.wasEverShort ||= wasShort;
       experience.runs = wasShort ? Math.min(experience.runs + 1, WATCHED_RUNS) : 0;
       experience.isLong = !hasReturned;
       experience.limitMs = LONG_MS;
