@@ -553,10 +553,6 @@ export const ERROR_CODES = {
     'The archive has reached its maximum number of concurrent replays.',
     'Stop replays that are no longer read, or raise `aeron.archive.max.concurrent.replays`.',
   ],
-  MEMBER_BEHIND: [
-    'The leader has purged the part of the log that this member needs next.',
-    'Restart the member, as `serve` does automatically. It then copies the latest snapshot.',
-  ],
   MEMBERS_DIFFER: [
     'The service of one member has behaved differently from the others, although they have the same log.',
     'The message says which member is wrong, if that is known. See [When members differ](../operate/divergence.md).',
