@@ -104,6 +104,7 @@ export {
   DEFAULT_AUTHENTICATOR,
   type SessionProxy,
 } from './security/authenticator.ts';
+export { authenticatorModuleOption, authenticatorOf } from './security/authenticator-options.ts';
 export {
   ALLOW_ALL,
   type AuthorisationService,
@@ -117,6 +118,7 @@ export {
   encodePrincipal,
   type Identity,
   identityOf,
+  isClientPeer,
   isPrivileged,
 } from './security/identity.ts';
 export * as SemanticVersion from './semantic-version.ts';

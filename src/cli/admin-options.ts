@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { type CredentialsSupplier, messageOf } from '../agrona/internal.ts';
 import { moduleUrl } from '../launch/internal.ts';
+import { describeCredentials } from '../protocol/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 
 /** The command line of a command whose first argument is the members of a running cluster. */
@@ -8,22 +9,30 @@ export type AdminLine<Values = unknown> = CommandLine<Values & { credentials: st
 
 /** Returns the options of `ClusterAdmin`. SIGINT and SIGTERM abort their signal. */
 export async function adminOptionsOf({ flags, words, trapSignals }: AdminLine) {
-  const credentialsSupplier = flags.credentials === undefined ? undefined : await readCredentials(flags.credentials);
-  return { members: words[0]!, credentialsSupplier, signal: (await trapSignals()).abortSignal };
+  const given = flags.credentials === undefined ? {} : await readCredentials(flags.credentials);
+  return { members: words[0]!, ...given, signal: (await trapSignals()).abortSignal };
 }
 
 /** Credentials come from a file, because other users can read a command line. A module can also answer challenges. */
-async function readCredentials(path: string): Promise<CredentialsSupplier> {
+async function readCredentials(
+  path: string,
+): Promise<{ credentials?: string; credentialsSupplier?: CredentialsSupplier }> {
+  if (describeCredentials(path) === '(hidden)' && !existsSync(path)) {
+    throw new UsageError('--credentials needs the path of a file. To pass its contents, set AERON_CREDENTIALS');
+  }
   try {
     if (!/\.[cm]?[jt]s$/.test(path)) {
       const bytes = Buffer.from(readFileSync(path, 'latin1').replace(/\r?\n$/, ''), 'latin1');
-      return { encodedCredentials: () => bytes, onChallenge: () => bytes };
+      // Even damaged keys must not be sent to an authenticator as plain text.
+      return /aeron-credentials-|"(?:psk|secrets)"/.test(bytes.toString())
+        ? { credentials: path }
+        : { credentialsSupplier: { encodedCredentials: () => bytes, onChallenge: () => bytes } };
     }
     const { default: supplier } = await import(moduleUrl(path));
     if (typeof supplier?.encodedCredentials !== 'function' || typeof supplier.onChallenge !== 'function') {
       throw new Error('its default export must have the methods encodedCredentials and onChallenge');
     }
-    return supplier;
+    return { credentialsSupplier: supplier };
   } catch (error) {
     throw new UsageError(`--credentials ${path} cannot be used: ${messageOf(error)}`);
   }

@@ -15,7 +15,7 @@ const MESSAGES_FLAG = {
 };
 
 const credentials = text(
-  'a file with credentials for the members, or a module whose default export is a CredentialsSupplier',
+  'a file from `aeron credentials`; by default AERON_CREDENTIALS. For a custom authenticator: any other file, or a module whose default export is a CredentialsSupplier',
   'file',
 );
 const SERVICE_FLAG = {
@@ -373,12 +373,28 @@ export const COMMANDS: readonly Command[] = [
     run: async (line) => (await import('./cluster/standby.ts')).standby(line),
   }),
   command({
+    names: ['credentials'],
+    group: 'cluster',
+    words: '[init | list | create <name> | rotate <name> | retire <name> | revoke <name> | enforce]',
+    flags: {
+      dir: text('the folder of the credentials; `credentials` by default', 'directory'),
+      role: text('for create: client (the default) or operator', 'role'),
+      'allow-plaintext': toggle('for init: lets a running cluster turn security on, until `enforce`'),
+    },
+    summary: 'creates, lists, rotates and revokes the keys that secure a cluster',
+    example: 'credentials create checkout',
+    details:
+      'It only changes local files, which you then deploy. `rotate member` replaces all keys. See docs/operate/security.md.',
+    run: async (line) => (await import('./cluster/credentials.ts')).credentials(line),
+  }),
+  command({
     names: ['skip'],
     group: 'cluster',
     words: '<members> <call>',
     flags: {
       timeout: duration('how long to wait for the members; 15m by default'),
       force: toggle('accepts an incomplete list of members. Use it only if none of the others has applied the call'),
+      credentials,
     },
     summary: 'skips a command or timer that crashes or blocks every member',
     example: 'skip a:9000,b:9000,c:9000 8352.0',

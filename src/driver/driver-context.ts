@@ -7,7 +7,7 @@ import type {
   ErrorHandler,
 } from '../agrona/internal.ts';
 import type { DriverEventLog } from '../events/mod.ts';
-import type { Platform, SocketAddress } from '../platform/mod.ts';
+import type { Platform } from '../platform/mod.ts';
 import type { LossReport, SystemCounterDescriptor } from '../protocol/internal.ts';
 import type { DriverOptions } from './driver-options.ts';
 import type { ReadableSockets } from './media/readable-sockets.ts';
@@ -36,8 +36,8 @@ export interface DriverContext extends Omit<DriverOptions, 'platform' | 'aeronDi
   readonly eventLog: DriverEventLog | undefined;
   /** undefined without credentials. */
   readonly security?: TransportSecurity | undefined;
-  /** Called when a driver without credentials receives an encrypted datagram. */
-  readonly onSecuredPeer?: (source: SocketAddress) => void;
+  /** Advises a driver without credentials to use them, once for each kind of reason. */
+  readonly warnUnsecured?: (kind: 'exposed' | 'securedPeer', reason: string) => void;
   readonly senderPortManager: WildcardPortManager;
   readonly receiverPortManager: WildcardPortManager;
   /** All sockets of the driver. It determines which of them are readable, and wakes an idle driver. */

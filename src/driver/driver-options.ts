@@ -136,6 +136,8 @@ export const DRIVER_OPTIONS = defineOptions({
         'The path or the contents of a file from `aeron credentials`. The driver then encrypts and authenticates all UDP ' +
         'traffic, and refuses multicast. It follows changes of the file within a second.',
     }),
+    // The usual complaint would quote the value, such as a Buffer with the keys.
+    accept: (given: string): string | undefined => String(given),
     format: (value: string | undefined) => describeCredentials(value ?? ''),
   },
   threadingMode: Option.words(THREADING_MODES, {

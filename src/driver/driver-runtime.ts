@@ -94,7 +94,7 @@ export class DriverRuntime {
     const clock = new CachedNanoClock();
     const invalidPackets = systemCounters.get(SystemCounterDescriptor.INVALID_PACKETS);
     const { credentials } = options;
-    let hasWarned = credentials !== undefined;
+    const warned = new Set<string>();
     this.context = {
       ...options,
       ...system,
@@ -104,11 +104,11 @@ export class DriverRuntime {
         credentials === undefined
           ? undefined
           : new TransportSecurity(credentials, { platform, clock, countersManager, invalidPackets, errorHandler }),
-      onSecuredPeer: (source) => {
-        if (!hasWarned) {
-          hasWarned = true;
+      warnUnsecured: (kind, reason) => {
+        if (credentials === undefined && platform.cryptography !== undefined && !warned.has(kind)) {
+          warned.add(kind);
           platform.environment.warn(
-            `${source} sends encrypted datagrams, but this side has no credentials: set the option credentials or AERON_CREDENTIALS`,
+            `${reason}. Set the option credentials or AERON_CREDENTIALS: see docs/operate/security.md`,
           );
         }
       },

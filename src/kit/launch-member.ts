@@ -39,6 +39,7 @@ import {
   writeMemberCount,
   writeServiceNote,
 } from './host/mod.ts';
+import { checkSecurity } from './member-security.ts';
 import { endpointsOf, type MemberAddress, PORTS_OF_MEMBER, parseMembers } from './members.ts';
 import { chooseClusterMembers } from './restored-members.ts';
 import { RunningCall, readInterruptedCall } from './running-call.ts';
@@ -115,7 +116,7 @@ export interface ServeOptions extends LogOptions {
    */
   readonly handlerBudgetMs?: number;
   /**
-   * The TCP address at which the member serves `/healthz`, `/readyz` and `/metrics` over HTTP, without authentication:
+   * The TCP address at which the member serves `/healthz`, `/readyz` and `/metrics` over HTTP (with `credentials`, metrics need a token):
    * '0.0.0.0:7421', or a port of localhost. By default, it is the value of the variable AERON_MONITOR, or else there is no server.
    */
   readonly monitor?: string | number;
@@ -129,6 +130,13 @@ export interface ServeOptions extends LogOptions {
    * although its replay gives other results than clients were told. The value names one difference, so it accepts no later change.
    */
   readonly acceptChangedReplay?: string;
+  /**
+   * The path or the contents of `member.key` from `aeron credentials`; by default AERON_CREDENTIALS. All traffic is then
+   * encrypted and authenticated. Changes of the file apply within a second.
+   */
+  readonly credentials?: string | undefined;
+  /** A module whose default export returns a custom `Authenticator` for the sessions of clients. See docs/operate/security.md. */
+  readonly authenticator?: string | URL;
   /** Further options for the media driver, the archive and the consensus module, as for `ClusterNode.launch`. */
   readonly node?: Partial<Omit<ClusterNodeOptions, 'services'>>;
 }
@@ -148,6 +156,8 @@ const OPTIONS: Readonly<Record<keyof ServeOptions, true>> = {
   logFormat: true,
   snapshotOnStop: true,
   acceptChangedReplay: true,
+  credentials: true,
+  authenticator: true,
   node: true,
 };
 
@@ -192,6 +202,7 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
   const log = { logger: options.logger, logFormat: options.logFormat, service: service.name };
   const warn = warnTo(newLog(logTargetOf({ ...log, member }, environment), clock));
   const platform = withProperties(defaultPlatform(), new Map(), warn);
+  const credentials = checkSecurity(options, platform);
   const directory = absolutePath(platform, `${options.dir}/${service.name}-${member}`);
   const aeronDirectoryName =
     options.node?.driver?.aeronDirectoryName ??
@@ -241,9 +252,9 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
       const consensusAddress = (await addressOf(address.host, platform)).withPort(address.port + 1);
       const memberCount = changedMemberCount(directory, platform, clusterDir) ?? addresses.length;
       const stopped = { directory: files, consensusAddress, memberId: member, memberCount, members: options.members };
-      await listenForSkip(interrupted, stopped, platform);
+      await listenForSkip(interrupted, { ...stopped, credentials }, platform);
     }
-    const monitor = await monitorMember(options.monitor, [clusterDir, archiveDir], platform);
+    const monitor = await monitorMember(options.monitor, [clusterDir, archiveDir], platform, credentials);
     const node = await launch().catch((error) => {
       monitor?.close();
       throw error;
@@ -278,7 +289,7 @@ async function enterDirectory(
 ): Promise<() => void> {
   const releasePorts = await holdPorts(address, member, platform);
   try {
-    return ownDirectory(directory, []);
+    return ownDirectory(directory, [], 0o700);
   } finally {
     releasePorts();
   }
@@ -332,6 +343,8 @@ function nodeOptions(
     fileSyncLevel = 1,
     determinismGuard = true,
     handlerBudgetMs = 100,
+    credentials,
+    authenticator,
     node = {},
   }: ServeOptions,
   {
@@ -368,6 +381,7 @@ function nodeOptions(
       ipcTermBufferLength: TERM_LENGTH,
       lowStorageWarningThreshold: 0,
       ...node.driver,
+      ...(credentials !== undefined && { credentials }),
     },
     archive: {
       archiveDir,
@@ -397,6 +411,7 @@ function nodeOptions(
       snapshotIntervalNs: SNAPSHOT_INTERVAL_NS,
       purgeLog: true,
       purgeUnlistedRecordings: true,
+      ...(authenticator !== undefined && { authenticatorModule: moduleUrl(authenticator) }),
       ...node.consensusModule,
     },
     services: [{ ...serviceOf(service, module, ingressEndpoints, thread), ...cluster, ...containerOptions }],

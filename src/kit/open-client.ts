@@ -59,6 +59,11 @@ export interface ConnectOptions {
    * 'upstream': for networks that may pause for seconds.
    */
   readonly timeouts?: 'local-network' | 'upstream';
+  /**
+   * The path or the contents of a client's file from `aeron credentials`; by default AERON_CREDENTIALS. All traffic is then
+   * encrypted and authenticated. With `aeronDirectoryName`, the credentials of that driver apply instead.
+   */
+  readonly credentials?: string | undefined;
   /** Provides the credentials for the authenticator of the cluster. */
   readonly credentialsSupplier?: CredentialsSupplier;
   /** Cancels the attempt to connect. */
@@ -85,8 +90,20 @@ export async function openClient(options: ConnectOptions): Promise<object> {
   options.signal?.throwIfAborted();
   const platform = options.platform ?? defaultPlatform();
   const name = nameOf(options, platform);
-  const { aeronDirectoryName } = options;
-  const driver = await SharedDriver.enter({ platform, members: members.join(), timeouts, aeronDirectoryName });
+  const { aeronDirectoryName, credentials } = options;
+  if (credentials !== undefined && aeronDirectoryName !== undefined) {
+    throw new AeronError(
+      'CONFIGURATION',
+      'the options credentials and aeronDirectoryName exclude each other: give the credentials to that driver',
+    );
+  }
+  const driver = await SharedDriver.enter({
+    platform,
+    members: members.join(),
+    timeouts,
+    aeronDirectoryName,
+    credentials,
+  });
   const termLength = Math.max(MIN_TERM_LENGTH, 2 ** Math.ceil(Math.log2(maxMessageLength * MESSAGES_PER_TERM)));
   const caller = new ServiceCaller({
     platform,
@@ -120,7 +137,7 @@ export async function openClient(options: ConnectOptions): Promise<object> {
         }
       };
       return driver.open(signal, open).catch((error) => {
-        throw error instanceof ConnectTimeoutError ? explained(error, members, address) : error;
+        throw error instanceof ConnectTimeoutError ? (driver.refusal ?? explained(error, members, address)) : error;
       });
     },
   });
@@ -163,7 +180,8 @@ function explained(error: ConnectTimeoutError, members: readonly string[], addre
       ? `a member of ${members.join(', ')} has received the request of this client, but no leader has answered. Check that a ` +
           `majority of the members is running. If they cannot reach this client at ${address}, set the option address`
       : `no member answers at ${members.join(', ')}. Check that a majority of the members is running, that all have the same ` +
-          'list of members, and that this machine can reach them over UDP. If these members were removed, list one that is left',
+          'list of members, and that this machine can reach them over UDP. If these members were removed, list one that is left. ' +
+          'Members are also silent if the option credentials (AERON_CREDENTIALS) is missing here, or does not match theirs',
     { cause: error },
   );
 }

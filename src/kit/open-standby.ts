@@ -1,4 +1,4 @@
-import { AeronError, absolutePath, MILLISECOND_NS } from '../agrona/internal.ts';
+import { AeronError, absolutePath, type CredentialsSupplier, MILLISECOND_NS } from '../agrona/internal.ts';
 import { Wait } from '../client/internal.ts';
 import { type LogOptions, launchStandbyIn, moduleUrl, ServiceCopy, watchStandby } from '../launch/internal.ts';
 import { defaultPlatform } from '../platform/mod.ts';
@@ -40,6 +40,13 @@ export interface StandbyOptions extends LogOptions {
   readonly maxLag?: Duration;
   /** The time after which a query fails with STANDBY_LATE if the standby cannot show that it is recent enough; '30s' by default. */
   readonly giveUpAfter?: Duration;
+  /**
+   * The path or the contents of an operator's file from `aeron credentials`; by default AERON_CREDENTIALS. All traffic is then
+   * encrypted and authenticated.
+   */
+  readonly credentials?: string | undefined;
+  /** For a custom authenticator of a cluster without `credentials`. The standby then copies the log on this thread. */
+  readonly credentialsSupplier?: CredentialsSupplier;
 }
 
 const OPTIONS: Readonly<Record<keyof StandbyOptions, true>> = {
@@ -48,6 +55,8 @@ const OPTIONS: Readonly<Record<keyof StandbyOptions, true>> = {
   module: true,
   maxLag: true,
   giveUpAfter: true,
+  credentials: true,
+  credentialsSupplier: true,
   logger: true,
   logFormat: true,
 };
@@ -100,9 +109,18 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     clusterDir,
   };
   const log = { logger: options.logger, logFormat: options.logFormat, service: name };
-  const node = await launchStandbyIn(directory, { standby: { clusterConsensusEndpoints } }, { log });
+  const { credentials, credentialsSupplier } = options;
+  const standby = {
+    clusterConsensusEndpoints,
+    ...(credentialsSupplier && { credentialsSupplier, clusterArchiveContext: { credentialsSupplier } }),
+  };
+  const node = await launchStandbyIn(
+    directory,
+    { driver: { credentials }, standby },
+    { log, inThisThread: credentialsSupplier !== undefined },
+  );
   writeServiceNote(directory, { name, module: moduleUrl(module), determinismGuard: true }, platform);
-  const watch = await watchStandby({ clusterConsensusEndpoints, aeronDirectoryName: node.aeronDirectoryName });
+  const watch = await watchStandby({ ...standby, aeronDirectoryName: node.aeronDirectoryName });
   const queries = new CopyQueries(() => new ServiceCopy(copied), clock, limits.queryTimeoutMs);
   const ending = new AbortController();
   const wait = new Wait(platform, ending.signal);

@@ -1,4 +1,4 @@
-import { MIB, MILLISECOND_NS, rethrowingErrorHandler } from '../agrona/internal.ts';
+import { AeronError, MIB, MILLISECOND_NS, rethrowingErrorHandler } from '../agrona/internal.ts';
 import { Aeron, Wait } from '../client/internal.ts';
 import { MediaDriver } from '../launch/internal.ts';
 import type { Platform } from '../platform/mod.ts';
@@ -26,6 +26,7 @@ interface Place {
   readonly timeouts: 'local-network' | 'upstream';
   /** The directory of a driver that is already running; undefined to launch one here. */
   readonly aeronDirectoryName: string | undefined;
+  readonly credentials?: string | undefined;
 }
 
 /**
@@ -44,17 +45,28 @@ export class SharedDriver {
   readonly #place: Place;
   readonly #launched: Promise<MediaDriver | undefined>;
   #users = 0;
+  #refusal: AeronError | undefined;
   #aeron: Aeron | undefined;
   #connecting: Promise<Aeron> | undefined;
 
   private constructor(place: Place, openings: Openings) {
     this.#place = place;
     this.openings = openings;
-    const { aeronDirectoryName, timeouts } = place;
+    const { aeronDirectoryName, timeouts, credentials } = place;
+    const errorHandler = (error: unknown) => {
+      if (AeronError.hasCode(error, 'CREDENTIALS_REFUSED')) {
+        this.#refusal = error;
+      }
+    };
     this.#launched =
       aeronDirectoryName === undefined
         ? MediaDriver.launchEmbedded(
-            { counterValuesBufferLength: COUNTERS_LENGTH, statusMessageTimeoutNs: STATUS_INTERVAL_NS },
+            {
+              counterValuesBufferLength: COUNTERS_LENGTH,
+              statusMessageTimeoutNs: STATUS_INTERVAL_NS,
+              credentials,
+              errorHandler,
+            },
             { timeouts },
           )
         : Promise.resolve(undefined);
@@ -89,7 +101,16 @@ export class SharedDriver {
    */
   async open<Session>(signal: AbortSignal, open: (aeron: Aeron) => Promise<Session>): Promise<Session> {
     const wait = new Wait(this.#place.platform, signal);
-    return this.openings.add(wait, async () => open(await wait.until(Promise.resolve(this.#connected()))));
+    const session = await this.openings.add(wait, async () =>
+      open(await wait.until(Promise.resolve(this.#connected()))),
+    );
+    this.#refusal = undefined;
+    return session;
+  }
+
+  /** Why a member has refused the credentials, if one has since the last session was opened. */
+  get refusal(): AeronError | undefined {
+    return this.#refusal;
   }
 
   /** Releases the driver. The last user closes whatever was launched here. */
@@ -105,9 +126,14 @@ export class SharedDriver {
     return this.#place.aeronDirectoryName !== undefined || this.#users < MAX_CLIENTS;
   }
 
-  #isAt({ members, timeouts, aeronDirectoryName }: Place): boolean {
+  #isAt({ members, timeouts, aeronDirectoryName, credentials }: Place): boolean {
     const own = this.#place;
-    return own.members === members && own.timeouts === timeouts && own.aeronDirectoryName === aeronDirectoryName;
+    return (
+      own.members === members &&
+      own.timeouts === timeouts &&
+      own.aeronDirectoryName === aeronDirectoryName &&
+      own.credentials === credentials
+    );
   }
 
   /** Returns the Aeron client, or a new one if the last has closed, for instance after a pause of this thread. */

@@ -1,6 +1,7 @@
 import { MILLISECOND_NS, SECOND_NS } from '../agrona/internal.ts';
 import type { MemberDirectory } from '../cluster/files/mod.ts';
 import type { Platform, SocketAddress } from '../platform/mod.ts';
+import { loadKeyring, sealSocket } from '../protocol/internal.ts';
 import { decodeSkipMessage, encodeSkipMessage } from './encoding/mod.ts';
 import type { InterruptedCall } from './running-call.ts';
 
@@ -10,11 +11,13 @@ const SHORT_NS = 400 * MILLISECOND_NS;
 const LONG_NS = 10 * SECOND_NS;
 const POLL_MS = 20;
 const SLOTS = 64;
-const MAX_LENGTH = 128;
+const MAX_LENGTH = 256;
 
 interface StoppedMember {
   readonly directory: MemberDirectory;
   readonly consensusAddress: SocketAddress;
+  /** With them, only members and operators are heard. */
+  readonly credentials?: string | undefined;
   readonly memberId: number;
   readonly memberCount: number;
   /** The addresses of all members, for the advice. */
@@ -40,8 +43,11 @@ export async function listenForSkip(call: InterruptedCall, member: StoppedMember
   if (isSkipped) {
     return;
   }
-  const socket = network.openUdp({ bind: member.consensusAddress });
+  const keyring = member.credentials === undefined ? undefined : loadKeyring(member.credentials, platform);
+  const plain = network.openUdp({ bind: member.consensusAddress });
   try {
+    const socket =
+      keyring === undefined ? plain : sealSocket(plain, keyring, platform, (text) => environment.warn(text));
     environment.warn(describeInterruption(call, member.members));
     const batch = network.createReceiveBatch(SLOTS, MAX_LENGTH);
     const bytes = new Uint8Array(batch.memory.arrayBuffer, batch.memory.byteOffset, batch.memory.length);
@@ -49,7 +55,7 @@ export async function listenForSkip(call: InterruptedCall, member: StoppedMember
       await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, { keepAlive: true }));
       for (let slot = 0, count = socket.receive(batch); slot < count; slot++) {
         const start = slot * batch.slotLength;
-        const request = decodeSkipMessage(bytes.subarray(start, start + batch.lengths[slot]!));
+        const request = decodeSkipMessage(bytes.subarray(start, start + Math.max(0, batch.lengths[slot]!)));
         if (request === undefined || !['ask', 'hold', 'skip'].includes(request.kind)) {
           continue;
         }
@@ -74,6 +80,6 @@ export async function listenForSkip(call: InterruptedCall, member: StoppedMember
       }
     }
   } finally {
-    socket.close();
+    plain.close();
   }
 }

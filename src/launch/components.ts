@@ -14,6 +14,7 @@ import type { GivenDriverOptions } from '../driver/internal.ts';
 import { installGuard } from '../platform/guard/mod.ts';
 import type { Platform } from '../platform/mod.ts';
 import { loadService, type ServiceModule } from '../threads/mod.ts';
+import { loadAuthenticator } from './authenticator-module.ts';
 import type { NodeParts } from './node-parts.ts';
 
 /** The options that a node sets for each of its components. */
@@ -55,10 +56,10 @@ export async function loadComponents(
   const loadedDriver = driver && (await loadDriver(driver));
   const clients: ClientComponent[] = [];
   if (archive !== undefined) {
-    clients.push(await loadArchive(archive));
+    clients.push(await loadArchive(archive, platform));
   }
   if (consensusModule !== undefined) {
-    clients.push(await loadConsensusModule(consensusModule));
+    clients.push(await loadConsensusModule(consensusModule, platform));
   }
   if (standby !== undefined) {
     clients.push(await loadStandby(standby));
@@ -81,8 +82,15 @@ async function loadDriver(options: GivenDriverOptions) {
   };
 }
 
-async function loadArchive(options: GivenArchiveOptions): Promise<ClientComponent> {
+async function loadArchive(given: GivenArchiveOptions, platform: Platform): Promise<ClientComponent> {
   const { ARCHIVE_OPTIONS, ArchiveEngine } = await import('../archive/server/mod.ts');
+  const loaded = await loadAuthenticator(findOption(ARCHIVE_OPTIONS, 'authenticatorModule', given, platform));
+  const options = {
+    ...given,
+    authenticatorSupplier: given.authenticatorSupplier ?? loaded.default,
+    authorisationServiceSupplier: given.authorisationServiceSupplier ?? loaded.authorisationServiceSupplier,
+    archiveClientContext: { credentialsSupplier: loaded.credentialsSupplier, ...given.archiveClientContext },
+  };
   return {
     name: 'archive',
     isVital: true,
@@ -95,8 +103,16 @@ async function loadArchive(options: GivenArchiveOptions): Promise<ClientComponen
   };
 }
 
-async function loadConsensusModule(options: ConsensusModuleOptions): Promise<ClientComponent> {
+async function loadConsensusModule(given: ConsensusModuleOptions, platform: Platform): Promise<ClientComponent> {
   const { CONSENSUS_MODULE_OPTIONS, ConsensusModuleEngine } = await import('../cluster/consensus/mod.ts');
+  const loaded = await loadAuthenticator(findOption(CONSENSUS_MODULE_OPTIONS, 'authenticatorModule', given, platform));
+  const options = {
+    ...given,
+    authenticatorSupplier: given.authenticatorSupplier ?? loaded.default,
+    authorisationServiceSupplier: given.authorisationServiceSupplier ?? loaded.authorisationServiceSupplier,
+    credentialsSupplier: given.credentialsSupplier ?? loaded.credentialsSupplier,
+    archiveContext: { credentialsSupplier: loaded.credentialsSupplier, ...given.archiveContext },
+  };
   return {
     name: 'consensus module',
     isVital: false,
@@ -123,7 +139,15 @@ async function loadServiceContainer(
 ): Promise<ClientComponent> {
   const { ServiceContainerEngine, SERVICE_OPTIONS } = await import('../cluster/service/mod.ts');
   const isGuarded = findOption(SERVICE_OPTIONS, 'determinismGuard', given, platform) === true;
-  const options = 'serviceModule' in given ? await (isGuarded ? loadGuarded(given) : loadService(given)) : given;
+  const service = 'serviceModule' in given ? await (isGuarded ? loadGuarded(given) : loadService(given)) : given;
+  const { credentialsSupplier } = await loadAuthenticator(
+    findOption(SERVICE_OPTIONS, 'authenticatorModule', given, platform),
+  );
+  const options = {
+    credentialsSupplier,
+    ...service,
+    archiveContext: { credentialsSupplier, ...service.archiveContext },
+  };
   return {
     name: `service ${options.serviceId ?? 0}`,
     isVital: false,

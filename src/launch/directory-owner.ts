@@ -40,10 +40,12 @@ const START = 19;
  * decide. The same holds when this directory is a copy of the one that it owned.
  *
  * @param markFiles the paths of the mark files, relative to the directory
+ * @param mode the permissions of the directory if it is new
  * @throws AeronError ACTIVE_MARK_FILE when the owner is still running
  */
-export function ownDirectory(directory: string, markFiles: readonly string[]): () => void {
-  mkdirSync(directory, { recursive: true });
+export function ownDirectory(directory: string, markFiles: readonly string[], mode = 0o777): () => void {
+  mkdirSync(dirname(directory), { recursive: true });
+  mkdirSync(directory, { recursive: true, mode });
   const file = join(directory, FILE_NAME);
   const last = readOwner(file);
   const own = identityOf(process.pid);

@@ -1,12 +1,18 @@
 import { AeronError, listenAddressOf, MILLISECOND_NS } from '../agrona/internal.ts';
 import type { MemberView, Observation } from '../observe/mod.ts';
 import type { Platform } from '../platform/mod.ts';
+import { loadKeyring } from '../protocol/internal.ts';
 import { type MonitorServer, startMonitorServer } from './monitor-server.ts';
 
 /** Requests share an observation for this long, so that they cannot keep the process busy reading files. */
 const FRESH_NS = 250 * MILLISECOND_NS;
 /** A handler that has been running for this long makes its member unready. */
 const STALL_MS = 5000;
+const UNAUTHORIZED = {
+  status: 401,
+  contentType: 'text/plain',
+  text: 'Send the contents of metrics.token from `aeron credentials` as a bearer token.\n',
+};
 const RUNNING_STATES = ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'];
 
 /**
@@ -14,12 +20,14 @@ const RUNNING_STATES = ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'];
  * depend on the cluster: restarting a member that replays its log or lacks a quorum would only prolong the outage.
  * @param given the address; by default that of AERON_MONITOR. Without either, there is no server.
  * @param directories those of the member's consensus module and archive
+ * @param credentials those of the member. With them, `/metrics` needs the bearer token from `metrics.token`.
  * @throws AeronError CONFIGURATION
  */
 export async function monitorMember(
   given: string | number | undefined,
   directories: readonly string[],
   platform: Platform,
+  credentials?: string,
 ): Promise<MonitorServer | undefined> {
   const text = String(given ?? platform.environment.get('AERON_MONITOR') ?? '');
   if (text === '') {
@@ -46,15 +54,39 @@ export async function monitorMember(
     }
     return last;
   };
+  const isAuthorized = credentials === undefined ? () => true : tokenCheck(credentials, platform);
   const routes = {
     '/healthz': () => probe('ok'),
     '/readyz': () => {
       const [member] = observe().members;
       return probe(readinessOf(member), { role: member?.role, electionState: member?.electionState });
     },
-    '/metrics': (accept: string | undefined) => renderMetrics(observe(), accept),
+    '/metrics': (accept: string | undefined, authorization = '') =>
+      isAuthorized(authorization) ? renderMetrics(observe(), accept) : UNAUTHORIZED,
   };
   return startMonitorServer(address, routes, 'give each member its own TCP port in the option monitor (AERON_MONITOR)');
+}
+
+/** Returns a check of the Authorization header, which follows changes of the credentials. */
+function tokenCheck(credentials: string, platform: Platform): (authorization: string) => boolean {
+  const { clock, cryptography } = platform;
+  let keyring = loadKeyring(credentials, platform);
+  let loadedNs = clock.nanoTime();
+  return (authorization) => {
+    if (clock.nanoTime() - loadedNs >= FRESH_NS) {
+      loadedNs = clock.nanoTime();
+      try {
+        keyring = loadKeyring(credentials, platform);
+      } catch {
+        // The driver reports a damaged file, and also keeps the earlier keys.
+      }
+    }
+    const given = Buffer.from(authorization.replace(/^Bearer +/i, ''));
+    return (
+      keyring.allowsPlaintext ||
+      keyring.metricsTokens.some((token) => cryptography!.areEqual(Buffer.from(token), given))
+    );
+  };
 }
 
 function probe(status: string, details = {}) {

@@ -6,8 +6,11 @@ const MAX_CONNECTIONS = 256;
 /** Silent connections are closed after this time, so that they cannot keep probes out. */
 const IDLE_MS = 10_000;
 
-/** Answers GET and HEAD for one path, given the request's Accept header. */
-export type MonitorRoute = (accept: string | undefined) => {
+/** Answers GET and HEAD for one path, given the request's Accept and Authorization headers. */
+export type MonitorRoute = (
+  accept: string | undefined,
+  authorization?: string,
+) => {
   readonly status?: number;
   readonly contentType: string;
   readonly text: string;
@@ -39,7 +42,7 @@ export async function startMonitorServer(
       return;
     }
     try {
-      send(routes[path]!(headers.accept));
+      send(routes[path]!(headers.accept, headers.authorization));
     } catch (error) {
       send({ status: 500, text: `${messageOf(error)}\n` });
     }

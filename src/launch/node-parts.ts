@@ -56,6 +56,8 @@ export function connected(
     ...(services && {
       services: services.map((service) => ({
         clusterDir,
+        ...(consensusModule?.authenticatorModule && { authenticatorModule: consensusModule.authenticatorModule }),
+        ...(consensusModule?.credentialsSupplier && { credentialsSupplier: consensusModule.credentialsSupplier }),
         ...('serviceModule' in service ? withLocation(service) : service),
         ...aeron,
         archiveContext: archiveContext(service.archiveContext),

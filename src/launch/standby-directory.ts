@@ -40,7 +40,7 @@ export async function launchStandbyIn(
   })
     .filter(([property]) => environment.get(Option.variableOf(property)) === undefined)
     .map(([property, value]) => [property, { value, origin: 'the defaults of a standby' }] as const);
-  const leaveDirectory = ownDirectory(path, []);
+  const leaveDirectory = ownDirectory(path, [], 0o700);
   try {
     const standby = await ClusterStandby.launch(
       {

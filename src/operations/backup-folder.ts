@@ -65,7 +65,7 @@ export async function fillFolder<T>(
 ): Promise<T> {
   const directory = join(folder, INCOMPLETE);
   rmSync(directory, { recursive: true, force: true });
-  mkdirSync(directory, { recursive: true });
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
   try {
     const result = await fill(directory);
     syncTree(nativePlatform().files, directory);

@@ -36,7 +36,7 @@ export class ClusterAdmin {
 
   /** @throws AeronError CONFIGURATION */
   constructor(options: AdminOptions) {
-    checkNames('ClusterAdmin', options, { members: true, credentialsSupplier: true, signal: true });
+    checkNames('ClusterAdmin', options, { members: true, credentials: true, credentialsSupplier: true, signal: true });
     parseAddresses(options.members);
     this.#options = options;
   }

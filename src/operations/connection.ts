@@ -18,6 +18,11 @@ export interface AdminOptions {
    * other clusters, pass the value of the option `clusterMembers`.
    */
   readonly members: string | readonly string[];
+  /**
+   * The path or the contents of an operator's file from `aeron credentials`; by default AERON_CREDENTIALS. All traffic is then
+   * encrypted and authenticated.
+   */
+  readonly credentials?: string | undefined;
   /** Credentials for the authenticators of the consensus modules and the archives. */
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
   /** Cancels running and later operations. */
@@ -32,7 +37,7 @@ export interface Connection extends Asking, AsyncDisposable {
 
 /** @param timeoutNs for each response; by default longer than an election with upstream's timeouts */
 export async function openConnection(
-  { members, credentialsSupplier, signal }: AdminOptions,
+  { members, credentials, credentialsSupplier, signal }: AdminOptions,
   timeoutNs = 30 * SECOND_NS,
 ): Promise<Connection> {
   const platform = nativePlatform();
@@ -43,7 +48,11 @@ export async function openConnection(
     credentialsSupplier,
     clusterArchiveContext: { credentialsSupplier },
   });
-  const driver = await MediaDriver.launchEmbedded({}, { platform });
+  let refusal: unknown;
+  const errorHandler = (error: unknown) => {
+    refusal = AeronError.hasCode(error, 'CREDENTIALS_REFUSED') ? error : refusal;
+  };
+  const driver = await MediaDriver.launchEmbedded({ credentials, errorHandler }, { platform });
   try {
     // Members that exit cause errors, which show as missing responses.
     const handlers = { errorHandler: () => {}, subscriberErrorHandler: rethrowingErrorHandler };
@@ -51,7 +60,8 @@ export async function openConnection(
     return {
       aeron,
       context,
-      run: (procedure) => complete(procedure, new Wait(platform, signal)),
+      run: (procedure) =>
+        complete(procedure, new Wait(platform, signal)).catch((error) => Promise.reject(refusal ?? error)),
       async [Symbol.asyncDispose]() {
         aeron.close();
         await driver.close();

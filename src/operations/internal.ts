@@ -1,4 +1,5 @@
 export { parseAddresses } from './connection.ts';
+export { CredentialFolder } from './credential-folder.ts';
 export * from './mod.ts';
 export { RestartSteps } from './restart-steps.ts';
 export { definitionIn, kitServiceIn, serviceOf } from './service-module.ts';

@@ -14,7 +14,7 @@ export function lockDirectory(directory: string): () => void {
       `this process uses the directory ${directory}; await that operation first`,
     );
   }
-  const leave = ownDirectory(directory, []);
+  const leave = ownDirectory(directory, [], 0o700);
   locked.add(path);
   return () => {
     locked.delete(path);

@@ -119,12 +119,13 @@ class Rollout {
 
   /** Returns the first description of the service that gives no reason to wait. Stops if members have diverged. */
   async #facts(reasonToWait: (facts: ServiceFacts) => string | undefined): Promise<ServiceFacts> {
-    const { members, credentialsSupplier, signal } = this.#admin;
+    const { members, credentials, credentialsSupplier, signal } = this.#admin;
     await using client = await connect<Service>({
       members: parseAddresses(members).map(({ ingress }) => ingress),
       name: 'aeron rollout',
       giveUpAfter: this.#timeoutMs,
       ...(signal && { signal }),
+      credentials,
       ...(credentialsSupplier && { credentialsSupplier }),
     });
     const caller = callerOf(client);

@@ -1,16 +1,21 @@
-import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { setTimeout } from 'node:timers/promises';
 import { AeronError, printable } from '../agrona/internal.ts';
 import { decodeSkipMessage, encodeSkipMessage, isPlace, type SkipMessage } from '../kit/encoding/mod.ts';
+import { SocketAddress, type UdpSocket } from '../platform/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
+import { findCredentials, type Keyring, loadKeyring, type SealedSocket, sealSocket } from '../protocol/internal.ts';
 import { type AdminOptions, parseAddresses } from './connection.ts';
 
 /** Several requests fit into the shortest time for which a member listens. */
 const INTERVAL_MS = 100;
 /** An answer counts for this long: much less than the time for which a member holds. */
 const VALID_MS = 3000;
+const POLL_MS = 10;
+const SLOTS = 16;
+const MAX_LENGTH = 256;
 
-interface SkipOptions extends Pick<AdminOptions, 'members' | 'signal'> {
+interface SkipOptions extends Pick<AdminOptions, 'members' | 'credentials' | 'signal'> {
   /** The call as the members name it, such as '8352.0'. */
   readonly call: string;
   /** Skips the call on the listed members even if the cluster has others. */
@@ -26,14 +31,24 @@ interface SkipOptions extends Pick<AdminOptions, 'members' | 'signal'> {
  * reach the call.
  * @throws AeronError CONFIGURATION, SKIP_REFUSED
  */
-export async function skipCall({ members, call, force, timeoutMs, signal, onProgress }: SkipOptions): Promise<void> {
+export async function skipCall({
+  members,
+  credentials,
+  call,
+  force,
+  timeoutMs,
+  signal,
+  onProgress,
+}: SkipOptions): Promise<void> {
   if (!isPlace(call)) {
     throw new AeronError(
       'CONFIGURATION',
       `'${printable(call)}' is not a call: copy it from a member's log, such as 8352.0`,
     );
   }
-  const peers = parseAddresses(members).map(({ ingress, consensus }) => new Peer(ingress, consensus));
+  const source = findCredentials(credentials, nativePlatform());
+  const keyring = source === undefined ? undefined : loadKeyring(source, nativePlatform());
+  const peers = parseAddresses(members).map(({ ingress, consensus }) => new Peer(ingress, consensus, keyring));
   const deadlineMs = performance.now() + timeoutMs;
   let reported = '';
   const repeat = async (kind: SkipMessage['kind'], isDone: (peer: Peer) => boolean) => {
@@ -119,24 +134,22 @@ class Peer {
   heardMs = 0;
   readonly #host: string;
   readonly #port: number;
-  readonly #sockets = { 4: createSocket('udp4'), 6: createSocket('udp6') };
+  readonly #keyring: Keyring | undefined;
+  readonly #platform = nativePlatform();
+  readonly #batch = this.#platform.network.createReceiveBatch(SLOTS, MAX_LENGTH);
+  readonly #bytes = new Uint8Array(this.#batch.memory.arrayBuffer, this.#batch.memory.byteOffset);
+  /** By address family. */
+  readonly #sockets = new Map<number, { readonly plain: UdpSocket; readonly used: UdpSocket | SealedSocket }>();
+  readonly #timer = setInterval(() => this.#receive(), POLL_MS);
   #isSending = false;
+  #isClosed = false;
 
-  constructor(name: string, endpoint: string) {
+  constructor(name: string, endpoint: string, keyring: Keyring | undefined) {
     const colon = endpoint.lastIndexOf(':');
     this.name = name;
     this.#host = endpoint.slice(0, colon).replace(/^\[|\]$/g, '');
     this.#port = Number(endpoint.slice(colon + 1));
-    for (const socket of Object.values(this.#sockets)) {
-      socket.on('error', () => {});
-      socket.on('message', (bytes) => {
-        const answer = decodeSkipMessage(bytes);
-        if (answer !== undefined) {
-          this.answer = answer;
-          this.heardMs = performance.now();
-        }
-      });
-    }
+    this.#keyring = keyring;
   }
 
   send(message: SkipMessage): void {
@@ -145,11 +158,8 @@ class Peer {
     }
     this.#isSending = true;
     void lookup(this.#host, { all: true })
-      .then((addresses) => {
-        for (const { address, family } of addresses) {
-          this.#sockets[family === 4 ? 4 : 6].send(encodeSkipMessage(message), this.#port, address);
-        }
-      })
+      // One address may be unreachable, and another one work.
+      .then((addresses) => Promise.allSettled(addresses.map(async ({ address }) => this.#sendTo(address, message))))
       .catch(() => {})
       .finally(() => {
         this.#isSending = false;
@@ -157,8 +167,41 @@ class Peer {
   }
 
   close(): void {
-    for (const socket of Object.values(this.#sockets)) {
-      socket.close();
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+    for (const { plain } of this.#sockets.values()) {
+      plain.close();
+    }
+  }
+
+  #sendTo(host: string, message: SkipMessage): void {
+    if (this.#isClosed) {
+      return;
+    }
+    const to = SocketAddress.of(host, this.#port);
+    const { environment, network } = this.#platform;
+    if (!this.#sockets.has(to.family)) {
+      const plain = network.openUdp({ bind: SocketAddress.of(to.family === 4 ? '0.0.0.0' : '::', 0) });
+      const sealed =
+        this.#keyring && sealSocket(plain, this.#keyring, this.#platform, (text) => environment.warn(text));
+      this.#sockets.set(to.family, { plain, used: sealed ?? plain });
+    }
+    const encoded = encodeSkipMessage(message);
+    this.#bytes.set(encoded);
+    this.#sockets.get(to.family)!.used.send(this.#batch.memory, 0, encoded.length, to);
+  }
+
+  #receive(): void {
+    const { lengths, slotLength } = this.#batch;
+    for (const { used } of this.#sockets.values()) {
+      for (let slot = 0, count = used.receive(this.#batch); slot < count; slot++) {
+        const start = slot * slotLength;
+        const answer = decodeSkipMessage(this.#bytes.subarray(start, start + Math.max(0, lengths[slot]!)));
+        if (answer !== undefined) {
+          this.answer = answer;
+          this.heardMs = performance.now();
+        }
+      }
     }
   }
 }

@@ -92,7 +92,7 @@ export async function backUpToFile(admin: AdminOptions, to: string | Writable): 
   }
   const incomplete = `${to}.incomplete`;
   try {
-    const backup = await write(() => createWriteStream(incomplete));
+    const backup = await write(() => createWriteStream(incomplete, { mode: 0o600 }));
     syncTree(nativePlatform().files, incomplete);
     renameSync(incomplete, to);
     nativePlatform().files.syncDirectory(dirname(to));

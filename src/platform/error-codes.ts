@@ -216,7 +216,11 @@ export const ERROR_CODES = {
     'Close what is not used, or raise `aeron.counters.buffer.length` of the driver.',
   ],
   CREDENTIALS_INVALID: [
-    'The credentials cannot be read, were revoked, or have the wrong role.',
+    'The credentials cannot be read, or are not those of the required role.',
+    'Set the option credentials or AERON_CREDENTIALS to the path or the contents of a file from `aeron credentials`.',
+  ],
+  CREDENTIALS_REFUSED: [
+    'A member has refused the credential, because it was revoked or its role is not sufficient.',
     'Use a current file from `aeron credentials`. Admin commands, backups and standbys need that of an operator.',
   ],
   DAMAGED_LOG: [

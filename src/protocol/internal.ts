@@ -103,7 +103,8 @@ export {
 export { Keyring, toHex } from './security/keyring.ts';
 export { isSealed, PacketCipher } from './security/packets.ts';
 export { NO_DATAGRAM, SealedSocket } from './security/sealed-socket.ts';
-export type { Refusal, SecurityContext } from './security/security-context.ts';
+export { REFUSAL_MESSAGES, type Refusal, type SecurityContext } from './security/security-context.ts';
+export { findCredentials, loadKeyring, sealSocket } from './security/standalone.ts';
 export { StandIn } from './stand-in.ts';
 export * as AeronCounters from './status/aeron-counters.ts';
 export * as ChannelEndpointStatus from './status/channel-endpoint-status.ts';

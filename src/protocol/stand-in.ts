@@ -8,10 +8,9 @@ import * as HeaderFlyweight from './frames/header-flyweight.ts';
 import * as NakFlyweight from './frames/nak-flyweight.ts';
 import * as SetupFlyweight from './frames/setup-flyweight.ts';
 import { TERM_MIN_LENGTH } from './log-buffer-descriptor.ts';
-import { parseCredentials } from './security/credentials.ts';
-import { Keyring } from './security/keyring.ts';
 import { Lane, OVERHEAD, PacketCipher } from './security/packets.ts';
-import { NO_DATAGRAM, SealedSocket } from './security/sealed-socket.ts';
+import { NO_DATAGRAM, type SealedSocket } from './security/sealed-socket.ts';
+import { loadKeyring, sealSocket } from './security/standalone.ts';
 
 /** The interval at which the stand-in checks whether the thread is busy, in milliseconds. */
 const LOOK_INTERVAL_MS = 50;
@@ -213,11 +212,7 @@ export class StandIn {
     const socket = this.#socketOf(from, `sealed ${from.key}`);
     let sealed = this.#sealed.get(socket);
     if (sealed === undefined) {
-      const { clock, random } = this.#platform;
-      const cryptography = this.#platform.cryptography!;
-      const keyring = new Keyring(parseCredentials(this.#notes.credentials), cryptography);
-      const unreported = { onRefusal: () => {}, onPlaintext: () => {} };
-      sealed = new SealedSocket(socket, { clock, random, cryptography, keyring, cipher: this.#cipher!, ...unreported });
+      sealed = sealSocket(socket, loadKeyring(this.#notes.credentials, this.#platform), this.#platform);
       this.#sealed.set(socket, sealed);
     }
     return sealed;

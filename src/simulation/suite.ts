@@ -1,5 +1,5 @@
 import { AeronError, formatError } from '../agrona/internal.ts';
-import type { SimulatedWorld, TraceEvent } from '../platform/simulated/mod.ts';
+import type { SimulatedWorld, TraceEvent, WorldOptions } from '../platform/simulated/mod.ts';
 import type { Story, StoryLine } from './story.ts';
 
 /** A kind of simulation. Each seed is one run, in which the same invariants must hold. */
@@ -15,7 +15,7 @@ export interface Suite {
   simplify(seed: number): SeedOutcome;
 }
 
-export interface SuiteOptions {
+export interface SuiteOptions extends Pick<WorldOptions, 'cryptography' | 'variablesOf'> {
   /** Called for every event in the world, in order: each datagram, each file operation. */
   readonly onTrace?: (event: TraceEvent) => void;
 }

@@ -35,7 +35,6 @@ describe('A secured socket', () => {
 
   for (const [name, ofA, ofB, admit, refusals] of [
     ['a client on a channel for members', ADA, MEMBER, undefined, ['ownForbidden']],
-    ['a gateway on a channel for members', issue('gateway:web'), MEMBER, undefined, ['ownForbidden']],
     ['a client on the channel of another client', ADA, MEMBER, 'client:bob', ['ownForbidden']],
     ['a member on the channel of a client', MEMBER, MEMBER, 'client:bob', ['ownForbidden']],
     ['a client that claims another name', { ...ADA, id: issue('client:bob').id }, MEMBER, 'any', ['unknownKey']],

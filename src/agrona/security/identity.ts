@@ -1,17 +1,16 @@
-/** The roles of credentials. A gateway is a client that may speak for end users. */
-export const CREDENTIAL_ROLES = ['member', 'operator', 'gateway', 'client'] as const;
+/** The roles of credentials. */
+export const CREDENTIAL_ROLES = ['member', 'operator', 'client'] as const;
 export type CredentialRole = (typeof CREDENTIAL_ROLES)[number];
 
 /** The credential with which a cluster session was opened. */
 export interface Identity {
   readonly role: CredentialRole;
   readonly name: string;
-  readonly speaksForUsers: boolean;
   /** The principal that a custom authenticator has set; empty without one. */
   readonly custom: Uint8Array;
 }
 
-const PRINCIPAL = /^aeron:(member|operator|gateway|client):([\w.-]+)(?:\n|$)/;
+const PRINCIPAL = /^aeron:(member|operator|client):([\w.-]+)(?:\n|$)/;
 const MAX_PREFIX_LENGTH = 128;
 
 /** Reads the principal of a cluster session. Returns undefined if the session was opened without a credential. */
@@ -21,12 +20,17 @@ export function identityOf(encodedPrincipal: Uint8Array): Identity | undefined {
     return undefined;
   }
   const role = match[1] as CredentialRole;
-  return { role, name: match[2]!, speaksForUsers: role === 'gateway', custom: encodedPrincipal.slice(match[0].length) };
+  return { role, name: match[2]!, custom: encodedPrincipal.slice(match[0].length) };
 }
 
 /** @param peer 'role:name', as in `Image.peer` */
 export function encodePrincipal(peer: string, custom: Uint8Array = new Uint8Array(0)): Uint8Array {
   return Uint8Array.from([...new TextEncoder().encode(`aeron:${peer}${custom.length > 0 ? '\n' : ''}`), ...custom]);
+}
+
+/** Whether a peer, 'role:name', is a client. */
+export function isClientPeer(peer: string | undefined): peer is string {
+  return peer !== undefined && !isPrivileged(peer);
 }
 
 /** Whether a peer, 'role:name', is a member or an operator. */

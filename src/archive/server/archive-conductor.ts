@@ -4,7 +4,7 @@ import {
   AgentTerminationError,
   ALLOW_ALL,
   AtomicBuffer,
-  DEFAULT_AUTHENTICATOR,
+  authenticatorOf,
   DENY_ALL,
   MILLISECOND_NS,
 } from '../../agrona/internal.ts';
@@ -99,7 +99,7 @@ export class ArchiveConductor extends SessionWorker<Session> implements Agent {
       aeron: context.aeron,
       clock: context.clock,
       errorHandler: context.errorHandler,
-      authenticator: context.options.authenticatorSupplier?.() ?? DEFAULT_AUTHENTICATOR,
+      authenticator: authenticatorOf(context.options),
       controlResponseProxy: new ControlResponseProxy(context.eventLog),
       nameLimit: new NameLimit(context.platform.clock),
       connectTimeoutMs: context.connectTimeoutMs,

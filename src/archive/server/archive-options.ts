@@ -3,6 +3,7 @@ import {
   type AgentInvoker,
   type AuthenticatorSupplier,
   type AuthorisationServiceSupplier,
+  authenticatorModuleOption,
   BitUtil,
   defineOptions,
   type ErrorHandler,
@@ -287,10 +288,11 @@ export const ARCHIVE_OPTIONS = defineOptions({
     defaultText: 'accepts every client',
     description: 'Decides who may connect.',
   }),
+  authenticatorModule: authenticatorModuleOption('aeron.archive.authenticator.module'),
   authenticatorSupplierName: Option.words(['io.aeron.security.DefaultAuthenticatorSupplier'], {
     property: 'aeron.archive.authenticator.supplier',
     description:
-      "Name of upstream's class that accepts every client. Any other authenticator must be set in code, as `authenticatorSupplier`.",
+      "Name of upstream's class that accepts every client. Any other authenticator needs `authenticatorModule` or `authenticatorSupplier`.",
   }),
   authorisationServiceSupplier: Option.object<AuthorisationServiceSupplier>({
     defaultText: 'as `authorisationServiceName` says',

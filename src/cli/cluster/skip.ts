@@ -1,11 +1,12 @@
 import { skipCall } from '../../operations/internal.ts';
-import { type CommandLine, UsageError } from '../arguments.ts';
+import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
+import { UsageError } from '../arguments.ts';
 
 /** Longer than the five minutes for which Kubernetes delays the restart of a container that keeps crashing. */
 const TIMEOUT_MS = 900_000;
 
 /** `aeron skip <members> <call>`. */
-export async function skip(line: CommandLine<{ force: boolean; timeout: number }>): Promise<number> {
+export async function skip(line: AdminLine<{ force: boolean; timeout: number }>): Promise<number> {
   const [members, call, ...rest] = line.words;
   if (members === undefined || call === undefined || rest.length > 0) {
     throw new UsageError(
@@ -13,8 +14,16 @@ export async function skip(line: CommandLine<{ force: boolean; timeout: number }
     );
   }
   const { force, timeout = TIMEOUT_MS } = line.flags;
-  const { abortSignal: signal } = await line.trapSignals();
-  await skipCall({ members, call, force, timeoutMs: timeout, signal, onProgress: (text) => console.error(text) });
+  const { credentials, signal } = await adminOptionsOf(line);
+  await skipCall({
+    members,
+    credentials,
+    call,
+    force,
+    timeoutMs: timeout,
+    signal,
+    onProgress: (text) => console.error(text),
+  });
   console.log(`Call ${call} is skipped on ${members}. Standbys and later backups get the skip from the members.`);
   return 0;
 }

@@ -32,14 +32,20 @@ export async function standby(line: AdminLine<{ dir: string; service: string; ad
   const logger = (text: string) => console.log(`${new Date().toISOString()} ${text}`);
   const errorHandler = (error: unknown) => console.error(`${new Date().toISOString()} ${messageOf(error)}`);
   const endpoints = parseAddresses(members).map(({ consensus }) => consensus);
-  const { credentialsSupplier } = await adminOptionsOf(line);
-  const credentials = credentialsSupplier && { credentialsSupplier, clusterArchiveContext: { credentialsSupplier } };
+  const { credentials, credentialsSupplier } = await adminOptionsOf(line);
+  const custom = credentialsSupplier && { credentialsSupplier, clusterArchiveContext: { credentialsSupplier } };
   const options = {
-    standby: { clusterConsensusEndpoints: endpoints.join(), archiveEndpoint, logger, errorHandler, ...credentials },
+    driver: { credentials },
+    standby: { clusterConsensusEndpoints: endpoints.join(), archiveEndpoint, logger, errorHandler, ...custom },
     services: module === undefined ? [] : [await containerOf(module)],
   };
   const barrier = await line.trapSignals();
-  const settings = { properties, signal: barrier.abortSignal, logger: (text: string) => console.error(text) };
+  const settings = {
+    inThisThread: custom !== undefined,
+    properties,
+    signal: barrier.abortSignal,
+    logger: (text: string) => console.error(text),
+  };
   for (;;) {
     await using node = await launchStandbyIn(directory, options, settings);
     logger(`Started a standby in ${directory}`);

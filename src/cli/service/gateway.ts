@@ -34,7 +34,7 @@ export async function gateway(line: Line): Promise<number> {
   const { host, port } = flags.listen ?? DEFAULT_ADDRESS;
   const { origins, deadline, responses } = flags;
   const barrier = await trapSignals();
-  const { credentialsSupplier } = await adminOptionsOf(line);
+  const { credentials, credentialsSupplier } = await adminOptionsOf(line);
   const service = await serviceIn(flags.service);
   const options = { service, origins, deadline, json: responses as GatewayOptions['json'] };
   try {
@@ -43,6 +43,7 @@ export async function gateway(line: Line): Promise<number> {
       service: service?.name,
       version: service?.version,
       signal: barrier.abortSignal,
+      credentials,
       ...(credentialsSupplier && { credentialsSupplier }),
     });
     const handle = handler(client, options);

@@ -40,7 +40,7 @@ export function* findSource(
       'BACKUP_FAILED',
       questions.answers.length > 0
         ? `only members that are not of sourceType=${sourceType} answer at ${endpoints.join(', ')}: start the others, or choose ANY`
-        : `no member answers at ${endpoints.join(', ')} (${reasons}): check that a majority of the members is running, that these are ` +
+        : `no member answers at ${endpoints.join(', ')} (${reasons}): check that a majority of the members is running, that the credentials match theirs, that these are ` +
             'their consensus endpoints, and that they can reach this machine over UDP',
     );
   }

@@ -2,11 +2,12 @@ import {
   ALLOW_ALL,
   type Authenticator,
   type AuthorisationService,
+  authenticatorOf,
   type CredentialsSupplier,
   createIdleStrategy,
-  DEFAULT_AUTHENTICATOR,
   DENY_ALL,
   type IdleStrategy,
+  identityOf,
   machineClock,
   missingOption,
   NullCredentialsSupplier,
@@ -123,7 +124,7 @@ export function createContext(given: ConsensusModuleOptions, givenSources?: Opti
     agreedClock,
     members,
     thisMember: determineMember(members, clusterMemberId, options.memberEndpoints),
-    authenticator: options.authenticatorSupplier?.() ?? DEFAULT_AUTHENTICATOR,
+    authenticator: authenticatorOf(options),
     authenticatorName: options.authenticatorSupplier?.name || options.authenticatorSupplierName,
     credentialsSupplier: options.credentialsSupplier ?? new NullCredentialsSupplier(),
     authorisationService: options.authorisationServiceSupplier?.() ?? authorisationServiceOf(options),
@@ -161,15 +162,16 @@ function authorisationServiceOf({ authorisationServiceName }: ResolvedOptions): 
 }
 
 /**
- * Allows the requests that backups and standbys need. Upstream:
+ * Allows the requests that backups and standbys need, and all those of members and operators. Upstream:
  * `io.aeron.cluster.AllowBackupAndStandbyAuthorisationService`.
  */
 const ALLOW_BACKUP_AND_STANDBY: AuthorisationService = {
-  isAuthorised: (protocolId, actionId) =>
-    protocolId === BackupQueryDecoder.SCHEMA_ID &&
-    (actionId === BackupQueryDecoder.TEMPLATE_ID ||
-      actionId === HeartbeatRequestDecoder.TEMPLATE_ID ||
-      actionId === StandbySnapshotDecoder.TEMPLATE_ID),
+  isAuthorised: (protocolId, actionId, _type, principal = new Uint8Array(0)) =>
+    ['member', 'operator'].includes(identityOf(principal)?.role ?? '') ||
+    (protocolId === BackupQueryDecoder.SCHEMA_ID &&
+      (actionId === BackupQueryDecoder.TEMPLATE_ID ||
+        actionId === HeartbeatRequestDecoder.TEMPLATE_ID ||
+        actionId === StandbySnapshotDecoder.TEMPLATE_ID)),
 };
 
 /** The default `appVersionValidator`. Upstream: `io.aeron.cluster.AppVersionValidator`. */

@@ -1,6 +1,7 @@
 import {
   type AuthenticatorSupplier,
   type AuthorisationServiceSupplier,
+  authenticatorModuleOption,
   type CredentialsSupplier,
   defineOptions,
   type ErrorHandler,
@@ -535,11 +536,12 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
     description:
       'Decides which clients may open a session. Set it if the ingress endpoints can be reached from outside.',
   }),
+  authenticatorModule: authenticatorModuleOption('aeron.cluster.authenticator.module'),
   authenticatorSupplierName: Option.words([DEFAULT_AUTHENTICATOR_SUPPLIER], {
     property: 'aeron.cluster.authenticator.supplier',
     default: DEFAULT_AUTHENTICATOR_SUPPLIER,
     description:
-      "Name of upstream's class that accepts every client. Any other authenticator must be set in code, as " +
+      "Name of upstream's class that accepts every client. Any other authenticator needs `authenticatorModule` or " +
       '`authenticatorSupplier`.',
   }),
   credentialsSupplier: Option.object<CredentialsSupplier>({

@@ -1,5 +1,6 @@
 import {
   AeronError,
+  type AeronErrorCode,
   AeronEvent,
   type Agent,
   type AtomicCounter,
@@ -17,6 +18,7 @@ import {
   PacketCipher,
   parseCredentials,
   peerOf,
+  REFUSAL_MESSAGES,
   type Refusal,
   readCredentials,
   SealedSocket,
@@ -26,22 +28,6 @@ import {
 const RELOAD_INTERVAL_NS = SECOND_NS;
 const SWEEP_INTERVAL_NS = 5 * SECOND_NS;
 const REPORT_INTERVAL_NS = 60 * SECOND_NS;
-
-const MESSAGES: Readonly<Record<Refusal, (source: SocketAddress, peer: string | undefined) => string>> = {
-  damaged: (source) => `dropped a damaged or forged datagram from ${source}`,
-  plaintext: (source) =>
-    `dropped plain text from ${source}. If that is a member or a client, set its option credentials or AERON_CREDENTIALS`,
-  unknownKey: (source) =>
-    `${source} does not share a key with this side: one of them has credentials of another cluster, or from before a rotation`,
-  overload: (source) => `too many handshakes at once: that of ${source} has to wait`,
-  revoked: (source, peer) => `refused ${source}, which has named the revoked credential ${peer}`,
-  forbidden: (source, peer) =>
-    `refused ${source}, which has named the credential ${peer}: the channel does not admit it`,
-  ownRevoked: (source, peer) =>
-    `${source} has refused the credential ${peer}, which was revoked. Get a new one from \`aeron credentials\``,
-  ownForbidden: (source, peer) =>
-    `${source} does not admit the credential ${peer}. Admin commands, backups and standbys need that of an operator`,
-};
 
 interface SecurityParts {
   readonly platform: Platform;
@@ -122,7 +108,9 @@ export class TransportSecurity implements SecurityContext, Agent {
   onRefusal(refusal: Refusal, source: SocketAddress, peer?: string): void {
     this.#parts.invalidPackets.increment();
     const isOwn = refusal === 'ownRevoked' || refusal === 'ownForbidden';
-    this.#report(refusal, isOwn ? 'CREDENTIALS_INVALID' : 'PEER_REFUSED', () => MESSAGES[refusal](source, peer));
+    this.#report(refusal, isOwn ? 'CREDENTIALS_REFUSED' : 'PEER_REFUSED', () =>
+      REFUSAL_MESSAGES[refusal](source, peer),
+    );
   }
 
   onPlaintext(): void {
@@ -150,7 +138,7 @@ export class TransportSecurity implements SecurityContext, Agent {
   }
 
   /** Logs each kind once a minute. The first is also a warning, because few programs show the errors of their driver. */
-  #report(kind: string, code: 'CREDENTIALS_INVALID' | 'PEER_REFUSED', describe: () => string): void {
+  #report(kind: string, code: AeronErrorCode, describe: () => string): void {
     const nowNs = this.clock.nanoTime();
     const lastNs = this.#reportedNs.get(kind);
     if (lastNs === undefined) {

@@ -133,6 +133,12 @@ export abstract class UdpChannelTransport {
         this.socketForReceive = this.sendSocket;
         this.sealedSocket = this.context.security?.secure(this.sendSocket, this.udpChannel.admit);
         this.connect();
+        if (this.bindAddress.port !== 0 && !this.bindAddress.isLoopback) {
+          this.context.warnUnsecured?.(
+            'exposed',
+            `listening on ${this.bindAddress} without encryption or authentication`,
+          );
+        }
       }
     } catch (cause) {
       statusIndicator?.setRelease(ChannelEndpointStatus.ERRORED);
@@ -179,7 +185,10 @@ export abstract class UdpChannelTransport {
     }
     this.invalidPackets.increment();
     if (isSealed(buffer, offset, length)) {
-      this.context.onSecuredPeer?.(source);
+      this.context.warnUnsecured?.(
+        'securedPeer',
+        `${source} sends encrypted datagrams, but this side has no credentials`,
+      );
     }
     if ((this.reportedRefusals & (1 << refusal)) === 0) {
       this.reportedRefusals |= 1 << refusal;

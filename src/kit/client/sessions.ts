@@ -16,6 +16,7 @@ type Handlers = { [Name in keyof ClientEvents]: Set<(event: ClientEvents[Name]) 
 const FATAL = new Set([
   'AUTHENTICATION_REJECTED',
   'CONFIGURATION',
+  'CREDENTIALS_REFUSED',
   'INVALID_CHANNEL',
   'NO_NATIVE_PLATFORM',
   'NO_PLATFORM',

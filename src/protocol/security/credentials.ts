@@ -2,7 +2,7 @@ import { AeronError, printable } from '../../agrona/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 
 /** Identifies one issued credential: 'role:name:serial'. */
-export const CREDENTIAL_ID = /^(?:member|operator|gateway|client):[\w.-]{1,40}:[\da-f]{12}$/;
+export const CREDENTIAL_ID = /^(?:member|operator|client):[\w.-]{1,40}:[\da-f]{12}$/;
 export const MEMBER_ID = 'member:member:000000000000';
 export const CREDENTIALS_FORMAT = 'aeron-credentials-1';
 /** The new one and the old one, during a rotation. */
@@ -20,7 +20,7 @@ export interface MemberCredentials {
   readonly allowPlaintext: boolean;
 }
 
-/** The file of an operator, a gateway or a client. */
+/** The file of an operator or a client. */
 export interface IssuedCredentials {
   readonly format: typeof CREDENTIALS_FORMAT;
   readonly id: string;
@@ -46,6 +46,9 @@ export function describeCredentials(source: string): string {
  * @throws AeronError CREDENTIALS_INVALID
  */
 export function readCredentials(source: string, { files }: Pick<Platform, 'files'>): string {
+  if (typeof source !== 'string') {
+    throw invalidCredentials(`of type ${typeof source}`, 'are not a string');
+  }
   try {
     return source.trimStart().startsWith('{') ? source : new TextDecoder().decode(files.readWhole(source));
   } catch (error) {

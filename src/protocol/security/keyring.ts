@@ -52,6 +52,11 @@ export class Keyring {
       : credentials.keys.map(({ members, psk }) => keyOf(fromHex(members), fromHex(psk)));
   }
 
+  /** The bearer tokens for the metrics of a member, the newest first. They reveal nothing about the keys. */
+  get metricsTokens(): string[] {
+    return this.keys.flatMap(({ responder }) => (responder === undefined ? [] : toHex(responder.pskOf('metrics'))));
+  }
+
   /** Derives a credential. Only for the keyring of a member. */
   issue(id: string): IssuedCredentials {
     const keys = this.keys.map(({ members, responder }) => ({

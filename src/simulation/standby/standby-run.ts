@@ -30,12 +30,12 @@ export class StandbyRun {
   #cluster!: SimulatedCluster;
   #failure: string | undefined;
 
-  constructor(scenario: StandbyScenario, { onTrace }: SuiteOptions) {
+  constructor(scenario: StandbyScenario, options: SuiteOptions) {
     this.world = new SimulatedWorld({
       seed: scenario.seed,
       cycleNs: 200_000,
       idleNs: 5_000_000,
-      ...(onTrace && { onTrace }),
+      ...options,
     });
     this.story = new Story(() => this.world.now);
     this.#scenario = scenario;

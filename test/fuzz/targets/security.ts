@@ -16,8 +16,7 @@ function conversation() {
 export const SECURITY_TARGETS: readonly Target[] = [
   {
     name: 'credentials',
-    examples: () =>
-      [JSON.stringify(MEMBER), JSON.stringify(issue('client:ada')), 'aeron:gateway:web\nada'].map(bytesOf),
+    examples: () => [JSON.stringify(MEMBER), JSON.stringify(issue('client:ada')), 'aeron:client:web\nada'].map(bytesOf),
     words: ['null', '[]', '{}', '"keys":', '"secrets":', '00'.repeat(32)],
     read: (input) => {
       identityOf(input);
@@ -25,7 +24,7 @@ export const SECURITY_TARGETS: readonly Target[] = [
     },
   },
   {
-    name: 'sealed datagrams',
+    name: 'sealed-datagrams',
     examples: () => {
       const { a, b } = conversation();
       return [...a.packets, ...b.packets];

@@ -1,4 +1,10 @@
-import { type Authenticator, type ErrorHandler, messageOf } from '../../../agrona/internal.ts';
+import {
+  type Authenticator,
+  DEFAULT_AUTHENTICATOR,
+  type ErrorHandler,
+  isPrivileged,
+  messageOf,
+} from '../../../agrona/internal.ts';
 import { ClusterError } from '../../protocol/mod.ts';
 import type { ClusterSession } from './cluster-session.ts';
 import type { EgressPublisher } from './egress-publisher.ts';
@@ -20,13 +26,15 @@ export class Authentication {
 
   /** Called when a client has requested a session. */
   onConnect(session: ClusterSession, encodedCredentials: Uint8Array): void {
-    this.#ask(session, () => this.#authenticator.onConnectRequest(session.id, encodedCredentials, this.#epochTimeMs()));
+    this.#ask(session, (authenticator) =>
+      authenticator.onConnectRequest(session.id, encodedCredentials, this.#epochTimeMs()),
+    );
   }
 
   /** Called when the client of a session has answered a challenge. */
   onChallengeResponse(session: ClusterSession, encodedCredentials: Uint8Array): void {
-    this.#ask(session, () =>
-      this.#authenticator.onChallengeResponse(session.id, encodedCredentials, this.#epochTimeMs()),
+    this.#ask(session, (authenticator) =>
+      authenticator.onChallengeResponse(session.id, encodedCredentials, this.#epochTimeMs()),
     );
   }
 
@@ -38,17 +46,21 @@ export class Authentication {
         if (state !== 'CONNECTED') {
           session.become('CONNECTED', 'connected');
         }
-        this.#ask(session, () => this.#authenticator.onConnectedSession(this.#proxy.of(session), this.#epochTimeMs()));
+        this.#ask(session, (authenticator) =>
+          authenticator.onConnectedSession(this.#proxy.of(session), this.#epochTimeMs()),
+        );
       }
     } else if (state === 'CHALLENGED' && session.isResponseConnected(nowNs)) {
-      this.#ask(session, () => this.#authenticator.onChallengedSession(this.#proxy.of(session), this.#epochTimeMs()));
+      this.#ask(session, (authenticator) =>
+        authenticator.onChallengedSession(this.#proxy.of(session), this.#epochTimeMs()),
+      );
     }
   }
 
-  /** Calls the authenticator. When it throws, the session is rejected. */
-  #ask(session: ClusterSession, question: () => void): void {
+  /** Calls the authenticator, except for the credentials of members and operators. When it throws, the session is rejected. */
+  #ask(session: ClusterSession, question: (authenticator: Authenticator) => void): void {
     try {
-      question();
+      question(isPrivileged(session.ingress.peer) ? DEFAULT_AUTHENTICATOR : this.#authenticator);
     } catch (cause) {
       const why = messageOf(cause);
       this.#report(

@@ -1,4 +1,4 @@
-import { NULL_POSITION } from '../../../agrona/internal.ts';
+import { encodePrincipal, identityOf, NULL_POSITION } from '../../../agrona/internal.ts';
 import { CloseReason, type EventCode } from '../../codecs/mod.ts';
 import { ClusterError } from '../../protocol/mod.ts';
 import { SessionIngress } from './session-ingress.ts';
@@ -105,8 +105,16 @@ export class ClusterSession {
     this.timeOfLastActivityNs = nowNs;
   }
 
-  /** Called when the authenticator has accepted the client. @throws ClusterError PRINCIPAL_TOO_LONG */
-  authenticate(encodedPrincipal: Uint8Array): void {
+  /** Called when the authenticator has accepted the client. @throws ClusterError AUTHENTICATOR_FAILED, PRINCIPAL_TOO_LONG */
+  authenticate(custom: Uint8Array): void {
+    const { peer } = this.ingress;
+    if (peer === undefined && identityOf(custom) !== undefined) {
+      throw new ClusterError(
+        'AUTHENTICATOR_FAILED',
+        "principals like 'aeron:<role>:<name>' are reserved for credentials",
+      );
+    }
+    const encodedPrincipal = peer === undefined ? custom : encodePrincipal(peer, custom);
     if (encodedPrincipal.length > MAX_ENCODED_PRINCIPAL_LENGTH) {
       throw new ClusterError(
         'PRINCIPAL_TOO_LONG',

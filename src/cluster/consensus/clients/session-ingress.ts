@@ -1,4 +1,4 @@
-import type { ErrorHandler } from '../../../agrona/internal.ts';
+import { type ErrorHandler, isClientPeer } from '../../../agrona/internal.ts';
 import type { Header, Image } from '../../../client/internal.ts';
 import { parseIp, SocketAddress } from '../../../platform/mod.ts';
 import { ChannelParameters, ChannelUri } from '../../../protocol/internal.ts';
@@ -21,6 +21,8 @@ export class SessionIngress {
   imageCorrelationId = NO_IMAGE;
   /** The host from which the session was opened; '' when another leader has opened it. */
   host = '';
+  /** The credential with which the session was opened at this leader, as 'role:name'. */
+  peer: string | undefined = undefined;
   readonly #responseChannel: string;
   /** Whether this image can no longer be replaced. */
   #isCertain = false;
@@ -34,6 +36,7 @@ export class SessionIngress {
   open({ image }: Header): void {
     this.imageCorrelationId = image?.correlationId ?? NO_IMAGE;
     this.host = hostOf(image);
+    this.peer = image?.peer;
     this.#isCertain = true;
   }
 
@@ -52,7 +55,7 @@ export class SessionIngress {
 
   /** Makes another image that of the session, if that is allowed. Returns whether it was. */
   takeOver({ image }: Header): boolean {
-    if (image === undefined || this.#isCertain) {
+    if (image === undefined || this.#isCertain || !this.#hasCredentialOf(image)) {
       return false;
     }
     const isFromClient = this.#isAnsweredAt(image);
@@ -78,6 +81,10 @@ export class SessionIngress {
         ),
       );
     }
+  }
+
+  #hasCredentialOf({ peer }: Image): boolean {
+    return ChannelUri.parse(this.#responseChannel).get('admit') === (isClientPeer(peer) ? peer : undefined);
   }
 
   /**

@@ -13,7 +13,7 @@ import type { Admission } from '../peers/admission.ts';
 import type { BackupRequests } from '../peers/backup-requests.ts';
 import type { BackupRequest, ConsensusListener, StandbySnapshot } from '../peers/consensus-adapter.ts';
 import type { ConsensusEvents, LeaderContext } from '../peers/consensus-events.ts';
-import type { MemberAddresses } from '../peers/member-addresses.ts';
+import { type MemberAddresses, mayBeMember } from '../peers/member-addresses.ts';
 import { type MemberStamp, parseStamp } from '../peers/member-stamp.ts';
 
 export interface ConsensusHandlerParts {
@@ -48,7 +48,7 @@ export class ConsensusHandler implements ConsensusListener {
     const stamp = image && this.#stamps.get(image);
     if (message.type === 'hello') {
       // It may come from a member that is not known here yet.
-      const hello = admission.admit(message, stamp);
+      const hello = mayBeMember(image) ? admission.admit(message, stamp) : undefined;
       if (hello !== undefined) {
         step(hello);
       }

@@ -1,3 +1,4 @@
+import { AeronError, isClientPeer } from '../../../agrona/internal.ts';
 import { ChannelUri, limitResponseChannel } from '../../../protocol/internal.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 
@@ -19,6 +20,24 @@ export function refineResponseChannel(
   }
   for (const [name, value] of ChannelUri.parse(egressChannel).params()) {
     uri.put(name, value);
+  }
+  return uri.toString();
+}
+
+/**
+ * Restricts a response channel to the credential of its client. The channel is in the log and in snapshots, so that
+ * services and later leaders answer nobody else either.
+ * @throws AeronError INVALID_CHANNEL for IPC, where the client could write into the streams of the member
+ */
+export function restrictResponseChannel(responseChannel: string, peer: string | undefined): string {
+  const uri = ChannelUri.parse(responseChannel);
+  uri.remove('admit');
+  if (isClientPeer(peer)) {
+    if (uri.isIpc) {
+      throw new AeronError('INVALID_CHANNEL', `${peer} must use a UDP channel as its egressChannel`);
+    }
+    uri.remove('tags');
+    uri.put('admit', peer);
   }
   return uri.toString();
 }

@@ -115,6 +115,9 @@ export class MemberAddresses {
    *   if an earlier one from the image was
    */
   isHeard(memberId: number | undefined, image: Image): boolean {
+    if (!mayBeMember(image)) {
+      return false;
+    }
     const speaker = this.#speakerOf(image);
     if (memberId === undefined) {
       return speaker.hasBeenHeard;
@@ -164,6 +167,11 @@ export class MemberAddresses {
       this.#known = new Set(this.#hosts.flatMap((each) => each.addresses));
     }
   }
+}
+
+/** False for an operator's credential, which reaches the consensus channel only for its requests. */
+export function mayBeMember(image: Image | undefined): boolean {
+  return image?.peer === undefined || image.peer.startsWith('member:');
 }
 
 /** The host of an endpoint, without port and brackets. */

@@ -1,4 +1,5 @@
 import {
+  type CredentialsSupplier,
   defineOptions,
   type ErrorHandler,
   type IdleStrategy,
@@ -170,6 +171,15 @@ export const SERVICE_CONTEXT_OPTIONS = defineOptions({
   }),
   logger: Option.object<(text: string) => void>({
     description: 'Receives messages for the operator, such as errors that no longer fit into the error log.',
+  }),
+  authenticatorModule: Option.string({
+    property: 'aeron.cluster.authenticator.module',
+    description:
+      "The module of the consensus module's authenticator. Its export `credentialsSupplier` is the default for `archiveContext` and for the option of that name.",
+  }),
+  credentialsSupplier: Option.object<CredentialsSupplier>({
+    defaultText: 'no credentials',
+    description: 'Credentials for the sessions that the service opens with its own cluster, as those of the kit do.',
   }),
   archiveContext: Option.object<AeronArchiveOptions>({
     defaultText: '`localControlChannel` and `localControlStreamId` of the archive',

@@ -68,6 +68,7 @@ export class MemberSession {
       ingressChannel: 'aeron:udp',
       ingressEndpoints: this.#members.ingressEndpoints,
       egressChannel: `aeron:udp?endpoint=${own.slice(0, own.lastIndexOf(':'))}:0`,
+      credentialsSupplier: this.#cluster.context.credentialsSupplier,
       egressListener: { onMessage() {} },
       clientName: `member ${this.#cluster.memberId}`,
     });

@@ -20,6 +20,7 @@ class IngressUnderTest {
 
   constructor(ingressChannel = 'aeron:udp', isIpcIngressAllowed = false) {
     const aeron = {
+      countersReader: { findAllocated: () => -1 },
       asyncAddSubscription: (channel: string, _streamId: number, _on: undefined, off: (image: Image) => void) => {
         this.#onUnavailable = off;
         this.subscribed.set(++this.#lastId, channel);

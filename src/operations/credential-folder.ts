@@ -1,0 +1,214 @@
+import { randomBytes } from 'node:crypto';
+import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { AeronError, CREDENTIAL_ROLES, printable } from '../agrona/internal.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
+import {
+  CREDENTIALS_FORMAT,
+  Keyring,
+  type MemberCredentials,
+  parseCredentials,
+  peerOf,
+  readCredentials,
+} from '../protocol/internal.ts';
+
+const MEMBER = 'member';
+/** Lower case only, because some file systems ignore case. */
+const NAME = /^[a-z\d][a-z\d_.-]{0,39}$/;
+const ISSUED_ROLES: readonly string[] = CREDENTIAL_ROLES.filter((role) => role !== MEMBER);
+
+interface ListedCredential {
+  readonly name: string;
+  readonly role: string;
+  /** 'rotating': an earlier key is still valid. 'not enforced': the members allow plain text. */
+  readonly state: 'valid' | 'rotating' | 'revoked' | 'not enforced';
+}
+
+/**
+ * The credentials of one cluster. `member.key` is the only record: the other files are derived from it after each change.
+ * All methods throw AeronError CONFIGURATION or CREDENTIALS_INVALID.
+ */
+export class CredentialFolder {
+  readonly #directory: string;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  pathOf(name: string): string {
+    return join(this.#directory, `${name}.key`);
+  }
+
+  /** Creates the credentials 'member', 'operator' and 'client'. */
+  init(allowPlaintext = false): void {
+    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+    if (existsSync(this.pathOf(MEMBER))) {
+      throw refusal(
+        `${this.pathOf(MEMBER)} exists already. To replace its secret, run: aeron credentials rotate member`,
+      );
+    }
+    writeFileSync(join(this.#directory, '.gitignore'), '\n*.key\n*.token\n*.secret\n', { flag: 'a' });
+    const issued = [newId('operator:operator'), newId('client:client')];
+    this.#save({ format: CREDENTIALS_FORMAT, secrets: [newSecret()], issued, revoked: [], allowPlaintext });
+  }
+
+  list(): ListedCredential[] {
+    const { secrets, issued, revoked, allowPlaintext } = this.#load();
+    const stateOf = (keyCount: number) => (keyCount === 0 ? 'revoked' : keyCount === 1 ? 'valid' : 'rotating');
+    const others = [...new Set([...issued, ...revoked].map(peerOf))].map(
+      (peer): ListedCredential => ({
+        name: nameOf(peer),
+        role: peer.split(':')[0]!,
+        state: stateOf(issued.filter((id) => peerOf(id) === peer).length),
+      }),
+    );
+    return [
+      { name: MEMBER, role: MEMBER, state: allowPlaintext ? 'not enforced' : stateOf(secrets.length) },
+      ...others,
+    ];
+  }
+
+  create(name: string, role = 'client'): void {
+    if (!NAME.test(name)) {
+      throw refusal(
+        `the name '${printable(name)}' must have 1 to 40 lower-case letters, digits, dots, hyphens or underscores, such as checkout`,
+      );
+    }
+    if (!ISSUED_ROLES.includes(role)) {
+      throw refusal(
+        `the role '${printable(role)}' must be one of ${ISSUED_ROLES.join(', ')}. All members share member.key`,
+      );
+    }
+    this.#change(({ issued }) => {
+      if (name === MEMBER || issued.some((id) => nameOf(id) === name)) {
+        throw refusal(
+          `the credential '${name}' exists already. To replace its key, run: aeron credentials rotate ${name}`,
+        );
+      }
+      return { issued: [...issued, newId(`${role}:${name}`)] };
+    });
+  }
+
+  /** Issues a new key; for 'member', new keys for everyone. The old ones stay valid until `retire`. */
+  rotate(name: string): void {
+    this.#change(({ secrets, issued }) => {
+      if (name !== MEMBER) {
+        return { issued: [...issued, newId(peerOf(idsOf(name, issued)[0]!))] };
+      }
+      if (secrets.length > 1) {
+        throw refusal('the last rotation is not finished. Deploy its files, then run: aeron credentials retire member');
+      }
+      return { secrets: [newSecret(), ...secrets] };
+    });
+  }
+
+  /** Invalidates all keys of a credential but its newest. */
+  retire(name: string): void {
+    this.#change((before) =>
+      name === MEMBER
+        ? { secrets: before.secrets.slice(0, 1) }
+        : revoking(idsOf(name, before.issued).slice(0, -1), before),
+    );
+  }
+
+  revoke(name: string): void {
+    if (name === MEMBER) {
+      throw refusal(
+        'all members share one credential, so it cannot be revoked. Replace it: aeron credentials rotate member',
+      );
+    }
+    this.#change((before) => revoking(idsOf(name, before.issued), before));
+    rmSync(this.pathOf(name), { force: true });
+  }
+
+  /** Stops allowing plain text. */
+  enforce(): void {
+    this.#change(() => ({ allowPlaintext: false }));
+  }
+
+  #change(changesOf: (before: MemberCredentials) => Partial<MemberCredentials>): void {
+    // Explains a missing folder, in which the lock cannot be created.
+    this.#load();
+    this.#locked(() => {
+      const before = this.#load();
+      this.#save({ ...before, ...changesOf(before) });
+    });
+  }
+
+  /** Without the lock, one of two commands could undo the other's revocation. */
+  #locked(action: () => void): void {
+    const lock = nativePlatform().files.open(this.#directory, 'r');
+    try {
+      if (!lock.tryLock()) {
+        throw refusal(`${this.#directory} cannot be locked. Wait for the other command, or use a local file system`);
+      }
+      action();
+    } finally {
+      lock.close();
+    }
+  }
+
+  #load(): MemberCredentials {
+    const path = this.pathOf(MEMBER);
+    const credentials = existsSync(path) && parseCredentials(readCredentials(path, nativePlatform()), path);
+    if (!credentials || !('secrets' in credentials)) {
+      throw refusal(
+        `there is no members' credential at ${path}. Name its folder with --dir, or run: aeron credentials init`,
+      );
+    }
+    return credentials;
+  }
+
+  #save(credentials: MemberCredentials): void {
+    const { cryptography, files } = nativePlatform();
+    const keyring = new Keyring(credentials, cryptography!);
+    replace(this.pathOf(MEMBER), JSON.stringify(credentials));
+    for (const [name, newestId] of new Map(credentials.issued.map((id) => [nameOf(id), id]))) {
+      replace(this.pathOf(name), JSON.stringify(keyring.issue(newestId)));
+    }
+    replace(join(this.#directory, 'metrics.token'), keyring.metricsTokens[0]!);
+    files.syncDirectory(this.#directory);
+  }
+}
+
+/** Atomically, because running drivers read these files. */
+function replace(path: string, line: string): void {
+  const temporary = `${path}.secret`;
+  rmSync(temporary, { force: true });
+  const descriptor = openSync(temporary, 'wx', 0o600);
+  try {
+    writeFileSync(descriptor, `${line}\n`);
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+  renameSync(temporary, path);
+}
+
+function revoking(ids: readonly string[], { issued, revoked }: MemberCredentials) {
+  return { issued: issued.filter((id) => !ids.includes(id)), revoked: [...revoked, ...ids] };
+}
+
+function idsOf(name: string, issued: readonly string[]): string[] {
+  const ids = issued.filter((id) => nameOf(id) === name);
+  if (ids.length === 0) {
+    throw refusal(`there is no valid credential '${printable(name)}'. See: aeron credentials list`);
+  }
+  return ids;
+}
+
+function nameOf(id: string): string {
+  return id.split(':')[1]!;
+}
+
+function newId(peer: string): string {
+  return `${peer}:${randomBytes(6).toString('hex')}`;
+}
+
+function newSecret(): string {
+  return randomBytes(32).toString('hex');
+}
+
+function refusal(message: string): AeronError {
+  return new AeronError('CONFIGURATION', message);
+}

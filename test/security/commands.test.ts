@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { MemberDirectory } from '../../src/cluster/files/mod.ts';
+import { listenForSkip } from '../../src/kit/skip-listener.ts';
+import { withProperties } from '../../src/launch/internal.ts';
+import { CredentialFolder, skipCall } from '../../src/operations/internal.ts';
+import { SocketAddress } from '../../src/platform/mod.ts';
+import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { parseCredentials } from '../../src/protocol/internal.ts';
+import { freePort } from '../ports.ts';
+import { sealedPair } from './sealed-pair.ts';
+
+function newFolder(t: TestContext) {
+  const dir = mkdtempSync(join(tmpdir(), 'aeron-credentials-'));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const folder = new CredentialFolder(dir);
+  folder.init();
+  return { dir, folder, read: (name: string) => parseCredentials(readFileSync(folder.pathOf(name), 'utf8')) };
+}
+
+describe('aeron credentials', () => {
+  it('keeps an old key valid until it is retired, and never revives a revoked one', (t) => {
+    const { folder, read } = newFolder(t);
+    const keys: ReturnType<typeof read>[] = [];
+    const accepted = () =>
+      keys
+        .map((key) => {
+          const { a, b } = sealedPair(key, read('member'), 'client:web');
+          a.send('hello');
+          return b.received.length;
+        })
+        .join('');
+    for (const [action, name, expected, state] of [
+      ['create', 'web', '1', 'valid'],
+      ['rotate', 'web', '11', 'rotating'],
+      ['retire', 'web', '01', 'valid'],
+      ['rotate', 'member', '011', 'rotating'],
+      ['retire', 'member', '001', 'valid'],
+      ['revoke', 'web', '000', 'revoked'],
+      ['create', 'web', '0001', 'valid'],
+    ] as const) {
+      folder[action](name);
+      if (action === 'create' || action === 'rotate') {
+        keys.push(read('web'));
+      }
+      assert.deepEqual([accepted(), folder.list().find((each) => each.name === name)!.state], [expected, state]);
+    }
+    assert.equal(statSync(folder.pathOf('web')).mode & 0o777, 0o600);
+  });
+
+  it('refuses mistakes, and changes nothing', (t) => {
+    const { folder, read } = newFolder(t);
+    folder.rotate('member');
+    const before = read('member');
+    assert.throws(() => folder.init(), /exists already/);
+    assert.throws(() => folder.create('member'), /exists already/);
+    assert.throws(() => folder.create('../x'), /1 to 40/);
+    assert.throws(() => folder.create('x', 'member'), /one of operator, client/);
+    assert.throws(() => folder.rotate('member'), /not finished/);
+    assert.throws(() => folder.revoke('nobody'), /no valid credential/);
+    assert.deepEqual(read('member'), before);
+  });
+});
+
+describe('aeron skip with a secured member', () => {
+  it('obeys only an operator', async (t) => {
+    const { dir, folder } = newFolder(t);
+    const platform = withProperties(nativePlatform(), new Map(), () => {});
+    const port = freePort();
+    const members = [`127.0.0.1:${port - 1}`];
+    const directory = new MemberDirectory(platform.files, dir);
+    const member = {
+      directory,
+      members,
+      memberId: 0,
+      memberCount: 1,
+      consensusAddress: SocketAddress.of('127.0.0.1', port),
+      credentials: folder.pathOf('member'),
+    };
+    const listening = listenForSkip({ title: 'a command', place: '96.0', attempts: 2 }, member, platform);
+    const skip = (credentials: string | undefined, timeoutMs: number) =>
+      skipCall({ members, credentials, call: '96.0', timeoutMs });
+    await Promise.all(
+      [undefined, folder.pathOf('client')].map((each) => assert.rejects(skip(each, 500), /nothing was skipped/)),
+    );
+    await skip(folder.pathOf('operator'), 10_000);
+    await listening;
+    assert.equal(directory.read('skipped-calls'), '96.0');
+  });
+});

@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
+import { connect, serve, standby } from '../../src/kit/mod.ts';
+import { CredentialFolder } from '../../src/operations/internal.ts';
+import { ClusterAdmin, restore } from '../../src/operations/mod.ts';
+import { freeTcpPort } from '../kit/http/bank-processes.ts';
+import { untilStatus } from '../kit/http/until-status.ts';
+import { ledger } from '../kit/ledger.ts';
+import { MemberProcesses } from '../kit/member-processes.ts';
+import { Place } from '../robustness/place.ts';
+import { credentialsSupplier } from './door.ts';
+
+const module = new URL('../kit/ledger.js', import.meta.url);
+const DEPOSIT = { account: 'ada', amount: 1n };
+
+function newSite(t: TestContext) {
+  const place = new Place();
+  t.after(() => place.clear());
+  const dir = mkdtempSync(join(tmpdir(), 'aeron-security-'));
+  place.undoWhateverHappens(() => rmSync(dir, { recursive: true, force: true }));
+  return { place, dir, cluster: new MemberProcesses(place, 2, join(dir, 'data')) };
+}
+
+describe('Real members', () => {
+  it('with credentials fail no call through a member change, a key rotation, a standby and a backup, and can be restored', async (t) => {
+    const { place, dir, cluster } = newSite(t);
+    const keys = new CredentialFolder(dir);
+    keys.init();
+    const [member, operator, client] = [keys.pathOf('member'), keys.pathOf('operator'), keys.pathOf('client')];
+    const members = cluster.members.slice(0, 1);
+    const port = await freeTcpPort();
+    await assert.rejects(serve(ledger, { member: 0, members, dir, credentials: client }), /needs member\.key/);
+    cluster.listed = 1;
+    await cluster.start(0, 'member-main', { AERON_CREDENTIALS: member, AERON_MONITOR: `127.0.0.1:${port}` });
+    await using bank = await connect<typeof ledger>({ members, credentials: client });
+    let count = 0n;
+    let isLoading = true;
+    const load = (async () => {
+      for (; isLoading; await setTimeout(20)) {
+        assert.deepEqual(await bank.deposit(DEPOSIT), { balance: ++count });
+      }
+    })();
+    load.catch(() => {});
+
+    await cluster.start(1, 'member-main', { AERON_CREDENTIALS: member, JOIN: '1' });
+    const tool = place.aeron(['members', members[0]!, 'add', '1', cluster.members[1]!, '--credentials', operator]);
+    assert.equal(await tool.exit(120_000), 0, tool.output);
+
+    const token = () => readFileSync(join(dir, 'metrics.token'), 'utf8').trim();
+    const metrics = (bearer: string) => () =>
+      fetch(`http://127.0.0.1:${port}/metrics`, { headers: { authorization: `Bearer ${bearer}` } });
+    const oldToken = token();
+    keys.create('gone');
+    keys.rotate('member');
+    const revoked = readFileSync(keys.pathOf('gone'), 'utf8');
+    keys.revoke('gone');
+    await untilStatus(200, metrics(token()));
+    keys.retire('member');
+    await untilStatus(401, metrics(oldToken));
+
+    {
+      await using copy = await standby(ledger, {
+        members: cluster.members,
+        dir: join(dir, 'standby'),
+        module,
+        credentials: operator,
+      });
+      const before = count;
+      assert((await copy.balance('ada')) >= before);
+    }
+    await Promise.all([
+      assert.rejects(connect({ members, credentials: revoked }), {
+        code: 'CREDENTIALS_REFUSED',
+        message: /client:gone, which was revoked/,
+      }),
+      assert.rejects(new ClusterAdmin({ members, credentials: client }).status(), /need that of an operator/),
+    ]);
+    const saved = count;
+    const backup = await new ClusterAdmin({ members: cluster.members, credentials: operator }).backup({
+      to: join(dir, 'backups'),
+    });
+    isLoading = false;
+    await load;
+    await bank.close();
+    await Promise.all(cluster.processes.map((each) => each.kill('SIGKILL')));
+
+    const to = join(dir, 'restored', 'ledger-0');
+    await restore({ from: backup.directory, to, memberCount: 1 });
+    for (const path of [backup.directory, to, join(dir, 'standby'), join(dir, 'data', 'ledger-0')]) {
+      assert.equal(statSync(path).mode & 0o077, 0, path);
+    }
+    await using _restored = await serve(ledger, {
+      member: 0,
+      members,
+      dir: join(dir, 'restored'),
+      credentials: member,
+      snapshotOnStop: false,
+    });
+    await using again = await connect<typeof ledger>({ members, credentials: client });
+    assert((await again.balance('ada')) >= saved);
+  });
+
+  it('load a custom authenticator from a module into their worker thread', async (t) => {
+    const { dir, cluster } = newSite(t);
+    const members = cluster.members.slice(0, 1);
+    const authenticator = new URL('./door.js', import.meta.url);
+    const node = { archive: { authenticatorModule: authenticator.href } };
+    await using _member = await serve(ledger, { member: 0, members, dir, module, authenticator, node });
+    await assert.rejects(connect({ members }), { code: 'AUTHENTICATION_REJECTED' });
+    await using bank = await connect<typeof ledger>({ members, credentialsSupplier });
+    await bank.deposit(DEPOSIT);
+    await using copy = await standby(ledger, { members, dir: join(dir, 'standby'), module, credentialsSupplier });
+    assert.equal(await copy.balance('ada'), 1n);
+  });
+});

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { findSuite } from '../../src/simulation/suites.ts';
+import { drawScenario } from '../../src/simulation/transport/draw-scenario.ts';
+import { Capture } from './capture.ts';
+import { issue, MEMBER } from './keys.ts';
+
+const SEED_COUNT = Number(process.env['SECURED_SEEDS'] ?? 1);
+
+function credentialsOf(host: string) {
+  if (/^(c\d+|writer)$/.test(host)) {
+    return issue(`client:${host}`);
+  }
+  return host === 'standby' ? issue('operator:standby') : MEMBER;
+}
+
+describe('With credentials on every host', () => {
+  for (const name of ['transport', 'archive', 'cluster', 'standby']) {
+    it(`the ${name} suite keeps its invariants, sends no plain text and repeats no nonce`, () => {
+      let sealedCount = 0;
+      for (let seed = 1, runs = 0; runs < SEED_COUNT || (sealedCount === 0 && runs < 5); seed++) {
+        if (name === 'transport' && drawScenario(seed).streams.some(({ kind }) => kind === 'multicast')) {
+          continue;
+        }
+        const capture = new Capture();
+        const { failure } = findSuite(name).run(seed, {
+          ...capture.worldOptions,
+          variablesOf: (host) => ({ AERON_CREDENTIALS: JSON.stringify(credentialsOf(host)) }),
+        });
+        assert.equal(failure?.message, undefined, `seed ${seed}: ${failure?.message}`);
+        assert.deepEqual([capture.plainCount, capture.repeatedNonces], [0, 0]);
+        sealedCount += capture.sealedCount;
+        runs++;
+      }
+      assert(sealedCount > 0);
+    });
+  }
+});
