@@ -16,7 +16,7 @@ const window = Number(options['window']);
 const durationMs = Number(options['seconds']) * 1000;
 const ingressEndpoints = options['endpoints']!;
 const aeronDirectoryName = options['dir']!;
-await MediaDriver.launch({ aeronDirectoryName, termBufferSparseFile: true });
+await MediaDriver.launch({ aeronDirectoryName, termBufferSparseFile: true, credentials: options['credentials'] });
 
 let answers = 0;
 /** In nanoseconds. With a larger window, they would say how large it is. */

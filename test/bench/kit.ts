@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Stage } from '../interop/stage.ts';
+import { issue, MEMBER } from '../security/keys.ts';
 import { type Benchmark, comparison } from './compare.ts';
 import type { Measure, Measurement, Side } from './measurement.ts';
 import { type MemberOptions, Members } from './members.ts';
@@ -17,17 +18,22 @@ const PEERS: Partial<Record<Side, Peer>> = { etcd, nats: natsRequests };
  * Calls of a service of aeron-ts/kit, by `connect`. Beside them, for the side `echo`: messages to an echo service, by
  * `ClusterClient`. Both clients are in programs with an event loop. Other systems are measured with their own clients.
  */
-function callsOf(count: 1 | 3, syncLevel: 0 | 1, window: 1 | 1000): Measurement {
+function callsOf(count: 1 | 3, syncLevel: 0 | 1, window: 1 | 1000, isSecured = false): Measurement {
   const members = `${count} member${count === 1 ? '' : 's'}`;
   return {
-    name: `calls of aeron-ts/kit, ${members}, sync level ${syncLevel}, ${window === 1 ? 'one outstanding' : `window ${window}`}`,
+    name: `calls of aeron-ts/kit, ${members}, sync level ${syncLevel}, ${window === 1 ? 'one outstanding' : `window ${window}`}${isSecured ? ', encrypted' : ''}`,
     run: async (stage, side, seconds) => {
       const peer = PEERS[side];
       if (peer !== undefined) {
         return measurePeer(stage, peer, count, window, seconds);
       }
       const isLedger = side !== 'echo';
-      const options: MemberOptions = { count, syncLevel, isLedger };
+      const options: MemberOptions = {
+        count,
+        syncLevel,
+        isLedger,
+        ...(isSecured && { properties: { 'aeron.credentials': JSON.stringify(MEMBER) } }),
+      };
       const cluster = new Members(stage, side, options);
       if (isLedger) {
         // Its client waits until there is a leader.
@@ -36,7 +42,11 @@ function callsOf(count: 1 | 3, syncLevel: 0 | 1, window: 1 | 1000): Measurement 
         await cluster.start();
       }
       await sleep(STARTING_MS);
-      return cluster.measure(isLedger ? 'calls' : 'messages', { window, seconds });
+      return cluster.measure(isLedger ? 'calls' : 'messages', {
+        window,
+        seconds,
+        ...(isSecured && { credentials: JSON.stringify(issue('client:load')) }),
+      });
     },
   };
 }
@@ -73,4 +83,15 @@ export const kit: Benchmark = {
     const sides = settings.sides.flatMap((side) => instead[side] ?? [side]);
     return inTurn.run({ ...settings, sides }, onResult);
   },
+};
+
+const withAndWithout = comparison(
+  ([1000, 1] as const).flatMap((window) => [false, true].map((isSecured) => callsOf(3, 0, window, isSecured))),
+);
+
+/** The kit with and without credentials. */
+export const security: Benchmark = {
+  ...withAndWithout,
+  defaults: { rounds: 1, seconds: 4 },
+  run: (settings, onResult) => withAndWithout.run({ ...settings, sides: ['kit'] }, onResult),
 };

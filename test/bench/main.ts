@@ -9,7 +9,7 @@ import { type Benchmark, comparison, type Settings } from './compare.ts';
 import { watching } from './console.ts';
 import { drivers } from './drivers.ts';
 import { growth } from './growth.ts';
-import { kit } from './kit.ts';
+import { kit, security } from './kit.ts';
 import type { Side } from './measurement.ts';
 import { overview } from './overview.ts';
 import { peers } from './peers.ts';
@@ -30,6 +30,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   cluster: comparison(cluster),
   growth: comparison(growth),
   kit,
+  security,
   peers,
   console: watching,
 };
