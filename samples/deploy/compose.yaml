@@ -6,11 +6,13 @@ x-image: &image
   build: .
   environment:
     MEMBERS: ledger-0:9000,ledger-1:9000,ledger-2:9000
+    AERON_CREDENTIALS: /run/secrets/key
     AERON_MONITOR: 0.0.0.0:7421
   shm_size: 512mb
 
 x-member: &member
   <<: *image
+  secrets: [{ source: member, target: key }]
   restart: on-failure
   # Time for the snapshot that is taken when the whole cluster stops.
   stop_grace_period: 2m
@@ -37,12 +39,21 @@ services:
   client:
     <<: *image
     entrypoint: [node, /app/build/client.js]
+    secrets: [{ source: client, target: key }]
     profiles: [client]
   # The names of the members resolve only in this network: docker compose run --rm aeron members ledger-0:9000
   aeron:
     <<: *image
     entrypoint: [aeron]
+    secrets: [{ source: operator, target: key }]
     profiles: [tools]
+
+# Compose keeps the owner of these files. If your user id on Linux is not 1000: setfacl -m u:1000:r credentials/*.key
+# It also mounts them one by one, so recreate a container after its key has changed.
+secrets:
+  member: { file: credentials/member.key }
+  operator: { file: credentials/operator.key }
+  client: { file: credentials/client.key }
 
 volumes:
   data-0:

@@ -1,4 +1,5 @@
 # Three members on three nodes, for Kubernetes 1.28 or later. Put in the name of your image.
+# Their key: kubectl create secret generic ledger-member --from-file=credentials/member.key
 apiVersion: v1
 kind: Service
 metadata:
@@ -24,6 +25,7 @@ spec:
   template:
     metadata:
       labels: { app: ledger }
+      # Prometheus must send credentials/metrics.token as its bearer token.
       annotations: { prometheus.io/scrape: 'true', prometheus.io/port: '7421' }
     spec:
       affinity:
@@ -56,6 +58,7 @@ spec:
             - name: MEMBERS
               value: ledger-0.$(DOMAIN):9000,ledger-1.$(DOMAIN):9000,ledger-2.$(DOMAIN):9000
             - { name: AERON_MONITOR, value: '0.0.0.0:7421' }
+            - { name: AERON_CREDENTIALS, value: /ledger/credentials/member.key }
             - { name: AERON_LOG_FORMAT, value: json }
           ports:
             - { name: monitor, containerPort: 7421 }
@@ -78,9 +81,13 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /ledger/data }
+            # Without subPath, so that the member sees changes of the secret.
+            - { name: credentials, mountPath: /ledger/credentials, readOnly: true }
             - { name: shm, mountPath: /dev/shm }
             - { name: tmp, mountPath: /tmp }
       volumes:
+        - name: credentials
+          secret: { secretName: ledger-member, defaultMode: 0440 }
         - name: shm
           emptyDir: { medium: Memory, sizeLimit: 512Mi }
         - name: tmp

@@ -10,6 +10,7 @@ import { freeTcpPort } from '../kit/http/bank-processes.ts';
 import { untilStatus } from '../kit/http/until-status.ts';
 import { ownPorts } from '../ports.ts';
 import { until } from '../robustness/place.ts';
+import { MEMBER } from '../security/keys.ts';
 
 const LONG_MS = 120_000;
 const read = (file: string) => readFileSync(join(ROOT, 'samples', 'deploy', file), 'utf8');
@@ -39,7 +40,7 @@ describe('The files of samples/deploy', () => {
           `member ${number}`,
           process.execPath,
           words,
-          { MEMBERS, AERON_MONITOR: `127.0.0.1:${ports[number]}` },
+          { MEMBERS, AERON_CREDENTIALS: JSON.stringify(MEMBER), AERON_MONITOR: `127.0.0.1:${ports[number]}` },
           pods[number],
         ),
       );

@@ -1,10 +1,10 @@
 /** Transfers money for some seconds, and counts it: `node build/client.js 20`. */
 import { connect } from 'aeron-ts/kit';
 import type { ledger } from './ledger.js';
-import { members } from './members.js';
+import { keyOf, members } from './members.js';
 
 const seconds = Number(process.argv[2] ?? 20);
-await using bank = await connect<typeof ledger>({ members, service: 'ledger' });
+await using bank = await connect<typeof ledger>({ members, service: 'ledger', credentials: keyOf('client') });
 bank.on('connected', ({ leaderMemberId }) => console.log(`member ${leaderMemberId} leads`));
 bank.on('disconnected', ({ leaderMemberId }) => console.log(`member ${leaderMemberId} is lost`));
 

@@ -3,3 +3,6 @@
  * five UDP ports, beginning with its own.
  */
 export const members = (process.env['MEMBERS'] ?? 'localhost:9000,localhost:9010,localhost:9020').split(',');
+
+/** The key of a program: that in AERON_CREDENTIALS, or a file that `aeron credentials` has written. */
+export const keyOf = (name: string) => process.env['AERON_CREDENTIALS'] ?? `credentials/${name}.key`;

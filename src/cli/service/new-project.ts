@@ -12,6 +12,7 @@ import {
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import { CredentialFolder } from '../../operations/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 
 /** The project name in the template files. */
@@ -52,6 +53,7 @@ export async function newProject({ words }: CommandLine): Promise<number> {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), content);
     }
+    new CredentialFolder(join(folder, 'credentials')).init();
     if (tarball !== undefined) {
       pack(home, own, resolve(folder));
     }
