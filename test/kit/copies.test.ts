@@ -63,7 +63,7 @@ describe('the queries of a standby', () => {
       40: answer(encode({ ...page, messages: [encode('a')] })),
     });
     await assert.rejects(run(), { code: 'QUERY_TIMEOUT', outcome: 'not applied' });
-    assert.deepEqual([time.ms, closed()], [15, [true]]);
+    assert.deepEqual([time.ms, closed()], [16, [true]]);
     assert.deepEqual(await queries.page({ topic: 'news', number: 0 }, 640, wait), { ...page, messages: ['a'] });
   });
 });

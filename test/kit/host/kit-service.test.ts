@@ -69,9 +69,9 @@ describe('a service of the kit in a cluster', () => {
   it('answers calls once, although its leader is killed between a call and its repetition', async () => {
     const { world, cluster, client } = launch(3);
     await client.open();
-    assert.equal(
+    assert.match(
       client.received[0],
-      'opened: {"service":"ledger","version":1,"commands":["deposit","transfer"],"queries":["balance"],"maxMessageLength":8160}',
+      /^opened: \{"service":"ledger","version":1,"commands":\["deposit","transfer"\],"queries":\["balance"\],"maxMessageLength":8160,"identity":\{"clusterId":"\w{16}","timeline":"\w{16}"\}\}$/,
     );
     const answer = await client.call(1, [deposit, ['balance', 'ada']]);
     assert.equal(answer, 'results 1: [[0,{"balance":"5n"}],[0,"5n"]]');
@@ -162,12 +162,18 @@ describe('a service of the kit in a cluster', () => {
   it('sends topic messages to followers, and the history in pages', async () => {
     const { client, world } = launch(1);
     await client.open();
-    assert.equal(await client.follow('transfers', -1), 'topic from 1 of 1..0: ["transfers",[]]');
+    assert.match(
+      await client.follow('transfers', -1),
+      /^topic from 1 of 1\.\.0: \["transfers",\[\],null,"\w{16}\.\w{16}"\]$/,
+    );
     const before = client.received.length;
     await client.call(1, [deposit, transfer, transfer]);
     await client.until(() => client.received.length === before + 2);
-    assert.match(client.received.at(-1)!, /^topic from 1 of 1\.\.2: \["transfers",\[\{.*\},\{.*\}\]\]$/);
-    assert.match(await client.follow('transfers', 1), /^topic from 2 of 1\.\.2: \["transfers",\[\{[^{]*\}\]\]$/);
+    assert.match(client.received.at(-1)!, /^topic from 1 of 1\.\.2: \["transfers",\[\{.*\},\{.*\}\],null,"[\w.]+"\]$/);
+    assert.match(
+      await client.follow('transfers', 1),
+      /^topic from 2 of 1\.\.2: \["transfers",\[\{[^{]*\}\],null,"[\w.]+"\]$/,
+    );
     world.run(SECOND_NS);
   });
 
