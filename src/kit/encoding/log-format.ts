@@ -28,7 +28,7 @@
  * - The order of properties in the input does not count when a call is compared with the first one of its idempotency key.
  * - Validator issues, rejections and failures have a maximum length.
  * - An error thrown by a check of zod is treated like one of the handler.
- * - While growth is limited, idempotency keys and long outcomes count as growth.
+ * - While growth is limited, idempotency keys and long outcomes count as growth. Commands that remove data have a reserve for keys.
  */
 export type LogFormat = 1 | 2 | 3 | 4 | 5;
 

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { z } from 'zod';
 import { decode, encode, type LogFormat, unorderedHashOf } from '../../../src/kit/encoding/mod.ts';
 import { type Answers, type Question, ServiceCore } from '../../../src/kit/host/machine/service-core.ts';
+import { continueIn } from '../../../src/kit/host/machine/snapshot.ts';
 import { encodeSnapshot } from '../../../src/kit/host/mod.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { ScriptedService } from './core-script.ts';
@@ -120,6 +121,27 @@ describe('Log format 5', () => {
     const old = inFormat(4);
     old.core.isGrowthLimited = true;
     assert.equal(old.call(['echo', 'a'], 1), 1);
+  });
+
+  it('deletes small values with keys while memory is full, within a reserve that expired keys refill', () => {
+    const { core, call, error } = inFormat(5);
+    for (let i = 0; i < 6000; i++) {
+      call('add', i);
+    }
+    core.isGrowthLimited = true;
+    let dropped = 0;
+    while (call(['drop', `${dropped}`]) === undefined) {
+      dropped++;
+    }
+    assert(dropped > 5000 && dropped < 5300, `${dropped}`);
+    assert.deepEqual(
+      [error(['drop', 'next'])[0], call(['drop', '0']), call('drop')],
+      ['MEMORY_FULL', undefined, undefined],
+    );
+    assert.equal(continueIn(newCore(), core).keyReserveEnd, 2 * 1024 * 1024);
+    core.keys.expire(Infinity);
+    assert.equal(call(['drop', 'next']), undefined);
+    assert.deepEqual(core.state.raw, { all: Array.from({ length: 6000 - dropped - 2 }, (_, i) => i) });
   });
 
   it('gives different ids to clients that open at the same position of two timelines', () => {

@@ -35,6 +35,8 @@ const MAX_UNSENT_LENGTH = 256 * 1024;
 const MIN_REJECTION_LIMIT = 32 * 1024;
 /** While growth is limited, the part of a result beyond this length counts as growth, because it is kept for its client. */
 const SHORT_RESULT_LENGTH = 1024;
+/** While growth is limited, the memory for the keys of commands that remove less than their key adds, in bytes. */
+const KEY_RESERVE = 2 * 1024 * 1024;
 
 /** The sender of a message. */
 export interface Sender {
@@ -113,6 +115,8 @@ export class ServiceCore implements Effects {
   stateLength: number;
   /** Whether calls that add data are refused, because the memory of the members is nearly full. */
   isGrowthLimited = false;
+  /** The length of the keys at which `KEY_RESERVE` is used up. The first new key while growth is limited sets it. */
+  keyReserveEnd: number | undefined;
   /** The position of the `PrepareVersion` since which calls and timers wait; 0 while they do not. */
   pausedAt = 0;
   /** Runs of handlers that are skipped: see `readSkippedCalls`. */
@@ -368,7 +372,9 @@ export class ServiceCore implements Effects {
       return;
     }
     const isLimited = this.isGrowthLimited && this.format >= 5;
-    this.#change(command, input, caller, entry, outcomes, isLimited ? -KEY_OVERHEAD - key.length : 0);
+    this.keyReserveEnd = isLimited ? (this.keyReserveEnd ?? this.keys.length + KEY_RESERVE) : undefined;
+    const mustFree = this.keys.length < (this.keyReserveEnd ?? 0) ? 1 : KEY_OVERHEAD + key.length;
+    this.#change(command, input, caller, entry, outcomes, isLimited ? -mustFree : 0);
     const outcome = outcomes.at(outcomes.length - 1);
     if (isFailure(outcome)) {
       return; // A failure has changed nothing, and its cause may be gone at the next attempt.

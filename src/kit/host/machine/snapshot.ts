@@ -32,6 +32,7 @@ interface Snapshot {
   readonly measuredMs: number;
   /** Set only if growth was limited when the snapshot was taken. */
   readonly isGrowthLimited?: true;
+  readonly keyReserveEnd?: number;
   /** Set only if the snapshot was taken in the middle of a switch to another version. */
   readonly pausedAt?: number;
   /** The hash of everything since the members last compared their state. */
@@ -56,6 +57,7 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
     stateLength: core.stateLength,
     measuredMs: core.measuredMs,
     ...(core.isGrowthLimited && { isGrowthLimited: true }),
+    ...(core.keyReserveEnd !== undefined && { keyReserveEnd: core.keyReserveEnd }),
     ...(core.pausedAt !== 0 && { pausedAt: core.pausedAt }),
     hash: core.state.hash,
     topics: [...core.topics].map(([name, { newest, messages }]) => [name, newest, messages]),
@@ -130,6 +132,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   core.lastTimerId = snapshot.lastTimerId;
   core.measuredMs = snapshot.measuredMs;
   core.isGrowthLimited = snapshot.isGrowthLimited === true;
+  core.keyReserveEnd = snapshot.keyReserveEnd;
   core.pausedAt = snapshot.pausedAt ?? 0;
   core.state.hash = snapshot.hash;
   for (const [name, newest, messages] of snapshot.topics) {
