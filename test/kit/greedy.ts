@@ -1,8 +1,10 @@
 import { z } from 'zod';
 import { defineService, Rejection } from '../../src/kit/mod.ts';
 
-function exhaustHeap(): void {
-  for (const rows = []; ; ) {
+/** Allocates 400 MB: too much for the members in tests, while a standby without a heap limit survives and counts it. */
+function exhaustHeap(state: { count: number }): void {
+  state.count += 100;
+  for (const rows = []; rows.length < 500; ) {
     rows.push(new Array(100_000).fill(0.5));
   }
 }
@@ -15,6 +17,8 @@ export const greedy = defineService({
     add: (state) => ++state.count,
     keep: (state, value: unknown) => state.values.push(value),
     keepBytes: (state, length: number) => state.values.push(new Uint8Array(length).fill(1)),
+    shift: (state) => state.values.shift(),
+    write: (_state, length: number) => 'x'.repeat(length),
     clear(state) {
       state.values = [];
     },
@@ -36,6 +40,7 @@ export const greedy = defineService({
     exhaustHeapLater: (_state, _input: undefined, context) => context.after('1s', 'exhaust'),
   },
   queries: {
+    count: (state) => state.count,
     text: (_state, length: number) => 'x'.repeat(length),
     slowCount(state, { steps }: { steps: number; padding?: string }) {
       let sum = 0;

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { httpClient } from '../../src/kit/http/http-client.ts';
+import { handler } from '../../src/kit/http/mod.ts';
 import { type CallError, connect, Rejection, type ServiceClient, type ServiceLimits } from '../../src/kit/mod.ts';
 import { Place } from '../robustness/place.ts';
 import type { greedy } from './greedy.ts';
@@ -120,6 +123,12 @@ describe('A member with a small heap serves other clients while it enforces', ()
     await member.servesOthers();
   });
 
+  it('the size of unconfirmed results, by delaying calls', async () => {
+    const lengths = await Promise.all(times(60, async () => (await member.client.write(120_000)).length));
+    assert.deepEqual(new Set(lengths), new Set([120_000]));
+    await member.servesOthers();
+  });
+
   it('the order of a slow query among the commands of its client', async () => {
     const { client } = member;
     const slow = () => client.slowCount({ steps: 1e8 });
@@ -147,6 +156,37 @@ describe('A member with a small heap serves other clients while it enforces', ()
   });
 });
 
+describe('A member with a small heap and two sessions serves other clients while it enforces', () => {
+  const member = new CappedMember();
+  before(() => member.start({ keyTimeoutMs: 500, queryTimeoutMs: 3000 }, { MAX_SESSIONS: '2' }));
+  after(() => member[Symbol.asyncDispose]());
+
+  it('maxConcurrentSessions', () =>
+    member.refuses(
+      connect({ members: member.cluster.members, giveUpAfter: '5s' }),
+      'SESSION_REFUSED',
+      /maxConcurrentSessions = 2/,
+    ));
+
+  it('keyTimeoutMs, by applying a late retry', async () => {
+    const key = withNewKey();
+    const first = await member.client.add(undefined, key);
+    while ((await member.client.add(undefined, key)) === first) {
+      await sleep(100);
+    }
+    await member.servesOthers();
+  });
+
+  it('the number of waiting slow queries', async () => {
+    const { client } = member;
+    const endless = member.refuses(client.slowCount({ steps: Infinity }), 'QUERY_TIMEOUT', /queryTimeoutMs/);
+    const waiting = times(1010, () => client.slowCount({ steps: 1 }));
+    await member.refuses(Promise.all(waiting), 'QUERY_FAILED', /limits for slow queries are 1000/);
+    await Promise.allSettled(waiting);
+    await endless;
+  });
+});
+
 describe('A member with the default limits refuses calls before its memory is full of', () => {
   const fillers: Record<string, (client: Client) => Promise<never>> = {
     'idempotency keys': (client) => repeat(1000, () => client.add(undefined, withNewKey())),
@@ -164,8 +204,9 @@ describe('A member with the default limits refuses calls before its memory is fu
     });
   }
 
-  it('byte arrays in a container, also without a worker thread', async () => {
+  it('byte arrays in a container, also without a worker thread, and lets an HTTP client delete', async () => {
     await using member = await new CappedMember().start({}, { IN_THREAD: '1', CONTAINER_LENGTH: '400e6' });
+    await member.client.keep('small');
     let megabytes = 0;
     await member.refuses(
       repeat(1, async () => {
@@ -175,5 +216,10 @@ describe('A member with the default limits refuses calls before its memory is fu
       /memory/,
     );
     assert(megabytes > 20 && megabytes < 250, `${megabytes} MB`);
+    const gateway = handler(member.client);
+    const web = httpClient<typeof greedy>('http://localhost', {
+      fetch: (url, init) => gateway(new Request(url, init)),
+    });
+    assert.equal(await web.shift(), 'small');
   });
 });
