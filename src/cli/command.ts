@@ -27,6 +27,8 @@ export interface Command<Values = Record<string, unknown>> {
   readonly tool?: () => Promise<{ readonly help: string; readonly commands: readonly string[] }>;
   /** What to print instead of the error when a signal has cancelled the command. */
   readonly interrupted?: string;
+  /** Whether the command continues when its output is closed. Others exit with code 0 at that point. */
+  readonly outlivesReader?: boolean;
   /** Runs the command. Resolves with the exit code. */
   run(line: CommandLine<NoInfer<Values>>): Promise<number>;
 }

@@ -1,5 +1,5 @@
 import { type Command, command } from './command.ts';
-import { address, count, duration, list, modulePath, moment, retention, text, toggle } from './flags.ts';
+import { address, count, duration, list, modulePath, moment, restorePoint, retention, text, toggle } from './flags.ts';
 import { printVersion } from './help.ts';
 
 const SHOW_FLAGS = {
@@ -318,6 +318,7 @@ export const COMMANDS: readonly Command[] = [
       'List the members as for serve(), or pass the value of aeron.cluster.members in quotes. The data comes from a ' +
       'follower if possible. A folder holds one timeline, so use a new folder after a restore. See ' +
       'docs/operate/backup-and-recovery.md.',
+    outlivesReader: true,
     interrupted: 'The backup was cancelled.',
     run: async (line) => (await import('./cluster/backup.ts')).backup(line),
   }),
@@ -328,7 +329,9 @@ export const COMMANDS: readonly Command[] = [
     flags: {
       to: text('the empty data directory of the new member, such as data/bank-0', 'directory'),
       members: count('the size of the new cluster; unchanged by default'),
-      until: moment('point-in-time recovery: stops at a time (local unless it has a zone), log position or call id'),
+      until: restorePoint(
+        'point-in-time recovery: stops at a time (local unless it has a zone), date (midnight UTC), log position or call id',
+      ),
       check: toggle('verifies the backup without restoring it'),
       service: modulePath('also verifies that this service can load and replay the backup'),
     },
@@ -423,6 +426,7 @@ export const COMMANDS: readonly Command[] = [
       'List the members as for serve(); one running member is enough. It restarts followers first, waits until each ' +
       'has caught up, and stops if a step fails or members diverge. It is safe to interrupt and run again. See ' +
       'docs/operate/rolling-upgrades.md.',
+    outlivesReader: true,
     interrupted: 'The rollout was stopped. You can start it again, or roll back to the old program.',
     run: async (line) => (await import('./cluster/rollout.ts')).rollout(line),
   }),

@@ -14,6 +14,8 @@ export const list = typed('list', (given) => given.split(','));
 export const modulePath = typed('module.js', (given) => given);
 export const address = typed('address:port', (given) => parseListenAddress(given));
 export const moment = typed('moment', (given, name) => parseMoment(name, given));
+/** A date without a time is midnight UTC, so that members in different time zones are restored to the same entry. */
+export const restorePoint = typed('moment', (given, name) => parseMoment(name, given, Date.now(), 'UTC'));
 /** In milliseconds. */
 export const duration = typed('time', (given) => durationMs(given as Duration));
 export const retention = typed('number or time', (given) =>

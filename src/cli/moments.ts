@@ -8,20 +8,31 @@ const AGO = /^(\d{1,9}(?:ms|s|m|h|d))(?: ago)?$/;
 const DAY = String.raw`(today|yesterday)|(\d{4})-(\d\d)-(\d\d)`;
 const TIME = String.raw`([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:(\.\d{1,3})\d*)?)?`;
 const LOCAL = new RegExp(`^(?:${DAY})?(?:(?:^|[ T])${TIME})?$`);
-const WITH_ZONE = /^(\d{4}-\d\d-\d\d)[T ]([\d:.]+) ?(?:Z|UTC|GMT|([-+]\d\d):?(\d\d)?)$/;
+const BARE_DATE = /^\d{4}-\d\d(?:-\d\d)?$/;
+/** systemd puts the weekday before the date. */
+const YEAR_FIRST = /^(?:(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun),? )?(\d{4})[-/.](\d\d?)[-/.](\d\d?)(?:$|[TZ, ])/i;
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 /** As the system journal prints it: 'Dec 27 20:29:05'. */
 const WITHOUT_YEAR = new RegExp(String.raw`^(${MONTHS.join('|')}) +(\d\d?) (\d+:[\d:.]+)$`);
 /** As `date` and HTTP print it. `Date.parse` guesses wildly unless it has the name of a month, a day and a year. */
-const SPELLED_OUT = new RegExp(String.raw`^(?=.*(?:${MONTHS.join('|')}))(?=(?:.* )?\d\d?,? )(?=.* \d{4}\b)`);
+const SPELLED_OUT = new RegExp(
+  String.raw`^(?=.*(?:${MONTHS.join('|')}))(?=(?:.*[-/ ])?\d\d?(?![\d:]))(?=(?:.*[ ,]|[^:]*[a-z][-/])?\d{4}\b)`,
+  'i',
+);
 
 /**
  * Parses a position of the log, the id of a call, or a time, which is local unless it has a zone. A time without a day or year is the
  * last one that has passed, and a day without a time is its beginning.
+ * @param dateZone the zone of an ISO date without a time
  * @throws UsageError
  */
-export function parseMoment(flag: string, given: string, nowMs = Date.now()): When {
-  const text = given.trim();
+export function parseMoment(
+  flag: string,
+  given: string,
+  nowMs = Date.now(),
+  dateZone: 'local' | 'UTC' = 'local',
+): When {
+  const text = dateZone === 'UTC' && BARE_DATE.test(given) ? `${given.padEnd(10, '-01')}T00:00Z` : given.trim();
   const [, position] = POSITION.exec(text) ?? [];
   if (position !== undefined) {
     return { position: Number(position) };
@@ -39,19 +50,28 @@ export function parseMoment(flag: string, given: string, nowMs = Date.now()): Wh
 
 /** Returns NaN for a text that is not a time. */
 function timeOf(text: string, nowMs: number): number {
-  const [, date, time, zoneHours = '+00', zoneMinutes = '00'] = WITH_ZONE.exec(text) ?? [];
+  if (LOCAL.test(text)) {
+    return localTime(text, nowMs);
+  }
+  const date = YEAR_FIRST.exec(text)?.slice(1);
   if (date !== undefined) {
-    return Number.isNaN(localTime(date, nowMs)) ? Number.NaN : Date.parse(`${date}T${time}${zoneHours}:${zoneMinutes}`);
+    // `Date.parse` turns 31 February into March, and knows more forms of zones after a space than after a T.
+    const exists = !Number.isNaN(localTime(isoDate(date), nowMs));
+    return exists ? Date.parse(text.replace(/(?<=\d)T(?=\d\d?:\d)/i, ' ')) : Number.NaN;
   }
   const [, month, day, clock] = WITHOUT_YEAR.exec(text) ?? [];
   if (month !== undefined) {
-    const monthAndDay = [MONTHS.indexOf(month) + 1, day].map((part) => `${part}`.padStart(2, '0')).join('-');
+    const monthAndDay = isoDate([MONTHS.indexOf(month) + 1, day!]);
     const year = new Date(nowMs).getFullYear();
     // A time later today is more likely from another time zone than from last year.
     const hasBegun = localTime(`${year}-${monthAndDay}`, nowMs) <= nowMs;
     return localTime(`${hasBegun ? year : year - 1}-${monthAndDay} ${clock}`, nowMs);
   }
-  return SPELLED_OUT.test(text) ? Date.parse(text) : localTime(text, nowMs);
+  return SPELLED_OUT.test(text) ? Date.parse(text) : Number.NaN;
+}
+
+function isoDate(parts: readonly (string | number)[]): string {
+  return parts.map((part) => `${part}`.padStart(2, '0')).join('-');
 }
 
 function localTime(text: string, nowMs: number): number {

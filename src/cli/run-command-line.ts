@@ -7,7 +7,7 @@ import { helpOf, printVersion, usage } from './help.ts';
 
 /** Runs the command given by the arguments, loading only the code that it needs. Resolves with the exit code. */
 export async function runCommandLine(args: readonly string[]): Promise<number> {
-  endWithReader();
+  endWithReader(COMMANDS.find(({ names }) => names.includes(args[0]!))?.outlivesReader);
   if (args.includes('--version')) {
     return printVersion();
   }
@@ -51,12 +51,14 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
 }
 
 /** Exits when the reader of the output has closed it, as in `aeron stream-stat --watch | head -1`. */
-function endWithReader(): void {
+function endWithReader(outlivesReader = false): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') {
       throw error;
     }
-    process.exit();
+    if (!outlivesReader) {
+      process.exit();
+    }
   });
 }
 

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { AeronError, messageOf } from '../agrona/internal.ts';
 import { MemberDirectory } from '../cluster/files/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
@@ -65,6 +65,7 @@ export async function fillFolder<T>(
 ): Promise<T> {
   const directory = join(folder, INCOMPLETE);
   rmSync(directory, { recursive: true, force: true });
+  mkdirSync(dirname(folder), { recursive: true }); // Parents keep the default mode.
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   try {
     const result = await fill(directory);

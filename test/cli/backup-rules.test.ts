@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { PassThrough, Readable } from 'node:stream';
+import { PassThrough, Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { exactTime } from '../../src/cli/moments.ts';
 import { pack, unpack } from '../../src/operations/backup-file.ts';
+import { lockDirectory } from '../../src/operations/lock-directory.ts';
 import { ClusterAdmin } from '../../src/operations/mod.ts';
 import { chooseBackup } from '../../src/operations/restore.ts';
 import { FIRST_MS, listOf, MadeUpMembers } from './made-up-members.ts';
@@ -143,6 +144,23 @@ describe('aeron backup', () => {
     const first = admin.backup({ to: shell.home });
     await assert.rejects(admin.backup({ to: shell.home }), { code: 'ACTIVE_MARK_FILE' });
     assert.deepEqual([(await first).position, list()], [288, [NAME]]);
+  });
+
+  it('does not start to repeat with a folder that is in use or cannot be created', async (context) => {
+    const { shell } = setUp(context);
+    context.after(lockDirectory(`${shell.home}/used`));
+    await shell.refuses('backup h0:1 --to ~/used --every 1h', /uses the directory/);
+    shell.write('file');
+    await assert.rejects(shell.run('backup h0:1 --to ~/file --every 1h'), { code: 'ENOTDIR' });
+  });
+
+  it('fails if the reader of --file - has exited', async (context) => {
+    const { shell } = setUp(context);
+    const error = Object.assign(new Error('write EPIPE'), { code: 'EPIPE' });
+    const exit = context.mock.fn();
+    shell.replace(process, { exit, stdout: new Writable({ write: (_chunk, _encoding, done) => done(error) }) });
+    await assert.rejects(shell.run('backup h0:1 --file -'), error);
+    assert.equal(exit.mock.callCount(), 0);
   });
 
   it('repeats until Ctrl-C, also after a failure', async (context) => {
@@ -284,6 +302,15 @@ describe('aeron restore', () => {
       );
     });
   }
+
+  it('makes the directory of the member private, but not its parents', async (context) => {
+    const { shell, survivor } = setUp(context);
+    await survivor('backup', '0ab');
+    await shell.lines('restore ~/backup --to ~/data/to');
+    shell.write('usual/file');
+    const modeOf = (path: string) => fs.statSync(`${shell.home}/${path}`).mode & 0o777;
+    assert.deepEqual([modeOf('data'), modeOf('data/to')], [modeOf('usual'), 0o700]);
+  });
 
   it('refuses a moment before the first entry', async (context) => {
     const { shell, survivor, list } = setUp(context);

@@ -163,12 +163,29 @@ describe('a command line', () => {
       '2026-01-05 09:00:00.000123+01',
       'Mon, 05 Jan 2026 08:00:00 GMT',
       'Mon Jan  5 08:00:00 UTC 2026',
+      'Mon 2026-01-05 08:00:00 UTC',
+      '2026-01-05t08:00:00z',
+      '2026/1/5 3:00 AM EST',
+      '2026-01-05 09:00 GMT+0100',
+      '05-jan-2026 09:00 +0100',
     ]) {
       assert.deepEqual(parsed(given), { timeMs: Date.UTC(2026, 0, 5, 8) }, given);
     }
     for (const given of ['Dec 27', 'Feb 30 10:00', '2026-02-31T10:00Z', '1/2/2026', 'call 2026', '99999999d 1']) {
       assert.throws(() => parsed(given), /is not a moment/, given);
     }
+  });
+
+  it('reads a date as midnight UTC for a restore, and as local midnight for history', (context) => {
+    const { TZ } = process.env;
+    context.after(() => (TZ === undefined ? delete process.env['TZ'] : Object.assign(process.env, { TZ })));
+    process.env['TZ'] = 'Asia/Tokyo';
+    const flagsOf = (name: string, ...args: string[]) =>
+      parseArguments(args, COMMANDS.find(({ names }) => names.includes(name))!.flags).flags;
+    const local = { timeMs: Date.UTC(2026, 0, 30, 15) };
+    assert.deepEqual(flagsOf('restore', '--until', '2026-01-31'), { until: { timeMs: Date.UTC(2026, 0, 31) } });
+    assert.deepEqual(flagsOf('restore', '--until', '2026-01-31 00:00'), { until: local });
+    assert.deepEqual(flagsOf('state', '--at', '2026-01-31'), { at: local });
   });
 
   it('asks for the version by a command or a flag', async (context) => {

@@ -51,11 +51,16 @@ function describe({ position, time, memberId, leaderMemberId }: TakenBackup): st
   return `reaches up to position ${position}, an entry of ${time}; copied from member ${memberId}${role}`;
 }
 
+/** Whether the folder is in use, or cannot be read or written. */
+function isUnusableFolder(error: Error): boolean {
+  return AeronError.is(error) ? error.code === 'ACTIVE_MARK_FILE' : 'path' in error;
+}
+
 async function repeat(run: () => Promise<void>, everyMs: number, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted) {
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
     let nextMs = Date.now() + everyMs;
     await run().catch((error) => {
-      if (AeronError.hasCode(error, 'CONFIGURATION')) {
+      if (AeronError.hasCode(error, 'CONFIGURATION') || (isFirst && isUnusableFolder(error))) {
         throw error;
       }
       nextMs = Math.min(nextMs, Date.now() + RETRY_MS);

@@ -47,7 +47,8 @@ export async function rollout(line: Line): Promise<number> {
     replace: replaceWith(replace, Math.min(timeout, MAX_TIMER_MS), options.signal),
     service: service === undefined ? undefined : await kitServiceIn(service),
     preflight: () =>
-      replay && compareResults(replay, service!, from ?? { timeMs: Date.now() - HOUR_MS }, options.signal),
+      replay !== undefined &&
+      compareResults(replay, service!, from ?? { timeMs: Date.now() - HOUR_MS }, options.signal),
     timeout,
     onProgress: console.log,
   });
