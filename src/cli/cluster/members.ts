@@ -20,7 +20,7 @@ export async function members(line: AdminLine): Promise<number> {
     console.log(step);
     return step.startsWith('Wait') ? 1 : 0;
   }
-  return (await printChange((progress) => change(admin, request.join(' '), progress))) ? 0 : 1;
+  return printChange((progress) => change(admin, request.join(' '), progress));
 }
 
 function change(admin: ClusterAdmin, request: string, progress: ChangeOptions): Promise<string> {

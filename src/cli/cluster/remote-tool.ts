@@ -23,5 +23,5 @@ export async function remoteTool(line: AdminLine): Promise<number> {
   }
   const send = (options: ChangeOptions) =>
     action === undefined ? admin.transferLeadership(id ? Number(id) : undefined, options) : admin[action](options);
-  return (await printChange(send)) ? 0 : 1;
+  return printChange(send);
 }

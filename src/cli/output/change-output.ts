@@ -4,8 +4,8 @@ import type { ChangeOptions, ClusterStatus } from '../../operations/internal.ts'
 /** What a change waits for is shown when it has taken this long, and then at most once in this time, in milliseconds. */
 const PROGRESS_MS = 1000;
 
-/** Prints the progress and the result of a request to the leader. Returns whether it was carried out. */
-export async function printChange(change: (options: ChangeOptions) => Promise<string>): Promise<boolean> {
+/** Prints the progress and the result of a request to the leader. Returns the exit code. */
+export async function printChange(change: (options: ChangeOptions) => Promise<string>): Promise<number> {
   let last = '';
   let nextMs = Date.now() + PROGRESS_MS;
   const onProgress = (text: string) => {
@@ -17,13 +17,13 @@ export async function printChange(change: (options: ChangeOptions) => Promise<st
   };
   try {
     console.log(await change({ onProgress }));
-    return true;
+    return 0;
   } catch (error) {
     if (!AeronError.is(error) || error.code !== 'CHANGE_REFUSED') {
       throw error;
     }
     console.error(`Refused: ${error.message}`);
-    return false;
+    return 1;
   }
 }
 

@@ -10,23 +10,13 @@ import { AeronCounters, ChannelEndpointStatus, type CncFile, StreamCounter } fro
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { type Shown, show } from '../output/show.ts';
 import { driverDirectory, unknownArgument, withCnc } from './driver-directory.ts';
+import { STREAM_TYPES } from './stream-counters.ts';
 
 const NAMES = ['delay', 'watch', 'type', 'identity', 'session', 'stream', 'channel'];
 const VALUE_WIDTH = 26;
 
 type Filters = Readonly<Partial<Record<'type' | 'identity' | 'session' | 'stream' | 'channel', RegExp>>>;
 
-/** The type ids of counters with a stream in their key: registration id, session id, stream id and channel. */
-const STREAM_TYPES: ReadonlySet<number> = new Set([
-  AeronCounters.DRIVER_PUBLISHER_LIMIT_TYPE_ID,
-  AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID,
-  AeronCounters.DRIVER_RECEIVER_HWM_TYPE_ID,
-  AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID,
-  AeronCounters.DRIVER_RECEIVER_POS_TYPE_ID,
-  AeronCounters.DRIVER_SENDER_LIMIT_TYPE_ID,
-  AeronCounters.DRIVER_PER_IMAGE_TYPE_ID,
-  AeronCounters.DRIVER_PUBLISHER_POS_TYPE_ID,
-]);
 const CHANNEL_TYPES: ReadonlySet<number> = new Set([
   AeronCounters.DRIVER_SEND_CHANNEL_STATUS_TYPE_ID,
   AeronCounters.DRIVER_RECEIVE_CHANNEL_STATUS_TYPE_ID,

@@ -3,18 +3,7 @@ import { AeronCounters } from '../../protocol/internal.ts';
 import type { CommandLine } from '../arguments.ts';
 import { type Shown, show } from '../output/show.ts';
 import { driverDirectory, withCnc } from './driver-directory.ts';
-import { readStreamCounters, type StreamCounters } from './stream-counters.ts';
-
-const TYPE_IDS: ReadonlySet<number> = new Set([
-  AeronCounters.DRIVER_PUBLISHER_LIMIT_TYPE_ID,
-  AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID,
-  AeronCounters.DRIVER_RECEIVER_HWM_TYPE_ID,
-  AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID,
-  AeronCounters.DRIVER_RECEIVER_POS_TYPE_ID,
-  AeronCounters.DRIVER_SENDER_LIMIT_TYPE_ID,
-  AeronCounters.DRIVER_PER_IMAGE_TYPE_ID,
-  AeronCounters.DRIVER_PUBLISHER_POS_TYPE_ID,
-]);
+import { readStreamCounters, STREAM_TYPES, type StreamCounters } from './stream-counters.ts';
 
 /** The backlog of a stream. Publisher and sender are missing for received streams, the receiver for others. */
 interface Backlog {
@@ -40,7 +29,7 @@ export async function backlogStat(line: CommandLine): Promise<number> {
   const directory = await driverDirectory('backlog-stat', line);
   return show(line, () =>
     withCnc(directory, (cnc): Shown => {
-      const streams = readStreamCounters(cnc, TYPE_IDS).map(backlogOf);
+      const streams = readStreamCounters(cnc, STREAM_TYPES).map(backlogOf);
       return {
         data: { streams },
         text: [`Command \`n Control file ${cnc.path}`, ...streams.map(describe), ''].join('\n'),

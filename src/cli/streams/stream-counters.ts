@@ -1,5 +1,17 @@
 import { CountersReader } from '../../agrona/internal.ts';
-import { type CncFile, StreamCounter } from '../../protocol/internal.ts';
+import { AeronCounters, type CncFile, StreamCounter } from '../../protocol/internal.ts';
+
+/** The type ids of counters with a stream in their key: registration id, session id, stream id and channel. */
+export const STREAM_TYPES: ReadonlySet<number> = new Set([
+  AeronCounters.DRIVER_PUBLISHER_LIMIT_TYPE_ID,
+  AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID,
+  AeronCounters.DRIVER_RECEIVER_HWM_TYPE_ID,
+  AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID,
+  AeronCounters.DRIVER_RECEIVER_POS_TYPE_ID,
+  AeronCounters.DRIVER_SENDER_LIMIT_TYPE_ID,
+  AeronCounters.DRIVER_PER_IMAGE_TYPE_ID,
+  AeronCounters.DRIVER_PUBLISHER_POS_TYPE_ID,
+]);
 
 /** A counter of one session of a stream, such as a position or a limit. */
 interface StreamCounterValue {

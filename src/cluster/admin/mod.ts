@@ -8,7 +8,7 @@ export { handOver } from './announce-snapshots.ts';
 export { type Asking, askMember } from './ask-member.ts';
 export { findSource, isOfType } from './find-source.ts';
 export { describeRecording, MemberArchive } from './member-archive.ts';
-export { ADMIN_OPTIONS, createAdminContext } from './options.ts';
+export { ADMIN_OPTIONS, type AdminContext, createAdminContext } from './options.ts';
 export { type BackupOffer, mayShareTimeline, positionOf, queryBackup, storeOffer } from './query-backup.ts';
 export { Questions } from './questions.ts';
 export { type ChangeRequest, requestChange } from './request-change.ts';

@@ -22,7 +22,6 @@ import { type MemberLink, request } from './member-request.ts';
 
 /** The log and the snapshots that a member offers to backups. */
 export interface BackupOffer {
-  readonly correlationId: bigint;
   readonly logRecordingId: number;
   /** The id of the counter of the member's driver with the position up to which its log is committed. */
   readonly commitPositionCounterId: number;
@@ -124,7 +123,6 @@ function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | und
   const record = parseIdentity(trailer);
   const skipped: unknown = record && JSON.parse(trailer).skippedCalls;
   return {
-    correlationId,
     logRecordingId: response.logRecordingId(),
     commitPositionCounterId: response.commitPositionCounterId(),
     leaderMemberId: response.leaderMemberId(),

@@ -1,10 +1,8 @@
 import { NULL_POSITION, type Procedure } from '../../agrona/internal.ts';
 import { type Asking, askMember, MemberArchive, Questions } from '../admin/mod.ts';
-import { MemberDirectory } from '../files/mod.ts';
 import { ClusterError, Members } from '../protocol/mod.ts';
 import { compareIdentities } from './compare-logs.ts';
 import type { StandbyContext } from './context.ts';
-import { readFollowedMembers } from './followed-members.ts';
 
 interface Recorded {
   readonly member: MemberArchive;
@@ -32,7 +30,7 @@ export class CommitBound {
    * entries may have been committed without any of the members that were asked.
    */
   get isCurrent(): boolean {
-    return this.#readFollowed() === this.#followed;
+    return this.#asking.context.directory.read('followed-members') === this.#followed;
   }
 
   /**
@@ -45,7 +43,7 @@ export class CommitBound {
     const endNs = platform.clock.nanoTime() + clusterBackupResponseTimeoutNs;
     if (!this.isCurrent) {
       this.close();
-      this.#followed = this.#readFollowed();
+      this.#followed = this.#asking.context.directory.read('followed-members');
     }
     const voters = this.#followed === undefined ? undefined : Members.parse(this.#followed).all;
     const all = [...new Set([...endpoints, ...(voters ?? []).map((voter) => voter.endpoints.consensus)])];
@@ -85,16 +83,10 @@ export class CommitBound {
     this.#members.clear();
   }
 
-  #readFollowed(): string | undefined {
-    const { clusterDir, platform } = this.#asking.context;
-    return readFollowedMembers(platform.files, clusterDir);
-  }
-
   /** The positions of another timeline say nothing about how current the standby is. */
   *#connect(endpoint: string): Procedure<MemberArchive> {
-    const { clusterDir, platform } = this.#asking.context;
     const answer = yield* askMember(this.#asking, endpoint);
-    const mismatch = compareIdentities(MemberDirectory.ofCluster(platform.files, clusterDir), answer.offer);
+    const mismatch = compareIdentities(this.#asking.context.directory, answer.offer);
     if (mismatch !== undefined) {
       throw new ClusterError('BACKUP_FAILED', `it ${mismatch}`);
     }

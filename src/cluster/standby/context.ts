@@ -1,6 +1,5 @@
 import {
   AeronError,
-  type CredentialsSupplier,
   createIdleStrategy,
   type IdleStrategy,
   NullCredentialsSupplier,
@@ -8,21 +7,21 @@ import {
   resolveOptions,
 } from '../../agrona/internal.ts';
 import { type LocalArchiveOptions, localArchiveOptions } from '../../archive/client/mod.ts';
-import { defaultPlatform, type Platform } from '../../platform/mod.ts';
+import { defaultPlatform } from '../../platform/mod.ts';
 import { CommonContext } from '../../protocol/internal.ts';
+import type { AdminContext } from '../admin/mod.ts';
+import { MemberDirectory } from '../files/mod.ts';
 import { STANDBY_OPTIONS, type StandbyOptions } from './options.ts';
 
 /** The options of a standby, complete and validated. */
-export type StandbyContext = OptionsOf<typeof STANDBY_OPTIONS> & {
-  readonly platform: Platform;
-  readonly aeronDirectoryName: string;
-  /** The consensus endpoints of the members. */
-  readonly endpoints: readonly string[];
-  readonly credentialsSupplier: CredentialsSupplier;
-  readonly idleStrategy: IdleStrategy;
-  readonly logger: (text: string) => void;
-  readonly localArchive: LocalArchiveOptions;
-};
+export type StandbyContext = OptionsOf<typeof STANDBY_OPTIONS> &
+  AdminContext & {
+    readonly aeronDirectoryName: string;
+    readonly directory: MemberDirectory;
+    readonly idleStrategy: IdleStrategy;
+    readonly logger: (text: string) => void;
+    readonly localArchive: LocalArchiveOptions;
+  };
 
 /** @throws AeronError CONFIGURATION, NO_PLATFORM */
 export function createStandbyContext(given: StandbyOptions): StandbyContext {
@@ -42,6 +41,7 @@ export function createStandbyContext(given: StandbyOptions): StandbyContext {
     ...options,
     platform,
     endpoints,
+    directory: MemberDirectory.ofCluster(platform.files, options.clusterDir),
     aeronDirectoryName: options.aeronDirectoryName ?? CommonContext.defaultAeronDirectoryName(platform.environment),
     credentialsSupplier: options.credentialsSupplier ?? new NullCredentialsSupplier(),
     idleStrategy: options.idleStrategy ?? createIdleStrategy('backoff', platform),

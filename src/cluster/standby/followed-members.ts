@@ -1,16 +1,10 @@
-import type { FileSystem } from '../../platform/mod.ts';
-import { MemberDirectory } from '../files/mod.ts';
+import type { MemberDirectory } from '../files/mod.ts';
 import { Members } from '../protocol/mod.ts';
 
-/** Returns undefined if the directory is not that of a standby, or the standby has never had a source. */
-export function readFollowedMembers(files: FileSystem, clusterDir: string): string | undefined {
-  return MemberDirectory.ofCluster(files, clusterDir).read('followed-members');
-}
-
 /** After a crash, the file has either the old members or the new ones. */
-export function writeFollowedMembers(files: FileSystem, clusterDir: string, members: string): void {
-  if (readFollowedMembers(files, clusterDir) !== members) {
-    MemberDirectory.ofCluster(files, clusterDir).replace('followed-members', members);
+export function writeFollowedMembers(directory: MemberDirectory, members: string): void {
+  if (directory.read('followed-members') !== members) {
+    directory.replace('followed-members', members);
   }
 }
 

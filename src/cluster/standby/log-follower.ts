@@ -19,11 +19,11 @@ import {
   storeOffer,
 } from '../admin/mod.ts';
 import { awaitStopPosition } from '../consensus/mod.ts';
-import { MemberDirectory, type Snapshot } from '../files/mod.ts';
+import type { Snapshot } from '../files/mod.ts';
 import { ClusterError, ClusterEvent, discardRecording } from '../protocol/mod.ts';
 import { compareIdentities, compareLogs } from './compare-logs.ts';
 import type { StandbyContext } from './context.ts';
-import { readFollowedMembers, writeFollowedMembers } from './followed-members.ts';
+import { writeFollowedMembers } from './followed-members.ts';
 import { RecordedCopy } from './recorded-copy.ts';
 import { STANDBY_STATES, type StandbyCounters, type StandbyState } from './standby-counters.ts';
 import type { StandbyLog } from './standby-log.ts';
@@ -48,7 +48,6 @@ export class LogFollower {
   /** Whether the standby has had the latest snapshots of a member. Its services start then, and take the later ones. */
   isSettled = false;
   readonly #p: LogFollowerParts;
-  readonly #directory: MemberDirectory;
   readonly #events: ReturnType<typeof openClusterEventLog>;
   /** How often copying has failed since it last worked, by the consensus endpoint of the member. */
   readonly #failures = new Map<string, number>();
@@ -60,7 +59,6 @@ export class LogFollower {
 
   constructor(parts: LogFollowerParts) {
     this.#p = parts;
-    this.#directory = MemberDirectory.ofCluster(parts.context.platform.files, parts.context.clusterDir);
     this.#events = openClusterEventLog(parts.context.platform);
   }
 
@@ -96,12 +94,11 @@ export class LogFollower {
     using member = yield* MemberArchive.connect(this.#p, answer);
     const { clusterMembers, commitPositionCounterId, logRecordingId, memberId } = member.offer;
     const theirs = yield* describeRecording(member.archive, logRecordingId);
-    const { clusterDir, platform } = context;
-    const followed = readFollowedMembers(platform.files, clusterDir);
-    const mismatch = compareIdentities(this.#directory, member.offer);
+    const followed = context.directory.read('followed-members');
+    const mismatch = compareIdentities(context.directory, member.offer);
     this.#refuse(member, mismatch ?? (yield* compareLogs(log, member, theirs, followed)));
-    storeOffer(this.#directory, member.offer);
-    writeFollowedMembers(platform.files, clusterDir, clusterMembers);
+    storeOffer(context.directory, member.offer);
+    writeFollowedMembers(context.directory, clusterMembers);
     if (log.copy === undefined || theirs.startPosition > log.copy.position) {
       yield* this.#beginAgain(member, theirs);
     }
@@ -212,8 +209,8 @@ export class LogFollower {
       // A member that has restarted answers queries, but its replay would take long to time out.
       yield* member.archive.getStartPosition(member.offer.logRecordingId);
       yield* member.query();
-      this.#refuse(member, compareIdentities(this.#directory, member.offer));
-      storeOffer(this.#directory, member.offer);
+      this.#refuse(member, compareIdentities(context.directory, member.offer));
+      storeOffer(context.directory, member.offer);
       if (!isOfType(member.answer, context.sourceType)) {
         throw new ClusterError(
           'BACKUP_FAILED',

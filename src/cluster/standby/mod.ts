@@ -14,6 +14,6 @@
  */
 export { CommitBound } from './commit-bound.ts';
 export { createStandbyContext, type StandbyContext } from './context.ts';
-export { readFollowedMembers, shareMember } from './followed-members.ts';
+export { shareMember } from './followed-members.ts';
 export { type ClusterBackupEventsListener, STANDBY_OPTIONS, type StandbyOptions } from './options.ts';
 export { StandbyEngine } from './standby-engine.ts';

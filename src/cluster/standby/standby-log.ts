@@ -110,8 +110,7 @@ export class StandbyLog {
       if ((FrameDescriptor.frameFlags(buffer, at) & BEGIN_FRAG_FLAG) !== 0) {
         last = at;
         if (this.#memberList.wrapAndApplyHeader(buffer, at + HEADER_LENGTH, this.#header)) {
-          const { clusterDir, platform } = this.#context;
-          writeFollowedMembers(platform.files, clusterDir, readMemberList(this.#memberList).members);
+          writeFollowedMembers(this.#context.directory, readMemberList(this.#memberList).members);
         }
         if (this.#newTerm.wrapAndApplyHeader(buffer, at + HEADER_LENGTH, this.#header)) {
           this.#enterTerm(this.#newTerm);

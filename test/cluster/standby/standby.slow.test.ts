@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError, SECOND_NS } from '../../../src/agrona/mod.ts';
 import { AeronArchive } from '../../../src/archive/client/mod.ts';
+import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
 import type { ConsensusModuleOptions } from '../../../src/cluster/mod.ts';
 import { connectAeron } from '../../../src/cluster/protocol/mod.ts';
-import { readFollowedMembers, writeFollowedMembers } from '../../../src/cluster/standby/followed-members.ts';
 import { CommitBound, createStandbyContext } from '../../../src/cluster/standby/mod.ts';
 import { readState } from '../../../src/operations/backup/saved-state.ts';
 import { RegisterService } from '../../../src/simulation/cluster/register-service.ts';
@@ -91,8 +91,9 @@ describe('a standby', () => {
     world.heal();
     assert.equal(ending().code, 'STANDBY_BEHIND');
 
-    const followed = onHost(standby.host, ({ files }) => readFollowedMembers(files, '/cluster')!);
-    const follow = (text: string) => onHost(standby.host, ({ files }) => writeFollowedMembers(files, '/cluster', text));
+    const followed = onHost(standby.host, ({ files }) => new MemberDirectory(files, '').read('followed-members')!);
+    const follow = (text: string) =>
+      onHost(standby.host, ({ files }) => new MemberDirectory(files, '').replace('followed-members', text));
     follow(followed.replaceAll('10.0.0.1', '10.9.9.9'));
     standby.start(members, []);
     assert.match(ending().message, /belongs to the cluster 0,10\.0\.0\.1:.* has followed 0,10\.9\.9\.9:/);
