@@ -21,7 +21,7 @@ describe('aeron top and archive-tool', () => {
     const { stdout } = aeron('top', place.directory);
     assert.match(stdout, /^4711 has ended +1 +1 +1\.1 kB +\/.*aeron$/m);
     assert.match(stdout, /^ +1001 +77 +1,000 +aeron:udp\?endpoint=localhost:20121$/m);
-    assert.match(stdout, /thrown value: first line$/m);
+    assert.match(stdout, /thrown value: first line\\x0asecond line$/m);
     const { drivers } = JSON.parse(aeron('top', '--json', place.directory).stdout) as Observation;
     assert.deepEqual(
       drivers.map(({ pid, publications }) => [pid, publications.length]),
