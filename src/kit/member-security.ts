@@ -11,7 +11,7 @@ interface SecurityOptions {
 
 /**
  * Checks the security options of `serve` before it touches any file. Returns the member's credentials, if it has any.
- * @throws AeronError CONFIGURATION, CREDENTIALS_INVALID
+ * @throws AeronError CONFIGURATION, INVALID_CREDENTIALS
  */
 export function checkSecurity(
   { credentials, module, node = {} }: SecurityOptions,
@@ -31,7 +31,7 @@ export function checkSecurity(
   const keyring = source === undefined ? undefined : loadKeyring(source, platform);
   if (keyring?.canRespond === false) {
     throw new AeronError(
-      'CREDENTIALS_INVALID',
+      'INVALID_CREDENTIALS',
       `option credentials (AERON_CREDENTIALS) is that of ${peerOf(keyring.id)}, but a member needs member.key`,
     );
   }

@@ -26,7 +26,7 @@ interface ListedCredential {
 
 /**
  * The credentials of one cluster. `member.key` is the only record: the other files are derived from it after each change.
- * All methods throw AeronError CONFIGURATION or CREDENTIALS_INVALID.
+ * All methods throw AeronError CONFIGURATION or INVALID_CREDENTIALS.
  */
 export class CredentialFolder {
   readonly #directory: string;

@@ -215,10 +215,6 @@ export const ERROR_CODES = {
     'The driver has no free counter left, and each publication, subscription and image needs some.',
     'Close what is not used, or raise `aeron.counters.buffer.length` of the driver.',
   ],
-  CREDENTIALS_INVALID: [
-    'The credentials cannot be read, or are not those of the required role.',
-    'Set the option credentials or AERON_CREDENTIALS to the path or the contents of a file from `aeron credentials`.',
-  ],
   CREDENTIALS_REFUSED: [
     'A member has refused the credential, because it was revoked or its role is not sufficient.',
     'Use a current file from `aeron credentials`. Admin commands, backups and standbys need that of an operator.',
@@ -386,6 +382,10 @@ export const ERROR_CODES = {
   INVALID_CNC: [
     'The file `cnc.dat` of the media driver is damaged or truncated.',
     'Restart the driver, which then creates a new one.',
+  ],
+  INVALID_CREDENTIALS: [
+    'The credentials cannot be read, or are not those of the required role.',
+    'Set the option credentials or AERON_CREDENTIALS to the path or the contents of a file from `aeron credentials`.',
   ],
   INVALID_DEFINITION: [
     'The argument of `defineService` is not a valid definition of a service.',

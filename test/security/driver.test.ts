@@ -88,7 +88,7 @@ describe('A driver with credentials', () => {
     for (const source of ['', '/missing.key', TEXT.slice(0, -5), `'${TEXT}'`, btoa(TEXT), MEMBER.secrets[0]!]) {
       assert.throws(
         () => launch(source),
-        (error) => printed.push(inspect(error)) > 0 && /CREDENTIALS_INVALID/.test(inspect(error)),
+        (error) => printed.push(inspect(error)) > 0 && /INVALID_CREDENTIALS/.test(inspect(error)),
       );
     }
     assert.match(printed.join(), /\/missing\.key cannot be read \(ENOENT\)/);

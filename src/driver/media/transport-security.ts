@@ -54,7 +54,7 @@ export class TransportSecurity implements SecurityContext, Agent {
   #reloadNs = 0;
   #sweepNs = 0;
 
-  /** @throws AeronError CONFIGURATION, CREDENTIALS_INVALID */
+  /** @throws AeronError CONFIGURATION, INVALID_CREDENTIALS */
   constructor(source: string, parts: SecurityParts) {
     const { platform } = parts;
     if (platform.cryptography === undefined) {
@@ -93,7 +93,7 @@ export class TransportSecurity implements SecurityContext, Agent {
       try {
         this.#load();
       } catch (error) {
-        this.#report('reload', 'CREDENTIALS_INVALID', () => `${messageOf(error)}. The earlier ones stay in use`);
+        this.#report('reload', 'INVALID_CREDENTIALS', () => `${messageOf(error)}. The earlier ones stay in use`);
       }
     }
     if (nowNs >= this.#sweepNs) {

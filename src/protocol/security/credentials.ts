@@ -43,7 +43,7 @@ export function describeCredentials(source: string): string {
 /**
  * Returns the text of credentials.
  * @param source the path of a file, or its contents
- * @throws AeronError CREDENTIALS_INVALID
+ * @throws AeronError INVALID_CREDENTIALS
  */
 export function readCredentials(source: string, { files }: Pick<Platform, 'files'>): string {
   if (typeof source !== 'string') {
@@ -56,7 +56,7 @@ export function readCredentials(source: string, { files }: Pick<Platform, 'files
   }
 }
 
-/** @throws AeronError CREDENTIALS_INVALID, which never quotes the text */
+/** @throws AeronError INVALID_CREDENTIALS, which never quotes the text */
 export function parseCredentials(text: string, source = text): Credentials {
   let parsed: Partial<MemberCredentials & IssuedCredentials> | null;
   try {
@@ -78,7 +78,7 @@ export function parseCredentials(text: string, source = text): Credentials {
 
 export function invalidCredentials(source: string, why: string): AeronError {
   return new AeronError(
-    'CREDENTIALS_INVALID',
+    'INVALID_CREDENTIALS',
     `the credentials ${describeCredentials(source)} ${why}. Set the option credentials or AERON_CREDENTIALS to the path ` +
       'or the contents of a file from `aeron credentials`',
   );

@@ -29,7 +29,7 @@ export class Keyring {
   readonly allowsPlaintext: boolean;
   readonly canRespond: boolean;
 
-  /** @throws AeronError CREDENTIALS_INVALID */
+  /** @throws AeronError INVALID_CREDENTIALS */
   constructor(credentials: Credentials, cryptography: Cryptography) {
     const isMember = 'secrets' in credentials;
     this.id = isMember ? MEMBER_ID : credentials.id;

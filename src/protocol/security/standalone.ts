@@ -12,7 +12,7 @@ export function findCredentials(given: string | undefined, { environment }: Plat
   return given ?? (environment.get('AERON_CREDENTIALS')?.trim() || undefined);
 }
 
-/** @throws AeronError CREDENTIALS_INVALID */
+/** @throws AeronError INVALID_CREDENTIALS */
 export function loadKeyring(source: string, platform: Platform): Keyring {
   return new Keyring(parseCredentials(readCredentials(source, platform), source), platform.cryptography!);
 }
