@@ -40,7 +40,7 @@ interface Fixture {
 /** Messages that upstream does not have and ignores. */
 const OURS: readonly string[] = [
   ...['SnapshotChecksums', 'MemberClock', 'LogPurged', 'TakeOver', 'PauseIngress', 'IngressPaused'],
-  ...['ChangeRequest', 'ChangeResponse', 'MemberList', 'Hello', 'MembersEvent'],
+  ...['ChangeRequest', 'ChangeResponse', 'MemberList', 'Hello', 'MembersEvent', 'StampCarrier'],
 ];
 
 const present = (of: { sinceVersion: number }, version: number) => of.sinceVersion <= version;

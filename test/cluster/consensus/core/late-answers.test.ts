@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ConsensusEvent } from '../../../../src/cluster/consensus/core/events.ts';
-import { ConsensusModuleState } from '../../../../src/cluster/protocol/mod.ts';
+import { ConsensusModuleState, ElectionState } from '../../../../src/cluster/protocol/mod.ts';
 import { announce, append, canvass, commit, END, LoneMember, requestVote, type State, vote } from './lone-member.ts';
 
 /** What a member has begun in each state of an election, one duty cycle after it came there. */
@@ -271,7 +271,8 @@ describe('a member on its way to follow', () => {
     );
     for (const [joinPosition, relation] of [
       [END - 64, /less than/],
-      [END + 64, /greater than/],
+      // Joining late is normal: the election starts over without a warning.
+      [END + 64, /^$/],
     ] as const) {
       const joining = stuckIn('FOLLOWER_LOG_AWAIT').step({ type: 'logImageAvailable', joinPosition, liveAddWindow: 0 });
       assert.match(
@@ -281,6 +282,7 @@ describe('a member on its way to follow', () => {
           .join(),
         relation,
       );
+      assert.equal(joining.core.electionState, ElectionState.INIT);
     }
   });
 
