@@ -16,5 +16,6 @@
  *
  * docs/concepts/determinism.md lists the calls that the guard detects, and those that it cannot detect.
  */
+export { ignoringRejections } from './dropped-promises.ts';
 export { guarded, guardedPart, unguarded } from './guarded.ts';
 export { installGuard } from './install-guard.ts';

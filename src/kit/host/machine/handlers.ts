@@ -1,5 +1,5 @@
 import { messageOf } from '../../../agrona/internal.ts';
-import { guardedPart } from '../../../platform/guard/mod.ts';
+import { guardedPart, ignoringRejections } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import { type AnyHandler, type AnyService, type Context, Rejection } from '../../definition/mod.ts';
 import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
@@ -51,10 +51,11 @@ export function run(
   context: Context,
   format = NEWEST_FORMAT,
 ): unknown {
+  // Zod drops the promise of an asynchronous check, whose rejection would crash the member.
   const result =
     typeof handler === 'function'
       ? handler(state, input, context)
-      : handler.handle(state, validated(handler.input, input, format), context);
+      : handler.handle(state, ignoringRejections(validated, handler.input, input, format), context);
   if (result instanceof Promise) {
     result.catch(() => {}); // The code after its first `await` fails, because its views of the state are stale.
     throw new AeronError('ASYNC_CALLBACK', 'it returned a promise; members need the result itself, and at once');
