@@ -1,5 +1,6 @@
 import { AeronError, absolutePath, type CredentialsSupplier, MILLISECOND_NS } from '../agrona/internal.ts';
 import { Wait } from '../client/internal.ts';
+import { MemberDirectory } from '../cluster/files/mod.ts';
 import { type LogOptions, launchStandbyIn, moduleUrl, ServiceCopy, watchStandby } from '../launch/internal.ts';
 import { defaultPlatform } from '../platform/mod.ts';
 import { CopyQueries } from './copy-queries.ts';
@@ -154,18 +155,39 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     }
     return answer;
   };
+  const member = new MemberDirectory(platform.files, directory);
+  let skipped = member.read('skipped-calls');
+  /** Replaces the copy when the members have skipped a call: it reads the list only at its start, and may have run the call. */
+  const noteSkips = () => {
+    const latest = member.read('skipped-calls');
+    if (latest !== skipped) {
+      skipped = latest;
+      queries.close();
+    }
+    return latest;
+  };
+  /** Returns a proven answer, and asks again if a call was skipped in the meantime. */
+  const answer = async <T>(ask: () => Promise<T>): Promise<T> => {
+    let known = skipped;
+    const result = proven(
+      inTurn(() => {
+        known = noteSkips();
+        return ask();
+      }),
+    );
+    await result.catch(() => {});
+    return ending.signal.aborted || known === member.read('skipped-calls') ? result : answer(ask);
+  };
   const query = async (query: string, given: unknown): Promise<unknown> => {
     const nowNs = clock.nanoTime();
     const input = decode(encode(given, 'input'));
-    return proven(inTurn(async () => queries.run(query, input, await recentAt(nowNs), wait)));
+    return answer(async () => queries.run(query, input, await recentAt(nowNs), wait));
   };
   let position = 0;
   // Which messages are new depends on the present state. The others are taken as they come.
   const topics = new CopyTopics((asked) =>
-    proven(
-      inTurn(async () =>
-        queries.page(asked, asked.number < 0 || position === 0 ? await recentAt(clock.nanoTime()) : position, wait),
-      ),
+    answer(async () =>
+      queries.page(asked, asked.number < 0 || position === 0 ? await recentAt(clock.nanoTime()) : position, wait),
     ).then((page) => ({ ...page, timeline: timelineOf(identityIn(clusterDir, platform)) })),
   );
   const follow = () => {

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import { connect } from '../../src/kit/mod.ts';
 import { Place, until } from '../robustness/place.ts';
-import type { greedy } from './greedy.ts';
+import { standby } from './bundled-serve.ts';
+import { greedy } from './greedy.ts';
 import { MemberProcesses } from './member-processes.ts';
 
 const PATIENCE_MS = 300_000;
@@ -27,6 +28,7 @@ async function supervised(context: TestContext, size: number, variables: NodeJS.
   await Promise.all(cluster.members.map((_, id) => start(id)));
   return {
     members: cluster.members,
+    dir: cluster.dir,
     /** Waits until a member names the handler, and returns the arguments that it recommends. */
     async advice(title: string): Promise<string[]> {
       const pattern = new RegExp(`while it ran ${title} of service 'greedy'.* aeron skip (\\S+) (\\S+)\n`);
@@ -52,12 +54,21 @@ it('names a command that exhausts the heap, and skips it on all members with one
   assert.equal(await client.add(), 2);
 });
 
-it('names a timer that aborts the whole process, and skips it', async (context) => {
+it('names a timer that aborts the whole process, and skips it, also on a standby', async (context) => {
   const cluster = await supervised(context, 1, { IN_THREAD: '1' });
   await using client = await connect<typeof greedy>({ members: cluster.members });
   await client.add();
+  const options = {
+    members: cluster.members,
+    dir: `${cluster.dir}/standby`,
+    module: new URL('./greedy.js', import.meta.url),
+    giveUpAfter: '2m',
+  } as const;
+  await using replica = await standby(greedy, options);
+  assert.equal(await replica.count(), 1);
   await client.exhaustHeapLater();
   const [members, call] = await cluster.advice("timer 'exhaust'");
   assert.match(await cluster.skip(members!, call!), /^0: /);
   assert.equal(await client.add(), 2);
+  assert.equal(await replica.count(), 2);
 });
