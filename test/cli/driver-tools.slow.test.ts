@@ -31,8 +31,7 @@ describe('the tools that read the files of a media driver', () => {
       aeron('error-stat'),
       `${firstLine}
 2 observations from 2026-01-02 03:04:05.678+0000 to 2026-01-02 03:04:05.678+0000 for:
-thrown value: first line
-second line
+thrown value: first line\\x0asecond line
 
 1 distinct errors observed.
 `,
@@ -96,7 +95,7 @@ sessionId=77 streamId=1001 channel=aeron:udp?endpoint=localhost:20121 :
   it('error-stat prints JSON', () => {
     const { errors } = JSON.parse(aeron('error-stat', '--json')) as { errors: unknown[] };
     assert.deepEqual(errors, [
-      { count: 2, firstMs: START_MS, lastMs: START_MS, text: 'thrown value: first line\nsecond line' },
+      { count: 2, firstMs: START_MS, lastMs: START_MS, text: 'thrown value: first line\\x0asecond line' },
     ]);
   });
 });
