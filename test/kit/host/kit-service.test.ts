@@ -70,7 +70,7 @@ describe('a service of the kit in a cluster', () => {
     const { world, cluster, client } = launch(3);
     await client.open();
     assert.match(
-      client.received[0],
+      client.received[0]!,
       /^opened: \{"service":"ledger","version":1,"commands":\["deposit","transfer"\],"queries":\["balance"\],"maxMessageLength":8160,"identity":\{"clusterId":"\w{16}","timeline":"\w{16}"\}\}$/,
     );
     const answer = await client.call(1, [deposit, ['balance', 'ada']]);
