@@ -15,7 +15,10 @@ import { until } from '../robustness/place.ts';
 import { unpack } from './packed.ts';
 
 const EARLIER = join(ROOT, 'test', 'earlier');
-const { bookOf } = (await import(join(EARLIER, 'store', 'book.mjs'))) as { bookOf(it: typeof kit): AnyService };
+const { bookOf, LASTING_KEYS } = (await import(join(EARLIER, 'store', 'book.mjs'))) as {
+  bookOf(it: typeof kit, more?: object): AnyService;
+  LASTING_KEYS: object;
+};
 const scratch = mkdtempSync(join(tmpdir(), 'aeron-earlier-'));
 after(() => rmSync(scratch, { recursive: true, force: true }));
 
@@ -168,7 +171,7 @@ for (const commit of commitsWith('cluster')) {
     async function expectState(dir: string, answers: unknown) {
       const members = [`localhost:${ownPorts()}`];
       const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
-      await using _member = await serve(bookOf(kit), { member: 0, members, dir, node });
+      await using _member = await serve(bookOf(kit, LASTING_KEYS), { member: 0, members, dir, node });
       await using client = await kit.connect<kit.Service<unknown, { take(): number }, { all(): string }>>({ members });
       const taken = await client.take(undefined, { idempotencyKey: 'first' });
       assert.deepEqual({ taken, all: await client.all() }, answers);

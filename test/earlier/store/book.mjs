@@ -1,6 +1,7 @@
 /** A service that does what logs of format 1 keep: what its handlers do there differs from what they would do today. */
-export const bookOf = ({ defineService, Rejection }) =>
+export const bookOf = ({ defineService, Rejection }, more = {}) =>
   defineService({
+    ...more,
     name: 'book',
     state: () => ({
       levels: {},
@@ -39,6 +40,9 @@ export const bookOf = ({ defineService, Rejection }) =>
       },
     },
   });
+
+/** Keeps idempotency keys for a century, so that those of a fixture do not expire. */
+export const LASTING_KEYS = { limits: { keyTimeoutMs: 3_155_760_000_000 } };
 
 /** Calls with the outcomes that the clients of the earlier release got. */
 export const calls = [

@@ -4,14 +4,14 @@ import { execFile } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { bookOf } from './book.mjs';
+import { bookOf, LASTING_KEYS } from './book.mjs';
 
 const [checkout, dir, port, answersFile] = process.argv.slice(2);
 const kit = await import(pathToFileURL(`${checkout}/build/dist/kit.js`).href);
 const aeron = (...words) => promisify(execFile)(process.execPath, [`${checkout}/build/dist/aeron.js`, ...words]);
 const [first, second] = [0, 10].map((offset) => `localhost:${Number(port) + offset}`);
 const start = (member, options) =>
-  kit.serve(bookOf(kit), {
+  kit.serve(bookOf(kit, LASTING_KEYS), {
     member,
     dir,
     node: { driver: { aeronDirectoryName: `${dir}-driver-${member}` }, archive: { segmentFileLength: 4 << 20 } },
