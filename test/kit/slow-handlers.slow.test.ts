@@ -108,12 +108,12 @@ it('A command that takes long is named by all tools, which do not call the disk 
   await rebuilt;
   // The answer is sent while the members are still in the call.
   let afterwards = look();
-  while (afterwards.flat().some((text) => /(busy with|waits for) command 'rebuild'/.test(text))) {
+  while (afterwards.flat().some((text) => /(busy with|are blocked by) command 'rebuild'/.test(text))) {
     await sleep(100);
     afterwards = look();
   }
   for (const [tool, texts] of said.entries()) {
-    assert(texts.some((text) => /(busy with|waits for) command 'rebuild'/.test(text)));
+    assert(texts.some((text) => /(busy with|are blocked by) command 'rebuild'/.test(text)));
     // A slow machine can make other handlers slow, too.
     assert.deepEqual(
       texts.filter(

@@ -35,7 +35,7 @@ describe('The aeron command line', () => {
   it('lists the commands in groups, those for services first', () => {
     const [, first, ...others] = aeron('help').stdout.split('\n\n');
     assert.match(first!, /^Build and use a service:\n {2}new .*\n {2}gateway /s);
-    assert.match(others.find((group) => group.includes('  media-driver '))!, /^Start components/);
+    assert.match(others.find((group) => group.includes('  media-driver '))!, /^Run individual components/);
   });
 
   it('answers an unknown command with one line, which names the nearest one', () => {
@@ -75,7 +75,7 @@ describe('The aeron command line', () => {
       [`media-driver --aeron.dir=${dir}`]: `there is no flag '--aeron.dir=${dir}'; did you mean '-Daeron.dir=${dir}'?`,
       'clustered-service-container --servce service.js': "there is no flag '--servce'; did you mean '--service'?",
       'archive -Xmx1g': "there is no flag '-Xmx1g'",
-      'aeron-stat --watch=false': "there is no flag '--watch=false'; did you mean '--watch'?",
+      'aeron-stat --watch=false': '--watch takes no value',
       'aeron-stat wacht=false': "unknown argument 'wacht=false'; did you mean 'watch'?",
       'aeron-stat /a/b': "unknown argument '/a/b'; name the directory of the driver with -Daeron.dir=/a/b",
       'driver-tool trminate': "unknown argument 'trminate'; did you mean 'terminate'?",

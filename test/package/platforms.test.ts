@@ -32,7 +32,7 @@ function run(preparation: string, program: string, ...flags: readonly string[]):
 }
 
 describe('the package without a native platform', () => {
-  it('works in a browser, except for three entry points, and can run a simulated driver', () => {
+  it('works in a browser, except for four entry points, and can run a simulated driver', () => {
     const program = `
       for (const entry of ${JSON.stringify(BROWSER_ENTRIES)}) {
         await import(entry);
@@ -54,12 +54,12 @@ describe('the package without a native platform', () => {
       })();
       await world.settleUntil(() => answer !== undefined, 10e9);
       console.log(answer);`;
-    assert.equal(BROWSER_ENTRIES.length, Object.keys(PACKAGE.exports).length - 4);
+    assert.equal(BROWSER_ENTRIES.length, Object.keys(PACKAGE.exports).length - 5);
     assert.equal(run(FORBID_NODE, program), 'hello\n');
   });
 
-  it('throws an error in a browser at these three entry points, which names the others', () => {
-    for (const entry of ['aeron-ts', 'aeron-ts/launch', 'aeron-ts/platform/native']) {
+  it('throws an error in a browser at these four entry points, which names the others', () => {
+    for (const entry of ['aeron-ts', 'aeron-ts/admin', 'aeron-ts/launch', 'aeron-ts/platform/native']) {
       assert.match(
         run('', `await import('${entry}')`, '--conditions=browser'),
         /needs Node\.js on Linux or macOS; in a/,

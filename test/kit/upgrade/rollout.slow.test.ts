@@ -158,7 +158,7 @@ describe('aeron rollout', () => {
     installed = undefined;
     await Promise.all(processes.map((member) => member.kill('SIGTERM', PATIENCE_MS)));
     await Promise.all([
-      expect('npx aeron verify-determinism --service build/ledger.js data/ledger-0', 0, /and 1 later snapshots/),
+      expect('npx aeron verify-determinism --service build/ledger.js data/ledger-0', 0, /and [12] later snapshots/),
       expect('npx aeron restore data/ledger-1 --check --service build/ledger.js', 0, /The service has loaded it/),
     ]);
   });

@@ -46,7 +46,7 @@ describe('docs/operate/rolling-upgrades.md', () => {
 
   it('has the new version, and the test above', () => {
     const quotes = [...guide.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, quote]) => quote!);
-    const code = ['ledger.ts', 'upgrade.test.ts'].map((file) =>
+    const code = ['ledger.ts', 'upgrade.slow.test.ts'].map((file) =>
       readFileSync(join(ROOT, 'test', 'kit', 'upgrade', file), 'utf8'),
     );
     assert.equal(quotes.length, 2);
@@ -84,7 +84,7 @@ describe('docs/operate/rolling-upgrades.md', () => {
 
   it('does not apply calls again that the version before has answered', async () => {
     const members = [`localhost:${ownPorts()}`];
-    const options = { member: 0, members, dir: join(directory, 'no-snapshot') };
+    const options = { member: 0, members, dir: join(directory, 'no-snapshot'), snapshotOnStop: false };
     {
       await using _member = await serve(ledger1, options);
       await using client = await connect<typeof ledger>({ members });
