@@ -192,7 +192,7 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Proc
     if (identity !== undefined && replaced.length === 0) {
       admission.identity.adopt(identity);
     }
-    storeOffer(context.directory, { ...offer, identity: undefined });
+    storeOffer(context.directory, { ...offer, lineage: undefined });
     recordingLog.replaceAll([...terms, ...entries]);
   } catch (error) {
     background.addCleanUp(copier.purge(recordingId));
