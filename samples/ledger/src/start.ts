@@ -9,6 +9,11 @@ const started = members.slice(0, Number(process.argv[2] ?? members.length));
 const processes = started.map((_, member) =>
   fork(new URL('./server.js', import.meta.url), [String(member)], { env: { ...process.env, MEMBERS: started.join() } }),
 );
+for (const each of processes) {
+  each.on('exit', (code) => {
+    if (code) process.exitCode = code;
+  });
+}
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.on(signal, () => {
     for (const each of processes) each.kill(signal);
