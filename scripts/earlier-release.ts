@@ -17,8 +17,8 @@ export function earlierRelease(commit: string): string | undefined {
     rmSync(clone, { recursive: true, force: true });
     run('git', ['clone', '--quiet', '--shared', '--no-checkout', ROOT, clone], ROOT);
     run('git', ['checkout', '--quiet', commit], clone);
-    run('npm', ['ci'], clone);
-    run('npm', ['run', 'bundle'], clone);
+    run('npm', ['ci', '--ignore-scripts'], clone);
+    run('npx', ['rolldown', '-c'], clone);
   }
   return dist;
 }
