@@ -122,6 +122,6 @@ it('A command that takes long is named by all tools, which do not call the disk 
       ),
       [],
     );
-    assert.match(afterwards[tool]!.join(), /(has taken up to|had to wait for) .*command 'rebuild'/);
+    assert.match(afterwards[tool]!.join(), /(has taken up to|were blocked by) .*command 'rebuild'/);
   }
 });
