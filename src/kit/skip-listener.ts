@@ -7,7 +7,7 @@ import type { InterruptedCall } from './running-call.ts';
 
 /** One exit during a call is usually a coincidence, so the member listens only long enough for a tool that is already waiting. */
 const SHORT_NS = 400 * MILLISECOND_NS;
-/** The wait after repeated crashes, and after each request to hold. */
+/** The wait after repeated crashes or when a tool asks about the call, and after each request to hold. */
 const LONG_NS = 10 * SECOND_NS;
 const POLL_MS = 20;
 const SLOTS = 64;
@@ -27,9 +27,10 @@ interface StoppedMember {
 /** Says which call was running when a member exited, and lists the ways out. */
 export function describeInterruption({ title, place, attempts }: InterruptedCall, members: readonly string[]): string {
   return (
-    `this member exited ${attempts === 1 ? '' : `${attempts} times `}while it ran ${title}, call ${place}. The call is in the log, so every ` +
-    'member runs it at each start. If it exhausts the memory or never returns, fix the handler, give the members more memory, or skip ' +
-    `the call in the whole cluster: aeron skip ${members.join()} ${place}`
+    `this member exited ${attempts === 1 ? '' : `${attempts} times `}while it ran ${title}, call ${place}. ` +
+    (attempts === 1 ? 'Ignore this if the process was killed from outside. ' : '') +
+    'The call is in the log, so every member runs it at each start. If it exhausts the memory or never returns, fix the handler, ' +
+    `give the members more memory, or skip the call in the whole cluster: aeron skip ${members.join()} ${place}`
   );
 }
 
@@ -51,7 +52,8 @@ export async function listenForSkip(call: InterruptedCall, member: StoppedMember
     environment.warn(describeInterruption(call, member.members));
     const batch = network.createReceiveBatch(SLOTS, MAX_LENGTH);
     const bytes = new Uint8Array(batch.memory.arrayBuffer, batch.memory.byteOffset, batch.memory.length);
-    for (let endNs = clock.nanoTime() + (call.attempts > 1 ? LONG_NS : SHORT_NS); clock.nanoTime() < endNs; ) {
+    const startNs = clock.nanoTime();
+    for (let endNs = startNs + (call.attempts > 1 ? LONG_NS : SHORT_NS); clock.nanoTime() < endNs; ) {
       await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, { keepAlive: true }));
       for (let slot = 0, count = socket.receive(batch); slot < count; slot++) {
         const start = slot * batch.slotLength;
@@ -68,6 +70,8 @@ export async function listenForSkip(call: InterruptedCall, member: StoppedMember
           }
           // After a skip the member lingers, in case its answer is lost.
           endNs = clock.nanoTime() + (isSkipped ? SHORT_NS : LONG_NS);
+        } else if (request.place === place && !isSkipped) {
+          endNs = Math.max(endNs, startNs + LONG_NS);
         }
         const answer = encodeSkipMessage({
           kind: isSkipped ? 'skipped' : isObeyed ? 'held' : 'crashed',

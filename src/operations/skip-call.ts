@@ -11,6 +11,8 @@ import { type AdminOptions, parseAddresses } from './connection.ts';
 const INTERVAL_MS = 100;
 /** An answer counts for this long: much less than the time for which a member holds. */
 const VALID_MS = 3000;
+/** The shortest time for which members are held while another one is missing. */
+const MIN_HOLD_MS = 10_000;
 const POLL_MS = 10;
 const SLOTS = 16;
 const MAX_LENGTH = 256;
@@ -28,7 +30,7 @@ interface SkipOptions extends Pick<AdminOptions, 'members' | 'credentials' | 'si
 /**
  * Makes all members skip a command or timer in which they crash. Each must first confirm that it has never completed the call,
  * so no client has its result. Members are held only when all have crashed: until then, the last one may need the others to
- * reach the call.
+ * reach the call. So may one that has started again since its answer: if it stays silent, the others are released until it answers.
  * @throws AeronError CONFIGURATION, SKIP_REFUSED
  */
 export async function skipCall({
@@ -49,10 +51,11 @@ export async function skipCall({
   const source = findCredentials(credentials, nativePlatform());
   const keyring = source === undefined ? undefined : loadKeyring(source, nativePlatform());
   const peers = parseAddresses(members).map(({ ingress, consensus }) => new Peer(ingress, consensus, keyring));
-  const deadlineMs = performance.now() + timeoutMs;
+  const startMs = performance.now();
+  const deadlineMs = startMs + timeoutMs;
   let reported = '';
-  const repeat = async (kind: SkipMessage['kind'], isDone: (peer: Peer) => boolean) => {
-    for (;;) {
+  const repeat = async (kind: SkipMessage['kind'], isDone: (peer: Peer) => boolean, limitMs = Infinity) => {
+    for (const endMs = performance.now() + limitMs; performance.now() < endMs; ) {
       for (const peer of peers) {
         peer.send({ kind, place: call, memberId: 0, memberCount: 0 });
       }
@@ -74,18 +77,22 @@ export async function skipCall({
     }
   };
   try {
-    await repeat('ask', ({ answer }) => answer !== undefined);
-    await repeat(
-      'hold',
-      ({ answer, heardMs }) =>
-        answer?.kind === 'skipped' || (answer?.kind === 'held' && performance.now() - heardMs < VALID_MS),
-    );
+    for (let awaited = peers; awaited.length > 0; awaited = peers.filter((peer) => !isHeld(peer))) {
+      const askedMs = performance.now();
+      await repeat('ask', (peer) => !awaited.includes(peer) || peer.heardMs > askedMs);
+      // Each round holds for longer, to outlast a supervisor that delays restarts.
+      await repeat('hold', isHeld, MIN_HOLD_MS + performance.now() - startMs);
+    }
     await repeat('skip', ({ answer }) => answer?.kind === 'skipped');
   } finally {
     for (const peer of peers) {
       peer.close();
     }
   }
+}
+
+function isHeld({ answer, heardMs }: Peer): boolean {
+  return answer?.kind === 'skipped' || (answer?.kind === 'held' && performance.now() - heardMs < VALID_MS);
 }
 
 function checkAnswers(peers: readonly Peer[], call: string, isForced: boolean): void {
