@@ -122,7 +122,12 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   );
   writeServiceNote(directory, { name, module: moduleUrl(module), determinismGuard: true }, platform);
   const watch = await watchStandby({ ...standby, aeronDirectoryName: node.aeronDirectoryName });
-  const queries = new CopyQueries(() => new ServiceCopy(copied), clock, limits.queryTimeoutMs);
+  let copyNumber = 0;
+  const openCopy = () => {
+    copyNumber++;
+    return new ServiceCopy(copied);
+  };
+  const queries = new CopyQueries(openCopy, clock, limits.queryTimeoutMs);
   const ending = new AbortController();
   const wait = new Wait(platform, ending.signal);
   /** Settles when the copy has answered all questions so far. */
@@ -140,8 +145,17 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     watch.catchUp(nowNs - maxLagNs, nowNs + patienceNs, wait).catch((cause) => {
       throw AeronError.hasCode(cause, 'STANDBY_LATE') ? late(options, cause) : cause;
     });
-  /** Holds an answer back until the leader's digests have confirmed the state that it came from. */
-  const proven = async <T>(answer: Promise<T>): Promise<T> => {
+  /**
+   * Holds an answer back until the leader's digests have confirmed the state that it came from. A proof counts only for the
+   * copy that gave it, so a replacement is asked the question again.
+   */
+  const proven = async <T>(question: () => Promise<T>, deadlineNs = clock.nanoTime() + patienceNs): Promise<T> => {
+    let answeredBy = 0;
+    const answer = inTurn(() =>
+      question().finally(() => {
+        answeredBy = copyNumber;
+      }),
+    );
     await answer.catch((error) => (Rejection.is(error) ? undefined : Promise.reject(error)));
     const startNs = clock.nanoTime();
     const ask = () => inTurn(() => queries.proof(watch.position ?? position, wait));
@@ -153,7 +167,13 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
       await new Promise<void>((resolve) => scheduler.after(PROOF_INTERVAL_MS, resolve, { keepAlive: true }));
       ({ provenAt } = await ask());
     }
-    return answer;
+    if (answeredBy === copyNumber) {
+      return answer;
+    }
+    if (clock.nanoTime() >= deadlineNs) {
+      throw late(options, new Error('its copy of the service was replaced before the answer was confirmed'));
+    }
+    return proven(question, deadlineNs);
   };
   const member = new MemberDirectory(platform.files, directory);
   let skipped = member.read('skipped-calls');
@@ -169,12 +189,10 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   /** Returns a proven answer, and asks again if a call was skipped in the meantime. */
   const answer = async <T>(ask: () => Promise<T>): Promise<T> => {
     let known = skipped;
-    const result = proven(
-      inTurn(() => {
-        known = noteSkips();
-        return ask();
-      }),
-    );
+    const result = proven(() => {
+      known = noteSkips();
+      return ask();
+    });
     await result.catch(() => {});
     return ending.signal.aborted || known === member.read('skipped-calls') ? result : answer(ask);
   };
