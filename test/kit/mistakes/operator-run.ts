@@ -10,7 +10,7 @@ import { Site } from './site.ts';
 export const MISTAKES = ['lost disk', 'foreign volume', 'edited code', 'rebuild', 'restore'] as const;
 export const FAULTS = ['lagging member', 'snapshot', 'reboot', 'power cut', 'partition'] as const;
 const ELECTION_CLOSED = 17;
-/** How long a process takes to start. */
+/** How long a process takes to start. After an instant restart, clients would wait for a timeout and miss the incident. */
 const START_MS = 300;
 
 /** Mistakes and faults that overlap. */
@@ -58,7 +58,7 @@ export class OperatorRun {
       }
       // A wrong snapshot shows only when it is loaded.
       this.site.cluster.members.forEach((member) => void member.kill());
- await this.site.sleep(START_MS);
+      await this.site.sleep(START_MS);
       this.site.cluster.members.forEach((member) => void this.site.restart(member));
       await this.#untilHealthy();
     });
@@ -130,6 +130,7 @@ export class OperatorRun {
         others.map(({ host }) => host.name),
       );
     }
+    await site.sleep(START_MS);
     for (const member of draw.some([...down], down.size)) {
       site.restart(member);
       await site.sleep(draw.magnitude(1, 2000));
@@ -180,7 +181,11 @@ export class OperatorRun {
       }
       site.builds[member.id] = 0;
       isForeign && member.wipe();
-      (isEdited || isForeign) && site.restart(member);
+      (isEdited || isForeign) && member.kill();
+    }
+    await site.sleep(START_MS);
+    for (const member of site.cluster.members.filter(({ isThere }) => !isThere)) {
+      site.restart(member);
     }
     await this.#untilHealthy();
   }
