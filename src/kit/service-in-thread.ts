@@ -29,9 +29,9 @@ export interface MemberThread {
   readonly containerOptions: { readonly determinismGuard: boolean; readonly appVersion: number };
 }
 
-/** The data that the thread of a copy receives. That of a standby gets no `code`. */
+/** The data that the thread of a copy receives. That of a standby gets no `code`, and a restore only `options`. */
 interface CopyThread {
-  readonly outline: Outline;
+  readonly outline?: Outline;
   readonly options?: MemberThread['options'];
   readonly code?: LoadedCode;
 }
@@ -52,7 +52,7 @@ export default async function loadKitService(
   if (thread === undefined || !('running' in thread)) {
     const found = await (thread?.code === undefined
       ? loadDefinition(module, name, ORIGIN, thread?.outline)
-      : loadSameCode(module, name!, thread.outline, thread.code));
+      : loadSameCode(module, name!, thread.outline!, thread.code));
     return new KitService(found, ingressEndpoints, undefined, { verifies: 'replay', ...thread?.options });
   }
   const { outline, options, running, archiveDir, clusterDir, containerOptions } = thread;

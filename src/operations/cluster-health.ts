@@ -1,10 +1,13 @@
 import { setTimeout } from 'node:timers/promises';
 import { NULL_POSITION, type Procedure, SECOND_NS } from '../agrona/internal.ts';
 import { type BackupOffer, findSource, MemberArchive } from '../cluster/admin/mod.ts';
+import { callerOf } from '../kit/client/mod.ts';
+import { connect, type Service } from '../kit/mod.ts';
 import { AeronError } from '../platform/mod.ts';
-import { type AdminOptions, type Connection, openConnection } from './connection.ts';
+import { type AdminOptions, type Connection, openConnection, parseAddresses } from './connection.ts';
 
 const ANSWER_TIMEOUT_NS = 5 * SECOND_NS;
+const FACTS_TIMEOUT_MS = 10_000;
 const POLL_MS = 50;
 /** A member has caught up if it lags by no more than this number of polls: about a second. */
 const MAX_ROUNDS = 20;
@@ -30,6 +33,32 @@ export class ClusterHealth implements AsyncDisposable {
 
   static async open(options: AdminOptions): Promise<ClusterHealth> {
     return new ClusterHealth(await openConnection(options, ANSWER_TIMEOUT_NS), options.signal);
+  }
+
+  /**
+   * Asks a kit service how its members differ; undefined if they agree, or are of a release that does not tell. The question
+   * goes into the log, so it is not sent to a cluster that is given by `clusterMembers`, whose service may be of any kind.
+   * @throws if no kit service answers in time
+   */
+  static async divergence({
+    members,
+    credentials,
+    credentialsSupplier,
+    signal,
+  }: AdminOptions): Promise<string | undefined> {
+    if (/^\d+,/.test(String(members))) {
+      return undefined;
+    }
+    const timeout = AbortSignal.timeout(FACTS_TIMEOUT_MS);
+    await using client = await connect<Service>({
+      members: [...new Set(parseAddresses(members).map(({ ingress }) => ingress))],
+      name: 'aeron rollout',
+      giveUpAfter: FACTS_TIMEOUT_MS,
+      signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
+      credentials,
+      ...(credentialsSupplier && { credentialsSupplier }),
+    });
+    return callerOf(client).latestFacts?.divergence;
   }
 
   /** Checks whether all members follow one leader, and have what its log had a moment ago. */

@@ -1,3 +1,4 @@
+export { ClusterHealth } from './cluster-health.ts';
 export { parseAddresses } from './connection.ts';
 export { CredentialFolder } from './credential-folder.ts';
 export * from './mod.ts';

@@ -11,7 +11,7 @@ import { copyState, readState, type SavedState, serviceIn, withWholeLog, writeMe
 import { unpack } from './backup-file.ts';
 import { backupAt, backupsIn, fillFolder, sideFiles, withTemporaryDirectory } from './backup-folder.ts';
 import { checkOneTimeline, identityAt } from './log-identity.ts';
-import { serviceOf } from './service-module.ts';
+import { verifyingServiceOf } from './service-module.ts';
 
 /** What the folder of a member may have before it is restored, such as the root of a file system. */
 const NO_DATA = ['incomplete', 'lost+found'];
@@ -56,7 +56,7 @@ export interface RestoreResult {
 
 /**
  * Verifies a backup, and creates the directory of one member from it.
- * @throws AeronError RESTORE_REFUSED, INVALID_POSITION, DAMAGED_RECORDING; ClusterError DAMAGED_LOG, INVALID_SNAPSHOT
+ * @throws AeronError RESTORE_REFUSED, ANSWERS_CHANGED, INVALID_POSITION, DAMAGED_RECORDING; ClusterError DAMAGED_LOG, INVALID_SNAPSHOT
  */
 export async function restore(options: RestoreOptions): Promise<RestoreResult> {
   checkNames('restore', options, { from: true, to: true, until: true, memberCount: true, service: true });
@@ -105,7 +105,7 @@ export async function restoreFrom(
     }
     const startPosition = state.snapshots.at(-1)?.logPosition ?? 0;
     if (service !== undefined) {
-      const request = { service: await serviceOf(service), directory, startPosition, endPosition: position };
+      const request = { service: await verifyingServiceOf(service), directory, startPosition, endPosition: position };
       await replayInProcess(request, new Map());
     }
     const members = membersOf(state, options.memberCount);

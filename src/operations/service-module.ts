@@ -10,6 +10,14 @@ export async function serviceOf(path: string): Promise<ServiceModule> {
   return definition === undefined ? { serviceModule: url } : serviceModuleOf(url, definition.name);
 }
 
+/** As `serviceOf`, but a kit service terminates if it contradicts the leader's digests in the log. */
+export async function verifyingServiceOf(path: string): Promise<ServiceModule> {
+  const service = await serviceOf(path);
+  return service.serviceArguments === undefined
+    ? service
+    : { ...service, serviceArguments: [...service.serviceArguments, { options: { verifies: 'backup' } }] };
+}
+
 /** Returns the service of aeron-ts/kit that a module without a default export has; undefined if there is none. */
 export async function definitionIn(path: string): Promise<Service | undefined> {
   const exports: Readonly<Record<string, Service | undefined>> = await import(moduleUrl(path)).catch((error: Error) => {

@@ -11,6 +11,7 @@ import {
 import type { IdentityRecord } from '../../src/cluster/files/mod.ts';
 import { Members } from '../../src/cluster/protocol/mod.ts';
 import { MediaDriver } from '../../src/launch/internal.ts';
+import { ClusterHealth } from '../../src/operations/internal.ts';
 import { AeronError } from '../../src/platform/mod.ts';
 import { sbeBuffer } from '../../src/sbe/mod.ts';
 import { newRecording, Stream } from '../archive/server/recorded.ts';
@@ -62,6 +63,7 @@ export class MadeUpMembers {
         return this.#resource();
       },
     });
+    shell.replace(ClusterHealth, { divergence: async () => undefined });
     shell.replace(Questions.prototype, {
       run(this: Questions<object>) {
         return done(this.answers.push({ offer: {} }));

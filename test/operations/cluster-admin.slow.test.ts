@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { ClusterAdmin, restore } from 'aeron-ts/admin';
 import { connect, serve } from 'aeron-ts/kit';
@@ -76,7 +76,7 @@ describe('The admin client', () => {
   });
 
   it('stops a rollout at the first member that diverges', async (context) => {
-    const { members, start } = newSite(context, 3);
+    const { aeron, members, place, root, start } = newSite(context, 3);
     const processes = [0, 1, 2].map((id) => start(id, 'data'));
     await using client = await connect<typeof notes>({ members });
     const admin = new ClusterAdmin({ members });
@@ -92,5 +92,15 @@ describe('The admin client', () => {
       code: 'ROLLOUT_STOPPED',
       message: /have diverged .* Members replaced: \d\. /,
     });
+    assert.match(await aeron(1, 'rollout', members.join(), '--check'), /the members have diverged/);
+
+    const { directory } = await admin.backup({ to: `${root}/backups` });
+    const check = ['restore', directory, '--check', '--service', 'build/test/operations/notes.js'];
+    const files = readdirSync(directory, { recursive: true });
+    await aeron(0, ...check);
+    const edited = place.aeron(check, { NOTES_SUFFIX: '!' });
+    assert.equal(await edited.exit(PATIENCE_MS), 1, edited.output);
+    assert.match(edited.output, /members would refuse to serve this backup/);
+    assert.deepEqual(readdirSync(directory, { recursive: true }), files);
   });
 });

@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { messageOf, printable } from '../../agrona/internal.ts';
 import { type When, whatIf } from '../../kit/history/mod.ts';
-import { ClusterAdmin, kitServiceIn, type RolloutOptions } from '../../operations/internal.ts';
+import { ClusterAdmin, ClusterHealth, kitServiceIn, type RolloutOptions } from '../../operations/internal.ts';
 import { MAX_TIMER_MS } from '../../platform/native/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
@@ -39,6 +40,14 @@ export async function rollout(line: Line): Promise<number> {
     const health = await admin.health();
     if (health.problem !== undefined) {
       throw new UsageError(health.problem);
+    }
+    const divergence = await ClusterHealth.divergence(options).catch((error) => {
+      options.signal.throwIfAborted();
+      note(`Divergence was not checked, because no kit service answered: ${messageOf(error)}`);
+      return undefined;
+    });
+    if (divergence !== undefined) {
+      throw new UsageError(`the members have diverged (see docs/operate/divergence.md): ${printable(divergence)}`);
     }
     console.log(`All members have the log, and member ${health.leaderMemberId} leads.`);
     return 0;

@@ -1,4 +1,4 @@
-import { AtomicBuffer, crc32c, findOption } from '../../agrona/internal.ts';
+import { AeronError, AgentTerminationError, AtomicBuffer, crc32c, findOption } from '../../agrona/internal.ts';
 import { type GivenServiceOptions, SERVICE_OPTIONS } from '../../cluster/service/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { loadService, type ServiceModule } from '../../threads/mod.ts';
@@ -54,6 +54,10 @@ export async function replayMember(platform: Platform, request: ReplayRequest): 
   try {
     const serviceId = findOption(SERVICE_OPTIONS, 'serviceId', service, platform) ?? 0;
     return replay(platform, member, { clusterDir: member.clusterDir, ...service, serviceId }, request);
+  } catch (error) {
+    throw error instanceof AgentTerminationError && AeronError.hasCode(error.cause, 'ANSWERS_CHANGED')
+      ? error.cause
+      : error;
   } finally {
     member.close();
   }

@@ -6,6 +6,7 @@ import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import type { CallObserver, Question, ServiceCore } from '../machine/service-core.ts';
 import type { HostParts } from '../parts.ts';
+import { backupVerifier } from './backup-verifier.ts';
 import { CopyVerifier } from './copy-verifier.ts';
 import { MemberVerifier } from './member-verifier.ts';
 import { MemberWatch, offerDigest } from './member-watch.ts';
@@ -20,8 +21,8 @@ const UNKNOWN_LEADER = -1;
 const MAX_WINDOWS = 300;
 
 export interface VerificationOptions {
-  /** 'replay' for the service of a member or a standby, 'copy' for a copy that runs on the files of a member. */
-  readonly verifies?: 'replay' | 'copy';
+  /** 'replay' for the service of a member or a standby, 'copy' for a copy that runs on the files of a member, 'backup' for a restore. */
+  readonly verifies?: 'replay' | 'copy' | 'backup';
   /** See `ServeOptions.acceptChangedReplay`. */
   readonly acceptChangedReplay?: string | undefined;
 }
@@ -249,6 +250,9 @@ export class Checks implements CallObserver {
   #newVerifier(): Verifier {
     const { verifies, acceptChangedReplay: override } = this.#options;
     const { memberId, role } = this.#p.cluster;
+    if (verifies === 'backup') {
+      return backupVerifier(this.#p.program.name);
+    }
     if (verifies !== 'replay') {
       return verifies === 'copy' ? new CopyVerifier(this.#p) : {};
     }
