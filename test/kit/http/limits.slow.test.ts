@@ -20,15 +20,18 @@ describe('a gateway process', () => {
 
   describe('with default limits and a heap of 128 MB', () => {
     let origin: string;
-    before(async () => {
+    async function start(deadline: string) {
       const port = await freeTcpPort();
-      origin = `http://127.0.0.1:${port}`;
       const environment = { NODE_OPTIONS: '--max-old-space-size=128', AERON_DIR: place.directory() };
       await place
-        .node('test/kit/http/notes-gateway-main.js', [cluster.members.join(), `${port}`], environment)
+        .node('test/kit/http/notes-gateway-main.js', [cluster.members.join(), `${port}`, deadline], environment)
         .line(/listening/);
+      return `http://127.0.0.1:${port}`;
+    }
+    before(async () => {
+      origin = await start('5m');
     });
-    const echo = (body: string) => fetch(`${origin}/echo`, { method: 'POST', headers: JSON_TYPE, body });
+    const echo = (body: string, url = `${origin}/echo`) => fetch(url, { method: 'POST', headers: JSON_TYPE, body });
     const assertServed = async () => assert.equal(await (await echo('7')).text(), '7');
 
     /** Sends requests on separate connections, and waits for the first refusal. */
@@ -56,6 +59,35 @@ describe('a gateway process', () => {
       assert.match(await (await echo('1'.repeat(5_000_000))).text(), /maxBodyLength of the gateway is 262144/);
       assert.match(await (await echo('['.repeat(100_000) + ']'.repeat(100_000))).text(), /more than 200 levels/);
       await assertServed();
+    });
+
+    it('refuses names that are too long', async () => {
+      assert.equal((await echo('7', `${origin}/${'x'.repeat(201)}`)).status, 404);
+      await assertServed();
+    });
+
+    it('does not buffer 200 MB of events for subscribers that stopped reading', async (test) => {
+      const streams = Array.from({ length: 5 }, () =>
+        request(`${origin}/topics/said`, { agent: false })
+          .on('error', () => {})
+          .end(),
+      );
+      test.after(() => streams.map((each) => each.destroy()));
+      await Promise.all(streams.map((each) => once(each, 'response')));
+      for (let count = 0; count < 400; count++) {
+        assert.equal((await echo(`["${'x'.repeat(100_000)}"]`, `${origin}/say`)).ok, true);
+      }
+      await assertServed();
+    });
+
+    it('answers at the deadline while the cluster stalls', async (test) => {
+      const impatient = `${await start('1s')}/echo`;
+      const { pid } = cluster.processes[0]!;
+      process.kill(pid, 'SIGSTOP');
+      test.after(() => process.kill(pid, 'SIGCONT'));
+      assert.match(await (await echo('7', impatient)).text(), /CALL_TIMEOUT/);
+      process.kill(pid, 'SIGCONT');
+      await untilStatus(200, () => echo('7', impatient));
     });
 
     it('refuses streams beyond maxStreams, and still serves calls', async (test) => {
