@@ -16,7 +16,7 @@ import { Capture } from './capture.ts';
 
 const FILE = '/own.key';
 
-export const notes = defineService({
+const notes = defineService({
   name: 'notes',
   state: () => ({ count: 0 }),
   commands: {
