@@ -25,8 +25,11 @@ export class Leader {
 
   constructor(parts: HostParts, heap = parts.thread?.heap) {
     const { cluster, program, thread } = parts;
+    // An offline replay has no member id. Its answers must follow from the log alone, because tools compare them.
     const egress = new Egress(cluster, () =>
-      unguarded(() => identityIn(cluster.context.clusterDir, cluster.aeron.context.platform)),
+      cluster.memberId < 0
+        ? undefined
+        : unguarded(() => identityIn(cluster.context.clusterDir, cluster.aeron.context.platform)),
     );
     this.#p = parts;
     this.egress = egress;
