@@ -56,6 +56,7 @@ describe('the options of an archive and its clients', () => {
     replayerCycleThresholdNs: ['replayer.cycle.threshold'],
     recorderIdleStrategyName: ['recorder.idle.strategy'],
     replayerIdleStrategyName: ['replayer.idle.strategy'],
+    authenticatorModule: ['authenticator.module'],
     authenticatorSupplierName: ['authenticator.supplier'],
     authorisationServiceName: ['authorisation.service.supplier', 'ALLOW_ALL'],
     errorBufferLength: ['error.buffer.length', MIB],

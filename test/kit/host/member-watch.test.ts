@@ -53,6 +53,7 @@ class Watched {
     let offers = 0;
     this.cluster = {
       memberId: 1,
+      context: {},
       role: ClusterRole.FOLLOWER as ClusterRole,
       logPosition: 100,
       idleStrategy: { idle() {} },
