@@ -16,7 +16,11 @@ const window = Number(options['window']);
 const durationMs = Number(options['seconds']) * 1000;
 const ingressEndpoints = options['endpoints']!;
 const aeronDirectoryName = options['dir']!;
-await MediaDriver.launch({ aeronDirectoryName, termBufferSparseFile: true, credentials: options['credentials'] });
+await MediaDriver.launch({
+  aeronDirectoryName,
+  termBufferSparseFile: true,
+  ...(options['credentials'] !== undefined && { credentials: options['credentials'] }),
+});
 
 let answers = 0;
 /** In nanoseconds. With a larger window, they would say how large it is. */
