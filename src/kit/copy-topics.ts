@@ -7,6 +7,7 @@ export class CopyTopics {
   readonly #topics = new FollowedTopics();
   readonly #readers = new Map<TopicReader, string>();
   #isReading = false;
+  #hasGrown = false;
 
   constructor(page: (request: FollowRequest) => Promise<TopicMessages>) {
     this.#page = page;
@@ -25,7 +26,7 @@ export class CopyTopics {
 
   /** Called when the log has grown. */
   onLog(): void {
-    this.#topics.rewind();
+    this.#hasGrown = true;
     void this.#read();
   }
 
@@ -41,7 +42,7 @@ export class CopyTopics {
       return;
     }
     this.#isReading = true;
-    for (let request = this.#topics.takeFollow(); request !== undefined; request = this.#topics.takeFollow()) {
+    for (let request = this.#next(); request !== undefined; request = this.#next()) {
       try {
         this.#topics.receive(await this.#page(request));
       } catch (error) {
@@ -49,6 +50,17 @@ export class CopyTopics {
       }
     }
     this.#isReading = false;
+  }
+
+  /** Starts another round only between pages: one that is on its way does not have the new entries, and would count as current. */
+  #next(): FollowRequest | undefined {
+    const request = this.#topics.takeFollow();
+    if (request !== undefined || !this.#hasGrown) {
+      return request;
+    }
+    this.#hasGrown = false;
+    this.#topics.rewind();
+    return this.#topics.takeFollow();
   }
 
   /** A request for new messages only fails the readers that have not begun. */
