@@ -1,0 +1,64 @@
+import { AeronError } from '../../platform/mod.ts';
+import type { ClientMembers } from './service-client.ts';
+
+/** The key of the method behind `watch`. It is a symbol, so that it cannot collide with the name of a handler. */
+export const WATCH: unique symbol = Symbol.for('aeron-ts.watch');
+
+export interface WatchOptions {
+  /** Aborts the iteration, which then throws the reason of the signal. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A client that has live queries. */
+export interface Watchable {
+  /** The watch starts with the first `next()`. `return()` ends it, even while a `next()` is pending. */
+  [WATCH](name: string, input: unknown, options?: WatchOptions): AsyncIterableIterator<unknown>;
+}
+
+/** Tells the compiler which methods of a client are queries. No such property exists at run time. */
+export interface WithQueries<Names> {
+  readonly [QUERY_NAMES]?: Names;
+}
+
+declare const QUERY_NAMES: unique symbol;
+
+/** The names of the queries of a client; those of all its calls if its type does not distinguish them. */
+export type QueryName<Client> = string &
+  keyof Client &
+  (typeof QUERY_NAMES extends keyof Client
+    ? Client[typeof QUERY_NAMES]
+    : Exclude<keyof Client, keyof ClientMembers<unknown>>);
+
+/** The queries of a client, as methods that return live results. */
+export type LiveQueries<Client> = { readonly [Name in QueryName<Client>]: LiveQuery<Client[Name]> };
+
+type LiveQuery<Method> = Method extends (...parameters: infer Given) => infer Result
+  ? undefined extends Given[0]
+    ? (input?: Given[0], options?: WatchOptions) => AsyncIterableIterator<Awaited<Result>, undefined>
+    : (input: Given[0], options?: WatchOptions) => AsyncIterableIterator<Awaited<Result>, undefined>
+  : never;
+
+/**
+ * Returns the queries of a client as live queries. Each yields its current result, and then the latest one after every change:
+ *
+ *     for await (const orders of watch(shop).myOrders()) render(orders);
+ *
+ * The iteration continues after a failover. It throws what the query throws, and `break` ends it.
+ *
+ * @throws AeronError CONFIGURATION if the argument is not a client
+ */
+export function watch<Client extends object>(client: Client): LiveQueries<Client> {
+  const start = (client as Partial<Watchable> | undefined)?.[WATCH];
+  if (typeof start !== 'function') {
+    throw new AeronError(
+      'CONFIGURATION',
+      'watch() needs a client of a service or a gateway, a standby or a mock cluster; if you have a promise of one, await it first',
+    );
+  }
+  return new Proxy({} as LiveQueries<Client>, {
+    get: (_, name) =>
+      typeof name === 'symbol' || name === 'then'
+        ? undefined
+        : (input: unknown, options?: WatchOptions) => start.call(client, name, input, options),
+  });
+}
