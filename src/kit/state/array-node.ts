@@ -1,6 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { arrayIndexIn } from '../encoding/mod.ts';
 import { type ArraySource, READING, startOf } from './array-reading.ts';
+import { ALL } from './reads.ts';
 import { NODE, TrackedNode } from './transaction.ts';
 import { arrayTarget, CALL, REFUSED, type Target } from './view-target.ts';
 
@@ -59,6 +60,8 @@ export class ArrayNode extends TrackedNode implements ProxyHandler<ArrayTarget>,
     }
     const call = target[CALL];
     this.transaction.check(this, call);
+    // An insertion moves elements, so the list counts as one value. The content of its elements does not.
+    this.transaction.reads?.add(this, ALL);
     const value = this.source[key as unknown as number];
     if (typeof value === 'function') {
       const method = METHODS.get(key) ?? READING.get(key);
@@ -74,15 +77,18 @@ export class ArrayNode extends TrackedNode implements ProxyHandler<ArrayTarget>,
 
   has(target: ArrayTarget, key: string | symbol): boolean {
     this.transaction.check(this, target[CALL]);
+    this.transaction.reads?.add(this, ALL);
     return key in this.source;
   }
 
   ownKeys(target: ArrayTarget): Array<string | symbol> {
     this.transaction.check(this, target[CALL]);
+    this.transaction.reads?.add(this, ALL);
     return Reflect.ownKeys(this.source);
   }
 
   getOwnPropertyDescriptor(target: ArrayTarget, key: string | symbol): PropertyDescriptor | undefined {
+    this.transaction.reads?.add(this, ALL);
     const descriptor = Object.getOwnPropertyDescriptor(this.source, key);
     return descriptor && { ...descriptor, value: this.get(target, key) };
   }

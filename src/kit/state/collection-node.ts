@@ -1,4 +1,5 @@
 import { EntriesNode } from './entries-node.ts';
+import { ALL, KEYS } from './reads.ts';
 import { ViewIterator } from './view-iterator.ts';
 
 const INSPECT = Symbol.for('nodejs.util.inspect.custom');
@@ -43,6 +44,7 @@ export abstract class CollectionNode extends EntriesNode {
   iterate(view: object, what: What): CollectionIterator<unknown>;
   iterate(view: object, what: What): CollectionIterator<unknown> {
     this.checkView(view);
+    this.transaction.reads?.add(this, what === 'keys' ? KEYS : ALL);
     return new CollectionIterator(this, what);
   }
 

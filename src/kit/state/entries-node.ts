@@ -1,4 +1,5 @@
 import { roughLength } from '../encoding/mod.ts';
+import { KEYS } from './reads.ts';
 import { KEPT, TrackedNode } from './transaction.ts';
 
 /** The methods of Maps that are needed here. Adapters provide them for Sets and plain objects. */
@@ -49,14 +50,17 @@ export abstract class EntriesNode extends TrackedNode {
   }
 
   get size(): number {
+    this.transaction.reads?.add(this, KEYS);
     return this.stored.size - (this.hidden?.size ?? 0) + (this.late?.size ?? 0);
   }
 
   holds(key: unknown): boolean {
+    this.transaction.reads?.add(this, key);
     return this.holder(key).has(key);
   }
 
   read(key: unknown): unknown {
+    this.transaction.reads?.add(this, key);
     return this.show(this.holder(key).get(key), key);
   }
 

@@ -27,6 +27,7 @@
  * | `tracked-state.ts` | the public class |
  * | `transaction.ts` | transactions, with their undo log |
  * | `call-notes.ts` | what a call has changed, for `kit/history` |
+ * | `reads.ts`, `read-index.ts` | what live queries have read, and which of them a commit affects |
  * | `kept-nodes.ts` | a cache of views for later calls |
  * | `entries-node.ts` | adding and deleting entries so that a rollback restores their order |
  * | `object-node.ts`, `array-node.ts`, `map-node.ts`, `set-node.ts`, `copy-node.ts` | a view for each kind of object |
@@ -34,4 +35,6 @@
  * | `view-iterator.ts` | the base class of iterators over views |
  */
 export { type CallNotes, NO_VALUE, type Places } from './call-notes.ts';
+export { ReadIndex } from './read-index.ts';
+export { Fields, Reads } from './reads.ts';
 export { TrackedState } from './tracked-state.ts';

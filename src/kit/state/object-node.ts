@@ -1,6 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { arrayIndexIn, fillCopy, PROPERTIES, propertyStep, setProperty } from '../encoding/mod.ts';
 import { type Entries, EntriesNode } from './entries-node.ts';
+import { KEYS } from './reads.ts';
 import { NODE } from './transaction.ts';
 import { CALL, objectTarget, REFUSED, type Target } from './view-target.ts';
 
@@ -57,6 +58,9 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
 
   get(target: Target, key: string | symbol): unknown {
     this.transaction.check(this, target[CALL]);
+    if (this.transaction.reads !== undefined && typeof key === 'string') {
+      this.transaction.reads.add(this, key);
+    }
     if (this.hidden === undefined) {
       const value = this.source[key as string];
       if (typeof value !== 'object' && value !== undefined) {
@@ -96,6 +100,7 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
 
   ownKeys(target: Target): string[] {
     this.transaction.check(this, target[CALL]);
+    this.transaction.reads?.add(this, KEYS);
     return this.hides ? ([...this.keys()] as string[]) : Object.keys(this.source);
   }
 

@@ -4,6 +4,7 @@ import { type CallNotes, mayChange, notesOf } from './call-notes.ts';
 import { CopyNode } from './copy-node.ts';
 import { MapNode } from './map-node.ts';
 import { ObjectNode } from './object-node.ts';
+import type { Reads } from './reads.ts';
 import { SetNode } from './set-node.ts';
 import { type TrackedNode, Transaction } from './transaction.ts';
 
@@ -33,6 +34,16 @@ export class TrackedState<S> {
     this.format = format;
     this.#transaction = new Transaction(createNode, format);
     this.raw = isDecoded ? state : (copyOf(state as object) as S);
+  }
+
+  /** Records all reads from now on; undefined stops that. */
+  recordReads(reads: Reads | undefined): void {
+    this.#transaction.reads = reads;
+  }
+
+  /** Reports all commits from now on to a `ReadIndex`; undefined stops that. */
+  reportCommits(listener: Transaction['listener']): void {
+    this.#transaction.listener = listener;
   }
 
   /** The state for a command, which can read and change it like ordinary objects. */

@@ -10,6 +10,7 @@ import {
   roughLength,
 } from '../encoding/mod.ts';
 import { KeptNodes, keptNodeOf } from './kept-nodes.ts';
+import type { Reads } from './reads.ts';
 
 /**
  * The nesting depth at which the state begins, because a snapshot contains it within other data, and the total depth is limited.
@@ -184,6 +185,10 @@ export class Transaction {
   isWritable = false;
   /** Whether the current call, a query, may get frozen copies in place of views. */
   showsCopies = false;
+  /** Records what the current call reads, if it is a live query. */
+  reads: Reads | undefined;
+  /** Sees each commit that can no longer fail, before its deferred changes are made. */
+  listener: { onCommit(transaction: Transaction): void } | undefined;
   /** The format of the log entry that the call belongs to. It can only change between calls. */
   format: LogFormat;
   readonly createNode: (stored: object, transaction: Transaction, parent?: TrackedNode, key?: unknown) => TrackedNode;
@@ -240,7 +245,8 @@ export class Transaction {
     if (kept.call === this.call) {
       return kept.view;
     }
-    const isPass = ++this.reusedCount > MAX_WITH_NEW_VIEWS;
+    // Reads of a frozen copy cannot be recorded, and neither can those that are memoized by the identity of a view.
+    const isPass = ++this.reusedCount > MAX_WITH_NEW_VIEWS && this.reads?.places === undefined;
     const copy = isPass && this.showsCopies ? kept.frozenCopy() : undefined;
     if (copy !== undefined) {
       return copy;
@@ -424,6 +430,7 @@ export class Transaction {
         `${growth} more bytes do not fit into the state; remove what is not needed, or raise limits.maxStateLength`,
       );
     }
+    this.listener?.onCommit(this);
     let written = 0;
     for (const node of this.unfinished ?? []) {
       written = hashOf(node.finish(), node.hashOfPlace(written));
