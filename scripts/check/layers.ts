@@ -98,6 +98,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   'kit/definition': { imports: ['platform'] },
   'kit/encoding': { imports: KIT_BASE },
   'kit/state': { imports: [...KIT_BASE, 'kit/encoding'] },
+  'kit/release': { imports: [...KIT_BASE, 'platform/guard'], access: 'node' },
   'kit/codecs': { imports: ['sbe'] },
   'kit/host': {
     imports: [...KIT, 'platform/guard', 'protocol', 'cluster/protocol', 'cluster/files'],
@@ -111,7 +112,8 @@ const MODULES: Readonly<Record<string, Module>> = {
   'kit/testing': { imports: [...KIT, 'platform/guard', 'simulation', 'replay', 'kit/host', 'kit/client'] },
   kit: { imports: [...KIT, 'protocol', 'cluster/files', 'launch', 'kit/host', 'kit/client'] },
   launch: { imports: 'all', folders: 'loop thread', access: 'node' },
-  operations: { imports: 'all', folders: 'backup', access: 'node' },
+  operations: { imports: 'all', folders: 'backup', access: 'node', libraries: ['esbuild'] },
+  dev: { imports: 'all', access: 'node' },
   simulation: { imports: 'all', folders: 'transport archive cluster standby' },
   cli: { imports: 'all', folders: 'output doctor streams components cluster service', access: 'node' },
   '': { imports: 'all', access: 'node' },

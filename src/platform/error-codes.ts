@@ -98,6 +98,10 @@ export const ERROR_CODES = {
     'A client has read the messages of its driver too slowly, and some were overwritten.',
     'Poll the client more often. Connect again: it may have missed that a stream was added or removed.',
   ],
+  BUILD_FAILED: [
+    'The source of a service could not be bundled into a release, or failed while loading.',
+    'Fix the line that the message shows. A service cannot import I/O modules or native addons.',
+  ],
   CALL_SKIPPED: [
     'The members do not apply this call, because an operator has listed it in their files `skipped-calls`: its handler never returned.',
     'Correct the handler, and call again.',
@@ -441,6 +445,10 @@ export const ERROR_CODES = {
     'The counter that tells services how to recover is damaged, or there are more services than it can describe.',
     'Lower `serviceCount`, or restart the driver and the node.',
   ],
+  INVALID_RELEASE: [
+    'A release file is damaged, too long, or has a newer format.',
+    'Copy it again, or rebuild it with `aeron build`.',
+  ],
   INVALID_REQUEST: [
     'A request to a gateway has an invalid header or parameter, or has ended early.',
     'Correct what the message names.',
@@ -675,6 +683,10 @@ export const ERROR_CODES = {
   REENTRANT: [
     'The archive client was polled from within its own callback.',
     'Send requests from the callback, and wait for their answers after it.',
+  ],
+  RELEASE_LOAD_FAILED: [
+    'The code of a release threw an error or timed out while loading.',
+    'Fix the code outside the handlers that the stack trace shows, and deploy again.',
   ],
   REPLAY_FAILED: [
     'The log of the cluster cannot be replayed from or up to the position that it needs.',

@@ -7,6 +7,8 @@ interface ReplicatedCallback {
   readonly name: string;
   /** Whether it belongs to a service of aeron-ts/kit, which gets other advice. */
   readonly isOfKit: boolean;
+  /** The calls that are allowed to code in node_modules, which may then create promises too. */
+  readonly allowedToLibraries?: RegExp;
   /** The promises created by the callback, each with the error that says where; undefined if there are none. */
   promises: Array<{ readonly promise: Promise<unknown>; readonly error: AeronError }> | undefined;
 }
@@ -38,6 +40,12 @@ export function guarded<Given extends unknown[], Result>(
   callback: (...given: Given) => Result,
 ): (...given: Given) => Result {
   return guardedAs({ name, isOfKit: false, promises: undefined }, callback);
+}
+
+/** Guards the top-level code of a module. Libraries such as lodash read the clock or the environment there, to no effect. */
+export function guardedLoad<Result>(name: string, load: () => Result): Result {
+  const allowedToLibraries = /^(new )?(Date|Intl|Math|Promise|performance|process\.(env|cwd))\b/;
+  return guardedAs({ name, isOfKit: true, promises: undefined, allowedToLibraries }, load)();
 }
 
 function guardedAs<Given extends unknown[], Result>(
@@ -97,7 +105,7 @@ export function unguarded<Given extends unknown[], Result>(
  */
 export function refuse(call: string, instead: Advice, above: unknown, isRefusedToNode = false): void {
   const callers = unguarded(callersOf, above); // Formatting a stack trace may read source maps, so it runs without the guard.
-  if (isRefusedToNode || !isOfNode(callers[0])) {
+  if ((isRefusedToNode || !isOfNode(callers[0])) && !isAllowedToLibrary(call, callers)) {
     throw notDeterministic(`${call} was called`, instead, callers, above);
   }
 }
@@ -106,14 +114,17 @@ export function refuse(call: string, instead: Advice, above: unknown, isRefusedT
 export function notePromise(promise: Promise<unknown>): void {
   const { running } = guard;
   if (running !== undefined) {
-    const error = notDeterministic(
-      'a promise was made',
-      PROMISE_INSTEAD,
-      unguarded(callersOf, notePromise),
-      notePromise,
-    );
-    (running.promises ??= []).push({ promise, error });
+    const callers = unguarded(callersOf, notePromise);
+    if (!isAllowedToLibrary('Promise', callers)) {
+      const error = notDeterministic('a promise was made', PROMISE_INSTEAD, callers, notePromise);
+      (running.promises ??= []).push({ promise, error });
+    }
   }
+}
+
+function isAllowedToLibrary(call: string, callers: readonly string[]): boolean {
+  const caller = callers.find((each) => !isOfNode(each)) ?? '';
+  return guard.running?.allowedToLibraries?.test(call) === true && caller.includes('/node_modules/');
 }
 
 function notDeterministic(what: string, instead: Advice, callers: readonly string[], above: unknown): AeronError {
