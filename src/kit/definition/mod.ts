@@ -35,3 +35,12 @@ export type {
 } from './service-client.ts';
 export { DEFAULT_HISTORY, type Topic, topic } from './topic.ts';
 export { firstNewest, versionsOf } from './versions.ts';
+export {
+  type LiveQueries,
+  type QueryName,
+  WATCH,
+  type Watchable,
+  type WatchOptions,
+  type WithQueries,
+  watch,
+} from './watch.ts';
