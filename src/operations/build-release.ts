@@ -3,9 +3,10 @@ import { dirname, join } from 'node:path';
 import { messageOf } from '../agrona/internal.ts';
 import { type AnyService, versionsOf } from '../kit/definition/mod.ts';
 import { type Bundle, packRelease, type Release, runBundle } from '../kit/release/mod.ts';
-import { guarded, installGuard } from '../platform/guard/mod.ts';
+import { guardedLoad, installGuard } from '../platform/guard/mod.ts';
 import { AeronError } from '../platform/mod.ts';
-import { bundleService, errorAt } from './bundle-service.ts';
+import { bundleService } from './bundle-service.ts';
+import { errorAt } from './run-esbuild.ts';
 
 /** A frame with a relative path, which only frames of a release have. */
 const SOURCE_FRAME = /^ +at (?:.* \()?([^/(:][^(:]*):(\d+):(\d+)\)?$/gm;
@@ -51,7 +52,7 @@ export function packageRootOf(directory: string): string | undefined {
 function loadGuarded(bundle: Bundle, entry: string, root: string): AnyService[] {
   const uninstall = installGuard();
   try {
-    return guarded('the module', runBundle)(bundle);
+    return guardedLoad('the module', () => runBundle(bundle));
   } catch (cause) {
     throw new AeronError('BUILD_FAILED', describeLoadError(cause, entry, root));
   } finally {
