@@ -1,5 +1,5 @@
-/** The roles of credentials. */
-export const CREDENTIAL_ROLES = ['member', 'operator', 'client'] as const;
+/** The roles of credentials. Gateways and workers are clients that may also speak for users, or run effects. */
+export const CREDENTIAL_ROLES = ['member', 'operator', 'client', 'gateway', 'worker'] as const;
 export type CredentialRole = (typeof CREDENTIAL_ROLES)[number];
 
 /** The credential with which a cluster session was opened. */
@@ -10,7 +10,7 @@ export interface Identity {
   readonly custom: Uint8Array;
 }
 
-const PRINCIPAL = /^aeron:(member|operator|client):([\w.-]+)(?:\n|$)/;
+const PRINCIPAL = /^aeron:(member|operator|client|gateway|worker):([\w.-]+)(?:\n|$)/;
 const MAX_PREFIX_LENGTH = 128;
 
 /** Reads the principal of a cluster session. Returns undefined if the session was opened without a credential. */

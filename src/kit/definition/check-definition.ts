@@ -1,4 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
+import { ACCESS_NAMES } from './access.ts';
+import { checkNames } from './check-names.ts';
 import type { AnyService } from './service.ts';
 
 /**
@@ -6,6 +8,9 @@ import type { AnyService } from './service.ts';
  * for `await`, and `toJSON`.
  */
 const NAMES_OF_CLIENT = new Set(['follow', 'on', 'close', 'closed', 'then', 'toJSON']);
+
+const HANDLER_FIELDS = { access: true, when: true, input: true, output: true, rejections: true, handle: true };
+const TOPIC_FIELDS = { access: true, when: true, history: true };
 
 /** @throws AeronError INVALID_DEFINITION */
 export function checkDefinition(service: AnyService): void {
@@ -17,6 +22,13 @@ export function checkDefinition(service: AnyService): void {
   for (const [kind, handlers] of Object.entries({ commands, queries, timers })) {
     for (const [key, handler] of Object.entries(handlers)) {
       checkHandler(`${kind}.${key} of ${who}`, handler);
+      if (typeof handler !== 'function') {
+        check(
+          kind !== 'timers' || handler.access === undefined,
+          `timers.${key} of ${who} has an access rule, but clients cannot call timers; remove it`,
+        );
+        checkRule(`${kind}.${key} of ${who}`, handler, HANDLER_FIELDS);
+      }
       check(
         kind === 'timers' || !isNameOfClient(key),
         `${kind}.${key} of ${who} has a name that is reserved for members of the client; rename it`,
@@ -25,7 +37,9 @@ export function checkDefinition(service: AnyService): void {
   }
   const twice = Object.keys(queries).find((key) => Object.hasOwn(commands, key));
   check(twice === undefined, `'${twice}' of ${who} is a command and a query; rename one of them`);
-  for (const [key, { history }] of Object.entries(topics)) {
+  for (const [key, topic] of Object.entries(topics)) {
+    const { history } = topic;
+    checkRule(`topic '${key}' of ${who}`, topic, TOPIC_FIELDS);
     check(isCount(history), `history of topic '${key}' of ${who} is ${show(history)}; use a number from 1`);
   }
   for (const [key, step] of Object.entries(migrate)) {
@@ -35,6 +49,14 @@ export function checkDefinition(service: AnyService): void {
       `migrate[${key}] of ${who} is not a step to version ${version}; use functions for versions from 1 to ${version - 1}`,
     );
   }
+  check(
+    service.user === undefined || typeof service.user?.['~standard']?.validate === 'function',
+    `user of ${who} is not a validator; write user: user<Type>(), or use one that implements Standard Schema`,
+  );
+  check(
+    service.stateSchema === undefined || typeof service.stateSchema?.['~standard']?.validate === 'function',
+    `stateSchema of ${who} is not a validator; use one that implements Standard Schema, such as zod's`,
+  );
   checkPrevious(service);
   for (const [key, limit] of Object.entries(limits)) {
     check(isCount(limit), `limits.${key} of ${who} is ${show(limit)}; use a number from 1`);
@@ -61,14 +83,35 @@ function checkPrevious({ name, version, previous }: AnyService): void {
   );
 }
 
+function checkRule(what: string, rule: { readonly access?: unknown; readonly when?: unknown }, fields: object): void {
+  const { access, when } = rule;
+  if (!('access' in rule) && typeof when !== 'function') {
+    return;
+  }
+  const names = ACCESS_NAMES.map(show).join(', ');
+  check(
+    ACCESS_NAMES.some((name) => name === access) || (typeof access === 'string' && /^client:[\w.-]+$/.test(access)),
+    `access of ${what} is ${show(access)}; use ${names} or 'client:<name>', and put conditions in \`when\``,
+  );
+  // A misspelt or undefined condition would admit too many.
+  checkNames(what, rule, fields, 'INVALID_DEFINITION');
+  check(
+    !('when' in rule) || (typeof when === 'function' && when.constructor.name === 'Function'),
+    `when of ${what} is not a synchronous function; write when: (state, input, ctx) => true or false`,
+  );
+}
+
 function checkHandler(what: string, handler: unknown): void {
-  const checked = handler as { input?: { '~standard'?: { validate?: unknown } }; handle?: unknown } | undefined;
+  const checked = handler as
+    | { input?: { '~standard'?: { validate?: unknown } }; handle?: unknown; access?: unknown }
+    | undefined;
   const handle = typeof handler === 'function' ? handler : checked?.handle;
   check(
     typeof handle === 'function',
     `${what} is not a handler; write a function, or { input: validator, handle: function }`,
   );
-  const hasValidator = handle === handler || typeof checked?.input?.['~standard']?.validate === 'function';
+  const needsNone = handle === handler || (checked?.access !== undefined && !('input' in checked));
+  const hasValidator = needsNone || typeof checked?.input?.['~standard']?.validate === 'function';
   check(hasValidator, `input of ${what} is not a validator; use one that implements Standard Schema, such as zod's`);
   const kind = handle?.constructor.name;
   check(

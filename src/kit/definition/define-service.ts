@@ -1,6 +1,7 @@
+import type { Access, AnyUser, User } from './access.ts';
 import { checkDefinition } from './check-definition.ts';
 import { checkNames } from './check-names.ts';
-import type { CheckedHandler, Context, Handle, Validator } from './handler.ts';
+import type { CheckedHandler, Context, GuardedHandler, Handle, Validator } from './handler.ts';
 import type { AnyService, Definition, Service, ServiceLimits } from './service.ts';
 import type { Topic } from './topic.ts';
 
@@ -21,6 +22,7 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
   name: true,
   version: true,
   state: true,
+  stateSchema: true,
   commands: true,
   queries: true,
   timers: true,
@@ -29,6 +31,7 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
   previous: true,
   limits: true,
   hidden: true,
+  user: true,
 };
 
 /**
@@ -39,6 +42,19 @@ type Handlers<State, Outputs, Ctx> = {
   // biome-ignore lint/suspicious/noExplicitAny: a plain function declares the type of its own input
   readonly [Name in keyof Outputs]: Handle<State, any, Ctx> | CheckedHandler<State, Outputs[Name], Ctx>;
 };
+
+/** Commands and queries can also have access rules, which decide whether `ctx.user` may be undefined. */
+type Calls<State, Outputs, Ctx, Who, MaybeUser = Ctx & { readonly user?: Who | undefined }> = {
+  readonly [Name in keyof Outputs]:
+    | Unguarded<State, MaybeUser>
+    | CheckedHandler<State, Outputs[Name], MaybeUser>
+    | GuardedHandler<State, Outputs[Name], MaybeUser, Exclude<Access, 'user'>>
+    | GuardedHandler<State, Outputs[Name], Ctx & { readonly user: Who }, 'user'>;
+};
+
+/** The compiler selects an alternative by `access` only if all of them declare it. */
+// biome-ignore lint/suspicious/noExplicitAny: a plain function declares the type of its own input
+type Unguarded<State, Ctx> = Handle<State, any, Ctx> & { readonly access?: undefined };
 
 /**
  * The payloads of timers, by name. The compiler reads a definition from top to bottom, and knows the names of all timers at
@@ -97,19 +113,23 @@ export function defineService<
   // biome-ignore-end lint/complexity/noBannedTypes: without queries there are none
   TimerNames extends PropertyKey = keyof Timers,
   EarlierTimers = unknown,
+  Who extends User = User,
+  GivenUser = AnyUser,
 >(
   definition: Definition<
     State,
-    Handlers<State, CommandInputs, Context<Payloads<TimerNames, EarlierTimers>, Messages<Topics>>> & Commands,
-    Handlers<State, QueryInputs, Context> & Queries,
+    Calls<State, CommandInputs, Context<Payloads<TimerNames, EarlierTimers>, Messages<Topics>>, NoInfer<Who>> &
+      Commands,
+    Calls<State, QueryInputs, Context, NoInfer<Who>> & Queries,
     Handlers<State, TimerInputs, Context<Payloads<TimerNames>, Messages<Topics>>> &
       Timers & { readonly [Name in TimerNames]?: unknown } & {
         readonly [Name in keyof EarlierTimers]: EarlierTimers[Name];
       },
     Topics,
-    Version
+    Version,
+    Validator<Who, GivenUser>
   >,
-): Service<State, Commands, Queries, Timers, Topics> {
+): Service<State, Commands, Queries, Timers, Topics, GivenUser> {
   const service = {
     version: 1,
     queries: {},
@@ -123,5 +143,5 @@ export function defineService<
   checkNames('a definition', definition, FIELDS, 'INVALID_DEFINITION');
   checkNames(`limits of service '${definition.name}'`, definition.limits ?? {}, DEFAULT_LIMITS, 'INVALID_DEFINITION');
   checkDefinition(service as unknown as AnyService);
-  return Object.freeze(service) as unknown as Service<State, Commands, Queries, Timers, Topics>;
+  return Object.freeze(service) as unknown as Service<State, Commands, Queries, Timers, Topics, GivenUser>;
 }

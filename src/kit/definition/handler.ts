@@ -1,3 +1,4 @@
+import type { Access, User } from './access.ts';
 import type { Duration } from './duration.ts';
 
 /**
@@ -17,6 +18,8 @@ export interface Context<Timers = AnyNames, Topics = AnyNames> {
   random(): number;
   /** The client that made the call; undefined in timers. */
   readonly caller: Caller | undefined;
+  /** The end user on whose behalf the call was made; undefined for visitors, programs and timers. */
+  readonly user?: User | undefined;
 
   /** Schedules the timer `timer` of the definition to run once, after `delay`. */
   after<Name extends string, Payload, Table = Timers>(
@@ -85,6 +88,8 @@ export interface Caller {
   readonly clientId: number;
   /** The authenticated principal of the client, as encoded by the cluster's authenticator; empty without one. */
   readonly principal: Uint8Array;
+  /** The option `user` of the call, before validation: null for an anonymous visitor. Handlers use `ctx.user`. */
+  readonly user?: User | null | undefined;
 }
 
 /** A handler: changes or reads the state, and returns plain data. If it throws, all its changes are rolled back. */
@@ -94,6 +99,7 @@ export type Handle<State, Input, Ctx = Context> = (state: State, input: Input, c
  * A handler whose input is validated, and possibly transformed, by a Standard Schema validator such as zod, valibot or arktype.
  */
 export interface CheckedHandler<State, Input, Ctx = Context> {
+  readonly access?: undefined;
   readonly input: Validator<Input>;
   /** Describes the result in the gateway's OpenAPI document. Results are not validated. */
   readonly output?: Validator;
@@ -102,8 +108,22 @@ export interface CheckedHandler<State, Input, Ctx = Context> {
   readonly handle: Handle<State, Input, Ctx>;
 }
 
+/** A command or query with an access rule. Its validator is optional. */
+export interface GuardedHandler<State, Input, Ctx = Context, Who extends Access = Access>
+  extends Pick<CheckedHandler<State, Input>, 'output' | 'rejections'> {
+  /** Who may call it. Once a service has any rule, its commands, queries and topics without one are denied. */
+  readonly access: Who;
+  readonly input?: Validator<Input>;
+  /** A further condition, checked after the input is validated. The call is denied unless it returns true. */
+  readonly when?: (state: State, input: Declared<Input>, context: Ctx) => boolean | undefined;
+  readonly handle: Handle<State, Declared<Input>, Ctx>;
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: without a validator, a function declares the type of its own input
+type Declared<Input> = unknown extends Input ? any : Input;
+
 // biome-ignore lint/suspicious/noExplicitAny: stands for every handler, whatever its state and input
-export type AnyHandler = Handle<any, any> | CheckedHandler<any, any>;
+export type AnyHandler = Handle<any, any> | CheckedHandler<any, any> | GuardedHandler<any, any, any>;
 
 /** A validator that implements version 1 of https://standardschema.dev. It must be synchronous. */
 export interface Validator<Output = unknown, Input = unknown> {

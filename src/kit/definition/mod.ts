@@ -4,6 +4,7 @@
  * The definition of a service: its state, commands, queries, timers and topics. Members and clients derive their types
  * from it. This module loads neither the code of members nor that of clients.
  */
+export { type Access, type AnyUser, accessOf, hasAccessRules, isPublic, type User, user } from './access.ts';
 export { CallError } from './call-error.ts';
 export { isNameOfClient } from './check-definition.ts';
 export { checkNames } from './check-names.ts';
@@ -32,6 +33,7 @@ export type {
   ServiceClient,
   TopicGap,
   TopicReset,
+  UserOf,
 } from './service-client.ts';
 export { DEFAULT_HISTORY, type Topic, topic } from './topic.ts';
 export { firstNewest, versionsOf } from './versions.ts';

@@ -1,5 +1,7 @@
+import type { AnyUser } from './access.ts';
 import type { Service } from './service.ts';
 import type { Topic } from './topic.ts';
+import type { WithQueries } from './watch.ts';
 
 /**
  * A client of a service, with a method for each command and query.
@@ -9,44 +11,53 @@ import type { Topic } from './topic.ts';
  */
 export type ServiceClient<Defined> =
   Defined extends Service<infer _State, infer Commands, infer Queries, infer _Timers, infer Topics>
-    ? Calls<Commands> & Calls<Queries> & ClientMembers<Topics>
+    ? Calls<Commands, UserOf<Defined>> &
+        Calls<Queries, UserOf<Defined>> &
+        ClientMembers<Topics> &
+        WithQueries<keyof Queries>
     : never;
 
-/** The queries of a service, as methods without options. */
+/** A user of a service, as callers pass it. */
+export type UserOf<Defined> =
+  Defined extends Service<unknown, unknown, unknown, unknown, unknown, infer Given extends AnyUser> ? Given : AnyUser;
+
+/** The queries of a service, as methods whose only option is `user`. */
 export type QueriesOf<Defined> =
   Defined extends Service<infer _State, infer _Commands, infer Queries, infer _Timers, infer _Topics>
-    ? { readonly [Name in keyof Queries]: WithoutOptions<Call<Queries[Name]>> }
+    ? { readonly [Name in keyof Queries]: Call<Queries[Name], Pick<CallOptions<UserOf<Defined>>, 'user'>> }
     : never;
 
-type WithoutOptions<Method> = Method extends (input: infer Input) => infer Result
-  ? undefined extends Input
-    ? (input?: Input) => Result
-    : (input: Input) => Result
-  : never;
+type Calls<Handlers, Who> = { readonly [Name in keyof Handlers]: Call<Handlers[Name], CallOptions<Who>> };
 
-type Calls<Handlers> = { readonly [Name in keyof Handlers]: Call<Handlers[Name]> };
-
-type Call<Handler> = Handler extends {
+type Call<Handler, Options> = Handler extends {
   readonly input: { readonly '~standard': infer Standard };
   readonly handle: infer Handle;
 }
   ? CallOf<
       Standard extends { readonly types?: { readonly input: infer Input } | undefined } ? Input : unknown,
-      ResultOf<Handle>
+      ResultOf<Handle>,
+      Options
     >
   : Handler extends (...parameters: infer Parameters) => infer Result
-    ? CallOf<Parameters extends readonly [unknown, infer Input, ...unknown[]] ? Input : undefined, Result>
-    : never;
+    ? CallOf<Parameters extends readonly [unknown, infer Input, ...unknown[]] ? Input : undefined, Result, Options>
+    : Handler extends { readonly handle: infer Handle }
+      ? Call<Handle, Options>
+      : never;
 
 // biome-ignore lint/suspicious/noExplicitAny: stands for every function
 type ResultOf<Handle> = Handle extends (...parameters: any) => infer Result ? Result : never;
 
 /** Makes the input optional if it may be undefined. */
-type CallOf<Input, Result> = undefined extends Input
-  ? (input?: Input, options?: CallOptions) => Promise<Result>
-  : (input: Input, options?: CallOptions) => Promise<Result>;
+type CallOf<Input, Result, Options> = undefined extends Input
+  ? (input?: Input, options?: Options) => Promise<Result>
+  : (input: Input, options?: Options) => Promise<Result>;
 
-export interface CallOptions {
+export interface CallOptions<Who = AnyUser> {
+  /**
+   * The end user on whose behalf the call is made, or null for an anonymous visitor. Without it, the program calls on its own
+   * behalf. In a secured cluster, only gateways and operators may name a user.
+   */
+  readonly user?: Who | null | undefined;
   /** Cancels the call, which then rejects with a CallError. Its `outcome` says whether the call may still be applied. */
   readonly signal?: AbortSignal;
   /**
@@ -78,7 +89,7 @@ type MessageOf<Topics, Name> = Name extends keyof Topics
     : unknown
   : unknown;
 
-export interface FollowOptions {
+export interface FollowOptions extends Pick<CallOptions, 'user'> {
   /**
    * The `cursor` or the number of the last message that the program has processed; the subscription starts with the next one. 0 starts
    * with the oldest message that the service still keeps, and calls `onGap` if that is not the first one ever

@@ -1,8 +1,8 @@
-import type { AnyHandler } from './handler.ts';
+import type { AnyHandler, Validator } from './handler.ts';
 import type { Topic } from './topic.ts';
 
 /** The definition of a service, as passed to `defineService`. */
-export interface Definition<State, Commands, Queries, Timers, Topics, Version extends number> {
+export interface Definition<State, Commands, Queries, Timers, Topics, Version extends number, Users> {
   /** The name of the service. Clients and snapshots of a service with another name are refused. */
   readonly name: string;
   /**
@@ -14,6 +14,10 @@ export interface Definition<State, Commands, Queries, Timers, Topics, Version ex
    * value from here as well.
    */
   readonly state: () => State;
+  /** A Standard Schema that the whole state must match before the cluster switches to this code. */
+  readonly stateSchema?: Validator | undefined;
+  /** The type of `ctx.user`: `user<Type>()`, or a validator that each user must pass. See docs/build/users.md. */
+  readonly user?: Users;
   /** Handlers that may change the state. All members run them, one at a time and in the same order. */
   readonly commands: Commands;
   /** Handlers that only read the state. A query sees the effects of every call answered before it. */
@@ -89,7 +93,14 @@ export interface ServiceLimits {
 }
 
 /** A defined service: its handlers as given, and defaults for everything else. */
-export interface Service<State = unknown, Commands = unknown, Queries = unknown, Timers = unknown, Topics = unknown> {
+export interface Service<
+  State = unknown,
+  Commands = unknown,
+  Queries = unknown,
+  Timers = unknown,
+  Topics = unknown,
+  GivenUser = unknown,
+> {
   readonly name: string;
   readonly version: number;
   readonly state: () => State;
@@ -101,6 +112,8 @@ export interface Service<State = unknown, Commands = unknown, Queries = unknown,
   readonly previous?: Service | undefined;
   readonly limits: ServiceLimits;
   readonly hidden: readonly string[];
+  readonly stateSchema?: Validator | undefined;
+  readonly user?: Validator<unknown, GivenUser> | undefined;
 }
 
 /** Any service, whatever the types of its state and handlers. */

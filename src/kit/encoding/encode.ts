@@ -1,4 +1,3 @@
-import type { KeyedName } from './call-batch.ts';
 import {
   ARRAY,
   BYTES,
@@ -73,7 +72,7 @@ export function encodePair(first: number, value: unknown, name: string): Uint8Ar
 }
 
 /** Encodes `[name, input]`. The input may be nested one level less deeply, because a batch of calls is decoded as a whole. */
-export function encodeCall(name: string | KeyedName, input: unknown): Uint8Array {
+export function encodeCall(name: string | readonly unknown[], input: unknown): Uint8Array {
   return encoded(name, input, 'input', '', COPY, 2);
 }
 

@@ -24,6 +24,7 @@
  *
  * Changes in format 5:
  *
+ * - A call may name an end user, who then owns its idempotency key.
  * - Client ids depend on cluster time, so that a restored log does not assign the ids of the lost one again.
  * - The order of properties in the input does not count when a call is compared with the first one of its idempotency key.
  * - Validator issues, rejections and failures have a maximum length.

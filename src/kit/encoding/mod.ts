@@ -48,3 +48,11 @@ export { type ServiceFacts, timelineOf, type UpgradeFacts } from './service-fact
 export { areEqual, difference, show } from './show.ts';
 export { decodeSkipMessage, encodeSkipMessage, isPlace, type SkipMessage } from './skip-messages.ts';
 export { unorderedHashOf } from './unordered-hash.ts';
+export {
+  checkUser,
+  encodeCallFor,
+  isUserName,
+  parseSubscription,
+  subscriptionName,
+  type TopicRefusal,
+} from './users.ts';

@@ -2,7 +2,7 @@ import { AeronError, printable } from '../../agrona/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 
 /** Identifies one issued credential: 'role:name:serial'. */
-export const CREDENTIAL_ID = /^(?:member|operator|client):[\w.-]{1,40}:[\da-f]{12}$/;
+export const CREDENTIAL_ID = /^(?:member|operator|client|gateway|worker):[\w.-]{1,40}:[\da-f]{12}$/;
 export const MEMBER_ID = 'member:member:000000000000';
 export const CREDENTIALS_FORMAT = 'aeron-credentials-1';
 /** The new one and the old one, during a rotation. */
