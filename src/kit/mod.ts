@@ -21,6 +21,7 @@
 export type { LogFields, Logger, LogOptions } from '../launch/internal.ts';
 export { connect } from './connect.ts';
 export {
+  type Access,
   CallError,
   type CallOptions,
   type ClientEvents,
@@ -37,6 +38,9 @@ export {
   type TopicGap,
   type TopicReset,
   topic,
+  type User,
+  type UserOf,
+  user,
   type Validator,
 } from './definition/mod.ts';
 export type { ServedMember, ServeOptions } from './launch-member.ts';

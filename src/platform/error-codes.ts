@@ -314,7 +314,7 @@ export const ERROR_CODES = {
     'Restart the member, which then copies a snapshot. `serve()` does so automatically.',
   ],
   FORBIDDEN_CALL: [
-    'The function `authorize` of a gateway has refused a request.',
+    'An access rule of the service, or `authorize` of a gateway, has refused a request, or the client may not speak for users.',
     'Send the credentials that it asks for.',
   ],
   FORBIDDEN_ORIGIN: [
@@ -476,6 +476,10 @@ export const ERROR_CODES = {
   INVALID_TERM_LENGTH: [
     'A term length is not a power of two, or beyond its limits.',
     'Use a power of two from 64k to 1g, in the channel or in `aeron.term.buffer.length`.',
+  ],
+  INVALID_USER: [
+    'The user of a call has no valid `id`, is too large, or does not match `user` of the definition.',
+    'Correct what `authenticate` of the gateway returns.',
   ],
   INVARIANT_BROKEN: [
     'A simulation has found a violated invariant.',
@@ -849,6 +853,10 @@ export const ERROR_CODES = {
     'Nothing: no position that the archive had acknowledged is lost.',
   ],
   UNALIGNED: ['A buffer does not begin at a multiple of 8 bytes.', 'Copy the bytes, or choose another offset.'],
+  UNAUTHENTICATED: [
+    'A call or subscription needs a user, or the login is invalid or has expired.',
+    'Log in, or refresh the token, and try again.',
+  ],
   UNAUTHORISED_ACTION: [
     'The client is not authorised to send this request to the archive.',
     'Use other credentials, or change `authorisationServiceSupplier` of the archive.',
@@ -927,6 +935,10 @@ export const ERROR_CODES = {
   UPGRADE_FAILED: [
     'A service does not switch to its next version: the migration has failed, or the members have different definitions. The old version continues.',
     'Correct what the message names, and replace the members again; or go back to the old program.',
+  ],
+  USERS_UNAVAILABLE: [
+    'A call names a user, and the log of the cluster still has a format without users. The call was not applied.',
+    'Update aeron-ts on all members. The log gets the new format an hour after they have applied the next command.',
   ],
   WRONG_CLUSTER: [
     'Another cluster answers at the addresses to which a client was connected.',
