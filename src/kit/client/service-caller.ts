@@ -2,7 +2,7 @@ import { type AeronError, SECOND_NS } from '../../agrona/internal.ts';
 import { type ClusterClient, SessionState } from '../../cluster/client/mod.ts';
 import type { Platform, ScheduledCall } from '../../platform/mod.ts';
 import { CallError, type CallOptions, type ClientEvents, type FollowOptions, Rejection } from '../definition/mod.ts';
-import { encodeCall, isIdempotencyKey, MAX_KEY_LENGTH, type ServiceFacts } from '../encoding/mod.ts';
+import { encodeCallFor, isIdempotencyKey, MAX_KEY_LENGTH, type ServiceFacts } from '../encoding/mod.ts';
 import { type Call, Calls, type Outcome } from './calls.ts';
 import { FollowedTopics, type TopicMessages } from './followed-topics.ts';
 import * as Messages from './messages.ts';
@@ -141,10 +141,16 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       }
       const isQuery = this.#queries.includes(name);
       const key = isQuery ? undefined : options?.idempotencyKey;
-      const bytes = this.#encoded(name, input, key);
+      const user = options?.user;
+      const bytes = this.#encoded(name, input, key, user);
       const traced = tracing(resolve, reject);
       const fail = this.#awaitedVersion === undefined ? traced : this.#explainingVersion(name, traced);
-      const call = { bytes, isQuery, resolve, reject: key === undefined ? fail : explainingKeys(fail) };
+      const call = {
+        bytes,
+        isQuery,
+        resolve,
+        reject: key === undefined && !user ? fail : explainingFormat(fail, Boolean(user)),
+      };
       this.#calls.add(signal === undefined ? call : this.#cancellable(call, signal));
       this.#pumpSoon();
     });
@@ -261,8 +267,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     return this.#platform.clock.nanoTime();
   }
 
-  #encoded(name: string, input: unknown, key: string | undefined): Uint8Array {
-    const bytes = encodedCall(name, input, key);
+  #encoded(name: string, input: unknown, key: string | undefined, user: CallOptions['user']): Uint8Array {
+    const bytes = encodedCall(name, input, key, user);
     const maxMessageLength = this.#maxMessageLength;
     if (bytes.length + Messages.OVERHEAD > maxMessageLength) {
       throw new CallError(
@@ -465,7 +471,7 @@ function tracing(resolve: (result: unknown) => void, reject: (error: unknown) =>
   return (error) => rejectWithCaller(error, resolve, reject);
 }
 
-function encodedCall(name: string, input: unknown, key: string | undefined): Uint8Array {
+function encodedCall(name: string, input: unknown, key: string | undefined, user: CallOptions['user']): Uint8Array {
   if (key !== undefined && !isIdempotencyKey(key)) {
     const given = typeof key === 'string' ? `has ${(key as string).length} characters` : 'is not text';
     throw new CallError(
@@ -475,21 +481,21 @@ function encodedCall(name: string, input: unknown, key: string | undefined): Uin
     );
   }
   try {
-    return encodeCall(key === undefined ? name : [name, key], input);
+    return encodeCallFor(user, name, input, key);
   } catch (cause) {
     const { code = 'NOT_PLAIN_DATA', message } = cause as AeronError;
     throw new CallError(code, `'${name}' was not called: ${message}`, { outcome: 'not applied', cause });
   }
 }
 
-/** Explains the failure with which a log before format 3 answers a call with a key. */
-function explainingKeys(reject: (error: unknown) => void): (error: unknown) => void {
+/** Explains the failure with which a log of an older format answers a call with a key or a user. */
+function explainingFormat(reject: (error: unknown) => void, hasUser: boolean): (error: unknown) => void {
   return (error) =>
     reject(
       error instanceof CallError && error.code === 'MALFORMED_MESSAGE'
         ? new CallError(
-            'KEYS_UNAVAILABLE',
-            'the cluster does not take idempotency keys yet; it does an hour after aeron-ts was updated on its last member',
+            hasUser ? 'USERS_UNAVAILABLE' : 'KEYS_UNAVAILABLE',
+            `the cluster does not take ${hasUser ? 'users' : 'idempotency keys'} yet; it does an hour after aeron-ts was updated on its last member`,
             { outcome: 'not applied', cause: error },
           )
         : error,

@@ -1,10 +1,10 @@
 import { AeronError } from '../../platform/mod.ts';
-import type { ClientMembers } from './service-client.ts';
+import type { CallOptions, ClientMembers } from './service-client.ts';
 
 /** The key of the method behind `watch`. It is a symbol, so that it cannot collide with the name of a handler. */
 export const WATCH: unique symbol = Symbol.for('aeron-ts.watch');
 
-export interface WatchOptions {
+export interface WatchOptions extends Pick<CallOptions, 'user'> {
   /** Aborts the iteration, which then throws the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
 }
