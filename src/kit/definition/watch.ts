@@ -34,9 +34,13 @@ export type LiveQueries<Client> = { readonly [Name in QueryName<Client>]: LiveQu
 
 type LiveQuery<Method> = Method extends (...parameters: infer Given) => infer Result
   ? undefined extends Given[0]
-    ? (input?: Given[0], options?: WatchOptions) => AsyncIterableIterator<Awaited<Result>, undefined>
-    : (input: Given[0], options?: WatchOptions) => AsyncIterableIterator<Awaited<Result>, undefined>
+    ? (input?: Given[0], options?: OptionsOf<Given[1]>) => AsyncIterableIterator<Awaited<Result>, undefined>
+    : (input: Given[0], options?: OptionsOf<Given[1]>) => AsyncIterableIterator<Awaited<Result>, undefined>
   : never;
+
+/** The options of the call, such as its typed `user`. */
+type OptionsOf<Options> = Pick<WatchOptions, 'signal'> &
+  ([Extract<Options, object>] extends [never] ? unknown : Omit<Extract<Options, object>, 'signal' | 'idempotencyKey'>);
 
 /**
  * Returns the queries of a client as live queries. Each yields its current result, and then the latest one after every change:
