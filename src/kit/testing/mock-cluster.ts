@@ -1,19 +1,28 @@
+import { encodePrincipal } from '../../agrona/internal.ts';
 import { guarded, installGuard, unguarded } from '../../platform/guard/mod.ts';
 import { type Outcome, settle } from '../client/mod.ts';
 import {
   type AnyService,
+  type CallOptions,
   type ClientMembers,
   type Duration,
   durationMs,
   type Service,
   type ServiceClient,
 } from '../definition/mod.ts';
-import { decode, encode } from '../encoding/mod.ts';
-import { type Answers, type Client, initialStateOf, type LogEntry, ServiceCore, type Timer } from '../host/mod.ts';
+import { decode, encodeCallFor } from '../encoding/mod.ts';
+import {
+  type Answers,
+  type Client,
+  initialStateOf,
+  type LogEntry,
+  type Sender,
+  ServiceCore,
+  type Timer,
+} from '../host/mod.ts';
 
 /** The initial cluster time: 1 January 2026. */
 const START_MS = Date.UTC(2026, 0, 1);
-const SENDER = { id: 1, encodedPrincipal: new Uint8Array(0) };
 
 /** The commands and queries of a service as synchronous methods, together with the members of `MockMembers`. */
 export type MockCluster<Defined> = MockCalls<ServiceClient<Defined>> & MockMembers<StateOf<Defined>>;
@@ -22,16 +31,22 @@ export type StateOf<Defined> =
   Defined extends Service<infer State, infer _Commands, infer _Queries, infer _Timers, infer _Topics> ? State : never;
 
 type MockCalls<Client> = {
-  readonly [Name in Exclude<keyof Client, keyof ClientMembers<unknown> | keyof MockMembers<unknown>>]: MockCall<
-    Client[Name]
-  >;
+  readonly [Name in Exclude<
+    keyof Client,
+    symbol | keyof ClientMembers<unknown> | keyof MockMembers<unknown>
+  >]: MockCall<Client[Name]>;
 };
 
 type MockCall<Call> = Call extends (...parameters: infer Parameters) => Promise<infer Result>
   ? Parameters extends readonly [infer Input, ...unknown[]]
-    ? (input: Input) => Result
-    : (input?: Parameters[0]) => Result
+    ? (input: Input, options?: MockCallOptions<Parameters[1]>) => Result
+    : (input?: Parameters[0], options?: MockCallOptions<Parameters[1]>) => Result
   : never;
+
+/** The options of a real call, and the caller's credential, such as 'client:billing'. A number is ignored, so `inputs.map(mock.add)` works. */
+type MockCallOptions<Options = CallOptions> =
+  | (Omit<NonNullable<Options>, 'signal'> & { readonly credential?: string })
+  | number;
 
 /** Members of a mock cluster, besides the methods of its service. */
 export interface MockMembers<State> {
@@ -46,7 +61,7 @@ export interface MockMembers<State> {
   /** The messages in the history of a topic, oldest first. */
   published(topic: string): unknown[];
   /** Calls a command or a query by name, for names that clash with the members of this interface. */
-  call(name: string, input?: unknown): unknown;
+  call(name: string, input?: unknown, options?: MockCallOptions): unknown;
 }
 
 export interface MockTimer {
@@ -79,7 +94,7 @@ export function mockCluster<Defined>(service: Defined): MockCluster<Defined> {
   const mock = new Mock(service as AnyService);
   for (const name of [...Object.keys(commands), ...Object.keys(queries)]) {
     if (!(name in mock)) {
-      const value = (input?: unknown) => mock.call(name, input);
+      const value = (input?: unknown, options?: MockCallOptions) => mock.call(name, input, options);
       Object.defineProperty(mock, name, { value, configurable: true, writable: true });
     }
   }
@@ -110,7 +125,8 @@ class Mock implements MockMembers<unknown> {
   now = START_MS;
   readonly #core: ServiceCore;
   #position = 0;
-  #clientId = 0;
+  /** By principal. */
+  readonly #clientIds = new Map<string, number>();
   #failure: unknown;
 
   constructor(service: AnyService) {
@@ -131,11 +147,13 @@ class Mock implements MockMembers<unknown> {
     return [...this.#core.timers].sort((a, b) => a.deadlineMs - b.deadlineMs || a.id - b.id).map(shown);
   }
 
-  call(name: string, input?: unknown): unknown {
+  call(name: string, input?: unknown, options?: MockCallOptions): unknown {
+    const { user, idempotencyKey, credential } = typeof options === 'object' ? options : {};
+    const sender = senderOf(credential);
     const entry = this.#nextEntry();
-    const client = this.#client(entry);
+    const client = this.#client(entry, sender);
     const firstSequence = client.applied + 1;
-    const calls = [decode(encode([name, input]), true)];
+    const calls = [decode(encodeCallFor(user, name, input, idempotencyKey), true)];
     let outcome: Outcome | undefined;
     const batch = { clientId: client.id, firstSequence, acknowledged: client.applied, calls };
     const answers: Answers = {
@@ -145,7 +163,7 @@ class Mock implements MockMembers<unknown> {
       sendResumeFrom() {},
       sendClientUnknown() {},
     };
-    asMember(() => this.#core.call(batch, SENDER, entry, answers));
+    asMember(() => this.#core.call(batch, sender, entry, answers));
     this.#throwFailure();
     let result: unknown;
     settle(
@@ -181,14 +199,13 @@ class Mock implements MockMembers<unknown> {
   }
 
   /** Returns the client that makes the calls. If the service has forgotten it after a long silence, a new one is opened. */
-  #client({ position }: LogEntry): Client {
+  #client({ position }: LogEntry, { id, encodedPrincipal }: Sender): Client {
     const { clients } = this.#core;
-    const { id, encodedPrincipal } = SENDER;
-    const known = clients.hear(this.#clientId, encodedPrincipal, this.now);
+    const known = clients.hear(this.#clientIds.get(encodedPrincipal.join()) ?? 0, encodedPrincipal, this.now);
     if (known !== undefined) {
       return known;
     }
-    this.#clientId = position;
+    this.#clientIds.set(encodedPrincipal.join(), position);
     clients.open(position, id, encodedPrincipal, this.now);
     return clients.hear(position, encodedPrincipal, this.now)!;
   }
@@ -205,6 +222,10 @@ class Mock implements MockMembers<unknown> {
       throw failure;
     }
   }
+}
+
+function senderOf(credential: string | undefined): Sender {
+  return { id: 1, encodedPrincipal: credential === undefined ? new Uint8Array(0) : encodePrincipal(credential) };
 }
 
 function shown({ name, payload, key, deadlineMs, intervalMs }: Timer): MockTimer {

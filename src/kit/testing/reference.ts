@@ -1,7 +1,7 @@
 import { messageOf } from '../../agrona/internal.ts';
 import { unguarded } from '../../platform/guard/mod.ts';
 import { InvariantError } from '../../simulation/internal.ts';
-import type { AnyHandler, AnyService, Context } from '../definition/mod.ts';
+import { type AnyHandler, type AnyService, accessOf, type Context } from '../definition/mod.ts';
 import type { LogFormat } from '../encoding/mod.ts';
 import {
   type ClientMessage,
@@ -176,14 +176,15 @@ export class Reference {
     const service = define();
     const renewed = (kind: 'commands' | 'queries' | 'timers') =>
       Object.fromEntries(
-        Object.keys(service[kind]).map((name) => [
-          name,
-          (state: unknown, input: unknown, context: Context) => {
+        Object.keys(service[kind]).map((name) => {
+          const handle = (state: unknown, input: unknown, context: Context) => {
             this.#check();
             this.#unchecked = kind === 'queries' ? undefined : `${kind.slice(0, -1)} ${name}`;
             return run(define()[kind][name] as AnyHandler, state, input, context);
-          },
-        ]),
+          };
+          const access = accessOf(service[kind][name]);
+          return [name, access === undefined ? handle : { access, handle }];
+        }),
       );
     return { ...service, commands: renewed('commands'), queries: renewed('queries'), timers: renewed('timers') };
   }

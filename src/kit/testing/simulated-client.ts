@@ -62,7 +62,7 @@ export class SimulatedClient {
     for (const name of [...Object.keys(service.commands), ...Object.keys(service.queries)]) {
       const isQuery = Object.hasOwn(service.queries, name);
       members[name] = (input?: unknown, options?: CallOptions) => {
-        const text = `${this.name} calls ${name}(${input === undefined ? '' : show(input)})`;
+        const text = `${this.name} calls ${name}(${input === undefined ? '' : show(input)})${options?.user ? ` as ${options.user.id}` : ''}`;
         const operation: Operation = { name, text, isQuery, invokedNs: this.#world.now, returnedNs: Infinity };
         sent.operations.push(operation);
         this.#tell(text);

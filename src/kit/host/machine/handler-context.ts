@@ -6,6 +6,7 @@ import {
   type Duration,
   durationMs,
   type TimerOptions,
+  type User,
 } from '../../definition/mod.ts';
 import { encode, hashOf, type LogFormat } from '../../encoding/mod.ts';
 import { SeededRandom } from './random.ts';
@@ -40,6 +41,8 @@ const TWO_32 = 2 ** 32;
 export class HandlerContext implements Context {
   readonly now: number;
   readonly caller: Caller | undefined;
+  /** Set when the caller is admitted. */
+  user: User | undefined = undefined;
   readonly #effects: Effects;
   readonly #entry: LogEntry;
   /** The index of this run among those of the log entry. */

@@ -1,15 +1,18 @@
 import { messageOf } from '../../../agrona/internal.ts';
 import { guardedPart, ignoringRejections } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
-import { type AnyHandler, type AnyService, type Context, Rejection } from '../../definition/mod.ts';
+import { type Access, type AnyHandler, type AnyService, type Context, Rejection } from '../../definition/mod.ts';
 import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { AccessDenied, admit, isGranted, ruleOf } from './access.ts';
+import type { HandlerContext } from './handler-context.ts';
 import { addResult, failureOf, rejectionOf } from './outcome-encoding.ts';
 import type { OutcomeList } from './outcome-list.ts';
 import { validated } from './validation.ts';
 
 /** A handler with its validator, ready to be called. */
 export interface Run {
-  (state: unknown, input: unknown, context: Context, format: LogFormat): unknown;
+  (state: unknown, input: unknown, context: HandlerContext, format: LogFormat): unknown;
+  readonly access: Access | undefined;
   /** A description for messages, such as "command 'deposit'". */
   readonly title: string;
 }
@@ -21,17 +24,25 @@ export interface Run {
 export function runsOf(
   kind: 'command' | 'query' | 'timer',
   handlers: Readonly<Record<string, AnyHandler>>,
+  service: AnyService,
 ): ReadonlyMap<unknown, Run> {
   return new Map(
-    Object.entries(handlers).map(([name, handler]) => [
-      name,
-      Object.assign(
-        guardedPart(`${kind} ${name}`, (state: unknown, input: unknown, context: Context, format: LogFormat) =>
-          run(handler, state, input, context, format),
+    Object.entries(handlers).map(([name, handler]) => {
+      const access = ruleOf(service, handler);
+      return [
+        name,
+        Object.assign(
+          guardedPart(
+            `${kind} ${name}`,
+            (state: unknown, input: unknown, context: HandlerContext, format: LogFormat) => {
+              context.user = context.caller && admit(service, access, context.caller);
+              return run(handler, state, input, context, format);
+            },
+          ),
+          { title: `${kind} '${name}'`, access },
         ),
-        { title: `${kind} '${name}'` },
-      ),
-    ]),
+      ];
+    }),
   );
 }
 
@@ -51,16 +62,31 @@ export function run(
   context: Context,
   format = NEWEST_FORMAT,
 ): unknown {
-  // Zod drops the promise of an asynchronous check, whose rejection would crash the member.
   const result =
     typeof handler === 'function'
       ? handler(state, input, context)
-      : handler.handle(state, ignoringRejections(validated, handler.input, input, format), context);
+      : handler.handle(state, acceptedInput(handler, state, input, context, format), context);
   if (result instanceof Promise) {
     result.catch(() => {}); // The code after its first `await` fails, because its views of the state are stale.
     throw new AeronError('ASYNC_CALLBACK', 'it returned a promise; members need the result itself, and at once');
   }
   return result;
+}
+
+/** Validates the input, and then checks the condition of the access rule, which therefore sees what the handler will see. */
+function acceptedInput(
+  handler: Extract<AnyHandler, { handle: unknown }>,
+  state: unknown,
+  given: unknown,
+  context: Context,
+  format: LogFormat,
+): unknown {
+  // Zod drops the promise of an asynchronous check, whose rejection would crash the member.
+  const input = handler.input === undefined ? given : ignoringRejections(validated, handler.input, given, format);
+  if (handler.access !== undefined && handler.when !== undefined && !isGranted(handler.when(state, input, context))) {
+    throw new AccessDenied('FORBIDDEN_CALL', 'its condition (`when`) does not allow this call');
+  }
+  return input;
 }
 
 /**
@@ -80,6 +106,9 @@ export function addOutcomeOf(result: unknown, maxLength: number, outcomes: Outco
 
 /** Creates the outcome for an error of a handler. Errors other than rejections are also passed to `report`. */
 export function outcomeOfError(what: string, error: unknown, report: (error: AeronError) => void): Uint8Array {
+  if (error instanceof AccessDenied) {
+    return failureOf(error.code, `${what} was denied: ${error.message}`);
+  }
   let cause = error;
   if (Rejection.is(error)) {
     try {

@@ -1,17 +1,18 @@
 import { AeronError } from '../../../platform/mod.ts';
-import { type AnyService, type Caller, Rejection, type ServiceLimits } from '../../definition/mod.ts';
+import { type AnyService, type Caller, hasAccessRules, Rejection, type ServiceLimits } from '../../definition/mod.ts';
 import {
   type CallBatch,
   decode,
   hashOf,
   isKeyedName,
-  type KeyedName,
+  isUserName,
   type LogFormat,
   NEWEST_FORMAT,
   roughLength,
   unorderedHashOf,
 } from '../../encoding/mod.ts';
 import { TrackedState } from '../../state/mod.ts';
+import { refusalOf, userKey } from './access.ts';
 import { type Client, Clients, clientIdAt } from './clients.ts';
 import { type Effects, HandlerContext, type LogEntry } from './handler-context.ts';
 import { addOutcomeOf, outcomeOfError, type Run, runsOf } from './handlers.ts';
@@ -152,9 +153,9 @@ export class ServiceCore implements Effects {
     this.state = new TrackedState(state, format, decodedLength !== undefined);
     this.stateLength = decodedLength ?? roughLength(state);
     this.#report = report;
-    this.#commands = runsOf('command', service.commands);
-    this.#queries = runsOf('query', service.queries);
-    this.#timers = runsOf('timer', service.timers);
+    this.#commands = runsOf('command', service.commands, service);
+    this.#queries = runsOf('query', service.queries, service);
+    this.#timers = runsOf('timer', service.timers, service);
   }
 
   get format(): LogFormat {
@@ -303,7 +304,7 @@ export class ServiceCore implements Effects {
     client: Client,
     sequence: number,
     call: unknown,
-    caller: Caller,
+    program: Caller,
     entry: LogEntry,
     outcomes: OutcomeList,
     answers: Answers<S>,
@@ -313,7 +314,11 @@ export class ServiceCore implements Effects {
     const isCall = Array.isArray(call);
     const head = isCall ? call[0] : undefined;
     const isKeyed = typeof head !== 'string' && this.format > 2 && isKeyedName(head);
-    const name = isKeyed ? head[0] : head;
+    const hasUser = typeof head !== 'string' && this.format >= 5 && isUserName(head);
+    const name = isKeyed || hasUser ? head[0] : head;
+    const key = isKeyed || hasUser ? head[1] : undefined;
+    const isVisitor = isCall && call.length > 2 && call.includes(null, 2) && hasAccessRules(this.service);
+    const caller = hasUser ? { ...program, user: head[2] } : isVisitor ? { ...program, user: null } : program;
     const input = isCall ? call[1] : undefined;
     const isNew = sequence > client.applied;
     const kept = isNew ? undefined : client.outcomes.get(sequence);
@@ -336,8 +341,9 @@ export class ServiceCore implements Effects {
     }
     if (command === undefined) {
       outcomes.add(this.#bounded(this.#unknownCall(call, name)));
-    } else if (isKeyed) {
-      this.#changeOnce(command, head, input, caller, entry, outcomes);
+    } else if (key !== undefined && refusalOf(command.access, caller) === undefined) {
+      // A caller without access must not get a stored outcome. It is refused below.
+      this.#changeOnce(command, name, key, input, caller, entry, outcomes);
     } else {
       this.#change(command, input, caller, entry, outcomes);
     }
@@ -351,13 +357,14 @@ export class ServiceCore implements Effects {
   /** Adds the outcome that a key is known with, or runs the command and remembers its outcome. */
   #changeOnce(
     command: Run,
-    [name, idempotencyKey]: KeyedName,
+    name: string,
+    idempotencyKey: string,
     input: unknown,
     caller: Caller,
     entry: LogEntry,
     outcomes: OutcomeList,
   ): void {
-    const key = scopedKey(caller.principal, idempotencyKey);
+    const key = caller.user ? userKey(caller.user, idempotencyKey) : scopedKey(caller.principal, idempotencyKey);
     // The handler may change its input.
     const callHash = (this.format >= 5 ? unorderedHashOf : hashOf)(input, hashOf(name, 0));
     const earlier = this.keys.get(key);
