@@ -110,6 +110,15 @@
     <data name="payload" id="4" type="varDataEncoding" description="[topic, [message, ...]]. If the message before firstNumber is too long for the client: [topic, [], the true oldest]"/>
   </sbe:message>
 
+  <sbe:message name="StaleWatches" id="50" sinceVersion="2" description="Live queries that the client should repeat">
+    <field name="number" id="1" type="number_t" description="Counts these messages from 1. After a gap, all are stale."/>
+    <data name="payload" id="2" type="varDataEncoding" description="Ids of the watches"/>
+  </sbe:message>
+
+  <sbe:message name="Unwatch" id="51" sinceVersion="2" description="Ends live queries of this session">
+    <data name="payload" id="1" type="varDataEncoding" description="Ids of the watches"/>
+  </sbe:message>
+
   <sbe:message name="Digest" id="10"
                description="What the service of one member has done up to a position of the log. The first one is from the service of the
                             leader; members answer it through sessions of their own">

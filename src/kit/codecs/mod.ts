@@ -9,6 +9,8 @@ export * from './client-unknown.ts';
 export * from './follow.ts';
 export * from './unfollow.ts';
 export * from './topic-messages.ts';
+export * from './stale-watches.ts';
+export * from './unwatch.ts';
 export * from './digest.ts';
 export * from './use-format.ts';
 export * from './limit-growth.ts';
