@@ -10,6 +10,7 @@
  *     codecs/       messages between clients and service
  *     host/         runs a definition as a ClusteredService
  *     client/       makes calls, and follows topics
+ *     projection/   keeps a table of another database in step with a topic
  *     history/      replays the log of a member, to show past states and the calls that changed them
  *     http/         HTTP in front of a client, and the client for browsers
  *
@@ -30,6 +31,7 @@ export {
   defineService,
   type Following,
   type FollowOptions,
+  type LiveQueries,
   Rejection,
   type Service,
   type ServiceClient,
@@ -42,10 +44,20 @@ export {
   type UserOf,
   user,
   type Validator,
+  type WatchOptions,
+  watch,
 } from './definition/mod.ts';
 export type { ServedMember, ServeOptions } from './launch-member.ts';
 export type { ConnectOptions } from './open-client.ts';
 export type { ServiceStandby, StandbyOptions } from './open-standby.ts';
+export {
+  type ProjectionOptions,
+  type ProjectionPage,
+  type ProjectionStore,
+  postgresStore,
+  project,
+  type SqlConnection,
+} from './projection/mod.ts';
 export { serve } from './serve.ts';
 export { serviceModuleOf } from './service-module.ts';
 export { standby } from './standby.ts';

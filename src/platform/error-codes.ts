@@ -840,6 +840,10 @@ export const ERROR_CODES = {
     'A service has reached its maximum number of topics, and a handler has published to another one.',
     'Use fewer topics, or raise `limits.maxTopics`.',
   ],
+  TOO_MANY_WATCHES: [
+    'A client, a connection or the leader has reached its maximum number of live queries.',
+    'End the watches that are no longer needed, or watch one query that returns several results.',
+  ],
   TOPIC_GAP: [
     'The program did not follow a topic for longer than the history of the service reaches back.',
     'Ask the service for the state and follow again, or declare a longer history for the topic.',
