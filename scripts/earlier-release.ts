@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './run.ts';
@@ -15,17 +15,10 @@ export function earlierRelease(commit: string): string | undefined {
   const dist = join(clone, 'build', 'dist');
   if (!existsSync(join(dist, 'kit.js'))) {
     rmSync(clone, { recursive: true, force: true });
-    run('git', ['clone', '--quiet', '--shared', '--no-checkout', ROOT, clone], ROOT);
-    run('git', ['checkout', '--quiet', commit], clone);
-    run('npm', ['ci', '--ignore-scripts'], clone);
-    run('npx', ['rolldown', '-c'], clone);
+    execFileSync('git', ['clone', '--quiet', '--shared', '--no-checkout', ROOT, clone], { cwd: ROOT, stdio: 'pipe' });
+    execFileSync('git', ['checkout', '--quiet', commit], { cwd: clone, stdio: 'pipe' });
+    execFileSync('npm', ['ci', '--ignore-scripts'], { cwd: clone, stdio: 'pipe' });
+    execFileSync('npx', ['rolldown', '-c'], { cwd: clone, stdio: 'pipe' });
   }
   return dist;
-}
-
-function run(command: string, args: readonly string[], cwd: string): void {
-  const { status, stderr } = spawnSync(command, args, { cwd, encoding: 'utf8' });
-  if (status !== 0) {
-    throw new Error(`${command} ${args.join(' ')} has failed: ${stderr}`);
-  }
 }

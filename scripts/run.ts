@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { typescriptFiles } from './check/imports.ts';
 
 /** The project's root folder, relative to `build/scripts`. */
 export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -35,18 +36,10 @@ export function builtTests(folder: string, except: readonly string[] = [], filte
 /** Files in build/<folder> whose sources still exist, without the subfolders in `except`. */
 export function builtFiles(folder: string, except: readonly string[] = []): string[] {
   const base = join(ROOT, 'build', folder);
-  const walk = (directory: string, path: string): string[] =>
-    readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
-      const name = path === '' ? entry.name : `${path}/${entry.name}`;
-      if (entry.isDirectory()) {
-        return except.includes(name) ? [] : walk(join(directory, entry.name), name);
-      }
-      return name.endsWith('.js') && isCurrent(folder, name) ? [join(directory, entry.name)] : [];
-    });
-  return existsSync(base) ? walk(base, '').sort() : [];
-}
-
-/** Whether the source of a built file still exists. Tests that were removed must not run. */
-function isCurrent(folder: string, name: string): boolean {
-  return existsSync(join(ROOT, folder, name.replace(/\.js$/, '.ts')));
+  return typescriptFiles(join(ROOT, folder))
+    .map((source) => relative(join(ROOT, folder), source))
+    .filter((name) => !except.some((subfolder) => name.startsWith(`${subfolder}/`)))
+    .map((name) => join(base, name.replace(/\.ts$/, '.js')))
+    .filter(existsSync)
+    .sort();
 }

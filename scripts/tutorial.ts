@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ingressEndpoints } from '../samples/basic-auction/members.ts';
 import { ClusterClient } from '../src/cluster/client/mod.ts';
 import { MediaDriver } from '../src/launch/mod.ts';
@@ -26,8 +27,6 @@ function expect(condition: boolean, what: string): asserts condition {
     throw new Error(`unexpected result: ${what}`);
   }
 }
-
-const sleep = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
 
 /**
  * Polls `ask` until it returns a value.

@@ -1,5 +1,5 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { Option, type OptionTable, renderLocalNetwork, renderOptionTable } from '../../src/agrona/internal.ts';
 import { AERON_ARCHIVE_OPTIONS } from '../../src/archive/mod.ts';
 import { ARCHIVE_OPTIONS } from '../../src/archive/server/mod.ts';
@@ -15,6 +15,7 @@ import { EVENT_OPTIONS } from '../../src/events/mod.ts';
 import { METRICS, sampleName } from '../../src/observe/mod.ts';
 import { ERROR_CODES, RENAMED_CODES } from '../../src/platform/mod.ts';
 import { generateTypeScript, parseSchema } from '../../src/sbe/mod.ts';
+import { filesBelow } from '../check/imports.ts';
 import { ROOT } from '../run.ts';
 import { cliReference } from './cli-reference.ts';
 import { kitReference } from './kit-reference.ts';
@@ -185,11 +186,12 @@ ${sections.join('\n')}`;
 /** Generated files that are out of date, and files among them that are no longer generated. */
 export function staleFiles(): string[] {
   const files = generatedFiles();
-  const stale = [...files].filter(([path, content]) => read(path) !== content).map(([path]) => path);
-  for (const [, folder] of CODECS) {
-    stale.push(...existing(folder).filter((path) => !files.has(path)));
-  }
-  return stale;
+  const read = (path: string) => existsSync(join(ROOT, path)) && readFileSync(join(ROOT, path), 'utf8');
+  const existing = CODECS.map(([, folder]) => join(ROOT, folder))
+    .filter(existsSync)
+    .flatMap(filesBelow);
+  const paths = new Set([...files.keys(), ...existing.map((file) => relative(ROOT, file))]);
+  return [...paths].filter((path) => read(path) !== files.get(path));
 }
 
 /** `npm run generate`: updates the generated files. */
@@ -204,21 +206,5 @@ export function generate(): void {
       writeFileSync(join(ROOT, path), content);
     }
     console.log(`${content === undefined ? 'removed' : 'wrote'} ${path}`);
-  }
-}
-
-function read(path: string): string | undefined {
-  try {
-    return readFileSync(join(ROOT, path), 'utf8');
-  } catch {
-    return undefined;
-  }
-}
-
-function existing(folder: string): string[] {
-  try {
-    return readdirSync(join(ROOT, folder)).map((name) => `${folder}/${name}`);
-  } catch {
-    return [];
   }
 }

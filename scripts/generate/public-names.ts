@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { typescriptFiles } from '../check/imports.ts';
 
 /** The names that programs, scripts and operators use of this package. None of them may go: see docs/reference/compatibility.md. */
 export interface PublicNames {
@@ -40,16 +39,13 @@ export async function publicNames(root: string): Promise<PublicNames> {
       types: typesOf(join(root, types), USER_ENTRIES.includes(entry)),
     };
   }
-  // Earlier releases have their reference pages directly in docs/.
-  const reference = join(root, existsSync(join(root, 'docs/reference')) ? 'docs/reference' : 'docs');
+  const reference = join(root, 'docs/reference');
   return {
     exports: names,
     options: optionsIn(readFileSync(join(reference, 'configuration.md'), 'utf8')),
     commands: commandsOf(join(root, bin.aeron)),
     metrics: firstColumn(join(reference, 'metrics.md')),
-    errorCodes: existsSync(join(reference, 'errors.md'))
-      ? firstColumn(join(reference, 'errors.md'))
-      : codesThrownIn(join(root, 'src')),
+    errorCodes: firstColumn(join(reference, 'errors.md')),
   };
 }
 
@@ -179,18 +175,9 @@ function commandsOf(program: string): string[] {
   );
 }
 
-/** The names in the first column of the tables of a page; none if the state has no such page. */
+/** The names in the first column of the tables of a page. */
 function firstColumn(path: string): string[] {
-  const page = existsSync(path) ? readFileSync(path, 'utf8') : '';
-  return sorted([...page.matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name!));
-}
-
-function codesThrownIn(source: string): string[] {
-  return sorted(
-    typescriptFiles(source)
-      .flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/(?:Error|Event|super)\(\s*'([A-Z][A-Z0-9_]+)'/g)])
-      .map(([, code]) => code!),
-  );
+  return sorted([...readFileSync(path, 'utf8').matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name!));
 }
 
 function sorted(names: readonly string[]): string[] {

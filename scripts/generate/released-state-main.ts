@@ -25,7 +25,7 @@ function format(names: PublicNames): string {
   return `${text.replace(/\[\s+([^\]]*?)\s+\]/g, (_, list: string) => `[${list.replace(/\s*\n\s*/g, ' ')}]`)}\n`;
 }
 
-/** Copies the samples, which then import the package as programs do. Those that need more than it exports are left out. */
+/** Copies the samples, which then import the package as programs do. */
 function copySamples(): void {
   const { exports } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { exports: object };
   const entryOf = (module: string) =>
@@ -33,17 +33,14 @@ function copySamples(): void {
   const paths = readdirSync(join(checkout, 'samples'), { recursive: true, encoding: 'utf8' });
   for (const path of paths.filter((name) => name.endsWith('.ts'))) {
     const text = readFileSync(join(checkout, 'samples', path), 'utf8');
-    const needsInside = /src\/cluster\/codecs\//.test(text) && !Object.hasOwn(exports, './cluster/codecs');
-    if (!needsInside) {
-      const imported = text
-        .replace(/(from '\.[^']*)\.ts'/g, "$1.js'")
-        .replace(
-          /from '(?:\.\.\/)+src\/(?:(.*)\/)?mod\.js'/g,
-          (_, module = '') => `from '${posix.join('aeron-ts', entryOf(module) ?? '')}'`,
-        );
-      mkdirSync(dirname(join(programs, 'samples', path)), { recursive: true });
-      writeFileSync(join(programs, 'samples', path), imported);
-    }
+    const imported = text
+      .replace(/(from '\.[^']*)\.ts'/g, "$1.js'")
+      .replace(
+        /from '(?:\.\.\/)+src\/(?:(.*)\/)?mod\.js'/g,
+        (_, module = '') => `from '${posix.join('aeron-ts', entryOf(module) ?? '')}'`,
+      );
+    mkdirSync(dirname(join(programs, 'samples', path)), { recursive: true });
+    writeFileSync(join(programs, 'samples', path), imported);
   }
 }
 

@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -119,7 +119,9 @@ function build(): void {
     for (const file of files) {
       cpSync(join(ROOT, file), join(sources, name, file));
     }
-    must('git', ['apply', patch], join(sources, name));
+    // In a folder of a repository, git would apply patches to that, or to nothing.
+    const env = { ...process.env, GIT_CEILING_DIRECTORIES: folder };
+    execFileSync('git', ['apply', patch], { cwd: join(sources, name), env });
   }
   const project = {
     extends: join(copies.paths[0]!, 'tsconfig.json'),
@@ -140,7 +142,7 @@ function build(): void {
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(project));
   cpSync(join(ROOT, 'package.json'), join(folder, 'package.json'));
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  must(tool('tsc'), ['-p', folder], folder);
+  execFileSync(tool('tsc'), ['-p', folder], { stdio: 'inherit' });
   for (const { name, files } of mutants) {
     for (const file of files) {
       cpSync(join(folder, 'output', 'sources', name, compiled(file)), join(folder, 'built', name, compiled(file)));
@@ -150,19 +152,4 @@ function build(): void {
 
 function compiled(file: string): string {
   return file.replace(/\.ts$/, '.js');
-}
-
-/** @throws Error when the program fails */
-function must(command: string, args: readonly string[], cwd: string): void {
-  // In a folder of a repository, git would apply patches to that, or to nothing.
-  const env = { ...process.env, GIT_CEILING_DIRECTORIES: folder };
-  const { status, stdout, stderr, error } = spawnSync(command, args, {
-    cwd,
-    env,
-    encoding: 'utf8',
-    maxBuffer: 2 ** 28,
-  });
-  if (status !== 0) {
-    throw new Error(`${command} ${args.join(' ')} has failed:\n${error?.message ?? stdout + stderr}`);
-  }
 }
