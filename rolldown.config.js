@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path';
 
 const { exports } = JSON.parse(readFileSync(new URL('package.json', import.meta.url), 'utf8'));
 const entries = Object.values(exports).filter(
-  (entry) => entry.types !== undefined && entry !== exports['./kit/browser'],
+  (entry) => entry.types !== undefined && entry !== exports['./kit/browser'] && entry !== exports['./kit/react'],
 );
 const modules = readdirSync(new URL('src', import.meta.url), { recursive: true })
   .filter((file) => basename(file) === 'internal.ts')
@@ -60,6 +60,7 @@ const code = {
     'service-in-thread': 'src/kit/service-in-thread.ts',
   },
   platform: 'node',
+  external: ['esbuild', 'jose', 'ws'],
   transform: { target: 'es2022' },
   // Whoever imports something of these modules loads all of it. Otherwise there would be three times as many files.
   treeshake: { moduleSideEffects: [{ test: new RegExp(`/src/(${modules.join('|')})/`), sideEffects: true }] },
@@ -98,4 +99,6 @@ const browserClient = {
   logLevel: 'warn',
 };
 
-export default [code, consolePage, browserClient];
+const reactHooks = { ...browserClient, input: { 'kit-react': 'src/kit/http/react.ts' }, external: ['react'] };
+
+export default [code, consolePage, browserClient, reactHooks];

@@ -108,7 +108,11 @@ const MODULES: Readonly<Record<string, Module>> = {
   'kit/history': {
     imports: [...KIT, 'cluster/codecs', 'cluster/files', 'observe', 'platform/native', 'threads', 'replay', 'kit/host'],
   },
-  'kit/http': { imports: ['platform', 'kit/definition', 'kit/encoding'], access: 'globals' },
+  'kit/http': {
+    imports: ['platform', 'kit/definition', 'kit/encoding'],
+    access: 'globals',
+    libraries: ['jose', 'react', 'ws'],
+  },
   'kit/projection': { imports: ['platform', 'kit/definition'], access: 'globals' },
   'kit/testing': { imports: [...KIT, 'platform/guard', 'simulation', 'replay', 'kit/host', 'kit/client'] },
   kit: { imports: [...KIT, 'protocol', 'cluster/files', 'launch', 'kit/host', 'kit/client', 'kit/projection'] },
