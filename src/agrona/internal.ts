@@ -42,6 +42,7 @@ export { appendToLabel, putLabel } from './counters/counter-label.ts';
 export * as CountersDescriptor from './counters/counters-descriptor.ts';
 export { type CounterKey, CountersManager } from './counters/counters-manager.ts';
 export { CountersReader } from './counters/counters-reader.ts';
+export { enumName } from './enum-name.ts';
 export { DistinctErrorLog } from './errors/distinct-error-log.ts';
 export {
   countedErrorHandler,
@@ -50,7 +51,7 @@ export {
   rethrowingErrorHandler,
 } from './errors/error-handler.ts';
 export * as ErrorLogDescriptor from './errors/error-log-descriptor.ts';
-export { describeErrorLog, saveExistingErrors } from './errors/error-log-file.ts';
+export { describeErrorLog, errorsIn, saveExistingErrors } from './errors/error-log-file.ts';
 export * as ErrorLogReader from './errors/error-log-reader.ts';
 export { formatError, messageOf, withoutNumbers } from './errors/format-error.ts';
 export { printable, printableLines } from './errors/printable.ts';
@@ -65,6 +66,7 @@ export {
 } from './files/mark-file.ts';
 export { ensureMarkFileLink, resolveMarkFileDir } from './files/mark-file-link.ts';
 export { isLockedByOwner, lockFile, type OwnerFields, sealFile } from './files/owner-lock.ts';
+export { withFile } from './files/with-file.ts';
 export {
   checkInt32,
   KIB,

@@ -1,4 +1,4 @@
-import { ErrorLogReader, KIB } from '../agrona/internal.ts';
+import { errorsIn, KIB } from '../agrona/internal.ts';
 import { ArchiveEngine, ArchiveMarkFile, type GivenArchiveOptions } from '../archive/server/mod.ts';
 import type { SimulatedHost, SimulatedProcess } from '../platform/simulated/mod.ts';
 import { sleepUntilDue } from './sleep-until-due.ts';
@@ -75,10 +75,7 @@ export class SimulatedArchive {
   errors(): string[] {
     const observer = this.host.process('archive-observer');
     const markFile = ArchiveMarkFile.openExisting(observer.platform, this.archiveDir, 1000);
-    const errors: string[] = [];
-    ErrorLogReader.read(markFile.errorBuffer, (count, _firstMs, _lastMs, error) => {
-      errors.push(`${count} times: ${error}`);
-    });
+    const errors = errorsIn(markFile.errorBuffer).map(({ count, text }) => `${count} times: ${text}`);
     markFile.close();
     observer.kill();
     return errors;

@@ -1,4 +1,4 @@
-import { CountersReader, ErrorLogReader, KIB, MIB } from '../agrona/internal.ts';
+import { CountersReader, errorsIn, KIB, MIB } from '../agrona/internal.ts';
 import { DriverEngine, type GivenDriverOptions } from '../driver/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import type { SimulatedHost, SimulatedProcess } from '../platform/simulated/mod.ts';
@@ -85,11 +85,7 @@ export class SimulatedMediaDriver {
 
   /** The entries of its distinct error log. */
   errors(): string[] {
-    const errors: string[] = [];
-    ErrorLogReader.read(this.#cnc.errorLogBuffer, (count, _firstMs, _lastMs, error) => {
-      errors.push(`${count} times: ${error}`);
-    });
-    return errors;
+    return errorsIn(this.#cnc.errorLogBuffer).map(({ count, text }) => `${count} times: ${text}`);
   }
 
   /** Names of the existing log buffer files of publications and images. */

@@ -4,6 +4,13 @@ import { utcDateTime } from '../time/local-time.ts';
 import * as ErrorLogReader from './error-log-reader.ts';
 import { printableLines } from './printable.ts';
 
+/** Returns the distinct errors of a log. */
+export function errorsIn(buffer: AtomicBuffer) {
+  const errors: { count: number; firstMs: number; lastMs: number; text: string }[] = [];
+  ErrorLogReader.read(buffer, (count, firstMs, lastMs, text) => errors.push({ count, firstMs, lastMs, text }));
+  return errors;
+}
+
 /**
  * Returns the errors of a log as text, in upstream's format, and their number. Times are in UTC.
  *

@@ -9,6 +9,7 @@ import { saveExistingErrors } from '../errors/error-log-file.ts';
 import { NULL_VALUE } from '../numbers.ts';
 import { MarkFile, type MarkFileLayout } from './mark-file.ts';
 import { type OwnerFields, sealedOwner, sealFile } from './owner-lock.ts';
+import { withFile } from './with-file.ts';
 
 /** The length of the message header, which comes first: four fields of 16 bits with lengths and ids. */
 const MESSAGE_HEADER_LENGTH = 8;
@@ -238,6 +239,10 @@ export abstract class ComponentMarkFile {
     this.markFile.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   /** Makes the file ready, so that others can read it. */
   protected signal(version: number, activityTimestampMs: number): void {
     if (!this.isClosed) {
@@ -265,14 +270,11 @@ function headerOffsetOf({
   if (!platform.files.exists(path)) {
     return undefined;
   }
-  const file = platform.files.open(path, 'r');
-  try {
+  return withFile(platform.files, path, 'r', (file) => {
     const bytes = new Uint8Array(MESSAGE_HEADER_LENGTH);
     file.read(bytes, 0, bytes.length, 0);
     return offsetIn(bytes, codec);
-  } finally {
-    file.close();
-  }
+  });
 }
 
 /**

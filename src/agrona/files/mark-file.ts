@@ -2,6 +2,7 @@ import { AeronError, type MappedFile, type OpenFile, type Platform } from '../..
 import { AtomicBuffer } from '../buffers/atomic-buffer.ts';
 import { MILLISECOND_NS, NULL_VALUE } from '../numbers.ts';
 import { lockFile } from './owner-lock.ts';
+import { withFile } from './with-file.ts';
 
 /** The offsets of the two fields that all mark files contain. */
 export interface MarkFileLayout {
@@ -362,12 +363,7 @@ function extend(platform: Platform, path: string, totalLength: number): void {
   if (platform.files.stat(path)!.length >= totalLength) {
     return;
   }
-  const file = platform.files.open(path, 'r+');
-  try {
-    file.truncate(totalLength);
-  } finally {
-    file.close();
-  }
+  withFile(platform.files, path, 'r+', (file) => file.truncate(totalLength));
 }
 
 function minimumLength(layout: MarkFileLayout): number {
