@@ -56,3 +56,13 @@ export {
   subscriptionName,
   type TopicRefusal,
 } from './users.ts';
+export {
+  bytesKey,
+  MAX_WATCH_IDS,
+  MAX_WATCHES,
+  WATCH_HEARTBEAT_MS,
+  WATCH_LATER,
+  WATCH_REFRESH_MS,
+  watchIdOf,
+  withElement,
+} from './watch-protocol.ts';
