@@ -20,7 +20,7 @@ export interface ProjectionStore<Db> {
 
 export interface ProjectionPage<Row, Key> {
   readonly rows: Iterable<Row>;
-  /** `ctx.cursor(topic)` of the query. */
+  /** `topicCursor(ctx, topic)` of the query. */
   readonly cursor: string;
   /** The input for the next page; undefined after the last one. */
   readonly next?: Key | undefined;
@@ -136,7 +136,7 @@ class Projection<Row, Db, Key, Topic extends string> {
     if (typeof cursor !== 'string' || parseCursor(cursor) === undefined) {
       throw new AeronError(
         'CONFIGURATION',
-        `load() of a projection has returned the cursor ${cursor}; return { rows, cursor: ctx.cursor('${topic}') } from the query`,
+        `load() of a projection has returned the cursor ${cursor}; return { rows, cursor: topicCursor(ctx, '${topic}') } from the query`,
       );
     }
     await clear(db);
