@@ -1,3 +1,5 @@
+import { UNKNOWN_OUTCOME } from './outcome-encoding.ts';
+
 /** A command that was called with an idempotency key. */
 export interface KeyedCall {
   /** The key, after the principal of the client: see `scopedKey`. */
@@ -7,7 +9,7 @@ export interface KeyedCall {
   /** The cluster time of the call, in milliseconds. */
   readonly timeMs: number;
   /** The encoded result or rejection. */
-  readonly outcome: Uint8Array;
+  outcome: Uint8Array;
 }
 
 export interface KeyLimits {
@@ -61,8 +63,8 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
   }
 
   /** Forgets keys that are older than the timeout. */
-  expire(nowMs: number): void {
-    for (let count = 0; count < MAX_FORGOTTEN; count++) {
+  expire(nowMs: number, maxCount = MAX_FORGOTTEN): void {
+    for (let count = 0; count < maxCount; count++) {
       const oldest = this.#queue[this.#forgotten];
       if (oldest === undefined || oldest.timeMs + this.#limits.keyTimeoutMs > nowMs) {
         break;
@@ -74,6 +76,17 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
     if (this.#forgotten > this.size) {
       this.#queue = this.#queue.slice(this.#forgotten);
       this.#forgotten = 0;
+    }
+  }
+
+  /** Deletes the outcomes of calls up to `limitMs`. Their keys stay until the timeout, so no command is applied twice. */
+  expireOutcomes(limitMs: number, nowMs: number): void {
+    this.expire(nowMs, Number.POSITIVE_INFINITY);
+    for (const call of this.#byKey.values()) {
+      if (call.timeMs <= limitMs) {
+        this.#length += UNKNOWN_OUTCOME.length - call.outcome.length;
+        call.outcome = UNKNOWN_OUTCOME;
+      }
     }
   }
 

@@ -17,6 +17,9 @@ export interface PageQuestion {
   readonly number: number;
 }
 
+/** The number of the newest message of each topic at a cluster time. Messages themselves have no timestamps. */
+export type TopicMark = readonly [timeMs: number, newest: ReadonlyArray<readonly [name: string, number: number]>];
+
 /** The most recent messages of a topic, numbered from 1. */
 export class History {
   /** The number of the newest message; 0 if there is none. */
@@ -40,18 +43,23 @@ export class History {
 
   /** Adds a message, drops those beyond the limit, and returns the growth of the history in bytes. */
   add(message: Uint8Array, limit: number): number {
-    let growth = message.length;
     this.newest++;
     this.#messages.push(message);
+    return message.length - this.trim(limit);
+  }
+
+  /** Drops the oldest messages beyond the limit, and returns their length in bytes. */
+  trim(limit: number): number {
+    let length = 0;
     while (this.#messages.length - this.#dropped > limit) {
-      growth -= this.#messages[this.#dropped]!.length;
+      length += this.#messages[this.#dropped]!.length;
       this.#messages[this.#dropped++] = NOTHING;
     }
     if (this.#dropped > this.#messages.length / 2) {
       this.#messages = this.#messages.slice(this.#dropped);
       this.#dropped = 0;
     }
-    return growth;
+    return length;
   }
 
   /** Returns the messages after `number`, up to `maxLength` bytes in total, but at least one if there is any. */
@@ -77,6 +85,8 @@ export class Topics {
   readonly #histories = new Map<string, History>();
   /** The total length of all messages, in bytes. */
   length = 0;
+  /** One for each recent expiry, oldest first. */
+  marks: readonly TopicMark[] = [];
   /** The topics with new messages, and the number of the last message before these. */
   #published = new Map<string, number>();
 
@@ -131,6 +141,16 @@ export class Topics {
     const history = this.#histories.get(name) ?? EMPTY;
     const { oldest, newest } = history;
     return { topic: name, oldest, newest, ...history.after(number < 0 ? newest : number, maxLength) };
+  }
+
+  /** Drops the messages that an earlier call has seen at or before `limitMs`. */
+  expire(limitMs: number, nowMs: number): void {
+    for (const [name, number] of this.marks.findLast(([timeMs]) => timeMs <= limitMs)?.[1] ?? []) {
+      const history = this.#histories.get(name)!;
+      this.length -= history.trim(history.newest - number);
+    }
+    const newest = Array.from(this.#histories, ([name, history]) => [name, history.newest] as const);
+    this.marks = this.length === 0 ? [] : [...this.marks.filter(([timeMs]) => timeMs > limitMs), [nowMs, newest]];
   }
 
   restore(name: string, history: History): void {
