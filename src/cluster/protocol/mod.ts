@@ -45,7 +45,9 @@ export { ClusterRole, clusterRoleName } from './role.ts';
 export {
   type ClientReport,
   type Counted,
+  type EffectsReport,
   type HandlerReport,
+  type PendingEffectReport,
   type ServiceReport,
   serviceReportPath,
   type TopicReport,

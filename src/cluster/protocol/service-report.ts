@@ -18,6 +18,39 @@ export interface ServiceReport {
   readonly topics: readonly TopicReport[];
   /** The connected clients, by name. Beyond a hundred names, they are counted together. */
   readonly clients: readonly ClientReport[];
+  /** Missing if the service has no effects. */
+  readonly effects?: EffectsReport;
+}
+
+/** The effects without an outcome. */
+export interface EffectsReport {
+  /** 'restore' or 'operator'; missing while effects run. */
+  readonly pausedBy?: string;
+  readonly kinds: ReadonlyArray<{
+    readonly name: string;
+    readonly waiting: number;
+    readonly running: number;
+    readonly gaveUp: number;
+    readonly maxPending: number;
+    /** The age of the oldest; 0 if there is none. */
+    readonly oldestMs: number;
+    /** Whether one has been ready to start for ten seconds. */
+    readonly lacksWorker: boolean;
+  }>;
+  /** Up to fifty effects. The report of a member lists only those that gave up. */
+  readonly listed: readonly PendingEffectReport[];
+}
+
+export interface PendingEffectReport {
+  readonly key: string;
+  readonly name: string;
+  /** 'waiting', 'running' or 'gave up'. */
+  readonly status: string;
+  readonly attempts: number;
+  /** The log position of the call that requested it. */
+  readonly position: number;
+  /** Why the last attempt has failed; empty if none has. */
+  readonly error: string;
 }
 
 /** A number of events, and their rate over the last five seconds. */
@@ -28,7 +61,7 @@ export interface Counted {
 
 /** The runs of a handler since the member started. Only the leader runs queries. */
 export interface HandlerReport extends Counted {
-  /** 'command', 'query' or 'timer'. */
+  /** 'command', 'query', 'timer' or 'outcome'. */
   readonly kind: string;
   readonly name: string;
   /** The median time in the handler, in nanoseconds, of the last 512 runs that were timed; missing if it has not run. */
