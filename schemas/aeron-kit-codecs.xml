@@ -146,6 +146,11 @@
     <field name="isLimited" id="1" type="int32" description="0 when there is room again"/>
   </sbe:message>
 
+  <sbe:message name="ExpireData" id="60" sinceVersion="2"
+               description="From the service of the leader, since format 5: old topic messages and stored results are dropped">
+    <field name="maxAgeMs" id="1" type="length_t"/>
+  </sbe:message>
+
   <sbe:message name="PrepareVersion" id="13" sinceVersion="2"
                description="From the service of the leader, since log format 4: all migrate a copy of the state to this version, and apply
                             neither calls nor timers until UseVersion">

@@ -14,6 +14,7 @@ export * from './unwatch.ts';
 export * from './digest.ts';
 export * from './use-format.ts';
 export * from './limit-growth.ts';
+export * from './expire-data.ts';
 export * from './prepare-version.ts';
 export * from './use-version.ts';
 export * from './snapshot-begin.ts';

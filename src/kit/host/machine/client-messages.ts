@@ -2,6 +2,7 @@ import type { SbeBuffer } from '../../../sbe/mod.ts';
 import {
   CallsDecoder,
   DigestDecoder,
+  ExpireDataDecoder,
   FollowDecoder,
   LimitGrowthDecoder,
   MessageHeaderDecoder,
@@ -24,6 +25,7 @@ export type ClientMessage =
   | { readonly kind: 'useFormat'; readonly format: number }
   | { readonly kind: 'prepareVersion'; readonly version: number }
   | { readonly kind: 'useVersion'; readonly preparedAt: number; readonly version: number }
+  | { readonly kind: 'expireData'; readonly maxAgeMs: number }
   | { readonly kind: 'limitGrowth'; readonly isLimited: boolean };
 
 const header = new MessageHeaderDecoder();
@@ -35,6 +37,7 @@ const digest = new DigestDecoder();
 const useFormat = new UseFormatDecoder();
 const prepareVersion = new PrepareVersionDecoder();
 const useVersion = new UseVersionDecoder();
+const expireData = new ExpireDataDecoder();
 const limitGrowth = new LimitGrowthDecoder();
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 const LENGTH_OF_LENGTH = 4;
@@ -49,6 +52,7 @@ const BLOCK_LENGTHS: ReadonlyMap<number, number> = new Map([
     FollowDecoder,
     UnfollowDecoder,
     UseFormatDecoder,
+    ExpireDataDecoder,
     LimitGrowthDecoder,
     PrepareVersionDecoder,
     UseVersionDecoder,
@@ -134,6 +138,9 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
       return { kind: 'useVersion', preparedAt: useVersion.preparedAt(), version: useVersion.serviceVersion() };
     case UseFormatDecoder.TEMPLATE_ID:
       return { kind: 'useFormat', format: useFormat.wrap(buffer, start, blockLength, header.version()).format() };
+    case ExpireDataDecoder.TEMPLATE_ID:
+      expireData.wrap(buffer, start, blockLength, header.version());
+      return { kind: 'expireData', maxAgeMs: expireData.maxAgeMs() };
     case LimitGrowthDecoder.TEMPLATE_ID:
       limitGrowth.wrap(buffer, start, blockLength, header.version());
       return { kind: 'limitGrowth', isLimited: limitGrowth.isLimited() !== 0 };

@@ -109,6 +109,15 @@ export class Clients {
     }
   }
 
+  /** Deletes the outcomes of clients that have been silent since `limitMs`. Their calls are still recognised as applied. */
+  expireOutcomes(limitMs: number): void {
+    for (const client of this.#clients.values()) {
+      if (client.lastSeenMs <= limitMs) {
+        this.acknowledge(client, client.applied);
+      }
+    }
+  }
+
   [Symbol.iterator](): IterableIterator<Client> {
     return this.#clients.values();
   }

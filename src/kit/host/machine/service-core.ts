@@ -259,6 +259,13 @@ export class ServiceCore implements Effects {
     return outcomes.at(0);
   }
 
+  /** Drops the topic messages and stored results that have reached this age. */
+  expireData(maxAgeMs: number, { nowMs }: LogEntry): void {
+    this.topics.expire(nowMs - maxAgeMs, nowMs);
+    this.keys.expireOutcomes(nowMs - maxAgeMs, nowMs);
+    this.clients.expireOutcomes(nowMs - maxAgeMs);
+  }
+
   /** Runs the timers that are due. Some may be deferred to the next log entry: see `timers.nextDeadlineMs`. */
   expireTimers(entry: LogEntry): void {
     this.#runs = 0;

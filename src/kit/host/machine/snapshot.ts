@@ -8,7 +8,7 @@ import { initialStateOf } from './handlers.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
 import { ServiceCore } from './service-core.ts';
 import type { Timer } from './timers.ts';
-import { History } from './topics.ts';
+import { History, type TopicMark } from './topics.ts';
 
 /** The header of a snapshot, before the encoded state. */
 export interface SnapshotHeader {
@@ -33,6 +33,7 @@ interface Snapshot {
   /** Set only if growth was limited when the snapshot was taken. */
   readonly isGrowthLimited?: true;
   readonly keyReserveEnd?: number;
+  readonly topicMarks?: readonly TopicMark[];
   /** Set only if the snapshot was taken in the middle of a switch to another version. */
   readonly pausedAt?: number;
   /** The hash of everything since the members last compared their state. */
@@ -58,6 +59,7 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
     measuredMs: core.measuredMs,
     ...(core.isGrowthLimited && { isGrowthLimited: true }),
     ...(core.keyReserveEnd !== undefined && { keyReserveEnd: core.keyReserveEnd }),
+    ...(core.topics.marks.length > 0 && { topicMarks: core.topics.marks }),
     ...(core.pausedAt !== 0 && { pausedAt: core.pausedAt }),
     hash: core.state.hash,
     topics: [...core.topics].map(([name, { newest, messages }]) => [name, newest, messages]),
@@ -133,6 +135,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   core.measuredMs = snapshot.measuredMs;
   core.isGrowthLimited = snapshot.isGrowthLimited === true;
   core.keyReserveEnd = snapshot.keyReserveEnd;
+  core.topics.marks = snapshot.topicMarks ?? [];
   core.pausedAt = snapshot.pausedAt ?? 0;
   core.state.hash = snapshot.hash;
   for (const [name, newest, messages] of snapshot.topics) {
