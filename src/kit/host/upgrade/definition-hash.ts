@@ -1,4 +1,4 @@
-import type { AnyService } from '../../definition/mod.ts';
+import { type AnyService, accessOf } from '../../definition/mod.ts';
 import { hashOf } from '../../encoding/mod.ts';
 
 /**
@@ -16,5 +16,10 @@ export function hashOfDefinition(
     ]),
   );
   const histories = Object.entries(topics).map(([name, { history }]) => [name, history]);
-  return hashOf([read(String(state)), sources, histories, limits], 0) >>> 0;
+  const rules = [commands, queries, topics].flatMap((part) =>
+    Object.entries(part)
+      .filter(([, each]) => accessOf(each) !== undefined)
+      .map(([name, { access, when }]) => [name, access, read(String(when))]),
+  );
+  return hashOf([read(String(state)), sources, histories, limits, ...rules], 0) >>> 0;
 }
