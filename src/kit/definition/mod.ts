@@ -36,6 +36,7 @@ export type {
   UserOf,
 } from './service-client.ts';
 export { DEFAULT_HISTORY, type Topic, topic } from './topic.ts';
+export { TOPIC_CURSOR, topicCursor } from './topic-cursor.ts';
 export { firstNewest, versionsOf } from './versions.ts';
 export {
   type LiveQueries,
