@@ -47,6 +47,7 @@ export { roughLength } from './rough-length.ts';
 export { type ServiceFacts, timelineOf, type UpgradeFacts } from './service-facts.ts';
 export { areEqual, difference, show } from './show.ts';
 export { decodeSkipMessage, encodeSkipMessage, isPlace, type SkipMessage } from './skip-messages.ts';
+export { parseSlotKey, type SlotKey, slotKey } from './slot-key.ts';
 export { unorderedHashOf } from './unordered-hash.ts';
 export {
   checkUser,
