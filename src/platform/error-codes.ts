@@ -274,6 +274,19 @@ export const ERROR_CODES = {
   EDQUOT: ['The user of this process has used up the disk quota.', 'Raise the quota, or delete files.'],
   EEXIST: ['A file of this name exists already.', 'Move the file away, or choose another name.'],
   EFBIG: ['The file is longer than the file system, or Node.js, can handle.', 'Choose shorter terms or segments.'],
+  EFFECTS_UNAVAILABLE: [
+    'The log format is below 5, or the leader does not know its timeline.',
+    'Update aeron-ts on all members; the format changes an hour later. In the second case, run `aeron effects <members> resume`.',
+  ],
+  EFFECT_RUNNING: [
+    'An effect cannot be retried or abandoned during an attempt.',
+    'Wait until the attempt has ended. `aeron effects <members> pause` prevents the next one.',
+  ],
+  EFFECT_TIMEOUT: [
+    'An attempt of an effect has exceeded its `timeout`. This is the reason of its signal.',
+    'The outcome is unknown, so the effect is retried with the same key. Raise `timeout` if the provider needs longer.',
+  ],
+  EFFECT_TOO_LONG: ['The input of an effect exceeds 64 KiB.', 'Pass a reference, and let the worker load the data.'],
   EGRESS_NOT_CONNECTED: [
     'The service cannot reach a client on its egress channel.',
     'Check the `egressChannel` of the client: members must be able to send to that address.',
@@ -635,6 +648,10 @@ export const ERROR_CODES = {
     'Another version of the service wrote this part of the log than the one that is to show its history, or to take a snapshot.',
     'Give the module of that version with `--service`, or make that version `previous` of the definition.',
   ],
+  OUTBOX_FULL: [
+    'An effect has `maxPending` requests without an outcome. The call changed nothing.',
+    '`aeron effects` shows whether workers are missing or failing. Call again later, or raise `maxPending`.',
+  ],
   OUT_OF_BOUNDS: [
     'An offset and length reach beyond a buffer, or an offset is not aligned.',
     'Correct the offset or the length. The message has the capacity.',
@@ -886,6 +903,10 @@ export const ERROR_CODES = {
     'Run a release of the driver that is as new as that of its clients.',
   ],
   UNKNOWN_COUNTER: ['There is no counter of this id, or it was closed.', 'Use ids of counters that exist.'],
+  UNKNOWN_EFFECT: [
+    'The service declares no effect of this name, or no pending effect has this key.',
+    'Declare it in `effects`, or take a key from `aeron effects`.',
+  ],
   UNKNOWN_HOST: [
     'A host name has no address.',
     'Correct the name, or make it known on the machine of the media driver, by DNS or in /etc/hosts.',
