@@ -98,7 +98,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   'kit/definition': { imports: ['platform'] },
   'kit/encoding': { imports: KIT_BASE },
   'kit/state': { imports: [...KIT_BASE, 'kit/encoding'] },
-  'kit/release': { imports: [...KIT_BASE, 'platform/guard'], access: 'node' },
+  'kit/release': { imports: [...KIT_BASE, 'platform/guard', 'threads'], access: 'node' },
   'kit/codecs': { imports: ['sbe'] },
   'kit/host': {
     imports: [...KIT, 'platform/guard', 'protocol', 'cluster/protocol', 'cluster/files'],
@@ -106,7 +106,17 @@ const MODULES: Readonly<Record<string, Module>> = {
   },
   'kit/client': { imports: KIT },
   'kit/history': {
-    imports: [...KIT, 'cluster/codecs', 'cluster/files', 'observe', 'platform/native', 'threads', 'replay', 'kit/host'],
+    imports: [
+      ...KIT,
+      'cluster/codecs',
+      'cluster/files',
+      'observe',
+      'platform/native',
+      'threads',
+      'replay',
+      'kit/host',
+      'kit/release',
+    ],
   },
   'kit/http': {
     imports: ['platform', 'kit/definition', 'kit/encoding'],
@@ -115,7 +125,9 @@ const MODULES: Readonly<Record<string, Module>> = {
   },
   'kit/projection': { imports: ['platform', 'kit/definition'], access: 'globals' },
   'kit/testing': { imports: [...KIT, 'platform/guard', 'simulation', 'replay', 'kit/host', 'kit/client'] },
-  kit: { imports: [...KIT, 'protocol', 'cluster/files', 'launch', 'kit/host', 'kit/client', 'kit/projection'] },
+  kit: {
+    imports: [...KIT, 'protocol', 'cluster/files', 'launch', 'kit/release', 'kit/host', 'kit/client', 'kit/projection'],
+  },
   launch: { imports: 'all', folders: 'loop thread', access: 'node' },
   operations: { imports: 'all', folders: 'backup', access: 'node', libraries: ['esbuild'] },
   dev: { imports: 'all', access: 'node' },

@@ -235,6 +235,18 @@ export const ERROR_CODES = {
     'In a simulation, a process has used its platform after it was killed.',
     'Start a new process on the simulated host.',
   ],
+  DEPLOY_INTERRUPTED: [
+    'Failovers or a stalled upload have interrupted a deploy. The previous code keeps serving.',
+    'Deploy again.',
+  ],
+  DEPLOY_IN_PROGRESS: [
+    'Another deploy is running, or has completed since this one began.',
+    'Check `aeron releases`, and deploy again.',
+  ],
+  DEPLOY_REFUSED: [
+    "The cluster does not enforce credentials, the key is not an operator's, or the deploy was not confirmed.",
+    'Use operator.key in a secured cluster, or restart the members with the release file.',
+  ],
   DRIVER_TIMEOUT: [
     'No media driver runs in the directory, or it has not answered in time.',
     'Start the driver, or correct `aeron.dir`. If the driver is overloaded, give it more processor time.',
@@ -602,6 +614,10 @@ export const ERROR_CODES = {
     'The file of a stream was deleted before the client could open it.',
     'Add the publication or subscription again. Do not delete files of a running driver.',
   ],
+  MISSING_RELEASE: [
+    'A release file is not on this machine, or is no longer stored in the cluster.',
+    'Copy it from another member or from the build, or deploy the file again.',
+  ],
   MISSING_SEGMENT: [
     'A file of the recording is not in the directory of the archive.',
     'Restore the file, or replay from a later position. `aeron archive-tool <dir> verify` shows what is there.',
@@ -812,6 +828,10 @@ export const ERROR_CODES = {
   START_FAILED: [
     'A component or service could not start.',
     'The cause, or the error log of the component, has the reason.',
+  ],
+  STATE_MISMATCH: [
+    'The stored state, or a pending timer or effect, does not fit a release. The previous code keeps serving.',
+    'Add the migration or keep the handler that the message names.',
   ],
   STATE_TOO_LARGE: [
     'A command or a timer of a service would let its state, with results, timers and topics, grow beyond the limit.',
