@@ -92,6 +92,7 @@ const consolePage = {
 /** The client of a gateway, in one file that shares nothing with the others: a page loads only what it needs. */
 const browserClient = {
   input: { 'kit-browser': 'src/kit/http/browser.ts' },
+  external: ['ws'],
   platform: 'browser',
   transform: { target: 'es2022' },
   treeshake: { moduleSideEffects: false },

@@ -350,6 +350,10 @@ export const ERROR_CODES = {
     'A gateway has as many calls under way as `maxCalls` allows, or as many open streams as `maxStreams`.',
     'Try again later. Raise the limit, or start more gateways.',
   ],
+  GATEWAY_FAILED: [
+    'A hook of the gateway, such as `authenticate` or `authorize`, threw an error for a request on a WebSocket.',
+    'See the log of the gateway.',
+  ],
   GATEWAY_UNREACHABLE: [
     'The client for browsers has had no answer within `giveUpAfter`. Browsers report a refused origin in the same way.',
     'Check the network, the address, and the `origins` of the gateway. Repeat a command only with the same idempotency key.',
@@ -868,6 +872,10 @@ export const ERROR_CODES = {
   TOO_MANY_SIGNALS: [
     'A program iterates over signals of the archive more slowly than they arrive.',
     'Do the slow work outside of the loop.',
+  ],
+  TOO_MANY_SUBSCRIPTIONS: [
+    'A connection or a gateway has reached its limit of open topics and watches.',
+    'End those that are no longer needed, or raise the limit that the message names.',
   ],
   TOO_MANY_TIMERS: [
     'A service has reached its maximum number of timers, and a handler has requested another one.',
