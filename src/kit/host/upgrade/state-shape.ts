@@ -17,7 +17,7 @@ type Fields = Readonly<Record<string, unknown>>;
  */
 export function shapeProblems(
   old: AnyService,
-  next: AnyService & { readonly stateSchema?: Validator | undefined },
+  next: AnyService,
   state: unknown,
   pendingTimers: Iterable<string>,
 ): string[] {

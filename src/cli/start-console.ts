@@ -1,0 +1,39 @@
+import { randomBytes } from 'node:crypto';
+import type { ListenAddress } from '../agrona/internal.ts';
+import { ConsoleServer, JoinedConsole, Watcher } from '../console/mod.ts';
+import { Observer } from '../observe/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
+import { newLogReader } from './console-logs.ts';
+
+export const CONSOLE_ADDRESS: ListenAddress = { host: 'localhost', port: 7420 };
+
+/** Starts the web console with new tokens. */
+export async function startConsole(
+  directories: readonly string[],
+  { host, port }: ListenAddress,
+  { joined = [], service }: { readonly joined?: readonly string[]; readonly service?: string } = {},
+) {
+  const observer = new Observer(nativePlatform(), { directories });
+  const logReader = newLogReader(directories, service);
+  const observe = () => {
+    const observation = observer.observe();
+    // A backup has a log, but none of the files by which the observer knows a component.
+    const isBackup = (directory: string) =>
+      logReader.directories.includes(directory) && logReader.serviceIn(directory) !== undefined;
+    return { ...observation, problems: observation.problems.filter(({ directory }) => !isBackup(directory)) };
+  };
+  const token = randomBytes(16).toString('hex');
+  const readerToken = randomBytes(16).toString('hex');
+  const server = await ConsoleServer.start({
+    watcher: new Watcher(
+      observe,
+      joined.map((url) => new JoinedConsole(url)),
+    ),
+    host,
+    port,
+    token,
+    readerToken,
+    logReader,
+  });
+  return { server, token, readerToken };
+}
