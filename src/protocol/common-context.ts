@@ -5,6 +5,7 @@ import {
   ManyToOneRingBuffer,
   MILLISECOND_NS,
   NULL_VALUE,
+  withFile,
 } from '../agrona/internal.ts';
 import type { Environment, Platform } from '../platform/mod.ts';
 
@@ -122,12 +123,7 @@ export function requestDriverTermination(
  */
 function isCreatorDead(platform: Platform, path: string, isLate: boolean): boolean {
   const metaData = AtomicBuffer.allocate(META_DATA_LENGTH);
-  const file = platform.files.open(path, 'r');
-  try {
-    file.read(metaData.u8, 0, metaData.capacity, 0);
-  } finally {
-    file.close();
-  }
+  withFile(platform.files, path, 'r', (file) => file.read(metaData.u8, 0, metaData.capacity, 0));
   const isAlive = isLockedByOwner(platform, path, metaData, OWNER_FIELDS);
   const pid = Number(metaData.getBigInt64(PID_FIELD_OFFSET));
   return isAlive === undefined ? isLate && (pid <= 0 || !platform.processes.isAlive(pid)) : !isAlive;

@@ -197,21 +197,14 @@ export class ArchiveProxy {
       fileIoMaxLength = NULL_VALUE,
       replayToken = BigInt(NULL_VALUE),
     } = params;
-    if (boundingLimitCounterId !== NULL_VALUE) {
-      return this.#offer(
-        this.#begin(new BoundedReplayRequestEncoder(), correlationId, controlSessionId)
-          .recordingId(recordingId)
-          .position(position)
-          .length(BigInt(length))
-          .limitCounterId(boundingLimitCounterId)
-          .replayStreamId(checkInt32('replayStreamId', replayStreamId))
-          .fileIoMaxLength(fileIoMaxLength)
-          .replayToken(replayToken)
-          .replayChannel(replayChannel),
-      );
+    const encoder =
+      boundingLimitCounterId === NULL_VALUE ? new ReplayRequestEncoder() : new BoundedReplayRequestEncoder();
+    const request = this.#begin(encoder, correlationId, controlSessionId);
+    if (request instanceof BoundedReplayRequestEncoder) {
+      request.limitCounterId(boundingLimitCounterId);
     }
     return this.#offer(
-      this.#begin(new ReplayRequestEncoder(), correlationId, controlSessionId)
+      request
         .recordingId(recordingId)
         .position(position)
         .length(BigInt(length))

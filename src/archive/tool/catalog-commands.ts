@@ -9,7 +9,6 @@ import {
   refuseWhileArchiveRuns,
   SUCCESS,
   type ToolContext,
-  usingCatalog,
   withCatalog,
   withMarkFile,
 } from './tool-context.ts';
@@ -22,7 +21,7 @@ export function capacity(context: ToolContext, wanted: number | undefined): numb
     refuseWhileArchiveRuns(context);
   }
   const options = wanted === undefined ? { isWritable: false } : { isWritable: true, catalogCapacity: wanted };
-  return usingCatalog(context, options, (catalog) => {
+  return withCatalog(context, options, (catalog) => {
     context.out(`${catalog.capacity}`);
     return SUCCESS;
   });
@@ -30,7 +29,7 @@ export function capacity(context: ToolContext, wanted: number | undefined): numb
 
 /** Prints the number of valid recordings. */
 export function countEntries(context: ToolContext): number {
-  return withCatalog(context, false, (catalog) => {
+  return withCatalog(context, { isWritable: false }, (catalog) => {
     context.out(`${catalog.entryCount}`);
     return SUCCESS;
   });
@@ -69,7 +68,7 @@ export function errors(context: ToolContext): number {
  */
 export function mark(context: ToolContext, recordingId: number, from: RecordingState, to: RecordingState): number {
   refuseWhileArchiveRuns(context);
-  return withCatalog(context, true, (catalog) => {
+  return withCatalog(context, { isWritable: true }, (catalog) => {
     forRecording(catalog, recordingId, (entry) => {
       const state = entry.header.state();
       if (state === to) {
@@ -96,7 +95,7 @@ export function compact(context: ToolContext): number {
   const { files } = context.platform;
   const { archiveDir } = context;
   const segments = SegmentFiles.indexSegments(files, archiveDir);
-  return withCatalog(context, true, (catalog) => {
+  return withCatalog(context, { isWritable: true }, (catalog) => {
     const parts: Uint8Array[] = [];
     const removed: number[] = [];
     let reclaimed = 0;

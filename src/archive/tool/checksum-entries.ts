@@ -1,8 +1,8 @@
-import { AtomicBuffer } from '../../agrona/internal.ts';
+import { AtomicBuffer, withFile } from '../../agrona/internal.ts';
 import type { OpenFile } from '../../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../protocol/internal.ts';
 import { type Catalog, type CatalogEntry, type Checksum, isFrameLength, SegmentFiles } from '../server/mod.ts';
-import { forRecording, SUCCESS, type ToolContext, usingCatalog } from './tool-context.ts';
+import { forRecording, SUCCESS, type ToolContext, withCatalog } from './tool-context.ts';
 
 const { HEADER_LENGTH, SESSION_ID_FIELD_OFFSET } = DataHeaderFlyweight;
 const MAX_FRAME_LENGTH = 64 * 1024;
@@ -18,7 +18,7 @@ export function checksumEntries(
   isOfAllFiles: boolean,
 ): number {
   const segments = SegmentFiles.indexSegments(context.platform.files, context.archiveDir);
-  return usingCatalog(context, { isWritable: true, checksum }, (catalog) => {
+  return withCatalog(context, { isWritable: true, checksum }, (catalog) => {
     const handler = (entry: CatalogEntry): void => {
       const positions = segments.get(entry.recordingId) ?? [];
       checksumEntry(context, catalog, checksum, entry, isOfAllFiles ? positions : positions.slice(-1));
@@ -65,12 +65,9 @@ function checksumFile(
   try {
     // These hashes are of the frames without checksums.
     context.platform.files.remove(path + SegmentFiles.SUMS_SUFFIX);
-    const file = context.platform.files.open(path, 'r+');
-    try {
-      return checksumFrames(file, checksum, offset, termBufferLength);
-    } finally {
-      file.close();
-    }
+    return withFile(context.platform.files, path, 'r+', (file) =>
+      checksumFrames(file, checksum, offset, termBufferLength),
+    );
   } catch (error) {
     return `failed to checksum: ${(error as Error).message}`;
   }

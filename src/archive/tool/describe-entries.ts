@@ -1,12 +1,8 @@
-import { dateAndTime, printable, timeOfDay } from '../../agrona/internal.ts';
+import { dateAndTime, enumName, printable, timeOfDay } from '../../agrona/internal.ts';
 import { RecordingDescriptorDecoder, RecordingDescriptorHeaderDecoder, RecordingState } from '../codecs/mod.ts';
 import { MarkFileHeaderDecoder } from '../mark-codecs/mod.ts';
 import type { ArchiveMarkFile, Catalog, CatalogEntry } from '../server/mod.ts';
 import { forRecording, SUCCESS, type ToolContext, withCatalog, withMarkFile } from './tool-context.ts';
-
-const STATE_NAMES: ReadonlyMap<number, string> = new Map(
-  Object.entries(RecordingState).map(([name, value]) => [value, name]),
-);
 
 /** Prints the descriptors of all valid recordings. */
 export function describe(context: ToolContext): number {
@@ -32,7 +28,7 @@ export function describeAll(context: ToolContext): number {
 
 /** Prints the descriptor of one recording, in any state. */
 export function describeRecording(context: ToolContext, recordingId: number): number {
-  withCatalog(context, false, (catalog) => {
+  withCatalog(context, { isWritable: false }, (catalog) => {
     forRecording(catalog, recordingId, (entry) => context.out(formatDescriptor(entry)));
   });
   return SUCCESS;
@@ -40,7 +36,7 @@ export function describeRecording(context: ToolContext, recordingId: number): nu
 
 /** Prints the mark file and the capacity of the catalog, and then calls `body`. */
 export function describing(context: ToolContext, body: (catalog: Catalog) => void): void {
-  withCatalog(context, false, (catalog) => {
+  withCatalog(context, { isWritable: false }, (catalog) => {
     withMarkFile(context, true, (markFile) => {
       printMark(context, markFile);
       context.out(`Catalog capacity in bytes: ${catalog.capacity}`);
@@ -50,7 +46,7 @@ export function describing(context: ToolContext, body: (catalog: Catalog) => voi
 }
 
 export function stateName(state: number): string {
-  return STATE_NAMES.get(state) ?? 'NULL_VAL';
+  return enumName(RecordingState, state, 'NULL_VAL');
 }
 
 export function formatDescriptorHeader({ header }: CatalogEntry): string {
@@ -95,25 +91,15 @@ export function formatDescriptor(entry: CatalogEntry): string {
 
 function printMark(context: ToolContext, markFile: ArchiveMarkFile): void {
   const { TEMPLATE_ID, SCHEMA_ID, SCHEMA_VERSION, BLOCK_LENGTH } = MarkFileHeaderDecoder;
-  const header = markFile.header();
+  const { schemaVersion, ...header } = markFile.header();
   const now = timeOfDay(context.platform.clock.epochTimeMs());
   const started = dateAndTime(header.startTimestamp);
-  const { schemaVersion } = header;
   const versions = schemaVersion === SCHEMA_VERSION ? schemaVersion : `${schemaVersion}/${SCHEMA_VERSION}`;
   context.out(`${now} (start: ${started}, activity: ${dateAndTime(markFile.activityTimestampVolatile())})`);
   context.out(
     `[MarkFileHeader]${sbe(TEMPLATE_ID, SCHEMA_ID, versions, BLOCK_LENGTH)}:` +
       fields({
-        version: header.version,
-        activityTimestamp: header.activityTimestamp,
-        startTimestamp: header.startTimestamp,
-        pid: header.pid,
-        controlStreamId: header.controlStreamId,
-        localControlStreamId: header.localControlStreamId,
-        eventsStreamId: header.eventsStreamId,
-        headerLength: header.headerLength,
-        errorBufferLength: header.errorBufferLength,
-        archiveId: header.archiveId,
+        ...header,
         controlChannel: `'${header.controlChannel}'`,
         localControlChannel: `'${header.localControlChannel}'`,
         eventsChannel: `'${header.eventsChannel}'`,

@@ -1,4 +1,4 @@
-import { BitUtil, SemanticVersion } from '../../agrona/internal.ts';
+import { BitUtil, SemanticVersion, withFile } from '../../agrona/internal.ts';
 import { LogBufferDescriptor } from '../../protocol/internal.ts';
 import { CatalogHeaderEncoder, RecordingState } from '../codecs/mod.ts';
 import {
@@ -9,7 +9,7 @@ import {
   replaceCatalog,
   SegmentFiles,
 } from '../server/mod.ts';
-import { SUCCESS, type ToolContext, usingCatalog } from './tool-context.ts';
+import { SUCCESS, type ToolContext, withCatalog } from './tool-context.ts';
 
 const MARK_FILE_TIMEOUT_MS = 5_000;
 const DESCRIPTOR_HEADER_LENGTH = 32;
@@ -132,23 +132,14 @@ function rename(context: ToolContext, recordingId: number, from: number, to: num
 
 /** Creates a file whose presence prevents the same migration from running twice. */
 function createTimestampFile({ platform, archiveDir }: ToolContext, from: number, to: number): void {
-  const file = platform.files.open(`${archiveDir}/migration-${from}-to-${to}.dat`, 'wx+');
-  try {
-    file.sync(true);
-  } finally {
-    file.close();
-  }
+  withFile(platform.files, `${archiveDir}/migration-${from}-to-${to}.dat`, 'wx+', (file) => file.sync(true));
 }
 
 function withBoth<T>(context: ToolContext, body: (markFile: ArchiveMarkFile, catalog: Catalog) => T): T {
   const { platform, archiveDir } = context;
   const anyVersion = (): void => undefined;
-  const markFile = ArchiveMarkFile.openExisting(platform, archiveDir, MARK_FILE_TIMEOUT_MS, anyVersion);
-  try {
-    return usingCatalog(context, { isWritable: true, versionCheck: anyVersion }, (catalog) => body(markFile, catalog));
-  } finally {
-    markFile.close();
-  }
+  using markFile = ArchiveMarkFile.openExisting(platform, archiveDir, MARK_FILE_TIMEOUT_MS, anyVersion);
+  return withCatalog(context, { isWritable: true, versionCheck: anyVersion }, (catalog) => body(markFile, catalog));
 }
 
 function format(version: number): string {

@@ -6,7 +6,7 @@ import { forRecording, SUCCESS, type ToolContext, withCatalog } from './tool-con
 export function deleteOrphanedSegments(context: ToolContext, recordingId: number | undefined): number {
   const { files } = context.platform;
   const segments = SegmentFiles.indexSegments(files, context.archiveDir);
-  return withCatalog(context, false, (catalog) => {
+  return withCatalog(context, { isWritable: false }, (catalog) => {
     const handler = (entry: CatalogEntry): void => {
       for (const basePosition of orphansOf(entry, segments.get(entry.recordingId) ?? [])) {
         SegmentFiles.deleteSegment(

@@ -45,11 +45,7 @@ export class ArchiveToolError extends AeronError {
   }
 }
 
-export function withCatalog<T>(context: ToolContext, isWritable: boolean, body: (catalog: Catalog) => T): T {
-  return usingCatalog(context, { isWritable }, body);
-}
-
-export function usingCatalog<T>(
+export function withCatalog<T>(
   { platform, archiveDir }: ToolContext,
   options: {
     readonly isWritable: boolean;
@@ -92,12 +88,8 @@ export function withMarkFile<T>(context: ToolContext, printsPath: boolean, body:
   if (printsPath) {
     context.out(`INFO: mark file exists: ${path}`);
   }
-  const markFile = ArchiveMarkFile.openExisting(platform, archiveDir, MARK_FILE_TIMEOUT_MS);
-  try {
-    return body(markFile);
-  } finally {
-    markFile.close();
-  }
+  using markFile = ArchiveMarkFile.openExisting(platform, archiveDir, MARK_FILE_TIMEOUT_MS);
+  return body(markFile);
 }
 
 /** Whether an archive is using the directory. */

@@ -21,7 +21,7 @@ import {
   isArchiveAlive,
   SUCCESS,
   type ToolContext,
-  usingCatalog,
+  withCatalog,
 } from './tool-context.ts';
 
 const { HEADER_LENGTH } = DataHeaderFlyweight;
@@ -41,7 +41,7 @@ export interface VerifyOptions {
  */
 export function verify(context: ToolContext, options: VerifyOptions): number {
   const isAlive = isArchiveAlive(context);
-  return usingCatalog(context, { isWritable: !isAlive, checksum: options.checksum }, (catalog) => {
+  return withCatalog(context, { isWritable: !isAlive, checksum: options.checksum }, (catalog) => {
     const verifier = new Verifier(context, catalog, options, isAlive);
     if (options.recordingId === undefined) {
       catalog.forEach((entry) => {

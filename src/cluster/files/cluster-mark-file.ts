@@ -1,6 +1,7 @@
 import {
   type AtomicBuffer,
   ComponentMarkFile,
+  enumName,
   type MarkFile,
   NULL_VALUE,
   type OpenMarkFile,
@@ -177,7 +178,7 @@ export class ClusterMarkFile extends ComponentMarkFile {
           headerLength: header.headerLength(),
           errorBufferLength: header.errorBufferLength(),
         });
-        ComponentMarkFile.saveErrors(errorBuffer, typeName(options.type), options);
+        ComponentMarkFile.saveErrors(errorBuffer, enumName(ClusterComponentType, options.type), options);
         candidateTermId = header.candidateTermId();
       },
     });
@@ -301,7 +302,7 @@ function checkPredecessor(
   if (componentType !== ClusterComponentType.UNKNOWN && componentType !== type && !takesOverBackup) {
     throw new AeronError(
       'MARK_FILE_TYPE',
-      `existing Mark file type ${typeName(componentType)} not same as required type ${typeName(type)}: ${path}`,
+      `existing Mark file type ${enumName(ClusterComponentType, componentType)} not same as required type ${enumName(ClusterComponentType, type)}: ${path}`,
     );
   }
   // A component that failed to start may not have written the cluster id. If the text after it is missing, the power
@@ -403,8 +404,4 @@ function checkHeaderLength(details: ClusterMarkFileDetails): void {
         'shorten aeronDirectoryName, the channels or the service name',
     );
   }
-}
-
-function typeName(type: ClusterComponentType): string {
-  return Object.entries(ClusterComponentType).find(([, value]) => value === type)?.[0] ?? `${type}`;
 }

@@ -1,3 +1,4 @@
+import { withFile } from '../../agrona/internal.ts';
 import type { FileSystem } from '../../platform/mod.ts';
 
 /** The side files of a member, by the directory that they are in. */
@@ -87,12 +88,7 @@ export class MemberDirectory {
     const path = this.path(name);
     if (text !== undefined) {
       files.writeWhole(`${path}.new`, new TextEncoder().encode(text));
-      const written = files.open(`${path}.new`, 'r+');
-      try {
-        written.sync(true);
-      } finally {
-        written.close();
-      }
+      withFile(files, `${path}.new`, 'r+', (written) => written.sync(true));
       files.rename(`${path}.new`, path);
     } else if (this.has(name)) {
       files.remove(path);

@@ -71,6 +71,7 @@ export {
   SnapshotMarkReader,
   type SnapshotMarks,
   SnapshotType,
+  timeUnitName,
   timeUnitOf,
 } from './snapshot-marks.ts';
 export { getTimerOrigin, putTimerOrigin, TIMER_ORIGIN_LENGTH, type TimerOrigin } from './timer-origin.ts';

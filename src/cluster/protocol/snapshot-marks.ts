@@ -74,3 +74,15 @@ export class SnapshotMarkReader {
 export function timeUnitOf(unit: ClusterTimeUnit): ClusterTimeUnit {
   return unit === ClusterTimeUnit.NULL_VAL ? ClusterTimeUnit.MILLIS : unit;
 }
+
+/** The name of a unit as Java's `TimeUnit` prints it, such as 'MILLISECONDS'. */
+export function timeUnitName(unit: ClusterTimeUnit): string {
+  switch (unit) {
+    case ClusterTimeUnit.NANOS:
+      return 'NANOSECONDS';
+    case ClusterTimeUnit.MICROS:
+      return 'MICROSECONDS';
+    default:
+      return 'MILLISECONDS';
+  }
+}

@@ -1,6 +1,6 @@
-import { dateAndTime, describeErrorLog, timeOfDay } from '../../agrona/internal.ts';
+import { dateAndTime, describeErrorLog, enumName, timeOfDay } from '../../agrona/internal.ts';
 import { CncFile } from '../../protocol/internal.ts';
-import { ClusterComponentType, ClusterMarkFile, type ClusterMarkFileHeader } from '../files/mod.ts';
+import { ClusterComponentType, ClusterMarkFile } from '../files/mod.ts';
 import { MarkFileHeaderDecoder } from '../mark-codecs/mod.ts';
 import { hasMarkFile, SUCCESS, type ToolContext, withMarkFile } from './tool-context.ts';
 
@@ -60,12 +60,8 @@ function printDriverErrors(context: ToolContext, aeronDirectory: string): void {
 function forEachService(context: ToolContext, directory: string, show: (markFile: ClusterMarkFile) => void): void {
   for (const path of ClusterMarkFile.findServiceMarkFiles(context.platform, directory)) {
     context.out(`INFO: mark file exists: ${path}`);
-    const markFile = ClusterMarkFile.openExisting(context.platform, path, context.timeoutMs);
-    try {
-      show(markFile);
-    } finally {
-      markFile.close();
-    }
+    using markFile = ClusterMarkFile.openExisting(context.platform, path, context.timeoutMs);
+    show(markFile);
   }
 }
 
@@ -77,56 +73,26 @@ function typeAndActivity({ platform }: ToolContext, markFile: ClusterMarkFile): 
   const { componentType, startTimestamp } = markFile.header();
   const now = timeOfDay(platform.clock.epochTimeMs());
   const activity = dateAndTime(markFile.activityTimestampVolatile());
-  return `Type: ${nameOf(componentType)} ${now} (start: ${dateAndTime(startTimestamp)}, activity: ${activity})`;
+  return `Type: ${enumName(ClusterComponentType, componentType)} ${now} (start: ${dateAndTime(startTimestamp)}, activity: ${activity})`;
 }
 
 /** Formats a header like upstream's generated decoders. */
 function formatHeader(markFile: ClusterMarkFile): string {
-  const header = markFile.header();
+  const { schemaVersion, blockLength, ...header } = markFile.header();
   const { SCHEMA_VERSION, BLOCK_LENGTH, TEMPLATE_ID, SCHEMA_ID } = MarkFileHeaderDecoder;
-  const schemaVersion = changed(header.schemaVersion, SCHEMA_VERSION);
-  const blockLength = changed(header.blockLength, BLOCK_LENGTH);
-  const numbers = {
-    version: header.version,
-    componentType: nameOf(header.componentType),
-    activityTimestamp: markFile.activityTimestampVolatile(),
-    startTimestamp: header.startTimestamp,
-    pid: header.pid,
-    candidateTermId: header.candidateTermId,
-    archiveStreamId: header.archiveStreamId,
-    serviceStreamId: header.serviceStreamId,
-    consensusModuleStreamId: header.consensusModuleStreamId,
-    ingressStreamId: header.ingressStreamId,
-    memberId: header.memberId,
-    serviceId: header.serviceId,
-    headerLength: header.headerLength,
-    errorBufferLength: header.errorBufferLength,
-    clusterId: header.clusterId,
-  };
-  const texts: Partial<ClusterMarkFileHeader> = {
-    aeronDirectory: header.aeronDirectory,
-    controlChannel: header.controlChannel,
-    ingressChannel: header.ingressChannel,
-    serviceName: header.serviceName,
-    authenticator: header.authenticator,
-    servicesClusterDir: header.servicesClusterDir,
-  };
-  const fields = [
-    ...Object.entries(numbers).map(([name, value]) => `${name}=${value}`),
-    ...Object.entries(texts).map(([name, value]) => `${name}='${value}'`),
-  ];
+  const type = enumName(ClusterComponentType, header.componentType);
+  // The header lists its fields in the order of the schema.
+  const fields = Object.entries(header).map(([name, value]) =>
+    typeof value === 'string' ? `${name}='${value}'` : `${name}=${name === 'componentType' ? type : value}`,
+  );
   return (
-    `[MarkFileHeader](sbeTemplateId=${TEMPLATE_ID}|sbeSchemaId=${SCHEMA_ID}|sbeSchemaVersion=${schemaVersion}|` +
-    `sbeBlockLength=${blockLength}):${fields.join('|')}`
+    `[MarkFileHeader](sbeTemplateId=${TEMPLATE_ID}|sbeSchemaId=${SCHEMA_ID}|sbeSchemaVersion=${changed(schemaVersion, SCHEMA_VERSION)}|` +
+    `sbeBlockLength=${changed(blockLength, BLOCK_LENGTH)}):${fields.join('|')}`
   );
 }
 
 function changed(acting: number, current: number): string {
   return acting === current ? `${current}` : `${acting}/${current}`;
-}
-
-function nameOf(type: ClusterComponentType): string {
-  return Object.entries(ClusterComponentType).find(([, value]) => value === type)?.[0] ?? `${type}`;
 }
 
 /** Prints text that ends with a line break. */

@@ -1,9 +1,8 @@
-import { type AtomicBuffer, printable } from '../../agrona/internal.ts';
+import { type AtomicBuffer, enumName, printable } from '../../agrona/internal.ts';
 import { type SbeBuffer, sbeBuffer } from '../../sbe/mod.ts';
 import {
   CloseReason,
   ClusterSessionDecoder,
-  ClusterTimeUnit,
   ConsensusModuleDecoder,
   MessageHeaderDecoder,
   PendingMessageTrackerDecoder,
@@ -12,7 +11,7 @@ import {
   SnapshotMarkerDecoder,
   TimerDecoder,
 } from '../codecs/mod.ts';
-import { ClusterError, SnapshotMarkReader, SnapshotType } from '../protocol/mod.ts';
+import { ClusterError, SnapshotMarkReader, SnapshotType, timeUnitName } from '../protocol/mod.ts';
 
 const ROW_LENGTH = 16;
 
@@ -93,7 +92,7 @@ export class SnapshotPrinter {
     this.out(
       `Cluster Session: clusterSessionId=${session.clusterSessionId()} correlationId=${session.correlationId()} ` +
         `openedLogPosition=${session.openedLogPosition()} timeOfLastActivity=${session.timeOfLastActivity()} ` +
-        `closeReason=${nameIn(CloseReason, session.closeReason())} responseStreamId=${session.responseStreamId()} ` +
+        `closeReason=${enumName(CloseReason, session.closeReason())} responseStreamId=${session.responseStreamId()} ` +
         `responseChannel=${printable(session.responseChannel())}`,
     );
   }
@@ -132,19 +131,4 @@ function hexDump(bytes: Uint8Array): string {
     dump += `${`${row}`.padStart(6, '0')}:  ${hex.padEnd(ROW_LENGTH * 3)}  |  ${text}\n`;
   }
   return dump;
-}
-
-function timeUnitName(unit: ClusterTimeUnit): string {
-  switch (unit) {
-    case ClusterTimeUnit.NANOS:
-      return 'NANOSECONDS';
-    case ClusterTimeUnit.MICROS:
-      return 'MICROSECONDS';
-    default:
-      return 'MILLISECONDS';
-  }
-}
-
-function nameIn(words: Readonly<Record<string, number>>, value: number): string {
-  return Object.entries(words).find(([, each]) => each === value)?.[0] ?? `${value}`;
 }

@@ -37,12 +37,8 @@ export function withMarkFile(context: ToolContext, command: (markFile: ClusterMa
   if (!hasMarkFile(context)) {
     throw new MissingFileError(context, ClusterMarkFile.FILENAME);
   }
-  const markFile = ClusterMarkFile.openExisting(context.platform, markFilePath(context), context.timeoutMs);
-  try {
-    return command(markFile);
-  } finally {
-    markFile.close();
-  }
+  using markFile = ClusterMarkFile.openExisting(context.platform, markFilePath(context), context.timeoutMs);
+  return command(markFile);
 }
 
 /** Whether the consensus module has a mark file, or may still create one. */
@@ -68,12 +64,8 @@ export function withRecordingLog<T>(context: ToolContext, command: (log: Recordi
 export function withAeron<T>(context: ToolContext, aeronDirectoryName: string, command: (aeron: Aeron) => T): T {
   const { platform } = context;
   refuseDeadDriver(platform, aeronDirectoryName, context.timeoutMs);
-  const aeron = Aeron.connectBlocking({ platform, aeronDirectoryName, useConductorAgentInvoker: true });
-  try {
-    return command(aeron);
-  } finally {
-    aeron.close();
-  }
+  using aeron = Aeron.connectBlocking({ platform, aeronDirectoryName, useConductorAgentInvoker: true });
+  return command(aeron);
 }
 
 /** Calls the command with a client of the member's archive. @throws MissingFileError; AeronError when it does not run */
@@ -84,7 +76,7 @@ export function withArchive(
   return withMarkFile(context, (markFile) => {
     const header = markFile.header();
     return withAeron(context, header.aeronDirectory, (aeron) => {
-      const archive = AeronArchive.connectBlocking({
+      using archive = AeronArchive.connectBlocking({
         aeron,
         platform: context.platform,
         clientName: 'cluster-tool',
@@ -92,11 +84,7 @@ export function withArchive(
         controlRequestStreamId: header.archiveStreamId,
         controlResponseChannel: ChannelParameters.IPC_CHANNEL,
       });
-      try {
-        return command(archive, aeron, header);
-      } finally {
-        archive.close();
-      }
+      return command(archive, aeron, header);
     });
   });
 }

@@ -1,4 +1,4 @@
-import { AeronError, ErrorLogReader, forOption, printableLines, utcDateTime } from '../../agrona/internal.ts';
+import { AeronError, errorsIn, forOption, printableLines, utcDateTime } from '../../agrona/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { CncFile, CommonContext } from '../../protocol/internal.ts';
 import { DRIVER_OPTIONS } from '../driver-options.ts';
@@ -77,14 +77,11 @@ function readErrors(platform: Platform, aeronDirectoryName: string): string[] {
   if (!(cncFile instanceof CncFile)) {
     return [];
   }
-  const lines: string[] = [];
-  ErrorLogReader.read(cncFile.errorLogBuffer, (count, firstMs, lastMs, error) => {
-    lines.push(
-      '***',
-      `${count} observations from ${utcDateTime(firstMs)} to ${utcDateTime(lastMs)} for:`,
-      ` ${printableLines(error)}`,
-    );
-  });
+  const lines = errorsIn(cncFile.errorLogBuffer).flatMap(({ count, firstMs, lastMs, text }) => [
+    '***',
+    `${count} observations from ${utcDateTime(firstMs)} to ${utcDateTime(lastMs)} for:`,
+    ` ${printableLines(text)}`,
+  ]);
   cncFile.close();
   return lines;
 }

@@ -1,4 +1,4 @@
-import { AeronEvent } from '../../agrona/internal.ts';
+import { AeronEvent, withFile } from '../../agrona/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { FrameDescriptor } from '../../protocol/internal.ts';
 import type { RawLog } from './raw-log.ts';
@@ -88,12 +88,7 @@ export class LogSpace {
       return false;
     }
     try {
-      const file = this.#options.platform.files.open(path, 'r+');
-      try {
-        file.allocate(offset, length);
-      } finally {
-        file.close();
-      }
+      withFile(this.#options.platform.files, path, 'r+', (file) => file.allocate(offset, length));
       return true;
     } catch (error) {
       this.#refused.add(path);

@@ -1,4 +1,4 @@
-import { AeronError, AtomicBuffer } from '../../../agrona/internal.ts';
+import { AeronError, AtomicBuffer, withFile } from '../../../agrona/internal.ts';
 import type { FileSystem } from '../../../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor } from '../../../protocol/internal.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
@@ -40,16 +40,13 @@ export function eraseSegmentFrom(
   isDurable: boolean,
 ): void {
   const basePosition = segmentBaseOf(recording, position);
-  const file = files.open(segmentFilePath(archiveDir, recording.recordingId, basePosition), 'r+');
-  try {
+  withFile(files, segmentFilePath(archiveDir, recording.recordingId, basePosition), 'r+', (file) => {
     file.truncate(position - basePosition);
     file.truncate(recording.segmentFileLength);
     if (isDurable) {
       file.sync(true);
     }
-  } finally {
-    file.close();
-  }
+  });
 }
 
 /** The new start position of a recording to which segments were attached, and the number of these segments. */
@@ -99,8 +96,7 @@ export function findAttachableSegments(
 
 /** Offset of the first frame in a file; undefined when the file has none. */
 function findFirstFrame(files: FileSystem, path: string): number | undefined {
-  const file = files.open(path, 'r');
-  try {
+  return withFile(files, path, 'r', (file) => {
     const buffer = AtomicBuffer.allocate(64 * 1024);
     for (let start = 0; ; start += buffer.capacity) {
       const length = file.read(buffer.u8, 0, buffer.capacity, start);
@@ -113,18 +109,13 @@ function findFirstFrame(files: FileSystem, path: string): number | undefined {
         return undefined;
       }
     }
-  } finally {
-    file.close();
-  }
+  });
 }
 
 function readHeader(files: FileSystem, path: string, offset: number): AtomicBuffer {
-  const file = files.open(path, 'r');
-  try {
+  return withFile(files, path, 'r', (file) => {
     const header = AtomicBuffer.allocate(HEADER_LENGTH);
     file.read(header.u8, 0, HEADER_LENGTH, offset);
     return header;
-  } finally {
-    file.close();
-  }
+  });
 }

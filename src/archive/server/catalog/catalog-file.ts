@@ -1,4 +1,4 @@
-import { AtomicBuffer } from '../../../agrona/internal.ts';
+import { AtomicBuffer, withFile } from '../../../agrona/internal.ts';
 import type { FileSystem, OpenFile } from '../../../platform/mod.ts';
 import { CATALOG_JOURNAL_NAME, type CatalogChange, CatalogJournal, couldBe } from './catalog-journal.ts';
 
@@ -371,14 +371,11 @@ export function replaceCatalog(files: FileSystem, archiveDir: string, content: U
 function replace(options: Pick<CatalogFileOptions, 'files' | 'archiveDir'>, content: Uint8Array, length: number): void {
   const { files } = options;
   const path = pathOf(options, CATALOG_UPDATE_NAME);
-  const file = files.open(path, 'w+');
-  try {
+  withFile(files, path, 'w+', (file) => {
     file.write(content, 0, content.length, 0);
     file.truncate(length);
     file.sync(true);
-  } finally {
-    file.close();
-  }
+  });
   files.rename(path, pathOf(options, CATALOG_FILE_NAME));
 }
 

@@ -1,4 +1,4 @@
-import { AeronError, AtomicBuffer, type Checksum } from '../../../agrona/internal.ts';
+import { AeronError, AtomicBuffer, type Checksum, withFile } from '../../../agrona/internal.ts';
 import type { OpenFile, Platform } from '../../../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor } from '../../../protocol/internal.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
@@ -78,8 +78,7 @@ export function recoverStopPosition(
   const startTermOffset = startPosition % termBufferLength;
   const isFirst = basePosition === startPosition - startTermOffset;
   const path = segmentFilePath(options.archiveDir, recording.recordingId, basePosition);
-  const file = options.platform.files.open(path, purpose === 'look' ? 'r' : 'r+');
-  try {
+  return withFile(options.platform.files, path, purpose === 'look' ? 'r' : 'r+', (file) => {
     const search = new EndSearch(recording, basePosition, isFirst ? startTermOffset : 0, file, options);
     const end = search.run();
     if (purpose === 'recover') {
@@ -90,9 +89,7 @@ export function recoverStopPosition(
       cutAfter(file, end, recording.segmentFileLength);
     }
     return { stopPosition: Math.max(basePosition + end, startPosition), torn: search.torn };
-  } finally {
-    file.close();
-  }
+  });
 }
 
 function refuseCutEnd(
@@ -129,12 +126,7 @@ export function cutAfterStop(
     if (end === segmentFileLength && files.stat(path)!.length <= segmentFileLength) {
       continue;
     }
-    const file = files.open(path, 'r+');
-    try {
-      cutAfter(file, end, segmentFileLength);
-    } finally {
-      file.close();
-    }
+    withFile(files, path, 'r+', (file) => cutAfter(file, end, segmentFileLength));
   }
 }
 

@@ -255,32 +255,25 @@ export class ControlRequests {
   }
 
   private addReplayRequests({ replays }: ControlRequestHandlers): void {
-    this.onReplay(ReplayRequestDecoder, replays, (request, session, correlationId, channel) => {
-      replays.start({
-        session,
-        correlationId,
-        recordingId: request.recordingId(),
-        position: request.position(),
-        length: clampToSafe(request.length()),
-        fileIoMaxLength: request.fileIoMaxLength(),
-        streamId: request.replayStreamId(),
-        channel,
-        limitCounterId: undefined,
-      });
-    });
-    this.onReplay(BoundedReplayRequestDecoder, replays, (request, session, correlationId, channel) => {
-      replays.start({
-        session,
-        correlationId,
-        recordingId: request.recordingId(),
-        position: request.position(),
-        length: clampToSafe(request.length()),
-        fileIoMaxLength: request.fileIoMaxLength(),
-        streamId: request.replayStreamId(),
-        channel,
-        limitCounterId: request.limitCounterId(),
-      });
-    });
+    for (const Decoder of [ReplayRequestDecoder, BoundedReplayRequestDecoder]) {
+      this.onReplay<ReplayRequestDecoder | BoundedReplayRequestDecoder>(
+        Decoder,
+        replays,
+        (request, session, correlationId, channel) => {
+          replays.start({
+            session,
+            correlationId,
+            recordingId: request.recordingId(),
+            position: request.position(),
+            length: clampToSafe(request.length()),
+            fileIoMaxLength: request.fileIoMaxLength(),
+            streamId: request.replayStreamId(),
+            channel,
+            limitCounterId: request instanceof BoundedReplayRequestDecoder ? request.limitCounterId() : undefined,
+          });
+        },
+      );
+    }
     this.on(StopReplayRequestDecoder, (request, session, correlationId) => {
       replays.stop(correlationId, Number(request.replaySessionId()), session);
     });

@@ -1,4 +1,4 @@
-import { AeronError } from '../../../agrona/internal.ts';
+import { AeronError, withFile } from '../../../agrona/internal.ts';
 import type { FileSystem } from '../../../platform/mod.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
 
@@ -67,13 +67,10 @@ export function createSegment(
   recording: Pick<RecordingSummary, 'recordingId' | 'segmentFileLength'>,
   segmentBasePosition: number,
 ): void {
-  const file = files.open(segmentFilePath(archiveDir, recording.recordingId, segmentBasePosition), 'wx+');
-  try {
+  withFile(files, segmentFilePath(archiveDir, recording.recordingId, segmentBasePosition), 'wx+', (file) => {
     file.truncate(recording.segmentFileLength);
     file.sync(true);
-  } finally {
-    file.close();
-  }
+  });
   files.syncDirectory(archiveDir);
 }
 

@@ -1,10 +1,16 @@
-import { type Authenticator, type ErrorHandler, SECOND_NS, SemanticVersion } from '../../../agrona/internal.ts';
+import {
+  type Authenticator,
+  type ErrorHandler,
+  enumName,
+  SECOND_NS,
+  SemanticVersion,
+} from '../../../agrona/internal.ts';
 import type { Header } from '../../../client/internal.ts';
 import { CloseReason } from '../../codecs/mod.ts';
 import { CLIENT_PROTOCOL_MAJOR_VERSION, ClusterEvent, PROTOCOL_SEMANTIC_VERSION } from '../../protocol/mod.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
 import { Authentication } from './authentication.ts';
-import { ClusterSession, closeReasonName } from './cluster-session.ts';
+import { ClusterSession } from './cluster-session.ts';
 import type { EgressPublisher } from './egress-publisher.ts';
 import type { SessionEvents } from './session-events.ts';
 import { hostOf } from './session-ingress.ts';
@@ -446,7 +452,7 @@ export class ClientSessions {
     if (!this.#putClose(session, leadershipTermId)) {
       return false;
     }
-    const reason = closeReasonName(session.closeReason);
+    const reason = enumName(CloseReason, session.closeReason);
     this.#p.egress.event(session, leadershipTermId, this.#p.memberId, 'CLOSED', reason);
     if (session.closeReason === CloseReason.TIMEOUT) {
       this.#p.onTimedOut();

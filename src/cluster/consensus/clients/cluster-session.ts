@@ -1,4 +1,4 @@
-import { encodePrincipal, identityOf, NULL_POSITION } from '../../../agrona/internal.ts';
+import { encodePrincipal, enumName, identityOf, NULL_POSITION } from '../../../agrona/internal.ts';
 import { CloseReason, type EventCode } from '../../codecs/mod.ts';
 import { ClusterError } from '../../protocol/mod.ts';
 import { SessionIngress } from './session-ingress.ts';
@@ -151,7 +151,7 @@ export class ClusterSession {
     this.hasOpenEventPending = false;
     this.hasNewLeaderEventPending = false;
     this.timeOfLastActivityNs = Number.NEGATIVE_INFINITY;
-    this.become('CLOSING', closeReasonName(reason));
+    this.become('CLOSING', enumName(CloseReason, reason));
   }
 
   loadSnapshotState(correlationId: bigint, openedLogPosition: number, closeReason: CloseReason): void {
@@ -161,7 +161,7 @@ export class ClusterSession {
     if (closeReason === CloseReason.NULL_VAL) {
       this.become('OPEN', `openedLogPosition=${openedLogPosition}`);
     } else {
-      this.become('CLOSING', closeReasonName(closeReason));
+      this.become('CLOSING', enumName(CloseReason, closeReason));
     }
   }
 
@@ -196,9 +196,4 @@ export class ClusterSession {
     this.response.close();
     this.become('CLOSED', '');
   }
-}
-
-/** The name of a `CloseReason`. */
-export function closeReasonName(reason: CloseReason): string {
-  return Object.entries(CloseReason).find(([, value]) => value === reason)?.[0] ?? `${reason}`;
 }

@@ -1,8 +1,9 @@
+import { enumName } from '../../../agrona/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
-import type { ClusterTimeUnit } from '../../codecs/mod.ts';
+import { CloseReason, type ClusterTimeUnit } from '../../codecs/mod.ts';
 import type { Snapshot } from '../../files/mod.ts';
-import { timeUnitName } from '../member/cluster-clock.ts';
-import { type ClusterSession, closeReasonName, type SessionStateListener } from './cluster-session.ts';
+import { timeUnitName } from '../../protocol/mod.ts';
+import type { ClusterSession, SessionStateListener } from './cluster-session.ts';
 
 /** The purpose of a session. Upstream: `ClusterSession.Action`. */
 export type SessionAction = 'CLIENT' | 'BACKUP' | 'HEARTBEAT' | 'STANDBY_SNAPSHOT' | 'CHANGE';
@@ -58,7 +59,7 @@ export class SessionEvents {
     this.#log.log('APPEND_SESSION_CLOSE', {
       memberId: this.#memberId,
       sessionId: session.id,
-      closeReason: closeReasonName(session.closeReason),
+      closeReason: enumName(CloseReason, session.closeReason),
       leadershipTermId,
       timestamp,
       timeUnit: this.#timeUnit,

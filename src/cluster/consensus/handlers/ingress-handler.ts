@@ -4,6 +4,7 @@ import {
   type AtomicCounter,
   type AuthorisationService,
   type ErrorHandler,
+  enumName,
   messageOf,
   NULL_VALUE,
   printable,
@@ -167,7 +168,7 @@ export class IngressHandler implements IngressListener {
     if (session === undefined) {
       return;
     }
-    const name = Object.entries(AdminRequestType).find(([, value]) => value === requestType)?.[0] ?? 'NULL_VAL';
+    const name = enumName(AdminRequestType, requestType, 'NULL_VAL');
     const isAuthorised = authorisation.isAuthorised(
       AdminRequestDecoder.SCHEMA_ID,
       AdminRequestDecoder.TEMPLATE_ID,

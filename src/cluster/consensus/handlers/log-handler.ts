@@ -1,14 +1,12 @@
 import type { AtomicBuffer } from '../../../agrona/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
 import { type CloseReason, ClusterAction, type ClusterTimeUnit } from '../../codecs/mod.ts';
-import type { ClusterError } from '../../protocol/mod.ts';
-import { ClusterActionFlags, ConsensusModuleState } from '../../protocol/mod.ts';
+import { ClusterActionFlags, type ClusterError, ConsensusModuleState, timeUnitName } from '../../protocol/mod.ts';
 import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { MemberList } from '../core/member-list.ts';
 import type { LogListener } from '../log/log-adapter.ts';
-import { timeUnitName } from '../member/cluster-clock.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { Failures } from '../member/failures.ts';
 import type { MemberView } from '../member/member-view.ts';
@@ -48,13 +46,7 @@ export class LogHandler implements LogListener, SnapshotListener {
     this.#p.replicated.timers.onExpiry(correlationId, timestamp, logPosition);
   }
 
-  onReplaySessionOpen(event: {
-    readonly logPosition: number;
-    readonly correlationId: bigint;
-    readonly clusterSessionId: number;
-    readonly responseStreamId: number;
-    readonly responseChannel: string;
-  }): void {
+  onReplaySessionOpen(event: Parameters<LogListener['onReplaySessionOpen']>[0]): void {
     this.#p.sessions.onReplayOpen(event);
   }
 
@@ -88,14 +80,7 @@ export class LogHandler implements LogListener, SnapshotListener {
   }
 
   /** @throws AgentTerminationError when this member cannot use the log */
-  onReplayNewLeadershipTermEvent(event: {
-    readonly leadershipTermId: number;
-    readonly logPosition: number;
-    readonly timestamp: bigint;
-    readonly termBaseLogPosition: number;
-    readonly timeUnit: ClusterTimeUnit;
-    readonly appVersion: number;
-  }): void {
+  onReplayNewLeadershipTermEvent(event: Parameters<LogListener['onReplayNewLeadershipTermEvent']>[0]): void {
     const { compatibility, events, step, view } = this.#p;
     const { leadershipTermId, logPosition, timestamp, termBaseLogPosition, timeUnit, appVersion } = event;
     events?.log('REPLAY_NEW_LEADERSHIP_TERM', {
@@ -130,24 +115,13 @@ export class LogHandler implements LogListener, SnapshotListener {
     }
   }
 
-  onLoadState(state: {
-    readonly nextSessionId: number;
-    readonly nextServiceSessionId: bigint;
-    readonly logServiceSessionId: bigint;
-  }): void {
+  onLoadState(state: Parameters<SnapshotListener['onLoadState']>[0]): void {
     const { replicated } = this.#p;
     replicated.sessions.loadNextSessionId(state.nextSessionId);
     replicated.pendingMessages(0).loadState(state.nextServiceSessionId, state.logServiceSessionId);
   }
 
-  onLoadClusterSession(session: {
-    readonly clusterSessionId: number;
-    readonly correlationId: bigint;
-    readonly openedLogPosition: number;
-    readonly closeReason: CloseReason;
-    readonly responseStreamId: number;
-    readonly responseChannel: string;
-  }): void {
+  onLoadClusterSession(session: Parameters<SnapshotListener['onLoadClusterSession']>[0]): void {
     this.#p.sessions.onLoad(session);
   }
 
@@ -160,11 +134,7 @@ export class LogHandler implements LogListener, SnapshotListener {
     this.#p.replicated.timers.load(correlationId, deadline);
   }
 
-  onLoadPendingMessageTracker(tracker: {
-    readonly serviceId: number;
-    readonly nextServiceSessionId: bigint;
-    readonly logServiceSessionId: bigint;
-  }): void {
+  onLoadPendingMessageTracker(tracker: Parameters<SnapshotListener['onLoadPendingMessageTracker']>[0]): void {
     const messages = this.#p.replicated.pendingMessages(tracker.serviceId);
     messages.loadState(tracker.nextServiceSessionId, tracker.logServiceSessionId);
   }

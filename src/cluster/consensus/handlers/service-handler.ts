@@ -1,12 +1,11 @@
 import type { AtomicBuffer, ErrorHandler } from '../../../agrona/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
-import { ConsensusModuleState, LATER_ACK_ID, type TimerOrigin } from '../../protocol/mod.ts';
+import { ConsensusModuleState, LATER_ACK_ID, type TimerOrigin, timeUnitName } from '../../protocol/mod.ts';
 import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
 import type { Change, ConsensusEvent } from '../core/events.ts';
 import type { ChangeRequests } from '../member/change-requests.ts';
-import { timeUnitName } from '../member/cluster-clock.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { Roster } from '../member/roster.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';

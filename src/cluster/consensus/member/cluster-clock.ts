@@ -63,17 +63,3 @@ export function unitNs(unit: ClusterTimeUnit): number {
       return MILLISECOND_NS;
   }
 }
-
-/** The name of a unit as Java's `TimeUnit` prints it, such as 'MILLISECONDS'. */
-export function timeUnitName(unit: ClusterTimeUnit): string {
-  switch (unit) {
-    case ClusterTimeUnit.MILLIS:
-      return 'MILLISECONDS';
-    case ClusterTimeUnit.MICROS:
-      return 'MICROSECONDS';
-    case ClusterTimeUnit.NANOS:
-      return 'NANOSECONDS';
-    default:
-      return 'MILLISECONDS';
-  }
-}

@@ -1,8 +1,7 @@
 import { SemanticVersion } from '../../../agrona/internal.ts';
 import type { ClusterTimeUnit } from '../../codecs/mod.ts';
-import { ClusterError, timeUnitOf } from '../../protocol/mod.ts';
+import { ClusterError, timeUnitName, timeUnitOf } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
-import { timeUnitName } from './cluster-clock.ts';
 
 /**
  * Checks whether this member can use a log or a snapshot that another application, or another version of it, has
