@@ -60,12 +60,12 @@ export function printLines(lines: readonly string[]): void {
 }
 
 /** The time, id, caller and input of a call. */
-export function callText({ timeMs, id, caller, name, input }: Call): string {
+export function callText({ timeMs, id, kind, caller, name, input }: Call): string {
   const client = caller && [
     caller.name ?? `client ${caller.clientId}`,
     ...(caller.principal ? [`as ${caller.principal}`] : []),
   ];
-  return `${exactTime(timeMs)}  ${id}  ${client?.join(' ') ?? 'timer'}  ${name}(${input.type === 'undefined' ? '' : input.text})`;
+  return `${exactTime(timeMs)}  ${id}  ${client?.join(' ') ?? kind}  ${name}(${input.type === 'undefined' ? '' : input.text})`;
 }
 
 export function answerText(answer: Answer): string {
