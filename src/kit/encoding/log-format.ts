@@ -25,6 +25,7 @@
  * Changes in format 5:
  *
  * - A call may name an end user, who then owns its idempotency key.
+ * - The log can switch to a release, and snapshots name the active one. The call 'aeron:releases' is built in.
  * - Client ids depend on cluster time, so that a restored log does not assign the ids of the lost one again.
  * - The order of properties in the input does not count when a call is compared with the first one of its idempotency key.
  * - An automatic idempotency key releases the previous one of its slot: see `slot-key.ts`.
