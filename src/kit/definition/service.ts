@@ -1,3 +1,4 @@
+import type { User } from './access.ts';
 import type { AnyHandler, Validator } from './handler.ts';
 import type { Topic } from './topic.ts';
 
@@ -113,7 +114,7 @@ export interface Service<
   readonly limits: ServiceLimits;
   readonly hidden: readonly string[];
   readonly stateSchema?: Validator | undefined;
-  readonly user?: Validator<unknown, GivenUser> | undefined;
+  readonly user?: Validator<User & GivenUser, GivenUser> | undefined;
 }
 
 /** Any service, whatever the types of its state and handlers. */
