@@ -1,6 +1,7 @@
 import { AtomicBuffer } from '../../../agrona/internal.ts';
 import { type Cluster, ClusterRole } from '../../../cluster/service/mod.ts';
 import {
+  ExpireDataEncoder,
   LimitGrowthEncoder,
   MessageHeaderEncoder,
   PrepareVersionEncoder,
@@ -16,7 +17,13 @@ import type { ClientMessage } from '../machine/client-messages.ts';
  */
 const OFFER_AGAIN_MS = 1000;
 const MAX_LENGTH = 32;
-const KINDS = new Set<ClientMessage['kind']>(['useFormat', 'limitGrowth', 'prepareVersion', 'useVersion']);
+const KINDS = new Set<ClientMessage['kind']>([
+  'useFormat',
+  'limitGrowth',
+  'expireData',
+  'prepareVersion',
+  'useVersion',
+]);
 
 const header = new MessageHeaderEncoder();
 
@@ -43,6 +50,12 @@ export class LeaderMessages {
     );
   }
 
+  /** Independent of the other messages, and harmless if it is logged twice. */
+  expire(maxAgeMs: number): void {
+    const buffer = AtomicBuffer.allocate(MAX_LENGTH);
+    this.#offer(buffer, 0, new ExpireDataEncoder().wrapAndApplyHeader(buffer, 0, header).maxAgeMs(maxAgeMs).limit);
+  }
+
   prepareVersion(nowMs: number, version: number): void {
     this.#tell(nowMs, (buffer) =>
       new PrepareVersionEncoder().wrapAndApplyHeader(buffer, 0, header).serviceVersion(version),
@@ -65,7 +78,9 @@ export class LeaderMessages {
       // makes as the leader. It drops this one, because the log has it already.
       this.#offer(buffer, offset, length);
     }
-    this.#offeredMs = -Infinity;
+    if (kind !== 'expireData') {
+      this.#offeredMs = -Infinity;
+    }
     return true;
   }
 
