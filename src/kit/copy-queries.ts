@@ -25,6 +25,8 @@ export class CopyQueries {
   readonly #clock: Clock;
   readonly #timeoutMs: number;
   #copy: Copy | undefined;
+  /** Returns the timeline for the topic cursors that queries return. */
+  timeline: () => string | undefined = () => undefined;
 
   /** @param timeoutMs the time that the handler of a query has */
   constructor(openCopy: () => Copy, clock: Clock, timeoutMs: number) {
@@ -45,7 +47,7 @@ export class CopyQueries {
    */
   async run(name: string, input: unknown, position: number, wait: Wait): Promise<unknown> {
     const asked: CopyQuestion = {
-      question: { name, input, caller: NO_CALLER, sequence: 0 },
+      question: { name, input, caller: NO_CALLER, sequence: 0, timeline: this.timeline() },
       entry: { position, nowMs: 0, isLeader: true },
     };
     const answer = await this.#answer(asked, position, wait, name);

@@ -2,7 +2,7 @@ import { CallError, Rejection } from '../definition/mod.ts';
 import { type CallBatch, encodeCall, OutcomeCode } from '../encoding/mod.ts';
 
 /** The outcome of one call, as sent by the service: see `Results` in schemas/aeron-kit-codecs.xml. */
-export type Outcome = readonly [outcome: number, value?: unknown];
+export type Outcome = readonly [outcome: number, value?: unknown, refreshMs?: number];
 
 /** The first element of an outcome that the client could not decode. */
 export const UNREADABLE_OUTCOME = -1;
@@ -13,6 +13,8 @@ export interface Call {
   readonly bytes: Uint8Array;
   /** Whether the call only reads, so that it is safe to repeat. */
   readonly isQuery?: boolean;
+  /** Whether `resolve` gets every outcome as it is. */
+  readonly isRaw?: boolean;
   resolve(result: unknown): void;
   reject(error: unknown): void;
 }
@@ -176,7 +178,9 @@ export class Calls {
     const before = this.#answeredCount;
     outcomes.forEach((outcome, index) => {
       const call = this.#removeOpen(firstSequence + index);
-      if (call !== undefined) {
+      if (call?.isRaw === true) {
+        call.resolve(outcome);
+      } else if (call !== undefined) {
         settle(call, outcome);
       }
     });

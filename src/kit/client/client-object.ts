@@ -1,4 +1,4 @@
-import type { CallOptions, ClientMembers } from '../definition/mod.ts';
+import { type CallOptions, type ClientMembers, WATCH, type WatchOptions } from '../definition/mod.ts';
 import type { ServiceCaller } from './service-caller.ts';
 
 /**
@@ -34,9 +34,10 @@ export function clientObject(caller: ServiceCaller, close: () => Promise<void>, 
     [Symbol.asyncDispose]: close,
   };
   const methodOf = (name: string) => (input: unknown, options?: CallOptions) => caller.call(name, input, options);
+  const watch = (name: string, input: unknown, options?: WatchOptions) => caller.watch(name, input, options);
   const methods = Object.fromEntries(caller.names.map((name) => [name, methodOf(name)]));
   const client = new Proxy<Record<string | symbol, unknown>>(
-    { ...methods, ...members },
+    { ...methods, ...members, [WATCH]: watch },
     {
       has: (target, name) => name in target || (typeof name === 'string' && caller.names.includes(name)),
       get(target, name) {

@@ -10,8 +10,10 @@ import {
   OpenClientEncoder,
   ResultsDecoder,
   ResumeFromDecoder,
+  StaleWatchesDecoder,
   TopicMessagesDecoder,
   UnfollowEncoder,
+  UnwatchEncoder,
 } from '../codecs/mod.ts';
 import { type CallBatch, decode, decodeList, encode, encodeList, type ServiceFacts } from '../encoding/mod.ts';
 import { type Outcome, UNREADABLE_OUTCOME } from './calls.ts';
@@ -36,6 +38,7 @@ export interface ServiceMessages {
   onResumeFrom(clientId: number, sequence: number): void;
   onClientUnknown(clientId: number, refusedFrom: number): void;
   onTopicMessages(messages: TopicMessages): void;
+  onStaleWatches?(number: number, ids: readonly number[]): void;
 }
 
 const header = new MessageHeaderEncoder();
@@ -95,6 +98,11 @@ export function unfollow(topic: string): Uint8Array {
   return written(begun(new UnfollowEncoder(), payload.length).putPayload(payload));
 }
 
+export function unwatch(ids: readonly number[]): Uint8Array {
+  const payload = encode(ids);
+  return written(begun(new UnwatchEncoder(), payload.length).putPayload(payload));
+}
+
 /** Completes the message that was started last, and returns its bytes. */
 function written({ limit }: { readonly limit: number }): Uint8Array {
   const start = used;
@@ -124,6 +132,11 @@ export function receive(bytes: Uint8Array, to: ServiceMessages): boolean {
     }
     case TopicMessagesDecoder.TEMPLATE_ID: {
       to.onTopicMessages(pageOf(read(new TopicMessagesDecoder())));
+      return true;
+    }
+    case StaleWatchesDecoder.TEMPLATE_ID: {
+      const stale = read(new StaleWatchesDecoder());
+      to.onStaleWatches?.(stale.number(), decode(payloadOf(stale)) as number[]);
       return true;
     }
     case ResumeFromDecoder.TEMPLATE_ID: {

@@ -7,11 +7,12 @@
  *             ── follow ─▶ FollowedTopics ──┴──▶ ServiceCaller ── messages.ts ──▶ Sessions: one after the other
  *
  * `Calls` and `FollowedTopics` do no I/O and have no clock: they take events, and return messages to send. They resend whatever
- * has not been answered, and the service detects duplicates.
+ * has not been answered, and the service detects duplicates. `LiveQueries` repeats queries through `Calls` when they are stale.
  */
 export { Calls, type Outcome, settle } from './calls.ts';
 export { callerOf, clientObject } from './client-object.ts';
 export { FollowedTopics, type FollowRequest, type TopicMessages } from './followed-topics.ts';
+export { LiveQueries, notAQuery } from './live-queries.ts';
 export type { ServiceMessages } from './messages.ts';
 export { ServiceCaller, type ServiceCallerOptions } from './service-caller.ts';
 export { TopicReader } from './topic-reader.ts';

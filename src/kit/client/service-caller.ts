@@ -1,9 +1,17 @@
 import { type AeronError, SECOND_NS } from '../../agrona/internal.ts';
 import { type ClusterClient, SessionState } from '../../cluster/client/mod.ts';
 import type { Platform, ScheduledCall } from '../../platform/mod.ts';
-import { CallError, type CallOptions, type ClientEvents, type FollowOptions, Rejection } from '../definition/mod.ts';
+import {
+  CallError,
+  type CallOptions,
+  type ClientEvents,
+  type FollowOptions,
+  Rejection,
+  type WatchOptions,
+} from '../definition/mod.ts';
 import { encodeCallFor, isIdempotencyKey, MAX_KEY_LENGTH, type ServiceFacts } from '../encoding/mod.ts';
 import { type Call, Calls, type Outcome } from './calls.ts';
+import { ClusterWatches } from './cluster-watches.ts';
 import { FollowedTopics, type TopicMessages } from './followed-topics.ts';
 import * as Messages from './messages.ts';
 import { PeerCheck } from './peer-check.ts';
@@ -48,6 +56,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   readonly #calls: Calls;
   readonly #topics = new FollowedTopics();
   readonly #readers = new Set<TopicReader>();
+  readonly #watches: ClusterWatches;
   readonly #sessions: Sessions;
   readonly #peer = new PeerCheck();
   /** Whether the service of this session has identified itself. Until then, the client only asks it to. */
@@ -88,6 +97,15 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     this.#maxMessageLength = options.maxMessageLength;
     this.#platform = options.platform;
     this.#calls = new Calls(options.maxInFlight);
+    this.#watches = new ClusterWatches(options.platform, {
+      facts: () => ({ commands: this.#commands, queries: this.#queries }),
+      send: (call) => {
+        if (call !== undefined) {
+          this.#calls.add(call);
+        }
+        this.#pumpSoon();
+      },
+    });
     this.#sessions = new Sessions(options, this);
   }
 
@@ -176,6 +194,16 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     return reader;
   }
 
+  watch(name: string, input: unknown, options?: WatchOptions): AsyncIterableIterator<unknown> {
+    const encode = () => {
+      if (this.#isClosed) {
+        throw closedError(false);
+      }
+      return this.#encoded(name, input, undefined, options?.user);
+    };
+    return this.#watches.queries.watch(name, encode, options);
+  }
+
   on<Name extends keyof ClientEvents>(name: Name, handler: (event: ClientEvents[Name]) => void): () => void {
     return this.#sessions.on(name, handler);
   }
@@ -216,6 +244,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   onEnd(reason: unknown): void {
     this.#isClosed = true;
     this.#calls.rejectAll((wasSent) => closedError(wasSent, reason));
+    this.#watches.queries.close(reason);
     for (const reader of this.#readers) {
       reader.finish(reason);
     }
@@ -261,6 +290,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   onTopicMessages(messages: TopicMessages): void {
     this.#topics.receive(messages);
+  }
+
+  onStaleWatches(number: number, ids: readonly number[]): void {
+    this.#watches.onStale(number, ids);
   }
 
   get #nowNs(): number {
@@ -336,6 +369,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
    * heartbeat with its description.
    */
   #onLeader(): void {
+    this.#watches.onLeader();
     this.#areNamesComplete = false;
     this.#isHeartbeatDue = true;
     this.#sendAgain();
@@ -405,6 +439,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     if (topic !== undefined) {
       return Messages.unfollow(topic);
     }
+    const ended = this.#watches.takeEnded();
+    if (ended !== undefined) {
+      return Messages.unwatch(ended);
+    }
     const maxLength = Math.min(MAX_BATCH_LENGTH, this.#maxMessageLength - Messages.OVERHEAD);
     const heartbeat = this.#isHeartbeatDue ? this.#calls.heartbeat() : undefined;
     this.#isHeartbeatDue = false;
@@ -430,6 +468,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     if (nowNs - this.#checkedNs >= CHECK_NS) {
       this.#checkedNs = nowNs;
       this.#topics.askQuiet();
+      this.#watches.onTick(nowNs);
       this.#calls.repeatOvertaken();
       // The description that the leader sends after a switch may get lost.
       this.#isHeartbeatDue ||= this.#awaitedVersion !== undefined;

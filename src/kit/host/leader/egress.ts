@@ -6,6 +6,7 @@ import {
   MessageHeaderEncoder,
   ResultsEncoder,
   ResumeFromEncoder,
+  StaleWatchesEncoder,
   TopicMessagesEncoder,
 } from '../../codecs/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
@@ -45,6 +46,7 @@ const header = new MessageHeaderEncoder();
 const results = new ResultsEncoder();
 const resume = new ResumeFromEncoder();
 const unknown = new ClientUnknownEncoder();
+const staleWatches = new StaleWatchesEncoder();
 const opened = new ClientOpenedEncoder();
 const topicMessages = new TopicMessagesEncoder();
 
@@ -54,6 +56,10 @@ const topicMessages = new TopicMessagesEncoder();
  */
 export class Egress implements Answers<ClientSession> {
   query?: Answers<ClientSession>['query'];
+  watch?: Answers<ClientSession>['watch'];
+  timeline: string | undefined;
+  /** Leaves the timeline out of the cursors that queries return. */
+  hasPlainCursors = false;
   readonly #cluster: Cluster;
   readonly #readIdentity: () => ServiceFacts['identity'];
   #knownIdentity: ServiceFacts['identity'];
@@ -71,6 +77,7 @@ export class Egress implements Answers<ClientSession> {
   identify(): ServiceFacts['identity'] {
     if (this.#isLeader) {
       this.#knownIdentity ??= this.#readIdentity();
+      this.timeline ??= this.hasPlainCursors ? undefined : timelineOf(this.#knownIdentity);
     }
     return this.#knownIdentity;
   }
@@ -131,6 +138,14 @@ export class Egress implements Answers<ClientSession> {
   sendClientUnknown(clientId: number, firstSequence: number, to: ClientSession): void {
     unknown.wrapAndApplyHeader(this.#buffer, 0, header).clientId(clientId).firstSequence(firstSequence);
     this.#send(unknown.limit, to);
+  }
+
+  /** Returns whether the message was sent. It does not wait under back pressure. */
+  sendStaleWatches(number: number, ids: readonly number[], to: ClientSession): boolean {
+    const payload = encode(ids);
+    this.#reserve(payload.length);
+    staleWatches.wrapAndApplyHeader(this.#buffer, 0, header).number(number).putPayload(payload);
+    return to.offer(this.#buffer, 0, staleWatches.limit) > 0;
   }
 
   pause(): void {

@@ -1,4 +1,4 @@
-import { answerLater } from '../../../cluster/service/mod.ts';
+import { answerLater, ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { UpgradeFacts } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
@@ -10,6 +10,7 @@ import { HeapWatch } from './heap-watch.ts';
 import { identityIn } from './identity.ts';
 import { LeaderMessages } from './leader-messages.ts';
 import { SlowQueries } from './slow-queries.ts';
+import { Watches } from './watches.ts';
 
 /** The correlation id of a service description that does not answer the opening of a client. */
 const NO_OPENING = 0;
@@ -18,10 +19,13 @@ const NO_OPENING = 0;
 export class Leader {
   readonly egress: Egress;
   readonly followers: Followers;
+  readonly watches: Watches;
   readonly messages: LeaderMessages;
   readonly slowQueries: SlowQueries | undefined;
   readonly #p: HostParts;
   readonly #heap: HeapWatch | undefined;
+  /** False for a service without background work. */
+  #isPolled = false;
 
   constructor(parts: HostParts, heap = parts.thread?.heap) {
     const { cluster, program, thread } = parts;
@@ -36,24 +40,45 @@ export class Leader {
     this.messages = new LeaderMessages(cluster);
     this.followers = new Followers(egress, program.limits.maxTopics);
     this.#heap = heap && new HeapWatch(heap);
+    this.watches = new Watches(
+      () => cluster.aeron.context.platform.clock.nanoTime(),
+      (sessionId, number, ids) => {
+        const session = cluster.getClientSession(sessionId);
+        let isSent = false;
+        answerLater(cluster, () => {
+          isSent = session === undefined || egress.sendStaleWatches(number, ids, session);
+        });
+        return isSent;
+      },
+    );
+    egress.watch = (question, { nowMs }, to, run) =>
+      cluster.memberId < 0 ? run(true) : this.watches.answer(parts.upgrade.core.state, question, to.id, nowMs, run);
     if (thread !== undefined) {
       const { errorHandler, platform } = cluster.aeron.context;
-      const queries = new SlowQueries(program, thread, platform.clock, errorHandler, (sessionId, question, outcome) => {
-        const session = cluster.getClientSession(sessionId);
-        if (session !== undefined) {
-          answerLater(cluster, () =>
-            egress.sendResults(question.caller.clientId, question.sequence, OutcomeList.of(outcome), session),
-          );
-        }
-      });
+      const queries = new SlowQueries(
+        program,
+        thread,
+        platform.clock,
+        errorHandler,
+        (sessionId, question, answer, trace) => {
+          const outcome = question.watchId === undefined ? answer : this.watches.settle(question, answer, trace);
+          const session = cluster.getClientSession(sessionId);
+          if (session !== undefined) {
+            answerLater(cluster, () =>
+              egress.sendResults(question.caller.clientId, question.sequence, OutcomeList.of(outcome), session),
+            );
+          }
+        },
+      );
       egress.query = (question, entry, to, run) => queries.run(question, entry, to.id, run);
       this.slowQueries = queries;
     }
   }
 
   poll(nowNs: number): number {
+    this.#isPolled = true;
     this.#heap?.poll(nowNs, this.#p.upgrade.core);
-    return this.slowQueries?.poll(nowNs, this.#p.cluster.logPosition) ?? 0;
+    return this.#pollWatches(nowNs) + (this.slowQueries?.poll(nowNs, this.#p.cluster.logPosition) ?? 0);
   }
 
   onTerm(): void {
@@ -67,6 +92,10 @@ export class Leader {
     const { topics, isGrowthLimited, format } = this.#p.upgrade.core;
     const published = topics.takePublished();
     if (isLeader) {
+      if (!this.watches.isEmpty) {
+        this.watches.onPublished(published);
+        while (!this.#isPolled && this.#pollWatches(this.#p.cluster.aeron.context.platform.clock.nanoTime()) > 0) {}
+      }
       const isFull = this.#heap?.isFull === true;
       if (isFull !== isGrowthLimited && format > 1) {
         this.messages.limitGrowth(nowMs, isFull);
@@ -86,5 +115,14 @@ export class Leader {
         }
       }
     }
+  }
+
+  #pollWatches(nowNs: number): number {
+    if (this.watches.isEmpty) {
+      return 0;
+    }
+    const isLeader = this.#p.cluster.role === ClusterRole.LEADER;
+    this.watches.use(isLeader ? this.#p.upgrade.core.state : undefined);
+    return isLeader ? this.watches.poll(nowNs) : 0;
   }
 }

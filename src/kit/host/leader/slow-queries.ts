@@ -5,6 +5,7 @@ import type { AnyService } from '../../definition/mod.ts';
 import { roughLength } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { failureOf } from '../machine/outcome-encoding.ts';
+import { QueryTrace } from '../machine/query-trace.ts';
 import type { Question } from '../machine/service-core.ts';
 import type { Heap } from './heap-watch.ts';
 
@@ -80,6 +81,9 @@ interface Waiting extends CopyQuestion {
   readonly length: number;
 }
 
+/** `trace` is that of a watched query, when the copy has just answered it. */
+type Send = (sessionId: number, question: Question, outcome: Uint8Array, trace?: QueryTrace) => void;
+
 type QuestionId = Pick<Question, 'caller' | 'sequence'>;
 
 interface Answered {
@@ -110,7 +114,7 @@ export class SlowQueries {
   readonly #thread: ServiceThread;
   readonly #clock: Clock;
   readonly #report: ErrorHandler;
-  readonly #send: (sessionId: number, question: Question, outcome: Uint8Array) => void;
+  readonly #send: Send;
   readonly #runWithin: (limitMs: number, task: () => void) => boolean;
   readonly #experience = new Map<string, Experience>();
   /** The queries waiting for the copy, in the order in which it answers them. */
@@ -124,13 +128,7 @@ export class SlowQueries {
   #doCopiesDiffer = false;
 
   /** @param send sends an outcome to a client */
-  constructor(
-    service: AnyService,
-    thread: ServiceThread,
-    clock: Clock,
-    report: ErrorHandler,
-    send: (sessionId: number, question: Question, outcome: Uint8Array) => void,
-  ) {
+  constructor(service: AnyService, thread: ServiceThread, clock: Clock, report: ErrorHandler, send: Send) {
     this.#service = service;
     this.#thread = thread;
     this.#clock = clock;
@@ -290,14 +288,16 @@ export class SlowQueries {
   }
 
   /** Removes the first waiting query, and stores its answer. */
-  #settle(outcome: Uint8Array, elapsedMs?: number): Question {
+  #settle(answer: Uint8Array, elapsedMs?: number): Question {
     const { question, sessionId } = this.#waiting.shift()!;
+    const trace = question.watchId === undefined || elapsedMs === undefined ? undefined : new QueryTrace();
+    const outcome = trace?.unpack(answer) ?? answer;
     this.#answered.push({ question: { caller: question.caller, sequence: question.sequence }, outcome });
     if (this.#answered.length > MAX_KEPT) {
       this.#answered.shift();
     }
     this.#sinceNs = undefined;
-    this.#send(sessionId, question, outcome);
+    this.#send(sessionId, question, outcome, trace);
     this.onSettled?.(question.name, outcome, elapsedMs);
     return question;
   }
@@ -369,6 +369,6 @@ function detached(question: Question): Question {
   return { ...question, batch: { clientId, firstSequence, acknowledged, payload: payload && new Uint8Array(payload) } };
 }
 
-function isSame(a: QuestionId, b: QuestionId): boolean {
+export function isSame(a: QuestionId, b: QuestionId): boolean {
   return a.sequence === b.sequence && a.caller.clientId === b.caller.clientId;
 }
