@@ -1,7 +1,6 @@
-import { printable } from '../agrona/internal.ts';
+import { listenAddressOf, printable } from '../agrona/internal.ts';
 import { type Duration, durationMs } from '../kit/definition/mod.ts';
 import { type Flag, UsageError } from './arguments.ts';
-import { parseListenAddress } from './listen-address.ts';
 import { parseMoment } from './moments.ts';
 
 const typed =
@@ -12,7 +11,13 @@ export const toggle = (description: string): Flag<boolean> => ({ description, pa
 export const text = typed('text', (given) => given);
 export const list = typed('list', (given) => given.split(','));
 export const modulePath = typed('module.js', (given) => given);
-export const address = typed('address:port', (given) => parseListenAddress(given));
+export const address = typed('address:port', (given) => {
+  const parsed = listenAddressOf(given);
+  if (parsed === undefined) {
+    throw new UsageError(`--listen needs a port, or address:port, such as 0.0.0.0:7420, not '${given}'`);
+  }
+  return parsed;
+});
 export const moment = typed('moment', (given, name) => parseMoment(name, given));
 /** A date without a time is midnight UTC, so that members in different time zones are restored to the same entry. */
 export const restorePoint = typed('moment', (given, name) => parseMoment(name, given, Date.now(), 'UTC'));

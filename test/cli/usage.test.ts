@@ -5,9 +5,8 @@ import { describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
 import { parseArguments } from '../../src/cli/arguments.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
-import { text, toggle } from '../../src/cli/flags.ts';
+import { address, text, toggle } from '../../src/cli/flags.ts';
 import { helpOf } from '../../src/cli/help.ts';
-import { parseListenAddress } from '../../src/cli/listen-address.ts';
 import { parseMoment } from '../../src/cli/moments.ts';
 import { answerText, callText, changeLines, differenceLines } from '../../src/cli/output/history-output.ts';
 import { ProgressBar } from '../../src/cli/output/progress-bar.ts';
@@ -136,6 +135,7 @@ describe('a command line', () => {
   });
 
   it('has an address to listen on with or without a host', () => {
+    const parseListenAddress = (given: string) => address('').parse(given, '--listen');
     assert.deepEqual(['65535', '[::1]:0', 'a:80'].map(parseListenAddress), [
       { host: 'localhost', port: 65_535 },
       { host: '::1', port: 0 },

@@ -1,4 +1,4 @@
-import { ErrorLogReader, printableLines, utcDateTime } from '../../agrona/internal.ts';
+import { errorsIn, printableLines, utcDateTime } from '../../agrona/internal.ts';
 import type { CommandLine } from '../arguments.ts';
 import { type Shown, show } from '../output/show.ts';
 import { driverDirectory, withCnc } from './driver-directory.ts';
@@ -8,10 +8,7 @@ export async function errorStat(line: CommandLine): Promise<number> {
   const directory = await driverDirectory('error-stat', line);
   return show(line, () =>
     withCnc(directory, (cnc): Shown => {
-      const errors: { count: number; firstMs: number; lastMs: number; text: string }[] = [];
-      ErrorLogReader.read(cnc.errorLogBuffer, (count, firstMs, lastMs, text) => {
-        errors.push({ count, firstMs, lastMs, text });
-      });
+      const errors = errorsIn(cnc.errorLogBuffer);
       const blocks = errors.map(
         ({ count, firstMs, lastMs, text }) =>
           `\n${count} observations from ${utcDateTime(firstMs)} to ${utcDateTime(lastMs)} for:\n${printableLines(text)}\n`,

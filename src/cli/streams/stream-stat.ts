@@ -3,16 +3,10 @@ import { AeronCounters } from '../../protocol/internal.ts';
 import type { CommandLine } from '../arguments.ts';
 import { type Shown, show } from '../output/show.ts';
 import { driverDirectory, withCnc } from './driver-directory.ts';
-import { readStreamCounters, type StreamCounters } from './stream-counters.ts';
+import { readStreamCounters, STREAM_TYPES, type StreamCounters } from './stream-counters.ts';
 
 const TYPE_IDS: ReadonlySet<number> = new Set([
-  AeronCounters.DRIVER_PUBLISHER_LIMIT_TYPE_ID,
-  AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID,
-  AeronCounters.DRIVER_RECEIVER_HWM_TYPE_ID,
-  AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID,
-  AeronCounters.DRIVER_RECEIVER_POS_TYPE_ID,
-  AeronCounters.DRIVER_SENDER_LIMIT_TYPE_ID,
-  AeronCounters.DRIVER_PUBLISHER_POS_TYPE_ID,
+  ...[...STREAM_TYPES].filter((typeId) => typeId !== AeronCounters.DRIVER_PER_IMAGE_TYPE_ID),
   AeronCounters.DRIVER_SENDER_BPE_TYPE_ID,
   AeronCounters.DRIVER_SENDER_NAKS_RECEIVED_TYPE_ID,
   AeronCounters.DRIVER_RECEIVER_NAKS_SENT_TYPE_ID,
