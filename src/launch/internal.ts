@@ -34,3 +34,5 @@ export { ShutdownSignalBarrier } from './shutdown-signal-barrier.ts';
 export { launchStandbyIn, watchStandby } from './standby-directory.ts';
 
 setDefaultPlatform(nativePlatform);
+
+export { loadAuthenticator } from './authenticator-module.ts';

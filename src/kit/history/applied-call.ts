@@ -36,6 +36,8 @@ export interface CallFacts extends Moment {
   readonly name: unknown;
   /** Undefined for a timer. */
   readonly caller: Caller | undefined;
+  /** Whether it is the outcome handler of an effect, which has no caller either. */
+  readonly isOfEffect?: boolean;
   readonly responseChannel: string | undefined;
   readonly input: () => unknown;
   readonly outcome: Uint8Array;
@@ -71,7 +73,7 @@ export class AppliedCall {
       id: placeOf(position, index),
       position,
       timeMs,
-      kind: caller === undefined ? 'timer' : 'command',
+      kind: this.facts.isOfEffect ? 'outcome' : caller === undefined ? 'timer' : 'command',
       name: typeof name === 'string' ? printable(name.slice(0, MAX_NAME_LENGTH)) : '(malformed)',
       ...(caller !== undefined && { caller: this.#describeCaller(caller) }),
       input: showValue(this.#values, input(), this.#detail.maxLength),

@@ -93,7 +93,7 @@ export type Answer =
 export interface Call extends Moment {
   /** The position of its message, and its index in that message: '8352.0'. */
   readonly id: string;
-  readonly kind: 'command' | 'timer';
+  readonly kind: 'command' | 'timer' | 'outcome';
   readonly name: string;
   /** Missing for a timer. `principal` is missing without authentication, `name` if the client has none. */
   readonly caller?: { readonly clientId: number; readonly name?: string; readonly principal?: string };

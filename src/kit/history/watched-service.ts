@@ -150,6 +150,12 @@ export class WatchedService implements CallObserver {
     }
   }
 
+  onOutcome(name: string, input: () => unknown, outcomes: OutcomeList): void {
+    if (this.#isWanted()) {
+      this.#report(name, undefined, input, outcomes, true);
+    }
+  }
+
   /** Counts a call, and returns whether the watcher gets it. */
   #isWanted(): boolean {
     const version = this.#isOriginal ? this.kit.upgrade.otherVersion : undefined;
@@ -160,7 +166,13 @@ export class WatchedService implements CallObserver {
     return this.watcher !== undefined && (this.watcher.path === undefined || this.#notes !== undefined);
   }
 
-  #report(name: unknown, caller: Caller | undefined, input: () => unknown, outcomes: OutcomeList): void {
+  #report(
+    name: unknown,
+    caller: Caller | undefined,
+    input: () => unknown,
+    outcomes: OutcomeList,
+    isOfEffect = false,
+  ): void {
     const { path, detail, onChange, onCall } = this.watcher!;
     const { values } = this.#code;
     const { logPosition: position, time } = this.#cluster;
@@ -173,6 +185,7 @@ export class WatchedService implements CallObserver {
         index: this.#index - 1,
         name,
         caller,
+        isOfEffect,
         responseChannel,
         input,
         outcome,

@@ -128,6 +128,10 @@ export class Checks implements CallObserver {
     this.changedAt = this.#p.cluster.logPosition;
   }
 
+  onOutcome(): void {
+    this.onCommand();
+  }
+
   onTimer(): void {
     this.onCommand();
   }
