@@ -163,6 +163,11 @@
     <field name="serviceVersion" id="2" type="int32" description="0 if the leader could not migrate the state: the old version continues"/>
   </sbe:message>
 
+  <sbe:message name="ReleaseStep" id="40" sinceVersion="2"
+               description="From the service of the leader, since log format 5: the next step of a deploy">
+    <data name="payload" id="1" type="varDataEncoding" description="The step, as plain data"/>
+  </sbe:message>
+
   <sbe:message name="SnapshotBegin" id="20" description="The first message of a snapshot">
     <field name="format" id="1" type="int32" description="The format of the log at this position"/>
     <field name="serviceVersion" id="2" type="int32" description="Version of the service that took the snapshot"/>

@@ -17,6 +17,7 @@ export * from './limit-growth.ts';
 export * from './expire-data.ts';
 export * from './prepare-version.ts';
 export * from './use-version.ts';
+export * from './release-step.ts';
 export * from './snapshot-begin.ts';
 export * from './snapshot-chunk.ts';
 export * from './snapshot-end.ts';

@@ -8,12 +8,14 @@ import {
   MessageHeaderDecoder,
   OpenClientDecoder,
   PrepareVersionDecoder,
+  ReleaseStepDecoder,
   UnfollowDecoder,
   UseFormatDecoder,
   UseVersionDecoder,
 } from '../../codecs/mod.ts';
 import { type CallBatch, decode, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import type { Digest } from './digest.ts';
+import type { ReleaseStep } from './releases.ts';
 
 /** A decoded message from a client, or from the session of another member. */
 export type ClientMessage =
@@ -24,6 +26,7 @@ export type ClientMessage =
   | ({ readonly kind: 'digest' } & Digest)
   | { readonly kind: 'useFormat'; readonly format: number }
   | { readonly kind: 'prepareVersion'; readonly version: number }
+  | { readonly kind: 'releaseStep'; readonly step: ReleaseStep }
   | { readonly kind: 'useVersion'; readonly preparedAt: number; readonly version: number }
   | { readonly kind: 'expireData'; readonly maxAgeMs: number }
   | { readonly kind: 'limitGrowth'; readonly isLimited: boolean };
@@ -36,6 +39,7 @@ const unfollow = new UnfollowDecoder();
 const digest = new DigestDecoder();
 const useFormat = new UseFormatDecoder();
 const prepareVersion = new PrepareVersionDecoder();
+const releaseStep = new ReleaseStepDecoder();
 const useVersion = new UseVersionDecoder();
 const expireData = new ExpireDataDecoder();
 const limitGrowth = new LimitGrowthDecoder();
@@ -55,6 +59,7 @@ const BLOCK_LENGTHS: ReadonlyMap<number, number> = new Map([
     ExpireDataDecoder,
     LimitGrowthDecoder,
     PrepareVersionDecoder,
+    ReleaseStepDecoder,
     UseVersionDecoder,
   ].map((it) => [it.TEMPLATE_ID, it.BLOCK_LENGTH] as const),
   [DigestDecoder.TEMPLATE_ID, DIGEST_LENGTH],
@@ -133,6 +138,10 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
     case PrepareVersionDecoder.TEMPLATE_ID:
       prepareVersion.wrap(buffer, start, blockLength, header.version());
       return { kind: 'prepareVersion', version: prepareVersion.serviceVersion() };
+    case ReleaseStepDecoder.TEMPLATE_ID: {
+      const payload = bytesOf(releaseStep.wrap(buffer, start, blockLength, header.version()), end);
+      return payload && { kind: 'releaseStep', step: decode(payload, true) as ReleaseStep };
+    }
     case UseVersionDecoder.TEMPLATE_ID:
       useVersion.wrap(buffer, start, blockLength, header.version());
       return { kind: 'useVersion', preparedAt: useVersion.preparedAt(), version: useVersion.serviceVersion() };

@@ -20,6 +20,7 @@ import { IdempotencyKeys, KEY_OVERHEAD, scopedKey } from './idempotency-keys.ts'
 import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './inherited-keys.ts';
 import { bounded, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
+import { RELEASE_CALL, Releases } from './releases.ts';
 import { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
 import { type Timer, Timers } from './timers.ts';
 import { Topics } from './topics.ts';
@@ -109,6 +110,7 @@ export class ServiceCore implements Effects {
   readonly clients: Clients;
   readonly keys: IdempotencyKeys;
   readonly timers = new Timers();
+  readonly releases = new Releases();
   readonly topics: Topics;
   lastTimerId = 0;
   readonly state: TrackedState<unknown>;
@@ -347,7 +349,8 @@ export class ServiceCore implements Effects {
       return true;
     }
     if (command === undefined) {
-      outcomes.add(this.#bounded(this.#unknownCall(call, name)));
+      const ofReleases = name === RELEASE_CALL && this.releases.answer(input, caller, entry.nowMs, this.format);
+      outcomes.add(ofReleases || this.#bounded(this.#unknownCall(call, name)));
     } else if (key !== undefined && refusalOf(command.access, caller) === undefined) {
       // A caller without access must not get a stored outcome. It is refused below.
       this.#changeOnce(command, name, key, input, caller, entry, outcomes);

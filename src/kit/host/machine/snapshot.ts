@@ -6,6 +6,7 @@ import { decode, emptyCopy, encode, encodeState, fillCopy, type LogFormat, NEWES
 import type { Client } from './clients.ts';
 import { initialStateOf } from './handlers.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
+import type { ReleaseTable } from './releases.ts';
 import { ServiceCore } from './service-core.ts';
 import type { Timer } from './timers.ts';
 import { History, type TopicMark } from './topics.ts';
@@ -20,6 +21,8 @@ export interface SnapshotHeader {
 
 /** The complete replicated state, as plain data. */
 interface Snapshot {
+  /** Set since the first deploy. It comes first, so that tools can detect it without reading the state. */
+  readonly releases?: ReleaseTable;
   readonly state: unknown;
   /** The fields of the initial state in the version of the definition that took the snapshot; missing in older snapshots. */
   readonly initialFields?: readonly string[];
@@ -47,6 +50,7 @@ export function encodeSnapshot(core: ServiceCore): Uint8Array {
 
 function snapshotOfCore(core: ServiceCore): Snapshot {
   return {
+    ...(core.releases.table.lastId > 0 && { releases: core.releases.table }),
     state: core.state.raw,
     initialFields: fieldsOf(core.service.state()),
     clients: [...core.clients].map((client) => ({ ...client, outcomes: new Map(client.outcomes) })),
@@ -69,16 +73,20 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
 /**
  * Restores a service from a snapshot. The state of an older version is migrated by the steps of `migrate`. Fields that
  * were added to the initial state since then get their initial value.
+ * @param activeIn returns the code of the active release, which replaces `program`
  * @throws AeronError INVALID_SNAPSHOT; NOT_PLAIN_DATA if a step has not returned plain data
  */
 export function decodeSnapshot(
-  service: AnyService,
+  program: AnyService,
   header: SnapshotHeader,
   bytes: Uint8Array,
   report: (error: AeronError) => void,
+  activeIn?: (releases: ReleaseTable | undefined) => AnyService | undefined,
 ): ServiceCore {
-  checkHeader(service, header);
+  checkFormat(header);
   const snapshot = decoded(bytes);
+  const service = activeIn?.(snapshot.releases) ?? program;
+  checkHeader(service, header);
   const from = header.serviceVersion;
   const failure = (step: number, cause: unknown) =>
     new AeronError(
@@ -101,12 +109,17 @@ export function decodeSnapshot(
  * unchanged, whatever the steps of `migrate` do.
  * @throws AeronError UPGRADE_FAILED; NOT_PLAIN_DATA if a step has not returned plain data
  */
-export function migratedCore(core: ServiceCore, next: AnyService, report: (error: AeronError) => void): ServiceCore {
+export function migratedCore(
+  core: ServiceCore,
+  next: AnyService,
+  report: (error: AeronError) => void,
+  afterSteps = (state: unknown) => state,
+): ServiceCore {
   const copy = emptyCopy(core.state.raw as object);
   fillCopy(copy, core.state.raw as object, 1);
   const failure = (step: number, cause: unknown) =>
     new AeronError('UPGRADE_FAILED', `migrate[${step}] has failed: ${messageOf(cause)}`, { cause });
-  const state = migrated(next, core.service.version, copy, failure);
+  const state = afterSteps(migrated(next, core.service.version, copy, failure));
   return new ServiceCore(
     next,
     completed(state, initialStateOf(next), fieldsOf(core.service.state())),
@@ -131,6 +144,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   for (const timer of snapshot.timers) {
     core.timers.add(timer);
   }
+  core.releases.table = snapshot.releases ?? core.releases.table;
   core.lastTimerId = snapshot.lastTimerId;
   core.measuredMs = snapshot.measuredMs;
   core.isGrowthLimited = snapshot.isGrowthLimited === true;
@@ -158,10 +172,13 @@ function checkHeader({ name, version }: AnyService, header: SnapshotHeader): voi
         `${header.serviceVersion} or later, or go back to an older snapshot with 'aeron cluster-tool'`,
     );
   }
+}
+
+function checkFormat(header: SnapshotHeader): void {
   if (header.format > NEWEST_FORMAT) {
     throw new AeronError(
       'INVALID_SNAPSHOT',
-      `the snapshot of service '${name}' was written by a later release of aeron-ts (format ${header.format}, supported up to ` +
+      `the snapshot of service '${header.service}' was written by a later release of aeron-ts (format ${header.format}, supported up to ` +
         `${NEWEST_FORMAT}); update aeron-ts on this member`,
     );
   }

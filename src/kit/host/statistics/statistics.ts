@@ -36,14 +36,19 @@ export class Statistics implements CallObserver {
   #stateLength = 0;
 
   constructor(service: AnyService, cluster: Cluster, members: KnownMembers) {
-    for (const { title, kind, name } of versionsOf(service).flatMap(handlersOf)) {
-      this.#handlers.set(title, new HandlerStatistics(kind, name));
-    }
+    this.addHandlers(service);
     this.#members = members;
     this.#cluster = cluster;
     this.#clock = machineClock(cluster.aeron.context.platform.clock);
     for (const session of cluster.clientSessions) {
       this.clients.open(session);
+    }
+  }
+
+  /** Handlers keep their counts from one release to the next. */
+  addHandlers(service: AnyService): void {
+    for (const { title, kind, name } of versionsOf(service).flatMap(handlersOf)) {
+      this.#handlers.set(title, this.#handlers.get(title) ?? new HandlerStatistics(kind, name));
     }
   }
 
