@@ -1,11 +1,11 @@
-import { absolutePath } from '../agrona/internal.ts';
+import { absolutePath, withFile } from '../agrona/internal.ts';
 import { ArchiveMarkFile, resolveMarkFileDir, SegmentFiles } from '../archive/server/mod.ts';
 import type { Platform } from '../platform/mod.ts';
 import { AeronCounters } from '../protocol/internal.ts';
 import { CatalogReader } from './catalog-reader.ts';
 import type { DriverCounters } from './driver-counters.ts';
 import { readErrors } from './errors.ts';
-import { FilePart, reading } from './file-part.ts';
+import { FilePart } from './file-part.ts';
 import { isAlive, isBusy, lastHeartbeat } from './liveness.ts';
 import { Memo } from './memo.ts';
 import type { ArchiveView, CounterView, RecordingView } from './observation.ts';
@@ -39,7 +39,7 @@ export class ArchiveReader {
     const platform = this.#platform;
     const directory = this.#directory;
     const path = `${resolveMarkFileDir(platform, directory)}/${ArchiveMarkFile.FILENAME}`;
-    return reading(platform, path, (file) => {
+    return withFile(platform.files, path, 'r', (file) => {
       const header = ArchiveMarkFile.headerIn(path, this.#mark.read(file, 0, ArchiveMarkFile.HEADER_LENGTH));
       const heartbeatMs = lastHeartbeat(header.activityTimestamp);
       const counters = countersOf(header.aeronDirectory);

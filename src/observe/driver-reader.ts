@@ -4,12 +4,13 @@ import {
   CountersDescriptor,
   printable,
   RingBufferDescriptor,
+  withFile,
 } from '../agrona/internal.ts';
 import type { OpenFile, Platform } from '../platform/mod.ts';
 import { CncFile, CncFileDescriptor, CommonContext, readLossReport } from '../protocol/internal.ts';
 import { DriverCounters } from './driver-counters.ts';
 import { readErrors } from './errors.ts';
-import { FilePart, reading } from './file-part.ts';
+import { FilePart } from './file-part.ts';
 import { isAlive, isBusy, lastHeartbeat } from './liveness.ts';
 import type { DriverView, LossView } from './observation.ts';
 import { findStreams } from './streams.ts';
@@ -36,7 +37,7 @@ export class DriverReader {
   /** @throws AeronError CNC_VERSION, INVALID_CNC; PlatformError */
   read(): DriverView {
     this.counters = undefined;
-    return reading(this.#platform, CncFile.pathIn(this.directory), (file) => this.#readCnc(file));
+    return withFile(this.#platform.files, CncFile.pathIn(this.directory), 'r', (file) => this.#readCnc(file));
   }
 
   /**
@@ -87,7 +88,7 @@ export class DriverReader {
     if (!this.#platform.files.exists(path)) {
       return [];
     }
-    return reading(this.#platform, path, (file) =>
+    return withFile(this.#platform.files, path, 'r', (file) =>
       readLossReport(this.#losses.readUsed(file, 0, file.length())).map((loss) => ({
         ...loss,
         channel: printable(loss.channel),

@@ -1,21 +1,8 @@
 import { AtomicBuffer } from '../agrona/internal.ts';
-import type { OpenFile, Platform } from '../platform/mod.ts';
+import type { OpenFile } from '../platform/mod.ts';
 
 const FIRST_LENGTH = 4096;
 const END_LENGTH = 128;
-
-/**
- * Opens a file for reading, and closes it after `use`.
- * @throws PlatformError, and whatever `use` throws
- */
-export function reading<T>({ files }: Platform, path: string, use: (file: OpenFile) => T): T {
-  const file = files.open(path, 'r');
-  try {
-    return use(file);
-  } finally {
-    file.close();
-  }
-}
 
 /** Reads a part of a file into a buffer, which is reused: each read overwrites the previous result. */
 export class FilePart {

@@ -1,4 +1,4 @@
-import { absolutePath, resolveMarkFileDir } from '../agrona/internal.ts';
+import { absolutePath, resolveMarkFileDir, withFile } from '../agrona/internal.ts';
 import { ClusterComponentType, ClusterMarkFile, type ClusterMarkFileHeader } from '../cluster/files/mod.ts';
 import {
   BUSY_SERVICE_TYPE_ID,
@@ -17,7 +17,7 @@ import { AeronCounters as Type } from '../protocol/internal.ts';
 import type { CountersOf } from './archive-reader.ts';
 import { ClusterCounters } from './cluster-counters.ts';
 import { readErrors } from './errors.ts';
-import { FilePart, reading } from './file-part.ts';
+import { FilePart } from './file-part.ts';
 import { isAlive, isBusy, lastHeartbeat, standsStill } from './liveness.ts';
 import type { CounterView, ErrorView, MemberView, ProcessView, ServiceView } from './observation.ts';
 import { RecordingLogReader } from './recording-log.ts';
@@ -115,7 +115,7 @@ export class MemberReader {
     readonly header: ClusterMarkFileHeader;
     readonly component: ProcessView & { readonly errors: readonly ErrorView[] };
   } {
-    return reading(this.#platform, path, (file) => {
+    return withFile(this.#platform.files, path, 'r', (file) => {
       const header = ClusterMarkFile.headerIn(path, this.#header.read(file, 0, ClusterMarkFile.HEADER_LENGTH));
       const heartbeatMs = lastHeartbeat(header.activityTimestamp);
       const busy = isBusy(this.#platform, header.pid, countersOf(header.aeronDirectory), path);
