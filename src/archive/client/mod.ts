@@ -56,6 +56,7 @@ export {
   RecordingDescriptorPoller,
   RecordingSubscriptionDescriptorPoller,
 } from './descriptor-poller.ts';
+export { ERASE_FLAG, eraseBefore } from './erase-request.ts';
 export { ArchiveError, ArchiveErrorCode, ArchiveTimeoutError, archiveErrorCodeName } from './errors.ts';
 export { LOCAL_CONTROL_OPTIONS, type LocalArchiveOptions, localArchiveOptions } from './local-archive.ts';
 export type {

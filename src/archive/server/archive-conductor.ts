@@ -219,7 +219,7 @@ export class ArchiveConductor extends SessionWorker<Session> implements Agent {
         newSessionId: () => this.nextSessionId++,
         archiveClientOptions: options.archiveClientOptions,
       }),
-      segments: new SegmentAdministration(context, recordings, replays, deletions),
+      segments: new SegmentAdministration(context, recordings, replays, deletions, addSession),
     });
     return new ControlSessionAdapter({
       controlSubscription: options.controlSubscription,

@@ -8,6 +8,8 @@ import { FrameDescriptor, LogBufferDescriptor } from '../../protocol/internal.ts
 export interface RecordingSummary {
   readonly recordingId: number;
   readonly startPosition: number;
+  /** Set if the data before the start was erased. The names of the files follow from it: see `erased-prefix.ts`. */
+  readonly storedStartPosition?: number;
   /** -1 while the recording is active. */
   readonly stopPosition: number;
   readonly initialTermId: number;

@@ -41,12 +41,12 @@ function checksumEntry(
   entry: CatalogEntry,
   basePositions: readonly number[],
 ): void {
-  const { recordingId, startPosition, termBufferLength } = entry.summary();
+  const recording = entry.summary();
+  const { recordingId, termBufferLength } = recording;
   catalog.updateChecksum(entry.offset);
-  const startTermOffset = startPosition % termBufferLength;
   for (const basePosition of basePositions) {
     const path = SegmentFiles.segmentFilePath(context.archiveDir, recordingId, basePosition);
-    const offset = basePosition === startPosition - startTermOffset ? startTermOffset : 0;
+    const offset = SegmentFiles.firstOffsetIn(recording, basePosition);
     const fault = checksumFile(context, checksum, path, offset, termBufferLength);
     if (fault !== undefined) {
       context.out(`(recordingId=${recordingId}, file=${path}) ERR: ${fault}`);

@@ -74,7 +74,7 @@ export function formatDescriptor(entry: CatalogEntry): string {
         recordingId: descriptor.recordingId(),
         startTimestamp: descriptor.startTimestamp(),
         stopTimestamp: descriptor.stopTimestamp(),
-        startPosition: descriptor.startPosition(),
+        startPosition: entry.erasedPosition ?? descriptor.startPosition(),
         stopPosition: descriptor.stopPosition(),
         initialTermId: descriptor.initialTermId(),
         segmentFileLength: descriptor.segmentFileLength(),

@@ -197,7 +197,10 @@ class Verifier {
       }
       const sums = SegmentSumsReader.open(platform.files, file);
       try {
-        sums?.checkAll(Math.min(hashedEnd - basePosition, recording.segmentFileLength));
+        sums?.checkAll(
+          Math.min(hashedEnd - basePosition, recording.segmentFileLength),
+          SegmentFiles.firstOffsetIn(recording, basePosition),
+        );
       } finally {
         sums?.close();
       }
@@ -261,12 +264,11 @@ function findFrameFault(
   checksum: Checksum | undefined,
 ): string | undefined {
   const { startPosition, stopPosition, termBufferLength, segmentFileLength, initialTermId, streamId } = recording;
-  const startTermOffset = startPosition % termBufferLength;
   const bits = LogBufferDescriptor.positionBitsToShift(termBufferLength);
   const limit = Math.min(segmentFileLength, file.length());
   const header = AtomicBuffer.allocate(HEADER_LENGTH);
   const data = AtomicBuffer.allocate(64 * 1024);
-  let offset = basePosition === startPosition - startTermOffset ? startTermOffset : 0;
+  let offset = SegmentFiles.firstOffsetIn(recording, basePosition);
   /** The end of the frames is a fault only within the recording: a detached file may begin with zeros. */
   const faultOfEnd = (what: string) =>
     basePosition + offset >= startPosition && basePosition + offset < stopPosition

@@ -95,6 +95,12 @@ export function createContext(given: ConsensusModuleOptions, givenSources?: Opti
       `startupCanvassTimeoutNs=${startupCanvassTimeoutNs} must be at least twice leaderHeartbeatTimeoutNs=${leaderHeartbeatTimeoutNs}`,
     );
   }
+  if (options.retentionSeconds > 0 && !options.purgeLog) {
+    throw new ClusterError(
+      'CONFIGURATION',
+      `retentionSeconds=${options.retentionSeconds} needs purgeLog; enable that, or remove the retention`,
+    );
+  }
   const members = parseClusterMembers(required(options, 'clusterMembers'));
   const ownClock = clusterClockOf(options, platform);
   const agreedClock = options.agreedClusterTime

@@ -424,6 +424,15 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
       'Keep the two latest snapshots and the log since the earlier one, and delete the rest, unless a replay is reading it. A member ' +
       "that was away for longer then copies the latest snapshot, which Java's members cannot do. Upstream has no such option.",
   }),
+  retentionSeconds: Option.int({
+    property: 'aeron.cluster.retention.seconds',
+    default: 0,
+    min: 0,
+    check: (seconds) => (seconds > 0 && seconds < 4 ? 'must be at least 4, or 0 for no limit' : undefined),
+    description:
+      'The age by which log entries and snapshots are erased from the disk; 0 for no limit. It needs `purgeLog`. The leader takes four ' +
+      'snapshots in this time, even when idle. Upstream has no such option. Give the same to all members.',
+  }),
   purgeUnlistedRecordings: Option.boolean({
     property: 'aeron.cluster.purge.unlisted.recordings',
     default: false,

@@ -11,4 +11,4 @@
  *     const { startPosition, heldRecordingId } = yield* purge(archive, plan);
  */
 export { listRecordings, type Purged, purge, purgeUnlessReplayed } from './purge.ts';
-export { KEPT_SNAPSHOTS, type PurgePlan, planPurge, startFor } from './purge-plan.ts';
+export { erasedStartFor, isQuiet, KEPT_SNAPSHOTS, type PurgePlan, planPurge, startFor } from './purge-plan.ts';

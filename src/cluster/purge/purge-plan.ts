@@ -4,6 +4,9 @@ import { CONSENSUS_MODULE_SERVICE_ID, type Entry, EntryType, isValidSnapshot, is
 /** The number of snapshots that a member keeps: the earlier one is for the case that the latest cannot be loaded. */
 export const KEPT_SNAPSHOTS = 2;
 
+/** The aligned length of the log entry that requests a snapshot. It ends at the position of the snapshot. */
+const REQUEST_LENGTH = 96;
+
 /** A recording in the archive of a member. */
 export interface StoredRecording {
   readonly recordingId: number;
@@ -85,6 +88,16 @@ export function startFor(
   const firstBase = startPosition - (startPosition % termBufferLength);
   const base = firstBase + Math.floor((position - 1 - firstBase) / segmentFileLength) * segmentFileLength;
   return Math.max(startPosition, base);
+}
+
+/** The position of the request for the snapshot at this position, from which a lost recording log is restored. */
+export function erasedStartFor({ startPosition }: StoredRecording, position: number): number {
+  return Math.max(startPosition, position - REQUEST_LENGTH);
+}
+
+/** Whether the log grows so slowly that its first file may outlast the next snapshot. Otherwise, erasing is not worth the writes. */
+export function isQuiet({ keptPositions: [first = 0, second = first], log }: PurgePlan): boolean {
+  return log !== undefined && second - first < log.segmentFileLength;
 }
 
 /** The positions of the valid snapshots of which the archive has all recordings. */

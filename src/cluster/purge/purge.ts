@@ -3,11 +3,14 @@ import {
   type AeronArchive,
   ArchiveError,
   ArchiveErrorCode,
+  eraseBefore,
   type RecordingDescriptor,
 } from '../../archive/client/mod.ts';
-import { type OldSnapshot, type PurgePlan, startFor } from './purge-plan.ts';
+import { erasedStartFor, type OldSnapshot, type PurgePlan, startFor } from './purge-plan.ts';
 
 const PAGE_LENGTH = 100;
+
+type Erasure = 'done' | 'running' | 'held' | 'unsupported';
 
 /** What was deleted. */
 export interface Purged {
@@ -16,6 +19,8 @@ export interface Purged {
   readonly startPosition: number;
   /** The recording of which a running replay has kept more than the plan wanted; undefined when there is none. */
   readonly heldRecordingId: number | undefined;
+  /** Set if erasing was asked for. The archive continues a 'running' one by itself; Java's is 'unsupported'. */
+  readonly erasure?: Erasure;
 }
 
 /** Lists all recordings of an archive. @throws ArchiveError */
@@ -33,9 +38,14 @@ export function* listRecordings(archive: AeronArchive): Procedure<RecordingDescr
  * snapshot keeps that snapshot and everything after it. No start needs any of the deleted data, so this may be killed at
  * any moment; the next purge deletes the rest.
  *
+ * @param erases whether to overwrite the old log in the first file that stays
  * @throws ArchiveError
  */
-export function* purge(archive: AeronArchive, { log, neededPosition, snapshots }: PurgePlan): Procedure<Purged> {
+export function* purge(
+  archive: AeronArchive,
+  { log, neededPosition, snapshots }: PurgePlan,
+  erases = false,
+): Procedure<Purged> {
   const deleted: OldSnapshot[] = [];
   for (const snapshot of snapshots) {
     if (!(yield* purgeUnlessReplayed(archive, snapshot.recordingId))) {
@@ -47,15 +57,21 @@ export function* purge(archive: AeronArchive, { log, neededPosition, snapshots }
   if (log === undefined) {
     return { snapshots: deleted, startPosition: 0, heldRecordingId: held?.recordingId };
   }
-  const wanted = startFor(log, held?.logPosition ?? neededPosition);
+  const position = held?.logPosition ?? neededPosition;
   let { startPosition } = log;
-  while (startPosition < wanted) {
+  let isHeld = false;
+  while (!isHeld && startPosition < startFor({ ...log, startPosition }, position)) {
     // One segment at a time: the archive refuses the whole request if a replay needs any part of it.
-    const next = startFor(log, startPosition + log.segmentFileLength + 1);
-    if (yield* isRefused(archive.detachSegments(log.recordingId, next))) {
-      break;
-    }
-    startPosition = next;
+    const next = startFor({ ...log, startPosition }, startPosition + log.segmentFileLength + 1);
+    isHeld = yield* isRefused(archive.detachSegments(log.recordingId, next));
+    // The next file of an erased log can begin before `next`.
+    startPosition = yield* archive.getStartPosition(log.recordingId);
+  }
+  const erasedStart = erasedStartFor({ ...log, startPosition }, position);
+  const erasure =
+    erases && !isHeld && erasedStart > 0 ? yield* erase(archive, log.recordingId, erasedStart) : undefined;
+  if (erasure === 'done' || erasure === 'running') {
+    startPosition = erasedStart;
   }
   if (startPosition > 0) {
     yield* archive.deleteDetachedSegments(log.recordingId);
@@ -63,8 +79,24 @@ export function* purge(archive: AeronArchive, { log, neededPosition, snapshots }
   return {
     snapshots: deleted,
     startPosition,
-    heldRecordingId: startPosition < wanted ? log.recordingId : held?.recordingId,
+    heldRecordingId: isHeld || erasure === 'held' ? log.recordingId : held?.recordingId,
+    ...(erasure && { erasure }),
   };
+}
+
+function* erase(archive: AeronArchive, recordingId: number, position: number): Procedure<Erasure> {
+  try {
+    return (yield* eraseBefore(archive, recordingId, position)) === 0 ? 'done' : 'running';
+  } catch (error) {
+    // Upstream has no error codes for these.
+    if (
+      error instanceof ArchiveError &&
+      /replay in progress|invalid segment start|invalid detach/.test(error.message)
+    ) {
+      return error.message.includes('invalid erase') ? 'held' : 'unsupported';
+    }
+    throw error;
+  }
 }
 
 /** Deletes a recording. Returns false when a replay keeps it. @throws ArchiveError */

@@ -1,12 +1,13 @@
 import { AeronError, type Procedure } from '../../agrona/internal.ts';
+import { type AeronArchive, eraseBefore } from '../../archive/client/mod.ts';
 import {
+  erasedStartFor,
   KEPT_SNAPSHOTS,
   listRecordings,
   type Purged,
   type PurgePlan,
   planPurge,
   purge,
-  startFor,
 } from '../purge/mod.ts';
 import { validateRecordingLog } from './toggles.ts';
 import { poll, SUCCESS, type ToolContext, withArchive, withRecordingLog } from './tool-context.ts';
@@ -27,7 +28,10 @@ export function purgeCommand(context: ToolContext): number {
         return step.done === true ? step : undefined;
       })!.value;
     const plan = planPurge(entries, run(listRecordings(archive)), KEPT_SNAPSHOTS);
-    const purged = isDry ? withoutReplays(plan) : run(purge(archive, plan));
+    const purged = isDry ? withoutReplays(plan) : run(purge(archive, plan, true));
+    if (purged.erasure === 'running') {
+      run(awaitErased(archive, plan.log!.recordingId, purged.startPosition));
+    }
     const gone = describeGone(plan, purged);
     for (const line of gone.length === 0 ? ['Nothing to delete.'] : gone) {
       context.out(gone.length === 0 ? line : `${isDry ? 'Would delete' : 'Deleted'} ${line}.`);
@@ -41,10 +45,16 @@ export function purgeCommand(context: ToolContext): number {
   });
 }
 
+function* awaitErased(archive: AeronArchive, recordingId: number, position: number): Procedure {
+  while ((yield* eraseBefore(archive, recordingId, position)) > 0) {
+    yield;
+  }
+}
+
 function withoutReplays({ log, neededPosition, snapshots }: PurgePlan): Purged {
   return {
     snapshots,
-    startPosition: log === undefined ? 0 : startFor(log, neededPosition),
+    startPosition: log === undefined ? 0 : erasedStartFor(log, neededPosition),
     heldRecordingId: undefined,
   };
 }
@@ -65,13 +75,17 @@ function describeGone({ log }: PurgePlan, { snapshots, startPosition }: Purged):
 
 function describeKept(
   { keptPositions, log, neededPosition }: PurgePlan,
-  { heldRecordingId, startPosition }: Purged,
+  { erasure, heldRecordingId, startPosition }: Purged,
 ): string {
   const kept = `The log from position ${startPosition} is kept`;
   if (heldRecordingId !== undefined) {
     return `${kept} for a running replay of recording ${heldRecordingId}: a member that catches up, a backup or a standby.`;
   }
+  const files =
+    erasure === 'unsupported'
+      ? `, in whole files of ${log?.segmentFileLength} bytes: this archive cannot erase a part of one`
+      : '';
   return neededPosition === 0 || log === undefined
     ? `${kept} until there are ${KEPT_SNAPSHOTS} snapshots after its start.`
-    : `${kept} for the snapshots at ${keptPositions.join(' and ')}, in whole files of ${log.segmentFileLength} bytes.`;
+    : `${kept} for the snapshots at ${keptPositions.join(' and ')}${files}.`;
 }

@@ -32,7 +32,13 @@ describe('SegmentAdministration', () => {
 
   it('does not migrate segments from or to a recording that is about to be extended', () => {
     const recordings = { session: (recordingId: number) => (recordingId === 1 ? {} : undefined) };
-    const administration = new SegmentAdministration(context as never, recordings as never, {} as never, {} as never);
+    const administration = new SegmentAdministration(
+      context as never,
+      recordings as never,
+      {} as never,
+      {} as never,
+      () => {},
+    );
     const migrate = (from: number, to: number) => () => administration.migrate(1, from, to, {} as never);
     assert.throws(migrate(1, 2), /recording 1 is still active/);
     assert.throws(migrate(2, 1), /recording 1 is still active/);
@@ -42,7 +48,13 @@ describe('SegmentAdministration', () => {
   it('does not detach a segment that a replay still reads', () => {
     const replay = { segmentFileBasePosition: 0, state: 'REPLAY', publication: { sessionId: 3 } };
     const replays = { of: () => [replay] };
-    const administration = new SegmentAdministration(context as never, {} as never, replays as never, {} as never);
+    const administration = new SegmentAdministration(
+      context as never,
+      {} as never,
+      replays as never,
+      {} as never,
+      () => {},
+    );
     assert.throws(
       () => administration.detach(1, 0, SEGMENT, {} as never),
       /replay in progress - {2}state=REPLAY newStartPosition=131072 upperBound=0/,
@@ -75,7 +87,7 @@ function newAdministration(fileSyncLevel = 0) {
     assert.equal(disk.opened.size, 2);
   };
   const whole = new RecordingAdministration(context, recordings, replays, deletions);
-  const segments = new SegmentAdministration(context, recordings, replays, deletions);
+  const segments = new SegmentAdministration(context, recordings, replays, deletions, addSession);
   return {
     ...parts,
     state,

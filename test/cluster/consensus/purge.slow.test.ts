@@ -191,7 +191,45 @@ describe('a member with purgeLog whose disk fills', () => {
   });
 });
 
+describe('a member with retentionSeconds', () => {
+  it('warns of a stalled replay and stops it in time', () => {
+    const { node, write, stalledReplay } = oneMember({ purgeLog: true, retentionSeconds: 24 });
+    write();
+    stalledReplay(0);
+    node.pass(14 * SECOND_NS);
+    assert.deepEqual([filesOf(node).logStart, node.errors], [0, []]);
+    node.pass(10 * SECOND_NS);
+    assert.match(node.errors.join(), /retention is overdue.*beyond its retention/);
+    assert.equal(filesOf(node).logStart, SEGMENT);
+  });
+});
+
 describe('cluster-tool purge', () => {
+  it('overwrites old entries in the file that stays, and the member recovers and purges as before', () => {
+    const { node, client, snapshots, tool, write } = oneMember();
+    const { files } = node.host.process('script').platform;
+    const hasEntries = () =>
+      files.list('/archive').some((name) => Buffer.from(files.readWhole(`/archive/${name}`)).includes('add 0 '));
+    write();
+    client.send(...Array.from({ length: 10 }, () => 'add 0'.padEnd(7000)));
+    for (let i = 0; i < 2; i++) {
+      node.pass(SECOND_NS / 2);
+      tool('snapshot');
+    }
+    assert(hasEntries());
+    assert.equal(tool('purge')[0], 0);
+    assert(!hasEntries());
+    snapshots(2);
+    assert.equal(filesOf(node).logStart, segmentOf(snapshotsOf(node)[0]!));
+    tool('purge');
+    assert.deepEqual(node.errors, []);
+    node.stopAll();
+    files.remove('/cluster/recording.log');
+    const next = node.start({ purgeLog: true }).client();
+    next.send('add 1');
+    node.until(() => next.messages.includes('sum 61'));
+  });
+
   it('says what would go and what keeps the rest, and deletes that without --dry-run', () => {
     const { node, snapshots, tool, stalledReplay } = oneMember({});
     snapshots(1);
@@ -199,20 +237,22 @@ describe('cluster-tool purge', () => {
     assert.deepEqual(tool('purge'), [0, 'Nothing to delete.', young]);
     snapshots(2);
     const [first, second, third] = snapshotsOf(node);
-    const kept = `The log from position 262144 is kept for the snapshots at ${second} and ${third}, in whole files of 131072 bytes.`;
+    const start = second! - 96;
+    const log = `the log from position 0 to ${start}: ${start} bytes.`;
+    const kept = `The log from position ${start} is kept for the snapshots at ${second} and ${third}.`;
     const [exitCode, snapshot, ...rest] = tool('purge', '--dry-run');
     assert.match(
       `${exitCode} ${snapshot}`,
       new RegExp(`^0 Would delete the snapshot at position ${first}: \\d+ bytes\\.$`),
     );
-    assert.deepEqual(rest.slice(0, 2), ['Would delete the log from position 0 to 262144: 262144 bytes.', kept]);
+    assert.deepEqual(rest.slice(0, 2), [`Would delete ${log}`, kept]);
     assert.throws(() => tool('purge', 'dry'), /purge takes only --dry-run, not 'dry'/);
     assert.deepEqual(filesOf(node), { logStart: 0, others: 6 });
     const end = stalledReplay(0);
     assert.match(`${tool('purge')[2]}`, /^The log from position 0 is kept for a running replay of recording 0/);
     end();
     node.pass(SECOND_NS);
-    assert.deepEqual(tool('purge').slice(0, 3), [0, 'Deleted the log from position 0 to 262144: 262144 bytes.', kept]);
+    assert.deepEqual(tool('purge').slice(0, 3), [0, `Deleted ${log}`, kept]);
     node.pass(SECOND_NS);
     assert.deepEqual(filesOf(node), { logStart: 2 * SEGMENT, others: 4 });
     assert.deepEqual(snapshotsOf(node), [second, third]);

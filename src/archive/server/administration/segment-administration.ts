@@ -1,5 +1,6 @@
-import { NULL_POSITION, NULL_VALUE } from '../../../agrona/internal.ts';
-import { ArchiveError } from '../../client/mod.ts';
+import { messageOf, NULL_POSITION, NULL_VALUE } from '../../../agrona/internal.ts';
+import { FrameDescriptor } from '../../../protocol/internal.ts';
+import { ArchiveError, ERASE_FLAG } from '../../client/mod.ts';
 import { RecordingSignal } from '../../codecs/mod.ts';
 import type { ArchiveContext } from '../archive-context.ts';
 import { checkIsKnown, type Recordings } from '../recording/recordings.ts';
@@ -14,9 +15,11 @@ import {
   segmentFileName,
 } from '../segments/segment-files.ts';
 import type { ControlSession } from '../sessions/control-session.ts';
+import type { Session } from '../sessions/session.ts';
 import type { WireInteger } from '../wire-integer.ts';
 import type { Deletions } from './deletions.ts';
-import { findAttachableSegments } from './segment-changes.ts';
+import { EraseSession } from './erase-session.ts';
+import { checkFrameStartsAt, findAttachableSegments } from './segment-changes.ts';
 
 /**
  * Detaches segment files from recordings, attaches them again, and migrates them between recordings. Upstream: part of
@@ -27,17 +30,29 @@ export class SegmentAdministration {
   private readonly recordings: Recordings;
   private readonly replays: Replays;
   private readonly deletions: Deletions;
+  private readonly addSession: (session: Session) => void;
+  /** The latest erasure of each recording. */
+  private readonly erasures = new Map<number, EraseSession>();
 
-  constructor(context: ArchiveContext, recordings: Recordings, replays: Replays, deletions: Deletions) {
+  constructor(
+    context: ArchiveContext,
+    recordings: Recordings,
+    replays: Replays,
+    deletions: Deletions,
+    addSession: (session: Session) => void,
+  ) {
     this.context = context;
     this.recordings = recordings;
     this.replays = replays;
     this.deletions = deletions;
+    this.addSession = addSession;
   }
 
   /** Makes the recording start at a later segment. The files stay in the directory. */
-  detach(correlationId: WireInteger, recordingId: number, newStartPosition: number, session: ControlSession): void {
-    this.checkDetach(this.summaryOf(recordingId), newStartPosition);
+  detach(correlationId: WireInteger, recordingId: number, position: number, session: ControlSession): void {
+    const recording = this.summaryOf(recordingId);
+    const newStartPosition = meantStart(recording, position);
+    this.checkDetach(recording, newStartPosition);
     this.context.catalog.setStartPosition(recordingId, newStartPosition);
     session.sendOk(correlationId);
   }
@@ -53,12 +68,20 @@ export class SegmentAdministration {
   }
 
   /** Detaches segments and deletes their files. Responds with the number of files. */
-  purge(correlationId: WireInteger, recordingId: number, newStartPosition: number, session: ControlSession): void {
+  purge(correlationId: WireInteger, recordingId: number, position: number, session: ControlSession): void {
     const recording = this.summaryOf(recordingId);
+    if (position >= ERASE_FLAG) {
+      session.sendOk(correlationId, this.erase(recording, position - ERASE_FLAG) ? 0 : 1);
+      return;
+    }
+    const newStartPosition = meantStart(recording, position);
     this.checkDetach(recording, newStartPosition);
     this.deletions.checkIsAllowed(recordingId);
     this.context.catalog.setStartPosition(recordingId, newStartPosition);
-    const names = this.detachedNames({ ...recording, startPosition: newStartPosition }, recording.startPosition);
+    const names = this.detachedNames(
+      { ...recording, startPosition: newStartPosition },
+      segmentBaseOf(recording, recording.startPosition),
+    );
     this.deletions.answer(correlationId, recordingId, names, session);
   }
 
@@ -112,6 +135,50 @@ export class SegmentAdministration {
     }
   }
 
+  /** See `eraseBefore`. Returns whether everything before the position is overwritten or detached. */
+  private erase(before: RecordingSummary, position: number): boolean {
+    const { recordingId, termBufferLength } = before;
+    if (position > before.startPosition) {
+      this.checkErase(before, position);
+      const base = segmentBaseOf(before, position);
+      const stored = Math.min(position, base + termBufferLength - FrameDescriptor.FRAME_ALIGNMENT);
+      this.context.catalog.setStartPosition(recordingId, position, position === base ? undefined : stored);
+    }
+    const recording = this.summaryOf(recordingId);
+    if (recording.storedStartPosition === undefined) {
+      return true;
+    }
+    let erasure = this.erasures.get(recordingId);
+    if (erasure?.recording.startPosition !== recording.startPosition) {
+      erasure = new EraseSession(this.context, this.recordings, recording);
+      this.erasures.set(recordingId, erasure);
+      this.addSession(erasure);
+    }
+    if (erasure.failure !== undefined) {
+      this.erasures.delete(recordingId);
+      throw new ArchiveError(`recording ${recordingId} was not erased: ${messageOf(erasure.failure)}`);
+    }
+    return erasure.isDone;
+  }
+
+  private checkErase(recording: RecordingSummary, position: number): void {
+    const { recordingId } = recording;
+    const endPosition = this.recordings.session(recordingId)?.get() ?? recording.stopPosition;
+    if (position >= endPosition) {
+      throw new ArchiveError(
+        `invalid erase: position=${position} must be less than the recorded position=${endPosition}`,
+      );
+    }
+    if (this.replays.of(recordingId).some((replay) => replay.position < position)) {
+      throw new ArchiveError(`invalid erase: replay in progress before position=${position}`);
+    }
+    try {
+      checkFrameStartsAt(this.context.platform.files, this.context.archiveDir, recording, position);
+    } catch (error) {
+      throw new ArchiveError(`invalid erase: ${messageOf(error)}`);
+    }
+  }
+
   private summaryOf(recordingId: number): RecordingSummary {
     checkIsKnown(this.context.catalog, recordingId);
     return this.context.catalog.recordingSummary(recordingId);
@@ -151,6 +218,13 @@ export class SegmentAdministration {
       );
     }
   }
+}
+
+/** Clients compute segment boundaries from the start position, so those of an erased recording are too high. */
+function meantStart(recording: RecordingSummary, position: number): number {
+  const { startPosition, termBufferLength, segmentFileLength } = recording;
+  const isBoundary = position === segmentBaseOf({ startPosition, termBufferLength, segmentFileLength }, position);
+  return isBoundary ? segmentBaseOf(recording, position) : position;
 }
 
 function checkSameStream(source: RecordingSummary, target: RecordingSummary): void {

@@ -1,4 +1,5 @@
 import { AeronError, AtomicBuffer } from '../../../agrona/internal.ts';
+import { FrameDescriptor } from '../../../protocol/internal.ts';
 import { SbeError } from '../../../sbe/mod.ts';
 import { RecordingDescriptorDecoder, RecordingDescriptorHeaderDecoder, RecordingState } from '../../codecs/mod.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
@@ -6,6 +7,9 @@ import { readInteger, type WireInteger } from '../wire-integer.ts';
 
 /** Length of the header before a descriptor, in bytes. */
 export const DESCRIPTOR_HEADER_LENGTH = RecordingDescriptorHeaderDecoder.BLOCK_LENGTH;
+
+/** The start position of an erased recording, in bytes of the header that upstream leaves unused; otherwise 0. */
+export const ERASED_POSITION_OFFSET = 16;
 
 const CORRELATION_ID_OFFSET = 8;
 const EMPTY = AtomicBuffer.allocate(0);
@@ -74,6 +78,16 @@ export class CatalogEntry {
     return this.header.length();
   }
 
+  /** Undefined unless the recording was erased up to its start. Upstream's archive may have moved the start since. */
+  get erasedPosition(): number | undefined {
+    const position = Number(readInteger(this.buffer, this.offset + ERASED_POSITION_OFFSET));
+    const gap =
+      position > 0 && position % FrameDescriptor.FRAME_ALIGNMENT === 0
+        ? position - this.descriptor.startPosition()
+        : -1;
+    return gap >= 0 && gap < this.descriptor.segmentFileLength() ? position : undefined;
+  }
+
   /** A copy of the descriptor's numbers. */
   summary(): RecordingSummary {
     const { descriptor } = this;
@@ -84,9 +98,11 @@ export class CatalogEntry {
         const lengths = `segmentFileLength=${segmentFileLength} and termBufferLength=${termBufferLength}`;
         throw new SbeError('SBE_RANGE', `a recording cannot have ${lengths}`);
       }
+      const { erasedPosition } = this;
       return {
         recordingId: descriptor.recordingId(),
-        startPosition: descriptor.startPosition(),
+        startPosition: erasedPosition ?? descriptor.startPosition(),
+        ...(erasedPosition !== undefined && { storedStartPosition: descriptor.startPosition() }),
         stopPosition: descriptor.stopPosition(),
         initialTermId: descriptor.initialTermId(),
         segmentFileLength,

@@ -14,7 +14,7 @@ import type { RecordingState } from '../../codecs/mod.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
 import { indexSegments, removeAllSums } from '../segments/segment-files.ts';
 import { type WireInteger, writeInteger } from '../wire-integer.ts';
-import { CatalogEntry, DESCRIPTOR_HEADER_LENGTH } from './catalog-entry.ts';
+import { CatalogEntry, DESCRIPTOR_HEADER_LENGTH, ERASED_POSITION_OFFSET } from './catalog-entry.ts';
 import {
   bytesOfInt32,
   CATALOG_ADVICE,
@@ -319,7 +319,8 @@ export class Catalog {
   }
 
   startPosition(recordingId: number): number {
-    return this.existing(recordingId).descriptor.startPosition();
+    const entry = this.existing(recordingId);
+    return entry.erasedPosition ?? entry.descriptor.startPosition();
   }
 
   /** The stop position, or -1 while the recording is active. */
@@ -343,9 +344,9 @@ export class Catalog {
     this.update(recordingId, (frame) => frame.putInt64(STOP_POSITION_OFFSET, stopPosition));
   }
 
-  /** @throws PlatformError */
-  setStartPosition(recordingId: number, startPosition: number): void {
-    this.update(recordingId, (frame) => frame.putInt64(START_POSITION_OFFSET, startPosition));
+  /** @param storedStartPosition given for an erased recording @throws PlatformError */
+  setStartPosition(recordingId: number, startPosition: number, storedStartPosition?: number): void {
+    this.update(recordingId, (frame) => putStart(frame, startPosition, storedStartPosition));
   }
 
   /**
@@ -354,11 +355,11 @@ export class Catalog {
    * @throws PlatformError
    */
   recordingMigrated(srcRecordingId: number, dstRecordingId: number): void {
-    const { startPosition, stopPosition } = this.recordingSummary(srcRecordingId);
+    const { startPosition, stopPosition, storedStartPosition } = this.recordingSummary(srcRecordingId);
     const isFirst = stopPosition === this.startPosition(dstRecordingId);
     const target = this.edited(dstRecordingId, (frame) =>
       isFirst
-        ? frame.putInt64(START_POSITION_OFFSET, startPosition)
+        ? putStart(frame, startPosition, storedStartPosition)
         : frame.putInt64(STOP_POSITION_OFFSET, stopPosition),
     );
     const source = this.edited(srcRecordingId, (frame) => frame.putInt64(STOP_POSITION_OFFSET, startPosition));
@@ -607,4 +608,9 @@ function checkCapacity(capacity: number): void {
       `catalogCapacity ${capacity} must be between ${MIN_CATALOG_CAPACITY} and ${MAX_CATALOG_CAPACITY}`,
     );
   }
+}
+
+function putStart(frame: AtomicBuffer, startPosition: number, storedStartPosition: number | undefined): void {
+  frame.putInt64(START_POSITION_OFFSET, storedStartPosition ?? startPosition);
+  frame.putInt64(ERASED_POSITION_OFFSET, storedStartPosition === undefined ? 0 : startPosition);
 }

@@ -4,7 +4,7 @@ import { DataHeaderFlyweight, FrameDescriptor } from '../../../protocol/internal
 import type { RecordingSummary } from '../recording-summary.ts';
 import { hashBlock } from '../segments/block-hash.ts';
 import { hasEmptyPage, PAGE_LENGTH } from '../segments/frame-pages.ts';
-import { findCutSegment, segmentFileName, segmentFilePath } from '../segments/segment-files.ts';
+import { findCutSegment, firstOffsetIn, segmentFileName, segmentFilePath } from '../segments/segment-files.ts';
 import { hashOf, readSegmentNotes, type SegmentNote } from '../segments/segment-note.ts';
 import { hasValidChecksum } from '../segments/segment-reader.ts';
 import { SegmentScanner } from '../segments/segment-scanner.ts';
@@ -66,7 +66,7 @@ export function recoverStopPosition(
   segments: readonly number[],
   options: StopPositionOptions,
 ): RecoveredEnd {
-  const { startPosition, termBufferLength } = recording;
+  const { startPosition } = recording;
   const { purpose = 'recover' } = options;
   if (options.isAsWritten === true) {
     refuseCutEnd(recording, segments, options);
@@ -75,11 +75,9 @@ export function recoverStopPosition(
   if (basePosition === undefined) {
     return { stopPosition: startPosition, torn: undefined };
   }
-  const startTermOffset = startPosition % termBufferLength;
-  const isFirst = basePosition === startPosition - startTermOffset;
   const path = segmentFilePath(options.archiveDir, recording.recordingId, basePosition);
   return withFile(options.platform.files, path, purpose === 'look' ? 'r' : 'r+', (file) => {
-    const search = new EndSearch(recording, basePosition, isFirst ? startTermOffset : 0, file, options);
+    const search = new EndSearch(recording, basePosition, firstOffsetIn(recording, basePosition), file, options);
     const end = search.run();
     if (purpose === 'recover') {
       file.sync(true);
@@ -244,12 +242,15 @@ class EndSearch {
 
   /** Everything before the last group of blocks was synced to the device; the group counts when it is complete. */
   private endByNote(walkedEnd: number, note: SegmentNote): number {
-    if (walkedEnd < note.from) {
-      this.throwDamaged(walkedEnd, `the recording was on the device up to ${this.basePosition + note.from}`);
+    // A group that was partly erased has lost its hash, but only synced data is erased.
+    const isErased = note.from < this.start;
+    const syncedEnd = isErased ? note.end : note.from;
+    if (walkedEnd < syncedEnd) {
+      this.throwDamaged(walkedEnd, `the recording was on the device up to ${this.basePosition + syncedEnd}`);
     }
     // Whatever follows the group was not acknowledged.
     this.torn = undefined;
-    if (this.isWhole(note)) {
+    if (isErased || this.isWhole(note)) {
       this.isSurelyTorn = walkedEnd > note.end;
       return note.end;
     }
@@ -269,7 +270,7 @@ class EndSearch {
    */
   private endByChecksums(end: number, checksum: Checksum): number {
     const { scanner } = this;
-    scanner.seek(this.note?.begin ?? this.start);
+    scanner.seek(Math.max(this.note?.begin ?? 0, this.start));
     while (scanner.offset + scanner.alignedLength < end && scanner.next()) {
       if (scanner.isPadding || scanner.offset < end - MAX_BLOCK_LENGTH) {
         continue;

@@ -55,7 +55,7 @@ export class RecordingSession implements Session, LimitPosition {
   readonly correlationId: WireInteger;
   readonly isAutoStop: boolean;
   private readonly parameters: RecordingSessionParameters;
-  private readonly writer: RecordingWriter;
+  readonly writer: RecordingWriter;
   private readonly onBlock: BlockHandler;
   private readonly blockLengthLimit: number;
   private state: RecordingSessionState = 'INIT';

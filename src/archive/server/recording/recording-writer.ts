@@ -209,6 +209,29 @@ export class RecordingWriter {
     this.poll();
   }
 
+  /**
+   * Lets `change` rewrite hashes, and continues with what it has left. It gets the end of the written data.
+   * @throws what `change` throws; AeronError as `poll` does
+   */
+  withSumsClosed(change: (endPosition: number) => void): void {
+    try {
+      this.sums?.close();
+      change(this.segmentBasePosition + this.segmentOffset);
+    } finally {
+      this.reopenSums();
+    }
+  }
+
+  private reopenSums(): void {
+    try {
+      if (this.file !== undefined) {
+        this.sums?.open(this.platform.files, this.file, this.segmentOffset);
+      }
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
   /** Removes the note and closes the file. The recorded data stays. */
   close(): void {
     if (!this.closed) {

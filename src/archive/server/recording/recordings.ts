@@ -374,7 +374,7 @@ export class Recordings {
   private addSession(
     recording: RecordingSubscription,
     image: Image,
-    summary: Pick<RecordingSummary, 'recordingId' | 'startPosition' | 'segmentFileLength'>,
+    summary: Pick<RecordingSummary, 'recordingId' | 'startPosition' | 'storedStartPosition' | 'segmentFileLength'>,
     onStart: () => void,
   ): void {
     const { context } = this;
@@ -395,7 +395,7 @@ export class Recordings {
         platform: context.platform,
         archiveDir: context.archiveDir,
         recordingId,
-        startPosition: summary.startPosition,
+        startPosition: summary.storedStartPosition ?? summary.startPosition,
         joinPosition: image.joinPosition,
         termBufferLength: image.termBufferLength,
         segmentFileLength,

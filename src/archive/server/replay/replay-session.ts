@@ -89,6 +89,11 @@ export class ReplaySession implements Session {
     return this.currentState === 'DONE';
   }
 
+  /** The position of the next frame. */
+  get position(): number {
+    return this.reader.position;
+  }
+
   get state(): string {
     return this.currentState;
   }

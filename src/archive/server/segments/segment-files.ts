@@ -22,7 +22,10 @@ const SEGMENT_NAME = /^(\d+)-(\d+)\.rec$/;
 const DELETED_NAME = /^(\d+)-(\d+)\.rec\.del$/;
 
 /** The numbers that determine the segment files of a recording. */
-export type SegmentGeometry = Pick<RecordingSummary, 'startPosition' | 'termBufferLength' | 'segmentFileLength'>;
+export type SegmentGeometry = Pick<
+  RecordingSummary,
+  'startPosition' | 'storedStartPosition' | 'termBufferLength' | 'segmentFileLength'
+>;
 
 /** Name of a segment file: `<recording id>-<segment base position>.rec`. */
 export function segmentFileName(recordingId: number, segmentBasePosition: number): string {
@@ -52,7 +55,18 @@ export function segmentFileBasePosition(
 /** Does what `segmentFileBasePosition` does, for a recording. */
 export function segmentBaseOf(recording: SegmentGeometry, position: number): number {
   const { startPosition, termBufferLength, segmentFileLength } = recording;
-  return segmentFileBasePosition(startPosition, position, termBufferLength, segmentFileLength);
+  return segmentFileBasePosition(
+    recording.storedStartPosition ?? startPosition,
+    position,
+    termBufferLength,
+    segmentFileLength,
+  );
+}
+
+/** The offset of the first frame in a segment file. */
+export function firstOffsetIn(recording: SegmentGeometry, basePosition: number): number {
+  const { startPosition } = recording;
+  return basePosition === segmentBaseOf(recording, startPosition) ? startPosition - basePosition : 0;
 }
 
 /** Recording id and base position of a file name; undefined when it is not the name of a segment file. */
@@ -140,7 +154,7 @@ export function detachedSegments(recording: SegmentGeometry, previousStartPositi
     termBufferLength,
     segmentFileLength,
   );
-  const end = segmentFileBasePosition(startPosition, startPosition, termBufferLength, segmentFileLength);
+  const end = segmentBaseOf(recording, startPosition);
   return range(from, end, segmentFileLength);
 }
 

@@ -2,6 +2,7 @@ import { AeronError, type AtomicBuffer, type Checksum } from '../../../agrona/in
 import type { FileSystem, OpenFile } from '../../../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor, LogBufferDescriptor } from '../../../protocol/internal.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
+import { isErased } from './erased-prefix.ts';
 import { segmentBaseOf, segmentFileName, segmentFilePath } from './segment-files.ts';
 import { SegmentSumsReader } from './segment-sums.ts';
 
@@ -10,7 +11,13 @@ const { HEADER_LENGTH } = DataHeaderFlyweight;
 /** The numbers of a recording that a segment reader needs. */
 export type ReadableRecording = Pick<
   RecordingSummary,
-  'recordingId' | 'startPosition' | 'initialTermId' | 'segmentFileLength' | 'termBufferLength' | 'streamId'
+  | 'recordingId'
+  | 'startPosition'
+  | 'storedStartPosition'
+  | 'initialTermId'
+  | 'segmentFileLength'
+  | 'termBufferLength'
+  | 'streamId'
 >;
 
 /**
@@ -90,6 +97,7 @@ export class SegmentReader {
     const length = Math.min(limit, buffer.capacity, toTermEnd);
     const offset = this.currentPosition - this.basePosition;
     const bytesRead = this.opened().read(buffer.u8, 0, length, offset);
+    this.refuseErased(buffer, bytesRead);
     if (endPosition !== undefined) {
       this.sums?.check(buffer, offset, bytesRead, endPosition - this.basePosition);
     }
@@ -110,6 +118,16 @@ export class SegmentReader {
     this.file = undefined;
     this.sums?.close();
     this.sums = undefined;
+  }
+
+  /** A reader outside the archive does not hold back a purge. */
+  private refuseErased(buffer: AtomicBuffer, length: number): void {
+    if (isErased(buffer, length)) {
+      throw new AeronError(
+        'INVALID_POSITION',
+        `position ${this.currentPosition} of ${this.segmentName} in ${this.archiveDir} was erased by a purge; start from a later snapshot`,
+      );
+    }
   }
 
   private opened(): OpenFile {

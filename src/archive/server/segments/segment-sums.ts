@@ -123,10 +123,7 @@ export class SegmentSumsWriter {
 
   private addEntry(): void {
     const { end, entries, hash } = this;
-    const at = this.entryCount * ENTRY_LENGTH;
-    entries.putInt32(at, hash.value);
-    entries.putInt32(at + END_OFFSET, end);
-    entries.putInt32(at + CHECK_OFFSET, crc32c().compute(entries, at, CHECK_OFFSET));
+    putEntry(entries, this.entryCount * ENTRY_LENGTH, hash.value, end);
     this.entryCount++;
     if (this.entryCount === BATCH) {
       this.writeEntries();
@@ -187,9 +184,9 @@ export class SegmentSumsReader {
     this.check(scratch, offset, 1, end);
   }
 
-  /** Checks all data before `end`. @throws AeronError DAMAGED_RECORDING; PlatformError */
-  checkAll(end: number): void {
-    for (let offset = 0; offset < end; offset += PART_LENGTH) {
+  /** Checks all data from `start` to `end`. @throws AeronError DAMAGED_RECORDING; PlatformError */
+  checkAll(end: number, start = 0): void {
+    for (let offset = start - (start % PART_LENGTH); offset < end; offset += PART_LENGTH) {
       this.checkPart(offset, end);
     }
   }
@@ -205,6 +202,49 @@ export class SegmentSumsReader {
     this.segment.read(scratch.u8, 0, to - from, from);
     return hashBlock(scratch, 0, to - from);
   }
+}
+
+/**
+ * Calls `overwrite`, which changes data before `offset`, and syncs the segment. The part with that offset gets a new hash, and
+ * earlier ones lose theirs. An interruption leaves the part without a hash, never with a wrong one.
+ * @param end where the data of the recording ends in this segment, or beyond it
+ * @throws PlatformError
+ */
+export function replaceSumsBefore(
+  files: FileSystem,
+  segment: OpenFile,
+  offset: number,
+  end: number,
+  overwrite: () => void,
+): void {
+  const path = segment.path + SUMS_SUFFIX;
+  const file = files.exists(path) ? files.open(path, 'r+') : undefined;
+  try {
+    const from = offset - (offset % PART_LENGTH);
+    const entry = AtomicBuffer.allocate(ENTRY_LENGTH);
+    const to = file === undefined ? 0 : readEntry(file, entry, from);
+    const hash = () => hashBlock(scratch, 0, segment.read(scratch.u8, 0, to - from, from));
+    const isHashed = to > offset && to <= end;
+    // Data that was damaged before must not get a valid hash.
+    const damage = isHashed ? hash() ^ entry.getInt32(0) : 0;
+    const cleared = new Uint8Array(entryOffset(from) + ENTRY_LENGTH);
+    file?.write(cleared, 0, cleared.length, 0);
+    file?.sync(true);
+    overwrite();
+    segment.sync(false);
+    if (isHashed) {
+      putEntry(entry, 0, hash() ^ damage, to);
+      file?.write(entry.u8, 0, ENTRY_LENGTH, entryOffset(from));
+    }
+  } finally {
+    file?.close();
+  }
+}
+
+function putEntry(entries: AtomicBuffer, at: number, hash: number, end: number): void {
+  entries.putInt32(at, hash);
+  entries.putInt32(at + END_OFFSET, end);
+  entries.putInt32(at + CHECK_OFFSET, crc32c().compute(entries, at, CHECK_OFFSET));
 }
 
 function entryOffset(offset: number): number {

@@ -105,6 +105,10 @@ export class ControlResponseProxy {
       entry.offset + DESCRIPTOR_HEADER_LENGTH + CONTENT_OFFSET,
       entry.descriptorLength - CONTENT_OFFSET,
     );
+    const { erasedPosition } = entry;
+    if (erasedPosition !== undefined) {
+      this.descriptor.startPosition(erasedPosition);
+    }
     return this.send(publication, length);
   }
 

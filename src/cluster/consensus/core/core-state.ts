@@ -30,6 +30,8 @@ export interface ConsensusConfig {
   readonly snapshotLogLength: number;
   /** The leader takes a snapshot when the last one is this old; 0 for never. */
   readonly snapshotIntervalNs: number;
+  /** The age by which old data must be gone; 0 or undefined for no limit. */
+  readonly retentionSeconds?: number;
   /** Returns a random number from 0 to below 1, which determines the delay before this member becomes a candidate. */
   readonly random: () => number;
 }

@@ -4,9 +4,11 @@ import { type ConsensusConfig, LONG_AGO_NS } from './core-state.ts';
 /** The delay before the next attempt after a failed snapshot. It doubles with each further failure. */
 const RETRY_NS = 60 * SECOND_NS;
 const MAX_RETRY_NS = 3600 * SECOND_NS;
+/** An entry is gone with the third snapshot after it at the latest. The fourth interval is a reserve. */
+const SNAPSHOTS_PER_RETENTION = 4;
 
 interface ScheduleState {
-  readonly config: Pick<ConsensusConfig, 'snapshotLogLength' | 'snapshotIntervalNs'>;
+  readonly config: Pick<ConsensusConfig, 'snapshotLogLength' | 'snapshotIntervalNs' | 'retentionSeconds'>;
   readonly nowNs: number;
   readonly publicationPosition: number;
   readonly earlySnapshotLength: number;
@@ -50,10 +52,19 @@ export class SnapshotSchedule {
     this.#retryNs = RETRY_NS;
   }
 
-  /** Whether the leader has to take a snapshot now. Never when nothing was logged since the last one. */
+  get #isDueForRetention(): boolean {
+    const { config, nowNs } = this.#state;
+    const intervalNs = ((config.retentionSeconds ?? 0) * SECOND_NS) / SNAPSHOTS_PER_RETENTION;
+    return intervalNs > 0 && nowNs >= Math.max(this.#notBeforeNs, this.#timeOfSnapshotNs + intervalNs);
+  }
+
+  /** Whether the leader has to take a snapshot now. Only retention needs one when nothing was logged since the last. */
   get isDue(): boolean {
     const { config, earlySnapshotLength, nowNs, publicationPosition } = this.#state;
     const { snapshotIntervalNs, snapshotLogLength } = config;
+    if (this.#isDueForRetention) {
+      return true;
+    }
     const length = publicationPosition - this.#position;
     const isLong = snapshotLogLength > 0 && length >= snapshotLogLength;
     const isEarly = earlySnapshotLength > 0 && length >= earlySnapshotLength;

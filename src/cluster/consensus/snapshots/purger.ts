@@ -2,7 +2,7 @@ import { type AtomicCounter, messageOf, type Procedure, SECOND_NS } from '../../
 import type { AeronArchive } from '../../../archive/client/mod.ts';
 import { EntryType, type RecordingLog } from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
-import { KEPT_SNAPSHOTS, listRecordings, planPurge, purge, purgeUnlessReplayed } from '../../purge/mod.ts';
+import { isQuiet, KEPT_SNAPSHOTS, listRecordings, planPurge, purge, purgeUnlessReplayed } from '../../purge/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { LogRecording } from '../log/log-recording.ts';
 import { type DiskRoom, Room } from '../member/disk-room.ts';
@@ -37,6 +37,10 @@ export class Purger {
   #snapshotCount: number | undefined;
   #room: Room = Room.PLENTY;
   #retryNs = Number.POSITIVE_INFINITY;
+  /** The position up to which a purge was complete, and the time at which that last advanced. */
+  #purgedPosition = 0;
+  #advancedNs: number | undefined;
+  #isOverdue = false;
 
   constructor(parts: PurgerParts) {
     this.#p = parts;
@@ -44,6 +48,7 @@ export class Purger {
 
   poll(nowNs: number): void {
     const { background, context, core, disk, snapshotCount } = this.#p;
+    this.#watchRetention(nowNs);
     const isDue = snapshotCount.get() !== this.#snapshotCount || disk.room < this.#room || nowNs >= this.#retryNs;
     if (context.purgeLog && isDue && background.isEmpty && (disk.room <= Room.SHORT || !core.keepsLog)) {
       this.#snapshotCount = snapshotCount.get();
@@ -51,6 +56,24 @@ export class Purger {
       this.#retryNs = Number.POSITIVE_INFINITY;
       background.add(this.#attempt());
     }
+  }
+
+  /** Purging advances four times per retention, and at first after two snapshots. */
+  #watchRetention(nowNs: number): void {
+    const { retentionSeconds } = this.#p.context;
+    const retentionNs = retentionSeconds * SECOND_NS;
+    this.#advancedNs ??= nowNs + retentionNs / 4;
+    const isOverdue = retentionNs > 0 && nowNs - this.#advancedNs > retentionNs / 2;
+    if (isOverdue && !this.#isOverdue) {
+      this.#retryNs = nowNs;
+      this.#p.failures.report(
+        new ClusterEvent(
+          `retention is overdue: this member has deleted no old data for ${retentionSeconds / 2} s; check that there is a leader with ` +
+            'the same retention, and that snapshots succeed',
+        ),
+      );
+    }
+    this.#isOverdue = isOverdue;
   }
 
   *#attempt(): Procedure<void> {
@@ -67,14 +90,15 @@ export class Purger {
     }
   }
 
-  /** Returns false when a replay has kept something. */
+  /** Returns false when a replay has kept something, or the archive is still erasing. */
   *#purge(): Procedure<boolean> {
     const { archive, context, recording, recordingLog } = this.#p;
     // A snapshot that is entered later may be missing from the list of recordings.
     const entries = [...recordingLog.entries];
     const recordings = yield* listRecordings(archive);
     const plan = planPurge(entries, recordings, this.#room <= Room.SHORT ? 1 : KEPT_SNAPSHOTS);
-    const { heldRecordingId, snapshots, startPosition } = yield* purge(archive, plan);
+    const erases = context.retentionSeconds > 0 && isQuiet(plan);
+    const { erasure, heldRecordingId, snapshots, startPosition } = yield* purge(archive, plan, erases);
     recording.startPosition = startPosition;
     const left = new Set(plan.snapshots.slice(snapshots.length).map(({ recordingId }) => recordingId));
     recordingLog.remove(
@@ -85,19 +109,25 @@ export class Purger {
       yield* purgeUnlessReplayed(archive, recordingId);
     }
     if (heldRecordingId !== undefined) {
-      yield* this.#stopReplaysIfScarce(heldRecordingId);
+      yield* this.#stopReplaysIfUrgent(heldRecordingId);
+    } else if (erasure === 'unsupported') {
+      this.#p.failures.report(
+        new ClusterEvent('retention is not met: this archive deletes only whole files; use that of aeron-ts'),
+      );
+    } else if (plan.neededPosition > this.#purgedPosition) {
+      this.#purgedPosition = plan.neededPosition;
+      this.#advancedNs = this.#p.view.nowNs;
     }
-    return heldRecordingId === undefined;
+    return heldRecordingId === undefined && erasure !== 'running';
   }
 
-  *#stopReplaysIfScarce(recordingId: number): Procedure<void> {
+  *#stopReplaysIfUrgent(recordingId: number): Procedure<void> {
     const { archive, disk, failures, view } = this.#p;
     // In an election, this member and its services may replay the log themselves.
-    if (disk.room <= Room.SCARCE && !view.isInElection) {
+    if ((disk.room <= Room.SCARCE || this.#isOverdue) && !view.isInElection) {
+      const reason = this.#isOverdue ? 'beyond its retention' : 'on a disk that is filling';
       failures.report(
-        new ClusterEvent(
-          `the replays of recording ${recordingId} are stopped: they keep old data on a disk that is filling`,
-        ),
+        new ClusterEvent(`the replays of recording ${recordingId} are stopped: they keep old data ${reason}`),
       );
       yield* archive.stopAllReplays(recordingId);
     }

@@ -136,6 +136,7 @@ function createCore(
       terminationTimeoutNs: context.terminationTimeoutNs,
       snapshotLogLength: context.snapshotLogLength,
       snapshotIntervalNs: context.snapshotIntervalNs,
+      retentionSeconds: context.retentionSeconds,
       random: () => platform.random.nextDouble(),
     },
     {
