@@ -1,5 +1,5 @@
 # Three members on three nodes, for Kubernetes 1.28 or later. Put in the name of your image.
-# Their key: kubectl create secret generic ledger-member --from-file=credentials/member.key
+# `kubectl apply -k .` applies this file together with their key: see kustomization.yaml.
 apiVersion: v1
 kind: Service
 metadata:
