@@ -21,10 +21,6 @@ export function checkOneTimeline(logs: readonly Named[], advice: string): void {
 
 /** Returns the last entry up to a position, whose end and time tell logs without ids apart; undefined if it was purged. */
 export function entryUpTo(directory: string, limit: number) {
-  const files = new MemberFiles(nativePlatform(), directory);
-  try {
-    return lastEntry(files, ({ position }) => position <= limit);
-  } finally {
-    files.close();
-  }
+  using files = new MemberFiles(nativePlatform(), directory);
+  return lastEntry(files, ({ position }) => position <= limit);
 }

@@ -76,24 +76,20 @@ export class LogCopy {
       errorHandler,
       onSnapshot: hooks?.onSnapshot ?? ignore,
     });
-    const member = new MemberFiles(platform, archiveDir, clusterDir);
-    try {
-      const snapshot = member
-        .snapshotsOf(service.serviceId ?? 0)
-        .findLast(({ logPosition }) => logPosition <= maxPosition);
-      if (snapshot === undefined) {
-        this.#replay.start(undefined, { logPosition: 0, leadershipTermId: NULL_VALUE, timestamp: 0n });
-      } else {
-        this.#read(member, snapshot.recordingId, (image) => this.#replay.start(image, snapshot));
-      }
-      const position = snapshot?.logPosition ?? 0;
-      this.#log = hooks
-        ? new RecordedStream(member, member.logRecordingId, position, errorHandler)
-        : new RecordedStream(member, member.logRecordingId, position, rethrowingErrorHandler, position);
-      this.#replay.join(this.#log.image);
-    } finally {
-      member.close();
+    using member = new MemberFiles(platform, archiveDir, clusterDir);
+    const snapshot = member
+      .snapshotsOf(service.serviceId ?? 0)
+      .findLast(({ logPosition }) => logPosition <= maxPosition);
+    if (snapshot === undefined) {
+      this.#replay.start(undefined, { logPosition: 0, leadershipTermId: NULL_VALUE, timestamp: 0n });
+    } else {
+      this.#read(member, snapshot.recordingId, (image) => this.#replay.start(image, snapshot));
     }
+    const position = snapshot?.logPosition ?? 0;
+    this.#log = hooks
+      ? new RecordedStream(member, member.logRecordingId, position, errorHandler)
+      : new RecordedStream(member, member.logRecordingId, position, rethrowingErrorHandler, position);
+    this.#replay.join(this.#log.image);
   }
 
   /**

@@ -52,6 +52,10 @@ export class MemberFiles {
   close(): void {
     this.catalog.close();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 /** A purge deletes recordings before it removes their entries. It never deletes the latest snapshot: that would be damage. */

@@ -128,18 +128,14 @@ export class MemberLog implements Disposable {
 
   /** Explains why the log could not be read at a position: it was purged since it was opened, or it is damaged. */
   unreadable(position: number, cause?: unknown): AeronError {
-    const files = new MemberFiles(this.platform, this.directory);
-    try {
-      if (files.catalog.startPosition(files.logRecordingId) > position) {
-        return new AeronError(
-          'LOG_PURGED',
-          `the member has purged its log at position ${position} while it was being read; ask again, or use a backup, which ` +
-            'does not change',
-          { cause },
-        );
-      }
-    } finally {
-      files.close();
+    using files = new MemberFiles(this.platform, this.directory);
+    if (files.catalog.startPosition(files.logRecordingId) > position) {
+      return new AeronError(
+        'LOG_PURGED',
+        `the member has purged its log at position ${position} while it was being read; ask again, or use a backup, which ` +
+          'does not change',
+        { cause },
+      );
     }
     return new AeronError(
       'DAMAGED_LOG',

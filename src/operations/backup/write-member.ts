@@ -1,3 +1,4 @@
+import { withFile } from '../../agrona/internal.ts';
 import { CatalogEntry } from '../../archive/server/mod.ts';
 import { BACKUP_FILES, beginTimeline, type EntryFields, MemberDirectory } from '../../cluster/files/mod.ts';
 import type { FileSystem, Platform } from '../../platform/mod.ts';
@@ -50,12 +51,7 @@ export function syncTree(files: FileSystem, path: string): void {
     files.syncDirectory(path);
     return;
   }
-  const file = files.open(path, 'r+');
-  try {
-    file.sync(true);
-  } finally {
-    file.close();
-  }
+  withFile(files, path, 'r+', (file) => file.sync(true));
 }
 
 /** Copies a part of a recording to another archive. Returns the id of the copy. */

@@ -50,7 +50,7 @@ export interface ReplayReport {
  */
 export async function replayMember(platform: Platform, request: ReplayRequest): Promise<ReplayReport> {
   const service = await loadService(request.service);
-  const member = new MemberFiles(platform, request.directory);
+  using member = new MemberFiles(platform, request.directory);
   try {
     const serviceId = findOption(SERVICE_OPTIONS, 'serviceId', service, platform) ?? 0;
     return replay(platform, member, { clusterDir: member.clusterDir, ...service, serviceId }, request);
@@ -58,8 +58,6 @@ export async function replayMember(platform: Platform, request: ReplayRequest): 
     throw error instanceof AgentTerminationError && AeronError.hasCode(error.cause, 'ANSWERS_CHANGED')
       ? error.cause
       : error;
-  } finally {
-    member.close();
   }
 }
 
