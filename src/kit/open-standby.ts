@@ -5,6 +5,7 @@ import { type LogOptions, launchStandbyIn, moduleUrl, ServiceCopy, watchStandby 
 import { defaultPlatform } from '../platform/mod.ts';
 import { CopyQueries } from './copy-queries.ts';
 import { CopyTopics } from './copy-topics.ts';
+import { copyWatches } from './copy-watches.ts';
 import {
   type AnyService,
   CallError,
@@ -15,6 +16,7 @@ import {
   Rejection,
   type Service,
   type ServiceClient,
+  WATCH,
 } from './definition/mod.ts';
 import { decode, encode, timelineOf } from './encoding/mod.ts';
 import { appVersionOf, identityIn, outlineOf, writeServiceNote } from './host/mod.ts';
@@ -128,6 +130,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     return new ServiceCopy(copied);
   };
   const queries = new CopyQueries(openCopy, clock, limits.queryTimeoutMs);
+  queries.timeline = () => timelineOf(identityIn(clusterDir, platform));
   const ending = new AbortController();
   const wait = new Wait(platform, ending.signal);
   /** Settles when the copy has answered all questions so far. */
@@ -201,12 +204,13 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     const input = decode(encode(given, 'input'));
     return answer(async () => queries.run(query, input, await recentAt(nowNs), wait));
   };
+  const watches = copyWatches(platform, Object.keys(handlers), query);
   let position = 0;
   // Which messages are new depends on the present state. The others are taken as they come.
   const topics = new CopyTopics((asked) =>
     answer(async () =>
       queries.page(asked, asked.number < 0 || position === 0 ? await recentAt(clock.nanoTime()) : position, wait),
-    ).then((page) => ({ ...page, timeline: timelineOf(identityIn(clusterDir, platform)) })),
+    ).then((page) => ({ ...page, timeline: queries.timeline() })),
   );
   const follow = () => {
     const before = position;
@@ -224,6 +228,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     ending.abort(reason);
     timer.cancel();
     topics.close(AeronError.hasCode(reason, 'CLOSED') ? undefined : reason);
+    watches.close(AeronError.hasCode(reason, 'CLOSED') ? undefined : reason);
     await turn;
     queries.close();
     watch.close();
@@ -237,6 +242,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   const methods = Object.keys(handlers).map((each) => [each, (input: unknown) => query(each, input)]);
   return {
     ...Object.fromEntries(methods),
+    [WATCH]: watches.watch,
     follow: topics.follow.bind(topics),
     close,
     closed,

@@ -36,6 +36,8 @@ export interface HostOptions extends VerificationOptions {
   readonly isReporting?: boolean;
   /** The heap to watch; by default that of the thread. */
   readonly heap?: ServiceThread['heap'];
+  /** Whether `topicCursor` omits the timeline, so that results follow from the log alone, as `simulate` checks. */
+  readonly hasPlainCursors?: boolean;
   readonly observers?: readonly CallObserver[];
   /** The directory of the member; by default the parent of `clusterDir`. */
   readonly directory?: string | undefined;
@@ -176,6 +178,7 @@ export class KitService implements ClusteredService {
   onSessionClose(session: ClientSession): void {
     this.#statistics?.clients.close(session);
     this.#leader.followers.leave(session);
+    this.#leader.watches.leave(session.id);
   }
 
   onRoleChange(): void {
@@ -242,6 +245,7 @@ export class KitService implements ClusteredService {
     });
     const parts = { program, cluster, members, report, upgrade: this.upgrade, thread: this.#thread };
     this.#leader = new Leader(parts, this.#options.heap);
+    this.#leader.egress.hasPlainCursors = this.#options.hasPlainCursors === true;
     this.#driver = new UpgradeDriver(parts, this.#leader);
     this.#checks = new Checks(parts, this.#options, () => {
       this.#snapshots.isDue = true;
@@ -276,6 +280,9 @@ export class KitService implements ClusteredService {
         if (entry.isLeader) {
           leader.followers.follow(session, message.topic, message.number, this.core.topics);
         }
+        break;
+      case 'unwatch':
+        leader.watches.unwatch(session.id, message.ids);
         break;
       case 'unfollow':
         leader.followers.unfollow(session, message.topic);

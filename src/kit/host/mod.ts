@@ -7,7 +7,7 @@
  *       machine/      the replicated state machine: state, clients, keys, timers, topics. It follows from the log alone.
  *       upgrade/      the service version and log format in use, and the leader's decision to switch them
  *       divergence/   digests: compared between members, and verified in replays, copies and standbys
- *       leader/       results, subscribers, slow queries, memory
+ *       leader/       results, subscribers, slow and live queries, memory
  *       statistics/   counts calls for the console and the metrics
  *       Snapshots     taken by the member or by a copy
  *       GracefulStop  the last snapshot before a stop
@@ -27,6 +27,7 @@ export { StopPhase, type StopSignal } from './graceful-stop.ts';
 export { type HostOptions, KitService } from './kit-service.ts';
 export { identityIn } from './leader/identity.ts';
 export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './leader/slow-queries.ts';
+export { Watches } from './leader/watches.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
 export { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
 export type { Client } from './machine/clients.ts';
