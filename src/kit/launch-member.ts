@@ -25,7 +25,7 @@ import {
 } from '../launch/internal.ts';
 import { defaultPlatform, type Platform, PlatformError, type SocketAddress, type UdpSocket } from '../platform/mod.ts';
 import { CommonContext } from '../protocol/internal.ts';
-import { type AnyService, checkNames, type Service } from './definition/mod.ts';
+import { type AnyService, checkNames, type Duration, type Service } from './definition/mod.ts';
 import { newRunningHandler, type RunningHandler, watchHandlers } from './handler-watch.ts';
 import {
   appVersionOf,
@@ -42,6 +42,7 @@ import {
 import { checkSecurity } from './member-security.ts';
 import { endpointsOf, type MemberAddress, PORTS_OF_MEMBER, parseMembers } from './members.ts';
 import { chooseClusterMembers } from './restored-members.ts';
+import { retentionOf } from './retention.ts';
 import { RunningCall, readInterruptedCall } from './running-call.ts';
 import type { MemberThread } from './service-in-thread.ts';
 import { serviceModuleOf } from './service-module.ts';
@@ -126,6 +127,11 @@ export interface ServeOptions extends LogOptions {
    */
   readonly snapshotOnStop?: boolean;
   /**
+   * The time within which calls, results, topic messages and deleted state are erased from the disk, such as '30d'; by default
+   * AERON_RETENTION, or else no limit. Give the same to all members. See docs/operate/personal-data.md.
+   */
+  readonly retention?: Duration | undefined;
+  /**
    * The value from an ANSWERS_CHANGED error, such as '8352-1f0c22ab'; by default AERON_ACCEPT_CHANGED_REPLAY. The member then starts
    * although its replay gives other results than clients were told. The value names one difference, so it accepts no later change.
    */
@@ -155,6 +161,7 @@ const OPTIONS: Readonly<Record<keyof ServeOptions, true>> = {
   logger: true,
   logFormat: true,
   snapshotOnStop: true,
+  retention: true,
   acceptChangedReplay: true,
   credentials: true,
   authenticator: true,
@@ -343,6 +350,7 @@ function nodeOptions(
     fileSyncLevel = 1,
     determinismGuard = true,
     handlerBudgetMs = 100,
+    retention,
     credentials,
     authenticator,
     node = {},
@@ -367,9 +375,10 @@ function nodeOptions(
   const cluster = clusterId === undefined ? {} : { clusterId };
   const containerOptions = { determinismGuard, appVersion, handlerBudgetNs: handlerBudgetMs * MILLISECOND_NS };
   const options = { isReporting: true, verifies: 'replay', acceptChangedReplay, directory, stopSignal } as const;
+  const retained = retentionOf(retention, defaultPlatform());
   const thread = {
     outline: outlineOf(service as AnyService),
-    options,
+    options: { ...options, ...retained?.host },
     running,
     archiveDir,
     clusterDir,
@@ -411,6 +420,7 @@ function nodeOptions(
       snapshotIntervalNs: SNAPSHOT_INTERVAL_NS,
       purgeLog: true,
       purgeUnlistedRecordings: true,
+      ...retained?.consensusModule,
       ...(authenticator !== undefined && { authenticatorModule: moduleUrl(authenticator) }),
       ...node.consensusModule,
     },

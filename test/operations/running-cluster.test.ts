@@ -149,15 +149,17 @@ describe('An operator of a running cluster', () => {
   it('purges all but two snapshots, unless it is a dry run', () => {
     const { tool, snapshots, files } = running(3);
     const gone = `the snapshot at position 192: ${files.catalog.recordingSummary(1).stopPosition + files.catalog.recordingSummary(2).stopPosition} bytes.`;
-    const kept = 'The log from position 0 is kept for the snapshots at 288 and 384, in whole files of 131072 bytes.';
+    const kept = 'The log from position 192 is kept for the snapshots at 288 and 384.';
     assert.throws(() => tool('purge', 'all'), { code: 'CONFIGURATION' });
     assert.deepEqual(tool('purge', '--dry-run'), [
       `Would delete ${gone}`,
+      'Would delete the log from position 0 to 192: 192 bytes.',
       kept,
       'A replay that runs during the purge keeps what it still has to read.',
     ]);
     assert.deepEqual(tool('purge'), [
       `Deleted ${gone}`,
+      'Deleted the log from position 0 to 192: 192 bytes.',
       kept,
       'Member [0]: VALIDATE_RECORDING_LOG applied successfully',
     ]);

@@ -17,6 +17,7 @@ import { Checks, type VerificationOptions } from './divergence/checks.ts';
 import { KnownMembers } from './divergence/known-members.ts';
 import { GracefulStop, type StopSignal } from './graceful-stop.ts';
 import { MAX_BATCH_LENGTH } from './leader/egress.ts';
+import { Expiry } from './leader/expiry.ts';
 import { Leader } from './leader/leader.ts';
 import type { ServiceThread } from './leader/slow-queries.ts';
 import { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
@@ -41,6 +42,8 @@ export interface HostOptions extends VerificationOptions {
   readonly observers?: readonly CallObserver[];
   /** The directory of the member; by default the parent of `clusterDir`. */
   readonly directory?: string | undefined;
+  /** The option `retention` of `serve`. */
+  readonly retentionMs?: number;
   /** Set for a member that takes a snapshot at a graceful stop. */
   readonly stopSignal?: StopSignal;
   /** Set for a replay that shows history. It writes no file, and keeps its version at a switch to one that it lacks. */
@@ -62,6 +65,7 @@ export class KitService implements ClusteredService {
   #driver!: UpgradeDriver;
   #checks!: Checks;
   #snapshots!: Snapshots;
+  #expiry: Expiry | undefined;
   #stop: GracefulStop | undefined;
   #statistics: Statistics | undefined;
   /** The deadline of the cluster timer in milliseconds; undefined when it is not set. */
@@ -89,6 +93,7 @@ export class KitService implements ClusteredService {
         this.#driver.version?.poll(nowNs);
         this.#snapshots.poll();
         this.#stop?.poll(nowNs);
+        this.#expiry?.poll(nowNs);
         return workCount + this.#leader.poll(nowNs);
       };
     }
@@ -251,7 +256,8 @@ export class KitService implements ClusteredService {
       this.#snapshots.isDue = true;
     });
     this.#snapshots = new Snapshots(parts, this.#checks, () => this.answer(WHOLE_STATE));
-    const { stopSignal } = this.#options;
+    const { retentionMs, stopSignal } = this.#options;
+    this.#expiry = retentionMs === undefined ? undefined : new Expiry(parts, this.#leader.messages, retentionMs);
     this.#stop = stopSignal && new GracefulStop(parts, this.#checks, this.#snapshots, stopSignal);
     if (this.#leader.slowQueries !== undefined) {
       this.#leader.slowQueries.onSettled = (...query) => this.#statistics?.addSlowQuery(...query);
@@ -303,6 +309,9 @@ export class KitService implements ClusteredService {
       this.upgrade.useFormat(message.format);
       this.#noteFormat();
       this.#driver.format.onChosen();
+    } else if (message.kind === 'expireData') {
+      this.core.expireData(message.maxAgeMs, entry);
+      this.#expiry?.onLogged();
     } else if (message.kind === 'limitGrowth') {
       this.core.isGrowthLimited = message.isLimited;
     } else if (message.kind === 'prepareVersion') {
