@@ -39,7 +39,9 @@ export function checkedService(
   };
   const nowNs = () => cluster.aeron.context.platform.clock.nanoTime();
   const thread = slowQueries && new SimulatedThread(slowQueries, nowNs, () => ({ answer }));
-  const kit = new KitService(service, service.previous === undefined ? [] : ingressEndpoints, thread);
+  const kit = new KitService(service, service.previous === undefined ? [] : ingressEndpoints, thread, {
+    hasPlainCursors: true,
+  });
   const compare = (timestamp: bigint, message: Entry, session?: ClientSession) => {
     try {
       const expected = reference.after(cluster.logPosition, Number(timestamp), message, session);

@@ -1,7 +1,15 @@
 import { ClusterClient } from '../../cluster/client/mod.ts';
 import type { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../simulation/internal.ts';
 import { ServiceCaller } from '../client/mod.ts';
-import { type AnyService, CallError, type CallOptions, type FollowOptions, Rejection } from '../definition/mod.ts';
+import {
+  type AnyService,
+  CallError,
+  type CallOptions,
+  type FollowOptions,
+  Rejection,
+  WATCH,
+  type WatchOptions,
+} from '../definition/mod.ts';
 import { show } from '../encoding/mod.ts';
 import { rejectionOf, resultOf } from '../host/mod.ts';
 import type { Operation, SentCalls } from './history.ts';
@@ -21,6 +29,8 @@ export class SimulatedClient {
   readonly #tell: (text: string) => void;
   readonly #driver: SimulatedMediaDriver;
   #caller: ServiceCaller | undefined;
+  /** Live queries have their own session, because the history identifies calls by their sequence numbers. */
+  #watcher: ServiceCaller | undefined;
 
   /** @param driver the media driver of the client's machine, at `CLIENTS_ADDRESS` */
   constructor(
@@ -39,8 +49,10 @@ export class SimulatedClient {
 
   /** Closes the session. Calls in flight have an unknown outcome. */
   async close(): Promise<void> {
-    const caller = this.#caller;
+    const [caller, watcher] = [this.#caller, this.#watcher];
     this.#caller = undefined;
+    this.#watcher = undefined;
+    void watcher?.close();
     await caller?.close();
   }
 
@@ -54,6 +66,10 @@ export class SimulatedClient {
     const sent = this.sent.at(-1)!;
     const members: Record<string | symbol, unknown> = {
       follow: (topic: string, options?: FollowOptions) => caller.follow(topic, options),
+      [WATCH]: (name: string, input: unknown, options?: WatchOptions) => {
+        this.#watcher ??= this.#connect(`${this.name}-watches`);
+        return this.#watcher.watch(name, input, options);
+      },
       on: caller.on.bind(caller),
       close: () => this.close(),
       closed: caller.closed,
@@ -111,8 +127,8 @@ export class SimulatedClient {
     return memberId === undefined ? ingressEndpoints : ingressEndpoints.split(',')[memberId]!;
   }
 
-  #connect(): ServiceCaller {
-    const { platform } = this.#driver.host.process(this.name);
+  #connect(name = this.name): ServiceCaller {
+    const { platform } = this.#driver.host.process(name);
     return new ServiceCaller({
       platform,
       maxInFlight: MAX_IN_FLIGHT,

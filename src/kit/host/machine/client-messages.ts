@@ -10,6 +10,7 @@ import {
   PrepareVersionDecoder,
   ReleaseStepDecoder,
   UnfollowDecoder,
+  UnwatchDecoder,
   UseFormatDecoder,
   UseVersionDecoder,
 } from '../../codecs/mod.ts';
@@ -23,6 +24,7 @@ export type ClientMessage =
   | ({ readonly kind: 'calls' } & CallBatch)
   | { readonly kind: 'follow'; readonly topic: string; readonly number: number }
   | { readonly kind: 'unfollow'; readonly topic: string }
+  | { readonly kind: 'unwatch'; readonly ids: readonly number[] }
   | ({ readonly kind: 'digest' } & Digest)
   | { readonly kind: 'useFormat'; readonly format: number }
   | { readonly kind: 'prepareVersion'; readonly version: number }
@@ -36,6 +38,7 @@ const openClient = new OpenClientDecoder();
 const calls = new CallsDecoder();
 const follow = new FollowDecoder();
 const unfollow = new UnfollowDecoder();
+const unwatch = new UnwatchDecoder();
 const digest = new DigestDecoder();
 const useFormat = new UseFormatDecoder();
 const prepareVersion = new PrepareVersionDecoder();
@@ -55,6 +58,7 @@ const BLOCK_LENGTHS: ReadonlyMap<number, number> = new Map([
     CallsDecoder,
     FollowDecoder,
     UnfollowDecoder,
+    UnwatchDecoder,
     UseFormatDecoder,
     ExpireDataDecoder,
     LimitGrowthDecoder,
@@ -117,6 +121,10 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
     case UnfollowDecoder.TEMPLATE_ID: {
       const topic = decoded(bytesOf(unfollow.wrap(buffer, start, blockLength, header.version()), end), format);
       return typeof topic === 'string' ? { kind: 'unfollow', topic } : undefined;
+    }
+    case UnwatchDecoder.TEMPLATE_ID: {
+      const ids = decoded(bytesOf(unwatch.wrap(buffer, start, blockLength, header.version()), end), format);
+      return Array.isArray(ids) ? { kind: 'unwatch', ids } : undefined;
     }
     case DigestDecoder.TEMPLATE_ID: {
       const hasNext = blockLength >= DigestDecoder.BLOCK_LENGTH;

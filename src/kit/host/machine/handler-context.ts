@@ -3,9 +3,11 @@ import {
   type AnyService,
   type Caller,
   type Context,
+  cursorOf,
   type Duration,
   durationMs,
   type TimerOptions,
+  TOPIC_CURSOR,
   type User,
 } from '../../definition/mod.ts';
 import { encode, hashOf, type LogFormat } from '../../encoding/mod.ts';
@@ -49,6 +51,7 @@ export class HandlerContext implements Context {
   readonly #run: number;
   #random: SeededRandom | undefined;
   readonly #isQuery: boolean;
+  readonly #timeline: string | undefined;
   #pending: Array<() => void> | undefined;
   /** The timers that the handler has added; since format 3, less those that it has cancelled. */
   #newTimers = 0;
@@ -66,13 +69,21 @@ export class HandlerContext implements Context {
     return [context.#entry.position, context.#run];
   }
 
-  constructor(effects: Effects, entry: LogEntry, run: number, caller: Caller | undefined, isQuery = false) {
+  constructor(
+    effects: Effects,
+    entry: LogEntry,
+    run: number,
+    caller: Caller | undefined,
+    isQuery = false,
+    timeline?: string,
+  ) {
     this.now = entry.nowMs;
     this.caller = caller;
     this.#effects = effects;
     this.#entry = entry;
     this.#run = run;
     this.#isQuery = isQuery;
+    this.#timeline = timeline;
   }
 
   random(): number {
@@ -116,15 +127,16 @@ export class HandlerContext implements Context {
     return exists;
   }
 
+  [TOPIC_CURSOR](topic: string): string | undefined {
+    this.#checkDeclared(topic);
+    return this.#isQuery ? cursorOf(this.#effects.topics.page(topic, -1, 0).newest, this.#timeline) : undefined;
+  }
+
   publish(topic: string, message: unknown): void {
     const { topics, service } = this.#effects;
     const { maxTopics } = service.limits;
     if (!topics.has(topic)) {
-      const declared = Object.keys(service.topics);
-      if (declared.length > 0 && !declared.includes(topic)) {
-        const names = declared.join(', ');
-        throw new AeronError('UNKNOWN_TOPIC', `service '${service.name}' declares no topic '${topic}', but: ${names}`);
-      }
+      this.#checkDeclared(topic);
       this.#newTopics = (this.#newTopics ?? new Set()).add(topic);
       if (topics.size + this.#newTopics.size > maxTopics) {
         throw new AeronError(
@@ -185,6 +197,15 @@ export class HandlerContext implements Context {
     });
     if (key !== undefined) {
       this.#keys = (this.#keys ?? new Map()).set(key, true);
+    }
+  }
+
+  #checkDeclared(topic: string): void {
+    const { service } = this.#effects;
+    const declared = Object.keys(service.topics);
+    if (declared.length > 0 && !declared.includes(topic)) {
+      const names = declared.join(', ');
+      throw new AeronError('UNKNOWN_TOPIC', `service '${service.name}' declares no topic '${topic}', but: ${names}`);
     }
   }
 

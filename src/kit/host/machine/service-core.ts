@@ -10,6 +10,7 @@ import {
   NEWEST_FORMAT,
   roughLength,
   unorderedHashOf,
+  watchIdOf,
 } from '../../encoding/mod.ts';
 import { TrackedState } from '../../state/mod.ts';
 import { refusalOf, userKey } from './access.ts';
@@ -20,6 +21,7 @@ import { IdempotencyKeys, KEY_OVERHEAD, scopedKey } from './idempotency-keys.ts'
 import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './inherited-keys.ts';
 import { bounded, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
+import { QueryTrace } from './query-trace.ts';
 import { RELEASE_CALL, Releases } from './releases.ts';
 import { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
 import { type Timer, Timers } from './timers.ts';
@@ -59,6 +61,15 @@ export interface Answers<S extends Sender = Sender> {
    * service; in this case, `run` may have been interrupted.
    */
   query?(question: Question, entry: LogEntry, to: S, run: () => void): boolean;
+  /** Returns the outcome of a live query: see `Watches.answer`. */
+  watch?(
+    question: Question,
+    entry: LogEntry,
+    to: S,
+    run: (isSupervised: boolean) => Uint8Array | undefined,
+  ): Uint8Array | undefined;
+  /** The timeline for the topic cursors that queries return. */
+  readonly timeline?: string | undefined;
 }
 
 /** Watches the handlers of a service. It must not change the replicated state. */
@@ -96,6 +107,8 @@ export interface Question {
   /** The message and the session of the query. A copy that has not applied that message starts with the calls before the query. */
   readonly batch?: Omit<CallBatch, 'calls'> | undefined;
   readonly sessionId?: number;
+  readonly watchId?: number | undefined;
+  readonly timeline?: string | undefined;
 }
 
 /**
@@ -156,7 +169,7 @@ export class ServiceCore implements Effects {
     this.stateLength = decodedLength ?? roughLength(state);
     this.#report = report;
     this.#commands = runsOf('command', service.commands, service);
-    this.#queries = runsOf('query', service.queries, service);
+    this.#queries = runsOf('query', QueryTrace.wrap(service.queries), service);
     this.#timers = runsOf('timer', service.timers, service);
   }
 
@@ -248,17 +261,14 @@ export class ServiceCore implements Effects {
     }
   }
 
-  /** Runs a query after the calls that precede it in its message. Returns its outcome. */
+  /** Runs a query after the calls that precede it in its message. Returns its outcome, packed with its trace if it is watched. */
   ask(question: Question, entry: LogEntry): Uint8Array {
-    const { name, input, caller } = question;
     this.#applyCallsBefore(question, entry);
-    const outcomes = new OutcomeList();
-    const query = this.#queries.get(name);
-    if (query === undefined) {
-      return this.#unknownCall(undefined, name);
-    }
-    this.#query(query, { name, input, caller, sequence: 0 }, entry, outcomes);
-    return outcomes.at(0);
+    const query = this.#queries.get(question.name);
+    const run = () =>
+      query === undefined ? this.#unknownCall(undefined, question.name) : this.#outcomeOfQuery(query, question, entry)!;
+    const trace = question.watchId === undefined ? undefined : new QueryTrace();
+    return trace === undefined ? run() : trace.pack(trace.during(this.state, run));
   }
 
   /** Drops the topic messages and stored results that have reached this age. */
@@ -335,14 +345,27 @@ export class ServiceCore implements Effects {
       outcomes.add(kept);
       return true;
     }
+    const watchId = isCall && this.format >= 5 ? watchIdOf(call) : undefined;
     const command = this.#commands.get(name);
     const query = command === undefined ? this.#queries.get(name) : undefined;
     if (isNew) {
       client.applied = sequence;
     }
     if (query !== undefined && entry.isLeader) {
-      const question = { name, input, caller, sequence, stateHash: this.state.hash, batch, sessionId: sender.id };
-      return this.#query(query, question, entry, outcomes, answers, sender);
+      const question = {
+        name,
+        input,
+        caller,
+        sequence,
+        stateHash: this.state.hash,
+        batch,
+        sessionId: sender.id,
+        watchId,
+        timeline: answers.timeline,
+      };
+      return watchId === undefined || answers.watch === undefined
+        ? this.#query(query, question, entry, outcomes, answers, sender)
+        : this.#watch(query, question, entry, outcomes, answers, sender);
     }
     if (query !== undefined || !isNew) {
       outcomes.add(UNKNOWN_OUTCOME);
@@ -351,6 +374,8 @@ export class ServiceCore implements Effects {
     if (command === undefined) {
       const ofReleases = name === RELEASE_CALL && this.releases.answer(input, caller, entry.nowMs, this.format);
       outcomes.add(ofReleases || this.#bounded(this.#unknownCall(call, name)));
+    } else if (watchId !== undefined) {
+      outcomes.add(failureOf('UNKNOWN_CALL', `'${name}' is a command, and only queries can be watched`));
     } else if (key !== undefined && refusalOf(command.access, caller) === undefined) {
       // A caller without access must not get a stored outcome. It is refused below.
       this.#changeOnce(command, name, key, input, caller, entry, outcomes);
@@ -498,6 +523,28 @@ export class ServiceCore implements Effects {
     return true;
   }
 
+  #watch<S extends Sender>(
+    run: Run,
+    question: Question,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+    answers: Answers<S>,
+    sender: S,
+  ): boolean {
+    const outcome = answers.watch?.(question, entry, sender, (isSupervised) =>
+      this.#outcomeOfQuery(run, question, entry, isSupervised ? answers : undefined, sender),
+    );
+    if (outcome !== undefined) {
+      outcomes.add(outcome);
+    }
+    return outcome !== undefined;
+  }
+
+  #outcomeOfQuery<S extends Sender>(run: Run, question: Question, entry: LogEntry, answers?: Answers<S>, sender?: S) {
+    const outcomes = new OutcomeList();
+    return this.#query(run, question, entry, outcomes, answers, sender) ? outcomes.at(0) : undefined;
+  }
+
   /** Runs a query, and adds its outcome. Returns false if the outcome will follow later. */
   #query<S extends Sender>(
     run: Run,
@@ -508,7 +555,7 @@ export class ServiceCore implements Effects {
     sender?: S,
   ): boolean {
     const { input, caller } = question;
-    const context = new HandlerContext(this, entry, this.#runs, caller, true);
+    const context = new HandlerContext(this, entry, this.#runs, caller, true, question.timeline);
     const { length } = outcomes;
     const inherited = countInheritedKeys();
     this.#begin(run, input, entry, this.#runs);
