@@ -58,6 +58,7 @@ export function checkDefinition(service: AnyService): void {
     `stateSchema of ${who} is not a validator; use one that implements Standard Schema, such as zod's`,
   );
   checkPrevious(service);
+  checkEffects(service, who);
   for (const [key, limit] of Object.entries(limits)) {
     check(isCount(limit), `limits.${key} of ${who} is ${show(limit)}; use a number from 1`);
   }
@@ -65,6 +66,19 @@ export function checkDefinition(service: AnyService): void {
     Array.isArray(hidden) && hidden.every((field) => typeof field === 'string'),
     `hidden of ${who} is ${show(hidden)}; list the names of fields, such as ['password']`,
   );
+}
+
+function checkEffects({ effects, outcomes }: AnyService, who: string): void {
+  for (const [key, declared] of Object.entries(effects)) {
+    check(
+      isCount(declared?.timeoutMs),
+      `effects.${key} of ${who} is not a declaration; write effect<Input, Result>() here, and pass the function to serve or runEffects`,
+    );
+  }
+  for (const [key, handler] of Object.entries(outcomes)) {
+    check(Object.hasOwn(effects, key), `outcomes.${key} of ${who} has no effect of that name; declare it in effects`);
+    checkHandler(`outcomes.${key} of ${who}`, handler);
+  }
 }
 
 function checkPrevious({ name, version, previous }: AnyService): void {

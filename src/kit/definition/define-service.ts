@@ -1,7 +1,8 @@
 import type { Access, AnyUser, User } from './access.ts';
 import { checkDefinition } from './check-definition.ts';
 import { checkNames } from './check-names.ts';
-import type { CheckedHandler, Context, GuardedHandler, Handle, Validator } from './handler.ts';
+import type { Effect, EffectInputs, OutcomeHandlers } from './effect.ts';
+import type { CheckedHandler, Context, EffectContext, GuardedHandler, Handle, Validator } from './handler.ts';
 import type { AnyService, Definition, Service, ServiceLimits } from './service.ts';
 import type { Topic } from './topic.ts';
 
@@ -27,6 +28,8 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
   queries: true,
   timers: true,
   topics: true,
+  effects: true,
+  outcomes: true,
   migrate: true,
   previous: true,
   limits: true,
@@ -69,6 +72,9 @@ type PayloadOf<Timer> = Timer extends { readonly input: Validator<unknown, infer
   : Timer extends (state: never, payload: infer Payload, context: never) => unknown
     ? Payload
     : unknown;
+
+/** Only a service with effects needs `ctx.effect`, so that the handlers of others accept a handwritten `Context`. */
+type ContextFor<Effects> = [keyof Effects] extends [never] ? unknown : EffectContext<EffectInputs<Effects>>;
 
 /** The messages of topics, by name. A service that declares no topics can publish to all. */
 type Messages<Topics> = keyof Topics extends never
@@ -115,26 +121,38 @@ export function defineService<
   EarlierTimers = unknown,
   Who extends User = User,
   GivenUser = AnyUser,
+  Effects extends Readonly<Record<string, Effect>> = Record<never, Effect>,
 >(
   definition: Definition<
     State,
-    Calls<State, CommandInputs, Context<Payloads<TimerNames, EarlierTimers>, Messages<Topics>>, NoInfer<Who>> &
+    Calls<
+      State,
+      CommandInputs,
+      Context<Payloads<TimerNames, EarlierTimers>, Messages<Topics>> & ContextFor<NoInfer<Effects>>,
+      NoInfer<Who>
+    > &
       Commands,
     Calls<State, QueryInputs, Context, NoInfer<Who>> & Queries,
-    Handlers<State, TimerInputs, Context<Payloads<TimerNames>, Messages<Topics>>> &
+    Handlers<State, TimerInputs, Context<Payloads<TimerNames>, Messages<Topics>> & ContextFor<NoInfer<Effects>>> &
       Timers & { readonly [Name in TimerNames]?: unknown } & {
         readonly [Name in keyof EarlierTimers]: EarlierTimers[Name];
       },
     Topics,
     Version,
-    Validator<Who, GivenUser>
+    Validator<Who, GivenUser>,
+    Effects,
+    NoInfer<
+      OutcomeHandlers<State, Effects, Context<Payloads<TimerNames>, Messages<Topics>> & ContextFor<NoInfer<Effects>>>
+    >
   >,
-): Service<State, Commands, Queries, Timers, Topics, GivenUser> {
+): Service<State, Commands, Queries, Timers, Topics, GivenUser, Effects> {
   const service = {
     version: 1,
     queries: {},
     timers: {},
     topics: {},
+    effects: {},
+    outcomes: {},
     migrate: {},
     hidden: [],
     ...definition,
@@ -143,5 +161,5 @@ export function defineService<
   checkNames('a definition', definition, FIELDS, 'INVALID_DEFINITION');
   checkNames(`limits of service '${definition.name}'`, definition.limits ?? {}, DEFAULT_LIMITS, 'INVALID_DEFINITION');
   checkDefinition(service as unknown as AnyService);
-  return Object.freeze(service) as unknown as Service<State, Commands, Queries, Timers, Topics, GivenUser>;
+  return Object.freeze(service) as unknown as Service<State, Commands, Queries, Timers, Topics, GivenUser, Effects>;
 }

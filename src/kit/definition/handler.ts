@@ -55,6 +55,18 @@ export interface Context<Timers = AnyNames, Topics = AnyNames> {
   ): void;
 }
 
+/** What the context has as well in a service with effects. A helper can list their inputs: `EffectContext<{ mail: Mail }>`. */
+export interface EffectContext<Effects = AnyNames> {
+  /**
+   * Requests an effect of the definition. A worker performs it at least once, unless this handler throws.
+   * @throws AeronError OUTBOX_FULL, EFFECT_TOO_LONG above 64 KiB, UNKNOWN_EFFECT
+   */
+  effect<Name extends string, Input, Table = Effects>(
+    effect: NameIn<NoInfer<Table>, Name>,
+    input: ValueFor<NoInfer<Table>, Name, Input>,
+  ): void;
+}
+
 type AnyNames = Readonly<Record<string, unknown>>;
 
 /** A name of the table. A text that the compiler does not know, such as any `string`, is checked when the handler runs. */

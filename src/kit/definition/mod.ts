@@ -11,11 +11,21 @@ export { checkNames } from './check-names.ts';
 export { cursorOf, parseCursor, resetError } from './cursor.ts';
 export { defineService } from './define-service.ts';
 export { type Duration, durationMs } from './duration.ts';
+export {
+  type AnyEffects,
+  type Effect,
+  type EffectAttempt,
+  type EffectOptions,
+  type EffectOutcome,
+  type EffectsOf,
+  effect,
+} from './effect.ts';
 export type {
   AnyHandler,
   Caller,
   CheckedHandler,
   Context,
+  EffectContext,
   TimerOptions,
   ValidationIssue,
   Validator,

@@ -1,9 +1,20 @@
 import type { User } from './access.ts';
+import type { Effect } from './effect.ts';
 import type { AnyHandler, Validator } from './handler.ts';
 import type { Topic } from './topic.ts';
 
 /** The definition of a service, as passed to `defineService`. */
-export interface Definition<State, Commands, Queries, Timers, Topics, Version extends number, Users> {
+export interface Definition<
+  State,
+  Commands,
+  Queries,
+  Timers,
+  Topics,
+  Version extends number,
+  Users,
+  Effects,
+  Outcomes,
+> {
   /** The name of the service. Clients and snapshots of a service with another name are refused. */
   readonly name: string;
   /**
@@ -27,6 +38,10 @@ export interface Definition<State, Commands, Queries, Timers, Topics, Version ex
   readonly timers?: Timers;
   /** The topics that `context.publish` accepts. Without this, it accepts any name. */
   readonly topics?: Topics;
+  /** The work outside the service that `context.effect` can request, each declared by `effect()`. See docs/build/effects.md. */
+  readonly effects?: Effects;
+  /** Handlers that get the outcome of the effect of the same name, exactly once. Clients cannot call them. */
+  readonly outcomes?: Outcomes;
   /**
    * Migrations for the state of older versions: `migrate[1]` converts the state of version 1 to that of version 2, and so on. A
    * step returns the new state, or changes the given one in place. Versions that did not change the state need no step.
@@ -101,6 +116,7 @@ export interface Service<
   Timers = unknown,
   Topics = unknown,
   GivenUser = unknown,
+  Effects = unknown,
 > {
   readonly name: string;
   readonly version: number;
@@ -109,6 +125,8 @@ export interface Service<
   readonly queries: Queries;
   readonly timers: Timers;
   readonly topics: Topics;
+  readonly effects: Effects;
+  readonly outcomes: Readonly<Record<string, AnyHandler>>;
   readonly migrate: { readonly [version: number]: (state: never) => unknown };
   readonly previous?: Service | undefined;
   readonly limits: ServiceLimits;
@@ -123,5 +141,7 @@ export type AnyService = Service<
   Readonly<Record<string, AnyHandler>>,
   Readonly<Record<string, AnyHandler>>,
   Readonly<Record<string, AnyHandler>>,
-  Readonly<Record<string, Topic>>
+  Readonly<Record<string, Topic>>,
+  unknown,
+  Readonly<Record<string, Effect>>
 >;

@@ -29,6 +29,19 @@ export { checkPrimitive, emptyCopy, fillCopy } from './copy.ts';
 export { checkEncoded, decode } from './decode.ts';
 export { decodeList } from './decode-list.ts';
 export {
+  type AttemptEnd,
+  type ClaimedEffect,
+  type Claims,
+  EFFECTS,
+  type EffectRequest,
+  MAX_EFFECT_ERROR_LENGTH,
+  MAX_EFFECT_LENGTH,
+  NO_EFFECTS_YET,
+  type OperatorRequest,
+  type PausedBy,
+  type SeenLog,
+} from './effect-messages.ts';
+export {
   type BytesTarget,
   encode,
   encodeCall,

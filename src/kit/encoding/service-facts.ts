@@ -12,7 +12,12 @@ export interface ServiceFacts {
   /** Describes how the members differ; missing while they agree. */
   readonly divergence?: string;
   /** Missing while the cluster has none, and not sent by older members. */
-  readonly identity?: { readonly clusterId: string; readonly timeline: string };
+  readonly identity?: {
+    readonly clusterId: string;
+    readonly timeline: string;
+    /** After a restore: the earlier timelines, oldest first, with the position up to which the log equals each. */
+    readonly ancestors?: ReadonlyArray<{ readonly timeline: string; readonly forkPosition: number }>;
+  };
 }
 
 /** The name of a timeline among those of all clusters, as in topic cursors. */
