@@ -14,7 +14,7 @@ export interface Context<Timers = AnyNames, Topics = AnyNames> {
 
   /** Cluster time in milliseconds since 1970. It does not advance while a handler runs. */
   readonly now: number;
-  /** Returns a random number in the range [0, 1), the same on all members. */
+  /** Returns a random number in the range [0, 1), the same on all members. It is predictable: never use it for tokens or other secrets. */
   random(): number;
   /** The client that made the call; undefined in timers. */
   readonly caller: Caller | undefined;
