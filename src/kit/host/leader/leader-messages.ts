@@ -5,24 +5,27 @@ import {
   LimitGrowthEncoder,
   MessageHeaderEncoder,
   PrepareVersionEncoder,
+  ReleaseStepEncoder,
   UseFormatEncoder,
   UseVersionEncoder,
 } from '../../codecs/mod.ts';
-import type { LogFormat } from '../../encoding/mod.ts';
+import { encode as encodeValue, type LogFormat } from '../../encoding/mod.ts';
 import type { ClientMessage } from '../machine/client-messages.ts';
+import type { ReleaseStep } from '../machine/releases.ts';
 
 /**
  * The time after which the leader repeats an offer that has not appeared in the log, in milliseconds. The consensus module
  * drops offers of a member that has made fewer than earlier leaders, for example because it had an earlier release.
  */
 const OFFER_AGAIN_MS = 1000;
-const MAX_LENGTH = 32;
+const MAX_LENGTH = 8 * 1024;
 const KINDS = new Set<ClientMessage['kind']>([
   'useFormat',
   'limitGrowth',
   'expireData',
   'prepareVersion',
   'useVersion',
+  'releaseStep',
 ]);
 
 const header = new MessageHeaderEncoder();
@@ -66,6 +69,14 @@ export class LeaderMessages {
     this.#tell(nowMs, (buffer) =>
       new UseVersionEncoder().wrapAndApplyHeader(buffer, 0, header).preparedAt(preparedAt).serviceVersion(version),
     );
+  }
+
+  releaseStep(nowMs: number, step: ReleaseStep): void {
+    this.#tell(nowMs, (buffer) => {
+      const encoder = new ReleaseStepEncoder().wrapAndApplyHeader(buffer, 0, header);
+      encoder.putPayload(encodeValue(step));
+      return encoder;
+    });
   }
 
   /** Called with each message of a service in the log. Returns whether it is one of these. */
