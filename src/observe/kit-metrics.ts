@@ -85,6 +85,32 @@ export const KIT_METRICS: readonly MetricGroup[] = [
     ],
   ),
   ofReports(
+    'Effects of a replicated service',
+    ['effect'],
+    ({ effects }) =>
+      effects?.kinds.map((kind) => [{ ...kind, isPaused: 'pausedBy' in effects }, { effect: kind.name }] as const) ??
+      [],
+    [
+      ['gauge', 'effects_waiting', ({ waiting }) => waiting, 'Effects that wait for their first or next attempt.'],
+      ['gauge', 'effects_running', ({ running }) => running, 'Attempts in progress.'],
+      ['gauge', 'effects_gave_up', ({ gaveUp }) => gaveUp, 'Effects that wait for an operator: see `aeron effects`.'],
+      ['gauge', 'effects_limit', ({ maxPending }) => maxPending, 'The limit for the sum of these three, `maxPending`.'],
+      [
+        'gauge',
+        'effects_oldest_seconds',
+        ({ oldestMs }) => oldestMs / 1000,
+        'The age of the oldest effect without an outcome.',
+      ],
+      ['gauge', 'effects_paused', ({ isPaused }) => Number(isPaused), '1 after a restore or `aeron effects pause`.'],
+      [
+        'gauge',
+        'effects_without_worker',
+        ({ lacksWorker }) => Number(lacksWorker),
+        '1 if an effect has been ready to start for ten seconds.',
+      ],
+    ],
+  ),
+  ofReports(
     'Clients of a replicated service',
     ['client'],
     ({ clients }) => clients.map((client) => [client, { client: client.name }]),

@@ -18,7 +18,13 @@ const SHAPE: ServiceReport = {
   ],
   topics: [{ name: '', followers: 0, ...COUNTED }],
   clients: [{ name: '', connections: 0, ...COUNTED }],
+  effects: {
+    pausedBy: '',
+    kinds: [{ name: '', waiting: 0, running: 0, gaveUp: 0, maxPending: 0, oldestMs: 0, lacksWorker: false }],
+    listed: [{ key: '', name: '', status: '', attempts: 0, position: 0, error: '' }],
+  },
 };
+const OPTIONAL = new Set(['effects', 'pausedBy']);
 
 /** Reads the report of the service in a process. Returns undefined if there is none, or if the file is damaged. */
 export function readServiceReport({ files }: Platform, path: string, pid: number): ServiceReport | undefined {
@@ -42,7 +48,9 @@ function shaped(value: unknown, shape: unknown): unknown {
     return (value as unknown[]).map((element) => shaped(element, shape[0]));
   }
   if (typeof shape === 'object') {
-    const fields = Object.entries(shape!).map(([key, inner]) => [key, shaped((value as never)[key], inner)]);
+    const fields = Object.entries(shape!)
+      .filter(([key]) => !OPTIONAL.has(key) || key in (value as object))
+      .map(([key, inner]) => [key, shaped((value as never)[key], inner)]);
     return Object.fromEntries(fields);
   }
   if (typeof value !== typeof shape && !(shape === undefined && typeof value === 'number')) {

@@ -151,9 +151,9 @@ function Answer({ answer }: Pick<Call, 'answer'>) {
   );
 }
 
-function callerText({ caller }: Call): string {
+function callerText({ kind, caller }: Call): string {
   if (caller === undefined) {
-    return 'by a timer';
+    return kind === 'outcome' ? 'the outcome of an effect' : 'by a timer';
   }
   const who = caller.name ?? `client ${caller.clientId}`;
   return caller.principal === undefined ? `by ${who}` : `by ${who}, as ${caller.principal}`;

@@ -8,6 +8,7 @@ import {
   type ServiceState,
   servicesOf,
 } from '../view/mod.ts';
+import { Effects } from './effects.tsx';
 import type { Live } from './live.ts';
 import { Plot } from './plot.tsx';
 import { Table } from './table.tsx';
@@ -88,6 +89,7 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
           text={rateText}
         />
       </div>
+      <Effects report={report} />
       <div class="beside thirds">
         <Table
           caption="Rejections"

@@ -45,7 +45,7 @@ export interface Level {
 
 export interface Call extends Moment {
   readonly id: string;
-  readonly kind: 'command' | 'timer';
+  readonly kind: 'command' | 'timer' | 'outcome';
   readonly name: string;
   readonly caller?: { readonly clientId: number; readonly name?: string; readonly principal?: string };
   readonly input: Shown;

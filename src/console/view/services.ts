@@ -34,7 +34,7 @@ export function servicesOf(view: ConsoleView): ServiceState[] {
       return [];
     }
     const { member, report, isRunning } = chosen;
-    const calls = isRunning ? report.handlers.filter(({ kind }) => kind !== 'timer') : [];
+    const calls = isRunning ? report.handlers.filter(({ kind }) => kind === 'command' || kind === 'query') : [];
     const versions = new Set([chosen, ...running].map((each) => each.report.version));
     return {
       cluster,

@@ -10,7 +10,8 @@ import {
   TOPIC_CURSOR,
   type User,
 } from '../../definition/mod.ts';
-import { encode, hashOf, type LogFormat } from '../../encoding/mod.ts';
+import { encode, hashOf, type LogFormat, MAX_EFFECT_LENGTH, NO_EFFECTS_YET } from '../../encoding/mod.ts';
+import { EFFECT_OVERHEAD, type Outbox } from './outbox.ts';
 import { SeededRandom } from './random.ts';
 import type { Timers } from './timers.ts';
 import type { Topics } from './topics.ts';
@@ -30,6 +31,7 @@ export interface Effects {
   readonly service: AnyService;
   readonly timers: Timers;
   readonly topics: Topics;
+  readonly outbox: Outbox;
   readonly format: LogFormat;
   /** The id of the last created timer. */
   lastTimerId: number;
@@ -62,6 +64,8 @@ export class HandlerContext implements Context {
   #newTopics: Set<string> | undefined;
   /** Which timer keys the handler has added or cancelled: true if the key exists now. */
   #keys: Map<string, boolean> | undefined;
+  /** The number of effects that the handler has requested, by name. */
+  #requested: Map<string, number> | undefined;
   #isOver = false;
 
   /** The log position and the index of the run within that entry. Static, so that handlers do not see it. */
@@ -151,6 +155,38 @@ export class HandlerContext implements Context {
     this.#later(() => topics.publish(topic, encoded));
   }
 
+  effect(name: string, value: unknown): void {
+    const { service, outbox, format } = this.#effects;
+    if (!Object.hasOwn(service.effects, name)) {
+      const names = Object.keys(service.effects).join(', ') || 'none';
+      throw new AeronError('UNKNOWN_EFFECT', `service '${service.name}' declares no effect '${name}', but: ${names}`);
+    }
+    if (format < 5) {
+      throw new AeronError('EFFECTS_UNAVAILABLE', NO_EFFECTS_YET);
+    }
+    const { maxPending } = service.effects[name]!;
+    const requested = this.#requested?.get(name) ?? 0;
+    if (outbox.countOf(name) + requested >= maxPending) {
+      throw new AeronError(
+        'OUTBOX_FULL',
+        `effect '${name}' has reached its maxPending, ${maxPending}; check its workers with \`aeron effects\`, or raise the limit`,
+      );
+    }
+    const input = encode(value, 'input');
+    if (input.length > MAX_EFFECT_LENGTH) {
+      throw new AeronError(
+        'EFFECT_TOO_LONG',
+        `the input of effect '${name}' has ${input.length} bytes, and the limit is ${MAX_EFFECT_LENGTH}; pass a reference instead`,
+      );
+    }
+    const { position, nowMs: createdMs } = this.#entry;
+    const id = [createdMs, position, this.#run, this.#pending?.length ?? 0].map((part) => part.toString(36)).join('-');
+    this.#later(() => outbox.add({ id, name, input, position, createdMs }));
+    this.#requested = (this.#requested ?? new Map()).set(name, requested + 1);
+    this.length += input.length + EFFECT_OVERHEAD;
+    this.hash = hashOf(input, hashOf(name, this.hash));
+  }
+
   /** Applies the effects of the handler. */
   commit(): void {
     this.#isOver = true;
@@ -223,7 +259,7 @@ export class HandlerContext implements Context {
     if (this.#isQuery) {
       throw new AeronError(
         'READ_ONLY_STATE',
-        'a query cannot set or cancel timers, and not publish; make it a command',
+        'a query cannot set or cancel timers, and not publish or request effects; make it a command',
       );
     }
     this.#pending ??= [];

@@ -22,7 +22,7 @@ export interface Run {
  * called in command deposit'.
  */
 export function runsOf(
-  kind: 'command' | 'query' | 'timer',
+  kind: 'command' | 'query' | 'timer' | 'outcome',
   handlers: Readonly<Record<string, AnyHandler>>,
   service: AnyService,
 ): ReadonlyMap<unknown, Run> {

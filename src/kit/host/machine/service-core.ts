@@ -3,6 +3,8 @@ import { type AnyService, type Caller, hasAccessRules, Rejection, type ServiceLi
 import {
   type CallBatch,
   decode,
+  EFFECTS,
+  encode,
   hashOf,
   isKeyedName,
   isUserName,
@@ -15,10 +17,12 @@ import {
 import { TrackedState } from '../../state/mod.ts';
 import { refusalOf, userKey } from './access.ts';
 import { type Client, Clients, clientIdAt } from './clients.ts';
+import { applyEffectRequest, type EffectHost } from './effect-requests.ts';
 import { type Effects, HandlerContext, type LogEntry } from './handler-context.ts';
 import { addOutcomeOf, outcomeOfError, type Run, runsOf } from './handlers.ts';
 import { IdempotencyKeys, KEY_OVERHEAD, scopedKey } from './idempotency-keys.ts';
 import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './inherited-keys.ts';
+import { EFFECT_OVERHEAD, Outbox } from './outbox.ts';
 import { bounded, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import { QueryTrace } from './query-trace.ts';
@@ -91,6 +95,8 @@ export interface CallObserver {
    */
   onCommand?(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void;
   onTimer?(timer: Timer, outcomes: OutcomeList): void;
+  /** Called after the outcome handler of an effect. */
+  onOutcome?(name: string, input: () => unknown, outcomes: OutcomeList): void;
   /** Called when the service has stopped. */
   close?(): void;
 }
@@ -125,6 +131,7 @@ export class ServiceCore implements Effects {
   readonly timers = new Timers();
   readonly releases = new Releases();
   readonly topics: Topics;
+  readonly outbox: Outbox;
   lastTimerId = 0;
   readonly state: TrackedState<unknown>;
   /** The estimated length of the state in bytes: the last measurement, plus everything written since. */
@@ -144,6 +151,7 @@ export class ServiceCore implements Effects {
   readonly #commands: ReadonlyMap<unknown, Run>;
   readonly #queries: ReadonlyMap<unknown, Run>;
   readonly #timers: ReadonlyMap<unknown, Run>;
+  readonly #outcomes: ReadonlyMap<unknown, Run>;
   /** The number of handlers that have run for the current log entry. */
   #runs = 0;
   /** In a copy: the position of an entry whose first calls were applied in advance, for a query among them. */
@@ -164,13 +172,15 @@ export class ServiceCore implements Effects {
     this.service = service;
     this.clients = new Clients(service.limits);
     this.keys = new IdempotencyKeys(service.limits);
-    this.topics = new Topics(service.topics);
+    this.topics = new Topics({ [EFFECTS]: { history: 1 }, ...service.topics });
+    this.outbox = new Outbox(service.effects, () => this.topics.publish(EFFECTS, WAKE_UP));
     this.state = new TrackedState(state, format, decodedLength !== undefined);
     this.stateLength = decodedLength ?? roughLength(state);
     this.#report = report;
     this.#commands = runsOf('command', service.commands, service);
     this.#queries = runsOf('query', QueryTrace.wrap(service.queries), service);
     this.#timers = runsOf('timer', service.timers, service);
+    this.#outcomes = runsOf('outcome', service.outcomes, service);
   }
 
   get format(): LogFormat {
@@ -179,9 +189,16 @@ export class ServiceCore implements Effects {
 
   /** The approximate length of everything that calls have left behind, in bytes. */
   get dataLength(): number {
-    const { stateLength, clients, keys, timers, topics } = this;
+    const { stateLength, clients, keys, timers, topics, outbox } = this;
     return (
-      stateLength + clients.length + keys.length + timers.length + timers.overhead + topics.length + topics.overhead
+      stateLength +
+      clients.length +
+      keys.length +
+      timers.length +
+      timers.overhead +
+      topics.length +
+      topics.overhead +
+      outbox.length
     );
   }
 
@@ -371,6 +388,12 @@ export class ServiceCore implements Effects {
       outcomes.add(UNKNOWN_OUTCOME);
       return true;
     }
+    if (command === undefined && name === EFFECTS && this.format >= 5) {
+      outcomes.add(applyEffectRequest(this.#effectHost(entry), input, caller));
+      this.state.hash = outcomes.hashOfLast(this.state.hash);
+      this.clients.keep(client, sequence, outcomes);
+      return true;
+    }
     if (command === undefined) {
       const ofReleases = name === RELEASE_CALL && this.releases.answer(input, caller, entry.nowMs, this.format);
       outcomes.add(ofReleases || this.#bounded(this.#unknownCall(call, name)));
@@ -387,6 +410,25 @@ export class ServiceCore implements Effects {
       observer.onCommand?.(name, caller, sequence, outcomes);
     }
     return true;
+  }
+
+  #effectHost(entry: LogEntry): EffectHost {
+    const { service, outbox } = this;
+    const runHandler: EffectHost['runHandler'] = (effect, input) => {
+      const handler = this.#outcomes.get(effect.name);
+      if (handler === undefined) {
+        return undefined;
+      }
+      const [given, outcomes] = [input(), new OutcomeList()];
+      outbox.settling = effect;
+      this.#change(handler, given, undefined, entry, outcomes, effect.input.length + EFFECT_OVERHEAD);
+      outbox.settling = undefined;
+      for (const observer of this.observers) {
+        observer.onOutcome?.(effect.name, input, outcomes);
+      }
+      return outcomes.at(0);
+    };
+    return { service, outbox, nowMs: entry.nowMs, runHandler };
   }
 
   /** Adds the outcome that a key is known with, or runs the command and remembers its outcome. */
@@ -509,7 +551,8 @@ export class ServiceCore implements Effects {
    * depended on free memory, one member could refuse a command that another one applies.
    */
   #room(): number {
-    const length = this.stateLength + this.clients.length + this.timers.length + this.topics.length;
+    const length =
+      this.stateLength + this.clients.length + this.timers.length + this.topics.length + this.outbox.length;
     return this.service.limits.maxStateLength - length;
   }
 
@@ -621,6 +664,8 @@ export class ServiceCore implements Effects {
     return outcomes.size >= maxInFlight || keptLength >= MAX_LONG_RESULTS * maxResultLength;
   }
 }
+
+const WAKE_UP = encode(null);
 
 const NO_ANSWERS: Answers = { sendResults() {}, sendResumeFrom() {}, sendClientUnknown() {} };
 

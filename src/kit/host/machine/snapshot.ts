@@ -6,6 +6,7 @@ import { decode, emptyCopy, encode, encodeState, fillCopy, type LogFormat, NEWES
 import type { Client } from './clients.ts';
 import { initialStateOf } from './handlers.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
+import type { OutboxSnapshot } from './outbox.ts';
 import type { ReleaseTable } from './releases.ts';
 import { ServiceCore } from './service-core.ts';
 import type { Timer } from './timers.ts';
@@ -31,6 +32,7 @@ interface Snapshot {
   readonly keys?: ReadonlyArray<readonly [key: string, callHash: number, timeMs: number, outcome: Uint8Array]>;
   readonly timers: readonly Timer[];
   readonly lastTimerId: number;
+  readonly outbox?: OutboxSnapshot;
   readonly stateLength: number;
   readonly measuredMs: number;
   /** Set only if growth was limited when the snapshot was taken. */
@@ -49,6 +51,7 @@ export function encodeSnapshot(core: ServiceCore): Uint8Array {
 }
 
 function snapshotOfCore(core: ServiceCore): Snapshot {
+  const outbox = core.outbox.snapshot();
   return {
     ...(core.releases.table.lastId > 0 && { releases: core.releases.table }),
     state: core.state.raw,
@@ -59,6 +62,7 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
     }),
     timers: [...core.timers],
     lastTimerId: core.lastTimerId,
+    ...(outbox && { outbox }),
     stateLength: core.stateLength,
     measuredMs: core.measuredMs,
     ...(core.isGrowthLimited && { isGrowthLimited: true }),
@@ -146,6 +150,9 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   }
   core.releases.table = snapshot.releases ?? core.releases.table;
   core.lastTimerId = snapshot.lastTimerId;
+  if (snapshot.outbox !== undefined) {
+    core.outbox.restore(snapshot.outbox);
+  }
   core.measuredMs = snapshot.measuredMs;
   core.isGrowthLimited = snapshot.isGrowthLimited === true;
   core.keyReserveEnd = snapshot.keyReserveEnd;

@@ -3,9 +3,10 @@ import { type ServiceReport, serviceReportPath, type TopicReport } from '../../.
 import type { Cluster } from '../../../cluster/service/mod.ts';
 import type { Clock } from '../../../platform/mod.ts';
 import { type AnyService, Rejection, versionsOf } from '../../definition/mod.ts';
-import { decode, OutcomeCode } from '../../encoding/mod.ts';
+import { decode, EFFECTS, OutcomeCode } from '../../encoding/mod.ts';
 import type { KnownMembers } from '../divergence/known-members.ts';
 import type { Followers } from '../leader/followers.ts';
+import { reportOutbox } from '../machine/outbox-report.ts';
 import { sampledLength } from '../machine/sampled-length.ts';
 import type { CallObserver, ServiceCore } from '../machine/service-core.ts';
 import { ClientStatistics } from './client-statistics.ts';
@@ -108,6 +109,8 @@ export class Statistics implements CallObserver {
       this.#nextEstimateNs = nowNs + ESTIMATE_SHARE * Math.min(elapsedNs, this.#estimateNs);
       this.#estimateNs = elapsedNs;
     }
+    const gaveUp = Array.from(core.outbox.queues.values(), (queue) => queue.gaveUp);
+    const effects = reportOutbox(core.outbox, core.service, this.#clock.epochTimeMs(), gaveUp);
     return {
       pid: this.#cluster.aeron.context.platform.processes.pid,
       name: core.service.name,
@@ -118,12 +121,16 @@ export class Statistics implements CallObserver {
       handlers: handlersOf(core.service).map(({ title }) => this.#handlers.get(title)!.report(nowNs)),
       topics: this.#reportTopics(nowNs, core, followers),
       clients: this.clients.report(nowNs),
+      ...(effects.kinds.length > 0 && { effects }),
     };
   }
 
   #reportTopics(nowNs: number, { topics }: ServiceCore, followers: Followers): TopicReport[] {
     const reports: TopicReport[] = [];
     for (const [name, { newest }] of topics) {
+      if (name === EFFECTS) {
+        continue;
+      }
       const tally = this.#topics.get(name) ?? new Tally();
       this.#topics.set(name, tally);
       tally.count = newest;
@@ -152,8 +159,8 @@ export class Statistics implements CallObserver {
 }
 
 /** Lists the handlers of one version, with the titles that a `CallObserver` receives. */
-export function handlersOf({ commands, queries, timers }: AnyService) {
-  return Object.entries({ command: commands, query: queries, timer: timers }).flatMap(([kind, handlers]) =>
-    Object.keys(handlers).map((name) => ({ title: `${kind} '${name}'`, kind, name })),
+export function handlersOf({ commands, queries, timers, outcomes }: AnyService) {
+  return Object.entries({ command: commands, query: queries, timer: timers, outcome: outcomes }).flatMap(
+    ([kind, handlers]) => Object.keys(handlers).map((name) => ({ title: `${kind} '${name}'`, kind, name })),
   );
 }
