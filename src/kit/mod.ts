@@ -40,6 +40,7 @@ export {
   type TopicGap,
   type TopicReset,
   topic,
+  topicCursor,
   type User,
   type UserOf,
   user,
