@@ -7,8 +7,12 @@ import {
   type ClientMembers,
   type Duration,
   durationMs,
+  type QueriesOf,
   type Service,
   type ServiceClient,
+  WATCH,
+  type WatchOptions,
+  type WithQueries,
 } from '../definition/mod.ts';
 import { decode, encodeCallFor } from '../encoding/mod.ts';
 import {
@@ -20,12 +24,15 @@ import {
   ServiceCore,
   type Timer,
 } from '../host/mod.ts';
+import { MockWatches } from './mock-watches.ts';
 
 /** The initial cluster time: 1 January 2026. */
 const START_MS = Date.UTC(2026, 0, 1);
 
 /** The commands and queries of a service as synchronous methods, together with the members of `MockMembers`. */
-export type MockCluster<Defined> = MockCalls<ServiceClient<Defined>> & MockMembers<StateOf<Defined>>;
+export type MockCluster<Defined> = MockCalls<ServiceClient<Defined>> &
+  MockMembers<StateOf<Defined>> &
+  WithQueries<keyof QueriesOf<Defined>>;
 
 export type StateOf<Defined> =
   Defined extends Service<infer State, infer _Commands, infer _Queries, infer _Timers, infer _Topics> ? State : never;
@@ -124,6 +131,7 @@ let isGuardInstalled = false;
 class Mock implements MockMembers<unknown> {
   now = START_MS;
   readonly #core: ServiceCore;
+  readonly #watches: MockWatches;
   #position = 0;
   /** By principal. */
   readonly #clientIds = new Map<string, number>();
@@ -137,6 +145,7 @@ class Mock implements MockMembers<unknown> {
         this.#failure ??= error.cause ?? error;
       },
     );
+    this.#watches = new MockWatches(this.#core, (call, credential) => this.#apply(call, credential));
   }
 
   get state(): unknown {
@@ -149,22 +158,8 @@ class Mock implements MockMembers<unknown> {
 
   call(name: string, input?: unknown, options?: MockCallOptions): unknown {
     const { user, idempotencyKey, credential } = typeof options === 'object' ? options : {};
-    const sender = senderOf(credential);
-    const entry = this.#nextEntry();
-    const client = this.#client(entry, sender);
-    const firstSequence = client.applied + 1;
-    const calls = [decode(encodeCallFor(user, name, input, idempotencyKey), true)];
-    let outcome: Outcome | undefined;
-    const batch = { clientId: client.id, firstSequence, acknowledged: client.applied, calls };
-    const answers: Answers = {
-      sendResults: (_clientId, _firstSequence, [encoded]) => {
-        outcome = decode(encoded!) as Outcome;
-      },
-      sendResumeFrom() {},
-      sendClientUnknown() {},
-    };
-    asMember(() => this.#core.call(batch, sender, entry, answers));
-    this.#throwFailure();
+    const outcome = this.#apply(encodeCallFor(user, name, input, idempotencyKey), credential);
+    this.#watches.update();
     let result: unknown;
     settle(
       {
@@ -175,7 +170,7 @@ class Mock implements MockMembers<unknown> {
           throw error;
         },
       },
-      outcome!,
+      outcome,
     );
     return result;
   }
@@ -192,10 +187,36 @@ class Mock implements MockMembers<unknown> {
       this.#throwFailure();
     }
     this.now = endMs;
+    this.#watches.update(true);
   }
 
   published(topic: string): unknown[] {
     return this.#core.topics.page(topic, 0, Infinity).messages.map((message) => decode(message));
+  }
+
+  [WATCH](name: string, input: unknown, options?: WatchOptions): AsyncIterableIterator<unknown> {
+    return this.#watches.watch(name, input, options);
+  }
+
+  #apply(call: Uint8Array, credential: string | undefined): Outcome {
+    const sender = senderOf(credential);
+    const entry = this.#nextEntry();
+    const client = this.#client(entry, sender);
+    const firstSequence = client.applied + 1;
+    const calls = [decode(call, true)];
+    let outcome: Outcome | undefined;
+    const batch = { clientId: client.id, firstSequence, acknowledged: client.applied, calls };
+    const answers: Answers = {
+      sendResults: (_clientId, _firstSequence, [encoded]) => {
+        outcome = decode(encoded!) as Outcome;
+      },
+      sendResumeFrom() {},
+      sendClientUnknown() {},
+      watch: this.#watches.answer,
+    };
+    asMember(() => this.#core.call(batch, sender, entry, answers));
+    this.#throwFailure();
+    return outcome!;
   }
 
   /** Returns the client that makes the calls. If the service has forgotten it after a long silence, a new one is opened. */
