@@ -1,3 +1,4 @@
+import { parseSlotKey, type SlotKey } from '../../encoding/mod.ts';
 import { UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 
 /** A command that was called with an idempotency key. */
@@ -24,13 +25,16 @@ const MAX_FORGOTTEN = 1000;
 
 /**
  * The outcomes of commands by their idempotency keys. All of it is replicated. A key is never forgotten early to make room,
- * because its command could then be applied twice: new keys are refused instead.
+ * because its command could then be applied twice: new keys are refused instead. Only its client can release it: see
+ * `slot-key.ts`.
  */
 export class IdempotencyKeys implements Iterable<KeyedCall> {
   readonly #limits: KeyLimits;
   readonly #byKey = new Map<string, KeyedCall>();
-  /** The calls, oldest first. Finding the first entry of the Map would pass over all that were deleted before it. */
-  #queue: Array<KeyedCall | undefined> = [];
+  /** The call that was added last for each slot. */
+  readonly #bySlot = new Map<string, KeyedCall>();
+  /** The keys, oldest first, including released ones. Finding the first entry of the Map would pass over all deleted ones. */
+  #queue: Array<string | undefined> = [];
   /** The number of unused elements at the start of the queue. */
   #forgotten = 0;
   #length = 0;
@@ -58,23 +62,39 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
 
   add(call: KeyedCall): void {
     this.#byKey.set(call.key, call);
-    this.#queue.push(call);
+    this.#queue.push(call.key);
     this.#length += lengthOf(call);
+    const slot = parseSlotKey(call.key)?.slot;
+    if (slot !== undefined) {
+      this.#bySlot.set(slot, call);
+    }
+  }
+
+  /** Whether the client has released a key, by using a later one of its slot. */
+  isReleased({ slot, sequence }: SlotKey): boolean {
+    return Number(this.#bySlot.get(slot)?.key.slice(slot.length)) > sequence;
+  }
+
+  /** Forgets the call of a slot. Add its successor next. */
+  release({ slot }: SlotKey): void {
+    const call = this.#bySlot.get(slot);
+    if (call !== undefined) {
+      this.#remove(call);
+    }
   }
 
   /** Forgets keys that are older than the timeout. */
   expire(nowMs: number, maxCount = MAX_FORGOTTEN): void {
     for (let count = 0; count < maxCount; count++) {
-      const oldest = this.#queue[this.#forgotten];
+      const oldest = this.#oldest();
       if (oldest === undefined || oldest.timeMs + this.#limits.keyTimeoutMs > nowMs) {
         break;
       }
       this.#queue[this.#forgotten++] = undefined;
-      this.#byKey.delete(oldest.key);
-      this.#length -= lengthOf(oldest);
+      this.#remove(oldest);
     }
-    if (this.#forgotten > this.size) {
-      this.#queue = this.#queue.slice(this.#forgotten);
+    if (this.#queue.length > 2 * this.size) {
+      this.#queue = [...this.#byKey.keys()];
       this.#forgotten = 0;
     }
   }
@@ -92,6 +112,25 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
 
   [Symbol.iterator](): IterableIterator<KeyedCall> {
     return this.#byKey.values();
+  }
+
+  #oldest(): KeyedCall | undefined {
+    for (; this.#forgotten < this.#queue.length; this.#forgotten++) {
+      const call = this.#byKey.get(this.#queue[this.#forgotten]!);
+      if (call !== undefined) {
+        return call;
+      }
+    }
+    return undefined;
+  }
+
+  #remove(call: KeyedCall): void {
+    this.#byKey.delete(call.key);
+    this.#length -= lengthOf(call);
+    const slot = parseSlotKey(call.key)?.slot;
+    if (slot !== undefined && this.#bySlot.get(slot) === call) {
+      this.#bySlot.delete(slot);
+    }
   }
 }
 
