@@ -1,5 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import { type AnyService, checkNames, type Duration, durationMs, type Service } from '../definition/mod.ts';
+import type { Authenticate } from './authentication.ts';
 import { JSON_WRITERS, type JsonForm } from './plain-json.ts';
 
 export interface GatewayOptions {
@@ -18,6 +19,8 @@ export interface GatewayOptions {
    * an object. A request overrides it with `Accept: application/json; json=plain` or `json=tagged`. Inputs can always use tags.
    */
   readonly json?: JsonForm;
+  /** Returns the user of a request or a WebSocket, who reaches handlers as `ctx.user`. Without it, everybody is anonymous. */
+  readonly authenticate?: Authenticate;
   /** Decides whether a request may make a call, or follow a topic. Without it, everybody who reaches the gateway may. */
   readonly authorize?: (request: Request, call: RequestedCall) => boolean | Promise<boolean>;
   /** How long a call may take, including its body and `authorize`, before it is answered with 503. '10s' by default. */
@@ -31,8 +34,14 @@ export interface GatewayOptions {
    * needs more than is left is answered with 503. 32 MiB by default.
    */
   readonly maxWaitingLength?: number;
-  /** The maximum number of open streams of events. Further ones are answered with 503. 1000 by default. */
+  /** The maximum number of topics and watches in open event streams. Further ones are answered with 503. 1000 by default. */
   readonly maxStreams?: number;
+  /** The maximum number of WebSockets. Further clients are told to retry. 20,000 by default. */
+  readonly maxSockets?: number;
+  /** The maximum number of topics and watches on all WebSockets together. 100,000 by default. */
+  readonly maxSubscriptions?: number;
+  /** The maximum number of topics and watches on one WebSocket, and of watches in one event stream. 256 by default. */
+  readonly maxSubscriptionsPerConnection?: number;
 }
 
 /** What a request asks for: a command or query with its input, which no validator has seen yet, or a topic. */
@@ -45,12 +54,16 @@ const OPTIONS: Readonly<Record<keyof GatewayOptions, true>> = {
   basePath: true,
   origins: true,
   json: true,
+  authenticate: true,
   authorize: true,
   deadline: true,
   maxBodyLength: true,
   maxCalls: true,
   maxWaitingLength: true,
   maxStreams: true,
+  maxSockets: true,
+  maxSubscriptions: true,
+  maxSubscriptionsPerConnection: true,
 };
 /** The longest delay of a timer. */
 const MAX_NUMBER = 2 ** 31 - 1;
@@ -61,7 +74,7 @@ const MAX_NUMBER = 2 ** 31 - 1;
  */
 export function settingsOf(options: GatewayOptions) {
   checkNames('the options of the gateway', options, OPTIONS);
-  const { basePath = '', json = 'tagged', authorize } = options;
+  const { basePath = '', json = 'tagged', authenticate, authorize } = options;
   if (!/^(\/[^/?#]+)*\/?$/.test(basePath)) {
     throw new AeronError('CONFIGURATION', `option basePath = '${basePath}' must be a path, such as '/api'`);
   }
@@ -74,6 +87,9 @@ export function settingsOf(options: GatewayOptions) {
     maxCalls: options.maxCalls ?? 1024,
     maxWaitingLength: options.maxWaitingLength ?? 32 * 1024 ** 2,
     maxStreams: options.maxStreams ?? 1000,
+    maxSockets: options.maxSockets ?? 20_000,
+    maxSubscriptions: options.maxSubscriptions ?? 100_000,
+    maxSubscriptionsPerConnection: options.maxSubscriptionsPerConnection ?? 256,
   };
   for (const [name, limit] of Object.entries(limits)) {
     if (!Number.isInteger(limit) || limit < 1 || limit > MAX_NUMBER) {
@@ -81,5 +97,5 @@ export function settingsOf(options: GatewayOptions) {
     }
   }
   const service = options.service as AnyService | undefined;
-  return { ...limits, service, basePath: basePath.replace(/\/$/, ''), json, authorize };
+  return { ...limits, service, basePath: basePath.replace(/\/$/, ''), json, authenticate, authorize };
 }

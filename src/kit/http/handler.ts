@@ -1,14 +1,15 @@
 import { AeronError } from '../../platform/mod.ts';
 import type { ClientMembers } from '../definition/mod.ts';
 import type { Incoming } from './exchange.ts';
-import { type Client, Gateway } from './gateway.ts';
+import { Gateway } from './gateway.ts';
 import type { GatewayOptions } from './gateway-options.ts';
+import type { Client } from './guarded-service.ts';
 
-/** Answers HTTP requests by calling a service. It rejects only with an error that `authorize` has thrown. */
+/** Answers HTTP requests by calling a service. It rejects only with an error that `authenticate` or `authorize` has thrown. */
 export interface GatewayHandler {
   (request: Request): Promise<Response>;
   /**
-   * Prepares for a shutdown: closes the event streams, whose readers then reconnect, and answers `/readyz` and new requests with
+   * Prepares for a shutdown: closes event streams and WebSockets, whose clients then reconnect, and answers `/readyz` and new requests with
    * 503. Resolves when all calls in progress have been answered, which takes `deadline` at most. Close the client after that.
    */
   drain(): Promise<void>;
@@ -38,7 +39,7 @@ export function handler(client: Pick<ClientMembers<unknown>, 'closed'>, options:
     return new Response(body ?? null, { status, headers: { ...headers } });
   };
   gateways.set(handle, gateway);
-  return Object.assign(handle, { drain: () => gateway.drain() });
+  return Object.assign(handle, { drain: () => gateway.service.drain() });
 }
 
 function incomingOf(request: Request): Incoming {

@@ -8,7 +8,8 @@
  *
  *     POST /hold             calls a command or a query, with its input as JSON
  *     GET  /topics/changes   follows a topic, as server-sent events
- *     GET  /openapi.json     describes both
+ *     GET  /socket           a WebSocket for calls, topics and watches, with `acceptSockets`
+ *     GET  /openapi.json     describes the calls and topics
  *     GET  /healthz, /readyz liveness and readiness, for load balancers
  *
  * A gateway has no state of its own: the service remembers idempotency keys, and numbers the messages of topics. So any
@@ -16,6 +17,8 @@
  *
  * @module aeron-ts/kit/http
  */
+export { acceptSockets, type NodeServer } from './accept-sockets.ts';
+export type { Authenticate } from './authentication.ts';
 export type { GatewayOptions, RequestedCall } from './gateway-options.ts';
 export { type GatewayHandler, handler } from './handler.ts';
 export { fromJson, toJson } from './json.ts';

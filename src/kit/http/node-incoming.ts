@@ -37,9 +37,13 @@ export class NodeIncoming implements Incoming {
   readonly #request: NodeRequest;
   readonly #onAbort = new Set<() => void>();
   #isAborted: boolean;
+  #unwatchLast: (() => void) | undefined;
 
-  /** @throws TypeError if host and path are not a URL */
-  constructor(request: NodeRequest, response: NodeResponse) {
+  /**
+   * @param response missing for the handshake of a WebSocket
+   * @throws TypeError if host and path are not a URL
+   */
+  constructor(request: NodeRequest, response?: NodeResponse) {
     const { method = 'GET', url = '/', originalUrl: path = url, headers } = request;
     const host = String(headers[':authority'] ?? headers['host'] ?? 'localhost');
     // Otherwise the header could contain a path, other than the one that the framework has checked.
@@ -49,8 +53,8 @@ export class NodeIncoming implements Incoming {
     this.method = method;
     this.url = new URL(`http://${host}${path}`);
     this.#request = request;
-    this.#isAborted = response.destroyed || request.aborted === true;
-    response.on('close', () => (response.writableEnded && !request.aborted) || this.#abort());
+    this.#isAborted = response?.destroyed || request.aborted === true;
+    response?.on('close', () => (response.writableEnded && !request.aborted) || this.#abort());
     // A pipelined response that still waits for its turn has no such event.
     request.on('close', () => request.aborted && this.#abort());
   }
@@ -101,8 +105,10 @@ export class NodeIncoming implements Incoming {
       .map(([name, value]) => [name, String(value)]);
     const hasBody = method !== 'GET' && method !== 'HEAD' && !this.#request.readableEnded;
     const body = hasBody ? bodyOf(this.#request) : null;
+    // A long connection is authorized many times, so only its latest request is kept.
     const ending = new AbortController();
-    this.onAbort(() => ending.abort());
+    this.#unwatchLast?.();
+    this.#unwatchLast = this.onAbort(() => ending.abort());
     return new Request(this.url, { method, headers, body, duplex: 'half', signal: ending.signal });
   }
 

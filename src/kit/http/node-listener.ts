@@ -47,7 +47,7 @@ export function nodeListener(
       reply = { status: 500, headers: {} };
     }
     // A connection that stayed open after a drained call or stream would delay `server.close()`.
-    const isLast = gateway !== undefined && (gateway.isDraining || typeof reply.body === 'object');
+    const isLast = gateway !== undefined && (gateway.service.isDraining || typeof reply.body === 'object');
     writeHead(reply, response, isLast && request.httpVersionMajor === 1);
     if (typeof reply.body === 'object') {
       await copy(reply.body.getReader(), incoming!, response);
@@ -57,7 +57,7 @@ export function nodeListener(
   return (request, response) => void serve(request, response).catch(() => response.destroy());
 }
 
-function ifValid<T>(create: () => T): T | undefined {
+export function ifValid<T>(create: () => T): T | undefined {
   try {
     return create();
   } catch {

@@ -1,4 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
+import { parseCursor } from '../definition/mod.ts';
 import { Collisions } from '../encoding/mod.ts';
 import type { Incoming } from './exchange.ts';
 import { untagged } from './json.ts';
@@ -19,7 +20,7 @@ const EMPTY = new Uint8Array(0);
  * @param slot if the parsed input will have to wait, it is charged with its estimated size in the heap
  * @throws CallError GATEWAY_BUSY, INVALID_JSON, UNSUPPORTED_MEDIA_TYPE
  */
-export function inputOf(request: Incoming, bytes: Uint8Array, slot: Slot | undefined): unknown {
+export function inputOf(request: Incoming, bytes: Uint8Array, slot: Pick<Slot, 'hold'> | undefined): unknown {
   if (bytes.length === 0) {
     return undefined;
   }
@@ -43,9 +44,37 @@ export function inputOf(request: Incoming, bytes: Uint8Array, slot: Slot | undef
   } catch (error) {
     throw notApplied('INVALID_JSON', `the body is not JSON in UTF-8: ${(error as Error).message}`);
   }
-  const heapLength = 2 * text.length + checkStructure(text);
-  slot?.hold(bytes.length + heapLength);
+  return checkedInput(text, json, (heapLength) => slot?.hold(bytes.length + heapLength));
+}
+
+/**
+ * Converts the parsed input of a request.
+ * @param text the JSON that contains the input
+ * @param hold gets the estimated size in the heap first, and may throw
+ * @throws CallError INVALID_JSON
+ */
+export function checkedInput(text: string, json: unknown, hold: (heapLength: number) => void): unknown {
+  hold(2 * text.length + checkStructure(text));
   return untagged(json, 'input', checkKeys);
+}
+
+/**
+ * Checks the position after which a reader wants to continue.
+ * @throws CallError INVALID_REQUEST
+ */
+export function startOf(after: unknown): number | string | undefined {
+  if (after === undefined || after === null) {
+    return undefined;
+  }
+  const text = typeof after === 'object' ? 'an object' : String(after);
+  const cursor = parseCursor(text);
+  if (cursor !== undefined) {
+    return cursor.timeline === undefined ? cursor.number : text;
+  }
+  throw notApplied(
+    'INVALID_REQUEST',
+    `Last-Event-ID or after is '${text.slice(0, 100)}'; use the id of the last event that you have, or 0 for all`,
+  );
 }
 
 /** @throws CallError GATEWAY_BUSY, INVALID_REQUEST, MESSAGE_TOO_LONG; the reason of the signal */
@@ -63,6 +92,7 @@ export async function bodyOf(
       );
     }
   };
+  signal.throwIfAborted();
   checkLength(Number(request.header('content-length')));
   let bytes = EMPTY;
   let length = 0;

@@ -9,26 +9,30 @@ export const COMMON_HEADERS = { 'Cache-Control': 'no-store', 'X-Content-Type-Opt
 const STATUS: ReadonlyMap<string, number> = new Map(
   Object.entries({
     400: ['INVALID_IDEMPOTENCY_KEY', 'INVALID_JSON', 'INVALID_REQUEST'],
-    403: ['FORBIDDEN_CALL', 'FORBIDDEN_ORIGIN'],
+    401: ['UNAUTHENTICATED'],
+    403: ['FORBIDDEN_CALL', 'FORBIDDEN_ORIGIN', 'INVALID_USER'],
     404: ['UNKNOWN_CALL', 'UNKNOWN_TOPIC'],
     405: ['WRONG_METHOD'],
-    413: ['MESSAGE_TOO_LONG'],
+    413: ['MESSAGE_TOO_LONG', 'TOO_MANY_SUBSCRIPTIONS'],
     415: ['UNSUPPORTED_MEDIA_TYPE'],
     422: ['IDEMPOTENCY_KEY_REUSED'],
     503: [
-      ...['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'GATEWAY_BUSY', 'KEYS_UNAVAILABLE'],
+      ...['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'GATEWAY_BUSY', 'KEYS_UNAVAILABLE', 'USERS_UNAVAILABLE'],
       ...['MEMORY_FULL', 'NOT_ACTIVE_YET', 'STORAGE_SPACE', 'TOO_MANY_KEYS', 'WRONG_CLUSTER', 'WRONG_SERVICE'],
     ],
   }).flatMap(([status, codes]) => codes.map((code) => [code, Number(status)] as const)),
 );
 
 const JSON_HEADERS = { ...COMMON_HEADERS, 'Content-Type': 'application/json' };
-const RETRY_HEADERS = { ...JSON_HEADERS, 'Retry-After': '1' };
+const HEADERS_BY_STATUS: Readonly<Record<number, Reply['headers']>> = {
+  401: { ...JSON_HEADERS, 'WWW-Authenticate': 'Bearer' },
+  503: { ...JSON_HEADERS, 'Retry-After': '1' },
+};
 
 export const NO_CONTENT: Reply = { status: 204, headers: COMMON_HEADERS };
 
 export function jsonReply(status: number, body: string): Reply {
-  return { status, headers: status === 503 ? RETRY_HEADERS : JSON_HEADERS, body };
+  return { status, headers: HEADERS_BY_STATUS[status] ?? JSON_HEADERS, body };
 }
 
 export function resultReply(result: unknown, form: JsonForm): Reply {

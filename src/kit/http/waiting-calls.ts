@@ -26,6 +26,10 @@ export class WaitingCalls {
     this.#maxLength = maxLength;
   }
 
+  get count(): number {
+    return this.#count;
+  }
+
   /** @throws CallError GATEWAY_BUSY */
   enter(): Slot {
     if (this.#count >= this.#maxCalls) {

@@ -162,12 +162,16 @@ describe('the client for browsers', () => {
     );
   });
 
-  it('has less than 5 kB, minified and gzipped', async () => {
-    const bundle = await rolldown({ input: join(ROOT, 'build/dist/kit-browser.js'), platform: 'browser' });
-    const { output } = await bundle.generate({ minify: true });
-    await bundle.close();
-    assert.deepEqual([output.length, output[0].imports], [1, []]);
-    const { length } = gzipSync(output[0].code);
-    assert.ok(length < 5000, `${length} bytes`);
-  });
+  for (const name of ['httpClient', 'socketClient']) {
+    it(`has less than 6.5 kB as ${name}, minified and gzipped`, async () => {
+      const code = `export { ${name} } from ${JSON.stringify(join(ROOT, 'build/dist/kit-browser.js'))}`;
+      const page = { name: 'page', resolveId: (id: string) => id, load: (id: string) => (id === 'page' ? code : null) };
+      const bundle = await rolldown({ input: 'page', plugins: [page], external: ['ws'], platform: 'browser' });
+      const { output } = await bundle.generate({ minify: true });
+      await bundle.close();
+      assert.deepEqual([output.length, output[0].imports], [1, []]);
+      const { length } = gzipSync(output[0].code);
+      assert.ok(length < 6500, `${length} bytes`);
+    });
+  }
 });

@@ -1,0 +1,77 @@
+import { AeronError } from '../../platform/mod.ts';
+import { type GatewayHandler, gatewayOf } from './handler.ts';
+import { NodeIncoming } from './node-incoming.ts';
+import { ifValid } from './node-listener.ts';
+import { SocketServer, type Upgrade } from './socket-server.ts';
+
+/** The parts of a server of node:http or node:https that a gateway uses. */
+export interface NodeServer {
+  // biome-ignore lint/suspicious/noExplicitAny: these declarations must not need the types of Node.js
+  on(event: 'upgrade', listener: (...upgrade: any[]) => void): unknown;
+  emit(event: string, socket: unknown): unknown;
+  listenerCount(event: 'upgrade'): number;
+}
+
+/** The gateways of each server by their paths. They share a listener, so that it can tell whether the server has others. */
+const routes = new WeakMap<NodeServer, Map<string, SocketServer>>();
+
+/**
+ * Serves `socketClient` at `<basePath>/socket`, with the options of the handler. Middleware does not see these connections, so
+ * check users in `authenticate` and `authorize`. `handle.drain()` closes them.
+ *
+ *     const server = createServer(nodeListener(handle));
+ *     acceptSockets(server, handle);
+ *
+ * @param onError gets what `authenticate` and `authorize` throw; by default it is printed
+ * @throws AeronError CONFIGURATION
+ */
+export function acceptSockets(
+  server: NodeServer,
+  handle: GatewayHandler,
+  onError: (error: unknown) => void = console.error,
+): void {
+  const service = gatewayOf(handle)?.service;
+  // An Express application is a function with the methods of an event emitter.
+  if (service === undefined || typeof server !== 'object' || typeof server.on !== 'function') {
+    throw new AeronError(
+      'CONFIGURATION',
+      'acceptSockets() needs a server of node:http, such as the result of app.listen(), and the unwrapped result of handler()',
+    );
+  }
+  if (!routes.has(server)) {
+    routes.set(server, new Map());
+    server.on('upgrade', (...upgrade: Upgrade) => route(server, upgrade));
+  }
+  routes.get(server)!.set(`${service.settings.basePath}/socket`, new SocketServer(service, onError));
+}
+
+function route(server: NodeServer, upgrade: Upgrade): void {
+  const [request, stream] = upgrade;
+  const incoming = /^websocket$/i.test(request.headers.upgrade ?? '')
+    ? ifValid(() => new NodeIncoming(request))
+    : undefined;
+  const sockets = incoming && routes.get(server)!.get(incoming.url.pathname);
+  if (sockets !== undefined) {
+    stream.on('error', () => stream.destroy());
+    sockets.accept(incoming!, ...upgrade).catch((error) => {
+      stream.destroy();
+      sockets.onError(error);
+    });
+  } else if (server.listenerCount('upgrade') === 1) {
+    decline(server, upgrade);
+  }
+}
+
+/**
+ * Hands a request back to the server as an ordinary one. Once it has an 'upgrade' listener, Node.js diverts all requests with
+ * that header, and Java's HTTP client sends `Upgrade: h2c` with its calls.
+ */
+function decline(server: NodeServer, [{ method, url, httpVersion, rawHeaders }, stream, head]: Upgrade): void {
+  const lines = rawHeaders.flatMap((name, i) =>
+    i % 2 === 1 || /^upgrade$/i.test(name) ? [] : `${name}: ${rawHeaders[i + 1]}\r\n`,
+  );
+  stream.unshift(head);
+  // Closing keeps a connection from collecting the server's listeners again with each such request.
+  stream.unshift(`${method} ${url} HTTP/${httpVersion}\r\n${lines.join('')}Connection: close\r\n\r\n`, 'latin1');
+  server.emit('encrypted' in stream ? 'secureConnection' : 'connection', stream);
+}

@@ -1,0 +1,109 @@
+import type { CallError, Rejection } from '../definition/mod.ts';
+import type { Login } from './authentication.ts';
+import { subscriptionsOf } from './client-frames.ts';
+import { EVENT_HEADERS, eventStream, topicEvent } from './event-stream.ts';
+import type { Incoming, Reply } from './exchange.ts';
+import { type GatewayFrame, isTransient, type Subscribe } from './frames.ts';
+import type { GuardedService, Pending } from './guarded-service.ts';
+import { notApplied } from './not-applied.ts';
+import type { JsonForm } from './plain-json.ts';
+import { errorValue, frameText, isAnswer, relay } from './relay.ts';
+import { bodyOf, inputOf } from './request-input.ts';
+
+type Checked = Subscribe | { readonly id: number; readonly refusal: Rejection | CallError };
+
+/** The routes with server-sent events. Each subscription counts toward `maxStreams`. */
+export class EventRoutes {
+  readonly #service: GuardedService;
+  #count = 0;
+
+  constructor(service: GuardedService) {
+    this.#service = service;
+  }
+
+  /** Streams one topic. */
+  follow(request: Incoming, name: string, form: JsonForm): Promise<Reply> {
+    const service = this.#service;
+    // A browser repeats the address when it connects again, and adds the header.
+    const after = request.header('last-event-id') ?? request.url.searchParams.get('after') ?? undefined;
+    const open = async (pending?: Pending) => {
+      const login = await service.logIn(request, pending?.signal);
+      const topic = await service.admitSubscription(request, { type: 'follow', id: 0, name, after }, pending?.signal);
+      return this.#open(request, login, [topic], (frame) => topicEvent(frame, form));
+    };
+    return service.settings.authenticate || service.settings.authorize ? service.limited(request, open) : open();
+  }
+
+  /** Streams the topics and watches that the body lists. The refusal of one does not affect the others. */
+  share(request: Incoming): Promise<Reply> {
+    const service = this.#service;
+    return service.limited(request, async ({ slot, signal }) => {
+      const login = await service.logIn(request, signal);
+      const body = await bodyOf(request, service.settings.maxBodyLength, slot, signal);
+      const hold = (length: number) => {
+        service.checkInputs(length);
+        slot.hold(length);
+      };
+      const checked: Checked[] = [];
+      let watches = 0;
+      for (const each of subscriptionsOf(inputOf(request, body, { hold }))) {
+        try {
+          service.checkSubscriptions(each.type === 'watch' ? ++watches : 0);
+          checked.push(await service.admitSubscription(request, each, signal));
+        } catch (error) {
+          checked.push({ id: each.id, refusal: final(error) });
+        }
+      }
+      return this.#open(request, login, checked, (frame) => `data: ${frameText(frame)}\n\n`);
+    });
+  }
+
+  #open(request: Incoming, login: Login, all: readonly Checked[], format: (frame: GatewayFrame) => string): Reply {
+    const { client, settings } = this.#service;
+    this.#service.checkOpen();
+    if (this.#count + all.length > settings.maxStreams) {
+      throw notApplied(
+        'GATEWAY_BUSY',
+        `the gateway has ${settings.maxStreams} open streams (maxStreams); connect again later`,
+      );
+    }
+    if (request.method === 'HEAD') {
+      return { status: 200, headers: EVENT_HEADERS };
+    }
+    // Node.js warns about a signal with more than ten listeners, so each subscription has its own.
+    const parts = all.map((each) => ({ each, part: new AbortController() }));
+    const ending = new AbortController();
+    const end = () => ending.abort();
+    const removers = [this.#service.onDrain(end), login.onEnd(end), request.onAbort(end)];
+    const release = () => {
+      this.#count -= all.length;
+      for (const remove of removers) {
+        remove();
+      }
+      for (const { part } of parts) {
+        part.abort();
+      }
+    };
+    this.#count += all.length;
+    ending.signal.aborted ? release() : ending.signal.addEventListener('abort', release);
+    const body = eventStream(async (write, ready) => {
+      const run = async ({ each, part: { signal } }: (typeof parts)[number]) => {
+        const send = (type: GatewayFrame['type'], value: unknown, cursor?: string) =>
+          write(format({ type, id: each.id, cursor, value }));
+        const refusal =
+          'refusal' in each ? each.refusal : await relay(client, each, login, { signal, send, ready }).catch(final);
+        refusal ? send('error', errorValue(refusal)) : end();
+      };
+      await Promise.all(parts.map(run));
+    }, ending);
+    return { status: 200, headers: EVENT_HEADERS, body };
+  }
+}
+
+/** Returns an error that ends one subscription for good, and throws any other. */
+function final(error: unknown): Rejection | CallError {
+  if (!isAnswer(error) || isTransient(error)) {
+    throw error;
+  }
+  return error;
+}

@@ -1,0 +1,51 @@
+/*
+ * The frames of a WebSocket, each a text message of tagged JSON. A shared event stream uses the same ones: its request lists
+ * subscriptions, and each event is a frame of the gateway. See docs/build/websockets.md.
+ */
+
+/** The WebSocket subprotocol. */
+export const SOCKET_PROTOCOL = 'aeron.v1';
+/** The maximum number of unanswered calls of a WebSocket. */
+export const SOCKET_WINDOW = 64;
+/** The interval of heartbeats, which also keep proxies from closing a quiet connection. */
+export const HEARTBEAT_MS = 15_000;
+
+export interface Subscribe {
+  readonly type: 'follow' | 'watch';
+  readonly id: number;
+  readonly name: string;
+  readonly input?: unknown;
+  readonly after?: number | string;
+}
+
+export interface CallFrame {
+  readonly type: 'call';
+  readonly id: number;
+  readonly name: string;
+  readonly input?: unknown;
+  readonly key?: string;
+}
+
+export type ClientFrame =
+  | { readonly type: 'hello'; readonly token?: string }
+  | CallFrame
+  | Subscribe
+  | { readonly type: 'next' | 'stop'; readonly id: number };
+
+/** After 'value' and 'paused', a subscription on a WebSocket waits for 'next'. */
+export type EventType = 'message' | 'start' | 'gap' | 'reset' | 'paused' | 'value';
+
+export interface GatewayFrame {
+  readonly type: EventType | 'ready' | 'heartbeat' | 'result' | 'error';
+  /** Missing if the frame concerns the whole connection. */
+  readonly id?: number;
+  readonly value?: unknown;
+  readonly cursor?: string | undefined;
+}
+
+/** Whether an error concerns only this gateway or moment, so that the client should connect again. */
+export function isTransient(error: unknown): boolean {
+  return (
+    ['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'GATEWAY_BUSY'].includes(Object(error).code) && 'outcome' in Object(error)
+  );
+}
