@@ -10,6 +10,7 @@ import {
   isUserName,
   type LogFormat,
   NEWEST_FORMAT,
+  parseSlotKey,
   roughLength,
   unorderedHashOf,
   watchIdOf,
@@ -451,6 +452,11 @@ export class ServiceCore implements Effects {
       outcomes.add(isSame ? earlier.outcome : KEY_REUSED);
       return;
     }
+    const slotKey = this.format >= 5 ? parseSlotKey(key) : undefined;
+    if (slotKey !== undefined && this.keys.isReleased(slotKey)) {
+      outcomes.add(UNKNOWN_OUTCOME);
+      return;
+    }
     if (this.keys.isFull) {
       outcomes.add(tooManyKeys(this.service.limits));
       return;
@@ -460,7 +466,7 @@ export class ServiceCore implements Effects {
     const mustFree = this.keys.length < (this.keyReserveEnd ?? 0) ? 1 : KEY_OVERHEAD + key.length;
     this.#change(command, input, caller, entry, outcomes, isLimited ? -mustFree : 0);
     const outcome = outcomes.at(outcomes.length - 1);
-    if (isFailure(outcome)) {
+    if (isFailure(outcome) && (isLimited || !slotKey?.isOrdered)) {
       return; // A failure has changed nothing, and its cause may be gone at the next attempt.
     }
     if (isLimited && !isResult(outcome)) {
@@ -468,6 +474,7 @@ export class ServiceCore implements Effects {
       outcomes.removeFrom(outcomes.length - 1);
       outcomes.add(failureOf('MEMORY_FULL', memoryFull(true).message));
     } else {
+      slotKey && this.keys.release(slotKey);
       this.keys.add({ key, callHash, timeMs: entry.nowMs, outcome });
     }
   }
