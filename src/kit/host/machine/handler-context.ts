@@ -180,7 +180,8 @@ export class HandlerContext implements Context {
       );
     }
     const { position, nowMs: createdMs } = this.#entry;
-    const id = [createdMs, position, this.#run, this.#pending?.length ?? 0].map((part) => part.toString(36)).join('-');
+    const index = [...(this.#requested?.values() ?? [])].reduce((sum, count) => sum + count, 0);
+    const id = [createdMs, position, this.#run, index].map((part) => part.toString(36)).join('-');
     this.#later(() => outbox.add({ id, name, input, position, createdMs }));
     this.#requested = (this.#requested ?? new Map()).set(name, requested + 1);
     this.length += input.length + EFFECT_OVERHEAD;
