@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from 'node:http';
 import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
+import { Server as TlsServer } from 'node:tls';
 import { gzip, gzipSync } from 'node:zlib';
 import { AeronError } from '../agrona/internal.ts';
 import { renderMetrics } from '../observe/mod.ts';
@@ -11,9 +12,10 @@ import { Inspector } from './inspector.ts';
 import { LiveReaders } from './live-readers.ts';
 import type { LogReader } from './log-reader.ts';
 import { sourcesOf } from './log-sources.ts';
+import { LOGIN_PAGE, LOGIN_SCRIPT, Login } from './login.ts';
 import { ACTIONS, type Action, act } from './operator-action.ts';
 import { questionIn } from './questions.ts';
-import { complaintAbout, hasToken, type OwnNames, searchDomains } from './request-checks.ts';
+import { complaintAbout, hasToken, listensOnLoopback, type OwnNames, searchDomains } from './request-checks.ts';
 import type { ConsoleView } from './view/mod.ts';
 import type { Watcher } from './watcher.ts';
 
@@ -23,6 +25,10 @@ const MAX_BODY_LENGTH = 4_096;
 /** A question has the paths of all values that are open in a tree. */
 const MAX_QUESTION_LENGTH = 256 * 1024;
 const WRONG_TOKEN = 'The token is wrong. `aeron console` has printed the right one when it started.';
+const NO_LOGIN =
+  'The token is missing or wrong. Use one that `aeron console` has printed, or give consoles and scrapers the same AERON_CONSOLE_TOKEN.';
+/** The routes that programs use. */
+const FOR_SCRAPERS = ['/observation', '/metrics'];
 
 const PAGE = `<!doctype html>
 <html lang="en">
@@ -57,6 +63,12 @@ export interface ConsoleOptions {
   readonly token: string;
   /** The secret of readers, who may see the state and the history of services. */
   readonly readerToken?: string;
+  /** The secret of other consoles and of Prometheus, which may see statistics. With it, a login is needed on loopback too. */
+  readonly monitorToken?: string | undefined;
+  /** Whether `/observation` and `/metrics` need no login, as in earlier releases. */
+  readonly allowsScrapers?: boolean;
+  /** Creates the server; by default one for plain HTTP. */
+  readonly newServer?: (listener: RequestListener) => Server;
   /** The source of state and history. The console shows neither if it is missing. */
   readonly logReader?: LogReader;
 }
@@ -71,6 +83,7 @@ type Answer = (request: IncomingMessage, response: ServerResponse) => void | Pro
  *     GET /history       the last minutes
  *     GET /observation   what was seen on this machine, for other consoles and for scripts
  *     GET /metrics       the same, for Prometheus
+ *     POST /login        exchanges a token for a cookie. Beyond loopback, the routes above need one of them.
  *     POST /action       { directory, action }, with the token: see `operator-action.ts`
  *     POST /inspect      a question about state or history, with either token: see `view/inspection.ts`
  */
@@ -80,15 +93,22 @@ export class ConsoleServer {
   readonly #readerToken: string | undefined;
   readonly #logReader: LogReader | undefined;
   readonly #inspector: Inspector | undefined;
+  readonly #login: Login;
+  readonly #openPaths: readonly string[];
+  #needsLogin: boolean;
   readonly #names: OwnNames;
   readonly #server: Server;
   readonly #readers = new LiveReaders();
   readonly #package = dirname(createRequire(import.meta.url).resolve('aeron-ts/package.json'));
   readonly #script = gzipSync(readFileSync(join(this.#package, 'build', 'dist', 'console-page.js')), { level: 9 });
   readonly #answers: Readonly<Record<string, Answer>> = {
-    'GET /': (_, response) => {
-      response.setHeader('content-type', 'text/html; charset=utf-8').end(PAGE);
+    'GET /': (request, response) => {
+      response.setHeader('content-type', 'text/html; charset=utf-8').end(this.#admits(request) ? PAGE : LOGIN_PAGE);
     },
+    'GET /login.js': (_, response) => {
+      response.setHeader('content-type', 'text/javascript').end(LOGIN_SCRIPT);
+    },
+    'POST /login': (request, response) => this.#login.remember(request, response),
     'GET /page.js': (_, response) => {
       response.setHeader('content-type', 'text/javascript').setHeader('content-encoding', 'gzip').end(this.#script);
     },
@@ -103,7 +123,11 @@ export class ConsoleServer {
   #timer: NodeJS.Timeout | undefined;
   #isActing = false;
 
-  private constructor({ watcher, host, token, readerToken, logReader }: ConsoleOptions) {
+  private constructor(options: ConsoleOptions) {
+    const { watcher, host, token, readerToken, monitorToken, logReader, newServer = createServer } = options;
+    this.#login = new Login([token, readerToken, monitorToken]);
+    this.#needsLogin = monitorToken !== undefined;
+    this.#openPaths = ['/', '/login.js', '/page.js', ...(options.allowsScrapers ? FOR_SCRAPERS : [])];
     this.#watcher = watcher;
     this.#names = { listen: host, domains: searchDomains() };
     this.#token = token;
@@ -111,7 +135,7 @@ export class ConsoleServer {
     this.#logReader = logReader;
     this.#inspector = logReader && new Inspector(logReader);
     this.#view = this.#look();
-    this.#server = createServer((request, response) => {
+    this.#server = newServer((request, response) => {
       this.#answer(request, response).catch((error: Error) => refuse(response, 400, error.message));
     });
     this.#server.maxConnections = MAX_CONNECTIONS;
@@ -131,7 +155,12 @@ export class ConsoleServer {
   get url(): string {
     const { address, family, port } = this.#server.address() as AddressInfo;
     const isEverywhere = address === '0.0.0.0' || address === '::';
-    return `http://${isEverywhere ? hostname() : family === 'IPv6' ? `[${address}]` : address}:${port}/`;
+    const scheme = this.#server instanceof TlsServer ? 'https' : 'http';
+    return `${scheme}://${isEverywhere ? hostname() : family === 'IPv6' ? `[${address}]` : address}:${port}/`;
+  }
+
+  get needsLogin(): boolean {
+    return this.#needsLogin;
   }
 
   async close(): Promise<void> {
@@ -155,6 +184,7 @@ export class ConsoleServer {
       );
       this.#server.listen(port, this.#names.listen, resolve);
     });
+    this.#needsLogin ||= !listensOnLoopback(this.#server);
     this.#timer = setInterval(() => {
       this.#view = this.#look();
       this.#readers.show(this.#view);
@@ -177,7 +207,15 @@ export class ConsoleServer {
       refuse(response, 404, `There is no ${request.method} ${path} here.`);
       return;
     }
+    if (!this.#openPaths.includes(path) && !this.#admits(request)) {
+      refuse(response.setHeader('www-authenticate', 'Bearer'), 401, NO_LOGIN);
+      return;
+    }
     await answer(request, response);
+  }
+
+  #admits(request: IncomingMessage): boolean {
+    return !this.#needsLogin || this.#login.admits(request);
   }
 
   #live({ method }: IncomingMessage, response: ServerResponse): void {

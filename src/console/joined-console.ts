@@ -17,10 +17,12 @@ export class JoinedConsole {
   /** The last known state, and the reason if it is outdated. */
   machine: MachineView;
   readonly #url: string;
+  readonly #token: string | undefined;
   #isAsking = false;
 
   /** @param url such as 'http://node-b:7420' */
-  constructor(url: string) {
+  constructor(url: string, token?: string) {
+    this.#token = token;
     this.#url = url;
     this.machine = { url, problem: 'it has not answered yet' };
   }
@@ -42,7 +44,7 @@ export class JoinedConsole {
 
   async #read(): Promise<Observation> {
     const response = await fetch(new URL('/observation', this.#url), {
-      headers: { [CONSOLE_HEADER]: '1' },
+      headers: { [CONSOLE_HEADER]: '1', ...(this.#token && { authorization: `Bearer ${this.#token}` }) },
       redirect: 'error',
       signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),
     });

@@ -17,4 +17,5 @@
 export { type ConsoleOptions, ConsoleServer } from './console-server.ts';
 export { JoinedConsole } from './joined-console.ts';
 export type { LogReader, StateCopy } from './log-reader.ts';
+export { listensOnLoopback } from './request-checks.ts';
 export { Watcher } from './watcher.ts';

@@ -1,7 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import type { IncomingHttpHeaders } from 'node:http';
-import { isIP } from 'node:net';
+import { type AddressInfo, isIP, type Server } from 'node:net';
 import { hostname } from 'node:os';
 
 /**
@@ -52,7 +52,16 @@ export function searchDomains(path = '/etc/resolv.conf'): readonly string[] {
 
 /** Whether the request contains the token. The comparison takes constant time for tokens of the same length. */
 export function hasToken({ authorization = '' }: IncomingHttpHeaders, token: string): boolean {
-  const given = Buffer.from(authorization);
-  const expected = Buffer.from(`Bearer ${token}`);
+  return isSecret(authorization, `Bearer ${token}`);
+}
+
+export function isSecret(text: string, secret: string): boolean {
+  const given = Buffer.from(text);
+  const expected = Buffer.from(secret);
   return given.length === expected.length && timingSafeEqual(given, expected);
+}
+
+/** Whether a server can be reached only from this machine. */
+export function listensOnLoopback(server: Server): boolean {
+  return /^(?:(?:::ffff:)?127\.|::1$)/.test((server.address() as AddressInfo).address);
 }

@@ -30,6 +30,7 @@
  * - The order of properties in the input does not count when a call is compared with the first one of its idempotency key.
  * - An automatic idempotency key releases the previous one of its slot: see `slot-key.ts`.
  * - Handlers can request effects. Snapshots contain the outbox, and the call 'aeron:effects' is built in.
+ * - `ExpireData` drops old topic messages and stored results.
  * - Validator issues, rejections and failures have a maximum length.
  * - An error thrown by a check of zod is treated like one of the handler.
  * - While growth is limited, idempotency keys and long outcomes count as growth. Commands that remove data have a reserve for keys.

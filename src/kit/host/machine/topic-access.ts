@@ -1,0 +1,102 @@
+import type { AeronError } from '../../../platform/mod.ts';
+import { type AnyService, type Caller, isPublic, Rejection, type Topic, type User } from '../../definition/mod.ts';
+import { decode, encodeList, parseSubscription, type TopicRefusal } from '../../encoding/mod.ts';
+import { AccessDenied, admit, isGranted, ruleOf } from './access.ts';
+import { HandlerContext, type LogEntry } from './handler-context.ts';
+import { outcomeOfError } from './handlers.ts';
+import type { ServiceCore } from './service-core.ts';
+import type { TopicPage } from './topics.ts';
+
+export type GuardedPage = TopicPage & { readonly refusal?: TopicRefusal };
+
+/** Replaces a message that a subscriber may not see. */
+export const WITHHELD = encodeList([]);
+
+/** All subscribers are checked against the same page in turn, which is decoded only once. */
+const decodedPages = new WeakMap<TopicPage, readonly unknown[]>();
+
+function declared({ topics }: AnyService, name: string): Topic | undefined {
+  return Object.hasOwn(topics, name) ? topics[name] : undefined;
+}
+
+/** Whether a topic can only be followed under a `subscriptionName`. The wake-up messages for effect workers are empty. */
+export function isRestricted(service: AnyService, name: string): boolean {
+  return name !== 'aeron:effects' && !isPublic(service, declared(service, name));
+}
+
+export function refusedPage(topic: string, refusal: TopicRefusal): GuardedPage {
+  return { topic, firstNumber: 1, oldest: 1, newest: 0, messages: [], refusal };
+}
+
+/** A topic as one caller may see it. */
+export class TopicView {
+  readonly topic: string;
+  readonly #name: string;
+  readonly #caller: Caller;
+  /** The version of the service that has admitted the caller. */
+  #admittedBy: AnyService | undefined;
+  #user: User | undefined;
+
+  private constructor(name: string, topic: string, caller: Caller) {
+    this.topic = topic;
+    this.#name = name;
+    this.#caller = caller;
+  }
+
+  /** Returns undefined unless the name is a `subscriptionName`. */
+  static of(name: string, principal: Uint8Array): TopicView | undefined {
+    const parsed = parseSubscription(name);
+    return parsed && new TopicView(name, parsed.topic, { clientId: 0, principal, user: parsed.user });
+  }
+
+  /** Applies the access rule to a page. If the rule throws, the error is reported and the subscription is refused. */
+  filter(page: TopicPage, core: ServiceCore, entry: LogEntry, report: (error: AeronError) => void): GuardedPage {
+    try {
+      const visible = this.#visible(page, core, entry);
+      const messages = page.messages.map((message, i) => (visible?.[i] === false ? WITHHELD : encodeList([message])));
+      return { ...page, topic: this.#name, messages };
+    } catch (thrown) {
+      const error = Rejection.is(thrown) ? new AccessDenied('FORBIDDEN_CALL', thrown.code) : thrown;
+      const outcome = outcomeOfError(`topic '${this.topic}' of service '${core.service.name}'`, error, report);
+      return refusedPage(this.#name, (decode(outcome) as [number, TopicRefusal])[1]);
+    }
+  }
+
+  /** Returns undefined if all messages are visible. */
+  #visible(page: TopicPage, core: ServiceCore, entry: LogEntry): readonly boolean[] | undefined {
+    const { service, state } = core;
+    const topic = declared(service, this.topic);
+    if (this.#admittedBy !== service) {
+      this.#user = admit(service, ruleOf(service, topic), this.#caller);
+      this.#admittedBy = service;
+    }
+    const when = topic?.when;
+    if (when === undefined) {
+      return undefined;
+    }
+    const messages = decodedPages.get(page) ?? page.messages.map((message) => decode(message));
+    decodedPages.set(page, messages);
+    const context = new HandlerContext(core, entry, 0, this.#caller, true);
+    context.user = this.#user;
+    try {
+      return state.query((readable) => messages.map((message) => isGranted(when(readable, message, context))));
+    } finally {
+      state.rollback();
+    }
+  }
+}
+
+/** Returns a page for a subscriber of a standby. */
+export function guardedPage(
+  core: ServiceCore,
+  { topic, number, principal = new Uint8Array() }: { topic: string; number: number; principal?: Uint8Array },
+  entry: LogEntry,
+  maxLength: number,
+): GuardedPage {
+  const view = TopicView.of(topic, principal);
+  const page = core.topics.page(view?.topic ?? topic, number, maxLength);
+  if (view !== undefined) {
+    return view.filter(page, core, entry, () => {});
+  }
+  return isRestricted(core.service, topic) ? refusedPage(topic, 'restricted') : page;
+}
