@@ -155,6 +155,7 @@ function callerText({ kind, caller }: Call): string {
   if (caller === undefined) {
     return kind === 'outcome' ? 'the outcome of an effect' : 'by a timer';
   }
-  const who = caller.name ?? `client ${caller.clientId}`;
+  const client = caller.name ?? `client ${caller.clientId}`;
+  const who = caller.user === undefined ? client : `user ${caller.user} through ${client}`;
   return caller.principal === undefined ? `by ${who}` : `by ${who}, as ${caller.principal}`;
 }

@@ -31,7 +31,11 @@ export function useLive(): Live | undefined {
 
     const connect = async () => {
       try {
-        const history = new History(await (await fetch('history')).json());
+        const response = await fetch('history');
+        if (response.status === 401) {
+          location.reload(); // The console has restarted, and asks for a new login.
+        }
+        const history = new History(await response.json());
         source = new EventSource('live');
         source.onmessage = ({ data }) => {
           heardMs = performance.now();

@@ -47,7 +47,12 @@ export interface Call extends Moment {
   readonly id: string;
   readonly kind: 'command' | 'timer' | 'outcome';
   readonly name: string;
-  readonly caller?: { readonly clientId: number; readonly name?: string; readonly principal?: string };
+  readonly caller?: {
+    readonly clientId: number;
+    readonly name?: string;
+    readonly principal?: string;
+    readonly user?: string;
+  };
   readonly input: Shown;
   readonly answer:
     | { readonly kind: 'result'; readonly value: Shown }

@@ -3,6 +3,7 @@ import { guarded, installGuard, unguarded } from '../../platform/guard/mod.ts';
 import { type Outcome, settle } from '../client/mod.ts';
 import {
   type AnyService,
+  CallError,
   type CallOptions,
   type ClientMembers,
   type Duration,
@@ -14,10 +15,11 @@ import {
   type WatchOptions,
   type WithQueries,
 } from '../definition/mod.ts';
-import { decode, encodeCallFor } from '../encoding/mod.ts';
+import { decode, encodeCallFor, subscriptionName } from '../encoding/mod.ts';
 import {
   type Answers,
   type Client,
+  guardedPage,
   initialStateOf,
   type LogEntry,
   type Sender,
@@ -65,8 +67,8 @@ export interface MockMembers<State> {
   readonly timers: readonly MockTimer[];
   /** Advances cluster time, running the timers that become due, each at its deadline. */
   advance(duration: Duration): void;
-  /** The messages in the history of a topic, oldest first. */
-  published(topic: string): unknown[];
+  /** The messages in the history of a topic, oldest first. With `options`, those that the access rule shows to this subscriber. */
+  published(topic: string, options?: MockCallOptions): unknown[];
   /** Calls a command or a query by name, for names that clash with the members of this interface. */
   call(name: string, input?: unknown, options?: MockCallOptions): unknown;
 }
@@ -190,7 +192,16 @@ class Mock implements MockMembers<unknown> {
     this.#watches.update(true);
   }
 
-  published(topic: string): unknown[] {
+  published(topic: string, options?: MockCallOptions): unknown[] {
+    if (typeof options === 'object') {
+      const principal = senderOf(options.credential).encodedPrincipal;
+      const asked = { topic: subscriptionName(topic, options.user), number: 0, principal };
+      const { messages, refusal } = asMember(() => guardedPage(this.#core, asked, this.#nextEntry(), Infinity));
+      if (typeof refusal === 'object') {
+        throw new CallError(...refusal, { outcome: 'not applied' });
+      }
+      return messages.flatMap((message) => decode(message));
+    }
     return this.#core.topics.page(topic, 0, Infinity).messages.map((message) => decode(message));
   }
 

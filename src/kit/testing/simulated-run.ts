@@ -310,9 +310,11 @@ class SimulatedRun implements Inspection {
   }
 }
 
-/** Whether a client has to expect this error: rejections, and calls with an unknown outcome after the loss of a session. */
+/** Whether a client has to expect this error: rejections, denials, and calls with an unknown outcome after the loss of a session. */
 function isOrdinary(error: unknown): boolean {
   return (
-    Rejection.is(error) || (error instanceof CallError && (error.outcome === 'unknown' || error.code === 'CLOSED'))
+    Rejection.is(error) ||
+    (error instanceof CallError &&
+      (error.outcome === 'unknown' || ['CLOSED', 'FORBIDDEN_CALL', 'UNAUTHENTICATED'].includes(error.code)))
   );
 }
