@@ -14,6 +14,11 @@ const MESSAGES_FLAG = {
   json: toggle('prints a line of JSON for each message; docs/reference/tools.md lists its fields'),
 };
 
+const tls = {
+  'tls-cert': text('serves HTTPS with this PEM certificate chain, which is reloaded when it changes', 'file'),
+  'tls-key': text('the private key of the certificate', 'file'),
+};
+
 const credentials = text(
   'a file from `aeron credentials`; by default AERON_CREDENTIALS. For a custom authenticator: any other file, or a module whose default export is a CredentialsSupplier',
   'file',
@@ -240,6 +245,7 @@ export const COMMANDS: readonly Command[] = [
     flags: {
       listen: address('the address of the web page; localhost:7420 by default'),
       join: list('includes the machines of other consoles, separated by commas', 'urls'),
+      ...tls,
       service: modulePath('the module that exports the service; by default from service.json'),
     },
     summary: 'serves a web console for clusters, service state and history',
@@ -381,7 +387,7 @@ export const COMMANDS: readonly Command[] = [
     words: '[init | list | create <name> | rotate <name> | retire <name> | revoke <name> | enforce]',
     flags: {
       dir: text('the folder of the credentials; `credentials` by default', 'directory'),
-      role: text('for create: client (the default) or operator', 'role'),
+      role: text('for create: client (the default), gateway, worker or operator', 'role'),
       'allow-plaintext': toggle('for init: lets a running cluster turn security on, until `enforce`'),
     },
     summary: 'creates, lists, rotates and revokes the keys that secure a cluster',
@@ -440,6 +446,16 @@ export const COMMANDS: readonly Command[] = [
       origins: list('allowed origins, separated by commas; include its own if it has a domain name', 'origins'),
       responses: text('the JSON form of responses: tagged (default), or plain for clients in other languages', 'form'),
       deadline: duration('the timeout of a call, after which the response is 503; 10s by default'),
+      ...tls,
+      'jwt-keys': text(
+        'verifies bearer tokens with this JSON Web Key Set or PEM public key; for HMAC, set AERON_JWT_SECRET instead',
+        'url or file',
+      ),
+      'jwt-issuer': text('the issuer that tokens must name'),
+      'jwt-audience': text('the audience that tokens must name'),
+      'jwt-claims': list('the claims that become fields of ctx.user, separated by commas', 'names'),
+      'allow-anonymous': toggle('lets requests without a token pass as visitors'),
+      authenticate: modulePath('instead of JWT: a module that exports authenticate(request)'),
       credentials,
     },
     summary: 'serves the commands, queries and topics of a kit service over HTTP',

@@ -1,5 +1,5 @@
 import { AtomicBuffer } from '../../agrona/internal.ts';
-import { decode, difference, isKeyedName, show } from '../../kit/encoding/mod.ts';
+import { decode, difference, isKeyedName, isUserName, show } from '../../kit/encoding/mod.ts';
 import { decodeMessage, snapshotOf } from '../../kit/host/mod.ts';
 
 /** Formats the calls in a message to an aeron-ts/kit service as source code; undefined if there are none. */
@@ -7,7 +7,10 @@ export function callsIn(message: Uint8Array): string | undefined {
   const decoded = decodeMessage(AtomicBuffer.copyOf(message), 0, message.length);
   return decoded?.kind === 'calls'
     ? (decoded.calls as [name: unknown, input: unknown][])
-        .map(([name, input]) => `${isKeyedName(name) ? name[0] : name}(${input === undefined ? '' : show(input)})`)
+        .map(
+          ([name, input]) =>
+            `${isKeyedName(name) || isUserName(name) ? name[0] : name}(${input === undefined ? '' : show(input)})`,
+        )
         .join(', ')
     : undefined;
 }

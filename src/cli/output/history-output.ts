@@ -64,6 +64,7 @@ export function callText({ timeMs, id, kind, caller, name, input }: Call): strin
   const client = caller && [
     caller.name ?? `client ${caller.clientId}`,
     ...(caller.principal ? [`as ${caller.principal}`] : []),
+    ...(caller.user ? [`for user ${caller.user}`] : []),
   ];
   return `${exactTime(timeMs)}  ${id}  ${client?.join(' ') ?? kind}  ${name}(${input.type === 'undefined' ? '' : input.text})`;
 }
