@@ -22,6 +22,7 @@ export type { Authenticate } from './authentication.ts';
 export type { GatewayOptions, RequestedCall } from './gateway-options.ts';
 export { type GatewayHandler, handler } from './handler.ts';
 export { fromJson, toJson } from './json.ts';
+export { type JwtOptions, jwt } from './jwt.ts';
 export type { NodeRequest, NodeResponse } from './node-incoming.ts';
 export { nodeListener } from './node-listener.ts';
 export { openApi } from './open-api.ts';
