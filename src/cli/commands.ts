@@ -1,5 +1,17 @@
 import { type Command, command } from './command.ts';
-import { address, count, duration, list, modulePath, moment, restorePoint, retention, text, toggle } from './flags.ts';
+import {
+  address,
+  count,
+  credentials,
+  duration,
+  list,
+  modulePath,
+  moment,
+  restorePoint,
+  retention,
+  text,
+  toggle,
+} from './flags.ts';
 import { printVersion } from './help.ts';
 
 const SHOW_FLAGS = {
@@ -19,10 +31,6 @@ const tls = {
   'tls-key': text('the private key of the certificate', 'file'),
 };
 
-const credentials = text(
-  'a file from `aeron credentials`; by default AERON_CREDENTIALS. For a custom authenticator: any other file, or a module whose default export is a CredentialsSupplier',
-  'file',
-);
 const SERVICE_FLAG = {
   service: modulePath('the module that exports the service; by default from service.json'),
 };
@@ -52,6 +60,12 @@ export const COMMANDS: readonly Command[] = [
     names: ['new'],
     group: 'service',
     words: '<folder>',
+    flags: {
+      template: text(
+        'ledger (the default): a minimal service; shop: a web application with login, payments and a live page',
+        'name',
+      ),
+    },
     summary: 'creates a project with a replicated service, its tests and a client',
     example: 'new my-service',
     run: async (line) => (await import('./service/new-project.ts')).newProject(line),

@@ -11,10 +11,10 @@ export const toggle = (description: string): Flag<boolean> => ({ description, pa
 export const text = typed('text', (given) => given);
 export const list = typed('list', (given) => given.split(','));
 export const modulePath = typed('module.js', (given) => given);
-export const address = typed('address:port', (given) => {
+export const address = typed('address:port', (given, name) => {
   const parsed = listenAddressOf(given);
   if (parsed === undefined) {
-    throw new UsageError(`--listen needs a port, or address:port, such as 0.0.0.0:7420, not '${given}'`);
+    throw new UsageError(`${name} needs a port, or address:port, such as 0.0.0.0:7420, not '${given}'`);
   }
   return parsed;
 });
@@ -32,6 +32,11 @@ export const count = typed('number', (given, name) => {
   }
   return Number(given);
 });
+
+export const credentials = text(
+  'a file from `aeron credentials`; by default AERON_CREDENTIALS. For a custom authenticator: any other file, or a module whose default export is a CredentialsSupplier',
+  'file',
+);
 
 /** Returns the value of `--service` where it is required. @throws UsageError */
 export function requiredService({ service }: { readonly service?: string }): string {

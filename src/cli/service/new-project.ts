@@ -17,6 +17,7 @@ import { type CommandLine, UsageError } from '../arguments.ts';
 
 /** The project name in the template files. */
 const NAME_IN_TEMPLATE = 'my-service';
+const TEMPLATES = ['ledger', 'shop'];
 /** Template files whose final names have a special meaning for npm. */
 const FINAL_NAMES: Readonly<Record<string, string>> = {
   'package.template.json': 'package.json',
@@ -32,18 +33,29 @@ interface Manifest {
 }
 
 /**
- * `aeron new <folder>`: creates a project with a replicated service, based on the sample `ledger` of this package. The
+ * `aeron new <folder>`: creates a project with a replicated service, based on a sample of this package. The
  * project has the name of the folder.
  */
-export async function newProject({ words }: CommandLine): Promise<number> {
+export async function newProject({
+  words,
+  flags: { template = 'ledger' },
+}: CommandLine<{ template: string }>): Promise<number> {
   const [folder, ...more] = words;
   if (folder === undefined || more.length > 0) {
     throw new UsageError(`needs one <folder>, as in \`aeron new ${NAME_IN_TEMPLATE}\``);
   }
+  if (!TEMPLATES.includes(template)) {
+    throw new UsageError(`there is no template '${template}'; choose ${TEMPLATES.join(' or ')}`);
+  }
   const home = dirname(createRequire(import.meta.url).resolve('aeron-ts/package.json'));
   const own = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8')) as Manifest;
   const tarball = isOfRegistry(home) ? undefined : `aeron-ts-${own.version}.tgz`;
-  const files = projectFiles(home, nameOf(folder), own, tarball === undefined ? `^${own.version}` : `file:${tarball}`);
+  const files = projectFiles(
+    join(home, 'samples', template),
+    nameOf(folder),
+    own,
+    tarball === undefined ? `^${own.version}` : `file:${tarball}`,
+  );
   try {
     mkdirSync(folder, { recursive: true });
     if (readdirSync(folder).length > 0) {
@@ -68,10 +80,9 @@ export async function newProject({ words }: CommandLine): Promise<number> {
       '',
       ...(resolve(folder) === resolve() ? [] : [`  cd ${folder}`]),
       '  npm install',
-      '  npm start            # three members on this machine',
-      '  npm run client       # in another terminal',
+      '  npm run dev',
       '',
-      'src/ledger.ts is the service, and README.md says what else there is.',
+      `Then edit src/${template}.ts and save. README.md describes the other files.`,
     ].join('\n'),
   );
   return 0;
@@ -89,8 +100,7 @@ function nameOf(folder: string): string {
 }
 
 /** Returns the content of the files, by their paths in the project. */
-function projectFiles(home: string, name: string, own: Manifest, version: string): Map<string, string> {
-  const template = join(home, 'samples', 'ledger');
+function projectFiles(template: string, name: string, own: Manifest, version: string): Map<string, string> {
   const paths = readdirSync(template, { recursive: true, encoding: 'utf8' }).filter((path) =>
     statSync(join(template, path)).isFile(),
   );
@@ -107,9 +117,11 @@ function projectFiles(home: string, name: string, own: Manifest, version: string
 /** Inserts the versions of this package, and of the tools with which it was built. */
 function withVersions(manifest: string, own: Manifest, version: string): string {
   const project = JSON.parse(manifest) as Manifest;
-  project.dependencies['aeron-ts'] = version;
-  for (const tool of Object.keys(project.devDependencies)) {
-    project.devDependencies[tool] = `^${own.devDependencies[tool]}`;
+  const tested = { ...own.dependencies, ...own.devDependencies };
+  for (const dependencies of [project.dependencies, project.devDependencies]) {
+    for (const name of Object.keys(dependencies)) {
+      dependencies[name] = name === 'aeron-ts' ? version : `^${tested[name]}`;
+    }
   }
   return `${JSON.stringify(project, undefined, 2)}\n`;
 }
