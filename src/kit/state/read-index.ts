@@ -23,10 +23,6 @@ export class ReadIndex<Reader extends object> {
     this.#onChange = onChange;
   }
 
-  get isEmpty(): boolean {
-    return this.#places.size === 0 && this.recorders.size === 0;
-  }
-
   add(reader: Reader, { places, count, fields }: Reads): void {
     const isExact = places !== undefined && this.#count + count <= MAX_INDEXED;
     const pairs: unknown[] = [];

@@ -71,6 +71,7 @@ export class Leader {
         },
       );
       egress.query = (question, entry, to, run) => queries.run(question, entry, to.id, run);
+      queries.onDiscarded = () => this.watches.use(undefined);
       this.slowQueries = queries;
     }
   }

@@ -110,6 +110,8 @@ interface Experience {
 export class SlowQueries {
   /** Called for each query that was passed to the copy, with its time there if the copy has answered it. */
   onSettled: ((name: string, outcome: Uint8Array, elapsedMs: number | undefined) => void) | undefined;
+  /** Called when waiting queries are discarded. */
+  onDiscarded: (() => void) | undefined;
   readonly #service: AnyService;
   readonly #thread: ServiceThread;
   readonly #clock: Clock;
@@ -197,6 +199,9 @@ export class SlowQueries {
 
   /** Discards all pending queries when another member leads or this one closes: clients send them again. */
   clear(): void {
+    if (this.#waiting.length > 0) {
+      this.onDiscarded?.();
+    }
     this.#waiting = [];
     this.#answered = [];
     this.#close();

@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { Call } from '../../../src/kit/client/calls.ts';
+import { ClusterWatches } from '../../../src/kit/client/cluster-watches.ts';
+import { encodeCallFor, OutcomeCode } from '../../../src/kit/encoding/mod.ts';
+import { SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { collect, turn } from './watched.ts';
+
+function setUp() {
+  const world = new SimulatedWorld({ seed: 1 });
+  const { platform } = world.host('client').process('client');
+  const sent: Call[] = [];
+  const watches = new ClusterWatches(platform, {
+    facts: () => ({ commands: [], queries: ['count'] }),
+    send: (call) => call && sent.push(call),
+  });
+  const open = (input = 0) =>
+    collect(watches.queries.watch('count', () => encodeCallFor(undefined, 'count', input, undefined)));
+  const answer = (value: unknown) => {
+    sent.shift()!.resolve([OutcomeCode.RESULT, value, 0]);
+    return turn();
+  };
+  return { world, platform, sent, watches, open, answer };
+}
+
+describe('the watches of a client', () => {
+  it('recover from a lost notice, a silent leader and a query without an answer', async () => {
+    const { world, platform, sent, watches, open, answer } = setUp();
+    const { values } = open();
+    await answer(1);
+    watches.onStale(1, []);
+    assert.equal(sent.length, 0);
+    watches.onStale(3, []);
+    await answer(2);
+    watches.onTick(platform.clock.nanoTime() + 16e9);
+    sent.shift()!.reject(new Error('another timeline'));
+    await world.settleUntil(() => sent.length > 0, 2e9);
+    await answer(3);
+    assert.deepEqual(values, [1, 2, 3]);
+  });
+
+  it('give a new reader no result that was requested before it came', async () => {
+    const { open, answer } = setUp();
+    const [early, late] = [open(), open()];
+    await answer('old');
+    await answer('new');
+    await answer('new');
+    assert.deepEqual([early.values, late.values], [['old', 'new'], ['new']]);
+  });
+
+  it('leave room for commands by limiting the results in flight', async () => {
+    for (const [length, inFlight] of [
+      [1, 32],
+      [40_000, 2],
+    ] as const) {
+      const { sent, open, answer } = setUp();
+      Array.from({ length: 100 }, (_, input) => open(input));
+      await answer('x'.repeat(length));
+      assert.equal(sent.length, inFlight);
+    }
+  });
+});
