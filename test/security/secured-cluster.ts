@@ -7,7 +7,7 @@ import type { ConsensusModuleOptions } from '../../src/cluster/consensus/mod.ts'
 import { ElectionState } from '../../src/cluster/protocol/mod.ts';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
-import { type ConnectOptions, connect, defineService } from '../../src/kit/mod.ts';
+import { type ConnectOptions, connect, defineService, type Service } from '../../src/kit/mod.ts';
 import '../../src/kit/open-client.ts';
 import type { Credentials } from '../../src/protocol/security/credentials.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
@@ -39,7 +39,12 @@ export class SecuredCluster {
   readonly #sources = new Map<string, string>();
   #hostCount = 0;
 
-  constructor(credentials: Credentials | undefined, memberCount = 3, consensusModule: ConsensusModuleOptions = {}) {
+  constructor(
+    credentials: Credentials | undefined,
+    memberCount = 3,
+    consensusModule: ConsensusModuleOptions = {},
+    service: Service = notes,
+  ) {
     this.#members = Array.from({ length: memberCount }, (_, id) => `10.0.0.${id + 1}:9002`);
     this.world = new SimulatedWorld({
       seed: 1,
@@ -59,7 +64,7 @@ export class SecuredCluster {
     this.cluster = SimulatedCluster.launch(this.world, {
       memberCount,
       consensusModule,
-      newService: () => new KitService(notes as unknown as AnyService, this.#members),
+      newService: () => new KitService(service as AnyService, this.#members),
       onError: (_id, _component, error) => this.errors.push(String(error)),
     });
     this.awaitActive();
@@ -120,9 +125,9 @@ export class SecuredCluster {
           const step = procedure.next();
           return step.done ? step : undefined;
         }).value,
-      connect: (options: Partial<ConnectOptions> = {}) =>
+      connect: <Defined = typeof notes>(options: Partial<ConnectOptions> = {}) =>
         this.settled(
-          connect<typeof notes>({
+          connect<Defined>({
             platform,
             aeronDirectoryName,
             members: this.#members,

@@ -15,6 +15,8 @@ export interface TopicPage {
 export interface PageQuestion {
   readonly topic: string;
   readonly number: number;
+  /** Of the subscriber, for access rules. */
+  readonly principal?: Uint8Array;
 }
 
 /** The number of the newest message of each topic at a cluster time. Messages themselves have no timestamps. */
