@@ -3,7 +3,7 @@ import type { Wait } from '../client/internal.ts';
 import { complete } from '../launch/internal.ts';
 import type { Clock } from '../platform/mod.ts';
 import { type Outcome, settle, type TopicMessages } from './client/mod.ts';
-import { CallError } from './definition/mod.ts';
+import { CallError, type Caller } from './definition/mod.ts';
 import { decode } from './encoding/mod.ts';
 import {
   type AnswerTo,
@@ -17,7 +17,7 @@ import {
 } from './host/mod.ts';
 
 /** The caller of a query that has not come through the cluster. */
-const NO_CALLER = { clientId: 0, principal: new Uint8Array() };
+const NO_CALLER: Caller = { clientId: 0, principal: new Uint8Array() };
 
 /** Runs queries in a copy of a service, one at a time, and replaces a copy that has failed. */
 export class CopyQueries {
@@ -45,9 +45,9 @@ export class CopyQueries {
    * Runs a query on the state at a position of the log, or at a later one.
    * @throws Rejection, CallError; the error of a copy that cannot apply the log; the reason of the signal
    */
-  async run(name: string, input: unknown, position: number, wait: Wait): Promise<unknown> {
+  async run(name: string, input: unknown, position: number, wait: Wait, caller = NO_CALLER): Promise<unknown> {
     const asked: CopyQuestion = {
-      question: { name, input, caller: NO_CALLER, sequence: 0, timeline: this.timeline() },
+      question: { name, input, caller, sequence: 0, timeline: this.timeline() },
       entry: { position, nowMs: 0, isLeader: true },
     };
     const answer = await this.#answer(asked, position, wait, name);

@@ -174,15 +174,16 @@ function payloadOf(message: {
 
 function pageOf(decoder: TopicMessagesDecoder): TopicMessages {
   const parts = decodeList(payloadOf(decoder), (_, each) => decodeList(each, () => UNREADABLE));
-  const [topic, messages, trueOldest, timeline, unknownNumber] = parts as [
+  const [topic, messages, trueOldest, timeline, unknownNumber, refusal] = parts as [
     string,
     unknown[],
     number?,
     string?,
     number?,
+    TopicMessages['refusal']?,
   ];
   const [firstNumber, oldest, newest] = [decoder.firstNumber(), decoder.oldest(), decoder.newest()];
-  const origin = parts.length > 3 && { timeline, unknownNumber };
+  const origin = parts.length > 3 && { timeline, unknownNumber, ...(refusal && { refusal }) };
   return trueOldest === undefined
     ? { topic, firstNumber, oldest, newest, messages, ...origin }
     : { topic, firstNumber: firstNumber - 1, oldest: trueOldest, newest, messages: [UNREADABLE], ...origin };

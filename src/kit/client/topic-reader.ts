@@ -7,7 +7,7 @@ import {
   resetError,
   type TopicGap,
 } from '../definition/mod.ts';
-import { roughLength } from '../encoding/mod.ts';
+import { checkUser, roughLength } from '../encoding/mod.ts';
 import type { Follower } from './followed-topics.ts';
 
 /** The parts of the client that a `TopicReader` uses. */
@@ -30,6 +30,7 @@ export class TopicReader implements Following<unknown>, Follower {
   /** The number of the last message received from the service. */
   number: number | undefined;
   timeline: string | undefined;
+  readonly user: FollowOptions['user'];
   #items: Item[] = [];
   #place: Pick<Item, 'number' | 'timeline'> | undefined;
   #lastRead: number | undefined;
@@ -60,6 +61,8 @@ export class TopicReader implements Following<unknown>, Follower {
     if (!(maxQueuedLength > 0)) {
       throw invalid('maxQueuedLength', maxQueuedLength, 'a positive number of bytes');
     }
+    checkUser(options.user);
+    this.user = options.user;
     this.#options = options;
     this.#maxLength = maxQueuedLength;
     // The queue must hold at least one message.

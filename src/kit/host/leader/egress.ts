@@ -14,6 +14,7 @@ import { encode, encodeList, type ServiceFacts, timelineOf, type UpgradeFacts } 
 import { shortened } from '../machine/outcome-encoding.ts';
 import { OutcomeList } from '../machine/outcome-list.ts';
 import type { Answers } from '../machine/service-core.ts';
+import type { GuardedPage } from '../machine/topic-access.ts';
 import type { TopicPage } from '../machine/topics.ts';
 
 /** The maximum length of a message that combines several outcomes, or several messages of a topic. */
@@ -40,7 +41,7 @@ const CALLS_PER_LOOK = 32;
  * In place of a message that is too long, a client gets an empty page that begins after it. For clients of earlier releases, its
  * `oldest` says that the history begins there too.
  */
-type PageToSend = TopicPage & { readonly trueOldest?: number; readonly unknownNumber?: number };
+type PageToSend = GuardedPage & { readonly trueOldest?: number; readonly unknownNumber?: number };
 
 const header = new MessageHeaderEncoder();
 const results = new ResultsEncoder();
@@ -161,7 +162,7 @@ export class Egress implements Answers<ClientSession> {
   /** Sends a page of a topic to each of the sessions. */
   sendTopicMessages(page: PageToSend, sessions: Iterable<ClientSession>): void {
     const { topic, firstNumber, oldest, newest, messages, trueOldest, unknownNumber } = page;
-    const optional = [trueOldest, timelineOf(this.#knownIdentity), unknownNumber];
+    const optional = [trueOldest, timelineOf(this.#knownIdentity), unknownNumber, page.refusal];
     const rest = optional
       .slice(0, optional.findLastIndex((each) => each !== undefined) + 1)
       .map((each) => encode(each));

@@ -6,6 +6,7 @@ import { OutcomeList } from '../machine/outcome-list.ts';
 import type { HostParts } from '../parts.ts';
 import { Egress } from './egress.ts';
 import { Followers } from './followers.ts';
+import { GuardedFollowers } from './guarded-followers.ts';
 import { HeapWatch } from './heap-watch.ts';
 import { identityIn } from './identity.ts';
 import { LeaderMessages } from './leader-messages.ts';
@@ -38,7 +39,7 @@ export class Leader {
     this.#p = parts;
     this.egress = egress;
     this.messages = new LeaderMessages(cluster);
-    this.followers = new Followers(egress, program.limits.maxTopics);
+    this.followers = new Followers(egress, program.limits.maxTopics, new GuardedFollowers(parts, egress));
     this.#heap = heap && new HeapWatch(heap);
     this.watches = new Watches(
       () => cluster.aeron.context.platform.clock.nanoTime(),
