@@ -138,3 +138,12 @@ groups:
         annotations:
           summary: The driver in {{ $labels.driver }} sends more than 1 % of its data again
           description: The network loses datagrams, or the socket buffers of receivers are too small.
+
+      - alert: AeronEffectsStuck
+        expr: >-
+          max by (cluster, service_name, effect) (aeron_kit_effects_gave_up + aeron_kit_effects_paused + aeron_kit_effects_without_worker) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Effects '{{ $labels.effect }}' of {{ $labels.service_name }} gave up, are paused, or have no worker
+          description: "`aeron effects <members>` lists them and says what to do."
