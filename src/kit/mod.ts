@@ -29,6 +29,13 @@ export {
   type Context,
   type Duration,
   defineService,
+  type Effect,
+  type EffectAttempt,
+  type EffectContext,
+  type EffectOptions,
+  type EffectOutcome,
+  type EffectsOf,
+  effect,
   type Following,
   type FollowOptions,
   type LiveQueries,
@@ -48,6 +55,7 @@ export {
   type WatchOptions,
   watch,
 } from './definition/mod.ts';
+export type { EffectWorker, EffectWorkerOptions } from './effect-worker.ts';
 export type { ServedMember, ServeOptions } from './launch-member.ts';
 export type { ConnectOptions } from './open-client.ts';
 export type { ServiceStandby, StandbyOptions } from './open-standby.ts';
@@ -59,6 +67,7 @@ export {
   project,
   type SqlConnection,
 } from './projection/mod.ts';
+export { runEffects } from './run-effects.ts';
 export { serve } from './serve.ts';
 export { serviceModuleOf } from './service-module.ts';
 export { standby } from './standby.ts';
