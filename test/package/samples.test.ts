@@ -79,6 +79,8 @@ describe('the samples in an installed package', () => {
   before(() => {
     project = new PackedProject();
     cpSync(join(project.folder, 'samples'), join(project.directory, 'samples'), { recursive: true });
+    // The shop is a project with its own dependencies and compiler options.
+    rmSync(join(project.directory, 'samples/shop'), { recursive: true });
     // Only some samples need them.
     for (const name of ['express', 'fastify', 'zod']) {
       symlinkSync(join(ROOT, 'node_modules', name), join(project.directory, 'node_modules', name));
