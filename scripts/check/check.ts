@@ -16,6 +16,7 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   ],
   ['types of the console page', () => run(tool('tsc'), ['-p', 'src/console/page'])],
   ['types of the playground page', () => run(tool('tsc'), ['-p', 'playground/page'])],
+  ['types of the shop page', () => run(tool('tsc'), ['-p', 'samples/shop/src/web'])],
   // Biome does not scan imports for a rule that only an override enables, unless the rule is named here.
   ['import cycles', () => run(tool('biome'), ['lint', '--only=suspicious/noImportCycles', 'src'])],
   ['layers', () => report(layerViolations(sources))],
