@@ -1,0 +1,50 @@
+import { useQuery } from 'aeron-ts/kit/react';
+import { StrictMode } from 'react';
+import { createRoot } from 'react-dom/client';
+import { Basket } from './basket.js';
+import { client, messageOf } from './client.js';
+import { Login, Logout } from './login.js';
+import { Orders } from './orders.js';
+import { SeatMap } from './seat-map.js';
+import './style.css';
+
+function Shop({ user }: { user: string | undefined }) {
+  const seats = useQuery(client, 'seats');
+  const holds = useQuery(client, 'myHolds', undefined, { enabled: user !== undefined });
+  const error = seats.error ?? holds.error;
+  return (
+    <>
+      <header>
+        <div>
+          <p className="date">Friday · 20:00 · Main hall</p>
+          <h1>The Quorum Quartet</h1>
+        </div>
+        {user !== undefined && <Logout user={user} />}
+      </header>
+      {error && <p role="alert">{messageOf(error)}</p>}
+      <main>
+        <SeatMap seats={seats.data} mine={holds.data?.map(({ seat }) => seat)} />
+        <aside>
+          {user === undefined ? (
+            <Login />
+          ) : (
+            <>
+              <Basket holds={holds.data ?? []} seats={seats.data ?? []} />
+              <Orders />
+            </>
+          )}
+        </aside>
+      </main>
+    </>
+  );
+}
+
+fetch('/me')
+  .then((response) => response.json())
+  .then((me: { id: string } | null) =>
+    createRoot(document.getElementById('root')!).render(
+      <StrictMode>
+        <Shop user={me?.id} />
+      </StrictMode>,
+    ),
+  );

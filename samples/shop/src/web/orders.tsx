@@ -1,0 +1,22 @@
+import { useQuery } from 'aeron-ts/kit/react';
+import { client, messageOf, money } from './client.js';
+
+export function Orders() {
+  const { data: orders, error } = useQuery(client, 'myOrders');
+  return (
+    <section className="card">
+      <h2>Your orders</h2>
+      {error && <p role="alert">{messageOf(error)}</p>}
+      {orders?.length === 0 && <p className="hint">No orders yet.</p>}
+      <ul className="lines" aria-live="polite">
+        {orders?.map(({ id, seats, amount, status }) => (
+          <li key={id} className="order">
+            <b>{seats.join(', ')}</b>
+            <span className="hint">{money(amount)}</span>
+            <span className={`status ${status}`}>{status}</span>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
