@@ -33,6 +33,7 @@ export { type ClientMessage, decodeMessage } from './machine/client-messages.ts'
 export type { Client } from './machine/clients.ts';
 export { HandlerContext, type LogEntry } from './machine/handler-context.ts';
 export { initialStateOf, run } from './machine/handlers.ts';
+export { keyOf } from './machine/outbox.ts';
 export { isResult, rejectionOf, resultOf } from './machine/outcome-encoding.ts';
 export type { OutcomeList } from './machine/outcome-list.ts';
 export { type Answers, type CallObserver, type Sender, ServiceCore } from './machine/service-core.ts';

@@ -6,10 +6,12 @@ import { hashOf } from '../../encoding/mod.ts';
  * the validators.
  */
 export function hashOfDefinition(
-  { state, commands, queries, timers, migrate, topics, limits }: AnyService,
+  { state, commands, queries, timers, migrate, topics, limits, effects, outcomes }: AnyService,
   read = (source: string): unknown => source,
 ): number {
-  const sources = [commands, queries, timers, migrate].map((functions) =>
+  // Without effects, the hash is that of earlier releases.
+  const hasEffects = Object.keys(effects).length > 0;
+  const sources = [commands, queries, timers, migrate, ...(hasEffects ? [outcomes] : [])].map((functions) =>
     Object.entries(functions).map(([name, each]) => [
       name,
       read(String(typeof each === 'function' ? each : each.handle)),
@@ -21,5 +23,5 @@ export function hashOfDefinition(
       .filter(([, each]) => accessOf(each) !== undefined)
       .map(([name, { access, when }]) => [name, access, read(String(when))]),
   );
-  return hashOf([read(String(state)), sources, histories, limits, ...rules], 0) >>> 0;
+  return hashOf([read(String(state)), sources, histories, limits, ...rules, ...(hasEffects ? [effects] : [])], 0) >>> 0;
 }
