@@ -26,6 +26,7 @@ import {
 import { defaultPlatform, type Platform, PlatformError, type SocketAddress, type UdpSocket } from '../platform/mod.ts';
 import { CommonContext } from '../protocol/internal.ts';
 import { type AnyService, checkNames, type Duration, type Service } from './definition/mod.ts';
+import { prepareMemberWorker } from './effect-worker.ts';
 import { newRunningHandler, type RunningHandler, watchHandlers } from './handler-watch.ts';
 import {
   appVersionOf,
@@ -143,6 +144,8 @@ export interface ServeOptions extends LogOptions {
   readonly credentials?: string | undefined;
   /** A module whose default export returns a custom `Authenticator` for the sessions of clients. See docs/operate/security.md. */
   readonly authenticator?: string | URL;
+  /** The functions that perform the effects of the service, in this thread. Without them, start a worker with `runEffects`. */
+  readonly effects?: object;
   /** Further options for the media driver, the archive and the consensus module, as for `ClusterNode.launch`. */
   readonly node?: Partial<Omit<ClusterNodeOptions, 'services'>>;
 }
@@ -165,6 +168,7 @@ const OPTIONS: Readonly<Record<keyof ServeOptions, true>> = {
   acceptChangedReplay: true,
   credentials: true,
   authenticator: true,
+  effects: true,
   node: true,
 };
 
@@ -210,6 +214,7 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
   const warn = warnTo(newLog(logTargetOf({ ...log, member }, environment), clock));
   const platform = withProperties(defaultPlatform(), new Map(), warn);
   const credentials = checkSecurity(options, platform);
+  const startWorker = prepareMemberWorker(options, warn);
   const directory = absolutePath(platform, `${options.dir}/${service.name}-${member}`);
   const aeronDirectoryName =
     options.node?.driver?.aeronDirectoryName ??
@@ -267,11 +272,15 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
       throw error;
     });
     const endWatch = watchHandlers(service as AnyService, running, platform, directory);
-    const beforeStop = ({ ended }: ClusterNode) =>
-      options.snapshotOnStop === false ? undefined : awaitStopSnapshot(stopSignal, ended, platform);
+    const closeWorker = startWorker?.(aeronDirectoryName);
+    const beforeStop = async ({ ended }: ClusterNode) => {
+      await closeWorker?.();
+      return options.snapshotOnStop === false ? undefined : awaitStopSnapshot(stopSignal, ended, platform);
+    };
     return endedBySignals(node, launch, beforeStop, () => {
       monitor?.close();
       endWatch();
+      void closeWorker?.();
       leaveDirectory();
       const call = readInterruptedCall(service as AnyService, files, platform);
       if (call !== undefined) {

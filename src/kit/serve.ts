@@ -1,4 +1,4 @@
-import type { Service } from './definition/mod.ts';
+import type { EffectsOf, Service } from './definition/mod.ts';
 import type { ServedMember, ServeOptions } from './launch-member.ts';
 
 /**
@@ -21,7 +21,10 @@ import type { ServedMember, ServeOptions } from './launch-member.ts';
  * @throws AeronError CONFIGURATION, EADDRINUSE when another program uses its ports, EADDRNOTAVAIL when its address is not one of
  *   this machine, ACTIVE_MARK_FILE when another process runs the same member, STORAGE_SPACE; and as `ClusterNode.launch`
  */
-export async function serve(service: Service, options: ServeOptions): Promise<ServedMember> {
+export async function serve<Defined extends Service>(
+  service: Defined,
+  options: Omit<ServeOptions, 'effects'> & { readonly effects?: NoInfer<Partial<EffectsOf<Defined>>> },
+): Promise<ServedMember> {
   const { launchMember } = await import('./launch-member.ts');
   return launchMember(service, options);
 }
