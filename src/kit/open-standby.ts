@@ -1,4 +1,10 @@
-import { AeronError, absolutePath, type CredentialsSupplier, MILLISECOND_NS } from '../agrona/internal.ts';
+import {
+  AeronError,
+  absolutePath,
+  type CredentialsSupplier,
+  encodePrincipal,
+  MILLISECOND_NS,
+} from '../agrona/internal.ts';
 import { Wait } from '../client/internal.ts';
 import { MemberDirectory } from '../cluster/files/mod.ts';
 import { type LogOptions, launchStandbyIn, moduleUrl, ServiceCopy, watchStandby } from '../launch/internal.ts';
@@ -9,16 +15,18 @@ import { copyWatches } from './copy-watches.ts';
 import {
   type AnyService,
   CallError,
+  type CallOptions,
   checkNames,
   type Duration,
   durationMs,
+  hasAccessRules,
   type QueriesOf,
   Rejection,
   type Service,
   type ServiceClient,
   WATCH,
 } from './definition/mod.ts';
-import { decode, encode, timelineOf } from './encoding/mod.ts';
+import { checkUser, decode, encode, timelineOf } from './encoding/mod.ts';
 import { appVersionOf, identityIn, outlineOf, writeServiceNote } from './host/mod.ts';
 import { endpointsOf, parseMembers } from './members.ts';
 import { serviceModuleOf } from './service-module.ts';
@@ -199,17 +207,25 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     await result.catch(() => {});
     return ending.signal.aborted || known === member.read('skipped-calls') ? result : answer(ask);
   };
-  const query = async (query: string, given: unknown): Promise<unknown> => {
+  // A standby holds all data, so access rules treat it as an operator.
+  const principal = hasAccessRules(service as AnyService) ? encodePrincipal('operator:standby') : new Uint8Array();
+  const query = async (query: string, given: unknown, user?: CallOptions['user']): Promise<unknown> => {
+    checkUser(user);
+    const caller = { clientId: 0, principal, ...(user !== undefined && { user: structuredClone(user) }) };
     const nowNs = clock.nanoTime();
     const input = decode(encode(given, 'input'));
-    return answer(async () => queries.run(query, input, await recentAt(nowNs), wait));
+    return answer(async () => queries.run(query, input, await recentAt(nowNs), wait, caller));
   };
   const watches = copyWatches(platform, Object.keys(handlers), query);
   let position = 0;
   // Which messages are new depends on the present state. The others are taken as they come.
   const topics = new CopyTopics((asked) =>
     answer(async () =>
-      queries.page(asked, asked.number < 0 || position === 0 ? await recentAt(clock.nanoTime()) : position, wait),
+      queries.page(
+        { ...asked, principal },
+        asked.number < 0 || position === 0 ? await recentAt(clock.nanoTime()) : position,
+        wait,
+      ),
     ).then((page) => ({ ...page, timeline: queries.timeline() })),
   );
   const follow = () => {
@@ -239,7 +255,10 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     await node.close();
     await closed;
   };
-  const methods = Object.keys(handlers).map((each) => [each, (input: unknown) => query(each, input)]);
+  const methods = Object.keys(handlers).map((each) => [
+    each,
+    (input: unknown, call?: CallOptions) => query(each, input, call?.user),
+  ]);
   return {
     ...Object.fromEntries(methods),
     [WATCH]: watches.watch,

@@ -1,7 +1,7 @@
 import { messageOf, printable } from '../../agrona/internal.ts';
 import type { Caller } from '../definition/mod.ts';
 import { clientNameIn, decode, OutcomeCode } from '../encoding/mod.ts';
-import { placeOf } from '../host/mod.ts';
+import { mayActAs, placeOf } from '../host/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
 import type { Answer, Call, Change, Moment } from './results.ts';
 import { LONG, SHORT, showValue } from './show-value.ts';
@@ -87,11 +87,13 @@ export class AppliedCall {
     return changeOf(this.#values, ...change, this.#detail.maxLength);
   }
 
-  #describeCaller({ clientId, principal }: Caller): NonNullable<Call['caller']> {
+  #describeCaller({ clientId, principal, user }: Caller): NonNullable<Call['caller']> {
     const name = clientNameIn(this.facts.responseChannel ?? '');
     return {
       clientId,
       ...(name !== undefined && { name: printable(name) }),
+      // A client that may not speak for users must not be able to put their names into the history.
+      ...(user && mayActAs('gateway', principal) && { user: printable(user.id) }),
       ...(principal.length > 0 && { principal: printable(new TextDecoder().decode(principal)) }),
     };
   }

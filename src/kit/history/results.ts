@@ -96,7 +96,12 @@ export interface Call extends Moment {
   readonly kind: 'command' | 'timer' | 'outcome';
   readonly name: string;
   /** Missing for a timer. `principal` is missing without authentication, `name` if the client has none. */
-  readonly caller?: { readonly clientId: number; readonly name?: string; readonly principal?: string };
+  readonly caller?: {
+    readonly clientId: number;
+    readonly name?: string;
+    readonly principal?: string;
+    readonly user?: string;
+  };
   readonly input: Shown;
   readonly answer: Answer;
   /** What it has changed at the path that was asked for, or below it. */

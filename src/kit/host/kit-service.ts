@@ -26,6 +26,7 @@ import type { CallObserver, ServiceCore } from './machine/service-core.ts';
 import { readSkippedCalls } from './machine/skipped-calls.ts';
 import { encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
 import { readSnapshot } from './machine/snapshot-stream.ts';
+import { guardedPage } from './machine/topic-access.ts';
 import { readMemberCount, writeMemberCount } from './member-count.ts';
 import { checkedState, Snapshots } from './snapshots.ts';
 import { Statistics } from './statistics/statistics.ts';
@@ -227,7 +228,7 @@ export class KitService implements ClusteredService {
       return checkedState(this.core, this.replicated);
     }
     if ('topic' in asked) {
-      return encode(this.core.topics.page(asked.topic, asked.number, MAX_BATCH_LENGTH), 'page');
+      return encode(guardedPage(this.core, asked, this.#entry(this.#cluster.time), MAX_BATCH_LENGTH), 'page');
     }
     // The copy may have applied later entries than that of the query.
     const nowMs = Math.max(asked.entry.nowMs, this.#entry(this.#cluster.time).nowMs);
