@@ -99,15 +99,20 @@ describe('A secured socket', () => {
     assert.deepEqual([a.received, b.received], [['member:member found'], ['client:ada found']]);
   });
 
-  it('renews its keys after half an hour without losing a datagram', () => {
+  it('renews its keys after half an hour, and after 2^24 datagrams, without losing a datagram', () => {
     const { world, a, b } = connected();
     const index = () => a.packets.at(-1)!.subarray(0, 4).join();
     const before = index();
     world.advance(1800 * SECOND_NS);
     a.send('1');
     a.send('2');
-    assert.notEqual(index(), before);
-    assert.deepEqual(b.received, ['client:ada 1', 'client:ada 2']);
+    const renewed = index();
+    world.advance(0.1 * SECOND_NS);
+    a.skipTo(2 ** 24);
+    a.send('3');
+    a.send('4');
+    assert.equal(new Set([before, renewed, index()]).size, 3);
+    assert.deepEqual(b.received, ['client:ada 1', 'client:ada 2', 'client:ada 3', 'client:ada 4']);
   });
 
   it('connects during a rotation of the secret, whichever side has the new file', () => {

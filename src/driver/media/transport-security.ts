@@ -6,6 +6,7 @@ import {
   type AtomicCounter,
   type CountersManager,
   type ErrorHandler,
+  isPrivileged,
   KIB,
   messageOf,
   SECOND_NS,
@@ -107,7 +108,8 @@ export class TransportSecurity implements SecurityContext, Agent {
 
   onRefusal(refusal: Refusal, source: SocketAddress, peer?: string): void {
     this.#parts.invalidPackets.increment();
-    const isOwn = refusal === 'ownRevoked' || refusal === 'ownForbidden';
+    // In a cluster, an operator is forbidden only by the egress to a client that had this port before.
+    const isOwn = refusal === 'ownRevoked' || (refusal === 'ownForbidden' && !isPrivileged(peerOf(this.keyring.id)));
     this.#report(refusal, isOwn ? 'CREDENTIALS_REFUSED' : 'PEER_REFUSED', () =>
       REFUSAL_MESSAGES[refusal](source, peer),
     );

@@ -20,15 +20,18 @@ import type { RecordingSummary } from '../recording-summary.ts';
  */
 const { HEADER_LENGTH } = DataHeaderFlyweight;
 const RESERVED_VALUE_OFFSET = 24;
+/** Upstream's `ArchiveTool verify` fails at longer frames. */
+const MAX_PADDING_LENGTH = 1024 * 1024;
 
 /** Fills `length` bytes of a buffer with what replaces the data at `position`. */
 export function fillErased(recording: RecordingSummary, buffer: AtomicBuffer, position: number, length: number): void {
   const { startPosition, storedStartPosition = startPosition, termBufferLength, initialTermId } = recording;
   const bits = LogBufferDescriptor.positionBitsToShift(termBufferLength);
+  const stride = Math.min(termBufferLength, MAX_PADDING_LENGTH);
   buffer.u8.fill(0xff, 0, length);
   for (let at = storedStartPosition; at < position + length; ) {
     const termOffset = at % termBufferLength;
-    const end = Math.min(startPosition, at - termOffset + termBufferLength);
+    const end = Math.min(startPosition, at - (at % stride) + stride);
     if (at >= position) {
       const versionFlagsAndType = (FrameDescriptor.UNFRAGMENTED << 8) | (HeaderFlyweight.HDR_TYPE_PAD << 16);
       const termId = LogBufferDescriptor.computeTermIdFromPosition(at, bits, initialTermId);
