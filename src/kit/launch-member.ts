@@ -35,13 +35,16 @@ import {
   memberCountFile,
   outlineOf,
   readMemberCount,
+  readServiceNote,
   type StopSignal,
   thisThread,
   writeMemberCount,
   writeServiceNote,
 } from './host/mod.ts';
+import { type ReleasePolicy, releaseStoreOf } from './member-releases.ts';
 import { checkSecurity } from './member-security.ts';
 import { endpointsOf, type MemberAddress, PORTS_OF_MEMBER, parseMembers } from './members.ts';
+import { keepRelease, loadRelease, readRelease } from './release/mod.ts';
 import { chooseClusterMembers } from './restored-members.ts';
 import { retentionOf } from './retention.ts';
 import { RunningCall, readInterruptedCall } from './running-call.ts';
@@ -183,7 +186,7 @@ export interface ServedMember extends AsyncDisposable {
 }
 
 /** Starts a member; see `serve`. */
-export async function launchMember(service: Service, options: ServeOptions): Promise<ServedMember> {
+export async function launchMember(given: Service | string | URL, options: ServeOptions): Promise<ServedMember> {
   const { member, timeouts = 'local-network' } = options;
   if (thisThread.isLoadingService) {
     throw new AeronError(
@@ -192,11 +195,12 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
     );
   }
   checkNames('serve', options, OPTIONS);
+  const { service, release, program } = programOf(given, options);
   if (typeof service.state !== 'function' || typeof options.dir !== 'string') {
     throw new AeronError(
       'CONFIGURATION',
       typeof options.dir === 'string'
-        ? 'the first parameter of serve must be a service created by defineService'
+        ? 'the first parameter of serve must be a service created by defineService, or the path of a release'
         : `option dir = ${options.dir} must be the directory for the data of the service, such as 'data'`,
     );
   }
@@ -213,7 +217,7 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
   const log = { logger: options.logger, logFormat: options.logFormat, service: service.name };
   const warn = warnTo(newLog(logTargetOf({ ...log, member }, environment), clock));
   const platform = withProperties(defaultPlatform(), new Map(), warn);
-  const credentials = checkSecurity(options, platform);
+  const credentials = checkSecurity({ ...options, module: program }, platform);
   const startWorker = prepareMemberWorker(options, warn);
   const directory = absolutePath(platform, `${options.dir}/${service.name}-${member}`);
   const aeronDirectoryName =
@@ -230,14 +234,29 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
     const { clusterDir, archiveDir } = files;
     const clusterMembers = chooseClusterMembers(files, addresses, member);
     checkMemberCount(files, addresses.length, platform);
-    let module = options.module === undefined ? undefined : moduleUrl(options.module);
+    let module = release === undefined ? program : moduleUrl(keepRelease(release, directory, platform.files));
     const stopSignal = new Int32Array(new SharedArrayBuffer(4));
-    const place = { addresses, address, clusterMembers, files, aeronDirectoryName, stopSignal };
+    const place = {
+      addresses,
+      address,
+      clusterMembers,
+      files,
+      aeronDirectoryName,
+      stopSignal,
+      policy: { credentials, program },
+    };
     const running = newRunningHandler();
     const launch = async (): Promise<ClusterNode> => {
+      // Tools still need the earlier module for the log before the first release.
+      const code = release === undefined ? { module } : { module: undefined, ...readServiceNote(directory, platform) };
       writeServiceNote(
         directory,
-        { name: service.name, module, determinismGuard: options.determinismGuard ?? true },
+        {
+          ...code,
+          name: service.name,
+          determinismGuard: options.determinismGuard ?? true,
+          isUnsecured: credentials === undefined,
+        },
         platform,
       );
       // Left by a process that was killed. No running process uses this directory, as it would also hold the ports.
@@ -291,6 +310,19 @@ export async function launchMember(service: Service, options: ServeOptions): Pro
     leaveDirectory();
     throw error;
   }
+}
+
+/** @throws AeronError CONFIGURATION, MISSING_RELEASE, INVALID_RELEASE, RELEASE_LOAD_FAILED */
+function programOf(given: Service | string | URL, { module }: ServeOptions) {
+  if (typeof given !== 'string' && !(given instanceof URL)) {
+    return { service: given, program: module === undefined ? undefined : moduleUrl(module) };
+  }
+  if (module !== undefined) {
+    throw new AeronError('CONFIGURATION', `option module = ${module} has no use with the release ${given}; remove it`);
+  }
+  const program = moduleUrl(given);
+  const release = readRelease(program, defaultPlatform().files);
+  return { service: loadRelease(release), release, program };
 }
 
 /**
@@ -347,6 +379,7 @@ interface Place {
   readonly files: MemberDirectory;
   readonly module: string | undefined;
   readonly stopSignal: StopSignal;
+  readonly policy: ReleasePolicy;
   readonly aeronDirectoryName: string;
 }
 
@@ -372,6 +405,7 @@ function nodeOptions(
     aeronDirectoryName,
     module,
     stopSignal,
+    policy,
   }: Place,
   running: RunningHandler,
 ): ClusterNodeOptions {
@@ -388,6 +422,7 @@ function nodeOptions(
   const thread = {
     outline: outlineOf(service as AnyService),
     options: { ...options, ...retained?.host },
+    policy,
     running,
     archiveDir,
     clusterDir,
@@ -469,12 +504,13 @@ function serviceOf(
   thread: MemberThread,
 ): ClusterNodeOptions['services'][number] {
   if (module === undefined) {
-    const observers = [new RunningCall(service as AnyService, thread.options.directory!)];
+    const observers = [new RunningCall(thread.options.directory!)];
     return {
       clusteredService: new KitService(service as AnyService, ingressEndpoints, undefined, {
         ...thread.options,
         heap,
         observers,
+        releases: releaseStoreOf({ ...thread.policy }),
       }),
     };
   }

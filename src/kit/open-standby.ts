@@ -9,6 +9,7 @@ import { Wait } from '../client/internal.ts';
 import { MemberDirectory } from '../cluster/files/mod.ts';
 import { type LogOptions, launchStandbyIn, moduleUrl, ServiceCopy, watchStandby } from '../launch/internal.ts';
 import { defaultPlatform } from '../platform/mod.ts';
+import { findCredentials } from '../protocol/internal.ts';
 import { CopyQueries } from './copy-queries.ts';
 import { CopyTopics } from './copy-topics.ts';
 import { copyWatches } from './copy-watches.ts';
@@ -110,7 +111,10 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
         moduleUrl(module),
         name,
         [],
-        { outline: { ...outlineOf(service as AnyService), logicHash: undefined } },
+        {
+          outline: { ...outlineOf(service as AnyService), logicHash: undefined },
+          policy: { credentials: options.credentials },
+        },
       ],
       determinismGuard: true,
       appVersion: appVersionOf(service),
@@ -130,7 +134,8 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     { driver: { credentials }, standby },
     { log, inThisThread: credentialsSupplier !== undefined },
   );
-  writeServiceNote(directory, { name, module: moduleUrl(module), determinismGuard: true }, platform);
+  const isUnsecured = findCredentials(credentials, platform) === undefined;
+  writeServiceNote(directory, { name, module: moduleUrl(module), determinismGuard: true, isUnsecured }, platform);
   const watch = await watchStandby({ ...standby, aeronDirectoryName: node.aeronDirectoryName });
   let copyNumber = 0;
   const openCopy = () => {

@@ -2,7 +2,8 @@ import { MemberDirectory } from '../cluster/files/mod.ts';
 import { defaultPlatform, type MappedFile, type Platform } from '../platform/mod.ts';
 import { type AnyService, versionsOf } from './definition/mod.ts';
 import { hashOf } from './encoding/mod.ts';
-import { type CallObserver, placeOf } from './host/mod.ts';
+import { isHandlerTitle } from './handler-watch.ts';
+import { type CallObserver, handlersOf, placeOf } from './host/mod.ts';
 
 /*
  * The file `running-call` has the last command or timer that the member has begun, as five doubles:
@@ -33,11 +34,12 @@ export interface InterruptedCall {
 export class RunningCall implements CallObserver {
   #file: MappedFile | undefined;
   #fields: Float64Array;
-  readonly #hashes: ReadonlyMap<string, number>;
+  /** By title; 0 for what cannot be skipped. */
+  readonly #hashes = new Map<string, number>();
   readonly #boot: number;
   #isRecorded = false;
 
-  constructor(service: AnyService, directory: string, { files, processes } = defaultPlatform()) {
+  constructor(directory: string, { files, processes } = defaultPlatform()) {
     const path = new MemberDirectory(files, directory).path('running-call');
     if (!files.exists(path) || files.readWhole(path).length !== LENGTH) {
       files.writeWhole(path, new Uint8Array(LENGTH));
@@ -45,22 +47,27 @@ export class RunningCall implements CallObserver {
     const file = files.map(path);
     this.#file = file;
     this.#fields = new Float64Array(file.arrayBuffer, file.byteOffset, FIELDS);
-    this.#hashes = new Map(titlesOf(service).map((title) => [title, hashOf(title, 0)]));
     this.#boot = hashOf(processes.bootId, 0);
   }
 
   onBegin(title: string, _input: unknown, position: number, run: number): void {
     const fields = this.#fields;
-    const hash = this.#hashes.get(title);
+    const hash = this.#hashes.get(title) ?? this.#add(title);
     const order = position - fields[POSITION]! || run - fields[RUN]!;
-    this.#isRecorded = hash !== undefined && (order > 0 || (order === 0 && fields[ATTEMPTS]! > 0));
+    this.#isRecorded = hash !== 0 && (order > 0 || (order === 0 && fields[ATTEMPTS]! > 0));
     if (this.#isRecorded) {
       fields[RUN] = run;
       fields[POSITION] = position;
-      fields[TITLE] = hash!;
+      fields[TITLE] = hash;
       fields[BOOT] = this.#boot;
       fields[ATTEMPTS] = order > 0 ? 1 : fields[ATTEMPTS]! + 1;
     }
+  }
+
+  #add(title: string): number {
+    const hash = isHandlerTitle(title) && !title.startsWith('query') ? hashOf(title, 0) : 0;
+    this.#hashes.set(title, hash);
+    return hash;
   }
 
   close(): void {
@@ -88,15 +95,9 @@ export function readInterruptedCall(
   }
   const fields = new Float64Array(new Uint8Array(bytes).buffer);
   const attempts = fields[ATTEMPTS]!;
-  const title = titlesOf(service).find((each) => hashOf(each, 0) === fields[TITLE]);
-  return attempts > 0 && title !== undefined && fields[BOOT] === hashOf(processes.bootId, 0)
+  const handlers = versionsOf(service).flatMap(handlersOf);
+  const title = handlers.find((each) => hashOf(each.title, 0) === fields[TITLE])?.title ?? 'a handler';
+  return attempts > 0 && fields[BOOT] === hashOf(processes.bootId, 0)
     ? { title: `${title} of service '${service.name}'`, place: placeOf(fields[POSITION]!, fields[RUN]!), attempts }
     : undefined;
-}
-
-function titlesOf(service: AnyService): string[] {
-  return versionsOf(service).flatMap(({ commands, timers }) => [
-    ...Object.keys(commands).map((name) => `command '${name}'`),
-    ...Object.keys(timers).map((name) => `timer '${name}'`),
-  ]);
 }

@@ -12,6 +12,9 @@ import type { ServedMember, ServeOptions } from './launch-member.ts';
  *     });
  *     await member.closed;
  *
+ * In place of the definition and `module`, pass the path of a release from `aeron build`. The cluster then keeps the code that
+ * wrote its log: see docs/operate/releases.md.
+ *
  * A single member is a valid cluster: `members: ['localhost:9000']`. SIGTERM and SIGINT shut the member down
  * gracefully. After a crash, start it again, and it recovers from its files.
  *
@@ -22,7 +25,7 @@ import type { ServedMember, ServeOptions } from './launch-member.ts';
  *   this machine, ACTIVE_MARK_FILE when another process runs the same member, STORAGE_SPACE; and as `ClusterNode.launch`
  */
 export async function serve<Defined extends Service>(
-  service: Defined,
+  service: Defined | string | URL,
   options: Omit<ServeOptions, 'effects'> & { readonly effects?: NoInfer<Partial<EffectsOf<Defined>>> },
 ): Promise<ServedMember> {
   const { launchMember } = await import('./launch-member.ts');

@@ -11,16 +11,21 @@ import {
   type ServiceThread,
 } from './host/mod.ts';
 import { type LoadedCode, loadedCode } from './loaded-code.ts';
+import { type ReleasePolicy, releaseStoreOf } from './member-releases.ts';
+import { isReleaseFile, loadRelease, readRelease } from './release/mod.ts';
 import { RunningCall } from './running-call.ts';
 import { serviceModuleOf } from './service-module.ts';
 
 const ORIGIN = 'option module =';
+/** Copies run with a low priority. */
+const LOAD_TIMEOUT_MS = 120_000;
 
 /** The data that the worker thread of a member receives, besides its service. */
 export interface MemberThread {
   /** The definition that was given to `serve`. */
   readonly outline: Outline;
-  readonly options: Omit<HostOptions, 'observers' | 'viewer'>;
+  readonly options: Omit<HostOptions, 'observers' | 'viewer' | 'releases'>;
+  readonly policy?: ReleasePolicy;
   /** Shared memory that tells the launching thread which handler is running. */
   readonly running: RunningHandler;
   readonly archiveDir: string;
@@ -33,12 +38,13 @@ export interface MemberThread {
 interface CopyThread {
   readonly outline?: Outline;
   readonly options?: MemberThread['options'];
-  readonly code?: LoadedCode;
+  readonly code?: LoadedCode | undefined;
+  readonly policy?: ReleasePolicy;
 }
 
 /**
  * Loads the module of a definition in a worker thread, and creates its service.
- * @param module the URL of a module that exports the service
+ * @param module the URL of a module that exports the service, or of a release
  * @param ingressEndpoints as for `KitService`
  * @param thread given by `serve`, and to copies
  * @throws AeronError CONFIGURATION, COPY_DIFFERS
@@ -49,38 +55,53 @@ export default async function loadKitService(
   ingressEndpoints: readonly string[] = [],
   thread?: MemberThread | CopyThread,
 ): Promise<KitService> {
+  const { files } = defaultPlatform();
+  const release = isReleaseFile(module) ? readRelease(module, files) : undefined;
+  const released = release && loadRelease(release, LOAD_TIMEOUT_MS);
+  const policy = { program: module, ...thread?.policy };
+  const releases = releaseStoreOf(policy, ingressEndpoints.length > 0 ? release : undefined);
   if (thread === undefined || !('running' in thread)) {
-    const found = await (thread?.code === undefined
-      ? loadDefinition(module, name, ORIGIN, thread?.outline)
-      : loadSameCode(module, name!, thread.outline!, thread.code));
-    return new KitService(found, ingressEndpoints, undefined, { verifies: 'replay', ...thread?.options });
+    const found =
+      released ??
+      (await (thread?.code === undefined
+        ? loadDefinition(module, name, ORIGIN, thread?.outline)
+        : loadSameCode(module, name!, thread.outline!, thread.code)));
+    return new KitService(found, ingressEndpoints, undefined, { verifies: 'replay', ...thread?.options, releases });
   }
   const { outline, options, running, archiveDir, clusterDir, containerOptions } = thread;
-  const { files } = defaultPlatform();
-  const found = await loadDefinition(module, name, ORIGIN, outline);
+  const found = released ?? (await loadDefinition(module, name, ORIGIN, outline));
   const copied: CopyThread = {
     outline,
-    code: loadedCode(found, module, files),
+    policy: { ...policy, program: module },
+    code: released ? undefined : loadedCode(found, module, files),
     options: { verifies: 'copy', directory: options.directory },
   };
-  const service = {
+  // The queries of a release are immutable, so it no longer matters whether the module has changed.
+  const service = () => ({
     ...serviceModuleOf(module, name),
-    serviceArguments: [module, name, [], copied],
+    serviceArguments: [
+      module,
+      name,
+      [],
+      kit.core.releases.active ? { policy: copied.policy, options: copied.options } : copied,
+    ],
     ...containerOptions,
     clusterDir,
-  };
+  });
   const copies: ServiceThread = {
     runWithin,
-    openCopy: (isBackground) => new ServiceCopy({ service, archiveDir, clusterDir }, isBackground),
+    openCopy: (isBackground) => new ServiceCopy({ service: service(), archiveDir, clusterDir }, isBackground),
     get hasRoomForCopy() {
       return heap.hasRoomForCopy;
     },
     heap,
   };
-  return new KitService(found, ingressEndpoints, copies, {
+  const kit: KitService = new KitService(found, ingressEndpoints, copies, {
     ...options,
-    observers: [runningObserver(found, running), new RunningCall(found, options.directory!)],
+    releases,
+    observers: [runningObserver(running), new RunningCall(options.directory!)],
   });
+  return kit;
 }
 
 async function loadSameCode(module: string, name: string, outline: Outline, ofMember: LoadedCode) {

@@ -6,6 +6,8 @@ import { type Members, parseMemberEndpoints } from '../cluster/protocol/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
 import { ClusterHealth, type Health } from './cluster-health.ts';
 import { type AdminOptions, openConnection, parseAddresses } from './connection.ts';
+import { type ReleaseInfo, type RollbackOptions, releasesWith, rollBackWith, type SwitchResult } from './deploy.ts';
+import { type DeployOptions, type DeployResult, deploy, SWITCH_OPTIONS, withClient } from './reviewed-deploy.ts';
 import { type RolloutOptions, rollOut } from './rollout.ts';
 import { type BackupOptions, type BackupResult, backUp, backUpToFile, type TakenBackup } from './take-backup.ts';
 
@@ -109,6 +111,27 @@ export class ClusterAdmin {
   /** Restarts the members of a kit service one at a time, followers first. @throws AeronError ROLLOUT_STOPPED */
   rollout(options: RolloutOptions): Promise<void> {
     return rollOut(this.#options, options);
+  }
+
+  /**
+   * Sends a release to a secured cluster, tries it on a copy of the state, and switches all members to it at one log position.
+   * @param release the path or the contents of a file from `buildRelease`
+   * @throws AeronError DEPLOY_REFUSED, DEPLOY_IN_PROGRESS, DEPLOY_INTERRUPTED, INVALID_RELEASE, RELEASE_LOAD_FAILED, STATE_MISMATCH,
+   *   UPGRADE_FAILED, WRONG_SERVICE, after all of which the previous code keeps serving
+   */
+  deploy(release: string | URL | Uint8Array, options: DeployOptions = {}): Promise<DeployResult> {
+    return deploy(this.#options, release, options);
+  }
+
+  /** Switches back to an earlier release, if the state still fits it. @throws AeronError MISSING_RELEASE; as `deploy` */
+  async rollback(options: RollbackOptions = {}): Promise<SwitchResult> {
+    checkNames('rollback', options, { ...SWITCH_OPTIONS, to: true });
+    return withClient(this.#options, (client) => rollBackWith(client, options));
+  }
+
+  /** Lists the last 100 switches to a release, newest first. */
+  releases(): Promise<ReleaseInfo[]> {
+    return withClient(this.#options, releasesWith);
   }
 
   async #change(change: ChangeRequest, { onProgress = () => {} }: ChangeOptions = {}): Promise<string> {

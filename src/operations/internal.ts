@@ -1,8 +1,11 @@
+export { packageRootOf } from './build-release.ts';
 export { ClusterHealth } from './cluster-health.ts';
 export { parseAddresses } from './connection.ts';
 export { CredentialFolder } from './credential-folder.ts';
+export { deployWith } from './deploy.ts';
 export { manageEffects } from './manage-effects.ts';
 export * from './mod.ts';
 export { RestartSteps } from './restart-steps.ts';
+export { runEsbuild } from './run-esbuild.ts';
 export { definitionIn, kitServiceIn, serviceOf } from './service-module.ts';
 export { skipCall } from './skip-call.ts';

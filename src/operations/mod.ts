@@ -11,10 +11,13 @@
  * @module aeron-ts/admin
  */
 export type { BackupInfo } from './backup-folder.ts';
+export { type BuildOptions, type BuiltRelease, buildRelease } from './build-release.ts';
 export { type ChangeOptions, ClusterAdmin, type ClusterStatus } from './cluster-admin.ts';
 export type { Health } from './cluster-health.ts';
 export type { AdminOptions } from './connection.ts';
+export type { ReleaseInfo, RollbackOptions, SwitchOptions, SwitchResult } from './deploy.ts';
 export { type RecoverOptions, type RecoverResult, recover } from './recover.ts';
 export { type RestoreOptions, type RestoreResult, restore } from './restore.ts';
+export type { DeployOptions, DeployResult } from './reviewed-deploy.ts';
 export type { RolloutOptions } from './rollout.ts';
 export type { BackupOptions, BackupResult, TakenBackup } from './take-backup.ts';

@@ -1,13 +1,16 @@
-import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { cpSync, createReadStream, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { Members } from '../cluster/protocol/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
-import { readMemberCount, writeMemberCount } from '../kit/host/mod.ts';
+import { StoredReleases } from '../kit/history/mod.ts';
+import { readMemberCount, readServiceNote, writeMemberCount } from '../kit/host/mod.ts';
+import { keepRelease } from '../kit/release/mod.ts';
 import { replayInProcess } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
-import { copyState, readState, type SavedState, serviceIn, withWholeLog, writeMember } from './backup/mod.ts';
+import { MemberFiles } from '../replay/mod.ts';
+import { copyState, readState, type SavedState, serviceIn, syncTree, withWholeLog, writeMember } from './backup/mod.ts';
 import { unpack } from './backup-file.ts';
 import { backupAt, backupsIn, fillFolder, sideFiles, withTemporaryDirectory } from './backup-folder.ts';
 import { checkOneTimeline, identityAt } from './log-identity.ts';
@@ -40,6 +43,8 @@ export interface RestoreResult {
   readonly source: string;
   /** The name of the kit service, if there is a snapshot. */
   readonly service: string | undefined;
+  /** The path of the active release, which was extracted from the backup and has not been run. Pass it to `serve`. */
+  readonly release?: string;
   /** The position of the snapshot; 0 without one. */
   readonly startPosition: number;
   /** The end and the time of the last entry. */
@@ -111,9 +116,39 @@ export async function restoreFrom(
     const members = membersOf(state, options.memberCount);
     const setAside = to === undefined ? [] : await createMember(state, to, members, isCut ? [directory] : diverged);
     const isStandby = state.directory.has('followed-members');
-    return { source, service: serviceIn(state), startPosition, position, timeMs, isStandby, ...members, setAside };
+    return {
+      source,
+      service: serviceIn(state),
+      startPosition,
+      position,
+      timeMs,
+      isStandby,
+      ...members,
+      setAside,
+      ...(to !== undefined && extractReleases(directory, to)),
+    };
   } finally {
     state.files.close();
+  }
+}
+
+/** Puts the code on the disk of the new member, so that it needs neither the source nor credentials. */
+function extractReleases(from: string, to: string): Pick<RestoreResult, 'release'> {
+  const platform = nativePlatform();
+  if (existsSync(join(from, 'releases'))) {
+    cpSync(join(from, 'releases'), join(to, 'releases'), { recursive: true });
+    syncTree(platform.files, join(to, 'releases'));
+  }
+  const member = new MemberFiles(platform, to);
+  try {
+    const { active, files } = new StoredReleases(member);
+    for (const release of readServiceNote(from, platform)?.isUnsecured ? [] : files.values()) {
+      keepRelease(release, to, platform.files);
+    }
+    const release = join(to, 'releases', `${active}.release`);
+    return existsSync(release) ? { release } : {};
+  } finally {
+    member.close();
   }
 }
 

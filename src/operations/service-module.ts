@@ -1,25 +1,39 @@
 import { firstNewest } from '../kit/definition/mod.ts';
 import { type Service, serviceModuleOf } from '../kit/mod.ts';
+import { isReleaseFile, loadRelease, readRelease } from '../kit/release/mod.ts';
 import { moduleUrl, type ServiceModule } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
 
-/** Loads the service that a module exports, which may be one of `defineService`. */
-export async function serviceOf(path: string): Promise<ServiceModule> {
+/**
+ * Loads the service that a module or a release exports, which may be one of `defineService`.
+ * @param standby set if the log comes from the network. Its code then runs only if there are credentials.
+ */
+export function serviceOf(
+  path: string,
+  standby?: { readonly credentials: string | undefined },
+): Promise<ServiceModule> {
+  return serviceWith(path, { policy: standby ?? { isTool: true } });
+}
+
+async function serviceWith(path: string, thread: object): Promise<ServiceModule> {
   const url = moduleUrl(path);
   const definition = await definitionIn(path);
-  return definition === undefined ? { serviceModule: url } : serviceModuleOf(url, definition.name);
+  return definition === undefined
+    ? { serviceModule: url }
+    : { ...serviceModuleOf(url, definition.name), serviceArguments: [url, definition.name, [], thread] };
 }
 
 /** As `serviceOf`, but a kit service terminates if it contradicts the leader's digests in the log. */
-export async function verifyingServiceOf(path: string): Promise<ServiceModule> {
-  const service = await serviceOf(path);
-  return service.serviceArguments === undefined
-    ? service
-    : { ...service, serviceArguments: [...service.serviceArguments, { options: { verifies: 'backup' } }] };
+export function verifyingServiceOf(path: string): Promise<ServiceModule> {
+  return serviceWith(path, { policy: { isTool: true }, options: { verifies: 'backup' } });
 }
 
 /** Returns the service of aeron-ts/kit that a module without a default export has; undefined if there is none. */
 export async function definitionIn(path: string): Promise<Service | undefined> {
+  if (isReleaseFile(path)) {
+    return loadRelease(readRelease(path, nativePlatform().files));
+  }
   const exports: Readonly<Record<string, Service | undefined>> = await import(moduleUrl(path)).catch((error: Error) => {
     throw new AeronError('CONFIGURATION', `--service ${path} cannot be loaded: ${error.message}`);
   });

@@ -34,7 +34,7 @@ it('A handler that does not return is reported by another thread', () => {
     commands: { quick() {}, think() {} },
   }) as unknown as AnyService;
   const running = newRunningHandler();
-  const observer = runningObserver(service, running);
+  const observer = runningObserver(running);
   const run = (name: string, seconds = 0) => {
     observer.onBegin?.(`command '${name}'`, undefined, 8352, 3);
     pass(seconds);

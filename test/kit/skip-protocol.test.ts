@@ -25,7 +25,7 @@ describe('Skipping a call', () => {
   it('is offered only for a command that the member has never completed', (context) => {
     const directory = newDirectory(context);
     const exitIn = (completed: readonly number[], position: number, title = "command 'sell'") => {
-      const running = new RunningCall(shop, directory.root, platform);
+      const running = new RunningCall(directory.root, platform);
       for (const each of completed) {
         running.onBegin("command 'sell'", undefined, each, 0);
         running.onEnd();

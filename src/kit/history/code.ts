@@ -1,15 +1,25 @@
 import { AeronError, type Platform } from '../../platform/mod.ts';
 import { moduleUrl } from '../../threads/mod.ts';
-import { type AnyService, versionsOf } from '../definition/mod.ts';
+import { type AnyService, defineService, versionsOf } from '../definition/mod.ts';
 import { hashOfModule, loadDefinition, readServiceNote } from '../host/mod.ts';
+import { isReleaseFile, loadRelease, ReleaseStore, readRelease } from '../release/mod.ts';
+import { MemberLog } from './member-log.ts';
 import type { Source } from './results.ts';
+import { StoredReleases } from './stored-releases.ts';
 import { Values } from './values.ts';
+
+/** Replays run with a low priority. */
+const LOAD_MS = 120_000;
 
 /** A version of a service, loaded into this thread. */
 export interface Code {
   readonly service: AnyService;
   /** The URL of its module. */
   readonly module: string;
+  /** Missing in code that stays in use when the log switches to a release. */
+  readonly releases?: ReleaseStore | undefined;
+  /** Set if `service` is a placeholder for the code before the first release: the error for log that needs that code. */
+  readonly absence?: AeronError;
   /** Whether the member ran it with the determinism guard, which makes some handlers fail. */
   readonly determinismGuard: boolean;
   /** Reads its values as the question has asked for. */
@@ -23,8 +33,67 @@ export function moduleOf({ directory, module }: Source, platform: Platform): str
   return module === undefined ? readServiceNote(directory, platform)?.module : moduleUrl(module);
 }
 
-/** @throws AeronError CONFIGURATION */
-export async function loadCode(source: Source, platform: Platform): Promise<Code> {
+/** Returns the hash of the release that is active at the end of a log. Runs no code. */
+export function releaseIn(directory: string, platform: Platform): string | undefined {
+  using log = new MemberLog(platform, directory);
+  return storedIn(log)?.active;
+}
+
+/** A replay reports damage better, and may not need the damaged part. */
+function storedIn(log: MemberLog): StoredReleases | undefined {
+  try {
+    return new StoredReleases(log.files, log.last.position);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Loads the code that wrote a log: its releases, and the module for the entries before them.
+ * @throws AeronError CONFIGURATION; as `ReleaseStore.load`
+ */
+export async function loadCode(source: Source, log: MemberLog): Promise<Code> {
+  const { platform, directory } = log;
+  const note = readServiceNote(directory, platform);
+  const values = new Values([], source.withData);
+  const releases = new ReleaseStore(platform.files, {
+    program: moduleOf(source, platform),
+    trustsLog: () => !note?.isUnsecured,
+    onLoad: (service) => values.add(service),
+  });
+  const stored = storedIn(log);
+  // What the latest release hides is hidden in earlier calls too.
+  const latest =
+    stored?.active && releases.load(stored.active, stored.files.get(stored.active)?.bytes, directory, LOAD_MS);
+  try {
+    const code = await loadModule(source, platform);
+    values.add(code.values);
+    const warnings = code.warnings.map((each) => (latest ? `For calls before the first release: ${each}` : each));
+    return { ...code, values, releases, warnings };
+  } catch (error) {
+    if (!latest || source.module !== undefined) {
+      throw error;
+    }
+    const service = defineService({ name: latest.name, state: () => ({}), commands: {} }) as AnyService;
+    const absence = new AeronError(
+      'OTHER_VERSION',
+      `this part of the log is from before the first release of service '${latest.name}'; give the module that wrote it with --service`,
+      { cause: error },
+    );
+    return {
+      service,
+      module: '',
+      determinismGuard: note?.determinismGuard ?? true,
+      values,
+      releases,
+      absence,
+      warnings: [],
+    };
+  }
+}
+
+/** Loads one module or release. @throws AeronError CONFIGURATION */
+export async function loadModule(source: Source, platform: Platform): Promise<Code> {
   const module = moduleOf(source, platform);
   if (module === undefined) {
     throw new AeronError(
@@ -37,7 +106,9 @@ export async function loadCode(source: Source, platform: Platform): Promise<Code
   const note = readServiceNote(source.directory, platform);
   const origin =
     source.module === undefined ? `the module of ${source.directory} (--service names another),` : 'module';
-  const service = await loadDefinition(module, note?.name, origin);
+  const service = isReleaseFile(module)
+    ? loadRelease(readRelease(module, platform.files), LOAD_MS)
+    : await loadDefinition(module, note?.name, origin);
   const isChanged =
     module === note?.module && note.moduleHash !== undefined && note.moduleHash !== hashOfModule(module, platform);
   const warning =

@@ -1,6 +1,6 @@
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { type Report, serveTasks } from '../../threads/mod.ts';
-import { loadCode } from './code.ts';
+import { loadCode, loadModule } from './code.ts';
 import { CallSearch, findCall } from './find-calls.ts';
 import { MemberLog } from './member-log.ts';
 import type {
@@ -22,22 +22,22 @@ let reader: StateReader | undefined;
 const tasks = {
   async history([source, options]: readonly [Source, HistoryOptions], report: Report<HistoryProgress>) {
     using log = new MemberLog(platform, source.directory);
-    return new CallSearch(log, await loadCode(source, platform), options, report).run();
+    return new CallSearch(log, await loadCode(source, log), options, report).run();
   },
   async call([source, id]: readonly [Source, string], report: Report<Progress>) {
     using log = new MemberLog(platform, source.directory);
-    return findCall(log, await loadCode(source, platform), id, report);
+    return findCall(log, await loadCode(source, log), id, report);
   },
   async whatIf([source, options]: readonly [Source, WhatIfOptions], report: Report<WhatIfProgress>) {
     using log = new MemberLog(platform, source.directory);
-    const original = await loadCode(source, platform);
-    const other = await loadCode({ ...source, module: options.other }, platform);
+    const original = await loadCode(source, log);
+    const other = await loadModule({ ...source, module: options.other }, platform);
     return compareVersions(log, [original, other], options, report);
   },
   async open([source, when]: readonly [Source, When | undefined], report: Report<Progress>) {
     using log = new MemberLog(platform, source.directory);
     const at = log.momentAt(when);
-    const code = await loadCode(source, platform);
+    const code = await loadCode(source, log);
     reader = new StateReader(log, code, at, report);
     return { at, warnings: [...code.warnings, ...log.warningsAbout(at)] };
   },

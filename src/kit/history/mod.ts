@@ -25,8 +25,9 @@
  *
  * `messagesOf` (messages.ts, sbe-message.ts) lists the messages of any clustered service, without its code.
  */
-export { moduleOf } from './code.ts';
+export { moduleOf, releaseIn } from './code.ts';
 export { callAt, historyOf, openState, type StateView, type Watch, whatIf } from './history.ts';
 export { type MessageOptions, messagesOf } from './messages.ts';
 export { parsePath } from './path.ts';
 export type * from './results.ts';
+export { StoredReleases } from './stored-releases.ts';

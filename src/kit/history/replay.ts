@@ -1,4 +1,5 @@
 import { MIB } from '../../agrona/internal.ts';
+import { timestampMs } from '../../cluster/files/mod.ts';
 import type { ClusteredService } from '../../cluster/service/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { LogCopy } from '../../replay/mod.ts';
@@ -29,7 +30,10 @@ export class Replay implements Disposable {
     this.service = service;
     const clusteredService: ClusteredService = {
       onStart: (cluster, image) => service.onStart(cluster, image),
-      onNewLeadershipTermEvent: (term) => service.kit.onNewLeadershipTermEvent(term),
+      onNewLeadershipTermEvent: (term) => {
+        service.kit.onNewLeadershipTermEvent(term);
+        this.second?.kit.core.releases.onTerm(timestampMs(term.timestamp));
+      },
       onSessionMessage: (session, timestamp, buffer, offset, length) => {
         service.onSessionMessage(session, timestamp, buffer, offset, length);
         this.second?.onSessionMessage(session, timestamp, buffer, offset, length);

@@ -79,12 +79,21 @@ export function keyIn(container: unknown, key: unknown): unknown {
 export class Values {
   /** Whether values are shown with their data, besides their text. */
   readonly withData: boolean;
-  readonly #service: Pick<AnyService, 'hidden'>;
+  #service: Pick<AnyService, 'hidden'>;
 
   /** @param services the versions of a service; what one of them hides is hidden */
   constructor(services: ReadonlyArray<Partial<Pick<AnyService, 'hidden'>>> = [], withData = false) {
     this.#service = { hidden: services.flatMap(({ hidden = [] }) => hidden) };
     this.withData = withData;
+  }
+
+  /** Also hides what a release hides. */
+  add({ hidden }: Pick<AnyService, 'hidden'>): void {
+    this.#service = { hidden: [...new Set([...this.#service.hidden, ...hidden])] };
+  }
+
+  get hidden(): readonly string[] {
+    return this.#service.hidden;
   }
 
   /** Returns the child under a key; NO_VALUE if there is none. The child for an element of a Set is `true`. */

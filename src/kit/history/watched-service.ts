@@ -8,12 +8,14 @@ import type { Caller } from '../definition/mod.ts';
 import { type CallBatch, decode, type LogFormat } from '../encoding/mod.ts';
 import {
   type CallObserver,
+  continueIn,
   decodeMessage,
   decodeSnapshot,
   encodeSnapshot,
   isResult,
   KitService,
   type OutcomeList,
+  RELEASE_CALL,
   type SnapshotHeader,
   type Timer,
 } from '../host/mod.ts';
@@ -60,7 +62,11 @@ export class WatchedService implements CallObserver {
   };
 
   constructor(code: Code) {
-    this.kit = new KitService(code.service, [], undefined, { observers: [this], viewer: this });
+    this.kit = new KitService(code.service, [], undefined, {
+      observers: [this],
+      viewer: this,
+      releases: code.releases,
+    });
     this.#code = code;
   }
 
@@ -89,11 +95,17 @@ export class WatchedService implements CallObserver {
     const header = {
       format: other.kit.format,
       service: name,
-      serviceVersion: Math.min(version, this.#code.service.version),
+      serviceVersion: Math.min(other.#isAbsent ? Infinity : version, this.#code.service.version),
     };
     this.#isOriginal = false;
     this.onStart(other.#cluster, undefined);
-    this.kit.upgrade.use(decodeSnapshot(this.#code.service, header, encodeSnapshot(other.kit.core), () => {}));
+    const core = decodeSnapshot(this.#code.service, header, encodeSnapshot(other.kit.core), () => {});
+    // A placeholder has no state to continue with.
+    this.kit.upgrade.use(other.#isAbsent ? continueIn(this.kit.core, core) : core);
+  }
+
+  get #isAbsent(): boolean {
+    return this.#code.absence !== undefined && this.kit.core.releases.active === undefined;
   }
 
   onSessionMessage(
@@ -117,9 +129,12 @@ export class WatchedService implements CallObserver {
     this.kit.onTimerEvent(correlationId, timestamp);
   }
 
-  onSnapshot(header: SnapshotHeader): void {
+  onSnapshot(header: SnapshotHeader, hasRelease: boolean): void {
+    if (!hasRelease && this.#code.absence !== undefined) {
+      throw this.#code.absence;
+    }
     const { name, version } = this.#code.service;
-    if (header.service === name && header.serviceVersion > version) {
+    if (!hasRelease && header.service === name && header.serviceVersion > version) {
       throw this.#otherVersion(header.serviceVersion);
     }
     this.snapshotVersion = header.serviceVersion;
@@ -136,7 +151,7 @@ export class WatchedService implements CallObserver {
   }
 
   onCommand(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void {
-    if (this.#isWanted()) {
+    if (this.#isWanted() && name !== RELEASE_CALL) {
       this.#inputs ??= inputsIn(this.#buffer.copyBytes(this.#offset, this.#length), this.kit.format);
       const inputs = this.#inputs;
       this.#report(name, caller, () => inputs(sequence), outcomes);
@@ -158,6 +173,9 @@ export class WatchedService implements CallObserver {
 
   /** Counts a call, and returns whether the watcher gets it. */
   #isWanted(): boolean {
+    if (this.#isAbsent) {
+      throw this.#code.absence;
+    }
     const version = this.#isOriginal ? this.kit.upgrade.otherVersion : undefined;
     if (version !== undefined) {
       throw this.#otherVersion(version);

@@ -1,5 +1,4 @@
 import type { Report } from '../../threads/mod.ts';
-import { versionsOf } from '../definition/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
 import { type AppliedCall, BRIEF, changeOf } from './applied-call.ts';
@@ -9,7 +8,7 @@ import type { MemberLog } from './member-log.ts';
 import { Replay } from './replay.ts';
 import type { CallDifference, Change, WhatIf, WhatIfOptions, WhatIfProgress } from './results.ts';
 import { SHORT } from './show-value.ts';
-import { Hidden, Values } from './values.ts';
+import { Hidden } from './values.ts';
 import { WatchedService } from './watched-service.ts';
 
 /** What a version has done in a call. */
@@ -32,8 +31,9 @@ export function compareVersions(
 ): WhatIf {
   const { limit = 100, answersOnly = false } = options;
   const { from, to, warnings } = log.resolve(options);
-  const values = new Values([original.service, other.service].flatMap(versionsOf), original.values.withData);
-  using replay = new Replay(log, { ...original, values }, from.position);
+  const { values } = original;
+  values.add(other.values);
+  using replay = new Replay(log, original, from.position);
   const start = replay.position;
   const calls: CallDifference[] = [];
   let reported = 0;

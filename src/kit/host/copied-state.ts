@@ -2,6 +2,7 @@ import { AeronError, messageOf, type Procedure } from '../../agrona/internal.ts'
 import type { CopiedState } from '../../cluster/service/mod.ts';
 import type { Proof } from './divergence/checks.ts';
 import type { Copy, CopyQuestion } from './leader/slow-queries.ts';
+import type { DeployFailure } from './machine/releases.ts';
 import type { SnapshotHeader } from './machine/snapshot.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
 import type { PageQuestion } from './machine/topics.ts';
@@ -15,14 +16,25 @@ export const PROOF = 'the proof';
 /** The question to a copy of a service whether it can migrate its state. It answers why not, or with undefined. */
 export const TRY_MIGRATION = 'try the migration';
 
-export type CopyRequest = typeof PROOF | typeof WHOLE_STATE | typeof TRY_MIGRATION | CopyQuestion | PageQuestion;
+/** The same question about the release of the pending deploy. */
+export const TRY_RELEASE = 'try the release';
+
+export type CopyRequest =
+  | typeof PROOF
+  | typeof TRY_RELEASE
+  | typeof WHOLE_STATE
+  | typeof TRY_MIGRATION
+  | CopyQuestion
+  | PageQuestion;
 export type AnswerTo<Asked> = Asked extends typeof WHOLE_STATE
   ? EncodedState
   : Asked extends typeof TRY_MIGRATION
     ? string | undefined
     : Asked extends typeof PROOF
       ? Proof
-      : Uint8Array;
+      : Asked extends typeof TRY_RELEASE
+        ? DeployFailure | undefined
+        : Uint8Array;
 
 /** The encoded state of a service, as in a snapshot. */
 export interface EncodedState {

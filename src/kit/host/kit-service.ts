@@ -12,7 +12,7 @@ import { guarded, unguarded } from '../../platform/guard/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { encode, type LogFormat, roughLength } from '../encoding/mod.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
-import { type AnswerTo, type CopyRequest, PROOF, TRY_MIGRATION, WHOLE_STATE } from './copied-state.ts';
+import { type AnswerTo, type CopyRequest, PROOF, TRY_MIGRATION, TRY_RELEASE, WHOLE_STATE } from './copied-state.ts';
 import { Checks, type VerificationOptions } from './divergence/checks.ts';
 import { KnownMembers } from './divergence/known-members.ts';
 import { GracefulStop, type StopSignal } from './graceful-stop.ts';
@@ -22,6 +22,7 @@ import { Leader } from './leader/leader.ts';
 import type { ServiceThread } from './leader/slow-queries.ts';
 import { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
 import type { LogEntry } from './machine/handler-context.ts';
+import { RELEASE_FORMAT } from './machine/releases.ts';
 import type { CallObserver, ServiceCore } from './machine/service-core.ts';
 import { readSkippedCalls } from './machine/skipped-calls.ts';
 import { encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
@@ -30,6 +31,8 @@ import { guardedPage } from './machine/topic-access.ts';
 import { readMemberCount, writeMemberCount } from './member-count.ts';
 import { checkedState, Snapshots } from './snapshots.ts';
 import { Statistics } from './statistics/statistics.ts';
+import { ReleaseCode } from './upgrade/release-code.ts';
+import type { ReleaseSource } from './upgrade/release-source.ts';
 import { Upgrade } from './upgrade/upgrade.ts';
 import { UpgradeDriver } from './upgrade/upgrade-driver.ts';
 
@@ -48,7 +51,9 @@ export interface HostOptions extends VerificationOptions {
   /** Set for a member that takes a snapshot at a graceful stop. */
   readonly stopSignal?: StopSignal;
   /** Set for a replay that shows history. It writes no file, and keeps its version at a switch to one that it lacks. */
-  readonly viewer?: { onSnapshot(header: SnapshotHeader): void };
+  readonly viewer?: { onSnapshot(header: SnapshotHeader, hasRelease: boolean): void };
+  /** Without it, the service refuses deploys, and cannot follow a switch to a release. */
+  readonly releases?: ReleaseSource | undefined;
 }
 
 /** Adapts a service of `defineService` to a clustered service, by routing the callbacks to the parts that `mod.ts` lists. */
@@ -91,7 +96,7 @@ export class KitService implements ClusteredService {
       this.doBackgroundWork = (nowNs) => {
         const workCount = this.#checks.poll(nowNs);
         this.#statistics?.poll(nowNs, this.core, this.#leader.followers);
-        this.#driver.version?.poll(nowNs);
+        this.#driver.poll(nowNs);
         this.#snapshots.poll();
         this.#stop?.poll(nowNs);
         this.#expiry?.poll(nowNs);
@@ -128,9 +133,9 @@ export class KitService implements ClusteredService {
       return;
     }
     const { header, bytes } = readSnapshot(snapshotImage, cluster.idleStrategy);
-    this.#options.viewer?.onSnapshot(header);
-    this.upgrade.restore(header, bytes);
+    this.upgrade.restore(header, bytes, (hasRelease) => this.#options.viewer?.onSnapshot(header, hasRelease));
     this.#noteFormat();
+    this.#driver.warnOfUnusedProgram();
     // In the pause of a switch, the cluster timer may have expired: it is set again at its end.
     this.#timerMs = this.upgrade.phase === 'paused' ? undefined : this.core.timers.nextDeadlineMs;
     if (!this.upgrade.isHashUnknown) {
@@ -167,7 +172,8 @@ export class KitService implements ClusteredService {
       this.#checks.beforeEntry(entry).expireTimers(entry);
       this.#conclude(entry);
     } else if (correlationId === timerIdOf(this.#cluster, CHECK_TIMER_ID)) {
-      const digest = this.#checks.take(entry, this.#driver.version?.next);
+      const digest = this.#checks.take(entry, this.#driver.version?.next, this.#driver.needsFormats(entry.nowMs));
+      this.core.releases.expire(entry.nowMs);
       this.#driver.version?.onCheck(entry.position);
       if (this.#checks.watch === undefined) {
         this.#driver.chooseVersion(digest, entry);
@@ -202,6 +208,7 @@ export class KitService implements ClusteredService {
 
   onNewLeadershipTermEvent({ appVersion, leaderMemberId, timestamp }: NewLeadershipTerm): void {
     this.upgrade.onTerm(appVersion);
+    this.core.releases.onTerm(this.#entry(timestamp).nowMs);
     this.#leader.onTerm();
     this.#checks.onTerm(leaderMemberId);
     this.#driver.format.onTerm();
@@ -224,6 +231,9 @@ export class KitService implements ClusteredService {
       const migrated = guarded('migrate', () => this.upgrade.switch.migrate(this.core))();
       return typeof migrated === 'string' ? migrated : undefined;
     }
+    if (asked === TRY_RELEASE) {
+      return guarded('migrate', () => this.upgrade.code.try(this.core))();
+    }
     if (asked === WHOLE_STATE) {
       return checkedState(this.core, this.replicated);
     }
@@ -244,7 +254,9 @@ export class KitService implements ClusteredService {
     const onBegin = nameHandlers(cluster, names);
     const all = [onBegin && { onBegin }, this.#statistics, ...(this.#options.observers ?? [])];
     const skipped = unguarded(() => readSkippedCalls(this.#directory, platform));
-    this.upgrade = new Upgrade(program, cluster, report, (core) => {
+    const code = new ReleaseCode(this.#options.releases, this.#directory, report);
+    this.upgrade = new Upgrade(program, code, cluster, report, (core) => {
+      this.#statistics?.addHandlers(core.service);
       core.skipped = skipped;
       core.observers = [this.#checks, ...all].filter((observer) => observer !== undefined);
       this.#driver.reset();
@@ -270,7 +282,12 @@ export class KitService implements ClusteredService {
     switch (message?.kind) {
       case 'calls':
         this.#statistics?.clients.addCalls(session, message.calls.length);
-        this.#checks.beforeEntry(entry).call(message, session, entry, leader.egress);
+        (this.upgrade.noteIfStray(message.clientId) ? this.core : this.#checks.beforeEntry(entry)).call(
+          message,
+          session,
+          entry,
+          leader.egress,
+        );
         if (message.calls.length === 0 && entry.isLeader) {
           this.#describe(message.clientId, session);
         }
@@ -310,30 +327,48 @@ export class KitService implements ClusteredService {
       this.upgrade.useFormat(message.format);
       this.#noteFormat();
       this.#driver.format.onChosen();
+      this.#driver.advance(entry);
     } else if (message.kind === 'expireData') {
       this.core.expireData(message.maxAgeMs, entry);
       this.#expiry?.onLogged();
     } else if (message.kind === 'limitGrowth') {
       this.core.isGrowthLimited = message.isLimited;
-    } else if (message.kind === 'prepareVersion') {
+    } else if (message.kind === 'prepareVersion' && !this.core.releases.active && !this.core.releases.prepared) {
       this.#checks.beforeEntry(entry);
       this.#driver.prepare(message.version, entry);
+    } else if (message.kind === 'releaseStep' && this.format >= RELEASE_FORMAT) {
+      const wasPaused = this.core.pausedAt !== 0;
+      this.#driver.applyStep(message.step, entry, () => this.#checks.beforeEntry(entry));
+      if (wasPaused && this.core.pausedAt === 0) {
+        this.#resume(entry);
+      } else {
+        this.#continueUpgrade(entry);
+      }
     } else if (message.kind === 'useVersion' && message.preparedAt === this.core.pausedAt) {
-      if (this.upgrade.useVersion(message.version, this.#options.viewer !== undefined)) {
-        this.#snapshots.isDue = this.#members.given.length > 0;
+      const { active, prepared, table } = this.core.releases;
+      // A snapshot spares the next start a migration, and code that is not in the log.
+      const isCheapToReplay =
+        prepared?.isFirst || (active?.version === message.version && table.files.has(active.hash));
+      if (this.upgrade.useVersion(message.version, this.#options.viewer !== undefined, entry)) {
+        this.#snapshots.isDue ||= this.#members.given.length > 0 && !isCheapToReplay;
         this.#checks.changedAt = entry.position;
       }
-      if (entry.isLeader) {
-        this.#leader.describeToAll(this.#driver.version?.facts, true);
-      }
-      this.#conclude(entry);
-      this.#continueUpgrade(entry);
+      this.#resume(entry);
     }
+  }
+
+  #resume(entry: LogEntry): void {
+    this.#driver.format.onChosen();
+    if (entry.isLeader) {
+      this.#leader.describeToAll(this.#driver.facts, true);
+    }
+    this.#conclude(entry);
+    this.#continueUpgrade(entry);
   }
 
   /** Comparisons drive an upgrade, so they continue until its end, even if no call changes the state. */
   #continueUpgrade(entry: LogEntry): void {
-    this.#driver.endPause(entry);
+    this.#driver.advance(entry);
     if (this.#driver.isUnderWay || this.#snapshots.isDue) {
       this.#checks.schedule(entry.nowMs);
     }
@@ -344,7 +379,7 @@ export class KitService implements ClusteredService {
     this.#checks.afterEntry(entry);
     this.#driver.chooseFormat(entry, this.#checks.watch);
     this.#leader.afterEntry(entry);
-    this.#driver.endPause(entry);
+    this.#driver.advance(entry);
     const { nextDeadlineMs = Infinity } = this.core.timers;
     if (nextDeadlineMs < (this.#timerMs ?? Infinity) && this.upgrade.phase !== 'paused') {
       this.#timerMs = nextDeadlineMs;
@@ -359,13 +394,13 @@ export class KitService implements ClusteredService {
       clientId,
       service,
       to,
-      this.#driver.version?.facts,
+      this.#driver.facts,
       this.#checks.watch?.divergence,
     );
   }
 
   #closeCopies(): void {
-    this.#driver.version?.close();
+    this.#driver.closeCopies();
     this.#leader.slowQueries?.clear();
   }
 

@@ -5,7 +5,7 @@
  *
  *     KitService      routes the callbacks of the cluster to these parts
  *       machine/      the replicated state machine: state, clients, keys, timers, topics. It follows from the log alone.
- *       upgrade/      the service version and log format in use, and the leader's decision to switch them
+ *       upgrade/      the service version, release and log format in use, and the leader's decision to switch them
  *       divergence/   digests: compared between members, and verified in replays, copies and standbys
  *       leader/       results, subscribers, slow and live queries, memory
  *       statistics/   counts calls for the console and the metrics
@@ -37,9 +37,20 @@ export { initialStateOf, run } from './machine/handlers.ts';
 export { keyOf } from './machine/outbox.ts';
 export { isResult, rejectionOf, resultOf } from './machine/outcome-encoding.ts';
 export type { OutcomeList } from './machine/outcome-list.ts';
+export {
+  type Activation,
+  joined,
+  NOT_SECURED,
+  nameOfRelease,
+  RELEASE_CALL,
+  type ReleaseChunk,
+  type ReleaseRequest,
+  type ReleaseStatus,
+  type ReleaseTable,
+} from './machine/releases.ts';
 export { type Answers, type CallObserver, type Sender, ServiceCore } from './machine/service-core.ts';
 export { placeOf, SKIPPED_CALLS_FILE } from './machine/skipped-calls.ts';
-export { decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
+export { continueIn, decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
 export { snapshotOf } from './machine/snapshot-stream.ts';
 export type { Timer } from './machine/timers.ts';
 export { guardedPage } from './machine/topic-access.ts';

@@ -2,16 +2,24 @@ import { MemberDirectory } from '../../cluster/files/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
 
-/** What `serve` notes in the directory of a member, so that tools can replay its log. The member itself never reads it. */
+/** What `serve` notes in the directory of a member, so that tools can replay its log. */
 export interface ServiceNote {
   readonly name: string;
   /** The file URL of the module that exports the definition; undefined if `serve` was given none. */
   readonly module: string | undefined;
   readonly determinismGuard: boolean;
+  /** Whether it runs without credentials, so that tools must not run code from its log. */
+  readonly isUnsecured?: boolean;
+  /** By default, that of the module as it is now. */
+  readonly moduleHash?: unknown;
 }
 
 export function writeServiceNote(directory: string, note: ServiceNote, platform: Platform): void {
-  const text = JSON.stringify({ ...note, moduleHash: hashOfModule(note.module, platform) }, undefined, 2);
+  const text = JSON.stringify(
+    { ...note, moduleHash: note.moduleHash ?? hashOfModule(note.module, platform) },
+    undefined,
+    2,
+  );
   new MemberDirectory(platform.files, directory).replace('service.json', `${text}\n`);
 }
 
@@ -19,16 +27,19 @@ export function writeServiceNote(directory: string, note: ServiceNote, platform:
  * Returns undefined if the file is missing or damaged. A module that is not a file is ignored, because a URL can contain code.
  * `moduleHash` is what `hashOfModule` returned when the note was written.
  */
-export function readServiceNote(
-  directory: string,
-  { files }: Platform,
-): (ServiceNote & { readonly moduleHash: unknown }) | undefined {
+export function readServiceNote(directory: string, { files }: Platform): ServiceNote | undefined {
   try {
     const text = new MemberDirectory(files, directory).read('service.json') ?? '{}';
-    const { name, module, determinismGuard, moduleHash } = JSON.parse(text);
+    const { name, module, determinismGuard, moduleHash, isUnsecured } = JSON.parse(text);
     const isFile = typeof module === 'string' && module.startsWith('file:');
     return typeof name === 'string'
-      ? { name, module: isFile ? module : undefined, determinismGuard: determinismGuard !== false, moduleHash }
+      ? {
+          name,
+          module: isFile ? module : undefined,
+          determinismGuard: determinismGuard !== false,
+          moduleHash,
+          isUnsecured: isUnsecured === true,
+        }
       : undefined;
   } catch {
     return undefined;

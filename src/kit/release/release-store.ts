@@ -48,8 +48,10 @@ export class ReleaseStore {
 
   #fromDisk(hash: string, directory: string): Release {
     const { own, program } = this.#options;
-    if (own?.hash === hash) {
-      return own;
+    const given =
+      own ?? (program !== undefined && isReleaseFile(program) ? readRelease(program, this.#files) : undefined);
+    if (given?.hash === hash) {
+      return given;
     }
     const kept = keptPath(directory, hash);
     const nearby = program === undefined ? [] : [`${dirname(pathOf(program))}/${hash}.release`];

@@ -188,7 +188,7 @@ export class Checks implements CallObserver {
   }
 
   /** Ends a window. Services with nobody to compare with also reset the hash, because it is part of the snapshot. */
-  take(entry: LogEntry, next = { nextVersion: 0, nextHash: 0 }): Digest {
+  take(entry: LogEntry, next = { nextVersion: 0, nextHash: 0 }, isAwaited = false): Digest {
     const { cluster, upgrade } = this.#p;
     const { service, state } = upgrade.core;
     this.#verify(entry, state.hash);
@@ -198,7 +198,8 @@ export class Checks implements CallObserver {
       memberId: cluster.memberId,
       serviceVersion: service.version,
       // A member that contradicts a leader vouches for nothing: it may be elected before it terminates.
-      hash: upgrade.isHashUnknown || this.member?.objection !== undefined ? 0 : state.hash >>> 0,
+      hash:
+        upgrade.isHashUnknown || upgrade.awaitsRelease || this.member?.objection !== undefined ? 0 : state.hash >>> 0,
       ...this.#snapshot,
       newestFormat: NEWEST_FORMAT,
       ...next,
@@ -218,7 +219,7 @@ export class Checks implements CallObserver {
     state.hash = 0;
     upgrade.isHashUnknown = false;
     if (this.watch !== undefined) {
-      this.watch.check(own);
+      this.watch.check(own, isAwaited);
     } else if (this.#publishes) {
       offerDigest(cluster, own);
     }

@@ -46,7 +46,7 @@ export class MemberWatch {
    * A token known only to the services. 0 until background work has created one, because callbacks cannot use random numbers.
    */
   #token = 0;
-  /** Whether the leader waits for each digest of this member, to learn that it can switch to the next version. */
+  /** Whether the leader waits for each digest of this member, to learn that it can switch to the next version or format. */
   #hasNextVersion = false;
   #nextWorkNs = -Infinity;
   /** The time from which this member trusts the digests of the others; Infinity until it has found a leader. */
@@ -72,9 +72,9 @@ export class MemberWatch {
   }
 
   /** Offers the digest of this member at the current log position. All members do so at the same positions. */
-  check(digest: Digest): void {
+  check(digest: Digest, isAwaited = false): void {
     const own = { ...digest, token: this.#token };
-    this.#hasNextVersion = digest.nextVersion !== 0;
+    this.#hasNextVersion = isAwaited || digest.nextVersion !== 0;
     this.#comparison.take(own);
     offerDigest(this.#cluster, own);
   }

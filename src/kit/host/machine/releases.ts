@@ -67,7 +67,9 @@ export type ReleaseRequest =
   | ({ readonly kind: 'begin'; readonly replaces: string | undefined } & DeployPlan)
   | ReleaseChunk
   | { readonly kind: 'status'; readonly id: number }
-  | { readonly kind: 'list' };
+  | { readonly kind: 'list' }
+  // Asks for the log format of releases.
+  | { readonly kind: 'enable' };
 
 export interface ReleaseStatus {
   readonly id?: number;
@@ -158,7 +160,7 @@ export class Releases {
     const isOperator = identity?.role === 'operator' || identity?.role === 'member';
     const request = Object(input) as ReleaseRequest;
     if (format < RELEASE_FORMAT) {
-      this.wantedMs = isOperator && request.kind === 'begin' && !request.dryRun ? nowMs : this.wantedMs;
+      this.wantedMs = isOperator && request.kind === 'enable' ? nowMs : this.wantedMs;
       return undefined;
     }
     const isOpen = request.kind === 'list' && caller.user === undefined && caller.principal.length === 0;
@@ -230,7 +232,7 @@ export class Releases {
 
   #answer(request: ReleaseRequest, operator: string | undefined, nowMs: number): ReleaseStatus | DeployFailure {
     const { pending, activations, files, outcomes } = this.table;
-    if (request.kind === 'list') {
+    if (request.kind === 'list' || request.kind === 'enable') {
       return { activations: activations.map((each) => ({ ...each, stored: files.has(each.hash) })) };
     }
     if (request.kind === 'begin') {

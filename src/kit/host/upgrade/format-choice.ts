@@ -7,25 +7,27 @@ import type { Upgrade } from './upgrade.ts';
  */
 const REST_MS = 3_600_000;
 
+type Progress = Pick<Upgrade, 'phase'> & { readonly awaitsRelease?: boolean };
+
 /**
  * Decides when the leader's service switches the log to the newest format: at once if the log is new, otherwise an hour
  * after the last member was updated.
  */
 export class FormatChoice {
-  readonly #upgrade: Pick<Upgrade, 'phase'>;
+  readonly #upgrade: Progress;
   #knownSinceMs: number | undefined;
   #waiting: Array<() => void> = [];
 
-  constructor(upgrade: Pick<Upgrade, 'phase'>) {
+  constructor(upgrade: Progress) {
     this.#upgrade = upgrade;
   }
 
   /**
    * Answers a client that opens, but in a new log only when that has the newest format. Clients send no calls before this answer,
-   * so none is applied by the rules of format 1, even if the leader changes.
+   * so none is applied by the rules of format 1, even if the leader changes. The same holds for the first release.
    */
   whenChosen(format: number, answer: () => void): void {
-    if (this.#upgrade.phase !== 'new' || format === NEWEST_FORMAT) {
+    if (!this.#upgrade.awaitsRelease && (this.#upgrade.phase !== 'new' || format === NEWEST_FORMAT)) {
       answer();
     } else {
       this.#waiting.push(answer);
@@ -33,7 +35,7 @@ export class FormatChoice {
   }
 
   onChosen(): void {
-    for (const answer of this.#waiting.splice(0)) {
+    for (const answer of this.#upgrade.awaitsRelease ? [] : this.#waiting.splice(0)) {
       answer();
     }
   }
@@ -46,8 +48,9 @@ export class FormatChoice {
   /**
    * @param nowMs cluster time
    * @param knownFormat the newest format that all members support
+   * @param isNeeded whether an operator is waiting to deploy a release
    */
-  isTimeForNewest(nowMs: number, knownFormat: number): boolean {
+  isTimeForNewest(nowMs: number, knownFormat: number, isNeeded = false): boolean {
     if (this.#upgrade.phase === 'new') {
       return true;
     }
@@ -56,6 +59,6 @@ export class FormatChoice {
       return false;
     }
     this.#knownSinceMs ??= nowMs;
-    return nowMs - this.#knownSinceMs >= REST_MS;
+    return isNeeded || nowMs - this.#knownSinceMs >= REST_MS;
   }
 }

@@ -1,45 +1,105 @@
-import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { AeronError } from '../../../agrona/internal.ts';
+import { unguarded } from '../../../platform/guard/mod.ts';
+import { type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
 import type { Leader } from '../leader/leader.ts';
 import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
+import { nameOfRelease, RELEASE_FORMAT, type ReleaseStep } from '../machine/releases.ts';
 import type { HostParts } from '../parts.ts';
 import { hashOfDefinition } from './definition-hash.ts';
+import { DeployDriver } from './deploy-driver.ts';
 import { FormatChoice } from './format-choice.ts';
 import { upgradeFailed, VersionChoice } from './version-choice.ts';
 
 /** The first log format that can switch to another version of the service. */
 const SWITCH_FORMAT: LogFormat = 4;
+/** How long an attempt to deploy counts as a request for the format of releases. */
+const WANTED_MS = 5000;
 
 /** On the leader: offers the log entries that move `Upgrade` from phase to phase on all members. */
 export class UpgradeDriver {
   readonly format: FormatChoice;
-  /** Undefined unless this is a member, and has a version after the one in use. */
+  /** Undefined unless this is a member, and has a version after the one in use, or was started with a new release. */
   version: VersionChoice | undefined;
   readonly #p: HostParts;
   readonly #leader: Leader;
+  readonly #deploys: DeployDriver;
 
   constructor(parts: HostParts, leader: Leader) {
     this.#p = parts;
     this.#leader = leader;
+    this.#deploys = new DeployDriver(parts, leader.messages);
     this.format = new FormatChoice(parts.upgrade);
   }
 
   get isUnderWay(): boolean {
-    return this.version?.hasFailed === false || this.#p.upgrade.phase === 'paused';
+    const { phase, core } = this.#p.upgrade;
+    return this.version?.hasFailed === false || phase === 'paused' || core.releases.pending !== undefined;
+  }
+
+  get facts(): UpgradeFacts | undefined {
+    const { code, core } = this.#p.upgrade;
+    const own = code.source?.own;
+    const { refused } = core.releases.table;
+    if (own === undefined || own.hash !== refused?.hash || refused.isSuperseded) {
+      return this.version?.facts;
+    }
+    return {
+      version: own.version,
+      stage: 'stuck',
+      reason: `${nameOfRelease(own.hash)} was refused; the error log of the members says why`,
+    };
+  }
+
+  /** Whether the leader needs the digest of each member, to learn that all support releases. */
+  needsFormats(nowMs: number): boolean {
+    const { format, releases } = this.#p.upgrade.core;
+    return format < RELEASE_FORMAT && nowMs - releases.wantedMs < WANTED_MS;
+  }
+
+  /** Somebody who has edited the definition and restarted expects the edit to run. */
+  warnOfUnusedProgram(): void {
+    const { cluster, members, upgrade } = this.#p;
+    const { active } = upgrade.core.releases;
+    if (active !== undefined && upgrade.code.source?.own === undefined && members.given.length > 0) {
+      const text =
+        'this member runs the deployed release, not the definition given to serve(); change its code with `aeron deploy`';
+      unguarded(() => cluster.aeron.context.platform.environment.warn(text));
+    }
+  }
+
+  poll(nowNs: number): void {
+    this.version?.poll(nowNs);
+    this.#deploys.poll(nowNs);
+  }
+
+  closeCopies(): void {
+    this.version?.close();
+    this.#deploys.close();
   }
 
   /** Forgets what the members have shown and what has failed: in a new term, and in a new version. */
   reset(): void {
     const { members, report, thread, upgrade } = this.#p;
-    const next = members.given.length === 0 ? undefined : upgrade.switch.nextAfter(upgrade.core);
-    this.version?.close();
+    const isMember = members.given.length > 0;
+    const onFailure = (reason: string) => report(upgradeFailed(upgrade.core.service, reason));
+    this.closeCopies();
+    if (isMember && upgrade.code.source?.own !== undefined) {
+      // The members only have to agree here. The deploy that follows has the trial.
+      const { image } = this.#deploys;
+      const next = image && { nextVersion: image.version, nextHash: Number.parseInt(image.hash.slice(0, 7), 16) };
+      this.version =
+        next && new VersionChoice(next, () => members.ids, undefined, onFailure, nameOfRelease(image.hash));
+      return;
+    }
+    const next = isMember ? upgrade.switch.nextAfter(upgrade.core) : undefined;
     this.version =
       next &&
       new VersionChoice(
         { nextVersion: next.version, nextHash: hashOfDefinition(next) },
         () => members.ids,
         thread,
-        (reason) => report(upgradeFailed(upgrade.core.service, reason)),
+        onFailure,
       );
     if (this.version !== undefined) {
       this.version.onCopyDiffers = report;
@@ -49,7 +109,7 @@ export class UpgradeDriver {
   /** Offers the newest format when all members are ready for it. */
   chooseFormat({ isLeader, nowMs }: LogEntry, others: { readonly knownFormat: number } | undefined): void {
     const isOld = isLeader && this.#p.upgrade.core.format !== NEWEST_FORMAT;
-    if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT)) {
+    if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, this.needsFormats(nowMs))) {
       this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
     }
   }
@@ -62,10 +122,12 @@ export class UpgradeDriver {
     }
     // A member that has just been added needs the next version as well.
     members.read(cluster);
-    if (!this.version.hear(digest, position) || upgrade.phase === 'paused') {
+    if (!this.version.hear(digest, position) || upgrade.phase === 'paused' || upgrade.core.releases.pending) {
       return;
     }
-    if (upgrade.core.format < SWITCH_FORMAT) {
+    if (upgrade.code.source?.own !== undefined) {
+      this.#deploys.install(nowMs);
+    } else if (upgrade.core.format < SWITCH_FORMAT) {
       // A release that does not know the switch exits at this entry, instead of continuing with the old version.
       this.#leader.messages.useFormat(nowMs, SWITCH_FORMAT);
     } else {
@@ -86,14 +148,48 @@ export class UpgradeDriver {
     if (failure !== undefined) {
       this.version?.fail(failure);
     }
-    this.endPause(entry);
+    this.advance(entry);
   }
 
-  /** Tells all members whether they continue with the version that they have prepared. */
-  endPause({ isLeader, nowMs }: LogEntry): void {
-    const { upgrade } = this.#p;
-    if (isLeader && upgrade.phase === 'paused') {
-      this.#leader.messages.useVersion(nowMs, upgrade.switch.preparedVersion, upgrade.core.pausedAt);
+  /** Applies a step of a deploy. */
+  applyStep(step: ReleaseStep, entry: LogEntry, beforeCode: () => void): void {
+    const { report, upgrade, members } = this.#p;
+    const { pending } = upgrade.core.releases;
+    upgrade.applyStep(step, entry, beforeCode);
+    if (step.kind !== 'end' || step.id !== pending?.id) {
+      return;
+    }
+    this.reset();
+    if (step.failure !== undefined && pending.operator === undefined && members.given.length > 0) {
+      const { code, message } = step.failure;
+      report(
+        new AeronError(
+          code,
+          `${nameOfRelease(pending.hash)} was refused, and the previous code keeps serving: ${message}`,
+        ),
+      );
+    }
+  }
+
+  /** Offers the next step of a deploy, or tells all members whether they continue with the code that they have prepared. */
+  advance(entry: LogEntry): void {
+    if (!entry.isLeader) {
+      return;
+    }
+    const { cluster, upgrade } = this.#p;
+    const { core } = upgrade;
+    const { pending, prepared } = core.releases;
+    if (upgrade.phase === 'paused') {
+      const failure = prepared && cluster.memberId >= 0 && upgrade.switch.judgeRelease(core);
+      if (failure) {
+        this.#leader.messages.releaseStep(entry.nowMs, { kind: 'end', id: prepared.id, failure });
+      } else {
+        this.#leader.messages.useVersion(entry.nowMs, upgrade.switch.preparedVersion, core.pausedAt);
+      }
+    } else if (pending !== undefined && cluster.memberId >= 0) {
+      this.#deploys.advance(pending, entry);
+    } else if (upgrade.awaitsRelease) {
+      this.#deploys.install(entry.nowMs);
     }
   }
 }

@@ -2,9 +2,12 @@ import { type AeronError, AgentTerminationError, messageOf } from '../../../agro
 import type { Cluster } from '../../../cluster/service/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
 import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import type { LogEntry } from '../machine/handler-context.ts';
 import { initialStateOf } from '../machine/handlers.ts';
+import { INTERRUPTED, type ReleaseStep } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
 import { continueIn, decodeSnapshot, migratedCore, type SnapshotHeader } from '../machine/snapshot.ts';
+import type { ReleaseCode } from './release-code.ts';
 import {
   answeredByOther,
   findVersion,
@@ -26,10 +29,13 @@ const SERVING: Phase = { name: 'serving' };
  *                          serving ── a term names a later version ─▶ migrated ── first call ─▶ serving
  *
  * While the phase is `new` or `migrated`, the version in use has answered nothing, so the next term can name another one.
+ *
+ * A switch to a release takes the same pause. From then on, neither the program nor the versions in terms count.
  */
 export class Upgrade {
   core!: ServiceCore;
   readonly switch: VersionSwitch;
+  readonly code: ReleaseCode;
   /** Whether the state was migrated without a switch since the last digest. Members do that at different positions. */
   isHashUnknown = false;
   /** Whether the state came from `state()` or such a migration, and no digest covers it yet. */
@@ -41,10 +47,13 @@ export class Upgrade {
   #phase: Phase = { name: 'new' };
   /** The version that first applied the following log entries, in the encoding of `versionInLogOf`. */
   #versionInLog = 0;
+  /** Whether a client of another log has called while this one was new. */
+  #hadStrayCall = false;
 
   /** @param program the newest definition, with the earlier ones as `previous` */
   constructor(
     program: AnyService,
+    code: ReleaseCode,
     cluster: Cluster,
     report: (error: AeronError) => void,
     onCore: (core: ServiceCore) => void,
@@ -53,7 +62,8 @@ export class Upgrade {
     this.#cluster = cluster;
     this.#report = report;
     this.#onCore = onCore;
-    this.switch = new VersionSwitch(program, report);
+    this.switch = new VersionSwitch(program, report, code);
+    this.code = code;
   }
 
   /** `paused` is stored in the core, because snapshots contain it. */
@@ -61,9 +71,19 @@ export class Upgrade {
     return this.core.pausedAt === 0 ? this.#phase.name : 'paused';
   }
 
+  /** Whether no code has answered a call yet, even during a pause. */
+  get isNew(): boolean {
+    return this.#phase.name === 'new';
+  }
+
+  /** Whether this member begins the log with a release, which has yet to become active. */
+  get awaitsRelease(): boolean {
+    return this.isNew && this.code.source?.own !== undefined && this.core.releases.table.refused === undefined;
+  }
+
   /** The version that answered the current entries of the log, unless it is the one in use. */
   get otherVersion(): number | undefined {
-    return otherVersion(this.core.service, this.#versionInLog);
+    return this.core.releases.active ? undefined : otherVersion(this.core.service, this.#versionInLog);
   }
 
   /** A log starts in format 1, and with the oldest version unless its first term names another one. */
@@ -74,11 +94,17 @@ export class Upgrade {
 
   /**
    * Loads a snapshot into its own version, or migrates it to the next one that the program has.
-   * @throws AeronError INVALID_SNAPSHOT
+   * @throws AeronError INVALID_SNAPSHOT; as `ReleaseSource.load`
    */
-  restore(header: SnapshotHeader, bytes: Uint8Array): void {
+  restore(header: SnapshotHeader, bytes: Uint8Array, onDecoded?: (hasRelease: boolean) => void): void {
     const service = versionsOf(this.#program).findLast(({ version }) => version >= header.serviceVersion);
-    this.use(decodeSnapshot(service ?? this.#program, header, bytes, this.#report));
+    this.use(
+      decodeSnapshot(service ?? this.#program, header, bytes, this.#report, (releases) => {
+        const hash = releases?.activations[0]?.hash;
+        onDecoded?.(hash !== undefined);
+        return hash === undefined ? undefined : this.code.load(hash, releases?.files.get(hash));
+      }),
+    );
     this.#phase = SERVING;
     this.#versionInLog = versionInLogOf(header.serviceVersion);
     this.isHashUnknown = header.serviceVersion !== this.core.service.version;
@@ -90,7 +116,17 @@ export class Upgrade {
     this.#onCore(core);
   }
 
+  /** Whether a call to a new log is from a client of another one. It runs no code, so the log can still begin with a release. */
+  noteIfStray(clientId: number): boolean {
+    const isStray = this.isNew && this.core.clients.get(clientId) === undefined;
+    this.#hadStrayCall ||= isStray;
+    return isStray;
+  }
+
   onTerm(appVersion: number): void {
+    if (this.isNew && this.#hadStrayCall && this.core.releases.table.lastId === 0) {
+      this.#phase = SERVING; // In a log without releases, any call settles the version.
+    }
     if (this.#phase.name === 'migrated' && otherVersion(this.core.service, appVersion) !== undefined) {
       // Back to the version that answered the last call. Clients that were opened since then stay.
       const { service, state, stateLength } = this.#phase.before;
@@ -149,14 +185,42 @@ export class Upgrade {
     return this.core;
   }
 
+  /** @param beforeCode called before the code in use is needed for the migration */
+  applyStep(step: ReleaseStep, { position, nowMs }: LogEntry, beforeCode: () => void): void {
+    const { releases } = this.core;
+    const { pending } = releases;
+    if (step.kind !== 'prepare') {
+      const wasPrepared = releases.prepared !== undefined;
+      releases.apply(step, nowMs);
+      if (wasPrepared && releases.prepared === undefined) {
+        this.switch.use(this.core, 0, position);
+      }
+    } else if (step.id === pending?.id && this.phase !== 'paused') {
+      pending.isFirst = this.isNew;
+      if (!this.isNew) {
+        beforeCode();
+      }
+      pending.stage = 'prepared';
+      this.switch.prepareRelease(this.core, position);
+    }
+  }
+
   /**
    * Applies the `UseVersion` that ends the pause. Returns whether the version has changed.
    * @param mayStay whether a program that lacks the version stays with its own, instead of terminating
    */
-  useVersion(version: number, mayStay: boolean): boolean {
+  useVersion(version: number, mayStay: boolean, { position, nowMs }: LogEntry): boolean {
     const old = this.core;
-    const stays = mayStay && this.switch.nextAfter(old)?.version !== version;
-    const core = this.switch.use(old, stays ? 0 : version, this.#cluster.logPosition);
+    const deploy = old.releases.prepared;
+    const stays =
+      mayStay && (deploy ? this.code.source === undefined : this.switch.nextAfter(old)?.version !== version);
+    const core = this.switch.use(old, stays ? 0 : version, position);
+    if (deploy !== undefined && version === 0) {
+      core.releases.end(INTERRUPTED, nowMs);
+    } else if (deploy !== undefined) {
+      core.releases.activate(deploy, version, position, nowMs);
+      this.#phase = SERVING;
+    }
     if (version !== 0) {
       this.#versionInLog = versionInLogOf(version);
     }

@@ -10,7 +10,7 @@ const RECENT_CHECKS = 8;
 /** The pause from which a migration is announced to clients. */
 const LONG_MS = 100;
 /** The maximum duration of a migration: half of the time for which the others wait for a member that is busy. */
-const MAX_MS = 30_000;
+export const MAX_MIGRATION_MS = 30_000;
 
 /** The version to which a member can switch, as in its digests. */
 type NextVersion = Pick<Digest, 'nextVersion' | 'nextHash'>;
@@ -24,6 +24,7 @@ export class VersionChoice {
   readonly next: NextVersion;
   /** Called when the trial is left out, so that the members first try the migration at the switch. */
   onCopyDiffers: ((error: AeronError) => void) | undefined;
+  readonly #title: string;
   #thread: ServiceThread | undefined;
   readonly #onFailure: (reason: string) => void;
   /** The latest digest of each member, by its id. */
@@ -50,7 +51,9 @@ export class VersionChoice {
     memberIds: () => readonly number[],
     thread: ServiceThread | undefined,
     onFailure: (reason: string) => void,
+    title = `version ${next.nextVersion}`,
   ) {
+    this.#title = title;
     this.next = next;
     this.#memberIds = memberIds;
     this.#thread = thread;
@@ -73,7 +76,7 @@ export class VersionChoice {
     }
     const reason =
       missing.length > 0
-        ? `members that have not shown that they have version ${version}: ${missing.join(', ')}`
+        ? `members that have not shown that they have ${this.#title}: ${missing.join(', ')}`
         : 'the leader tries the migration';
     return { version, stage: 'waiting', reason };
   }
@@ -135,10 +138,10 @@ export class VersionChoice {
 
   *#try(copy: Copy, position: number): Procedure {
     try {
-      const reply = yield* request(copy, TRY_MIGRATION, position, { ms: MAX_MS, nowNs: () => this.#nowNs });
+      const reply = yield* request(copy, TRY_MIGRATION, position, { ms: MAX_MIGRATION_MS, nowNs: () => this.#nowNs });
       if (reply === undefined) {
         this.fail(
-          `on a copy of the state, the migration takes more than ${MAX_MS / 1000} s, for which all calls would wait. Let the handlers ` +
+          `on a copy of the state, the migration takes more than ${MAX_MIGRATION_MS / 1000} s, for which all calls would wait. Let the handlers ` +
             "convert each entry when they use it, or upgrade with a stop, without 'previous'",
         );
       } else if (reply.answer === undefined) {

@@ -1,13 +1,15 @@
-import { AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
+import { AeronError, AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
 import { guardedPart } from '../../../platform/guard/mod.ts';
-import type { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
 import { hashOf } from '../../encoding/mod.ts';
-import type { ServiceCore } from '../machine/service-core.ts';
+import { fatal } from '../divergence/verifier.ts';
+import { type DeployFailure, INTERRUPTED, nameOfRelease } from '../machine/releases.ts';
+import { ServiceCore } from '../machine/service-core.ts';
 import { continueIn, migratedCore } from '../machine/snapshot.ts';
+import { deployFailure, misfitOf, ReleaseCode } from './release-code.ts';
 
 /**
- * Applies the two entries of the log by which a service switches to its next version:
+ * Applies the two entries of the log by which a service switches to its next version, or to a release:
  *
  *     PrepareVersion ─▶ each member migrates a copy of its state; calls and timers wait
  *     UseVersion     ─▶ all continue with the new version, or with the old one if the migration has failed on the leader
@@ -19,21 +21,27 @@ export class VersionSwitch {
   readonly #report: (error: AeronError) => void;
   /** The next version with its state, or why there is none; undefined unless this member has applied `PrepareVersion`. */
   #prepared: ServiceCore | string | undefined;
+  /** Why the prepared release cannot be used; 'unchecked' until a leader asks. */
+  #verdict: DeployFailure | 'unchecked' | undefined = INTERRUPTED;
+  readonly #code: ReleaseCode;
 
   /** @param program the newest definition, with the earlier ones as `previous` */
-  constructor(program: AnyService, report: (error: AeronError) => void) {
+  constructor(program: AnyService, report: (error: AeronError) => void, code = new ReleaseCode(undefined, '', report)) {
+    this.#code = code;
     this.#program = program;
     this.#report = report;
   }
 
   /** The version whose state is ready; 0 if there is none. */
   get preparedVersion(): number {
-    return typeof this.#prepared === 'object' ? this.#prepared.service.version : 0;
+    return this.#prepared instanceof ServiceCore ? this.#prepared.service.version : 0;
   }
 
-  /** Returns the definition that follows the one in use; undefined if the program has none. */
-  nextAfter({ service }: ServiceCore): AnyService | undefined {
-    return versionsOf(this.#program).find(({ previous }) => previous?.version === service.version);
+  /** Returns the definition that follows the one in use; undefined if the program has none, or releases have replaced it. */
+  nextAfter({ service, releases }: ServiceCore): AnyService | undefined {
+    return releases.active
+      ? undefined
+      : versionsOf(this.#program).find(({ previous }) => previous?.version === service.version);
   }
 
   /** Migrates a copy of the state to the next version. Returns the reason if that fails. */
@@ -42,15 +50,20 @@ export class VersionSwitch {
     if (next === undefined) {
       return `this program has no version whose previous one is ${core.service.version}`;
     }
+    const migrated = this.#migrate(core, `version ${next.version}`, () => migratedCore(core, next, this.#report));
+    return migrated instanceof ServiceCore ? migrated : migrated.message;
+  }
+
+  #migrate(core: ServiceCore, title: string, migrate: () => ServiceCore): ServiceCore | DeployFailure {
     for (const observer of core.observers) {
-      observer.onBegin?.(`the migration to version ${next.version}`, undefined, core.pausedAt, 0);
+      observer.onBegin?.(`the migration to ${title}`, undefined, core.pausedAt, 0);
     }
     try {
-      const migrated = guardedPart('migrate', migratedCore)(core, next, this.#report);
-      migrated.state.hash = hashOf(migrated.state.raw, next.version);
+      const migrated = guardedPart('migrate', migrate)();
+      migrated.state.hash = hashOf(migrated.state.raw, migrated.service.version);
       return migrated;
     } catch (error) {
-      return messageOf(error);
+      return core.releases.prepared ? deployFailure(error) : { code: 'UPGRADE_FAILED', message: messageOf(error) };
     } finally {
       for (const observer of core.observers) {
         observer.onEnd?.(undefined, false);
@@ -68,6 +81,26 @@ export class VersionSwitch {
     return typeof this.#prepared === 'string' ? this.#prepared : undefined;
   }
 
+  /** Begins the pause for the deploy that the log has prepared. */
+  prepareRelease(core: ServiceCore, position: number): void {
+    core.pausedAt = position;
+    const next = this.#migrateToRelease(core);
+    [this.#prepared, this.#verdict] = next instanceof ServiceCore ? [next, 'unchecked'] : [undefined, next];
+  }
+
+  /** On the leader: returns why the members must not use the prepared release. The state may have changed since its trial. */
+  judgeRelease(core: ServiceCore): DeployFailure | undefined {
+    if (this.#verdict === 'unchecked') {
+      this.#verdict = this.#prepared instanceof ServiceCore ? misfitOf(core, this.#prepared) : INTERRUPTED;
+    }
+    return this.#verdict;
+  }
+
+  #migrateToRelease(core: ServiceCore): ServiceCore | DeployFailure {
+    const deploy = core.releases.prepared!;
+    return this.#migrate(core, nameOfRelease(deploy.hash), () => this.#code.migrate(core, deploy));
+  }
+
   /**
    * Applies the `UseVersion` that ends the pause, and returns the service that continues.
    * @param version 0 to stay at the old one
@@ -80,6 +113,26 @@ export class VersionSwitch {
     if (version === 0) {
       return core;
     }
+    const next = core.releases.prepared
+      ? this.#releaseToUse(core, prepared, position)
+      : this.#versionToUse(core, prepared, version, position);
+    // The members compare this, and so notice a migration that has had different results.
+    core.state.hash = hashOf(next.state.hash, core.state.hash);
+    return continueIn(next, core);
+  }
+
+  #releaseToUse(core: ServiceCore, prepared: unknown, position: number): ServiceCore {
+    const next = prepared instanceof ServiceCore ? prepared : this.#migrateToRelease(core);
+    if (next instanceof ServiceCore) {
+      return next;
+    }
+    const release = nameOfRelease(core.releases.prepared!.hash);
+    throw fatal(
+      new AeronError(next.code, `the log switches to ${release} at position ${position}, but ${next.message}`),
+    );
+  }
+
+  #versionToUse(core: ServiceCore, prepared: ServiceCore | string | undefined, version: number, position: number) {
     const { name, version: own } = core.service;
     const where = `service '${name}' has switched to version ${version} at position ${position} of the log`;
     if (this.nextAfter(core)?.version !== version) {
@@ -98,8 +151,6 @@ export class VersionSwitch {
           'member: it then copies their state',
       );
     }
-    // The members compare this, and so notice a migration that has had different results.
-    core.state.hash = hashOf(next.state.hash, core.state.hash);
-    return continueIn(next, core);
+    return next;
   }
 }

@@ -1,0 +1,16 @@
+import type { AnyService } from '../../definition/mod.ts';
+
+/** Provides the code of the releases that the log names. `directory` is that of the member, standby or backup. */
+export interface ReleaseSource {
+  /** The release with which this member was started. */
+  readonly own?: { readonly hash: string; readonly version: number; readonly bytes: Uint8Array } | undefined;
+  /** Whether code may travel in the log. Otherwise only files on this machine run. */
+  trustsLog(directory: string): boolean;
+  /** Interrupts a task that takes too long. */
+  runWithin(limitMs: number, task: () => void): void;
+  /**
+   * @param fromLog the file, if the log or the snapshot has it
+   * @throws AeronError MISSING_RELEASE, INVALID_RELEASE, RELEASE_LOAD_FAILED
+   */
+  load(hash: string, fromLog: Uint8Array | undefined, directory: string, timeoutMs: number): AnyService;
+}

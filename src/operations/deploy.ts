@@ -1,0 +1,219 @@
+import { AeronError, printable } from '../agrona/internal.ts';
+import { callerOf } from '../kit/client/mod.ts';
+import {
+  type Activation,
+  NOT_SECURED,
+  nameOfRelease,
+  RELEASE_CALL,
+  type ReleaseRequest,
+  type ReleaseStatus,
+} from '../kit/host/mod.ts';
+import type { Release } from '../kit/release/mod.ts';
+import { defaultPlatform, type Platform } from '../platform/mod.ts';
+
+/** Fits the shortest `maxMessageLength` that terms allow. */
+const CHUNK_LENGTH = 7 * 1024;
+const MAX_POLL_MS = 100;
+const MAX_ATTEMPTS = 5;
+/** How often a deploy asks for the log format of releases, at intervals of `MAX_POLL_MS`. */
+const FORMAT_POLLS = 150;
+
+export interface ReleaseInfo extends Activation {
+  readonly active: boolean;
+  /** Whether the cluster still has the file, so that a rollback to it is possible. */
+  readonly stored: boolean;
+}
+
+export interface SwitchOptions {
+  /** Runs all checks, and changes nothing. */
+  readonly dryRun?: boolean | undefined;
+  /** Whether the leader tries the release in another thread; true by default. In its own, that is faster, but calls wait. */
+  readonly onCopy?: boolean | undefined;
+  /** Whether removed or retyped fields that still have their initial value need no migration. By default, only in a rollback. */
+  readonly dropUnusedFields?: boolean | undefined;
+  /** Called with a sentence for each step. */
+  readonly onProgress?: ((text: string) => void) | undefined;
+}
+
+export interface RollbackOptions extends SwitchOptions {
+  /** The hash of a release, or its beginning. By default, the one that was active before. */
+  readonly to?: string | undefined;
+}
+
+export interface SwitchResult {
+  readonly hash: string;
+  readonly version: number;
+  /** False after a dry run, and if the release was already active. */
+  readonly changed: boolean;
+  /** The log position from which the release answers calls. */
+  readonly position: number | undefined;
+}
+
+interface Plan extends SwitchOptions {
+  /** Called after a successful trial, before the switch. */
+  readonly review?: (() => Promise<void>) | undefined;
+  readonly platform?: Platform;
+}
+
+type Target = Pick<Release, 'hash' | 'version'> & { readonly bytes?: Uint8Array };
+
+/** Lists the switches, newest first, through a client of `connect`. */
+export async function releasesWith(client: object): Promise<ReleaseInfo[]> {
+  const { activations = [] } = (await sendIfSupported(client, { kind: 'list' })) ?? {};
+  return activations.map((each, index) => ({ ...each, active: index === 0 }));
+}
+
+/** Deploys through a client of `connect` that has an operator's key. */
+export async function deployWith(client: object, release: Release, plan: Plan = {}): Promise<SwitchResult> {
+  const { service } = callerOf(client).latestFacts!;
+  if (service !== release.name) {
+    throw new AeronError(
+      'WRONG_SERVICE',
+      `the cluster runs service '${printable(service)}', and the release has '${printable(release.name)}'; check the members`,
+    );
+  }
+  return switchTo(client, release, await releasesWith(client), plan);
+}
+
+export async function rollBackWith(
+  client: object,
+  { to, ...plan }: RollbackOptions & Plan = {},
+): Promise<SwitchResult> {
+  const known = await releasesWith(client);
+  const matches = to === undefined ? known.slice(1, 2) : known.filter(({ hash }) => hash.startsWith(to));
+  const [target] = matches;
+  if (target === undefined) {
+    const what = to === undefined ? 'no earlier release' : `no release '${printable(to)}'`;
+    throw new AeronError('MISSING_RELEASE', `the cluster has had ${what}; build that code and deploy it`);
+  }
+  if (matches.some(({ hash }) => hash !== target.hash)) {
+    throw new AeronError('CONFIGURATION', `several releases begin with '${to}'; give more digits`);
+  }
+  if (!target.stored) {
+    throw new AeronError(
+      'MISSING_RELEASE',
+      `the cluster does not store the file of ${nameOfRelease(target.hash)}; deploy the file, or restart the members with it`,
+    );
+  }
+  return switchTo(client, target, known, { ...plan, dropUnusedFields: plan.dropUnusedFields ?? true });
+}
+
+async function switchTo(
+  client: object,
+  target: Target,
+  known: readonly ReleaseInfo[],
+  plan: Plan,
+): Promise<SwitchResult> {
+  const { hash, version } = target;
+  const { dryRun = false, review, onProgress } = plan;
+  const [active] = known;
+  const isStored = known.some((each) => each.hash === hash && each.stored);
+  if (active?.hash === hash && isStored) {
+    return { hash, version, changed: false, position: active.position };
+  }
+  const deploy = new Deploy(client, isStored ? { hash, version } : target, active?.hash, plan);
+  if (dryRun || review !== undefined) {
+    onProgress?.(`Trying ${nameOfRelease(hash)} on a copy of the state.`);
+    await deploy.run(true);
+    await review?.();
+  }
+  if (dryRun) {
+    return { hash, version, changed: false, position: undefined };
+  }
+  onProgress?.(`Switching to ${nameOfRelease(hash)}.`);
+  await deploy.run(false);
+  const { position } = (await releasesWith(client)).find((each) => each.hash === hash)!;
+  return { hash, version, changed: active?.hash !== hash, position };
+}
+
+/** The operator's side of `Releases`. */
+class Deploy {
+  readonly #client: object;
+  readonly #target: Target;
+  readonly #replaces: string | undefined;
+  readonly #plan: Plan;
+
+  constructor(client: object, target: Target, replaces: string | undefined, plan: Plan) {
+    this.#client = client;
+    this.#target = target;
+    this.#replaces = replaces;
+    this.#plan = plan;
+  }
+
+  async run(dryRun: boolean): Promise<void> {
+    const { bytes = new Uint8Array() } = this.#target;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const id = await this.#begin(dryRun, bytes.length);
+        // No code leaves this process before the leader has confirmed that the cluster is secured.
+        await this.#until(id, (stage) => stage !== 'requested');
+        const offsets = Array.from({ length: Math.ceil(bytes.length / CHUNK_LENGTH) }, (_, i) => i * CHUNK_LENGTH);
+        await Promise.all(
+          offsets.map((offset) =>
+            send(this.#client, { kind: 'chunk', id, offset, bytes: bytes.slice(offset, offset + CHUNK_LENGTH) }),
+          ),
+        );
+        return await this.#until(id, (stage) => stage === undefined);
+      } catch (error) {
+        if (attempt === MAX_ATTEMPTS || !AeronError.hasCode(error, 'DEPLOY_INTERRUPTED')) {
+          throw error;
+        }
+        this.#plan.onProgress?.('The deploy was interrupted, and starts again.');
+      }
+    }
+  }
+
+  async #begin(dryRun: boolean, length: number): Promise<number> {
+    const { onCopy = true, dropUnusedFields = false } = this.#plan;
+    const request = {
+      kind: 'begin',
+      hash: this.#target.hash,
+      replaces: this.#replaces,
+      length,
+      dryRun,
+      onCopy,
+      dropUnusedFields,
+    } as const;
+    for (let poll = 0; poll < FORMAT_POLLS; poll++) {
+      const status = await sendIfSupported(this.#client, request);
+      if (status !== undefined) {
+        return status.id!;
+      }
+      if (this.#plan.dryRun) {
+        throw new AeronError(
+          'DEPLOY_REFUSED',
+          'the log still has the format of an earlier aeron-ts, which a dry run does not change. Deploy, or wait until all members ' +
+            'have run this aeron-ts for an hour',
+        );
+      }
+      await sendIfSupported(this.#client, { kind: 'enable' });
+      await this.#sleep(MAX_POLL_MS);
+    }
+    throw new AeronError(
+      'DEPLOY_REFUSED',
+      `for the first deploy, all members must be running with this aeron-ts. Also, ${NOT_SECURED.message}`,
+    );
+  }
+
+  async #until(id: number, isReached: (stage: ReleaseStatus['stage']) => boolean): Promise<void> {
+    for (let ms = 4; !isReached((await send(this.#client, { kind: 'status', id })).stage); ms *= 1.5) {
+      await this.#sleep(Math.min(ms, MAX_POLL_MS));
+    }
+  }
+
+  #sleep(ms: number): Promise<void> {
+    const { scheduler } = this.#plan.platform ?? defaultPlatform();
+    return new Promise((resolve) => scheduler.after(ms, resolve, { keepAlive: true }));
+  }
+}
+
+function send(client: object, request: ReleaseRequest): Promise<ReleaseStatus> {
+  return callerOf(client).call(RELEASE_CALL, request) as Promise<ReleaseStatus>;
+}
+
+/** Resolves with undefined if the format of the log has no releases. */
+function sendIfSupported(client: object, request: ReleaseRequest): Promise<ReleaseStatus | undefined> {
+  return send(client, request).catch((error) =>
+    AeronError.hasCode(error, 'UNKNOWN_CALL') ? undefined : Promise.reject(error),
+  );
+}
