@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it, mock } from 'node:test';
-import { loadCode } from '../../../src/kit/history/code.ts';
+import { loadModule } from '../../../src/kit/history/code.ts';
 import { MemberLog } from '../../../src/kit/history/member-log.ts';
 import { type Call, callAt, historyOf, type Moment, openState, whatIf } from '../../../src/kit/history/mod.ts';
 import { Replay } from '../../../src/kit/history/replay.ts';
@@ -128,7 +128,7 @@ describe('The history of a service', () => {
     await assert.rejects(historyOf(source, { limit: 0 }), /limit is 0/);
     assert.throws(() => describeLog({ directory: dir }), /there is no archive.catalog/);
     const huge = Object.assign(log, { snapshots: [{ ...log.first, length: 2 ** 40 }] });
-    const code = await loadCode(source, log.platform);
+    const code = await loadModule(source, log.platform);
     assert.throws(() => new Replay(huge, code, 0), { code: 'MEMORY_FULL', message: /the snapshot has 1048576 MiB/ });
   });
 
@@ -169,7 +169,7 @@ describe('The history of a service', () => {
     await next.stop();
 
     using log = new MemberLog(nativePlatform(), source.directory);
-    using replay = new Replay(log, await loadCode(old, log.platform), 0);
+    using replay = new Replay(log, await loadModule(old, log.platform), 0);
     const catalog = join(source.directory, 'archive', 'archive.catalog');
     copyFileSync(catalog, `${dir}/before-purge`);
     const purging = await served(place, club2, moduleOf('club-2'), dir, { purgeLog: true });

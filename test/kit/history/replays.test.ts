@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
-import { type Code, loadCode } from '../../../src/kit/history/code.ts';
+import { type Code, loadModule } from '../../../src/kit/history/code.ts';
 import { CallSearch, findCall } from '../../../src/kit/history/find-calls.ts';
 import { MemberLog } from '../../../src/kit/history/member-log.ts';
 import { historyOf } from '../../../src/kit/history/mod.ts';
@@ -342,8 +342,8 @@ describe('replays of the log of a member', () => {
     const url = new URL('./club.js', import.meta.url);
     const module = url.href;
     const path = decodeURIComponent(url.pathname);
-    const loaded = async (source: Parameters<typeof loadCode>[0]) => {
-      const { values, warnings, ...code } = await loadCode(source, platform);
+    const loaded = async (source: Parameters<typeof loadModule>[0]) => {
+      const { values, warnings, ...code } = await loadModule(source, platform);
       return { ...code, withData: values.withData, warnings: warnings.length };
     };
     const code = { service: club, module, determinismGuard: true, withData: false, warnings: 0 };

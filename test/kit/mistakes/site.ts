@@ -11,7 +11,6 @@ import {
   SimulatedWorld,
 } from '../../../src/simulation/internal.ts';
 import { Story } from '../../../src/simulation/story.ts';
-import type { SuiteOptions } from '../../../src/simulation/suite.ts';
 import { defineTill, type Till } from './till.ts';
 
 // `connect` loads it when it is called. In a simulated world no real time passes for that.
@@ -28,15 +27,22 @@ export class Site {
   readonly builds: number[];
   /** What each member has reported since its last start. */
   readonly reports: string[] = [];
-  readonly #endpoints: string[];
+  readonly endpoints: string[];
   readonly #driver: SimulatedMediaDriver;
   #failure: unknown;
 
-  constructor(seed: number, members: number, loss = 0, options: SuiteOptions = {}) {
+  /** @param newService replaces the till */
+  constructor(
+    seed: number,
+    members: number,
+    loss = 0,
+    options: Partial<ConstructorParameters<typeof SimulatedWorld>[0]> = {},
+    newService?: (id: number, site: Site) => KitService,
+  ) {
     this.world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss }, ...options });
     this.story = new Story(() => this.world.now);
     this.builds = new Array(members).fill(0);
-    this.#endpoints = this.builds.map((_, id) => `10.0.0.${id + 1}:9002`);
+    this.endpoints = this.builds.map((_, id) => `10.0.0.${id + 1}:9002`);
     const draw = Draw.seeded(seed, 'copies');
     this.cluster = SimulatedCluster.launch(this.world, {
       memberCount: members,
@@ -46,6 +52,9 @@ export class Site {
       onError: (id, _component, error) => this.#report(id, error),
       newService: (id) => {
         this.reports[id] = '';
+        if (newService !== undefined) {
+          return newService(id, this);
+        }
         const onDisk = () => defineTill(this.builds[id]);
         const thread = new SimulatedThread(
           draw,
@@ -53,7 +62,7 @@ export class Site {
           () => service,
           onDisk,
         );
-        const service: KitService = new KitService(onDisk(), this.#endpoints, thread, { verifies: 'replay' });
+        const service: KitService = new KitService(onDisk(), this.endpoints, thread, { verifies: 'replay' });
         return service;
       },
     });
@@ -78,7 +87,7 @@ export class Site {
 
   connect() {
     const { host, aeronDirectoryName } = this.#driver;
-    return connect<Till>({ platform: host.process('client').platform, aeronDirectoryName, members: this.#endpoints });
+    return connect<Till>({ platform: host.process('client').platform, aeronDirectoryName, members: this.endpoints });
   }
 
   restart(member: SimulatedMember): void {
