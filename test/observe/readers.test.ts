@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { withFile } from '../../src/agrona/internal.ts';
 import { AtomicBuffer, CountersManager, DistinctErrorLog, ManyToOneRingBuffer } from '../../src/agrona/mod.ts';
 import { ArchiveMarkFile } from '../../src/archive/server/mod.ts';
 import { ClusterComponentType, ClusterMarkFile, EntryType, RecordingLog } from '../../src/cluster/files/mod.ts';
@@ -10,7 +11,7 @@ import {
 } from '../../src/cluster/protocol/mod.ts';
 import * as Counters from '../../src/driver/counters/stream-counters.ts';
 import { explainCounter } from '../../src/observe/counter-explanations.ts';
-import { FilePart, reading } from '../../src/observe/file-part.ts';
+import { FilePart } from '../../src/observe/file-part.ts';
 import { findObstacle } from '../../src/observe/held-back.ts';
 import { Memo } from '../../src/observe/memo.ts';
 import { Observer, readMaterial } from '../../src/observe/mod.ts';
@@ -470,12 +471,12 @@ describe('An observer', () => {
     const part = new FilePart();
     const read = (length: number, limit: number) => {
       machine.write('/data/file', new Uint8Array(length).fill(1));
-      const { u8 } = reading(machine.platform, '/data/file', (file) => part.readUsed(file, 0, limit));
+      const { u8 } = withFile(machine.platform.files, '/data/file', 'r', (file) => part.readUsed(file, 0, limit));
       assert(u8.length <= 16_384);
       return u8.reduce((sum, byte) => sum + byte);
     };
     assert.deepEqual([read(9_000, 5_000), read(9_000, MIB), read(10, MIB), read(9_000, 100)], [5_000, 9_000, 10, 100]);
-    assert.throws(() => reading(machine.platform, '/data/file', (file) => file).length());
+    assert.throws(() => withFile(machine.platform.files, '/data/file', 'r', (file) => file).length());
   });
 
   it('takes the report of a service only from its process, with the right types, and up to 4 MiB', () => {

@@ -1,5 +1,5 @@
 import { AeronError } from '../../../platform/mod.ts';
-import { type AnyService, type Caller, hasAccessRules, Rejection, type ServiceLimits } from '../../definition/mod.ts';
+import { type AnyService, type Caller, hasAccessRules, Rejection } from '../../definition/mod.ts';
 import {
   type CallBatch,
   decode,
@@ -17,6 +17,7 @@ import {
 } from '../../encoding/mod.ts';
 import { TrackedState } from '../../state/mod.ts';
 import { refusalOf, userKey } from './access.ts';
+import { CLIENT_IN_USE, KEY_REUSED, memoryFull, tooManyKeys, unknownCall } from './call-failures.ts';
 import { type Client, Clients, clientIdAt } from './clients.ts';
 import { applyEffectRequest, type EffectHost } from './effect-requests.ts';
 import { type Effects, HandlerContext, type LogEntry } from './handler-context.ts';
@@ -284,7 +285,9 @@ export class ServiceCore implements Effects {
     this.#applyCallsBefore(question, entry);
     const query = this.#queries.get(question.name);
     const run = () =>
-      query === undefined ? this.#unknownCall(undefined, question.name) : this.#outcomeOfQuery(query, question, entry)!;
+      query === undefined
+        ? unknownCall(this.service, undefined, question.name)
+        : this.#outcomeOfQuery(query, question, entry)!;
     const trace = question.watchId === undefined ? undefined : new QueryTrace();
     return trace === undefined ? run() : trace.pack(trace.during(this.state, run));
   }
@@ -397,7 +400,7 @@ export class ServiceCore implements Effects {
     }
     if (command === undefined) {
       const ofReleases = name === RELEASE_CALL && this.releases.answer(input, caller, entry.nowMs, this.format);
-      outcomes.add(ofReleases || this.#bounded(this.#unknownCall(call, name)));
+      outcomes.add(ofReleases || this.#bounded(unknownCall(this.service, call, name)));
     } else if (watchId !== undefined) {
       outcomes.add(failureOf('UNKNOWN_CALL', `'${name}' is a command, and only queries can be watched`));
     } else if (key !== undefined && refusalOf(command.access, caller) === undefined) {
@@ -650,21 +653,6 @@ export class ServiceCore implements Effects {
       : outcome;
   }
 
-  #unknownCall(call: unknown, name: unknown): Uint8Array {
-    if (AeronError.is(call)) {
-      return failureOf(call.code, `the call cannot be read: ${call.message}`);
-    }
-    const { name: service, version, commands, queries } = this.service;
-    const names = [...Object.keys(commands), ...Object.keys(queries)].join(', ');
-    return typeof name === 'string'
-      ? failureOf(
-          'UNKNOWN_CALL',
-          `version ${version} of service '${service}' has no command or query '${name}', but: ${names}; ` +
-            'update the members before the clients, and check that the client is for this service',
-        )
-      : failureOf('MALFORMED_MESSAGE', 'the call is not encoded as [name, input]; use the client of aeron-ts/kit');
-  }
-
   /** Whether the maximum number or length of outcomes is stored for a client, because it does not acknowledge them. */
   #isFull({ outcomes, keptLength }: Client): boolean {
     const { maxInFlight, maxResultLength } = this.service.limits;
@@ -675,30 +663,3 @@ export class ServiceCore implements Effects {
 const WAKE_UP = encode(null);
 
 const NO_ANSWERS: Answers = { sendResults() {}, sendResumeFrom() {}, sendClientUnknown() {} };
-
-const CLIENT_IN_USE = failureOf(
-  'CLIENT_IN_USE',
-  'this client calls from two sessions at once; open a client for each connection, and do not copy client ids',
-);
-
-const KEY_REUSED = failureOf(
-  'IDEMPOTENCY_KEY_REUSED',
-  'the idempotency key was used before, with another command or input; use a new key for each new call',
-);
-
-function tooManyKeys({ maxKeysLength, keyTimeoutMs }: ServiceLimits): Uint8Array {
-  return failureOf(
-    'TOO_MANY_KEYS',
-    `the idempotency keys of the last ${keyTimeoutMs} ms (limits.keyTimeoutMs) fill their ${maxKeysLength} bytes ` +
-      '(limits.maxKeysLength); call again later, and shorten the time or raise the length',
-  );
-}
-
-function memoryFull(hasKey: boolean): AeronError {
-  return new AeronError(
-    'MEMORY_FULL',
-    'the members have nearly no memory left for data, and apply only what removes some; remove what is not needed, or start all members ' +
-      'with more, such as NODE_OPTIONS=--max-old-space-size=8000 for 8 GB' +
-      (hasKey ? '. An idempotency key counts as data until limits.keyTimeoutMs has passed' : ''),
-  );
-}
