@@ -8,6 +8,7 @@ import {
   type ClientMembers,
   type Duration,
   durationMs,
+  type EffectsOf,
   type QueriesOf,
   type Service,
   type ServiceClient,
@@ -15,7 +16,7 @@ import {
   type WatchOptions,
   type WithQueries,
 } from '../definition/mod.ts';
-import { decode, encodeCallFor, subscriptionName } from '../encoding/mod.ts';
+import { decode, EFFECTS, encodeCallFor, subscriptionName } from '../encoding/mod.ts';
 import {
   type Answers,
   type Client,
@@ -26,6 +27,7 @@ import {
   ServiceCore,
   type Timer,
 } from '../host/mod.ts';
+import { type MockEffect, type MockEffects, pendingEffects, runFakes } from './mock-effects.ts';
 import { MockWatches } from './mock-watches.ts';
 
 /** The initial cluster time: 1 January 2026. */
@@ -34,7 +36,8 @@ const START_MS = Date.UTC(2026, 0, 1);
 /** The commands and queries of a service as synchronous methods, together with the members of `MockMembers`. */
 export type MockCluster<Defined> = MockCalls<ServiceClient<Defined>> &
   MockMembers<StateOf<Defined>> &
-  WithQueries<keyof QueriesOf<Defined>>;
+  WithQueries<keyof QueriesOf<Defined>> &
+  Omit<MockEffects, keyof ServiceClient<Defined>>;
 
 export type StateOf<Defined> =
   Defined extends Service<infer State, infer _Commands, infer _Queries, infer _Timers, infer _Topics> ? State : never;
@@ -96,13 +99,17 @@ export interface MockTimer {
  * results are encoded as in a real cluster, and handlers cannot use `Date.now()` and the like. Use `simulate` to test
  * the service under faults.
  *
+ * @param options `effects` has the fakes that `runEffects()` calls
  * @throws AeronError NOT_PLAIN_DATA if the state of the service is not plain data
  */
-export function mockCluster<Defined>(service: Defined): MockCluster<Defined> {
+export function mockCluster<Defined>(
+  service: Defined,
+  options: { readonly effects?: NoInfer<Partial<EffectsOf<Defined>>> } = {},
+): MockCluster<Defined> {
   const { commands, queries } = service as AnyService;
-  const mock = new Mock(service as AnyService);
+  const mock = new Mock(service as AnyService, options.effects);
   for (const name of [...Object.keys(commands), ...Object.keys(queries)]) {
-    if (!(name in mock)) {
+    if (!(name in mock) || name === 'effects' || name === 'runEffects') {
       const value = (input?: unknown, options?: MockCallOptions) => mock.call(name, input, options);
       Object.defineProperty(mock, name, { value, configurable: true, writable: true });
     }
@@ -130,16 +137,18 @@ function asMember<Result>(action: () => Result): Result {
 
 let isGuardInstalled = false;
 
-class Mock implements MockMembers<unknown> {
+class Mock implements MockMembers<unknown>, MockEffects {
   now = START_MS;
   readonly #core: ServiceCore;
   readonly #watches: MockWatches;
+  readonly #fakes: unknown;
   #position = 0;
   /** By principal. */
   readonly #clientIds = new Map<string, number>();
   #failure: unknown;
 
-  constructor(service: AnyService) {
+  constructor(service: AnyService, fakes: unknown) {
+    this.#fakes = fakes;
     this.#core = new ServiceCore(
       service,
       asMember(() => initialStateOf(service)),
@@ -175,6 +184,16 @@ class Mock implements MockMembers<unknown> {
       outcome,
     );
     return result;
+  }
+
+  get effects(): readonly MockEffect[] {
+    return pendingEffects(this.#core);
+  }
+
+  runEffects(): Promise<void> {
+    return runFakes(this.#fakes, (request) =>
+      this.call(EFFECTS, request(this.#client(this.#nextEntry(), senderOf(undefined)).id)),
+    );
   }
 
   advance(duration: Duration): void {

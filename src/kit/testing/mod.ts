@@ -26,6 +26,7 @@
  * @module aeron-ts/kit/testing
  */
 export { type MockCluster, type MockMembers, type MockTimer, mockCluster } from './mock-cluster.ts';
+export type { MockEffect, MockEffects } from './mock-effects.ts';
 export { type SimulateOptions, simulate } from './simulate.ts';
 
 export type { Fault } from './simulated-run.ts';

@@ -131,6 +131,13 @@ export class Reference {
     this.#addAnswer(question.caller.clientId, question.sequence, { order, outcome });
   }
 
+  /** The ids of the effects of these names that are waiting or running. */
+  activeEffects(names: readonly string[]): string[] {
+    return [...this.#core.outbox]
+      .filter(({ name, status }) => status !== 'gave up' && names.includes(name))
+      .map(({ id }) => id);
+  }
+
   /** Whether the next version has taken over. */
   get isUpgraded(): boolean {
     return this.#core.service === this.#next;
@@ -174,7 +181,7 @@ export class Reference {
    */
   #define(define: () => AnyService): AnyService {
     const service = define();
-    const renewed = (kind: 'commands' | 'queries' | 'timers') =>
+    const renewed = (kind: 'commands' | 'queries' | 'timers' | 'outcomes') =>
       Object.fromEntries(
         Object.keys(service[kind]).map((name) => {
           const handle = (state: unknown, input: unknown, context: Context) => {
@@ -186,7 +193,13 @@ export class Reference {
           return [name, access === undefined ? handle : { access, handle }];
         }),
       );
-    return { ...service, commands: renewed('commands'), queries: renewed('queries'), timers: renewed('timers') };
+    return {
+      ...service,
+      commands: renewed('commands'),
+      queries: renewed('queries'),
+      timers: renewed('timers'),
+      outcomes: renewed('outcomes'),
+    };
   }
 
   /** Checks the state after the last handler. It is unchanged until the next handler writes. */

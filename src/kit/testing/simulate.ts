@@ -1,7 +1,8 @@
 import { messageOf } from '../../agrona/internal.ts';
 import { type Draw, formatStoryLine, InvariantError } from '../../simulation/internal.ts';
-import type { AnyService, ServiceClient } from '../definition/mod.ts';
+import type { AnyService, EffectsOf, ServiceClient } from '../definition/mod.ts';
 import type { StateOf } from './mock-cluster.ts';
+import { withQuickEffects } from './simulated-effects.ts';
 import { FAULTS, type Fault, play, type RunOutcome, type Scenario } from './simulated-run.ts';
 
 export interface SimulateOptions<Defined> {
@@ -13,6 +14,11 @@ export interface SimulateOptions<Defined> {
   readonly workload: (client: ServiceClient<Defined>, draw: Draw) => unknown;
   /** Checks the state after each command and timer. It throws or returns false if the state is wrong. */
   readonly invariant?: (state: StateOf<Defined>) => unknown;
+  /**
+   * Fakes for the effects of the service, or a function that creates them for each run. They run twice, late and out of order, and
+   * must not wait for real timers or I/O. Effects without a fake stay pending.
+   */
+  readonly effects?: NoInfer<Partial<EffectsOf<Defined>> | ((draw: Draw) => Partial<EffectsOf<Defined>>)>;
   /** The number of seeds to run, starting with 1, or a list of seeds; 10 by default. */
   readonly seeds?: number | readonly number[];
   /** The number of concurrent clients; 3 by default. */
@@ -73,6 +79,7 @@ export async function simulate<Defined>(
       faults,
       define: definerOf(service),
       previous: previous === undefined ? undefined : definerOf(previous),
+      effects: options.effects as Scenario['effects'],
       workload: workload as Scenario['workload'],
       invariant: invariant as Scenario['invariant'],
     };
@@ -85,7 +92,8 @@ export async function simulate<Defined>(
 
 /** Leaves out the earlier versions that a definition has: only the option `previous` asks for an upgrade. */
 function definerOf(service: unknown): () => AnyService {
-  return () => ({ ...((typeof service === 'function' ? service() : service) as AnyService), previous: undefined });
+  return () =>
+    withQuickEffects({ ...((typeof service === 'function' ? service() : service) as AnyService), previous: undefined });
 }
 
 /** Searches for smaller scenarios that also fail, and describes the smallest. */

@@ -1,7 +1,8 @@
 import { ClusterClient } from '../../cluster/client/mod.ts';
 import type { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../simulation/internal.ts';
-import { ServiceCaller } from '../client/mod.ts';
+import { EffectRunner, ServiceCaller } from '../client/mod.ts';
 import {
+  type AnyEffects,
   type AnyService,
   CallError,
   type CallOptions,
@@ -67,7 +68,7 @@ export class SimulatedClient {
     const members: Record<string | symbol, unknown> = {
       follow: (topic: string, options?: FollowOptions) => caller.follow(topic, options),
       [WATCH]: (name: string, input: unknown, options?: WatchOptions) => {
-        this.#watcher ??= this.#connect(`${this.name}-watches`);
+        this.#watcher ??= this.#connect(this.#driver.host.process(`${this.name}-watches`).platform);
         return this.#watcher.watch(name, input, options);
       },
       on: caller.on.bind(caller),
@@ -86,6 +87,13 @@ export class SimulatedClient {
       };
     }
     return members;
+  }
+
+  /** Runs effects until `close`, which is like the crash of a worker. */
+  work(effects: AnyEffects): Promise<void> {
+    const { platform } = this.#driver.host.process(this.name);
+    this.#caller = this.#connect(platform);
+    return new EffectRunner(this.#caller, effects, platform, () => {}).ended;
   }
 
   /** Records the result of a call, and returns it. */
@@ -127,8 +135,7 @@ export class SimulatedClient {
     return memberId === undefined ? ingressEndpoints : ingressEndpoints.split(',')[memberId]!;
   }
 
-  #connect(name = this.name): ServiceCaller {
-    const { platform } = this.#driver.host.process(name);
+  #connect(platform = this.#driver.host.process(this.name).platform): ServiceCaller {
     return new ServiceCaller({
       platform,
       maxInFlight: MAX_IN_FLIGHT,

@@ -9,12 +9,13 @@ import {
   SimulatedWorld,
   type StoryLine,
 } from '../../simulation/internal.ts';
-import { type AnyService, CallError, Rejection } from '../definition/mod.ts';
+import { type AnyEffects, type AnyService, CallError, Rejection } from '../definition/mod.ts';
 import { checkedService, type Inspection } from './checked-service.ts';
 import { type Disturbance, disturb } from './disturb.ts';
 import { checkHistory } from './history.ts';
 import { Reference } from './reference.ts';
 import { CLIENTS_ADDRESS, SimulatedClient } from './simulated-client.ts';
+import { unreliable } from './simulated-effects.ts';
 
 /**
  * The faults during a run. The leader is killed, paused, or disconnected from everything or from the other members
@@ -45,6 +46,7 @@ export interface Scenario {
   readonly define: () => AnyService;
   /** The previous version of the service, with which the cluster starts. */
   readonly previous: (() => AnyService) | undefined;
+  readonly effects?: AnyEffects | ((draw: Draw) => AnyEffects) | undefined;
   readonly workload: (client: never, draw: Draw) => unknown;
   readonly invariant: ((state: never) => unknown) | undefined;
 }
@@ -67,6 +69,9 @@ const MAX_CALM_MS = 800;
 const MAX_BUSY_MS = 2000;
 /** How long the members continue to run after the last call, so that short timers expire. */
 const AFTERWARDS_NS = SECOND_NS;
+const WORKERS = 2;
+/** How long a run waits for effects that are requested after the last call, which timers may do without end. */
+const LATER_EFFECTS_NS = 5 * SECOND_NS;
 
 /** Runs a scenario. */
 export async function play(scenario: Scenario): Promise<RunOutcome> {
@@ -86,6 +91,8 @@ class SimulatedRun implements Inspection {
   readonly #world: SimulatedWorld;
   readonly #cluster: SimulatedCluster;
   readonly #clients: readonly SimulatedClient[];
+  readonly #workers: readonly SimulatedClient[];
+  readonly #fakes: AnyEffects;
   readonly #draw: Draw;
   readonly #story: StoryLine[] = [];
   /** The log position of each member's last snapshot. */
@@ -95,7 +102,7 @@ class SimulatedRun implements Inspection {
   #failure: unknown;
 
   constructor(scenario: Scenario) {
-    const { seed, members, clients, faults, define, previous, invariant } = scenario;
+    const { seed, members, clients, faults, define, previous, invariant, effects } = scenario;
     this.#scenario = scenario;
     this.#programs = new Array(members).fill(previous ?? define);
     this.ingressEndpoints = this.#programs.map((_, id) => `10.0.0.${id + 1}:${INGRESS_PORT}`);
@@ -127,6 +134,16 @@ class SimulatedRun implements Inspection {
       { length: clients },
       (_, index) => new SimulatedClient(this.#world, this.#cluster, driver, index + 1, tell),
     );
+    this.#workers = Array.from(
+      { length: effects === undefined ? 0 : WORKERS },
+      (_, index) => new SimulatedClient(this.#world, this.#cluster, driver, clients + index + 1, tell),
+    );
+    this.#fakes = unreliable((typeof effects === 'function' ? effects(Draw.seeded(seed, 'fakes')) : effects) ?? {}, {
+      draw: Draw.seeded(seed, 'effects'),
+      sleep: (ns) => this.#sleep(ns),
+      tell,
+      fail: (error) => this.fail(error),
+    });
   }
 
   async play(): Promise<RunOutcome> {
@@ -178,12 +195,30 @@ class SimulatedRun implements Inspection {
    */
   async #work(service: AnyService, meanwhile: (isOver: () => boolean) => Promise<void>, phase = ''): Promise<void> {
     let isOver = false;
+    for (const worker of this.#workers) {
+      this.#startWorker(worker);
+    }
     const faults = meanwhile(() => isOver);
     await Promise.all(this.#clients.map((client) => this.#steps(client, service, phase)));
     isOver = true;
     await faults;
+    if (this.#workers.length > 0) {
+      await this.#finishEffects();
+    }
     await Promise.all(this.#clients.map((client) => client.close()));
     await this.#sleep(AFTERWARDS_NS);
+  }
+
+  #startWorker(worker: SimulatedClient): void {
+    worker.work(this.#fakes).catch((error) => this.fail(error));
+  }
+
+  async #finishEffects(): Promise<void> {
+    const active = () => this.reference.activeEffects(Object.keys(this.#fakes));
+    const requested = new Set(active());
+    const endNs = this.#world.now + LATER_EFFECTS_NS;
+    await this.#until(() => active().every((id) => !requested.has(id) && this.#world.now >= endNs));
+    await Promise.all(this.#workers.map((worker) => worker.close()));
   }
 
   async #steps(client: SimulatedClient, service: AnyService, phase: string): Promise<void> {
@@ -209,9 +244,12 @@ class SimulatedRun implements Inspection {
       await this.#sleep(this.#draw.between(MIN_CALM_MS, MAX_CALM_MS) * MILLISECOND_NS);
       const fault = this.#draw.pick(faults);
       if (fault === 'reconnect') {
-        const client = this.#draw.pick(this.#clients);
+        const client = this.#draw.pick([...this.#clients, ...this.#workers]);
         this.#tell(`${client.name} loses its session`);
         await client.close();
+        if (this.#workers.includes(client)) {
+          this.#startWorker(client);
+        }
         continue;
       }
       await this.#until(() => this.#cluster.leader !== undefined);

@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { defineService, type EffectsOf, effect, Rejection } from '../../../src/kit/mod.ts';
+import { mockCluster } from '../../../src/kit/testing/mod.ts';
+import { till, tillWith } from './till.ts';
+
+describe('Effects in a mock cluster', () => {
+  it('are requested atomically with their command, and end with a result or a rejection', async () => {
+    const charge = async ({ order }: { order: number }) =>
+      order === 1 ? 'paid' : Promise.reject(new Rejection('DECLINED'));
+    const shop = mockCluster(till, { effects: { charge } });
+    assert.throws(() => shop.buy('reject'), { code: 'SOLD_OUT' });
+    assert.equal(shop.effects.length, 0);
+    shop.buy();
+    shop.buy();
+    shop.greet('ada');
+    await shop.runEffects();
+    assert.equal(shop.ended().join(' '), '1,paid 2,DECLINED');
+    assert.deepEqual(
+      shop.effects.map(({ input }) => input),
+      ['ada'],
+    );
+    assert.throws(() => shop.call('charge', { ok: true }), { code: 'UNKNOWN_CALL' });
+  });
+
+  it('are retried with one key and growing delays, and then give up without an outcome', async () => {
+    const keys: string[] = [];
+    const shop = mockCluster(tillWith({ attempts: 4, maxBackoff: '3s' }), {
+      effects: {
+        charge(_input, { key, attempt }) {
+          assert.equal(keys.push(key), attempt);
+          throw new Error('fetch failed', { cause: new Error('ECONNREFUSED') });
+        },
+      },
+    });
+    const attemptsAfter = async (ms: number) => {
+      shop.advance(ms);
+      await shop.runEffects();
+      return keys.length;
+    };
+    shop.buy();
+    await attemptsAfter(0);
+    for (const [index, delayMs] of [1000, 2000, 3000].entries()) {
+      assert.equal(await attemptsAfter(0.75 * delayMs), index + 1);
+      assert.equal(await attemptsAfter(0.25 * delayMs), index + 2);
+    }
+    assert.equal(await attemptsAfter(1e9), 4);
+    const { key, status, error } = shop.effects[0]!;
+    assert.deepEqual(
+      [new Set(keys), status, error, shop.ended()],
+      [new Set([key]), 'gave up', 'fetch failed: ECONNREFUSED', []],
+    );
+  });
+
+  it('give up on a result of 100 MB, and the others continue', async () => {
+    const shop = mockCluster(till, { effects: { charge: ({ order }) => 'x'.repeat(order === 1 ? 1e8 : 1) } });
+    shop.buy();
+    shop.buy();
+    await shop.runEffects();
+    assert.deepEqual([shop.ended(), shop.effects[0]!.status], [[[2, 'x']], 'gave up']);
+    assert.match(shop.effects[0]!.error!, /the result has 1000000\d\d bytes, and the limit is 65536/);
+  });
+
+  it('are limited for each name, and an outcome handler can use the place of its effect', async () => {
+    const shop = mockCluster(tillWith({ maxPending: 1 }), { effects: { charge: () => 'paid' } });
+    assert.throws(() => shop.buy('x'.repeat(70_000)), { code: 'EFFECT_TOO_LONG' });
+    shop.buy('twice');
+    assert.throws(() => shop.buy(), { code: 'OUTBOX_FULL', message: /'charge'.*maxPending, 1/ });
+    shop.greet('ada');
+    await shop.runEffects();
+    assert.equal(shop.ended().join(' '), '1,paid 2,paid');
+  });
+
+  it('are checked by the compiler and at run time, and leave their names to handlers', () => {
+    const service = defineService({
+      name: 'typed',
+      state: () => ({}),
+      commands: {
+        // @ts-expect-error: no such effect
+        misspelled: (_state, _input: undefined, ctx) => ctx.effect('mial', 'ada'),
+        // @ts-expect-error: wrong input
+        mistyped: (_state, _input: undefined, ctx) => ctx.effect('mail', 1),
+        effects: () => 'a command',
+      },
+      // @ts-expect-error: queries have no effects
+      queries: { peek: (_state, _input: undefined, ctx) => ctx.effect('mail', 'ada') },
+      effects: { mail: effect<string, number>() },
+    });
+    // @ts-expect-error: wrong result
+    const effects: EffectsOf<typeof service> = { mail: async (to) => to };
+    const mock = mockCluster(service, { effects });
+    assert.throws(() => mock.misspelled(), { code: 'UNKNOWN_EFFECT' });
+    assert.throws(() => mock.peek(), { code: 'READ_ONLY_STATE' });
+    assert.equal(mock.effects(), 'a command');
+    assert.throws(() => effect({ attempts: 0 }), /attempts of an effect is 0/);
+    const empty = { name: 'a', state: () => ({}), commands: {} };
+    // @ts-expect-error: a function in place of a declaration
+    assert.throws(() => defineService({ ...empty, effects: { async mail() {} } }), /pass the function to serve/);
+    assert.throws(() => defineService({ ...empty, outcomes: { mail() {} } }), /has no effect of that name/);
+  });
+});

@@ -1,0 +1,1 @@
+import '../../samples/shop/src/shop.test.ts';
