@@ -1,8 +1,7 @@
 /** Schedules a job, which a worker performs, on a cluster of one member: `node main.js [directory] [address]`. */
 import { randomUUID } from 'node:crypto';
-import { connect, serve } from 'aeron-ts/kit';
-import { type Run, scheduler } from './scheduler.js';
-import { work } from './worker.js';
+import { connect, runEffects, serve } from 'aeron-ts/kit';
+import { scheduler } from './scheduler.js';
 
 const [dir = 'data', address = 'localhost:9000'] = process.argv.slice(2);
 const members = [address];
@@ -12,9 +11,13 @@ await using jobs = await connect<typeof scheduler>({ members });
 
 await jobs.schedule({ id: randomUUID(), task: 'send ada a reminder', at: new Date(Date.now() + 200) });
 
-const stop = new AbortController();
-async function perform({ task }: Run): Promise<void> {
-  console.log(`now due: ${task}`);
-  stop.abort();
-}
-await work(jobs, perform, stop.signal);
+const worker = await runEffects<typeof scheduler>({
+  members,
+  effects: {
+    async perform({ task }) {
+      console.log(`now due: ${task}`);
+      void worker.close();
+    },
+  },
+});
+await worker.closed;
