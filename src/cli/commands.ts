@@ -411,6 +411,18 @@ export const COMMANDS: readonly Command[] = [
     run: async (line) => (await import('./cluster/credentials.ts')).credentials(line),
   }),
   command({
+    names: ['effects'],
+    group: 'cluster',
+    words: '<members> [retry [<key>] | abandon <key> | pause | resume]',
+    flags: { json: toggle('prints JSON'), credentials },
+    summary: 'lists pending effects, retries those that gave up, and resumes them after a restore',
+    example: 'effects a:9000,b:9000,c:9000 retry',
+    details:
+      'Without a key, retry applies to all effects that gave up. abandon ends one with the code ABANDONED, so first check with ' +
+      'the provider that it has not happened. See docs/build/effects.md.',
+    run: async (line) => (await import('./cluster/effects.ts')).effects(line),
+  }),
+  command({
     names: ['skip'],
     group: 'cluster',
     words: '<members> <call>',
