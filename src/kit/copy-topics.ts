@@ -1,5 +1,6 @@
 import { FollowedTopics, type FollowRequest, type TopicMessages, TopicReader } from './client/mod.ts';
 import type { FollowOptions } from './definition/mod.ts';
+import { parseSubscription } from './encoding/mod.ts';
 
 /** Follows the topics in a copy of a service, by asking it for one page after the other. */
 export class CopyTopics {
@@ -66,7 +67,7 @@ export class CopyTopics {
   /** A request for new messages only fails the readers that have not begun. */
   #fail({ topic, number }: FollowRequest, error: unknown): void {
     for (const [reader, followed] of this.#readers) {
-      if (followed === topic && (number >= 0 || reader.number === undefined)) {
+      if ([topic, parseSubscription(topic)?.topic].includes(followed) && (number >= 0 || reader.number === undefined)) {
         this.#end(reader, error);
       }
     }
