@@ -7,11 +7,17 @@ import { newLogReader } from './console-logs.ts';
 
 export const CONSOLE_ADDRESS: ListenAddress = { host: 'localhost', port: 7420 };
 
+interface ConsoleOptions
+  extends Pick<Parameters<typeof ConsoleServer.start>[0], 'monitorToken' | 'allowsScrapers' | 'newServer'> {
+  readonly joined?: readonly string[];
+  readonly service?: string | undefined;
+}
+
 /** Starts the web console with new tokens. */
 export async function startConsole(
   directories: readonly string[],
   { host, port }: ListenAddress,
-  { joined = [], service }: { readonly joined?: readonly string[]; readonly service?: string } = {},
+  { joined = [], service, ...access }: ConsoleOptions = {},
 ) {
   const observer = new Observer(nativePlatform(), { directories });
   const logReader = newLogReader(directories, service);
@@ -27,13 +33,14 @@ export async function startConsole(
   const server = await ConsoleServer.start({
     watcher: new Watcher(
       observe,
-      joined.map((url) => new JoinedConsole(url)),
+      joined.map((url) => new JoinedConsole(url, access.monitorToken)),
     ),
     host,
     port,
     token,
     readerToken,
     logReader,
+    ...access,
   });
   return { server, token, readerToken };
 }

@@ -2,6 +2,7 @@ import type { When } from '../../kit/history/mod.ts';
 import { restore as restoreBackup } from '../../operations/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { printRestored } from '../output/restore-output.ts';
+import { TRUST_WARNING } from '../output/stored-code.ts';
 
 type Line = CommandLine<{ to: string; members: number; until: When; check: boolean; service: string }>;
 
@@ -10,6 +11,9 @@ export async function restore({ flags, words: [from, ...rest] }: Line): Promise<
   const { to, until, service, members: memberCount, check = false } = flags;
   if (from === undefined || rest.length > 0 || check === (to !== undefined)) {
     throw new UsageError('needs a backup, and either --check or --to, as in: aeron restore backups --to data/bank-0');
+  }
+  if (service !== undefined) {
+    console.error(`--service also runs any releases stored in the backup, ${TRUST_WARNING}`);
   }
   const result = await restoreBackup({ from: from === '-' ? process.stdin : from, to, until, service, memberCount });
   printRestored(result, to);

@@ -37,7 +37,7 @@ export async function standby(line: AdminLine<{ dir: string; service: string; ad
   const options = {
     driver: { credentials },
     standby: { clusterConsensusEndpoints: endpoints.join(), archiveEndpoint, logger, errorHandler, ...custom },
-    services: module === undefined ? [] : [await containerOf(module)],
+    services: module === undefined ? [] : [await containerOf(module, credentials)],
   };
   const barrier = await line.trapSignals();
   const settings = {
@@ -61,14 +61,14 @@ export async function standby(line: AdminLine<{ dir: string; service: string; ad
 }
 
 /** A service of the kit gets the options that it has in a member. */
-async function containerOf(module: string): Promise<ServiceModule> {
+async function containerOf(module: string, credentials: string | undefined): Promise<ServiceModule> {
   const definition = await definitionIn(module);
   const options = definition && {
     appVersion: appVersionOf(definition),
     determinismGuard: true,
     snapshotChannel: 'aeron:ipc?alias=snapshot|term-length=4m',
   };
-  return { ...(await serviceOf(module)), ...options };
+  return { ...(await serviceOf(module, { credentials })), ...options };
 }
 
 function isBehind(error: unknown): boolean {

@@ -11,6 +11,7 @@ import {
 import { serviceOf } from '../../operations/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { requiredService } from '../flags.ts';
+import { announceStoredCode } from '../output/stored-code.ts';
 import { readProperties } from '../read-properties.ts';
 import { callsIn, stateDifference } from './describe-kit.ts';
 
@@ -29,6 +30,7 @@ export async function verifyDeterminism(line: CommandLine<{ service: string }>):
     throw new UsageError('needs <member-dir>, the directory that has those of the archive and the cluster of a member');
   }
   const known = await readProperties('the service', { ...line, words: [] }, [SERVICE_OPTIONS]);
+  line.words.forEach(announceStoredCode);
   const comparison = new ReplayComparison(await serviceOf(serviceModule), known);
   const [report, again] = await Promise.all([comparison.replay(first), comparison.replay(first)]);
   let isSame = describeReplay(first, report);

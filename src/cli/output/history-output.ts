@@ -14,6 +14,7 @@ import { toJson } from '../../kit/http/mod.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { exactTime } from '../moments.ts';
+import { announceStoredCode } from './stored-code.ts';
 
 export const DEFAULT_LIMIT = 100;
 
@@ -41,8 +42,9 @@ export function sourceOf({ words, flags }: HistoryLine, maxWords: number): Sourc
 
 /** Says which code is about to run. A directory from elsewhere may name any file. */
 export function announceCode(source: Source): void {
+  const hasReleases = announceStoredCode(source.directory);
   const module = moduleOf(source, nativePlatform());
-  if (module !== undefined) {
+  if (module !== undefined && !(hasReleases && module.endsWith('.release'))) {
     const origin = source.module === undefined ? ', which service.json in that directory names' : '';
     note(
       `Replaying ${source.directory} with the code in ${module.startsWith('file:') ? fileURLToPath(module) : module}${origin}.`,

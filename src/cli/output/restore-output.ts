@@ -20,6 +20,11 @@ export function printRestored(result: RestoreResult, to: string | undefined): vo
   if (memberIds?.some((id, index) => id !== index)) {
     console.log(`The member ids are ${memberIds.join(', ')}. The option members may still list removed members.`);
   }
+  if (result.release !== undefined) {
+    console.log(
+      `${result.release} is the service's code from the backup. A member will run it, so start one only if you trust the backup.`,
+    );
+  }
   if (to !== undefined) {
     console.log(adviceFor(to, memberCount!, service));
   }
