@@ -116,6 +116,8 @@ describe('a definition with only a name, a state and commands', () => {
       topics: {},
       migrate: {},
       hidden: [],
+      effects: {},
+      outcomes: {},
       limits,
     });
     assert.deepEqual([topic(), durationMs(0)], [{ history: 1000 }, 0]);
