@@ -1,19 +1,14 @@
-import { randomBytes } from 'node:crypto';
-import { ConsoleServer, JoinedConsole, Watcher } from '../../console/mod.ts';
-import { Observer } from '../../observe/mod.ts';
-import { nativePlatform } from '../../platform/native/internal.ts';
+import type { ListenAddress } from '../../agrona/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
-import { newLogReader } from '../console-logs.ts';
+import { announceStoredCode } from '../output/stored-code.ts';
+import { CONSOLE_ADDRESS, startConsole } from '../start-console.ts';
 import { serverFactory, type TlsFlags } from '../tls.ts';
-
-const DEFAULT_ADDRESS = { host: 'localhost', port: 7420 };
 
 /** `aeron console`: serves the web console until it receives a signal. */
 export async function webConsole(
-  line: CommandLine<{ listen: typeof DEFAULT_ADDRESS; join: string[]; service: string } & TlsFlags>,
+  line: CommandLine<{ listen: ListenAddress; join: string[]; service: string } & TlsFlags>,
 ): Promise<number> {
   const { flags, words: directories, trapSignals } = line;
-  const { host, port } = flags.listen ?? DEFAULT_ADDRESS;
   const joined = flags.join ?? [];
   const newServer = serverFactory(flags);
   const monitorToken = process.env['AERON_CONSOLE_TOKEN'];
@@ -24,32 +19,10 @@ export async function webConsole(
   }
   // Scrapers and joined consoles of earlier releases have no token, and none of these settings.
   const allowsScrapers = !(monitorToken || process.env['AERON_CREDENTIALS'] || flags['tls-cert']);
+  directories.forEach(announceStoredCode);
   const barrier = await trapSignals();
-  const observer = new Observer(nativePlatform(), { directories });
-  const logReader = newLogReader(directories, flags.service);
-  const observe = () => {
-    const observation = observer.observe();
-    // A backup has a log, but none of the files by which the observer knows a component.
-    const isBackup = (directory: string) =>
-      logReader.directories.includes(directory) && logReader.serviceIn(directory) !== undefined;
-    return { ...observation, problems: observation.problems.filter(({ directory }) => !isBackup(directory)) };
-  };
-  const token = randomBytes(16).toString('hex');
-  const readerToken = randomBytes(16).toString('hex');
-  const server = await ConsoleServer.start({
-    watcher: new Watcher(
-      observe,
-      joined.map((url) => new JoinedConsole(parseUrl(url), monitorToken)),
-    ),
-    host,
-    port,
-    token,
-    readerToken,
-    logReader,
-    monitorToken,
-    allowsScrapers,
-    newServer,
-  });
+  const options = { joined: joined.map(parseUrl), service: flags.service, monitorToken, allowsScrapers, newServer };
+  const { server, token, readerToken } = await startConsole(directories, flags.listen ?? CONSOLE_ADDRESS, options);
   console.log(
     `The console is at ${server.url}#token=${token}\n` +
       'With this token, you can see the state and the history of services, take snapshots, and suspend and shut down clusters.\n' +

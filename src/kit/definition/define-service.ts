@@ -41,13 +41,13 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
  * Infers the parameter types of handlers. A plain function declares the type of its input; for a validated handler,
  * `Outputs` is inferred from the validator.
  */
-type Handlers<State, Outputs, Ctx> = {
+export type Handlers<State, Outputs, Ctx> = {
   // biome-ignore lint/suspicious/noExplicitAny: a plain function declares the type of its own input
   readonly [Name in keyof Outputs]: Handle<State, any, Ctx> | CheckedHandler<State, Outputs[Name], Ctx>;
 };
 
 /** Commands and queries can also have access rules, which decide whether `ctx.user` may be undefined. */
-type Calls<State, Outputs, Ctx, Who, MaybeUser = Ctx & { readonly user?: Who | undefined }> = {
+export type Calls<State, Outputs, Ctx, Who, MaybeUser = Ctx & { readonly user?: Who | undefined }> = {
   readonly [Name in keyof Outputs]:
     | Unguarded<State, MaybeUser>
     | CheckedHandler<State, Outputs[Name], MaybeUser>
@@ -63,7 +63,7 @@ type Unguarded<State, Ctx> = Handle<State, any, Ctx> & { readonly access?: undef
  * The payloads of timers, by name. The compiler reads a definition from top to bottom, and knows the names of all timers at
  * once, but their parameters only when it has passed them: `Earlier` has the timers if they come before the commands.
  */
-type Payloads<Names extends PropertyKey, Earlier = unknown> = {
+export type Payloads<Names extends PropertyKey, Earlier = unknown> = {
   [Name in Names as `${Name & (string | number)}`]: Name extends keyof Earlier ? PayloadOf<Earlier[Name]> : unknown;
 };
 
@@ -74,10 +74,10 @@ type PayloadOf<Timer> = Timer extends { readonly input: Validator<unknown, infer
     : unknown;
 
 /** Only a service with effects needs `ctx.effect`, so that the handlers of others accept a handwritten `Context`. */
-type ContextFor<Effects> = [keyof Effects] extends [never] ? unknown : EffectContext<EffectInputs<Effects>>;
+export type ContextFor<Effects> = [keyof Effects] extends [never] ? unknown : EffectContext<EffectInputs<Effects>>;
 
 /** The messages of topics, by name. A service that declares no topics can publish to all. */
-type Messages<Topics> = keyof Topics extends never
+export type Messages<Topics> = keyof Topics extends never
   ? Readonly<Record<string, unknown>>
   : {
       [Name in keyof Topics as `${Name & (string | number)}`]: Topics[Name] extends Topic<infer Message>
