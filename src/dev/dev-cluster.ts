@@ -1,0 +1,113 @@
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { AnyService } from '../kit/definition/mod.ts';
+import { connect, type ServiceClient } from '../kit/mod.ts';
+import { parseRelease, type Release } from '../kit/release/mod.ts';
+import { deployWith } from '../operations/internal.ts';
+import { AeronError } from '../platform/mod.ts';
+import { type MemberEvent, MemberProcesses } from './member-processes.ts';
+import type { DevProject } from './project.ts';
+
+export type ClusterEvent = MemberEvent | { readonly kind: 'leader'; readonly member: number };
+
+/** The members of `aeron dev`, their data, and an operator's client. */
+export class DevCluster {
+  readonly members: readonly string[];
+  readonly #project: DevProject;
+  readonly #dir: string;
+  readonly #report: (event: ClusterEvent) => void;
+  #processes: MemberProcesses | undefined;
+  #client: ServiceClient<AnyService> | undefined;
+  #leader: number | undefined;
+
+  constructor(project: DevProject, members: readonly string[], report: (event: ClusterEvent) => void) {
+    this.members = members;
+    this.#project = project;
+    // A cluster cannot start from the data of one of another size.
+    this.#dir = join(project.directory, `cluster-of-${members.length}`);
+    this.#report = report;
+  }
+
+  /** The release that was deployed last; undefined if there is no data. */
+  readRelease(): Release | undefined {
+    const path = this.#pathOf('active');
+    return existsSync(path) ? parseRelease(readFileSync(path), path) : undefined;
+  }
+
+  directoriesOf(service: string): string[] {
+    return this.members.map((_, member) => join(this.#dir, `${service}-${member}`));
+  }
+
+  /** Prepares a cluster without data. */
+  create(release: Release): void {
+    mkdirSync(this.#dir, { recursive: true });
+    this.#store('first', release);
+    this.#store('active', release);
+  }
+
+  /** Resolves with a client when there is a leader. */
+  async start(signal: AbortSignal): Promise<ServiceClient<AnyService>> {
+    const { members } = this;
+    const { keys } = this.#project;
+    const crash = new AbortController();
+    // Members that start with another file than before would take that as a request to switch.
+    const options = { members, dir: this.#dir, credentials: keys.pathOf('member'), release: this.#pathOf('first') };
+    this.#processes = new MemberProcesses(options, (event) => {
+      if (event.kind === 'crashed' && this.#client === undefined) {
+        crash.abort(new AeronError('CONFIGURATION', `member ${event.member} failed to start: ${event.text}`));
+      } else {
+        this.#report(event);
+      }
+    });
+    await this.#processes.start();
+    const client = await connect<AnyService>({
+      members,
+      name: 'aeron dev',
+      credentials: keys.pathOf('operator'),
+      signal: AbortSignal.any([signal, crash.signal]),
+    });
+    this.#client = client;
+    // This also ends a deploy that is waiting for a leader.
+    signal.addEventListener('abort', () => void client.close());
+    client.on('connected', ({ leaderMemberId }) => {
+      this.#leader = leaderMemberId;
+      this.#report({ kind: 'leader', member: leaderMemberId });
+    });
+    this.#project.announce(members);
+    return client;
+  }
+
+  /** Resolves with whether the release was new. */
+  async deploy(release: Release): Promise<boolean> {
+    const { changed } = await deployWith(this.#client!, release, { onCopy: false, dropUnusedFields: true });
+    this.#store('active', release);
+    return changed;
+  }
+
+  killLeader(): void {
+    if (this.#leader !== undefined) {
+      this.#processes?.kill(this.#leader);
+    }
+  }
+
+  async stop(): Promise<void> {
+    const client = this.#client;
+    this.#client = undefined;
+    this.#leader = undefined;
+    await Promise.all([client?.close(), this.#processes?.stop()]);
+  }
+
+  deleteData(): void {
+    rmSync(this.#dir, { recursive: true, force: true });
+  }
+
+  #store(name: 'first' | 'active', { bytes }: Release): void {
+    const path = this.#pathOf(name);
+    writeFileSync(`${path}.tmp`, bytes, { flush: true });
+    renameSync(`${path}.tmp`, path);
+  }
+
+  #pathOf(name: 'first' | 'active'): string {
+    return join(this.#dir, `${name}.release`);
+  }
+}

@@ -1,0 +1,37 @@
+/** The program of a member of `aeron dev`. */
+import { rmSync } from 'node:fs';
+import { AeronError, messageOf } from '../agrona/internal.ts';
+import { type LogFields, type ServedMember, serve } from '../kit/mod.ts';
+import type { MemberMessage, MemberStart } from './member-processes.ts';
+
+const { release, ...options }: MemberStart = JSON.parse(process.argv[2]!);
+const send = (message: MemberMessage) => new Promise((resolve) => process.send!(message, resolve));
+const log = ({ stack }: LogFields, message: string) =>
+  void send({ kind: 'log', text: stack === undefined ? message : `${message}\n${stack}` });
+let member: ServedMember | undefined;
+
+/** `aeron dev` was killed. Its next start needs the ports at once, and recovers from the log. */
+function onOrphaned(): void {
+  try {
+    if (member !== undefined) {
+      rmSync(member.aeronDirectoryName, { recursive: true, force: true });
+    }
+  } finally {
+    process.kill(process.pid, 'SIGKILL');
+  }
+}
+
+process.on('disconnect', onOrphaned);
+if (!process.connected) {
+  onOrphaned();
+}
+try {
+  member = await serve(release, { ...options, logger: { info() {}, warn: log, error: log } });
+  await send({ kind: 'started', aeronDirectoryName: member.aeronDirectoryName });
+  await member.closed;
+  process.exit(0);
+} catch (error) {
+  const advice = AeronError.hasCode(error, 'EADDRINUSE') ? ' with --port' : '. To start without the data, use --reset';
+  await send({ kind: 'failed', text: messageOf(error) + advice });
+  process.exit(1);
+}
