@@ -41,6 +41,7 @@ export {
 } from './module-state.ts';
 export { NO_ROOM } from './no-room.ts';
 export { asyncAddRecoveryStateCounter, findRecoveryState, type RecoveryState } from './recovery-state.ts';
+export { isResponseEgress } from './response-egress.ts';
 export { ClusterRole, clusterRoleName } from './role.ts';
 export {
   type ClientReport,

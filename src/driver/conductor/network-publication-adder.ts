@@ -83,7 +83,7 @@ export class NetworkPublicationAdder {
     }
     this.#commands.checkForSessionClash(params.sessionId, command.streamId, canonicalForm, command.channel);
     this.#clients.getOrAdd(command.clientId);
-    const publication = this.#create(command, isExclusive, udpChannel, params);
+    const publication = this.#create(command, isExclusive, udpChannel, params, responseImage);
     this.#commands.link(command, isExclusive, publication, publication.channelEndpoint.statusIndicatorCounterId);
     this.#linker.linkPublication(publication);
     answerOn(responseImage, publication);
@@ -120,13 +120,14 @@ export class NetworkPublicationAdder {
     isExclusive: boolean,
     udpChannel: UdpChannel,
     requested: PublicationParams,
+    responseImage: PublicationImage | undefined,
   ): NetworkPublication {
     const ctx = this.#ctx;
     const params = isPrototype(requested) ? { ...requested, ...PROTOTYPE_LENGTHS } : requested;
     const rawLog = ctx.logFactory.newPublication(command.correlationId, params.termLength, params.isSparse);
     let endpoint: SendChannelEndpoint | undefined;
     try {
-      endpoint = this.#endpoints.getOrCreate(params, udpChannel, command.correlationId);
+      endpoint = this.#endpoints.getOrCreate(params, udpChannel, command.correlationId, responseImage?.channelEndpoint);
       initialisePublicationLog(ctx, rawLog, {
         registrationId: command.correlationId,
         streamId: command.streamId,

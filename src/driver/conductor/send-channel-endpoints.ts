@@ -7,6 +7,8 @@ import {
   allocateSendChannelStatus,
   allocateSendLocalSocketAddress,
 } from '../counters/channel-counters.ts';
+import type { ReceiveChannelEndpoint } from '../media/receive-channel-endpoint.ts';
+import { ResponseEndpoint } from '../media/response-endpoint.ts';
 import type { SendChannelEndpoint } from '../media/send-channel-endpoint.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import type { ConductorContext } from './conductor-context.ts';
@@ -45,15 +47,27 @@ export class SendChannelEndpoints {
     return [...this.#resources.sendChannelEndpoints].findLast((endpoint) => canShare(endpoint.udpChannel, udpChannel));
   }
 
-  /** @throws AeronError CHANNEL_ENDPOINT_ERROR, INVALID_CHANNEL, COUNTERS_EXHAUSTED */
-  getOrCreate(params: PublicationParams, udpChannel: UdpChannel, registrationId: number): SendChannelEndpoint {
+  /**
+   * @param requests for a response channel: the endpoint at which the requests arrive
+   * @throws AeronError CHANNEL_ENDPOINT_ERROR, INVALID_CHANNEL, COUNTERS_EXHAUSTED
+   */
+  getOrCreate(
+    params: PublicationParams,
+    udpChannel: UdpChannel,
+    registrationId: number,
+    requests?: ReceiveChannelEndpoint,
+  ): SendChannelEndpoint {
     const existing = this.findExisting(udpChannel);
     if (existing !== undefined) {
       this.validate(params, udpChannel, existing);
       this.#follow(existing, udpChannel);
-      return existing;
     }
-    return this.#create(params, udpChannel, registrationId);
+    const sharesSocket = requests !== undefined && ResponseEndpoint.isPossible(udpChannel, requests);
+    const endpoint = existing ?? this.#create(params, udpChannel, registrationId, sharesSocket);
+    if (sharesSocket && endpoint instanceof ResponseEndpoint) {
+      endpoint.attach(requests);
+    }
+    return endpoint;
   }
 
   /** Updates the endpoint if the name in the channel, which was just resolved, has a new address. */
@@ -106,22 +120,30 @@ export class SendChannelEndpoints {
     }
   }
 
-  #create(params: PublicationParams, udpChannel: UdpChannel, registrationId: number): SendChannelEndpoint {
+  #create(
+    params: PublicationParams,
+    udpChannel: UdpChannel,
+    registrationId: number,
+    sharesSocket: boolean,
+  ): SendChannelEndpoint {
     const ctx = this.#ctx;
     const { countersManager } = ctx;
     const channel = udpChannel.originalUriString;
     return makeOrClose((own) => {
       const statusIndicator = own(allocateSendChannelStatus(countersManager, registrationId, channel));
+      const counters = {
+        statusIndicator,
+        localSocketAddressIndicator: own(
+          allocateSendLocalSocketAddress(countersManager, registrationId, statusIndicator.id),
+        ),
+        mdcDestinations: udpChannel.isMultiDestination
+          ? own(allocateMdcDestinations(countersManager, registrationId, channel))
+          : undefined,
+      };
       const endpoint = own(
-        newSendChannelEndpoint(udpChannel, ctx, {
-          statusIndicator,
-          localSocketAddressIndicator: own(
-            allocateSendLocalSocketAddress(countersManager, registrationId, statusIndicator.id),
-          ),
-          mdcDestinations: udpChannel.isMultiDestination
-            ? own(allocateMdcDestinations(countersManager, registrationId, channel))
-            : undefined,
-        }),
+        sharesSocket
+          ? new ResponseEndpoint(udpChannel, counters, ctx)
+          : newSendChannelEndpoint(udpChannel, ctx, counters),
       );
       validateMtuForSndbuf(params, endpoint.socketSndbufLength, ctx, channel);
       endpoint.openChannel();

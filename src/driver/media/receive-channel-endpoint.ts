@@ -48,6 +48,11 @@ export interface ControlResolver {
   ): void;
 }
 
+/** A sender that shares the socket of an endpoint: see `ResponseEndpoint`. */
+interface Responder {
+  onControlFrame(buffer: AtomicBuffer, offset: number, length: number, source: SocketAddress): void;
+}
+
 /** The maximum length of the frames that are sent back to a sender. */
 const FEEDBACK_FRAME_MAX_LENGTH = ErrorFlyweight.MAX_ERROR_FRAME_LENGTH;
 /** The offset at which the endpoint encodes the frames that it sends, one at a time. */
@@ -76,6 +81,7 @@ export class ReceiveChannelEndpoint extends UdpChannelTransport implements Feedb
   /** The credential of the frame that is being dispatched, as 'role:name'; undefined for plain text. */
   framePeer: string | undefined = undefined;
   readonly references = new EndpointReferences();
+  readonly responders = new Set<Responder>();
   /** 64 random bits by which senders distinguish receivers. */
   readonly receiverId: bigint;
   private readonly counters: ReceiveChannelEndpointCounters;
@@ -247,7 +253,7 @@ export class ReceiveChannelEndpoint extends UdpChannelTransport implements Feedb
 
   /**
    * Processes one received datagram at an 8-aligned `offset`. Malformed frames are counted, and frames that are not
-   * meant for a receiver are ignored.
+   * meant for a receiver go to the responders.
    */
   onFrame(buffer: AtomicBuffer, offset: number, length: number, source: SocketAddress, transportIndex: number): void {
     if (!this.isValidFrame(buffer, offset, length, source)) {
@@ -263,9 +269,16 @@ export class ReceiveChannelEndpoint extends UdpChannelTransport implements Feedb
         break;
       case HeaderFlyweight.HDR_TYPE_RTTM:
         this.onRttMeasurement(buffer, offset, source, transportIndex);
+        this.passToResponders(buffer, offset, length, source);
         break;
       default:
-        break;
+        this.passToResponders(buffer, offset, length, source);
+    }
+  }
+
+  private passToResponders(buffer: AtomicBuffer, offset: number, length: number, source: SocketAddress): void {
+    for (const responder of this.responders) {
+      responder.onControlFrame(buffer, offset, length, source);
     }
   }
 

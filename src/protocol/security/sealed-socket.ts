@@ -68,6 +68,11 @@ export class SealedSocket {
     return this.#handshakes.links.get(to.key)?.current;
   }
 
+  /** The 'role:name' that can read what is sent to an address; undefined if it might be sent as plain text, or not at all. */
+  peerAt(to: SocketAddress): string | undefined {
+    return this.#sessionFor(to)?.peer;
+  }
+
   /** Call this every few seconds, and when the credentials have changed. */
   sweep(): void {
     this.#handshakes.sweep();

@@ -7,7 +7,12 @@ import {
 } from '../../../agrona/internal.ts';
 import type { Header } from '../../../client/internal.ts';
 import { CloseReason } from '../../codecs/mod.ts';
-import { CLIENT_PROTOCOL_MAJOR_VERSION, ClusterEvent, PROTOCOL_SEMANTIC_VERSION } from '../../protocol/mod.ts';
+import {
+  CLIENT_PROTOCOL_MAJOR_VERSION,
+  ClusterEvent,
+  isResponseEgress,
+  PROTOCOL_SEMANTIC_VERSION,
+} from '../../protocol/mod.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
 import { Authentication } from './authentication.ts';
 import { ClusterSession } from './cluster-session.ts';
@@ -298,13 +303,13 @@ export class ClientSessions {
 
   /**
    * Called when this member becomes the leader. Announces that to the clients. When the whole cluster has just been
-   * started, closes the old sessions instead.
+   * started, closes the old sessions instead, as it does with those on response channels.
    */
   prepareForNewTerm(isStartup: boolean): void {
     const nowNs = this.#p.nanoTime();
     this.#timeOfLastCheckNs = nowNs;
     for (const session of this.table.sessions) {
-      if (session.isOpen && isStartup) {
+      if (session.isOpen && (isStartup || isResponseEgress(session.responseChannel))) {
         session.closing(CloseReason.TIMEOUT);
       } else if (session.isOpen) {
         session.response.connect();

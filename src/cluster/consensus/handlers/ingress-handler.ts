@@ -21,7 +21,7 @@ import type { ConsensusModuleContext } from '../context.ts';
 import type { Intake } from '../core/consensus-core.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
 import type { ChangeAnswer, ChangeRequests } from '../member/change-requests.ts';
-import { refineResponseChannel, restrictResponseChannel } from '../member/channels.ts';
+import { bindResponseChannel, refineResponseChannel, restrictResponseChannel } from '../member/channels.ts';
 import type { MemberView } from '../member/member-view.ts';
 
 const { ABORT, CONTINUE } = ControlledFragmentAction;
@@ -61,6 +61,7 @@ export class IngressHandler implements IngressListener {
     try {
       responseChannel = refineResponseChannel(request.responseChannel, context);
       responseChannel = restrictResponseChannel(responseChannel, request.header.image?.peer);
+      responseChannel = bindResponseChannel(responseChannel, request.header.image);
     } catch (error) {
       this.onMalformedIngress(error, request.header);
       return;

@@ -1,4 +1,5 @@
 import { AeronError, isClientPeer } from '../../../agrona/internal.ts';
+import type { Image } from '../../../client/internal.ts';
 import { ChannelUri, limitResponseChannel } from '../../../protocol/internal.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 
@@ -39,6 +40,21 @@ export function restrictResponseChannel(responseChannel: string, peer: string | 
     uri.remove('tags');
     uri.put('admit', peer);
   }
+  return uri.toString();
+}
+
+/** With `control-mode=response`, makes a channel answer the image of the request from the port of the ingress. */
+export function bindResponseChannel(responseChannel: string, image: Image | undefined): string {
+  const uri = ChannelUri.parse(responseChannel);
+  if (!uri.hasControlModeResponse || image === undefined) {
+    return responseChannel;
+  }
+  const [ingress] = image.subscription.localSocketAddresses();
+  if (uri.isUdp && ingress !== undefined) {
+    uri.remove('endpoint');
+    uri.put('control', ingress);
+  }
+  uri.put('response-correlation-id', String(image.correlationId));
   return uri.toString();
 }
 

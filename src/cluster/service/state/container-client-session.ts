@@ -7,7 +7,13 @@ import {
   Publication,
 } from '../../../client/internal.ts';
 import { DataHeaderFlyweight } from '../../../protocol/internal.ts';
-import { ClusterRole, claimLengthOf, SESSION_HEADER_LENGTH, type SessionHeader } from '../../protocol/mod.ts';
+import {
+  ClusterRole,
+  claimLengthOf,
+  isResponseEgress,
+  SESSION_HEADER_LENGTH,
+  type SessionHeader,
+} from '../../protocol/mod.ts';
 import { type ClientSession, MOCKED_OFFER } from '../api/client-session.ts';
 import type { Cluster } from '../api/cluster.ts';
 
@@ -124,7 +130,10 @@ export class ContainerClientSession implements ClientSession {
       this.publication = aeron.getPublication(this.registrationId);
     } catch (error) {
       this.registrationId = undefined;
-      errorHandler(this.connectError(error));
+      // A response channel ends with its leader or its client, which is no error.
+      if (!isResponseEgress(this.responseChannel)) {
+        errorHandler(this.connectError(error));
+      }
       return true;
     }
     return this.publication !== undefined;
