@@ -49,6 +49,7 @@ export const books = defineService({
   commands: {
     /** Opens an account. Opening it again on the same terms changes nothing. */
     open: {
+      access: 'client',
       input: z.object({
         account: name,
         currency: z.string().regex(/^[A-Z]{3}$/),
@@ -66,11 +67,13 @@ export const books = defineService({
     },
     /** Books all transfers, or none: a rejection undoes the earlier ones. Returns the numbers of their entries. */
     post: {
+      access: 'client',
       input: z.array(transfer).min(1).max(100),
       handle: (state, transfers, ctx) => transfers.map((each) => book(state, each, ctx)),
     },
     /** Reserves money for a transfer, until it is captured or released, or expires. */
     hold: {
+      access: 'client',
       input: transfer,
       handle(state, transfer, ctx) {
         if (state.holds.size >= MAX_HOLDS) throw new Rejection('TOO_MANY_HOLDS', { max: MAX_HOLDS });
@@ -83,6 +86,7 @@ export const books = defineService({
     },
     /** Books a hold, or a part of it, and frees the rest. Returns the number of the entry. */
     capture: {
+      access: 'client',
       input: z.object({ hold: z.int(), amount }),
       handle(state, { hold, amount }, ctx) {
         const held = takeHold(state, hold);
@@ -92,6 +96,7 @@ export const books = defineService({
       },
     },
     release: {
+      access: 'client',
       input: z.object({ hold: z.int() }),
       handle(state, { hold }, ctx) {
         takeHold(state, hold);
@@ -100,9 +105,9 @@ export const books = defineService({
     },
   },
   queries: {
-    account: { input: name, handle: (state, account) => accountOf(state, account) },
+    account: { access: 'client', input: name, handle: (state, account) => accountOf(state, account) },
   },
-  topics: { journal: topic<Entry>({ history: 100_000 }) },
+  topics: { journal: topic<Entry>({ access: 'client', history: 100_000 }) },
 });
 
 function book(state: State, transfer: Transfer, ctx: Context<unknown, { journal: Entry }>): number {

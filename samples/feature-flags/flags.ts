@@ -25,6 +25,7 @@ export const flagStore = defineService({
   commands: {
     /** Writes a flag, or removes it if the rule is null. `version` is the one that the editor saw: 0 for a new flag. */
     set: {
+      access: 'client',
       input: z.object({ name, version: z.int(), rule: rule.nullable(), by: z.string().min(1).max(100) }),
       handle(state, { name, version, rule }, ctx) {
         const current = state.flags.get(name);
@@ -38,7 +39,7 @@ export const flagStore = defineService({
       },
     },
   },
-  queries: { all: (state): Flags => state.flags },
+  queries: { all: { access: 'client', handle: (state): Flags => state.flags } },
   // Each message has all flags, so a reader that has missed some needs only the last one.
-  topics: { flags: topic<Flags>({ history: 1 }) },
+  topics: { flags: topic<Flags>({ access: 'client', history: 1 }) },
 });

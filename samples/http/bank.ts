@@ -4,12 +4,16 @@ import { z } from 'zod';
 const account = z.string().min(1).max(50);
 const amount = z.bigint().positive().max(1_000_000n);
 
-/** A bank that anybody can reach, so each handler has a validator. They also describe the inputs in /openapi.json. */
+/**
+ * A bank of play money that anybody may use; the lobby sample has a login. A handler without `access` would be denied. The
+ * validators also describe the inputs in /openapi.json.
+ */
 export const bank = defineService({
   name: 'bank',
   state: () => ({ accounts: new Map<string, bigint>() }),
   commands: {
     deposit: {
+      access: 'anyone',
       input: z.object({ account, amount }),
       handle(state, { account, amount }, ctx) {
         const balance = (state.accounts.get(account) ?? 0n) + amount;
@@ -19,6 +23,7 @@ export const bank = defineService({
       },
     },
     withdraw: {
+      access: 'anyone',
       input: z.object({ account, amount }),
       handle(state, { account, amount }, ctx) {
         const before = state.accounts.get(account) ?? 0n;
@@ -30,6 +35,8 @@ export const bank = defineService({
       },
     },
   },
-  queries: { balance: { input: account, handle: (state, account) => state.accounts.get(account) ?? 0n } },
-  topics: { balances: topic<{ account: string; balance: bigint }>({ history: 100_000 }) },
+  queries: {
+    balance: { access: 'anyone', input: account, handle: (state, account) => state.accounts.get(account) ?? 0n },
+  },
+  topics: { balances: topic<{ account: string; balance: bigint }>({ access: 'anyone', history: 100_000 }) },
 });

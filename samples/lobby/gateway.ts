@@ -15,11 +15,7 @@ export function gatewayOf(client: ServiceClient<typeof lobby>, secret: string, o
     handler(client, {
       service: lobby,
       origins: origin === undefined ? [] : [origin],
-      authorize(request, call) {
-        const player = playerOf(request.headers.get('Authorization'), secret);
-        if (player === undefined) return false;
-        return call.kind === 'topic' || call.name === 'openRooms' || Object(call.input).player === player;
-      },
+      authenticate: (request) => playerOf(request.headers.get('Authorization'), secret),
     }),
   );
 
@@ -31,7 +27,7 @@ export function gatewayOf(client: ServiceClient<typeof lobby>, secret: string, o
     else requests.set(player, total);
   };
   return createServer((request, response) => {
-    const player = playerOf(request.headers.authorization, secret);
+    const player = playerOf(request.headers.authorization, secret)?.id;
     if (player === undefined) {
       response.writeHead(401, { 'WWW-Authenticate': 'Bearer' }).end();
     } else if ((requests.get(player) ?? 0) >= MAX_OF_PLAYER) {

@@ -6,8 +6,6 @@ const MAX_LISTED = 50;
 /** A player who does not call `stay` for this long leaves the room. */
 const SILENCE = '60s';
 
-const player = z.string().regex(/^[\w-]{1,40}$/);
-
 export interface Room {
   id: number;
   seats: number;
@@ -30,50 +28,63 @@ type LobbyContext = Context<{ drop: string }, { rooms: Room }>;
 /** The lobby of a game: a player is in one room at most, and a seat has one player. */
 export const lobby = defineService({
   name: 'lobby',
+  user: z.object({ id: z.string().regex(/^[\w-]{1,40}$/) }),
   state: (): State => ({ lastRoom: 0, rooms: new Map(), open: new Set(), roomOf: new Map() }),
   timers: {
     drop: (state, player: string, ctx) => leave(state, player, ctx),
   },
   commands: {
     create: {
-      input: z.object({ player, seats: z.int().min(2).max(16) }),
-      handle(state, { player, seats }, ctx) {
+      access: 'user',
+      input: z.object({ seats: z.int().min(2).max(16) }),
+      handle(state, { seats }, ctx) {
         if (state.rooms.size >= MAX_ROOMS) throw new Rejection('TOO_MANY_ROOMS', { max: MAX_ROOMS });
         const id = ++state.lastRoom;
         state.rooms.set(id, { id, seats, players: [], seed: null });
         state.open.add(id);
-        return join(state, player, id, ctx);
+        return join(state, ctx.user.id, id, ctx);
       },
     },
     join: {
-      input: z.object({ player, room: z.int() }),
-      handle: (state, { player, room }, ctx) => join(state, player, room, ctx),
+      access: 'user',
+      input: z.object({ room: z.int() }),
+      handle: (state, { room }, ctx) => join(state, ctx.user.id, room, ctx),
     },
     /** Keeps the seat of a player for another minute, and returns the room as it is now. */
     stay: {
-      input: z.object({ player }),
-      handle(state, { player }, ctx) {
+      access: 'user',
+      handle(state, _input: undefined, ctx) {
+        const player = ctx.user.id;
         ctx.after(SILENCE, 'drop', player, { key: player });
         return roomOf(state, player);
       },
     },
     leave: {
-      input: z.object({ player }),
-      handle: (state, { player }, ctx) => leave(state, player, ctx),
+      access: 'user',
+      handle: (state, _input: undefined, ctx) => leave(state, ctx.user.id, ctx),
     },
   },
   queries: {
     /** Lists the open rooms that have waited longest. */
-    openRooms(state) {
-      const rooms: Room[] = [];
-      for (const id of state.open) {
-        if (rooms.push(state.rooms.get(id)!) === MAX_LISTED) break;
-      }
-      return rooms;
+    openRooms: {
+      access: 'user',
+      handle(state) {
+        const rooms: Room[] = [];
+        for (const id of state.open) {
+          if (rooms.push(state.rooms.get(id)!) === MAX_LISTED) break;
+        }
+        return rooms;
+      },
     },
   },
-  // Each message is a whole room after a change. A room without players is gone.
-  topics: { rooms: topic<Room>({ history: 10_000 }) },
+  // Each message is a whole room after a change. Only its players receive it.
+  topics: {
+    rooms: topic<Room>({
+      access: 'user',
+      when: (_state, room, ctx) => room.players.some((player) => player === ctx.user?.id),
+      history: 10_000,
+    }),
+  },
   // Calls by HTTP have idempotency keys, and players make many of them.
   limits: { keyTimeoutMs: 300_000 },
 });

@@ -20,20 +20,18 @@ const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
 /** Makes the client that the page of a player has. */
 function pageOf(token: string) {
-  return httpClient<typeof lobby>(url, {
-    fetch: (url, init) => fetch(url, { ...init, headers: { ...init.headers, Authorization: `Bearer ${token}` } }),
-  });
+  return httpClient<typeof lobby>(url, { token });
 }
 
 const [ada, bob] = [pageOf(tokenFor('ada', secret)), pageOf(tokenFor('bob', secret))];
-const { id } = await ada.create({ player: 'ada', seats: 2 });
-await bob.join({ player: 'bob', room: id });
+const { id } = await ada.create({ seats: 2 });
+await bob.join({ room: id });
 for await (const room of ada.follow('rooms', { after: 0 })) {
   if (room.id === id && room.seed !== null) {
     console.log(`${room.players.join(' and ')} play in room ${id}`);
     break;
   }
 }
-await Promise.all([ada.leave({ player: 'ada' }), bob.leave({ player: 'bob' })]);
+await Promise.all([ada.leave(), bob.leave()]);
 server.close();
 server.closeAllConnections();

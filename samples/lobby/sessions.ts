@@ -7,9 +7,11 @@ export function tokenFor(player: string, secret: string, endMs = Date.now() + 3_
 }
 
 /** Returns the player of a header `Authorization`; undefined if its token is missing, forged or expired. */
-export function playerOf(authorization: string | null | undefined, secret: string): string | undefined {
+export function playerOf(authorization: string | null | undefined, secret: string) {
   const [, token, player, endMs] = /^Bearer (([\w-]+)\.(\d+)\.[\w-]+)$/.exec(authorization ?? '') ?? [];
   if (token === undefined || player === undefined || Number(endMs) <= Date.now()) return undefined;
   const [given, right] = [Buffer.from(token), Buffer.from(tokenFor(player, secret, Number(endMs)))];
-  return given.length === right.length && timingSafeEqual(given, right) ? player : undefined;
+  return given.length === right.length && timingSafeEqual(given, right)
+    ? { id: player, expiresAt: Number(endMs) }
+    : undefined;
 }

@@ -39,40 +39,58 @@ export const locks = defineService({
   name: 'locks',
   state: (): State => ({ revision: 0, lastToken: 0, locks: new Map(), entries: new Map() }),
   commands: {
-    acquire(state, { lock, owner, leaseMs }: { lock: string; owner: string; leaseMs: number }, ctx): Lease {
-      const holder = state.locks.get(lock);
-      if (holder !== undefined) throw new Rejection('LOCKED', { owner: holder.owner, revision: state.revision });
-      const token = ++state.lastToken;
-      lend(state, lock, { owner, token }, leaseMs, ctx);
-      return { lock, token };
+    acquire: {
+      access: 'client',
+      handle(state, { lock, owner, leaseMs }: { lock: string; owner: string; leaseMs: number }, ctx): Lease {
+        const holder = state.locks.get(lock);
+        if (holder !== undefined) throw new Rejection('LOCKED', { owner: holder.owner, revision: state.revision });
+        const token = ++state.lastToken;
+        lend(state, lock, { owner, token }, leaseMs, ctx);
+        return { lock, token };
+      },
     },
-    renew(state, { lease, leaseMs }: { lease: Lease; leaseMs: number }, ctx) {
-      lend(state, lease.lock, holderOf(state, lease), leaseMs, ctx);
+    renew: {
+      access: 'client',
+      handle(state, { lease, leaseMs }: { lease: Lease; leaseMs: number }, ctx) {
+        lend(state, lease.lock, holderOf(state, lease), leaseMs, ctx);
+      },
     },
-    release(state, lease: Lease, ctx) {
-      holderOf(state, lease);
-      ctx.cancel(lease.lock);
-      free(state, lease.lock, ctx);
+    release: {
+      access: 'client',
+      handle(state, lease: Lease, ctx) {
+        holderOf(state, lease);
+        ctx.cancel(lease.lock);
+        free(state, lease.lock, ctx);
+      },
     },
     /** Writes a key: only if it still has `version` (0: if it is new), and only while `lease` holds, if these are given. */
-    set(state, { key, value, version, lease }: SetInput, ctx) {
-      const current = state.entries.get(key)?.version ?? 0;
-      if (version !== undefined && version !== current) throw new Rejection('CHANGED', { version: current });
-      if (lease !== undefined) holderOf(state, lease);
-      const entry = { value, version: current + 1 };
-      state.entries.set(key, entry);
-      announce(state, { key, entry }, ctx);
-      return { version: entry.version };
+    set: {
+      access: 'client',
+      handle(state, { key, value, version, lease }: SetInput, ctx) {
+        const current = state.entries.get(key)?.version ?? 0;
+        if (version !== undefined && version !== current) throw new Rejection('CHANGED', { version: current });
+        if (lease !== undefined) holderOf(state, lease);
+        const entry = { value, version: current + 1 };
+        state.entries.set(key, entry);
+        announce(state, { key, entry }, ctx);
+        return { version: entry.version };
+      },
     },
   },
   queries: {
-    get: (state, key: string): Entry => state.entries.get(key) ?? { value: null, version: 0 },
-    all: ({ revision, locks, entries }) => ({ revision, locks: [...locks], entries: [...entries] }),
+    get: {
+      access: 'client',
+      handle: (state, key: string): Entry => state.entries.get(key) ?? { value: null, version: 0 },
+    },
+    all: {
+      access: 'client',
+      handle: ({ revision, locks, entries }) => ({ revision, locks: [...locks], entries: [...entries] }),
+    },
   },
   timers: {
     expire: (state, lock: string, ctx) => free(state, lock, ctx),
   },
-  topics: { changes: topic<Change>() },
+  topics: { changes: topic<Change>({ access: 'client' }) },
 });
 
 export interface SetInput {

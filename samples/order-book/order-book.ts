@@ -58,37 +58,43 @@ export const orderBook = defineService({
   state: (): Book => ({ lastOrder: 0, orders: new Map(), buy: [], sell: [], positions: new Map(), resting: new Map() }),
   commands: {
     /** Trades what it can at once. The rest stays in the book, until others trade with it, or it is cancelled. */
-    place(book, input: NewOrder, ctx) {
-      const { trader, side, price, quantity } = { ...input };
-      if (!isName(trader) || !isWhole(price) || !isWhole(quantity) || (side !== 'buy' && side !== 'sell')) {
-        throw new Rejection('INVALID_ORDER', { max: MAX });
-      }
-      const before = quoteOf(book);
-      const order = ++book.lastOrder;
-      const left = match(book, { trader, side, price, quantity }, ctx);
-      if (left > 0) rest(book, order, { trader, side, price, quantity: left });
-      publishQuote(before, book, ctx);
-      return { order, traded: quantity - left };
+    place: {
+      access: 'client',
+      handle(book, input: NewOrder, ctx) {
+        const { trader, side, price, quantity } = { ...input };
+        if (!isName(trader) || !isWhole(price) || !isWhole(quantity) || (side !== 'buy' && side !== 'sell')) {
+          throw new Rejection('INVALID_ORDER', { max: MAX });
+        }
+        const before = quoteOf(book);
+        const order = ++book.lastOrder;
+        const left = match(book, { trader, side, price, quantity }, ctx);
+        if (left > 0) rest(book, order, { trader, side, price, quantity: left });
+        publishQuote(before, book, ctx);
+        return { order, traded: quantity - left };
+      },
     },
-    cancel(book, input: { trader: string; order: number }, ctx) {
-      const { trader, order } = { ...input };
-      const found = book.orders.get(order);
-      if (found === undefined || found.trader !== trader) throw new Rejection('UNKNOWN_ORDER');
-      const { quantity } = found;
-      const before = quoteOf(book);
-      take(book, order, quantity);
-      publishQuote(before, book, ctx);
-      return { quantity };
+    cancel: {
+      access: 'client',
+      handle(book, input: { trader: string; order: number }, ctx) {
+        const { trader, order } = { ...input };
+        const found = book.orders.get(order);
+        if (found === undefined || found.trader !== trader) throw new Rejection('UNKNOWN_ORDER');
+        const { quantity } = found;
+        const before = quoteOf(book);
+        take(book, order, quantity);
+        publishQuote(before, book, ctx);
+        return { quantity };
+      },
     },
   },
   queries: {
-    quote: (book) => quoteOf(book),
-    position: (book, trader: string) => book.positions.get(trader) ?? 0,
+    quote: { access: 'anyone', handle: (book) => quoteOf(book) },
+    position: { access: 'client', handle: (book, trader: string) => book.positions.get(trader) ?? 0 },
   },
   topics: {
-    trades: topic<Trade>({ history: 10_000 }),
+    trades: topic<Trade>({ access: 'client', history: 10_000 }),
     // Only the newest quote counts: followers that are too slow miss the others.
-    quotes: topic<Quote>({ history: 1 }),
+    quotes: topic<Quote>({ access: 'anyone', history: 1 }),
   },
 });
 

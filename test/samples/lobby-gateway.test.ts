@@ -8,7 +8,7 @@ import { tokenFor } from '../../samples/lobby/sessions.ts';
 const SECRET = 'of this test';
 
 /** Starts the gateway with a client whose `stay` answers as the test says. Returns a function that makes that call. */
-async function started(t: TestContext, stay: () => Promise<void>) {
+async function started(t: TestContext, stay: (input: unknown, options: { user: unknown }) => Promise<void>) {
   const server = gatewayOf({ follow() {}, stay } as never, SECRET).listen(0, '127.0.0.1');
   t.after(() => {
     server.close();
@@ -28,10 +28,12 @@ async function started(t: TestContext, stay: () => Promise<void>) {
 
 describe('The gateway of the lobby', () => {
   it('lets players act in their own name only, with a valid token', async (t) => {
-    const stay = await started(t, async () => {});
+    const users: unknown[] = [];
+    const stay = await started(t, async (_input, { user }) => void users.push(user));
     const token = tokenFor('ada', SECRET);
     assert.equal(await stay(token, 'ada'), 204);
-    assert.equal(await stay(token, 'bob'), 403);
+    assert.equal(await stay(token, 'bob'), 204);
+    assert.deepEqual(users, [{ id: 'ada' }, { id: 'ada' }]);
     assert.equal(await stay(token.replace('ada', 'bob'), 'bob'), 401);
     for (const wrong of ['', token.slice(0, -1), tokenFor('ada', 'another'), tokenFor('ada', SECRET, Date.now() - 1)]) {
       assert.equal(await stay(wrong, 'ada'), 401);

@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
+import { watch } from '../../src/kit/definition/mod.ts';
 import { subscriptionName } from '../../src/kit/encoding/mod.ts';
+import { defineService, topic } from '../../src/kit/mod.ts';
 import { simulate } from '../../src/kit/testing/mod.ts';
+import { EarlierService } from '../kit/host/earlier-service.ts';
+import { SimulatedService } from '../kit/simulated-service.ts';
+import { UpgradedCluster } from '../kit/upgrade/upgraded-cluster.ts';
 import { issue, MEMBER } from './keys.ts';
 import { SecuredCluster } from './secured-cluster.ts';
 import { ADA, BOB, VISITOR, wallets } from './wallets.ts';
@@ -75,7 +80,54 @@ describe('end users in a secured cluster', () => {
     );
   });
 
-  it('applies the rules in a simulation with slow queries', () =>
+  it('keeps the live queries of users apart', async () => {
+    const site = new SecuredCluster(MEMBER, 1, {}, wallets);
+    const live = watch(await site.host(issue('gateway:web')).connect<typeof wallets>());
+    const watches = [ADA, BOB, VISITOR].map((options) => live.me(undefined, options));
+    const results = await site.settled(Promise.all(watches.map((each) => each.next())));
+    assert.deepEqual(
+      results.map(({ value }) => value?.id),
+      ['ada', 'bob', undefined],
+    );
+    assert.equal((await site.settled(live.balance('ada', ADA).next())).value, 0);
+    await assert.rejects(site.settled(live.balance('ada', BOB).next()), { code: 'FORBIDDEN_CALL' });
+  });
+});
+
+describe('end users', () => {
+  it('are refused, not ignored, while the log has an earlier format', async () => {
+    const service = new SimulatedService(wallets, { seed: 2, memberCount: 1, Host: EarlierService });
+    const client = await service.connect<typeof wallets>();
+    await assert.rejects(service.settled(client.settle(undefined, ADA)), { code: 'USERS_UNAVAILABLE' });
+    await assert.rejects(service.settled(client.settle(undefined, VISITOR)), { code: 'FORBIDDEN_CALL' });
+  });
+
+  it('get the rules of a new version on their open subscriptions', async () => {
+    const first = defineService({
+      name: 'mail',
+      state: () => ({}),
+      commands: { send: (_state, to: string, ctx) => ctx.publish('mail', to) },
+    });
+    const second = defineService({
+      name: 'mail',
+      version: 2,
+      previous: first,
+      state: () => ({}),
+      topics: { mail: topic<string>({ access: 'user', when: (_state, to, ctx) => to === ctx.user?.id }) },
+      commands: { send: { access: 'client', handle: first.commands.send } },
+    });
+    const cluster = new UpgradedCluster(first);
+    const client = await cluster.simulated.connect<typeof first>();
+    const ofAda = take(2, client.follow('mail', ADA));
+    const ofVisitor = assert.rejects(take(2, client.follow('mail', VISITOR)), { code: 'UNAUTHENTICATED' });
+    await cluster.simulated.settled(client.send('all'));
+    await cluster.replace(second);
+    await cluster.untilVersion(2);
+    await cluster.simulated.settled(Promise.all([client.send('bob'), client.send('ada'), ofVisitor]));
+    assert.deepEqual(await cluster.simulated.settled(ofAda), ['all', 'ada']);
+  });
+
+  it('are subject to the rules in a simulation with slow queries', () =>
     simulate(wallets, {
       seeds: 1,
       steps: 6,

@@ -1,12 +1,15 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { AnyService } from '../../kit/definition/mod.ts';
-import { type GatewayHandler, type GatewayOptions, handler, nodeListener } from '../../kit/http/mod.ts';
+import { listensOnLoopback } from '../../console/mod.ts';
+import { type AnyHandler, type AnyService, accessOf, hasAccessRules } from '../../kit/definition/mod.ts';
+import { acceptSockets, type GatewayHandler, type GatewayOptions, handler, nodeListener } from '../../kit/http/mod.ts';
 import { connect } from '../../kit/mod.ts';
 import { kitServiceIn } from '../../operations/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
+import { serverFactory, type TlsFlags } from '../tls.ts';
+import { authenticateOf, type LoginFlags } from './login-flags.ts';
 
 const DEFAULT_ADDRESS = { host: 'localhost', port: 8080 };
 /**
@@ -17,13 +20,16 @@ const KEEP_ALIVE_MS = 620_000;
 /** How long slow clients may take to read their last responses at a shutdown. */
 const LINGER_MS = 2000;
 
-type Line = AdminLine<{
-  listen: typeof DEFAULT_ADDRESS;
-  service: string;
-  origins: string[];
-  responses: string;
-  deadline: number;
-}>;
+type Line = AdminLine<
+  {
+    listen: typeof DEFAULT_ADDRESS;
+    service: string;
+    origins: string[];
+    responses: string;
+    deadline: number;
+  } & TlsFlags &
+    LoginFlags
+>;
 
 /** `aeron gateway <members>`: answers HTTP requests by calling a service, until it receives a signal. */
 export async function gateway(line: Line): Promise<number> {
@@ -33,10 +39,13 @@ export async function gateway(line: Line): Promise<number> {
   }
   const { host, port } = flags.listen ?? DEFAULT_ADDRESS;
   const { origins, deadline, responses } = flags;
+  const newServer = serverFactory(flags, { keepAliveTimeout: KEEP_ALIVE_MS });
+  const scheme = flags['tls-cert'] === undefined ? 'http' : 'https';
+  const authenticate = await authenticateOf(flags);
   const barrier = await trapSignals();
   const { credentials, credentialsSupplier } = await adminOptionsOf(line);
   const service = await serviceIn(flags.service);
-  const options = { service, origins, deadline, json: responses as GatewayOptions['json'] };
+  const options = { service, origins, deadline, authenticate, json: responses as GatewayOptions['json'] };
   try {
     await using client = await connect<AnyService>({
       members: words[0]!.split(','),
@@ -47,11 +56,17 @@ export async function gateway(line: Line): Promise<number> {
       ...(credentialsSupplier && { credentialsSupplier }),
     });
     const handle = handler(client, options);
-    const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, nodeListener(handle));
+    const server = newServer(nodeListener(handle));
+    acceptSockets(server, handle);
     await once(server.listen(port, host), 'listening');
     console.log(
-      `The gateway is at http://${host.includes(':') ? `[${host}]` : host}:${(server.address() as AddressInfo).port}`,
+      `The gateway is at ${scheme}://${host.includes(':') ? `[${host}]` : host}:${(server.address() as AddressInfo).port}`,
     );
+    if (scheme === 'http' && !listensOnLoopback(server)) {
+      console.error(
+        'The gateway listens beyond loopback without TLS. Use --tls-cert and --tls-key, unless a proxy terminates TLS.',
+      );
+    }
     try {
       await barrier.await({ ended: client.closed.then((reason) => (reason ? Promise.reject(reason) : undefined)) });
     } finally {
@@ -78,7 +93,7 @@ async function serviceIn(module: string | undefined): Promise<AnyService | undef
     return undefined;
   }
   const service = (await kitServiceIn(module)) as AnyService;
-  const unchecked = Object.entries(service.commands).filter(([, each]) => typeof each === 'function');
+  const unchecked = Object.entries(service.commands).filter(([, each]) => isUnchecked(service, each));
   if (unchecked.length > 0) {
     const names = unchecked.map(([name]) => name).join(', ');
     console.error(
@@ -86,4 +101,10 @@ async function serviceIn(module: string | undefined): Promise<AnyService | undef
     );
   }
   return service;
+}
+
+/** Whether requests can reach a handler that has no validator. */
+function isUnchecked(service: AnyService, handler: AnyHandler): boolean {
+  const isReachable = !hasAccessRules(service) || ['anyone', 'authenticated', 'user'].includes(accessOf(handler) ?? '');
+  return isReachable && (typeof handler === 'function' || handler.input === undefined);
 }

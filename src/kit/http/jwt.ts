@@ -1,3 +1,4 @@
+import type { JWTVerifyGetKey } from 'jose';
 import { AeronError } from '../../platform/mod.ts';
 import { type AnyUser, checkNames } from '../definition/mod.ts';
 import { notApplied } from './not-applied.ts';
@@ -94,8 +95,8 @@ async function verifierOf(key: object, { issuer, audience }: JwtOptions) {
         ? createLocalJWKSet({ keys: key.keys })
         : async () => key;
   const checks = { issuer, audience, requiredClaims: ['sub', 'exp'], clockTolerance: CLOCK_TOLERANCE_S };
-  return (token: string) =>
-    jwtVerify<{ sub: string; exp: number }>(token, (header, parts) => find(header, parts).catch(blameIssuer), checks);
+  const getKey: JWTVerifyGetKey = (header, parts) => find(header, parts).catch(blameIssuer);
+  return (token: string) => jwtVerify<{ sub: string; exp: number }>(token, getKey, checks);
 }
 
 /** An outage of the issuer must not log users out, so it is not a 401. */
