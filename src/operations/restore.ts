@@ -139,17 +139,13 @@ function extractReleases(from: string, to: string): Pick<RestoreResult, 'release
     cpSync(join(from, 'releases'), join(to, 'releases'), { recursive: true });
     syncTree(platform.files, join(to, 'releases'));
   }
-  const member = new MemberFiles(platform, to);
-  try {
-    const { active, files } = new StoredReleases(member);
-    for (const release of readServiceNote(from, platform)?.isUnsecured ? [] : files.values()) {
-      keepRelease(release, to, platform.files);
-    }
-    const release = join(to, 'releases', `${active}.release`);
-    return existsSync(release) ? { release } : {};
-  } finally {
-    member.close();
+  using member = new MemberFiles(platform, to);
+  const { active, files } = new StoredReleases(member);
+  for (const release of readServiceNote(from, platform)?.isUnsecured ? [] : files.values()) {
+    keepRelease(release, to, platform.files);
   }
+  const release = join(to, 'releases', `${active}.release`);
+  return existsSync(release) ? { release } : {};
 }
 
 function membersOf({ directory }: SavedState, wantedCount: number | undefined) {

@@ -53,7 +53,7 @@ export async function deploy(
         return;
       }
       onProgress?.("Replaying recent calls on this machine, with the cluster's code and with the new release.");
-      comparison = await compareCalls(admin, release, active?.position ?? 0, service);
+      comparison = await compareCalls(admin, release, active?.position ?? 0, active?.stored ? undefined : service);
       if (!dryRun && confirm !== undefined && !(await confirm(comparison))) {
         throw new AeronError('DEPLOY_REFUSED', 'the deploy was not confirmed, and the previous code keeps serving');
       }

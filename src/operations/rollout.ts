@@ -6,10 +6,15 @@ import { AeronError, messageOf, printable } from '../agrona/internal.ts';
 import { callerOf } from '../kit/client/mod.ts';
 import { checkNames, type Duration, durationMs, type Service, versionsOf } from '../kit/definition/mod.ts';
 import { hashOf, type ServiceFacts } from '../kit/encoding/mod.ts';
+import { nameOfRelease } from '../kit/host/mod.ts';
 import { connect } from '../kit/mod.ts';
+import { type Release, readRelease } from '../kit/release/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
 import { ClusterHealth } from './cluster-health.ts';
 import { type AdminOptions, parseAddresses } from './connection.ts';
+import { releasesWith } from './deploy.ts';
 import { lockDirectory } from './lock-directory.ts';
+import { withClient } from './reviewed-deploy.ts';
 
 const POLL_MS = 100;
 /** The time after which a rollout says what it waits for. */
@@ -22,6 +27,8 @@ export interface RolloutOptions {
   readonly replace: (member: { id: number; host: string; isLeader: boolean }) => unknown;
   /** The new version, which must be able to take over from the active one, and be active in the end. */
   readonly service?: Service | undefined;
+  /** In place of `service`: the path of the release with which the members are restarted. It must be active in the end. */
+  readonly release?: string | undefined;
   /** Called before the first member is replaced. If it throws, none is. */
   readonly preflight?: (() => unknown) | undefined;
   /** The limit for each wait; 10 minutes by default. */
@@ -31,7 +38,14 @@ export interface RolloutOptions {
 }
 
 export async function rollOut(admin: AdminOptions, options: RolloutOptions): Promise<void> {
-  checkNames('rollout', options, { replace: true, service: true, preflight: true, timeout: true, onProgress: true });
+  checkNames('rollout', options, {
+    replace: true,
+    service: true,
+    release: true,
+    preflight: true,
+    timeout: true,
+    onProgress: true,
+  });
   const unlock = lock(String(admin.members));
   try {
     await using health = await ClusterHealth.open(admin);
@@ -55,12 +69,16 @@ class Rollout {
     this.#report = onProgress;
   }
 
-  async run({ service: wanted, preflight, replace }: RolloutOptions): Promise<void> {
+  async run({ service: wanted, release: file, preflight, replace }: RolloutOptions): Promise<void> {
+    const release = file === undefined ? undefined : readRelease(file, nativePlatform().files);
     this.#report(`All members have the log, and member ${await this.#untilHealthy()} leads.`);
     const initial = await this.#facts(() => undefined);
     if (wanted !== undefined && !isDue(wanted, initial)) {
       this.#report(`Version ${wanted.version} of service '${wanted.name}' is active already.`);
       return;
+    }
+    if (release !== undefined && release.name !== initial.service) {
+      throw this.#stop(`the cluster runs the service '${initial.service}', and the release has '${release.name}'`);
     }
     await preflight?.();
     const left = () => [...this.#health.members.keys()].filter((id) => !this.#replaced.includes(id));
@@ -83,10 +101,24 @@ class Rollout {
         `service '${service}' has version ${version}, and its leader has no later one: install version ${wanted.version} on all members`,
       );
     }
+    if (release !== undefined) {
+      return this.#confirm(release);
+    }
     if (version !== initial.version) {
       await this.#compare();
     }
     this.#report(`Version ${version} of service '${service}' is active.`);
+  }
+
+  async #confirm({ hash, name }: Release): Promise<void> {
+    await this.#compare();
+    const [active] = await withClient(this.#admin, releasesWith);
+    if (active?.hash !== hash) {
+      throw this.#stop(
+        `${nameOfRelease(hash)} is not active: the members were started with another file, or a deploy has replaced this one`,
+      );
+    }
+    this.#report(`Service '${name}' runs ${nameOfRelease(hash)}.`);
   }
 
   async #replace(id: number, isLeader: boolean, replace: RolloutOptions['replace']): Promise<void> {

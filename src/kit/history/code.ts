@@ -58,10 +58,11 @@ export async function loadCode(source: Source, log: MemberLog): Promise<Code> {
   const values = new Values([], source.withData);
   const releases = new ReleaseStore(platform.files, {
     program: moduleOf(source, platform),
+    isProgramOnly: source.module !== undefined,
     trustsLog: () => !note?.isUnsecured,
     onLoad: (service) => values.add(service),
   });
-  const stored = storedIn(log);
+  const stored = source.module === undefined ? storedIn(log) : undefined;
   // What the latest release hides is hidden in earlier calls too.
   const latest =
     stored?.active && releases.load(stored.active, stored.files.get(stored.active)?.bytes, directory, LOAD_MS);
@@ -71,7 +72,7 @@ export async function loadCode(source: Source, log: MemberLog): Promise<Code> {
     const warnings = code.warnings.map((each) => (latest ? `For calls before the first release: ${each}` : each));
     return { ...code, values, releases, warnings };
   } catch (error) {
-    if (!latest || source.module !== undefined) {
+    if (!latest) {
       throw error;
     }
     const service = defineService({ name: latest.name, state: () => ({}), commands: {} }) as AnyService;

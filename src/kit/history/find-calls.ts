@@ -93,7 +93,7 @@ export class CallSearch {
       try {
         this.#search(stretch, to);
       } catch (error) {
-        if (!(AeronError.is(error) && (error.code === 'OTHER_VERSION' || error.code === 'LOG_PURGED'))) {
+        if (!(AeronError.is(error) && ['OTHER_VERSION', 'LOG_PURGED', 'MISSING_RELEASE'].includes(error.code))) {
           throw error;
         }
         failures.push(error);

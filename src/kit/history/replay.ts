@@ -88,6 +88,9 @@ export class Replay implements Disposable {
     try {
       return read();
     } catch (error) {
+      if (AeronError.is(error) && AeronError.hasCode(error.cause, 'MISSING_RELEASE')) {
+        throw error.cause;
+      }
       const isOfFiles =
         AeronError.is(error) && /^(MISSING_SEGMENT|INVALID_POSITION|UNKNOWN_RECORDING|ENOENT)$/.test(error.code);
       throw isOfFiles ? this.#log.unreadable(position(), error) : error;

@@ -13,6 +13,8 @@ export interface ReleaseStoreOptions {
   readonly program?: string | undefined;
   /** Whether code from the log in a directory may run. */
   readonly trustsLog: (directory: string) => boolean;
+  /** Set if the user has named the code to run, so that no code of the directory runs. */
+  readonly isProgramOnly?: boolean;
   readonly onLoad?: (service: AnyService) => void;
 }
 
@@ -33,7 +35,7 @@ export class ReleaseStore {
 
   /** @throws AeronError MISSING_RELEASE, INVALID_RELEASE, RELEASE_LOAD_FAILED */
   load(hash: string, fromLog: Uint8Array | undefined, directory: string, timeoutMs?: number): AnyService {
-    const isTrusted = fromLog !== undefined && this.trustsLog(directory);
+    const isTrusted = fromLog !== undefined && !this.#options.isProgramOnly && this.trustsLog(directory);
     const release = isTrusted ? parseRelease(fromLog) : this.#fromDisk(hash, directory);
     if (release.hash !== hash) {
       throw new AeronError(
@@ -47,7 +49,7 @@ export class ReleaseStore {
   }
 
   #fromDisk(hash: string, directory: string): Release {
-    const { own, program } = this.#options;
+    const { own, program, isProgramOnly } = this.#options;
     const given =
       own ?? (program !== undefined && isReleaseFile(program) ? readRelease(program, this.#files) : undefined);
     if (given?.hash === hash) {
@@ -55,12 +57,14 @@ export class ReleaseStore {
     }
     const kept = keptPath(directory, hash);
     const nearby = program === undefined ? [] : [`${dirname(pathOf(program))}/${hash}.release`];
-    const path = [kept, ...nearby].find((each) => this.#files.exists(each));
+    const path = (isProgramOnly ? nearby : [kept, ...nearby]).find((each) => this.#files.exists(each));
     if (path === undefined) {
       throw new AeronError(
         'MISSING_RELEASE',
-        `${kept} is missing, and code is taken from the log only in a cluster that enforces credentials. Copy the file from ` +
-          'another member, or from the build',
+        isProgramOnly
+          ? `${nearby[0]} is missing, and with --service no code of the directory runs. Omit it if you trust that code`
+          : `${kept} is missing, and code is taken from the log only in a cluster that enforces credentials. Copy the file from ` +
+              'another member, or from the build',
       );
     }
     const release = readRelease(path, this.#files);

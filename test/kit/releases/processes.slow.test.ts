@@ -112,6 +112,7 @@ describe('A cluster of processes with releases', () => {
       assert.doesNotMatch(member.output, /MEMBERS_DIFFER|ANSWERS_CHANGED|COPY_DIFFERS/);
       rmSync(join(dir, `fees-${id}`), { recursive: true });
     }
+    await assert.rejects(historyOf({ directory, module: first }), { code: 'MISSING_RELEASE', message: /--service/ });
     rmSync(first);
 
     const { calls } = await historyOf({ directory }, { limit: 2 });
