@@ -214,7 +214,8 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   };
   // A standby holds all data, so access rules treat it as an operator.
   const principal = hasAccessRules(service as AnyService) ? encodePrincipal('operator:standby') : new Uint8Array();
-  const query = async (query: string, given: unknown, user?: CallOptions['user']): Promise<unknown> => {
+  const query = async (query: string, given: unknown, call?: CallOptions): Promise<unknown> => {
+    const user = call?.user;
     checkUser(user);
     const caller = { clientId: 0, principal, ...(user !== undefined && { user: structuredClone(user) }) };
     const nowNs = clock.nanoTime();
@@ -262,7 +263,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   };
   const methods = Object.keys(handlers).map((each) => [
     each,
-    (input: unknown, call?: CallOptions) => query(each, input, call?.user),
+    (input: unknown, call?: CallOptions) => query(each, input, call),
   ]);
   return {
     ...Object.fromEntries(methods),
