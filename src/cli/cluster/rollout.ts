@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { messageOf, printable } from '../../agrona/internal.ts';
 import { type When, whatIf } from '../../kit/history/mod.ts';
+import { isReleaseFile } from '../../kit/release/mod.ts';
 import { ClusterAdmin, ClusterHealth, kitServiceIn, type RolloutOptions } from '../../operations/internal.ts';
 import { MAX_TIMER_MS } from '../../platform/native/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
@@ -54,7 +55,8 @@ export async function rollout(line: Line): Promise<number> {
   }
   await admin.rollout({
     replace: replaceWith(replace, Math.min(timeout, MAX_TIMER_MS), options.signal),
-    service: service === undefined ? undefined : await kitServiceIn(service),
+    ...(service !== undefined &&
+      (isReleaseFile(service) ? { release: service } : { service: await kitServiceIn(service) })),
     preflight: () =>
       replay !== undefined &&
       compareResults(replay, service!, from ?? { timeMs: Date.now() - HOUR_MS }, options.signal),
