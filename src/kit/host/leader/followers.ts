@@ -15,13 +15,14 @@ export class Followers {
   readonly #egress: Egress;
   /** Sessions that have received the newest message, by topic and session id. */
   readonly #followers = new Map<string, Map<number, ClientSession>>();
-  readonly #maxTopics: number;
+  /** A deploy can change it. */
+  maxTopics: number;
   readonly #guarded: GuardedFollowers | undefined;
 
   constructor(egress: Egress, maxTopics: number, guarded?: GuardedFollowers) {
     this.#guarded = guarded;
     this.#egress = egress;
-    this.#maxTopics = maxTopics;
+    this.maxTopics = maxTopics;
   }
 
   follow(session: ClientSession, topic: string, number: number, topics: Topics): void {
@@ -38,7 +39,7 @@ export class Followers {
     const hasRoom =
       followers.size > 0 ||
       topics.has(topic) ||
-      (this.#followers.size < this.#maxTopics && topic.length <= MAX_NAME_LENGTH);
+      (this.#followers.size < this.maxTopics && topic.length <= MAX_NAME_LENGTH);
     if (page.firstNumber + page.messages.length > page.newest && hasRoom) {
       this.#followers.set(topic, followers.set(session.id, session));
     }
