@@ -99,7 +99,8 @@ export class Snapshots {
   }
 
   #onTaken(position: number, { header, hash }: EncodedState): void {
-    this.isDue &&= header.serviceVersion !== this.#p.upgrade.core.service.version;
+    const { service, releases } = this.#p.upgrade.core;
+    this.isDue &&= header.serviceVersion !== service.version || position < (releases.active?.position ?? 0);
     this.#checks.onSnapshot(position, hash);
   }
 
