@@ -93,6 +93,16 @@ describe('the watches of a leader', () => {
     });
   }
 
+  it('share no answer of the copy that was requested in an earlier session', () => {
+    const leader = new Leader();
+    const trace = Object.assign(new QueryTrace(), { sharedInput: 'input' });
+    leader.watches.answer(leader.state, questionOf(1), 1, 0, () => undefined);
+    leader.watches.leave(1);
+    leader.change('a');
+    leader.watches.answer(leader.state, { ...questionOf(1), caller: { ...CALLER } }, 2, 0, () => undefined);
+    assert.deepEqual(decode(leader.watches.settle(questionOf(1), resultOf(0), trace)), [OutcomeCode.RESULT, 0, 1000]);
+  });
+
   it('are limited for each session, and end with it', () => {
     const leader = new Leader();
     for (let id = 1; id <= MAX_WATCHES; id++) {

@@ -71,7 +71,10 @@ export class Leader {
           }
         },
       );
-      egress.query = (question, entry, to, run) => queries.run(question, entry, to.id, run);
+      egress.query = (question, entry, to, run) => {
+        queries.use(parts.upgrade.core.service);
+        return queries.run(question, entry, to.id, run);
+      };
       queries.onDiscarded = () => this.watches.use(undefined);
       this.slowQueries = queries;
     }
@@ -91,7 +94,8 @@ export class Leader {
 
   /** Sends published messages. While memory is nearly full, makes all members refuse calls that add data. */
   afterEntry({ isLeader, nowMs }: LogEntry): void {
-    const { topics, isGrowthLimited, format } = this.#p.upgrade.core;
+    const { topics, isGrowthLimited, format, service } = this.#p.upgrade.core;
+    this.followers.maxTopics = service.limits.maxTopics;
     const published = topics.takePublished();
     if (isLeader) {
       if (!this.watches.isEmpty) {

@@ -112,7 +112,7 @@ export class SlowQueries {
   onSettled: ((name: string, outcome: Uint8Array, elapsedMs: number | undefined) => void) | undefined;
   /** Called when waiting queries are discarded. */
   onDiscarded: (() => void) | undefined;
-  readonly #service: AnyService;
+  #service: AnyService;
   readonly #thread: ServiceThread;
   readonly #clock: Clock;
   readonly #report: ErrorHandler;
@@ -138,6 +138,14 @@ export class SlowQueries {
     this.#send = send;
     // Declared to the determinism guard as one part, because the guard would not notice the interruption.
     this.#runWithin = guardedPart('a query', (limitMs, task) => thread.runWithin(limitMs, task));
+  }
+
+  /** Continues with the code that is now in use, whose queries must earn trust again. */
+  use(service: AnyService): void {
+    if (service !== this.#service) {
+      this.#service = service;
+      this.#experience.clear();
+    }
   }
 
   /** Runs a query, or delegates it to the copy. Returns whether it was run. */

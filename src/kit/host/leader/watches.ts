@@ -162,7 +162,9 @@ export class Watches {
     if (running !== undefined && isSame(running.question, question)) {
       this.#finish(running);
       const { watch, changed } = running;
-      if (trace !== undefined && watch.watcher.watches.get(watch.id) === watch) {
+      // Each message has its own `caller`. If `running` began with a resent query, it has missed earlier changes.
+      const isComplete = running.question.caller === question.caller;
+      if (trace !== undefined && isComplete && watch.watcher.watches.get(watch.id) === watch) {
         if (!changed.overlaps(trace.reads.fields)) {
           return this.#register(running, trace, outcome, undefined);
         }
