@@ -13,6 +13,7 @@ import {
   toggle,
 } from './flags.ts';
 import { printVersion } from './help.ts';
+import { RELEASE_COMMANDS } from './release-commands.ts';
 
 const SHOW_FLAGS = {
   json: toggle('prints one line of JSON; docs/reference/tools.md lists its fields'),
@@ -70,6 +71,7 @@ export const COMMANDS: readonly Command[] = [
     example: 'new my-service',
     run: async (line) => (await import('./service/new-project.ts')).newProject(line),
   }),
+  ...RELEASE_COMMANDS,
   command({
     names: ['media-driver'],
     group: 'components',

@@ -1,12 +1,25 @@
 import { createRequire } from 'node:module';
 import { unguarded } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
-import { CallError, defineService, Rejection, topic, user } from '../definition/mod.ts';
+import {
+  CallError,
+  definePart,
+  defineService,
+  effect,
+  mergeParts,
+  Rejection,
+  topic,
+  topicCursor,
+  user,
+} from '../definition/mod.ts';
 
 /** What a release can import from aeron-ts. Stored releases depend on these names, so none may ever be removed. */
 export const PACKAGE_MODULES: ReadonlyMap<string, object> = new Map<string, object>([
   ['aeron-ts', Object.freeze({ AeronError, unguarded })],
-  ['aeron-ts/kit', Object.freeze({ CallError, defineService, Rejection, topic, user })],
+  [
+    'aeron-ts/kit',
+    Object.freeze({ CallError, definePart, defineService, effect, mergeParts, Rejection, topic, topicCursor, user }),
+  ],
 ]);
 
 /** The modules of Node.js that a release can import: those that compute without I/O. */

@@ -1,0 +1,132 @@
+import { relative } from 'node:path';
+import { messageOf, printableLines } from '../../agrona/internal.ts';
+import type { DevEvent, RunningService } from '../../dev/mod.ts';
+import { AeronError } from '../../platform/mod.ts';
+import { releaseText } from './release-output.ts';
+import { aligned, emphasised } from './terminal.ts';
+
+/** Frames of Node.js and aeron-ts have a URL, and those of the project have a path. */
+const FOREIGN_FRAME = /\n\s+at (.*\b(file|node):.*|.*<anonymous>\)?)$/gm;
+/** All members run each command, and print the same at about the same time. */
+const ECHO_MS = 2000;
+
+/** What `aeron dev` prints. */
+export class DevOutput {
+  readonly #entry: string;
+  readonly #members: readonly string[];
+  /** The member that first printed each recent text, and when. */
+  readonly #recent = new Map<string, { readonly member: number; readonly timeMs: number }>();
+  #isReady = false;
+
+  constructor(entry: string, members: readonly string[]) {
+    this.#entry = entry;
+    this.#members = members;
+  }
+
+  printStarting(): void {
+    const { length } = this.#members;
+    log(`Starting ${this.#entry} on ${length === 1 ? '1 member' : `${length} members`}`);
+  }
+
+  printReady({ name, url, hasPage, clientKey }: RunningService, consoleUrl: string): void {
+    this.#isReady = true;
+    const rows = aligned([
+      ...(hasPage ? [['Page', url]] : []),
+      ['Gateway', hasPage ? `${url}/api` : url],
+      ['Console', consoleUrl],
+      ['Members', `${this.#members.join()} (${relative('.', clientKey)})`],
+      ['Keys', 'k: kill the leader, r: reset the data, q: quit'],
+    ]);
+    console.log(printableLines(`\n${rows.map((row) => `  ${row}\n`).join('')}`));
+    log(`${name} is ready. Save a file to deploy it.`);
+  }
+
+  printResetQuestion(): void {
+    log('Delete the data of this development cluster? Press y to confirm.');
+  }
+
+  printResetAnswer(isConfirmed: boolean): void {
+    this.#isReady &&= !isConfirmed;
+    log(isConfirmed ? 'Resetting' : 'Kept the data');
+  }
+
+  printUncaught(error: unknown): void {
+    logError('Uncaught error', textOf(error));
+  }
+
+  printEvent(event: DevEvent): void {
+    switch (event.kind) {
+      case 'deployed':
+        if (event.isChanged) {
+          log(`Deployed ${releaseText(event.release)} in ${Math.round(event.durationMs)} ms`);
+        } else if (this.#isReady) {
+          log(`Still running ${releaseText(event.release)}`);
+        }
+        break;
+      case 'reloaded':
+        log(`Reloaded ${event.part}`);
+        break;
+      case 'failed':
+        logError(
+          event.part === 'service' ? 'Not deployed' : `Error in ${event.part}`,
+          textOf(event.error),
+          adviceFor(event),
+        );
+        break;
+      case 'leader':
+        log(`Member ${event.member} leads`);
+        break;
+      case 'killed':
+        log(`Member ${event.member} is down, and will restart`);
+        break;
+      case 'restarted':
+        log(`Member ${event.member} has restarted`);
+        break;
+      case 'crashed':
+        logError(`Member ${event.member} crashed`, event.text);
+        break;
+      default:
+        if (!this.#isEcho(event.member, event.text)) {
+          log(`[member ${event.member}] ${event.text.replace(FOREIGN_FRAME, '')}`);
+        }
+    }
+  }
+
+  #isEcho(member: number, text: string): boolean {
+    const timeMs = performance.now();
+    for (const [each, seen] of this.#recent) {
+      if (timeMs - seen.timeMs < ECHO_MS) {
+        break;
+      }
+      this.#recent.delete(each);
+    }
+    const first = this.#recent.get(text) ?? { member, timeMs };
+    this.#recent.set(text, first);
+    return first.member !== member;
+  }
+}
+
+function adviceFor({ part, error, isServing }: Extract<DevEvent, { kind: 'failed' }>): string {
+  if (part !== 'service' || !isServing) {
+    return 'Fix it and save.';
+  }
+  const reset = AeronError.hasCode(error, 'BUILD_FAILED') ? '' : ', or press r to reset the data';
+  return `The previous code is still running. Fix this and save${reset}.`;
+}
+
+function textOf(error: unknown): string {
+  const stack = error instanceof Error && !AeronError.is(error) ? error.stack : undefined;
+  return (stack ?? messageOf(error)).replace(FOREIGN_FRAME, '');
+}
+
+function log(text: string): void {
+  console.log(`${now()} ${printableLines(text)}`);
+}
+
+function logError(title: string, ...details: readonly string[]): void {
+  console.log(`${now()} ${emphasised(`${title}:`)}\n${printableLines(details.join('\n')).replace(/^/gm, '  ')}`);
+}
+
+function now(): string {
+  return new Date().toTimeString().slice(0, 8);
+}

@@ -1,0 +1,81 @@
+import { inspect } from 'node:util';
+import { didYouMean, printable, printableLines } from '../../agrona/internal.ts';
+import { findDevCluster } from '../../dev/mod.ts';
+import { callerOf } from '../../kit/client/mod.ts';
+import type { AnyService, User } from '../../kit/definition/mod.ts';
+import { toJson } from '../../kit/http/mod.ts';
+import { CallError, connect, Rejection } from '../../kit/mod.ts';
+import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
+import { UsageError } from '../arguments.ts';
+import { parseCallInput } from '../call-input.ts';
+
+const DEFAULT_TIMEOUT_MS = 15_000;
+const REJECTED = 2;
+const OUTCOME_UNKNOWN = 3;
+
+type Line = AdminLine<{ members: string[]; user: string; key: string; timeout: number; json: boolean }>;
+
+/** `aeron call <name> [input]`: calls a command or a query, and prints its result. */
+export async function call(line: Line): Promise<number> {
+  const { flags, words } = line;
+  const [name, json, ...rest] = words;
+  if (name === undefined || rest.length > 0) {
+    throw new UsageError(
+      `needs a name and at most one input, as in: aeron call deposit '{"account":"ada","amount":5n}'`,
+    );
+  }
+  const input = json === undefined ? undefined : parseCallInput(json);
+  const user = flags.user === undefined ? undefined : userOf(flags.user);
+  const timeoutMs = flags.timeout ?? DEFAULT_TIMEOUT_MS;
+  const connection = await connectionOf(line);
+  await using client = await connect<AnyService>({ ...connection, name: 'aeron call', giveUpAfter: timeoutMs });
+  const caller = callerOf(client);
+  if (!caller.names.includes(name)) {
+    const advice = didYouMean(name, caller.names) || `; it has ${caller.names.join(', ')}`;
+    throw new UsageError(printable(`the service has no command or query '${name}'${advice}`));
+  }
+  const show = flags.json ? toJson : readable;
+  const deadline = new AbortController();
+  setTimeout(() => deadline.abort(), Math.min(timeoutMs, 2 ** 31 - 1)).unref();
+  try {
+    const signal = AbortSignal.any([connection.signal, deadline.signal]);
+    const result = await caller.call(name, input, { signal, user, idempotencyKey: flags.key });
+    console.log(result === undefined && !flags.json ? 'done' : show(result));
+    return 0;
+  } catch (error) {
+    if (Rejection.is(error)) {
+      console.error(
+        `Rejected: ${printable(error.code)}${error.details === undefined ? '' : ` ${show(error.details)}`}`,
+      );
+      return REJECTED;
+    }
+    if (error instanceof CallError && error.outcome === 'unknown') {
+      const reason = deadline.signal.aborted ? `no answer within ${timeoutMs} ms (--timeout)` : error.message;
+      console.error(`aeron call: ${reason}. The call may have been applied; only one with --key is safe to repeat`);
+      return OUTCOME_UNKNOWN;
+    }
+    throw error;
+  }
+}
+
+async function connectionOf(line: Line) {
+  const { members, credentials } = line.flags;
+  const dev = members === undefined ? findDevCluster() : undefined;
+  const target = members ?? dev?.members;
+  if (target === undefined) {
+    throw new UsageError(
+      '`aeron dev` is not running in this project; start it, or name a cluster with --members a:9000,b:9000',
+    );
+  }
+  const options = await adminOptionsOf({ ...line, flags: { credentials: credentials ?? dev?.credentials } });
+  return { ...options, members: target };
+}
+
+/** The client validates the user. */
+function userOf(text: string): User | null {
+  return /^(\{|null$)/.test(text) ? (parseCallInput(text) as User | null) : { id: text };
+}
+
+function readable(value: unknown): string {
+  return printableLines(inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null }));
+}

@@ -1,0 +1,42 @@
+import { createInterface } from 'node:readline/promises';
+import { findServiceSource } from '../../dev/mod.ts';
+import { buildRelease, ClusterAdmin } from '../../operations/internal.ts';
+import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
+import { UsageError } from '../arguments.ts';
+import { note } from '../output/history-output.ts';
+import { printComparison, printSwitch } from '../output/release-output.ts';
+
+type Line = AdminLine<Record<'dry-run' | 'yes' | 'no-compare', boolean> & Record<'name' | 'service', string>>;
+
+/** `aeron deploy <members> [source or release]`. */
+export async function deploy(line: Line): Promise<number> {
+  const { flags, words } = line;
+  if (!words[0]?.includes(':') || words.length > 2) {
+    throw new UsageError('needs the members of the cluster, as in: aeron deploy a:9000,b:9000,c:9000 src/ledger.ts');
+  }
+  const file = words[1] ?? findServiceSource();
+  const release = file.endsWith('.release') ? file : (await buildRelease(file, { name: flags.name })).release.bytes;
+  const options = await adminOptionsOf(line);
+  const dryRun = flags['dry-run'];
+  const result = await new ClusterAdmin(options).deploy(release, {
+    dryRun,
+    compare: !flags['no-compare'],
+    service: flags.service,
+    onProgress: note,
+    confirm(comparison) {
+      printComparison(comparison);
+      const isAsked = comparison.differentCallCount > 0 && !dryRun && !flags.yes && process.stdin.isTTY;
+      return !isAsked || confirmed(options.signal);
+    },
+  });
+  printSwitch(result, dryRun);
+  return 0;
+}
+
+async function confirmed(signal: AbortSignal): Promise<boolean> {
+  process.stderr.write('Past calls keep their results. Use this code for new calls? [y/N] ');
+  const lines = createInterface({ input: process.stdin, signal });
+  const { value = '' } = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  return /^y(es)?$/i.test(value.trim());
+}

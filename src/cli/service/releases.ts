@@ -1,0 +1,32 @@
+import { printable } from '../../agrona/internal.ts';
+import { ClusterAdmin } from '../../operations/internal.ts';
+import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
+import { UsageError } from '../arguments.ts';
+import { exactTime } from '../moments.ts';
+import { jsonLine, printLines } from '../output/history-output.ts';
+import { shortHash } from '../output/release-output.ts';
+import { aligned } from '../output/terminal.ts';
+
+/** `aeron releases <members>`. */
+export async function releases(line: AdminLine<{ json: boolean }>): Promise<number> {
+  if (line.words.length !== 1) {
+    throw new UsageError('needs the members of the cluster, as in: aeron releases a:9000,b:9000,c:9000');
+  }
+  const listed = await new ClusterAdmin(await adminOptionsOf(line)).releases();
+  const rows = listed.map(({ hash, version, position, timeMs, by, active, stored }) => [
+    shortHash(hash),
+    String(version),
+    exactTime(timeMs),
+    String(position),
+    printable(by),
+    active ? 'active' : stored ? 'stored' : 'not stored',
+  ]);
+  if (line.flags.json) {
+    printLines([jsonLine({ releases: listed })]);
+  } else if (rows.length === 0) {
+    console.log('The service has no releases yet. `aeron deploy` activates the first one.');
+  } else {
+    printLines(aligned([['release', 'version', 'since', 'position', 'by', 'status'], ...rows]));
+  }
+  return 0;
+}
