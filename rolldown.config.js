@@ -56,6 +56,7 @@ const code = {
     'replay-tasks': 'src/replay/determinism/replay-tasks.ts',
     'copy-thread': 'src/replay/worker/copy-thread.ts',
     'history-thread': 'src/kit/history/history-thread.ts',
+    'dev-member': 'src/dev/dev-member.ts',
     'name-thread': 'src/platform/native/name-thread.ts',
     'service-in-thread': 'src/kit/service-in-thread.ts',
   },
