@@ -325,6 +325,11 @@ export class SimulatedMember {
     return this.isRunning ? agent?.askForChange(id, change) : undefined;
   }
 
+  /** @internal Begins a graceful shutdown, in which a leader hands over. Returns whether the member may stop now. */
+  prepareToClose(): boolean {
+    return this.#invokers.every(({ agent }) => agent.prepareToClose?.() ?? true);
+  }
+
   /** Describes the state of its consensus module. */
   describe(): string {
     const role = this.#counters?.find(AeronCounters.CLUSTER_NODE_ROLE_TYPE_ID)?.get();

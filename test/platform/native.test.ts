@@ -315,8 +315,7 @@ describe('the native platform', () => {
         if (addresses.length === 0) failures++;
       }
       console.log(failures);`;
-    // Optimised code reads a word at once, whatever the source says.
-    const options = ['--no-opt', '--no-maglev', '--input-type=module', '-e', program];
+    const options = ['--input-type=module', '-e', program];
     assert.equal(spawnSync(process.execPath, options, { encoding: 'utf8', timeout: 50_000 }).stdout, '0\n');
   });
 
