@@ -1,11 +1,20 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { AtomicBuffer } from '../../../src/agrona/mod.ts';
+import { Aeron } from '../../../src/client/mod.ts';
+import { MemberClockEncoder, MessageHeaderEncoder } from '../../../src/cluster/codecs/mod.ts';
 import type { Cluster, ClusteredService, NewLeadershipTerm } from '../../../src/cluster/mod.ts';
-import { SimulatedCluster, type SimulatedMember, SimulatedWorld } from '../../../src/simulation/mod.ts';
+import {
+  SimulatedCluster,
+  SimulatedMediaDriver,
+  type SimulatedMember,
+  SimulatedWorld,
+} from '../../../src/simulation/mod.ts';
 
 const SECOND_NS = 1_000_000_000;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
+const CONSENSUS_STREAM_ID = 108;
 const TICK_MS = 1000;
 
 /** Sets a timer again and again, and notes the cluster time of each entry of the log. */
@@ -131,6 +140,32 @@ describe('the cluster time with agreedClusterTime', () => {
       clocks.checkSteps();
       clocks.checkError();
     }
+  });
+
+  it('ignores clock messages of unknown members, and those that come from another host', () => {
+    const clocks = new Clocks([0, 0, 0]);
+    const channel = `aeron:udp?endpoint=10.0.0.${clocks.leader().id + 1}:9003|term-length=64k`;
+    const { host, aeronDirectoryName } = SimulatedMediaDriver.launch(
+      clocks.world.host('other', { addresses: ['10.0.0.9'] }),
+    );
+    const sender = host.process('sender');
+    const aeron = Aeron.connectBlocking({
+      platform: sender.platform,
+      aeronDirectoryName,
+      useConductorAgentInvoker: true,
+    });
+    sender.run(() => aeron.conductorAgentInvoker!.invoke());
+    const registrationId = aeron.asyncAddPublication(channel, CONSENSUS_STREAM_ID);
+    clocks.run(2);
+    const publication = aeron.getPublication(registrationId)!;
+    const buffer = AtomicBuffer.allocate(64);
+    const message = new MemberClockEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+    for (const memberId of [7, 8, 9, 0, 1, 2]) {
+      message.memberId(memberId).epochMs(host.nowMs() + DAY_MS);
+      assert(publication.offer(buffer, 0, message.limit) > 0);
+    }
+    clocks.run(3);
+    clocks.checkError();
   });
 
   it('jumps ahead when all members were stopped for a day', () => {
