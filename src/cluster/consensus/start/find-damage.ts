@@ -162,7 +162,10 @@ function* verifyServiceSnapshot(
   }
 }
 
-export function unloadable(what: string, { logPosition, recordingId }: Snapshot, cause: unknown): ClusterError {
+export function unloadable(what: string, { logPosition, recordingId }: Snapshot, cause: unknown): Error {
+  if (cause instanceof ArchiveError && !CODES_OF_DAMAGE.includes(cause.errorCode)) {
+    return cause; // The archive is busy, and the snapshot may be intact.
+  }
   const why = messageOf(cause);
   return new ClusterError(
     'INVALID_SNAPSHOT',
