@@ -41,7 +41,20 @@ export const LIMITS: ReadonlyArray<readonly string[]> = [
   ['Gateway: calls in flight', count(gateway.maxCalls), '`maxCalls`', '503 `GATEWAY_BUSY`'],
   ['Gateway: memory for their inputs', size(gateway.maxWaitingLength), '`maxWaitingLength`', '503 `GATEWAY_BUSY`'],
   ['Gateway: call duration', time(gateway.deadline), '`deadline`', '503 `CALL_TIMEOUT`; the outcome may be unknown'],
-  ['Gateway: event streams', count(gateway.maxStreams), '`maxStreams`', '503 `GATEWAY_BUSY`'],
+  ['Gateway: subscriptions in event streams', count(gateway.maxStreams), '`maxStreams`', '503 `GATEWAY_BUSY`'],
   ['Gateway: buffer per stream', '16 KiB, plus 64 messages or 256 KiB', '', 'Disconnected after a 60 s stall'],
+  ['Gateway: WebSockets', count(gateway.maxSockets), '`maxSockets`', '`GATEWAY_BUSY`; clients retry'],
+  [
+    'Gateway: subscriptions on all WebSockets',
+    count(gateway.maxSubscriptions),
+    '`maxSubscriptions`',
+    '`TOO_MANY_SUBSCRIPTIONS`',
+  ],
+  [
+    'Gateway: subscriptions on one',
+    count(gateway.maxSubscriptionsPerConnection),
+    '`maxSubscriptionsPerConnection`',
+    '`TOO_MANY_SUBSCRIPTIONS`',
+  ],
   ['Gateway: characters in a name', '200', '', '404'],
 ];

@@ -16,6 +16,7 @@ const SECTIONS = {
   standby: 'StandbyOptions',
   handler: 'GatewayOptions',
   httpClient: 'HttpClientOptions',
+  socketClient: 'SocketClientOptions',
   simulate: 'SimulateOptions',
 };
 

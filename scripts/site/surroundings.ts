@@ -86,9 +86,9 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       input: '{ account: string; amount: bigint }',
       idempotencyKey: 'string',
       show: '(account: string, balance: bigint) => void',
-      userOf: '(cookie: string | null) => Promise<string | undefined>',
     },
   },
+  'docs/build/websockets.md': { folder: 'samples/http', names: {} },
   'docs/build/topics.md': {
     names: {
       tickets: `${KIT}.ServiceClient<typeof ${built('test/kit/shop')}.shop>`,
