@@ -5,6 +5,7 @@ import { defaultPlatform, type Platform } from '../platform/mod.ts';
 import { clientObject, ServiceCaller } from './client/mod.ts';
 import { ClientMembers } from './client-members.ts';
 import { type Duration, durationMs } from './definition/mod.ts';
+import { EgressRoute } from './egress-route.ts';
 import { MAX_CLIENT_NAME_LENGTH, withClientName } from './encoding/mod.ts';
 import { parseMembers } from './members.ts';
 import { SharedDriver } from './shared-driver.ts';
@@ -16,6 +17,9 @@ const MESSAGES_PER_TERM = 8;
 const MIN_TERM_LENGTH = 64 * KIB;
 /** The timeout of one attempt to open a session, in milliseconds. */
 const ATTEMPT_MS = 5000;
+
+/** The route to each cluster, by the `openings` that its clients share. */
+const routes = new WeakMap<object, EgressRoute>();
 
 export interface ConnectOptions {
   /** The addresses of the members, as passed to `serve`: ['a:9000', 'b:9000', 'c:9000']. */
@@ -34,9 +38,14 @@ export interface ConnectOptions {
   readonly name?: string;
   /**
    * The address or host name at which the members can reach this machine. By default, it is the source address of
-   * packets to the members. Set it when there is address translation in between, as with containers.
+   * packets to the members. It must belong to this machine; for address translation, see `nat`.
    */
   readonly address?: string;
+  /**
+   * Whether the members cannot reach this machine, as behind NAT, in a container or behind a firewall. They then answer over a
+   * response channel that the client opens. By default, the client detects this, which delays its first connection by a second.
+   */
+  readonly nat?: boolean;
   /**
    * The directory of a running media driver on this machine. By default, all clients of this process share an embedded driver.
    */
@@ -105,6 +114,8 @@ export async function openClient(options: ConnectOptions): Promise<object> {
     credentials,
   });
   const termLength = Math.max(MIN_TERM_LENGTH, 2 ** Math.ceil(Math.log2(maxMessageLength * MESSAGES_PER_TERM)));
+  const route = routes.get(driver.openings) ?? new EgressRoute();
+  routes.set(driver.openings, route);
   const caller = new ServiceCaller({
     platform,
     maxInFlight,
@@ -118,21 +129,31 @@ export async function openClient(options: ConnectOptions): Promise<object> {
         timeouts,
         ingressChannel: `aeron:udp?term-length=${termLength}`,
         ingressEndpoints: known.ingressEndpoints(memberId),
-        egressChannel: withClientName(`aeron:udp?endpoint=${address}:0|term-length=${termLength}`, name),
         credentialsSupplier: options.credentialsSupplier,
         onMessage,
         ...(giveUpAfterMs < ATTEMPT_MS && { messageTimeoutNs: Math.max(1, giveUpAfterMs) * MILLISECOND_NS }),
       };
       const { openings } = driver;
       const open = async (aeron: Aeron) => {
+        const isNat = options.nat ?? route.usesResponses(address);
+        const egress = isNat ? 'control-mode=response' : `endpoint=${address}:0`;
+        const egressChannel = withClientName(`aeron:udp?${egress}|term-length=${termLength}`, name);
+        const egressTimeoutNs = options.nat === undefined ? route.probeNs(address) : undefined;
         try {
-          const hints = { signal, likelyLeader: openings.leaderMemberId };
-          const session = await ClusterClient.connect({ ...clusterOptions, aeron }, hints);
-          openings.leaderMemberId = session.leaderMemberId;
+          const hints = { signal, likelyLeader: openings.leaderMemberId, egressTimeoutNs };
+          const session = await ClusterClient.connect({ ...clusterOptions, egressChannel, aeron }, hints);
+          // Behind NAT, the next session is usually needed because this leader is gone.
+          openings.leaderMemberId = isNat ? undefined : session.leaderMemberId;
+          if (!isNat) {
+            route.onReached(address);
+          }
           known.onSession(session, clusterOptions.ingressEndpoints);
           return session;
         } catch (error) {
           openings.leaderMemberId = undefined;
+          if (error instanceof ConnectTimeoutError && error.state === ConnectState.POLL_RESPONSE) {
+            route.onUnanswered(isNat);
+          }
           throw error;
         }
       };
@@ -178,7 +199,8 @@ function explained(error: ConnectTimeoutError, members: readonly string[], addre
     'CLUSTER_CONNECT_TIMEOUT',
     hasAsked
       ? `a member of ${members.join(', ')} has received the request of this client, but no leader has answered. Check that a ` +
-          `majority of the members is running. If they cannot reach this client at ${address}, set the option address`
+          `majority of the members is running. If they cannot reach this client at ${address}, as behind NAT, they need ` +
+          'a release of aeron-ts with response channels, and the option nat must not be false; or use socketClient with a gateway'
       : `no member answers at ${members.join(', ')}. Check that a majority of the members is running, that all have the same ` +
           'list of members, and that this machine can reach them over UDP. If these members were removed, list one that is left. ' +
           'Members are also silent if the option credentials (AERON_CREDENTIALS) is missing here, or does not match theirs',

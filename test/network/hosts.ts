@@ -62,6 +62,10 @@ export class Hosts {
     }
   }
 
+  static get natObstacle(): string | undefined {
+    return spawnSync('nft', ['--version']).status === 0 ? undefined : 'needs nftables';
+  }
+
   /** `place` removes them in the end. */
   static create(place: Place): Hosts {
     return new Hosts(place);
@@ -87,6 +91,35 @@ export class Hosts {
     const host = new Host(this.#place, name, address, namespace, environment);
     this.#ports.set(host, port);
     return host;
+  }
+
+  /**
+   * Adds a machine with a private address, behind a router at 10.77.0.`number`. The router gives each flow a random port, and
+   * forwards only datagrams to `port` and their replies.
+   */
+  addBehindNat(name: string, number: number, port: number): Host {
+    this.add(`${name}-router`, number);
+    const router = `${this.#hub}-${number}`;
+    const inside = `${router}-inside`;
+    this.#addNamespace(inside);
+    ip('link', 'add', 'lan', 'netns', inside, 'type', 'veth', 'peer', 'name', 'lan', 'netns', router);
+    for (const [i, namespace] of [router, inside].entries()) {
+      ip('-n', namespace, 'addr', 'add', `172.17.0.${i + 1}/24`, 'dev', 'lan');
+      ip('-n', namespace, 'link', 'set', 'lan', 'up');
+    }
+    ip('-n', inside, 'link', 'set', 'lo', 'up');
+    ip('-n', inside, 'route', 'add', 'default', 'via', '172.17.0.1');
+    ip('netns', 'exec', router, 'sysctl', '-qw', 'net.ipv4.ip_forward=1');
+    const rules = [
+      'add table ip router',
+      'add chain ip router translate { type nat hook postrouting priority 100; }',
+      'add rule ip router translate oifname eth0 masquerade fully-random',
+      'add chain ip router pass { type filter hook forward priority 0; policy drop; }',
+      `add rule ip router pass iifname lan udp dport ${port} accept`,
+      'add rule ip router pass ct state established accept',
+    ];
+    ip('netns', 'exec', router, 'nft', rules.join('; '));
+    return new Host(this.#place, name, '172.17.0.2', inside);
   }
 
   /** Gives a machine another name. As with a pod, the others resolve the old names until `publishNames`. */

@@ -71,6 +71,8 @@ export interface ConnectHints {
    * second, which saves publications to the other members.
    */
   readonly likelyLeader?: number | undefined;
+  /** Gives up early if no member has connected to the egress this long after the request, as happens behind NAT. */
+  readonly egressTimeoutNs?: number | undefined;
 }
 
 const S = SessionState;
@@ -183,13 +185,13 @@ export class AeronCluster {
    */
   static async connect(
     options: AeronClusterOptions = {},
-    { signal, likelyLeader }: ConnectHints = {},
+    { signal, likelyLeader, egressTimeoutNs }: ConnectHints = {},
   ): Promise<AeronCluster> {
     const context = createContext(options);
     signal?.throwIfAborted();
     const wait = new Wait(context.platform, signal);
     const aeron = context.aeron ?? (await connectAeron(context, wait));
-    const connect = new AsyncConnect(context, aeron, likelyLeader);
+    const connect = new AsyncConnect(context, aeron, likelyLeader, egressTimeoutNs);
     try {
       for (;;) {
         const cluster = connect.poll();
@@ -490,6 +492,11 @@ export class AeronCluster {
     this.close();
   }
 
+  /** Whether the egress is a response channel, on which no other leader can announce itself. */
+  get #usesResponses(): boolean {
+    return this.#ingress.egress !== undefined;
+  }
+
   get #nowNs(): number {
     return this.context.platform.clock.nanoTime();
   }
@@ -516,7 +523,7 @@ export class AeronCluster {
   #afterPoll(fragments: number): number {
     const { CONNECTED, AWAIT_NEW_LEADER_CONNECTION } = S;
     let workCount = fragments;
-    const isLost = this.#egressImage.isClosed && !this.isPaused;
+    const isLost = this.#egressImage.isClosed && (!this.isPaused || this.#usesResponses);
     if (isLost && (this.#state === CONNECTED || this.#state === AWAIT_NEW_LEADER_CONNECTION)) {
       this.#onDisconnected();
       workCount++;
@@ -527,7 +534,7 @@ export class AeronCluster {
   #pollStateChanges(): number {
     switch (this.#state) {
       case S.CONNECTED:
-        if (this.isPaused) {
+        if (this.isPaused && !(this.#usesResponses && this.#isPauseConfirmed)) {
           // The leader closes its streams, and its successor announces itself.
           return this.#confirmPause();
         }
@@ -585,7 +592,7 @@ export class AeronCluster {
 
   #onDisconnected(): void {
     this.#ingress.close();
-    this.#state = S.AWAIT_NEW_LEADER;
+    this.#state = this.#usesResponses ? S.PENDING_CLOSE : S.AWAIT_NEW_LEADER;
     this.#deadlineNs = this.#nowNs + this.newLeaderTimeoutNs;
   }
 
@@ -642,9 +649,9 @@ export class AsyncConnect {
   readonly #connecting: Connecting;
 
   /** @internal Created by `AeronCluster.asyncConnect`. */
-  constructor(context: AeronClusterContext, aeron: Aeron, likelyLeader?: number) {
+  constructor(context: AeronClusterContext, aeron: Aeron, likelyLeader?: number, egressTimeoutNs?: number) {
     const ownsAeron = context.aeron === undefined || context.ownsAeronClient;
-    this.#connecting = new Connecting(context, aeron, ownsAeron, likelyLeader);
+    this.#connecting = new Connecting(context, aeron, ownsAeron, likelyLeader, egressTimeoutNs);
   }
 
   get context(): AeronClusterContext {

@@ -10,7 +10,7 @@ import {
 } from '../../client/internal.ts';
 import { defaultPlatform, type Platform, type ScheduledCall } from '../../platform/mod.ts';
 import { AdminResponseCode, EventCode } from '../codecs/mod.ts';
-import { ClusterError } from '../protocol/mod.ts';
+import { ClusterError, isResponseEgress } from '../protocol/mod.ts';
 import { AeronCluster, type ConnectHints, FRAGMENT_LIMIT, SessionState } from './aeron-cluster.ts';
 import type { AeronClusterOptions } from './context.ts';
 import type { EgressListener } from './egress-listener.ts';
@@ -383,6 +383,12 @@ export class ClusterClient {
       );
     }
     const { newLeaderTimeoutNs, context } = this.session;
+    if (isResponseEgress(context.egressChannel)) {
+      return new ClusterError(
+        'CONNECTION_LOST',
+        'the leader was lost, which ends a session on a response channel; connect again',
+      );
+    }
     return new ClusterError(
       'NEW_LEADER_TIMEOUT',
       `the leader of the cluster was lost, and no new one was reached within newLeaderTimeoutNs=${newLeaderTimeoutNs}, ` +

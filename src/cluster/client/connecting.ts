@@ -7,7 +7,7 @@ import {
   MessageHeaderEncoder,
   SessionConnectRequestEncoder,
 } from '../codecs/mod.ts';
-import { ClusterError, NO_ROOM, PROTOCOL_SEMANTIC_VERSION } from '../protocol/mod.ts';
+import { ClusterError, isResponseEgress, NO_ROOM, PROTOCOL_SEMANTIC_VERSION } from '../protocol/mod.ts';
 import type { AeronClusterContext } from './context.ts';
 import { EgressPoller } from './egress-poller.ts';
 import { AuthenticationError, ConnectTimeoutError } from './errors.ts';
@@ -77,6 +77,10 @@ export class Connecting {
   readonly #aeron: Aeron;
   readonly #ownsAeron: boolean;
   readonly #deadlineNs: number;
+  /** Whether each ingress has its own egress, on a response channel. */
+  readonly #usesResponses: boolean;
+  readonly #egressTimeoutNs: number;
+  #requestedNs = 0;
   /** The encoded request, of which `messageLength` bytes are sent. */
   #buffer = AtomicBuffer.allocate(0);
   readonly #messageHeader = new MessageHeaderEncoder();
@@ -97,11 +101,22 @@ export class Connecting {
   #clusterSessionId = NULL_VALUE;
 
   /** @param likelyLeader the member to try first, for as long as after a redirect to it */
-  constructor(context: AeronClusterContext, aeron: Aeron, ownsAeron: boolean, likelyLeader = NULL_VALUE) {
+  constructor(
+    context: AeronClusterContext,
+    aeron: Aeron,
+    ownsAeron: boolean,
+    likelyLeader = NULL_VALUE,
+    egressTimeoutNs = Infinity,
+  ) {
     this.context = context;
     this.#aeron = aeron;
     this.#ownsAeron = ownsAeron;
     this.#deadlineNs = this.#nowNs + context.messageTimeoutNs;
+    this.#egressTimeoutNs = egressTimeoutNs;
+    this.#usesResponses = isResponseEgress(context.egressChannel);
+    if (this.#usesResponses) {
+      this.#state = S.CREATE_INGRESS_PUBLICATIONS;
+    }
     const { ingressEndpoints, ingressChannel } = context;
     if (ingressEndpoints === undefined) {
       this.#ingresses.set(NULL_VALUE, this.#newIngress(ingressChannel));
@@ -185,7 +200,8 @@ export class Connecting {
 
   #newIngress(channel: string): IngressPublication {
     const { ingressStreamId, isIngressExclusive } = this.context;
-    return new IngressPublication(this.#aeron, channel, ingressStreamId, isIngressExclusive);
+    const responses = this.#usesResponses ? this.context : undefined;
+    return new IngressPublication(this.#aeron, channel, ingressStreamId, isIngressExclusive, responses);
   }
 
   #ingressesOf(endpoints: ReadonlyMap<number, string>): Map<number, IngressPublication> {
@@ -230,7 +246,9 @@ export class Connecting {
   }
 
   #awaitPublicationConnected(): void {
-    const responseChannel = this.#egress!.tryResolveChannelEndpointPort();
+    const responseChannel = this.#usesResponses
+      ? this.context.egressChannel
+      : this.#egress!.tryResolveChannelEndpointPort();
     if (responseChannel === undefined || this.#nowNs < this.#egressReadyNs) {
       return;
     }
@@ -240,6 +258,10 @@ export class Connecting {
       }
       if (ingress.poll()?.isConnected === true) {
         this.#ingress = ingress;
+        if (ingress.egress !== undefined) {
+          this.#egress = ingress.egress;
+          this.#egressPoller = new EgressPoller(ingress.egress, FRAGMENT_LIMIT);
+        }
         this.#prepareConnectRequest(responseChannel);
         return;
       }
@@ -282,8 +304,9 @@ export class Connecting {
     const position = this.#ingress!.publication!.offer(this.#buffer, 0, this.#messageLength);
     if (position > 0) {
       this.#state = S.POLL_RESPONSE;
+      this.#requestedNs = this.#nowNs;
     } else if (position === Publication.NOT_CONNECTED) {
-      this.#state = S.AWAIT_PUBLICATION_CONNECTED;
+      this.#requestAgain();
     } else if (position === Publication.CLOSED) {
       throw new ClusterError(
         'CONNECTION_LOST',
@@ -297,7 +320,7 @@ export class Connecting {
     if (poller.poll() <= 0 || !poller.isPollComplete || poller.correlationId !== this.#correlationId) {
       if (!this.#ingress!.publication!.isConnected) {
         // The member ended before it answered. The next leader gets a new request.
-        this.#state = S.AWAIT_PUBLICATION_CONNECTED;
+        this.#requestAgain();
       }
       return;
     }
@@ -315,12 +338,24 @@ export class Connecting {
         break;
       case EventCode.CLOSED:
         // The member has lost its leadership before the session was open. The next leader gets a new request.
-        this.#state = S.AWAIT_PUBLICATION_CONNECTED;
+        this.#requestAgain();
         break;
       case EventCode.AUTHENTICATION_REJECTED:
         throw new AuthenticationError(poller.detail);
       case EventCode.ERROR:
         throw new ClusterError(poller.detail === NO_ROOM ? 'STORAGE_SPACE' : 'SESSION_REFUSED', poller.detail);
+    }
+  }
+
+  #requestAgain(): void {
+    this.#state = S.AWAIT_PUBLICATION_CONNECTED;
+    for (const [memberId, ingress] of this.#ingresses) {
+      // A response subscription stays tied to the first publication that has answered it.
+      if (this.#usesResponses && ingress === this.#ingress) {
+        ingress.close();
+        this.#ingresses.set(memberId, this.#newIngress(ingress.channel));
+        this.#egress = undefined;
+      }
     }
   }
 
@@ -334,6 +369,7 @@ export class Connecting {
         `redirected to member ${leaderMemberId}, for which the cluster gave no endpoint: '${ingressEndpoints}'`,
       );
     }
+    this.#requestAgain();
     const knownLeader = known.get(leaderMemberId);
     if (knownLeader?.channel === leader.channel && knownLeader.error === undefined) {
       next.set(leaderMemberId, knownLeader);
@@ -343,7 +379,6 @@ export class Connecting {
     this.#ingresses = next;
     this.#ingress = undefined;
     this.#tryAlone(leaderMemberId);
-    this.#state = S.AWAIT_PUBLICATION_CONNECTED;
   }
 
   #tryAlone(memberId: number): void {
@@ -386,16 +421,23 @@ export class Connecting {
   }
 
   #checkDeadline(): void {
-    if (this.#nowNs < this.#deadlineNs) {
+    const isUnreachable =
+      this.#state === S.POLL_RESPONSE &&
+      this.#nowNs - this.#requestedNs >= this.#egressTimeoutNs &&
+      !this.#egress!.isConnected;
+    if (this.#nowNs < this.#deadlineNs && !isUnreachable) {
       return;
     }
     const { messageTimeoutNs, ingressChannel, ingressEndpoints } = this.context;
     const errors = [...this.#ingresses.values()].flatMap(({ error }) => (error === undefined ? [] : [error]));
     const endpoints = ingressEndpoints === undefined ? '' : ` and ingressEndpoints '${ingressEndpoints}'`;
     const egress = this.#egress?.tryResolveChannelEndpointPort() ?? this.context.egressChannel;
+    const limit = isUnreachable
+      ? `egressTimeoutNs = ${formatDuration(this.#egressTimeoutNs)}`
+      : `messageTimeoutNs = ${formatDuration(messageTimeoutNs)}`;
     throw new ConnectTimeoutError(
       this.#state,
-      `no session within messageTimeoutNs = ${formatDuration(messageTimeoutNs)}: in state ${this.#state}, with ` +
+      `no session within ${limit}: in state ${this.#state}, with ` +
         `ingressChannel '${ingressChannel}'${endpoints}, connected to ${this.#ingress?.channel ?? 'none of them'}; ` +
         `egress '${egress}' is ${this.#egress?.isConnected === true ? 'connected' : 'not connected'}`,
       { cause: errors.length > 0 ? new AggregateError(errors, 'members that could not be reached') : undefined },

@@ -66,7 +66,8 @@ export const AERON_CLUSTER_OPTIONS = defineOptions({
     property: 'aeron.cluster.egress.channel',
     description:
       "Channel for messages from the cluster. Must be set: 'aeron:udp?endpoint=<own address>:0' with an address " +
-      "that all members can reach. On a multicast address, clients can read each other's messages.",
+      "that all members can reach. Behind NAT, use 'aeron:udp?control-mode=response', which needs members of aeron-ts " +
+      "and ends the session at a failover. On a multicast address, clients can read each other's messages.",
   }),
   egressStreamId: Option.int({
     property: 'aeron.cluster.egress.stream.id',

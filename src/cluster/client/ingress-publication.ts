@@ -1,9 +1,15 @@
 import { SECOND_NS } from '../../agrona/internal.ts';
-import { type Aeron, type Publication, RegistrationError } from '../../client/internal.ts';
-import { ErrorCode } from '../../protocol/internal.ts';
+import { type Aeron, type Publication, RegistrationError, type Subscription } from '../../client/internal.ts';
+import { ChannelUri, ErrorCode } from '../../protocol/internal.ts';
 
 const NOT_REGISTERED = -1;
 const UNKNOWN_HOST_RETRY_NS = SECOND_NS;
+
+/** The egress of a client with `control-mode=response`. */
+interface Responses {
+  readonly egressChannel: string;
+  readonly egressStreamId: number;
+}
 
 /**
  * A publication to the ingress of one member, or of all of them. The driver may not have added it yet. The request is
@@ -12,6 +18,8 @@ const UNKNOWN_HOST_RETRY_NS = SECOND_NS;
 export class IngressPublication {
   readonly channel: string;
   publication: Publication | undefined;
+  /** With a response channel: the subscription for this member's answers to one connect request. */
+  egress: Subscription | undefined;
   /**
    * The error with which the driver refused the publication. The request is repeated only if the host name was unknown.
    */
@@ -19,10 +27,13 @@ export class IngressPublication {
   readonly #aeron: Aeron;
   readonly #streamId: number;
   readonly #isExclusive: boolean;
+  readonly #responses: Responses | undefined;
+  #egressId = NOT_REGISTERED;
   #registrationId = NOT_REGISTERED;
   #retryDeadlineNs = 0;
 
-  constructor(aeron: Aeron, channel: string, streamId: number, isExclusive: boolean) {
+  constructor(aeron: Aeron, channel: string, streamId: number, isExclusive: boolean, responses?: Responses) {
+    this.#responses = responses;
     this.#aeron = aeron;
     this.channel = channel;
     this.#streamId = streamId;
@@ -34,12 +45,16 @@ export class IngressPublication {
     if (this.publication !== undefined || (this.error !== undefined && !this.#isWorthAnotherTry)) {
       return this.publication;
     }
-    if (this.#registrationId === NOT_REGISTERED) {
-      this.#registrationId = this.#isExclusive
-        ? this.#aeron.asyncAddExclusivePublication(this.channel, this.#streamId)
-        : this.#aeron.asyncAddPublication(this.channel, this.#streamId);
-    }
     try {
+      const channel = this.#responses === undefined ? this.channel : this.#pollEgress(this.#responses);
+      if (channel === undefined) {
+        return undefined;
+      }
+      if (this.#registrationId === NOT_REGISTERED) {
+        this.#registrationId = this.#isExclusive
+          ? this.#aeron.asyncAddExclusivePublication(channel, this.#streamId)
+          : this.#aeron.asyncAddPublication(channel, this.#streamId);
+      }
       this.publication = this.#isExclusive
         ? this.#aeron.getExclusivePublication(this.#registrationId)
         : this.#aeron.getPublication(this.#registrationId);
@@ -48,6 +63,7 @@ export class IngressPublication {
         this.error = undefined;
       }
     } catch (error) {
+      this.#egressId = NOT_REGISTERED;
       this.#registrationId = NOT_REGISTERED;
       if (!(error instanceof RegistrationError)) {
         throw error;
@@ -58,6 +74,25 @@ export class IngressPublication {
       }
     }
     return this.publication;
+  }
+
+  /** Adds the subscription for the responses. Once it exists, returns the ingress channel that refers to it. */
+  #pollEgress({ egressChannel, egressStreamId }: Responses): string | undefined {
+    const ingress = ChannelUri.parse(this.channel);
+    if (this.egress === undefined && this.#egressId === NOT_REGISTERED) {
+      const egress = ChannelUri.parse(egressChannel);
+      const endpoint = ingress.get('endpoint');
+      if (endpoint !== undefined) {
+        egress.put('control', endpoint);
+      }
+      this.#egressId = this.#aeron.asyncAddSubscription(egress.toString(), egressStreamId);
+    }
+    this.egress ??= this.#aeron.getSubscription(this.#egressId);
+    if (this.egress === undefined) {
+      return undefined;
+    }
+    ingress.put('response-correlation-id', String(this.egress.registrationId));
+    return ingress.toString();
   }
 
   get #isWorthAnotherTry(): boolean {
@@ -75,6 +110,12 @@ export class IngressPublication {
     } else if (this.#registrationId !== NOT_REGISTERED && !this.#aeron.isClosed) {
       this.#aeron.asyncRemovePublication(this.#registrationId);
     }
+    if (this.egress !== undefined) {
+      this.egress.close();
+    } else if (this.#egressId !== NOT_REGISTERED && !this.#aeron.isClosed) {
+      this.#aeron.asyncRemoveSubscription(this.#egressId);
+    }
     this.#registrationId = NOT_REGISTERED;
+    this.#egressId = NOT_REGISTERED;
   }
 }

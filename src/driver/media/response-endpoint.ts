@@ -51,7 +51,9 @@ export class ResponseEndpoint extends SendChannelEndpoint {
 
   /** A NAT may have given the address to another client in the meantime. */
   private maySendTo(to: SocketAddress): boolean {
-    return this.admits(this.requests!.sealedSocket?.peerAt(to));
+    const { sealedSocket } = this.requests!;
+    const peer = sealedSocket?.peerAt(to);
+    return this.admits(peer) && (peer !== undefined || sealedSocket?.allowsPlaintext !== false);
   }
 
   /** The shared socket may admit more credentials than this channel does. */
