@@ -61,6 +61,12 @@ export class EventRoutes {
   #open(request: Incoming, login: Login, all: readonly Checked[], format: (frame: GatewayFrame) => string): Reply {
     const { client, settings } = this.#service;
     this.#service.checkOpen();
+    if (all.length > settings.maxStreams) {
+      throw notApplied(
+        'TOO_MANY_SUBSCRIPTIONS',
+        `the request has ${all.length} subscriptions, and maxStreams of the gateway is ${settings.maxStreams}; open fewer`,
+      );
+    }
     if (this.#count + all.length > settings.maxStreams) {
       throw notApplied(
         'GATEWAY_BUSY',

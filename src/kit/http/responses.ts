@@ -19,6 +19,7 @@ const STATUS: ReadonlyMap<string, number> = new Map(
     503: [
       ...['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'GATEWAY_BUSY', 'KEYS_UNAVAILABLE', 'USERS_UNAVAILABLE'],
       ...['MEMORY_FULL', 'NOT_ACTIVE_YET', 'STORAGE_SPACE', 'TOO_MANY_KEYS', 'WRONG_CLUSTER', 'WRONG_SERVICE'],
+      ...['EFFECTS_UNAVAILABLE', 'OUTBOX_FULL'],
     ],
   }).flatMap(([status, codes]) => codes.map((code) => [code, Number(status)] as const)),
 );

@@ -121,6 +121,7 @@ class SocketLink implements Carrier {
   readonly #closing = new AbortController();
   #connection: Connection | undefined;
   #failure: CallError | undefined;
+  #userId: unknown;
   #isRunning = false;
   #attempt = 0;
 
@@ -282,7 +283,8 @@ class SocketLink implements Carrier {
     const frame: GatewayFrame = Object(read(text));
     const { type, id, value } = frame;
     if (type === 'ready') {
-      const { maxFrameLength } = Object(value);
+      const { maxFrameLength, userId } = Object(value);
+      this.#onUser(userId);
       this.#connection = { socket, maxFrameLength, calls: new Set(), subscriptions: new Set() };
       this.#failure = undefined;
       for (const subscription of this.#pulled) {
@@ -301,6 +303,15 @@ class SocketLink implements Carrier {
       this.#connection?.calls.delete(id!) ? this.#settle(frame) : this.#deliver(frame, text.length);
     }
     this.#sendCalls();
+  }
+
+  /** Keys are scoped to the user, so a call that was resent for another one could be applied twice. */
+  #onUser(userId: unknown): void {
+    const calls = userId === this.#userId ? [] : [...this.#calls.values()];
+    this.#userId = userId;
+    for (const call of calls.some(({ attempts }) => attempts > 0) ? calls : []) {
+      call.reject(notApplied('UNAUTHENTICATED', `the user changed while '${call.name}' was unanswered; log in again`));
+    }
   }
 
   #settle({ type, id, value }: GatewayFrame): void {

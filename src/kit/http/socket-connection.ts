@@ -269,7 +269,10 @@ export class SocketConnection implements Requester {
     this.#token = token;
     this.#login = await this.#service.logIn(this, signal);
     this.onAbort(this.#login.onEnd((error) => this.close(error)));
-    this.#send({ type: 'ready', value: { maxFrameLength: this.#service.settings.maxBodyLength } });
+    this.#send({
+      type: 'ready',
+      value: { maxFrameLength: this.#service.settings.maxBodyLength, userId: this.#login.user?.id ?? null },
+    });
   }
 
   async #call(frame: CallFrame, text: string, pending: Pending, pass: () => void): Promise<unknown> {
