@@ -34,8 +34,8 @@ export type LiveQueries<Client> = { readonly [Name in QueryName<Client>]: LiveQu
 
 type LiveQuery<Method> = Method extends (...parameters: infer Given) => infer Result
   ? undefined extends Given[0]
-    ? (input?: Given[0], options?: OptionsOf<Given[1]>) => AsyncIterableIterator<Awaited<Result>, undefined>
-    : (input: Given[0], options?: OptionsOf<Given[1]>) => AsyncIterableIterator<Awaited<Result>, undefined>
+    ? (input?: Given[0], options?: OptionsOf<Given[1]>) => AsyncIterableIterator<Awaited<Result>>
+    : (input: Given[0], options?: OptionsOf<Given[1]>) => AsyncIterableIterator<Awaited<Result>>
   : never;
 
 /** The options of the call, such as its typed `user`. */
