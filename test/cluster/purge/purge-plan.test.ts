@@ -111,9 +111,14 @@ describe('a purge', () => {
           throw errors[line];
         }
       };
+    let { startPosition } = log;
     const archive = {
       purgeRecording: request('purge'),
-      detachSegments: request('detach'),
+      *detachSegments(recordingId: number, position: number) {
+        yield* request('detach')(recordingId, position);
+        startPosition = position;
+      },
+      getStartPosition: () => answered(startPosition),
       deleteDetachedSegments: request('delete'),
     };
     return {
