@@ -9,7 +9,7 @@ import { CommitBound } from '../../src/cluster/standby/mod.ts';
 import { runClusterTool } from '../../src/cluster/tool/mod.ts';
 import { watchStandby } from '../../src/launch/internal.ts';
 import { checkSnapshots } from '../../src/operations/backup/check-snapshots.ts';
-import { copyFromCluster, readState } from '../../src/operations/backup/mod.ts';
+import { copyFromCluster, readState, syncTree } from '../../src/operations/backup/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
 import { MemberFiles } from '../../src/replay/mod.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
@@ -107,6 +107,37 @@ describe('An operator of a running cluster', () => {
       assert(world.runUntil(() => cluster.leader === undefined, SECOND));
     });
   }
+
+  it('repeats requests until a new leader answers, and gives up without a quorum', () => {
+    const world = new SimulatedWorld({ seed: 1, idleNs: IDLE_NS });
+    const cluster = SimulatedCluster.launch(world, {
+      newService: () => ({ onSessionMessage() {} }),
+      consensusModule: { authorisationServiceName: 'ALLOW_ALL' },
+      variables: { AERON_TIMEOUTS: 'local-network' },
+    });
+    world.run(3 * SECOND);
+    const { run, asking } = operatorIn(world);
+    const endpoints = run(findSource(asking)).offer.members.all.map((member) => member.endpoints.consensus);
+    const snapshot = () => run(requestChange(asking, endpoints, { kind: 'SNAPSHOT' }, () => {}));
+    cluster.leader!.pause();
+    assert.match(snapshot(), /SNAPSHOT applied successfully/);
+    const { platform } = cluster.leader!.host.process('reader');
+    assert.equal(RecordingLog.read(platform, '/cluster').filter(isValidSnapshot).length, 2);
+    cluster.leader!.kill();
+    assert.throws(snapshot, { code: 'CHANGE_REFUSED', message: /no leader has answered .* the outcome is unknown/ });
+  });
+
+  it('has a backup that survives a power failure once it is synced', () => {
+    const { world } = running(1);
+    const host = world.host('operator', { addresses: ['10.0.0.9'] });
+    const { platform, run, asking } = operatorIn(world, host);
+    const { log } = run(copyFromCluster(asking, '/backup'));
+    syncTree(platform.files, '/backup');
+    platform.files.syncDirectory('/');
+    host.crash({ unsynced: 'lost' });
+    const restored = readState(host.process('restore').platform, '/backup');
+    assert.deepEqual([restored.log.position, restored.snapshots.length], [log.position, 2]);
+  });
 
   it('may neither change nor stop the cluster from another host', () => {
     const { run, asking } = operatorIn(running(0).world);
