@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { AeronError } from '../agrona/internal.ts';
+import { AeronError, makeDurableDirectories } from '../agrona/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 
 /** Identifies a process uniquely, even if its pid is reused later. */
@@ -44,8 +44,11 @@ const START = 19;
  * @throws AeronError ACTIVE_MARK_FILE when the owner is still running
  */
 export function ownDirectory(directory: string, markFiles: readonly string[], mode = 0o777): () => void {
-  mkdirSync(dirname(directory), { recursive: true });
-  mkdirSync(directory, { recursive: true, mode });
+  const { files } = nativePlatform();
+  makeDurableDirectories(files, dirname(directory));
+  if (mkdirSync(directory, { recursive: true, mode }) !== undefined) {
+    files.syncDirectory(dirname(directory));
+  }
   const file = join(directory, FILE_NAME);
   const last = readOwner(file);
   const own = identityOf(process.pid);
