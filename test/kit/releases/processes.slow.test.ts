@@ -88,6 +88,20 @@ describe('A cluster of processes with releases', () => {
     assert.deepEqual(await checkReceipts(client, receipts), fees);
   });
 
+  it('replays each call with its own release in history and what-if', async () => {
+    const directory = join(dir, `fees-${await untilHealthy()}`);
+    const { calls } = await historyOf({ directory }, { path: 'total', limit: 1_000_000 });
+    assert.deepEqual(
+      calls.map(({ answer }) => Number(/fee: (\d+)/.exec(JSON.stringify(answer))?.[1])),
+      receipts.toSorted((a, b) => b.number - a.number).map(({ fee }) => fee),
+    );
+    const { callCount, differentCallCount } = await whatIf({ directory }, { other: first, answersOnly: true });
+    assert.deepEqual(
+      [callCount, differentCallCount],
+      [receipts.length, receipts.filter(({ fee }) => fee !== 1).length],
+    );
+  });
+
   it('gives its code to a standby', async () => {
     await untilHealthy();
     await admin.snapshot();
