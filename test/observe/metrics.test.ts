@@ -28,9 +28,16 @@ describe('the metrics of a member', () => {
     const { platform } = launchCluster().cluster.leader!.host.process('observer');
     const observed = new Observer(platform, { directories: ['/', '/dev/shm'] }).observe();
     const slowHandlers = [{ handler: "command 'rebuild'", slowRuns: 2, longestMs: 3100, lastMs: 0 }];
+    const kinds = [
+      { name: 'charge', waiting: 3, running: 2, gaveUp: 1, maxPending: 9, oldestMs: 1500, lacksWorker: true },
+    ];
     const withSlowHandlers = (member: MemberView) => ({
       ...member,
-      services: member.services.map((service) => ({ ...service, slowHandlers, report: report() })),
+      services: member.services.map((service) => ({
+        ...service,
+        slowHandlers,
+        report: { ...report(), effects: { kinds, listed: [] } },
+      })),
     });
     observation = { ...observed, members: [...observed.members.map(withSlowHandlers), STANDBY] };
     metrics = parseExposition(renderMetrics(observation, OPEN_METRICS).text, true);
@@ -62,6 +69,14 @@ describe('the metrics of a member', () => {
     assert.deepEqual([labels['service_name'], labels['kind'], labels['name'], calls], ['shop', 'command', 'hold', 900]);
     assert.equal(value('aeron_kit_call_p99_seconds'), 0.000_08);
     assert.equal(metrics.get('aeron_kit_rejections')!.samples[0]!.labels['code'], 'TAKEN');
+  });
+
+  it('include the pending effects', () => {
+    const names = ['waiting', 'running', 'gave_up', 'limit', 'oldest_seconds', 'paused', 'without_worker'];
+    assert.deepEqual(
+      names.map((name) => value(`aeron_kit_effects_${name}`)),
+      [3, 2, 1, 9, 1.5, 0, 1],
+    );
   });
 
   it('show a standby as such, and not as a member', () => {

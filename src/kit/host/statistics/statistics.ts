@@ -110,7 +110,8 @@ export class Statistics implements CallObserver {
       this.#estimateNs = elapsedNs;
     }
     const gaveUp = Array.from(core.outbox.queues.values(), (queue) => queue.gaveUp);
-    const effects = reportOutbox(core.outbox, core.service, this.#clock.epochTimeMs(), gaveUp);
+    const hasEffects = core.outbox.length > 0 || Object.keys(core.service.effects).length > 0;
+    const effects = hasEffects && reportOutbox(core.outbox, core.service, this.#clock.epochTimeMs(), gaveUp);
     return {
       pid: this.#cluster.aeron.context.platform.processes.pid,
       name: core.service.name,
@@ -121,7 +122,7 @@ export class Statistics implements CallObserver {
       handlers: handlersOf(core.service).map(({ title }) => this.#handlers.get(title)!.report(nowNs)),
       topics: this.#reportTopics(nowNs, core, followers),
       clients: this.clients.report(nowNs),
-      ...(effects.kinds.length > 0 && { effects }),
+      ...(effects && { effects }),
     };
   }
 
