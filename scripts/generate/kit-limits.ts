@@ -1,8 +1,9 @@
 import { DEFAULT_HISTORY } from '../../src/kit/definition/topic.ts';
 import { MAX_KEY_LENGTH } from '../../src/kit/encoding/call-batch.ts';
+import { MAX_EFFECT_LENGTH } from '../../src/kit/encoding/effect-messages.ts';
 import { MAX_BIGINT_BYTES, MAX_DEPTH } from '../../src/kit/encoding/format.ts';
 import { settingsOf } from '../../src/kit/http/gateway-options.ts';
-import { defineService } from '../../src/kit/mod.ts';
+import { defineService, effect } from '../../src/kit/mod.ts';
 
 const { limits } = defineService({ name: 'defaults', state: () => ({}), commands: {} });
 const gateway = settingsOf({});
@@ -23,6 +24,8 @@ export const LIMITS: ReadonlyArray<readonly string[]> = [
   ['Size of a bigint', size(MAX_BIGINT_BYTES), '', '`NOT_PLAIN_DATA`'],
   ['Validation issues per call', '20, of 250 characters', '', 'Truncated'],
   ['Pending timers', ...ofService('maxTimers'), '`TOO_MANY_TIMERS`'],
+  ['Pending effects of one name', count(effect().maxPending), '`maxPending` of `effect`', '`OUTBOX_FULL`'],
+  ['Input or result of an effect', size(MAX_EFFECT_LENGTH), '', '`EFFECT_TOO_LONG`, or the effect gives up'],
   ['Topics', ...ofService('maxTopics'), '`TOO_MANY_TOPICS`'],
   ['Messages retained per topic', count(DEFAULT_HISTORY), '`history` of `topic`', '`TOPIC_GAP` for slow subscribers'],
   ['Query duration', ...ofService('queryTimeoutMs', time), '`QUERY_TIMEOUT`'],

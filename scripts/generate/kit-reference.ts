@@ -9,6 +9,7 @@ import { prose, table } from './markdown.ts';
 const SECTIONS = {
   defineService: 'Definition',
   'defineService: limits': 'ServiceLimits',
+  effect: 'EffectOptions',
   serve: 'ServeOptions',
   connect: 'ConnectOptions',
   Calls: 'CallOptions',
@@ -44,7 +45,7 @@ ${sections.join('\n\n')}
 
 /** The properties of an interface with their doc comments, including inherited ones. */
 function optionsOf(name: string, source: string): string[][] {
-  const found = new RegExp(`^export interface ${name}(?:<[^\n]*>)?(?: extends (\\w+))? \\{\n(.*?)^\\}`, 'ms').exec(
+  const found = new RegExp(`^export interface ${name}(?:<[^{]*>)?(?: extends (\\w+))? \\{\n(.*?)^\\}`, 'ms').exec(
     source,
   );
   if (found === null) {
