@@ -38,7 +38,7 @@ export function readServiceNote(directory: string, { files }: Platform): Service
           module: isFile ? module : undefined,
           determinismGuard: determinismGuard !== false,
           moduleHash,
-          isUnsecured: isUnsecured === true,
+          ...(isUnsecured === true && { isUnsecured }),
         }
       : undefined;
   } catch {
