@@ -3,7 +3,7 @@ import { LiveQueries, notAQuery } from './client/mod.ts';
 import type { WatchOptions } from './definition/mod.ts';
 import { decode, encode, OutcomeCode } from './encoding/mod.ts';
 
-type Asked = [name: string, input: unknown, user: WatchOptions['user']];
+type Asked = [name: string, input: unknown, options: Pick<WatchOptions, 'user'>];
 
 /** The live queries of a standby. Nothing reports the changes in its copy, so they are repeated at an interval. */
 export function copyWatches(
@@ -21,7 +21,7 @@ export function copyWatches(
   });
   return {
     watch: (name: string, input: unknown, options?: WatchOptions) =>
-      queries.watch(name, () => encode([name, input, options?.user], 'input', '[1]'), options),
+      queries.watch(name, () => encode([name, input, { user: options?.user }], 'input', '[1]'), options),
     close: (reason: unknown) => queries.close(reason),
   };
 }
