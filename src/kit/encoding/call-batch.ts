@@ -17,7 +17,7 @@ export const OutcomeCode = { RESULT: 0, REJECTION: 1, FAILURE: 2, UNKNOWN: 3 } a
  * The first element of a call with an idempotency key, in place of the name. In a log before format 3, and so for members of
  * earlier releases, such a call is malformed: they refuse it, whereas they would ignore a third element.
  */
-export type KeyedName = readonly [name: string, idempotencyKey: string];
+type KeyedName = readonly [name: string, idempotencyKey: string];
 
 export const MAX_KEY_LENGTH = 255;
 

@@ -19,7 +19,6 @@ export {
   type CallBatch,
   isIdempotencyKey,
   isKeyedName,
-  type KeyedName,
   MAX_KEY_LENGTH,
   OutcomeCode,
 } from './call-batch.ts';
