@@ -14,6 +14,8 @@ const SECTIONS = {
   connect: 'ConnectOptions',
   Calls: 'CallOptions',
   follow: 'FollowOptions',
+  watch: 'WatchOptions',
+  project: 'ProjectionOptions',
   standby: 'StandbyOptions',
   handler: 'GatewayOptions',
   httpClient: 'HttpClientOptions',
@@ -45,17 +47,19 @@ ${sections.join('\n\n')}
 
 /** The properties of an interface with their doc comments, including inherited ones. */
 function optionsOf(name: string, source: string): string[][] {
-  const found = new RegExp(`^export interface ${name}(?:<[^{]*>)?(?: extends (\\w+))? \\{\n(.*?)^\\}`, 'ms').exec(
-    source,
-  );
+  const found = new RegExp(
+    `^export interface ${name}(?:<[^{]*>)?(?: extends (?:Pick<)?(\\w+)(?:, ('[^>]*)>)?)? \\{\n(.*?)^\\}`,
+    'ms',
+  ).exec(source);
   if (found === null) {
     throw new Error(`src/ does not export the interface ${name}`);
   }
-  const [, parent, body] = found;
+  const [, parent, picked, body] = found;
   const own = [...body!.matchAll(/^(?: {2}\/\*\*(.*?)\*\/\n)? {2}readonly (\w+)/gms)].map(
     ([, comment = '', option]) => {
       return [`\`${option}\``, prose(comment.replace(/\s*\n\s*\*? ?/g, ' ').trim())];
     },
   );
-  return parent === undefined ? own : [...own, ...optionsOf(parent, source)];
+  const inherited = parent === undefined ? [] : optionsOf(parent, source);
+  return [...own, ...inherited.filter(([option]) => picked?.includes(option!.replaceAll('`', "'")) ?? true)];
 }
