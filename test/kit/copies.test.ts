@@ -41,6 +41,7 @@ describe('the queries of a standby', () => {
       input: 'ada',
       caller: { clientId: 0, principal: new Uint8Array() },
       sequence: 0,
+      timeline: undefined,
     };
     assert.deepEqual(
       [asked[0], position, closed()],
