@@ -23,7 +23,15 @@ const FLAGS: Readonly<Record<string, string>> = {
   'doctor explain log-inspector segment-inspector': 'json',
   'top aeron-stat error-stat loss-stat stream-stat backlog-stat driver-tool archive-tool': 'json watch',
   'cluster-tool': 'json watch credentials',
-  console: 'listen join service',
+  new: 'template',
+  dev: 'members port listen console origins reset name',
+  call: 'members credentials user key timeout json',
+  build: 'out name',
+  deploy: 'credentials dry-run yes no-compare service name',
+  releases: 'credentials json',
+  rollback: 'credentials to dry-run',
+  effects: 'json credentials',
+  console: 'listen join tls-cert tls-key service',
   metrics: 'listen',
   members: 'credentials',
   credentials: 'dir role allow-plaintext',
@@ -33,7 +41,8 @@ const FLAGS: Readonly<Record<string, string>> = {
   recover: 'to confirm members',
   standby: 'dir service address credentials',
   rollout: 'replace service replay from timeout check credentials',
-  gateway: 'listen service origins responses deadline credentials',
+  gateway:
+    'listen service origins responses deadline tls-cert tls-key jwt-keys jwt-issuer jwt-audience jwt-claims allow-anonymous authenticate credentials',
   state: 'at search limit offset service json',
   history: 'from to limit before call service messages schema session json',
   'what-if': 'from to limit service json',
@@ -43,7 +52,7 @@ const FLAGS: Readonly<Record<string, string>> = {
 
 /** The commands whose summary says everything. */
 const WITHOUT_DETAILS =
-  /^(new|error-stat|loss-stat|backlog-stat|segment-inspector|archive-tool|cluster-tool|verify-determinism|sbe|completion|version)$/;
+  /^(new|releases|error-stat|loss-stat|backlog-stat|segment-inspector|archive-tool|cluster-tool|verify-determinism|sbe|completion|version)$/;
 
 describe('the help of aeron', () => {
   it('lists each command once', async (context) => {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
-import type { AnyService } from '../../src/kit/definition/mod.ts';
-import { socketClient } from '../../src/kit/http/browser.ts';
+import type { Service } from '../../src/kit/definition/mod.ts';
+import { type SocketClient, socketClient } from '../../src/kit/http/browser.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { Child } from '../interop/child.ts';
@@ -37,13 +37,16 @@ export const shop = defineService({
   queries: { list: (state) => state.orders },
 });
 `;
+type Name = 'order' | 'buy' | 'invite' | 'list';
+type Shop = Service<unknown, Record<Name, (state: unknown, input: unknown) => unknown>>;
+
 const ADVICE = /The previous code is still running/;
 
 describe('`aeron dev`', () => {
   let project: SourceProject;
   let dev: Child;
   let url: string;
-  let client: ReturnType<typeof socketClient<AnyService>>;
+  let client: SocketClient<Shop>;
   let disconnections = 0;
   const orders: Array<{ total: number }> = [];
 
@@ -67,14 +70,14 @@ describe('`aeron dev`', () => {
     await dev.line(/shop is ready/);
     url = /http:\S+/.exec(await dev.line(/Gateway/))![0];
     await client?.close();
-    client = socketClient<AnyService>(`${url}/api`);
+    client = socketClient<Shop>(`${url}/api`);
     client.on('disconnected', () => disconnections++);
   };
-  const call = (name: string, input?: unknown) => client[name]!(input);
+  const call = (name: Name, input?: unknown) => client[name](input);
   /** Resolves with the next line that matches. */
   const next = (pattern: RegExp) =>
     dev.nthLine(pattern, dev.output.split('\n').filter((line) => pattern.test(line)).length);
-  const order = async (command: string, price: number, total: number) => {
+  const order = async (command: Name, price: number, total: number) => {
     assert.equal(await call(command, price), total);
     orders.push({ total });
   };
@@ -174,6 +177,7 @@ describe('`aeron dev`', () => {
     const cluster = [`localhost:${ownPorts()}`, '--credentials', 'credentials/operator.key'];
     await expect(['rollback', ...cluster], 0, /^Switched to release \w{12} \(version 2\)/m);
     await order('buy', 10, 12);
+    await expect(['releases', '--json', ...cluster], 0, /^{"releases":\[{.*"active":true/);
     await expect(['releases', ...cluster], 0, /^(\w{12}) .* active\n.*\n\1 /m);
   });
 

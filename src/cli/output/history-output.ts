@@ -42,7 +42,7 @@ export function sourceOf({ words, flags }: HistoryLine, maxWords: number): Sourc
 
 /** Says which code is about to run. A directory from elsewhere may name any file. */
 export function announceCode(source: Source): void {
-  const hasReleases = announceStoredCode(source.directory);
+  const hasReleases = source.module === undefined && announceStoredCode(source.directory);
   const module = moduleOf(source, nativePlatform());
   if (module !== undefined && !(hasReleases && module.endsWith('.release'))) {
     const origin = source.module === undefined ? ', which service.json in that directory names' : '';
