@@ -97,7 +97,7 @@ describe('The shop of `aeron new`', { timeout: 400_000 }, () => {
     await ada[0]!.evaluate(
       `for (const id of ['C5', 'C6', 'C6']) document.querySelector('[aria-label="Seat ' + id + '"]').click()`,
     );
-    await ada[0]!.getByText('Somebody else has just taken that seat.').waitFor();
+    await ada[0]!.getByText('That seat has just been taken.').waitFor();
     await untilAllShow(bob, '.seat.held', 2);
 
     // A deploy changes the result without any command.

@@ -5,7 +5,7 @@ import type { shop } from '../shop.js';
 export const client = socketClient<typeof shop>('/api');
 
 const MESSAGES: Record<string, string> = {
-  SEAT_TAKEN: 'Somebody else has just taken that seat.',
+  SEAT_TAKEN: 'That seat has just been taken.',
   TOO_MANY_HOLDS: 'You cannot hold more seats at once.',
   NOT_HELD: 'Your hold has expired. Please choose again.',
 };
