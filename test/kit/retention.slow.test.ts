@@ -48,7 +48,7 @@ function has(host: SimulatedHost, text: string): boolean {
 /** Starts members and a standby, and gets an address into their log, snapshots, topic and results before it is deleted. */
 async function afterDeletion(memberCount: number, standbyHasService: boolean) {
   const variablesOf = () => ({ AERON_TIMEOUTS: 'local-network' });
-  const world = new SimulatedWorld({ seed: 1, idleNs: IDLE_NS, variablesOf });
+  const world = new SimulatedWorld({ seed: 1, cycleNs: 500_000, idleNs: IDLE_NS, variablesOf });
   const host = world.host('client', { addresses: ['10.0.1.1'] });
   const { aeronDirectoryName } = SimulatedMediaDriver.launch(host);
   const { platform } = host.process('program');

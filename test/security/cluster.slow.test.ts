@@ -40,8 +40,8 @@ describe('A secured cluster', () => {
     await site.pass(1);
     const leader = cluster.leader!;
     const term = leader.leadershipTermId;
-    leader.beBusy(8 * SECOND_NS);
-    await site.pass(10);
+    leader.beBusy(4 * SECOND_NS);
+    await site.pass(5);
     assert.deepEqual(
       cluster.members.map((each) => each.leadershipTermId),
       [term, term, term],

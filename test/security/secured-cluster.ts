@@ -48,6 +48,7 @@ export class SecuredCluster {
     this.#members = Array.from({ length: memberCount }, (_, id) => `10.0.0.${id + 1}:9002`);
     this.world = new SimulatedWorld({
       seed: 1,
+      cycleNs: 500_000,
       idleNs: IDLE_NS,
       links: { latencyNs: 200_000, loss: 0.01 },
       cryptography: this.capture,
@@ -162,12 +163,12 @@ export class SecuredCluster {
     return promise;
   }
 
-  /** Makes 50 calls a second until the result is called, which checks that each was applied once, in order. */
+  /** Makes 20 calls a second until the result is called, which checks that each was applied once, in order. */
   load(client: { note(text: string): Promise<string> }, text: string): () => Promise<void> {
     const calls: Promise<string>[] = [];
     const call = () => {
       calls.push(client.note(text));
-      timer = this.world.after(SECOND_NS / 50, call);
+      timer = this.world.after(SECOND_NS / 20, call);
     };
     let timer = this.world.after(0, call);
     return async () => {

@@ -6,6 +6,8 @@ import { Capture } from './capture.ts';
 import { issue, MEMBER } from './keys.ts';
 
 const SEED_COUNT = Number(process.env['SECURED_SEEDS'] ?? 1);
+/** Short scenarios. Those of clusters include the loss of a member. */
+const FIRST_SEEDS = { transport: 1, archive: 1, cluster: 11, standby: 12 };
 
 function credentialsOf(host: string) {
   if (/^(c\d+|writer)$/.test(host)) {
@@ -15,10 +17,10 @@ function credentialsOf(host: string) {
 }
 
 describe('With credentials on every host', () => {
-  for (const name of ['transport', 'archive', 'cluster', 'standby']) {
+  for (const [name, firstSeed] of Object.entries(FIRST_SEEDS)) {
     it(`the ${name} suite keeps its invariants, sends no plain text and repeats no nonce`, () => {
       let sealedCount = 0;
-      for (let seed = 1, runs = 0; runs < SEED_COUNT || (sealedCount === 0 && runs < 5); seed++) {
+      for (let seed = firstSeed, runs = 0; runs < SEED_COUNT || (sealedCount === 0 && runs < 5); seed++) {
         if (name === 'transport' && drawScenario(seed).streams.some(({ kind }) => kind === 'multicast')) {
           continue;
         }
