@@ -152,7 +152,10 @@ export class ClusterHealth implements AsyncDisposable {
     } catch (error) {
       this.#signal?.throwIfAborted();
       this.disconnect(endpoint);
-      if (AeronError.is(error) && AeronError.hasCode(error.cause, 'BACKUP_REFUSED')) {
+      if (
+        AeronError.is(error) &&
+        (error.code === 'CREDENTIALS_REFUSED' || AeronError.hasCode(error.cause, 'BACKUP_REFUSED'))
+      ) {
         throw error;
       }
       return undefined;

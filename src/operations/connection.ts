@@ -48,9 +48,13 @@ export async function openConnection(
     credentialsSupplier,
     clusterArchiveContext: { credentialsSupplier },
   });
-  let refusal: unknown;
+  // A refusal is authenticated, so there is no point in waiting for a timeout.
+  const refused = new AbortController();
+  const ending = AbortSignal.any([refused.signal, ...(signal ? [signal] : [])]);
   const errorHandler = (error: unknown) => {
-    refusal = AeronError.hasCode(error, 'CREDENTIALS_REFUSED') ? error : refusal;
+    if (AeronError.hasCode(error, 'CREDENTIALS_REFUSED')) {
+      refused.abort(error);
+    }
   };
   const driver = await MediaDriver.launchEmbedded({ credentials, errorHandler }, { platform });
   try {
@@ -60,8 +64,7 @@ export async function openConnection(
     return {
       aeron,
       context,
-      run: (procedure) =>
-        complete(procedure, new Wait(platform, signal)).catch((error) => Promise.reject(refusal ?? error)),
+      run: (procedure) => complete(procedure, new Wait(platform, ending)),
       async [Symbol.asyncDispose]() {
         aeron.close();
         await driver.close();
