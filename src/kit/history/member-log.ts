@@ -129,7 +129,8 @@ export class MemberLog implements Disposable {
   /** Explains why the log could not be read at a position: it was purged since it was opened, or it is damaged. */
   unreadable(position: number, cause?: unknown): AeronError {
     using files = new MemberFiles(this.platform, this.directory);
-    if (files.catalog.startPosition(files.logRecordingId) > position) {
+    const start = files.catalog.startPosition(files.logRecordingId);
+    if (start > 0 && (files.snapshotsOf(0)[0]?.logPosition ?? start) > position) {
       return new AeronError(
         'LOG_PURGED',
         `the member has purged its log at position ${position} while it was being read; ask again, or use a backup, which ` +
