@@ -1,21 +1,43 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { connect, serve, standby } from '../../src/kit/mod.ts';
+import { promisify } from 'node:util';
+import { connect, defineService, serve, standby } from '../../src/kit/mod.ts';
 import { CredentialFolder } from '../../src/operations/internal.ts';
 import { ClusterAdmin, restore } from '../../src/operations/mod.ts';
+import type { ReceiveBatch } from '../../src/platform/mod.ts';
+import { NativeUdpSocket } from '../../src/platform/native/native-udp-socket.ts';
+import { Lane, NONCE_OFFSET, PacketType, TYPE_OFFSET } from '../../src/protocol/security/packets.ts';
 import { freeTcpPort } from '../kit/http/bank-processes.ts';
 import { untilStatus } from '../kit/http/until-status.ts';
 import { ledger } from '../kit/ledger.ts';
 import { MemberProcesses } from '../kit/member-processes.ts';
 import { Place } from '../robustness/place.ts';
+import { MARKER } from './capture.ts';
 import { credentialsSupplier } from './door.ts';
+import { issue, MEMBER } from './keys.ts';
 
 const module = new URL('../kit/ledger.js', import.meta.url);
+const run = promisify(execFile);
 const DEPOSIT = { account: 'ada', amount: 1n };
+
+const cell = new Int32Array(new SharedArrayBuffer(4));
+
+const diary = defineService({
+  name: 'diary',
+  state: () => ({}),
+  commands: {
+    write(_state, text: string, ctx) {
+      ctx.publish('entries', text);
+      Atomics.wait(cell, 0, 0, 500);
+      return text;
+    },
+  },
+});
 
 function newSite(t: TestContext) {
   const place = new Place();
@@ -40,7 +62,7 @@ describe('Real members', () => {
     let count = 0n;
     let isLoading = true;
     const load = (async () => {
-      for (; isLoading; await setTimeout(20)) {
+      for (; isLoading; await setTimeout(50)) {
         assert.deepEqual(await bank.deposit(DEPOSIT), { balance: ++count });
       }
     })();
@@ -62,6 +84,18 @@ describe('Real members', () => {
     keys.retire('member');
     await untilStatus(401, metrics(oldToken));
 
+    const refusals = Promise.all([
+      assert.rejects(connect({ members, credentials: revoked }), {
+        code: 'CREDENTIALS_REFUSED',
+        message: /client:gone, which was revoked/,
+      }),
+      assert.rejects(new ClusterAdmin({ members, credentials: client }).status(), {
+        code: 'CREDENTIALS_REFUSED',
+        message: /need that of an operator/,
+      }),
+      assert.rejects(new ClusterAdmin({ members, credentials: revoked }).health(), { code: 'CREDENTIALS_REFUSED' }),
+    ]);
+    refusals.catch(() => {});
     {
       await using copy = await standby(ledger, {
         members: cluster.members,
@@ -72,17 +106,11 @@ describe('Real members', () => {
       const before = count;
       assert((await copy.balance('ada')) >= before);
     }
-    await Promise.all([
-      assert.rejects(connect({ members, credentials: revoked }), {
-        code: 'CREDENTIALS_REFUSED',
-        message: /client:gone, which was revoked/,
-      }),
-      assert.rejects(new ClusterAdmin({ members, credentials: client }).status(), /need that of an operator/),
-    ]);
     const saved = count;
     const backup = await new ClusterAdmin({ members: cluster.members, credentials: operator }).backup({
       to: join(dir, 'backups'),
     });
+    await refusals;
     isLoading = false;
     await load;
     await bank.close();
@@ -102,6 +130,53 @@ describe('Real members', () => {
     });
     await using again = await connect<typeof ledger>({ members, credentials: client });
     assert((await again.balance('ada')) >= saved);
+  });
+
+  it('seal the heartbeats that another thread sends during a slow handler, and erase its input after the retention', async (t) => {
+    const {
+      dir,
+      cluster: { members },
+    } = newSite(t);
+    const packets: Buffer[] = [];
+    const { receive } = NativeUdpSocket.prototype;
+    t.after(() => Object.assign(NativeUdpSocket.prototype, { receive }));
+    // The members run in this thread, so this sees everything that they receive, before decryption.
+    NativeUdpSocket.prototype.receive = function (batch: ReceiveBatch) {
+      const count = receive.call(this, batch);
+      const { memory, slotLength, lengths } = batch;
+      for (let i = 0; i < count; i++) {
+        packets.push(Buffer.from(new Uint8Array(memory.arrayBuffer, memory.byteOffset + i * slotLength, lengths[i])));
+      }
+      return count;
+    };
+    const options = {
+      members,
+      dir,
+      credentials: JSON.stringify(MEMBER),
+      retention: '8s',
+      snapshotOnStop: false,
+      node: { archive: { segmentFileLength: 4 * 1024 * 1024 } },
+    } as const;
+    await using _first = await serve(diary, { ...options, member: 0 });
+    await using _second = await serve(diary, { ...options, member: 1 });
+    await using client = await connect<typeof diary>({ members, credentials: JSON.stringify(issue('client:ada')) });
+    const data = () => packets.filter((packet) => packet.readInt32LE(TYPE_OFFSET) === PacketType.DATA);
+    do {
+      assert.equal(await client.write(MARKER, { idempotencyKey: `${packets.length}` }), MARKER);
+    } while (data().filter((packet) => packet[NONCE_OFFSET] === Lane.STAND_IN).length < 10);
+    // grep exits with 1 only if it has read every file without a match.
+    while (
+      await run('grep', ['-rq', MARKER, dir]).then(
+        () => true,
+        ({ code }) => code !== 1,
+      )
+    ) {
+      await setTimeout(1000, undefined, { signal: t.signal });
+    }
+    const types: number[] = Object.values(PacketType);
+    assert(packets.every((packet) => types.includes(packet.readInt32LE(TYPE_OFFSET)) && !packet.includes(MARKER)));
+    const nonces = data().map((packet) => packet.toString('hex', 0, NONCE_OFFSET + 8));
+    assert.equal(new Set(nonces).size, nonces.length);
   });
 
   it('load a custom authenticator from a module into their worker thread', async (t) => {
