@@ -19,7 +19,9 @@ export async function webConsole(
   }
   // Scrapers and joined consoles of earlier releases have no token, and none of these settings.
   const allowsScrapers = !(monitorToken || process.env['AERON_CREDENTIALS'] || flags['tls-cert']);
-  directories.forEach(announceStoredCode);
+  if (flags.service === undefined) {
+    directories.forEach(announceStoredCode);
+  }
   const barrier = await trapSignals();
   const options = { joined: joined.map(parseUrl), service: flags.service, monitorToken, allowsScrapers, newServer };
   const { server, token, readerToken } = await startConsole(directories, flags.listen ?? CONSOLE_ADDRESS, options);
