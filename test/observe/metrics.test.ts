@@ -19,6 +19,8 @@ import { counter, driver as madeUpDriver, service as madeUpService, stream } fro
 
 const OPEN_METRICS = 'application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.3';
 const EMPTY: Observation = { host: 'a', timeMs: 1, drivers: [], archives: [], members: [], problems: [] };
+const KINDS = [{ name: 'charge', waiting: 3, running: 2, gaveUp: 1, maxPending: 9, oldestMs: 1500, lacksWorker: true }];
+const REPORT = { ...report(), effects: { kinds: KINDS, listed: [] } };
 const STANDBY = madeUpMember(-1, { directory: '/standby/cluster', standby: { isFollowing: true, sourceMemberId: 2 } });
 
 describe('the metrics of a member', () => {
@@ -28,15 +30,12 @@ describe('the metrics of a member', () => {
     const { platform } = launchCluster().cluster.leader!.host.process('observer');
     const observed = new Observer(platform, { directories: ['/', '/dev/shm'] }).observe();
     const slowHandlers = [{ handler: "command 'rebuild'", slowRuns: 2, longestMs: 3100, lastMs: 0 }];
-    const kinds = [
-      { name: 'charge', waiting: 3, running: 2, gaveUp: 1, maxPending: 9, oldestMs: 1500, lacksWorker: true },
-    ];
     const withSlowHandlers = (member: MemberView) => ({
       ...member,
       services: member.services.map((service) => ({
         ...service,
         slowHandlers,
-        report: { ...report(), effects: { kinds, listed: [] } },
+        report: REPORT,
       })),
     });
     observation = { ...observed, members: [...observed.members.map(withSlowHandlers), STANDBY] };
@@ -163,7 +162,7 @@ describe('the samples of an observation', () => {
   const services = [
     madeUpService({
       position: 900,
-      report: report(),
+      report: REPORT,
       busyWith: { handler: 'a', forMs: 1_500 },
       slowHandlers: [{ handler: 'b', slowRuns: 2, longestMs: 300, lastMs: 0 }],
     }),
