@@ -31,6 +31,7 @@ export interface ProjectionOptions<Row, Db, Key, Topic extends string = string> 
   readonly topic: Topic;
   /** Queries a page of the current rows. The first call gets undefined. */
   readonly load: (next: Key | undefined) => Promise<ProjectionPage<Row, Key>>;
+  /** Stores the rows and the cursor, such as `postgresStore`. */
   readonly store: ProjectionStore<Db>;
   /** Empties the table before a rebuild, and creates it if necessary. */
   readonly clear: (db: Db) => Promise<unknown>;
