@@ -486,10 +486,10 @@ export const COMMANDS: readonly Command[] = [
       authenticate: modulePath('instead of JWT: a module that exports authenticate(request)'),
       credentials,
     },
-    summary: 'serves the commands, queries and topics of a kit service over HTTP',
+    summary: 'serves the commands, queries and topics of a kit service over HTTP and WebSockets',
     example: 'gateway a:9000,b:9000,c:9000 --service build/shop.js',
     details:
-      'List the members as for serve(). Anyone who can reach the gateway can make any call. See ' +
+      'List the members as for serve(). Without a login or access rules, anyone who can reach the gateway can make any call. See ' +
       'docs/build/http-gateway.md.',
     run: async (line) => (await import('./service/gateway.ts')).gateway(line),
   }),

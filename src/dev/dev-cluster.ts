@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AnyService } from '../kit/definition/mod.ts';
@@ -47,6 +48,7 @@ export class DevCluster {
 
   /** Resolves with a client when there is a leader. */
   async start(signal: AbortSignal): Promise<ServiceClient<AnyService>> {
+    signal.throwIfAborted();
     const { members } = this;
     const { keys } = this.#project;
     const crash = new AbortController();
@@ -59,7 +61,8 @@ export class DevCluster {
         this.#report(event);
       }
     });
-    await this.#processes.start();
+    // A member whose last call never returned waits for an operator, who must be able to reset or quit.
+    await Promise.race([this.#processes.start(), once(signal, 'abort')]);
     const client = await connect<AnyService>({
       members,
       name: 'aeron dev',

@@ -15,6 +15,7 @@ const REPLAYING = 'Replaying ~ with the code in ~/a.js.\n';
 const call = (position: number) => ({
   ...madeUpCall('a', position),
   timeMs: AT.timeMs,
+  kind: 'timer',
   caller: undefined,
   changes: [],
 });

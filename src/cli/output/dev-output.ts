@@ -7,7 +7,7 @@ import { aligned, emphasised } from './terminal.ts';
 
 /** Frames of Node.js and aeron-ts have a URL, and those of the project have a path. */
 const FOREIGN_FRAME = /\n\s+at (.*\b(file|node):.*|.*<anonymous>\)?)$/gm;
-/** All members run each command, and print the same at about the same time. */
+/** Members often log the same warning at about the same time. */
 const ECHO_MS = 2000;
 
 /** What `aeron dev` prints. */
@@ -17,6 +17,7 @@ export class DevOutput {
   /** The member that first printed each recent text, and when. */
   readonly #recent = new Map<string, { readonly member: number; readonly timeMs: number }>();
   #isReady = false;
+  #leader: number | undefined;
 
   constructor(entry: string, members: readonly string[]) {
     this.#entry = entry;
@@ -74,9 +75,11 @@ export class DevOutput {
         );
         break;
       case 'leader':
+        this.#leader = event.member;
         log(`Member ${event.member} leads`);
         break;
       case 'killed':
+        this.#leader = this.#leader === event.member ? undefined : this.#leader;
         log(`Member ${event.member} is down, and will restart`);
         break;
       case 'restarted':
@@ -86,7 +89,12 @@ export class DevOutput {
         logError(`Member ${event.member} crashed`, event.text);
         break;
       default:
-        if (!this.#isEcho(event.member, event.text)) {
+        // Followers and replays run the same handlers again.
+        if (
+          event.kind === 'output' || event.text.includes('[HANDLER_FAILED]')
+            ? event.member === this.#leader
+            : !this.#isEcho(event.member, event.text)
+        ) {
           log(`[member ${event.member}] ${event.text.replace(FOREIGN_FRAME, '')}`);
         }
     }

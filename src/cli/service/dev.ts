@@ -43,13 +43,15 @@ export async function dev({ flags, words, trapSignals }: Line): Promise<number> 
         await webConsole?.server.close();
         webConsole = { ...(await openConsole(running.directories, flags.console)), name: running.name };
       }
-      output.printReady(running, `${webConsole.server.url}#token=${webConsole.token}`);
+      const url = webConsole.server.url.replace(/\/\/(127\.0\.0\.1|\[::1\]):/, '//localhost:');
+      output.printReady(running, `${url}#token=${webConsole.token}`);
     },
   });
   if (flags.reset) {
     server.reset();
   }
   const stopReading = readKeys(server, output, () => barrier.signal());
+  onScriptKilled(() => barrier.signal());
   // The project's effects and routes run in this process, and their bugs must not stop it.
   const printUncaught = (error: unknown) => output.printUncaught(error);
   process.on('uncaughtException', printUncaught);
@@ -75,6 +77,14 @@ function addressesOf({ members = 1, port = DEFAULT_PORT }: Line['flags']): strin
     throw new UsageError(`--port ${port} must be from 1 to ${maxPort}`);
   }
   return Array.from({ length: members }, (_, member) => `localhost:${port + member * PORTS_PER_MEMBER}`);
+}
+
+/** npm passes SIGTERM only to the shell of a script, which exits and would leave this process holding the ports. */
+function onScriptKilled(quit: () => void): void {
+  const parent = process.ppid;
+  if (process.env['npm_lifecycle_event'] !== undefined) {
+    setInterval(() => process.ppid === parent || quit(), 500).unref();
+  }
 }
 
 /** Takes any free port if the default one is in use. */
