@@ -1,6 +1,6 @@
 import { SECOND_NS } from '../agrona/internal.ts';
 
-/** How long the first direct attempt waits for a member that has its request. Later ones wait as long as usual. */
+/** How long the first attempt on each route waits for a member that has its request. Later ones wait as long as usual. */
 const PROBE_NS = SECOND_NS;
 const LOOPBACK = /^(127\.|\[::1\]$)/;
 
@@ -10,7 +10,7 @@ const LOOPBACK = /^(127\.|\[::1\]$)/;
  */
 export class EgressRoute {
   #usesResponses = false;
-  #hasProbed = false;
+  readonly #probed = new Set<boolean>();
   /** The own address at which members have reached this machine. */
   #reachable: string | undefined;
 
@@ -20,7 +20,7 @@ export class EgressRoute {
 
   /** The hint `egressTimeoutNs` for the next attempt. */
   probeNs(address: string): number | undefined {
-    return this.#hasProbed || this.#isReachable(address) ? undefined : PROBE_NS;
+    return this.#probed.has(this.#usesResponses) || this.#isReachable(address) ? undefined : PROBE_NS;
   }
 
   onReached(address: string): void {
@@ -29,7 +29,7 @@ export class EgressRoute {
 
   /** Called when a member has taken a request, but no answer has arrived. */
   onUnanswered(usedResponses: boolean): void {
-    this.#hasProbed = true;
+    this.#probed.add(usedResponses);
     this.#usesResponses = !usedResponses;
   }
 

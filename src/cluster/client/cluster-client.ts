@@ -376,17 +376,17 @@ export class ClusterClient {
   }
 
   #timeoutOrEnd(previous: SessionState): ClusterError {
-    if (previous === SessionState.PENDING_CLOSE) {
-      return new ClusterError(
-        'MAX_POSITION_EXCEEDED',
-        'the ingress stream has reached its maximum position; connect again',
-      );
-    }
     const { newLeaderTimeoutNs, context } = this.session;
     if (isResponseEgress(context.egressChannel)) {
       return new ClusterError(
         'CONNECTION_LOST',
         'the leader was lost, which ends a session on a response channel; connect again',
+      );
+    }
+    if (previous === SessionState.PENDING_CLOSE) {
+      return new ClusterError(
+        'MAX_POSITION_EXCEEDED',
+        'the ingress stream has reached its maximum position; connect again',
       );
     }
     return new ClusterError(

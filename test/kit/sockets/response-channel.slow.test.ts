@@ -18,6 +18,8 @@ describe('clients on response channels', () => {
       const others = [await ada.connect({ nat: true }), await host('client:eve').connect({ nat: true })];
       let losses = 0;
       client.on('disconnected', () => losses++);
+      const reasons: string[] = [];
+      client.on('waiting', ({ reason }) => reasons.push(reason));
       const finish = site.load(client, MARKER);
       const checkOthers = async () => {
         const startNs = site.world.now;
@@ -32,6 +34,7 @@ describe('clients on response channels', () => {
       assert.equal(losses, 0);
       leader.kill();
       await checkOthers();
+      assert.match(reasons[0]!, /^the leader was lost/);
       leader.removeMarkFiles();
       cluster.start(leader.id);
       await site.pass(2);
