@@ -40,6 +40,15 @@ export function withCalls<Client>(
   }) as Client;
 }
 
+/** @throws CallError UNAUTHENTICATED, which clients retry, because a refresh may have failed only for lack of a network */
+export async function tokenOf({ token }: GatewayClientOptions): Promise<string | undefined> {
+  try {
+    return (await (typeof token === 'function' ? token() : token))?.trim() || undefined;
+  } catch (cause) {
+    throw new CallError('UNAUTHENTICATED', `the option token has failed: ${cause}`, { outcome: 'not applied', cause });
+  }
+}
+
 export interface CallKey {
   readonly key: string;
   /** Call this once, when the call will not be sent again. */

@@ -17,6 +17,7 @@ import {
   pause,
   read,
   SILENCE_MS,
+  tokenOf,
   watchdog,
   withCalls,
 } from './client-parts.ts';
@@ -44,7 +45,7 @@ const streams = new Map<string | Send, EventStreamClient>();
 export function httpClient<Defined>(url: string, options: HttpClientOptions = {}): HttpClient<Defined> {
   const giveUpAfterMs = durationMs(options.giveUpAfter ?? '1m');
   const send: Send = async (path, init) => {
-    const token = typeof options.token === 'function' ? await options.token() : options.token;
+    const token = options.token && (await tokenOf(options));
     const headers = token ? { ...init.headers, Authorization: `Bearer ${token}` } : init.headers;
     return (options.fetch ?? fetch)(`${url.replace(/\/$/, '')}/${path}`, { ...init, headers });
   };
@@ -103,10 +104,7 @@ async function call(
       text = await started.text();
       response = started;
     } catch (cause) {
-      failure = new CallError('GATEWAY_UNREACHABLE', `the gateway does not answer, or refuses this origin: ${cause}`, {
-        outcome: 'unknown',
-        cause,
-      });
+      failure = failureOf(cause);
     }
     watch.end();
     if (response?.status === 204) {
@@ -132,4 +130,14 @@ async function call(
   throw signal?.aborted
     ? cancelled(signal, outcome)
     : new CallError(failure!.code, failure!.message, { outcome, cause: failure!.cause });
+}
+
+function failureOf(cause: unknown): CallError {
+  if (cause instanceof CallError && cause.code === 'UNAUTHENTICATED') {
+    return cause;
+  }
+  // The `fetch` of Node.js says only 'fetch failed'.
+  const detail = Object(cause).cause?.message;
+  const message = `the gateway does not answer, or refuses this origin: ${cause}${detail ? ` (${detail})` : ''}`;
+  return new CallError('GATEWAY_UNREACHABLE', message, { outcome: 'unknown', cause });
 }

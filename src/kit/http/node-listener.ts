@@ -2,7 +2,7 @@ import { AeronError } from '../../platform/mod.ts';
 import type { Reply } from './exchange.ts';
 import { gatewayOf } from './handler.ts';
 import { NodeIncoming, type NodeRequest, type NodeResponse } from './node-incoming.ts';
-import { notApplied } from './not-applied.ts';
+import { gatewayFailed, notApplied } from './not-applied.ts';
 import { errorReply } from './responses.ts';
 
 /** A reply that may have several cookies. */
@@ -44,7 +44,8 @@ export function nodeListener(
       reply = await answer(request, incoming);
     } catch (error) {
       onError(error);
-      reply = { status: 500, headers: {} };
+      // A wrapper may have thrown after the call.
+      reply = gateway === undefined ? { status: 500, headers: {} } : errorReply(gatewayFailed());
     }
     // A connection that stayed open after a drained call or stream would delay `server.close()`.
     const isLast = gateway !== undefined && (gateway.service.isDraining || typeof reply.body === 'object');

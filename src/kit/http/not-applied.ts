@@ -5,3 +5,8 @@ import { CallError } from '../definition/mod.ts';
 export function notApplied(code: KnownErrorCode, message: string): CallError {
   return new CallError(code, message, { outcome: 'not applied' });
 }
+
+/** Replaces an error of `authenticate` or `authorize`, which may contain secrets. */
+export function gatewayFailed(): CallError {
+  return notApplied('GATEWAY_FAILED', 'the gateway could not check or forward the request; see its log');
+}

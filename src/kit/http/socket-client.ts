@@ -2,6 +2,7 @@ import { AeronError } from '../../platform/mod.ts';
 import {
   CallError,
   type CallOptions,
+  checkNames,
   durationMs,
   type FollowOptions,
   Rejection,
@@ -17,6 +18,7 @@ import {
   pause,
   read,
   SILENCE_MS,
+  tokenOf,
   watchdog,
   withCalls,
 } from './client-parts.ts';
@@ -61,6 +63,7 @@ export interface SocketClientOptions extends GatewayClientOptions {
  * @throws AeronError CONFIGURATION, INVALID_DURATION
  */
 export function socketClient<Defined>(url: string, options: SocketClientOptions = {}): SocketClient<Defined> {
+  checkNames('the options of socketClient', options, { giveUpAfter: true, token: true, webSocket: true });
   const link = new SocketLink(url, options);
   const close = async () => link.close();
   const members = {
@@ -145,8 +148,10 @@ class SocketLink implements Carrier {
     return () => void this.#listeners[name].delete(listener);
   }
 
-  call(name: string, input: unknown, { signal, idempotencyKey }: CallOptions): Promise<unknown> {
+  call(name: string, input: unknown, options: CallOptions): Promise<unknown> {
     return new Promise((resolve, reject) => {
+      checkNames('the options of a call', options, { signal: true, idempotencyKey: true });
+      const { signal, idempotencyKey } = options;
       if (signal?.aborted || this.#closing.signal.aborted) {
         throw signal?.aborted ? cancelled(signal, 'not applied') : closed();
       }
@@ -249,23 +254,22 @@ class SocketLink implements Carrier {
         resolve(reason);
         watch.end();
       };
-      const lose = (cause: unknown) => end(unreachable(this.#url, Object(cause).message));
+      const lose = (cause: unknown) =>
+        end(cause instanceof CallError ? cause : unreachable(this.#url, Object(cause).message));
       watch.signal.addEventListener('abort', () => {
         this.#connection = undefined;
         socket?.close();
         lose(undefined);
       });
       const open = async () => {
-        const { token: source, webSocket = await defaultWebSocket() } = this.#options;
-        const token = typeof source === 'function' ? await source() : source;
+        const { webSocket = await defaultWebSocket() } = this.#options;
+        const token = await tokenOf(this.#options);
         watch.signal.throwIfAborted();
         // Resolved only here, so that a page can create its client while it is rendered on a server.
         const { href } = new URL(this.#url, Reflect.get(globalThis, 'location')?.href);
         const opened = webSocket(href.replace(/^http/, 'ws'), SOCKET_PROTOCOL);
         socket = opened;
-        opened.addEventListener('open', () =>
-          opened.send(JSON.stringify({ type: 'hello', token: token ?? undefined })),
-        );
+        opened.addEventListener('open', () => opened.send(JSON.stringify({ type: 'hello', token })));
         opened.addEventListener('error', lose);
         opened.addEventListener('close', lose);
         opened.addEventListener('message', ({ data }) => {

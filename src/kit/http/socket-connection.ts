@@ -12,7 +12,7 @@ import {
   type Subscribe,
 } from './frames.ts';
 import type { GuardedService, Pending, Requester } from './guarded-service.ts';
-import { notApplied } from './not-applied.ts';
+import { gatewayFailed, notApplied } from './not-applied.ts';
 import { errorValue, frameText, isAnswer, relay } from './relay.ts';
 import { checkedInput } from './request-input.ts';
 
@@ -373,7 +373,7 @@ export class SocketConnection implements Requester {
       return error;
     }
     this.#owner.onError(error);
-    return notApplied('GATEWAY_FAILED', 'the gateway could not check or forward the request; see its log');
+    return gatewayFailed();
   }
 
   /** Returns the length of the frame. Frames of the same turn share a system call. */

@@ -36,7 +36,7 @@ export async function listen(test: TestContext, client: Parameters<typeof handle
   const errors: unknown[] = [];
   const cleanUps: Array<() => unknown> = [];
   const handle = handler(client, { service: board, deadline: '1h', ...options });
-  const server = createServer(nodeListener(handle));
+  const server = createServer(nodeListener(handle, (error) => errors.push(error)));
   acceptSockets(server, handle, (error) => errors.push(error));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

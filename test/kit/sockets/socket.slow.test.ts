@@ -120,20 +120,25 @@ describe('one connection to a gateway', () => {
       await assert.rejects(from({ origin: 'https://other.example' }).me(), { code: 'FORBIDDEN_ORIGIN' });
       await assert.rejects(from({ host: 'rebound.example' }).me(), { code: 'FORBIDDEN_ORIGIN' });
       for (const open of [gateway.client, (options: object) => httpClient<typeof board>(gateway.url, options)]) {
-        const [bob, visitor] = [open({ token: 'bob' }), open({})];
+        const [bob, visitor] = [open({ token: 'bob\n' }), open({})];
         const me = watch(bob).me();
         assert.deepEqual([await bob.me(), await next(me)], ['bob', 'bob']);
         await me.return?.();
         const refusal = { code: 'UNAUTHENTICATED', outcome: 'not applied' };
         await assert.rejects(open({ token: 'forged' }).say({ text: '' }), refusal);
-        await assert.rejects(visitor.me(undefined, { user: { id: 'bob' } }), refusal);
+        await assert.rejects(visitor.me(), refusal);
         await assert.rejects(watch(visitor).me().next(), refusal);
         await assert.rejects(iterate(visitor.follow('private')).next(), refusal);
         await assert.rejects(bob.items('a'), { code: 'FORBIDDEN_CALL' });
         await assert.rejects(watch(bob).items('a').next(), { code: 'FORBIDDEN_CALL' });
         await assert.rejects(iterate(bob.follow('said')).next(), { code: 'FORBIDDEN_CALL' });
+        await assert.rejects(bob.echo(1), { code: 'GATEWAY_FAILED', outcome: 'not applied', message: /see its log$/ });
+        const offline = { token: () => assert.fail('no refresh'), giveUpAfter: 20, webSocket: () => assert.fail() };
+        await assert.rejects(open(offline).me(), { ...refusal, message: /no refresh/ });
       }
-      await assert.rejects(gateway.client().echo(1), { code: 'GATEWAY_FAILED', message: /see its log$/ });
+      const { frames } = await gateway.raw(HELLO, { type: 'call', id: 1, name: 'me', user: { id: 'bob' } });
+      await until(() => frames.length === 2);
+      assert.equal(frames[1]!.value!.code, 'UNAUTHENTICATED');
       assert.match(`${gateway.errors}`, /a secret/);
     });
 
@@ -196,6 +201,7 @@ describe('one connection to a gateway', () => {
       await assert.rejects(Reflect.get(watch(client), 'append')(['d', 1]).next(), { code: 'UNKNOWN_CALL' });
       await assert.rejects(iterate(client.follow('said', { after: 'x' })).next(), { code: 'INVALID_REQUEST' });
       assert.deepEqual(await client.items('d'), []);
+      await assert.rejects(client.me(undefined, { user: { id: 'bob' } }), { code: 'CONFIGURATION' });
       assert.throws(() => socketClient('localhost:8080'), { code: 'CONFIGURATION' });
     });
 
