@@ -47,7 +47,8 @@ export function sealedPair(ofA: Credentials, ofB: Credentials, admit?: string) {
       send: (text: string): void => sendBy(sealed, new TextEncoder().encode(text)),
       sendRaw: (bytes: Uint8Array): void => sendBy(socket, bytes),
       /** Skips nonces, as if this many datagrams had been sent and lost. */
-      skipTo: (sentCount: number): void => void Object.assign(sealed.keyFor(SocketAddress.of(other, 9000))!, { sentCount }),
+      skipTo: (sentCount: number): void =>
+        void Object.assign(sealed.keyFor(SocketAddress.of(other, 9000))!, { sentCount }),
       restart() {
         sealed = new SealedSocket(socket, context, admitted);
       },
