@@ -19,7 +19,7 @@ import { Place } from '../robustness/place.ts';
 
 const PATIENCE_MS = 120_000;
 
-const [first = '10000', second = '100000'] = process.argv.slice(2);
+const [first = '10000', second = '20000'] = process.argv.slice(2);
 await (first === 'gateway' ? runGateway(second) : measure(Number(first), Number(second)));
 
 /** Prints its memory for each line of input. */
