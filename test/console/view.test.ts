@@ -15,7 +15,7 @@ import {
   storedIn,
 } from '../../src/console/view/mod.ts';
 import type { MemberView, Observation, RecordingView } from '../../src/observe/mod.ts';
-import { archive, member, NOW_MS, observation } from './observations.ts';
+import { archive, member, NOW_MS, observation, report } from './observations.ts';
 
 const viewOf = (...observations: readonly Observation[]): ConsoleView => ({
   timeMs: NOW_MS,
@@ -110,6 +110,17 @@ describe('The summary of the console', () => {
     assert.deepEqual(textsOf(view), [
       'The clock of member 1 is 2 d fast, compared with most others',
       'The clock of member 2 is 2 h slow, compared with most others',
+    ]);
+  });
+
+  it('reports effects that are paused, gave up or have no worker', () => {
+    const service = { directory: '/', pid: 1, startMs: 0, isAlive: true, serviceId: 0, position: 0, errors: [] };
+    const kinds = [{ name: 'mail', waiting: 1, running: 0, gaveUp: 2, maxPending: 9, oldestMs: 1, lacksWorker: true }];
+    const services = [{ ...service, report: { ...report(), effects: { pausedBy: 'restore', kinds, listed: [] } } }];
+    assert.deepEqual(textsOf(ofMembers({ ...leader, services })), [
+      'The effects of shop are paused',
+      "2 'mail' effects of shop gave up",
+      "No worker runs the 'mail' effects of shop",
     ]);
   });
 

@@ -2,6 +2,7 @@ import type { ErrorView } from '../../observe/mod.ts';
 import { type ClusterState, clustersOf, type MemberState, standbysOf } from './clusters.ts';
 import type { ConsoleView, MachineView } from './console-view.ts';
 import type { History } from './history.ts';
+import { type ServiceState, servicesOf } from './services.ts';
 import { ageText, bytesText } from './text.ts';
 
 /**
@@ -21,7 +22,7 @@ export interface Finding {
   readonly severity: 'alarm' | 'warning';
   readonly text: string;
   /** The page with more details. */
-  readonly page: 'cluster' | 'streams' | 'archive' | 'errors' | 'counters';
+  readonly page: 'service' | 'cluster' | 'streams' | 'archive' | 'errors' | 'counters';
 }
 
 /** Summarizes the leaders of all clusters. The text changes only when a leader does. */
@@ -53,9 +54,23 @@ export function findingsOf(view: ConsoleView, history: History): Finding[] {
     ...view.machines.flatMap(machineFindings),
     ...clustersOf(view).flatMap((cluster) => clusterFindings(cluster, history)),
     ...standbysOf(view).flatMap(standbyFindings),
+    ...servicesOf(view).flatMap(effectFindings),
     ...errorFindings(view),
   ];
   return findings.sort((a, b) => Number(a.severity !== 'alarm') - Number(b.severity !== 'alarm'));
+}
+
+function effectFindings({ report: { name: service, effects } }: ServiceState): Finding[] {
+  const texts = effects?.pausedBy === undefined ? [] : [`The effects of ${service} are paused`];
+  for (const { name, gaveUp, lacksWorker } of effects?.kinds ?? []) {
+    if (gaveUp > 0) {
+      texts.push(`${gaveUp} '${name}' effect${gaveUp === 1 ? '' : 's'} of ${service} gave up`);
+    }
+    if (lacksWorker) {
+      texts.push(`No worker runs the '${name}' effects of ${service}`);
+    }
+  }
+  return texts.map((text) => ({ severity: 'warning', page: 'service', text }));
 }
 
 function machineFindings({ url, observation, problem }: MachineView): Finding[] {
