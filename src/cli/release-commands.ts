@@ -70,7 +70,7 @@ export const RELEASE_COMMANDS: readonly Command[] = [
     flags: {
       credentials,
       'dry-run': dryRun,
-      yes: toggle('does not ask when recent calls would have had different results; it asks only on a terminal'),
+      yes: toggle('deploys without asking, even if recent calls would have had different results'),
       'no-compare': toggle('does not replay recent calls, which copies the latest snapshot and log to this machine'),
       service: modulePath('the running code, for the comparison in a cluster that has no release yet'),
       name,

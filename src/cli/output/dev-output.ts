@@ -16,6 +16,8 @@ export class DevOutput {
   readonly #members: readonly string[];
   /** The member that first printed each recent text, and when. */
   readonly #recent = new Map<string, { readonly member: number; readonly timeMs: number }>();
+  /** Members that were killed. What they log while recovering is about that. */
+  readonly #down = new Set<number>();
   #isReady = false;
   #leader: number | undefined;
 
@@ -31,6 +33,7 @@ export class DevOutput {
 
   printReady({ name, url, hasPage, clientKey }: RunningService, consoleUrl: string): void {
     this.#isReady = true;
+    this.#down.clear();
     const rows = aligned([
       ...(hasPage ? [['Page', url]] : []),
       ['Gateway', hasPage ? `${url}/api` : url],
@@ -79,10 +82,12 @@ export class DevOutput {
         log(`Member ${event.member} leads`);
         break;
       case 'killed':
+        this.#down.add(event.member);
         this.#leader = this.#leader === event.member ? undefined : this.#leader;
         log(`Member ${event.member} is down, and will restart`);
         break;
       case 'restarted':
+        this.#down.delete(event.member);
         log(`Member ${event.member} has restarted`);
         break;
       case 'crashed':
@@ -93,7 +98,7 @@ export class DevOutput {
         if (
           event.kind === 'output' || event.text.includes('[HANDLER_FAILED]')
             ? event.member === this.#leader
-            : !this.#isEcho(event.member, event.text)
+            : !this.#down.has(event.member) && !this.#isEcho(event.member, event.text)
         ) {
           log(`[member ${event.member}] ${event.text.replace(FOREIGN_FRAME, '')}`);
         }

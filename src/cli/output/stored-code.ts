@@ -15,7 +15,7 @@ export function announceStoredCode(directory: string): boolean {
   }
   if (hash !== undefined) {
     console.error(
-      printable(`This runs the code stored in ${directory} (${nameOfRelease(hash)} and earlier) ${TRUST_WARNING}`),
+      printable(`This runs any code stored in ${directory} (${nameOfRelease(hash)} and earlier) ${TRUST_WARNING}`),
     );
   }
   return hash !== undefined;

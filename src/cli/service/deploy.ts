@@ -25,7 +25,7 @@ export async function deploy(line: Line): Promise<number> {
     onProgress: note,
     confirm(comparison) {
       printComparison(comparison);
-      const isAsked = comparison.differentCallCount > 0 && !dryRun && !flags.yes && process.stdin.isTTY;
+      const isAsked = comparison.differentCallCount > 0 && !dryRun && !flags.yes;
       return !isAsked || confirmed(options.signal);
     },
   });
@@ -34,6 +34,9 @@ export async function deploy(line: Line): Promise<number> {
 }
 
 async function confirmed(signal: AbortSignal): Promise<boolean> {
+  if (!process.stdin.isTTY) {
+    throw new UsageError('nothing was deployed; to accept the different results without a terminal, add --yes');
+  }
   process.stderr.write('Past calls keep their results. Use this code for new calls? [y/N] ');
   const lines = createInterface({ input: process.stdin, signal });
   const { value = '' } = await lines[Symbol.asyncIterator]().next();
