@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, linkSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, linkSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
@@ -18,6 +18,10 @@ describe('`aeron new`, from the package', () => {
   const children: Child[] = [];
   before(() => {
     place = new PackedProject();
+    const installed = join(place.directory, 'node_modules');
+    mkdirSync(join(installed, '.bin'));
+    symlinkSync(join(place.folder, PACKAGE.bin.aeron), join(installed, '.bin', 'aeron'));
+    symlinkSync(join(ROOT, 'node_modules', 'esbuild'), join(installed, 'esbuild'));
   });
   after(async () => {
     await Promise.allSettled(children.map((child) => (child.ended ? undefined : child.kill('SIGTERM'))));
@@ -30,7 +34,9 @@ describe('`aeron new`, from the package', () => {
       MEMBERS: members(),
       // Otherwise Node.js runs no tests in a process of a test.
       NODE_TEST_CONTEXT: undefined,
-      PATH: [join(ROOT, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
+      PATH: [...[place.directory, ROOT].map((root) => join(root, 'node_modules', '.bin')), process.env['PATH']].join(
+        delimiter,
+      ),
     };
     const child = new Child([command, ...words].join(' '), command, words, environment, join(place.directory, folder));
     children.push(child);
@@ -53,69 +59,73 @@ describe('`aeron new`, from the package', () => {
   it('writes a project in which the commands of docs/start/quick-start.md work', async () => {
     mkdirSync(join(place.directory, 'clone'));
     const running = new Map<string, Child>();
-    const curl = async (command: string) => {
-      const [, address] = /http:\/\/(\S+)/.exec(await running.get('gateway')!.line(/The gateway is at/))!;
-      return start(
-        'my-service',
-        'sh',
-        '-c',
-        `${command.replace('localhost:8080', address!)} --silent --write-out '\\n'`,
-      );
+    const source = (file: string) => join(place.directory, 'my-service', 'src', file);
+    const original = readFileSync(join(place.folder, 'samples/ledger/src/ledger.ts'), 'utf8');
+    let gateway = '';
+    const shell = (command: string) => {
+      const local = command
+        .replace(DEFAULT_MEMBERS, members())
+        .replace(/^npx /, '')
+        .replace(/^npm run deploy .*/, '$& -- --yes')
+        .replace(/^curl localhost:8080/, `curl --silent --write-out '\\n' ${gateway}`)
+        .replace(/^npm run dev$/, `$& -- --port ${ownPorts()} --listen 0 --console 0`);
+      return start(command.includes('aeron new') ? 'clone' : 'my-service', 'sh', '-c', `exec ${local}`);
     };
-    let leader = '';
-    for (const { label, command = '', output } of consoleBlocks(guide)) {
-      const words = command.replace('<leader>', leader).split(' ');
-      let child = running.get(label.replace('of ', ''));
-      if (/^npm ci|npm install$/.test(command)) {
-        continue; // `PackedProject` has done the same.
-      } else if (command.startsWith('kill')) {
-        leader = /.*member (\d) leads/s.exec(running.get('client')!.output)![1]!;
-        const [, id] = new RegExp(`member ${leader} has started: process (\\d+)`).exec(running.get('members')!.output)!;
-        process.kill(Number(id), 'SIGKILL');
-        continue;
-      } else if (label === 'gateway') {
-        const options = command.replace(DEFAULT_MEMBERS, members()).split(' ').slice(2);
-        const program = join(place.folder, PACKAGE.bin.aeron);
-        child = start('my-service', process.execPath, program, ...options, '--listen', 'localhost:0');
-      } else if (words[0] === 'curl') {
-        child = await curl(command);
-      } else if (command === 'npm test') {
-        // The guide promises that a second file of tests runs too.
-        writeFileSync(join(place.directory, 'my-service', 'src', 'own.test.ts'), "console.log('own tests run');\n");
-        child = start('my-service', 'npm', 'test');
-        await child.line(/own tests run/, LONG_MS);
-      } else if (words[0] === 'npx') {
-        child = start('clone', process.execPath, join(place.folder, PACKAGE.bin.aeron), ...words.slice(2));
-      } else if (command !== '') {
-        child = start('my-service', words[0]!, ...words.slice(1));
+    /** What the text between the blocks tells the reader to do. */
+    const prepare = async (next: string) => {
+      const dev = running.get('dev')!;
+      if (next.startsWith('curl')) {
+        gateway = /http:\S+/.exec(await dev.line(/Gateway/))![0];
+      } else if (next === 'npm test') {
+        writeFileSync(source('own.test.ts'), "console.log('own tests run');\n");
+      } else if (next.includes('is down')) {
+        dev.type('k\n');
+      } else if (next.includes('Deployed')) {
+        const [, context, added] = /^```diff\n (.*\n)\+(.*\n)/m.exec(guide)!;
+        writeFileSync(source('ledger.ts'), original.replace(context!, context! + added));
+      } else if (next === 'npm start') {
+        dev.type('q\n');
+        assert.equal(await dev.exit(LONG_MS), 0);
+      } else if (next.startsWith('npm run deploy')) {
+        writeFileSync(source('ledger.ts'), original);
+        const unconfirmed = shell(`aeron deploy ${DEFAULT_MEMBERS} --credentials credentials/operator.key`);
+        assert.equal(await unconfirmed.exit(LONG_MS), 1);
+        assert.match(unconfirmed.output, /nothing was deployed; .* add --yes/);
       }
-      running.set(label.replace('of ', ''), child!);
+    };
+    for (const { label, command, output } of consoleBlocks(guide)) {
+      if (/^npm ci|npm install$/.test(command ?? '')) {
+        continue; // `PackedProject` has done the same.
+      }
+      await prepare(command ?? output[0]!);
+      const child = command === undefined ? running.get(label.replace('of ', ''))! : shell(command);
+      running.set(label || command!, child);
       for (const line of output) {
-        await child!.line(patternOf(line), LONG_MS);
+        const found = await child.line(new RegExp(patternOf(line).source.replace('\\.\\.\\.', '\\w+')), LONG_MS);
+        assert(!line.startsWith('{') || found === line, `${found} instead of ${line}`);
       }
       if (label === '') {
-        assert.equal(await child!.exit(LONG_MS), 0, child!.output);
+        assert.equal(await child.exit(LONG_MS), 0, child.output);
       }
     }
+    assert.match(running.get('npm test')!.output, /own tests run/);
+    assert.match(running.get('client')!.output, /^member \d is lost$.*^(\d+) transfers of 1, and bob has \1 more$/ms);
+
     const http = readFileSync(join(ROOT, 'docs/build/http-gateway.md'), 'utf8');
-    assert(guide.includes(/^ {4}(npx aeron gateway .*)$/m.exec(http)![1]!));
-    const calls = [...http.matchAll(/^ {4}(curl .*)\n {4}(.*)$/gm)];
+    const server = shell(`${/^ {4}(npx aeron gateway .*)$/m.exec(http)![1]} --listen localhost:0`);
+    gateway = /http:\S+/.exec(await server.line(/The gateway is at/))![0];
+    const calls = [...http.matchAll(/^ {4}(curl localhost.*)\n {4}(.*)$/gm)];
     assert.equal(calls.length, 2);
     // The second time, the key of the deposit keeps it from being applied.
     for (const [, command, answer] of [...calls, ...calls]) {
-      assert.equal(await (await curl(command!)).line(/./, LONG_MS), answer);
+      assert.equal(await shell(command!).line(/./, LONG_MS), answer);
     }
-    assert.equal(await running.get('gateway')!.kill('SIGTERM', LONG_MS), 0);
-    const { output } = running.get('client')!;
-    const [, sent, received] = /^(\d+) transfers of 1, and bob has (\d+) more$/m.exec(output)!;
-    assert.equal(received, sent);
-    assert.match(output, new RegExp(`^member ${leader} is lost$[^]*^member [^${leader}] leads$`, 'm'));
-    for (const started of [running.get('again')!, running.get('members')!]) {
-      for (const [, id] of started.output.matchAll(/^member \d has started: process (\d+)$/gm)) {
-        endMember(Number(id));
-      }
-      assert.equal(await started.exit(LONG_MS), 0, started.output);
+    assert.equal(await server.kill('SIGTERM', LONG_MS), 0);
+    const started = running.get('members')!;
+    for (const member of [0, 1, 2]) {
+      process.kill(Number((await started.nthLine(/has started: process/, member)).split(' ').at(-1)), 'SIGTERM');
     }
+    assert.equal(await started.exit(LONG_MS), 0, started.output);
   });
 
   it('comes with a README.md whose first program runs', async () => {
@@ -172,17 +182,9 @@ describe('`aeron new`, from the package', () => {
     await refuses(['full'], /^aeron new: full is not empty; name a new folder$/m);
     await refuses(['My Bank'], /^aeron new: 'My Bank' cannot be the name of a package; use small letters, /m);
     await refuses(['aeron-ts'], /^aeron new: 'aeron-ts' cannot be the name of a package/m);
+    await refuses(['a', '--template', 'blog'], /^aeron new: there is no template 'blog'; choose ledger or shop$/m);
     await refuses([], /^aeron new: needs one <folder>, as in `aeron new my-service`$/m);
     await refuses(['a', 'b'], /^aeron new: needs one <folder>/m);
     assert(!readdirSync(place.directory).includes('My Bank'));
   });
 });
-
-/** Tells a member to end, if it has not been killed. */
-function endMember(processId: number): void {
-  try {
-    process.kill(processId, 'SIGTERM');
-  } catch (error) {
-    assert.equal((error as NodeJS.ErrnoException).code, 'ESRCH');
-  }
-}
