@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
+import { buildRelease } from '../../src/operations/mod.ts';
+import { SourceProject } from '../dev/source-project.ts';
 import { Child } from '../interop/child.ts';
 import { freeTcpPort } from '../kit/http/bank-processes.ts';
 import { untilStatus } from '../kit/http/until-status.ts';
@@ -33,8 +35,12 @@ describe('The files of samples/deploy', () => {
       await Promise.allSettled(members.map((member) => (member.ended ? undefined : member.kill('SIGTERM', LONG_MS))));
       for (const pod of pods) rmSync(pod, { recursive: true, force: true });
     });
+    const built = (file: string) => readFileSync(join(ROOT, 'build/samples/ledger/src', file), 'utf8');
+    const { release } = await buildRelease(join(ROOT, 'samples/ledger/src/ledger.ts'));
+    using image = new SourceProject({ [program!]: built(program!), 'members.js': built('members.js') });
+    writeFileSync(image.pathOf('ledger.release'), release.bytes);
     const start = async (number: number) => {
-      const words = [join(ROOT, 'build/samples/ledger/src', program!), String(number)];
+      const words = [image.pathOf(program!), String(number)];
       members.push(
         new Child(
           `member ${number}`,
