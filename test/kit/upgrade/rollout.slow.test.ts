@@ -6,6 +6,7 @@ import { after, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { AERON_MAIN, ROOT } from '../../../scripts/run.ts';
 import { connect } from '../../../src/kit/mod.ts';
+import { CredentialFolder } from '../../../src/operations/internal.ts';
 import { Child } from '../../interop/child.ts';
 import { ownPorts } from '../../ports.ts';
 import { Place } from '../../robustness/place.ts';
@@ -20,6 +21,8 @@ describe('aeron rollout', () => {
   const place = new Place();
   const directory = mkdtempSync(join(tmpdir(), 'aeron-rollout-test-'));
   place.undoWhateverHappens(() => rmSync(directory, { recursive: true, force: true }));
+  const keys = new CredentialFolder(join(directory, 'credentials'));
+  keys.init();
   const members = [0, 1, 2].map((id) => `localhost:${ownPorts() + 5 * id}`);
   /** The module that the members load when they start; undefined when they are not to start again. */
   let installed: string | undefined = 'ledger-1';
@@ -33,12 +36,11 @@ describe('aeron rollout', () => {
   /** Starts a member, and again when it has ended, as systemd does. */
   const supervise = async (id: number) => {
     const module = new URL(`./${installed}.js`, import.meta.url).href;
-    const member = place.node('test/kit/upgrade/member-main.js', [
-      `${id}`,
-      members.join(),
-      join(directory, 'data'),
-      module,
-    ]);
+    const member = place.node(
+      'test/kit/upgrade/member-main.js',
+      [`${id}`, members.join(), join(directory, 'data'), module],
+      { AERON_CREDENTIALS: keys.pathOf('member') },
+    );
     processes[id] = member;
     writeFileSync(join(directory, `ledger@${id}`), String(member.pid));
     const driver = (await member.line(/^started with/, PATIENCE_MS)).split(' ').at(-1)!;
@@ -60,7 +62,10 @@ describe('aeron rollout', () => {
       .replace('npx aeron', `exec "${process.execPath}" "${join(ROOT, 'build', AERON_MAIN)}"`)
       .replace('a:9000,b:9000,c:9000', members.join())
       .replace(/build\/([\w-]+)\.js/, (_, module) => `"${fileOf(module)}"`);
-    const variables = { PATH: `${join(directory, 'bin')}:${process.env['PATH']}` };
+    const variables = {
+      AERON_CREDENTIALS: keys.pathOf('operator'),
+      PATH: `${join(directory, 'bin')}:${process.env['PATH']}`,
+    };
     const tool = new Child('aeron', '/bin/sh', ['-c', line], variables, directory);
     place.onClear(() => (tool.ended ? undefined : tool.kill()));
     return tool;
@@ -85,9 +90,9 @@ describe('aeron rollout', () => {
     ]);
   });
 
-  it('upgrades a cluster under load, as docs/operate/rolling-upgrades.md says', async () => {
+  it('upgrades a secured cluster under load, as docs/operate/rolling-upgrades.md says', async () => {
     await Promise.all([0, 1, 2].map(supervise));
-    await using client = await connect<typeof ledger>({ members, version: 2 });
+    await using client = await connect<typeof ledger>({ members, version: 2, credentials: keys.pathOf('client') });
     let isOver = false;
     const deposit = async (account: string) => {
       let count = 0n;
