@@ -19,6 +19,7 @@ import { filesBelow } from '../check/imports.ts';
 import { ROOT } from '../run.ts';
 import { cliReference } from './cli-reference.ts';
 import { kitReference } from './kit-reference.ts';
+import { table } from './markdown.ts';
 
 /** Schemas, and the folders that contain their generated codecs. */
 const CODECS: ReadonlyArray<readonly [schema: string, folder: string, runtimeModule: string]> = [
@@ -109,9 +110,7 @@ ${withoutEffect.join('\n')}
 }
 
 function errors(): string {
-  const rows = Object.entries(ERROR_CODES).map(
-    ([code, [whatHappened, whatToDo]]) => `| \`${code}\` | ${whatHappened} | ${whatToDo} |`,
-  );
+  const rows = Object.entries(ERROR_CODES).map(([code, texts]) => [`\`${code}\``, ...texts]);
   const renamed = Object.entries(RENAMED_CODES).map(
     ([before, codes]) => `| \`${before}\` | ${codes.map((code) => `\`${code}\``).join(', ')} |`,
   );
@@ -130,9 +129,7 @@ the compiler notices misspelt codes. It also knows the [codes of 0.1.0](#codes-r
 For a kit call, check \`error.outcome\` as well: after \`CANCELLED\` or \`CLOSED\`, the call
 [may have been applied](../concepts/exactly-once.md#unknown-outcomes).
 
-| code | what happened | what to do |
-|---|---|---|
-${rows.join('\n')}
+${table(['code', 'what happened', 'what to do'], rows)}
 
 ## Codes renamed in 0.2.0
 

@@ -19,7 +19,7 @@ export interface PublicNames {
 }
 
 interface Manifest {
-  readonly exports: Readonly<Record<string, string | { readonly types: string; readonly default: string }>>;
+  readonly exports: Readonly<Record<string, { readonly types: string; readonly default: string }>>;
   readonly bin: { readonly aeron: string };
 }
 
@@ -31,9 +31,7 @@ export async function publicNames(root: string): Promise<PublicNames> {
   const { exports, bin } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Manifest;
   const entries = Object.entries(exports).filter(([entry]) => !entry.endsWith('.json'));
   const names: Record<string, { values: string[]; types: string[] }> = {};
-  for (const [entry, target] of entries) {
-    const [code, types] =
-      typeof target === 'string' ? [target, target.replace(/\.js$/, '.d.ts')] : [target.default, target.types];
+  for (const [entry, { default: code, types }] of entries) {
     names[entry] = {
       values: await valuesOf(join(root, code)),
       types: typesOf(join(root, types), USER_ENTRIES.includes(entry)),

@@ -1,4 +1,5 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { createWriteStream, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -75,37 +76,24 @@ export class TutorialNodes {
    * Waits for the node to end. Returns the exit code, or -1 after a signal.
    * @throws Error after a minute
    */
-  ended(nodeId: number): Promise<number> {
+  async ended(nodeId: number): Promise<number> {
     const child = this.#running.get(nodeId)!;
-    return new Promise((resolve, reject) => {
-      if (child.exitCode !== null || child.signalCode !== null) {
-        resolve(child.exitCode ?? -1);
-        return;
-      }
-      const late = setTimeout(() => reject(new Error(`node ${nodeId} does not end`)), END_MS);
-      child.once('exit', (code) => {
-        clearTimeout(late);
-        resolve(code ?? -1);
+    if (child.exitCode === null && child.signalCode === null) {
+      await once(child, 'exit', { signal: AbortSignal.timeout(END_MS) }).catch((cause) => {
+        throw new Error(`node ${nodeId} does not end`, { cause });
       });
-    });
+    }
+    return child.exitCode ?? -1;
   }
 
   /** Runs `aeron cluster-tool node<id>/cluster <command>`. */
   tool(nodeId: number, command: string): Promise<{ exitCode: number; output: string }> {
     const main = join(ROOT, 'build', AERON_MAIN);
-    const child = spawn(process.execPath, [main, 'cluster-tool', join(this.home(nodeId), 'cluster'), command], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      timeout: END_MS,
-      killSignal: 'SIGKILL',
-    });
-    let output = '';
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (chunk: Buffer) => {
-        output += chunk.toString('utf8');
-      });
-    }
+    const args = [main, 'cluster-tool', join(this.home(nodeId), 'cluster'), command];
     return new Promise((resolve) => {
-      child.once('close', (code) => resolve({ exitCode: code ?? -1, output: output.trim() }));
+      const child = execFile(process.execPath, args, { timeout: END_MS, killSignal: 'SIGKILL' }, (_, out, errors) =>
+        resolve({ exitCode: child.exitCode ?? -1, output: (out + errors).trim() }),
+      );
     });
   }
 
