@@ -25,10 +25,13 @@ export async function deploy(line: Line): Promise<number> {
     onProgress: note,
     confirm(comparison) {
       printComparison(comparison);
-      const isAsked = comparison.differentCallCount > 0 && !dryRun && !flags.yes;
+      const isAsked = comparison.differentCallCount > 0 && !flags.yes;
       return !isAsked || confirmed(options.signal);
     },
   });
+  if (dryRun && result.comparison !== undefined) {
+    printComparison(result.comparison);
+  }
   printSwitch(result, dryRun);
   return 0;
 }
