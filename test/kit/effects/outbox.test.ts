@@ -133,6 +133,20 @@ describe('The outbox', () => {
     assert.equal((await log.claim())[0]!.attempt, 1);
   });
 
+  it('does not take a pause or a backlog for a missing worker', async () => {
+    const log = await withOrder(tillWith({ concurrency: 1 }));
+    await log.call('buy');
+    await log.operate('pause');
+    log.nowMs += 20_000;
+    assert.equal((await log.operate('resume')).kinds[0]!.lacksWorker, false);
+    const claimed = await log.claim();
+    log.nowMs += 20_000;
+    await log.report(claimed, PAID);
+    assert.equal((await log.copy().operate('status')).kinds[0]!.lacksWorker, false);
+    log.nowMs += 10_000;
+    assert.equal((await log.operate('status')).kinds[0]!.lacksWorker, true);
+  });
+
   for (const hasHadRequest of [true, false]) {
     it(`pauses after a restore ${hasHadRequest ? 'after' : 'before'} its first request, keeps old keys and reuses no new one`, async () => {
       const original = await withOrder();

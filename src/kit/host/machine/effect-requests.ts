@@ -116,6 +116,7 @@ function report(host: EffectHost, { key, lease, end }: EffectRequest & { action:
   } else {
     outbox.fail(effect, end.error, nowMs);
   }
+  outbox.unblockedMs.set(effect.name, nowMs);
   outbox.wake(effect.name);
   return outbox.find(key)?.status === 'gave up' ? effect.error : undefined;
 }
@@ -153,6 +154,7 @@ function operate(host: EffectHost, request: OperatorRequest): unknown {
     outbox.pausedBy ??= 'operator';
   } else if (request.action === 'resume') {
     outbox.pausedBy = undefined;
+    outbox.unblockedMs = new Map(outbox.names().map((name) => [name, nowMs]));
   } else if (request.action === 'retry') {
     for (const effect of request.key === undefined ? withStatus(true) : [idleEffect(outbox, request.key)]) {
       outbox.retry(effect, 0, nowMs);

@@ -28,7 +28,8 @@ export function reportOutbox(
       gaveUp: gaveUp.size,
       maxPending: effects[name]?.maxPending ?? 0,
       oldestMs: Math.max(0, nowMs - (oldest?.createdMs ?? nowMs)),
-      lacksWorker: outbox.pausedBy === undefined && nowMs - dueMs >= UNCLAIMED_MS,
+      lacksWorker:
+        outbox.pausedBy === undefined && nowMs - Math.max(dueMs, outbox.unblockedMs.get(name) ?? 0) >= UNCLAIMED_MS,
     };
   });
   const listed: PendingEffectReport[] = [];

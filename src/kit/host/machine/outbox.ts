@@ -35,6 +35,7 @@ export interface OutboxSnapshot {
   readonly effects: readonly PendingEffect[];
   readonly timeline: string | undefined;
   readonly pausedBy: PausedBy | undefined;
+  readonly unblockedMs: ReadonlyMap<string, number>;
 }
 
 /** The effects of one name. */
@@ -64,6 +65,8 @@ export class Outbox {
   /** The timeline of the last request. */
   timeline: string | undefined;
   pausedBy: PausedBy | undefined;
+  /** By name: when a pause or an attempt last ended. Effects that waited before that may not have been free to start. */
+  unblockedMs = new Map<string, number>();
   /** The effect whose outcome handler is running. That handler can use its place in a full outbox. */
   settling: PendingEffect | undefined;
   readonly #declared: ReadonlyMap<string, Effect>;
@@ -190,13 +193,14 @@ export class Outbox {
 
   /** Undefined if there is nothing to store. */
   snapshot(): OutboxSnapshot | undefined {
-    const { timeline, pausedBy } = this;
-    return this.#byId.size > 0 || timeline !== undefined || pausedBy !== undefined
-      ? { effects: [...this], timeline, pausedBy }
+    const { timeline, pausedBy, unblockedMs } = this;
+    return this.#byId.size > 0 || unblockedMs.size > 0 || timeline !== undefined || pausedBy !== undefined
+      ? { effects: [...this], timeline, pausedBy, unblockedMs }
       : undefined;
   }
 
-  restore({ effects, timeline, pausedBy }: OutboxSnapshot): void {
+  restore({ effects, timeline, pausedBy, unblockedMs }: OutboxSnapshot): void {
+    this.unblockedMs = new Map(unblockedMs);
     this.timeline = timeline;
     this.pausedBy = pausedBy;
     for (const effect of effects) {
