@@ -30,7 +30,7 @@ const FORMAT_OFFSET = 257;
 const CHUNK_LENGTH = 256 * 1024;
 const ZEROS = Buffer.alloc(CHUNK_LENGTH);
 /** The paths in a backup. No other path is written, so none leads out of the directory. */
-const PATH = /^((archive|cluster)\/)?\w[\w.-]*$/;
+const PATH = /^((archive|cluster|releases)\/)?\w[\w.-]*$/;
 
 /** Writes the directory of a backup to a stream, and ends the stream. */
 export async function pack(directory: string, to: Writable, signal?: AbortSignal): Promise<void> {

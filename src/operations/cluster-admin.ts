@@ -104,8 +104,8 @@ export class ClusterAdmin {
   }
 
   /** Writes one backup as a .tar.gz, to a new file or to a stream, which it ends. */
-  backupToFile(to: string | Writable): Promise<TakenBackup> {
-    return backUpToFile(this.#options, to);
+  backupToFile(to: string | Writable, { releases }: Pick<BackupOptions, 'releases'> = {}): Promise<TakenBackup> {
+    return backUpToFile(this.#options, to, releases);
   }
 
   /** Restarts the members of a kit service one at a time, followers first. @throws AeronError ROLLOUT_STOPPED */

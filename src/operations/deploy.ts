@@ -92,7 +92,7 @@ export async function rollBackWith(
   if (!target.stored) {
     throw new AeronError(
       'MISSING_RELEASE',
-      `the cluster does not store the file of ${nameOfRelease(target.hash)}; deploy the file, or restart the members with it`,
+      `the cluster does not store the file of ${nameOfRelease(target.hash)}; restart the members with that file, or deploy it if the cluster is secured`,
     );
   }
   return switchTo(client, target, known, { ...plan, dropUnusedFields: plan.dropUnusedFields ?? true });

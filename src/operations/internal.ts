@@ -1,3 +1,4 @@
+export { backupsIn } from './backup-folder.ts';
 export { packageRootOf } from './build-release.ts';
 export { ClusterHealth } from './cluster-health.ts';
 export { parseAddresses } from './connection.ts';

@@ -1,18 +1,16 @@
-import { cpSync, createReadStream, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { Members } from '../cluster/protocol/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
-import { StoredReleases } from '../kit/history/mod.ts';
-import { readMemberCount, readServiceNote, writeMemberCount } from '../kit/host/mod.ts';
-import { keepRelease } from '../kit/release/mod.ts';
+import { readMemberCount, writeMemberCount } from '../kit/host/mod.ts';
 import { replayInProcess } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
-import { MemberFiles } from '../replay/mod.ts';
-import { copyState, readState, type SavedState, serviceIn, syncTree, withWholeLog, writeMember } from './backup/mod.ts';
+import { copyState, readState, type SavedState, serviceIn, withWholeLog, writeMember } from './backup/mod.ts';
 import { unpack } from './backup-file.ts';
 import { backupAt, backupsIn, fillFolder, sideFiles, withTemporaryDirectory } from './backup-folder.ts';
+import { extractReleases, type MissingReleases, missingIn } from './backup-releases.ts';
 import { checkOneTimeline, identityAt } from './log-identity.ts';
 import { verifyingServiceOf } from './service-module.ts';
 
@@ -38,7 +36,7 @@ export interface RestoreOptions {
   readonly service?: string | undefined;
 }
 
-export interface RestoreResult {
+export interface RestoreResult extends MissingReleases {
   /** The backup that was chosen. */
   readonly source: string;
   /** The name of the kit service, if there is a snapshot. */
@@ -125,27 +123,11 @@ export async function restoreFrom(
       isStandby,
       ...members,
       setAside,
-      ...(to !== undefined && extractReleases(directory, to)),
+      ...(to === undefined ? !isCut && backupAt(directory) && missingIn(directory) : extractReleases(directory, to)),
     };
   } finally {
     state.files.close();
   }
-}
-
-/** Puts the code on the disk of the new member, so that it needs neither the source nor credentials. */
-function extractReleases(from: string, to: string): Pick<RestoreResult, 'release'> {
-  const platform = nativePlatform();
-  if (existsSync(join(from, 'releases'))) {
-    cpSync(join(from, 'releases'), join(to, 'releases'), { recursive: true });
-    syncTree(platform.files, join(to, 'releases'));
-  }
-  using member = new MemberFiles(platform, to);
-  const { active, files } = new StoredReleases(member);
-  for (const release of readServiceNote(from, platform)?.isUnsecured ? [] : files.values()) {
-    keepRelease(release, to, platform.files);
-  }
-  const release = join(to, 'releases', `${active}.release`);
-  return existsSync(release) ? { release } : {};
 }
 
 function membersOf({ directory }: SavedState, wantedCount: number | undefined) {

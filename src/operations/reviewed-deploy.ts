@@ -25,7 +25,7 @@ export interface DeployOptions extends SwitchOptions {
   readonly compare?: boolean | undefined;
   /** For that comparison in a cluster that has no release yet: the module that its members run. */
   readonly service?: string | undefined;
-  /** Called with the comparison, before the switch. Return false to cancel the deploy. */
+  /** Called with the comparison, before the switch and in a dry run. Return false to cancel the deploy. */
   readonly confirm?: ((comparison: WhatIf) => boolean | Promise<boolean>) | undefined;
 }
 
@@ -54,7 +54,7 @@ export async function deploy(
       }
       onProgress?.("Replaying recent calls on this machine, with the cluster's code and with the new release.");
       comparison = await compareCalls(admin, release, active?.position ?? 0, active?.stored ? undefined : service);
-      if (!dryRun && confirm !== undefined && !(await confirm(comparison))) {
+      if (confirm !== undefined && !(await confirm(comparison)) && !dryRun) {
         throw new AeronError('DEPLOY_REFUSED', 'the deploy was not confirmed, and the previous code keeps serving');
       }
     };

@@ -18,6 +18,7 @@ import {
   sideFiles,
   withTemporaryDirectory,
 } from './backup-folder.ts';
+import { copyReleases, type MissingReleases, missingIn, releaseFilesAt } from './backup-releases.ts';
 import { type AdminOptions, openConnection } from './connection.ts';
 import { lockDirectory } from './lock-directory.ts';
 import { checkOneTimeline, entryUpTo, identityAt } from './log-identity.ts';
@@ -25,11 +26,13 @@ import { checkOneTimeline, entryUpTo, identityAt } from './log-identity.ts';
 export interface BackupOptions {
   /** The folder that gets a subdirectory for each backup. */
   readonly to: string;
+  /** For an unsecured cluster: a release file, a folder of them, or the directory of a member, whose releases the backup gets. */
+  readonly releases?: string | undefined;
   /** Deletes backups beyond this number, or older than this. By default, all are kept. */
   readonly keep?: { readonly count?: number | undefined; readonly age?: Duration | undefined } | undefined;
 }
 
-export interface TakenBackup extends BackupInfo {
+export interface TakenBackup extends BackupInfo, MissingReleases {
   /** The log position at which the backup begins. */
   readonly startPosition: number;
   /** The member from which it was copied. */
@@ -46,7 +49,7 @@ export interface BackupResult extends TakenBackup {
 }
 
 export async function backUp(admin: AdminOptions, options: BackupOptions): Promise<BackupResult> {
-  checkNames('backup', options, { to: true, keep: true });
+  checkNames('backup', options, { to: true, keep: true, releases: true });
   const { to: folder, keep = {} } = options;
   const isKept = retentionOf(keep);
   refuseOtherData(folder);
@@ -56,7 +59,7 @@ export async function backUp(admin: AdminOptions, options: BackupOptions): Promi
     const directoryOf = ({ taken }: BackupInfo) => join(folder, taken.replaceAll(':', '-'));
     const backup = await fillFolder(
       folder,
-      (directory) => copyInto(directory, admin, since),
+      (directory) => copyInto(directory, admin, options.releases, since),
       (directory, info) => {
         refuseOtherLog(folder, { ...info, directory });
         renameSync(directory, directoryOf(info));
@@ -77,10 +80,14 @@ export async function backUp(admin: AdminOptions, options: BackupOptions): Promi
   }
 }
 
-export async function backUpToFile(admin: AdminOptions, to: string | Writable): Promise<TakenBackup> {
+export async function backUpToFile(
+  admin: AdminOptions,
+  to: string | Writable,
+  releases?: string,
+): Promise<TakenBackup> {
   const write = (open: () => Writable) =>
     withTemporaryDirectory(async (directory) => {
-      const backup = await copyInto(directory, admin);
+      const backup = await copyInto(directory, admin, releases);
       await pack(directory, open(), admin.signal);
       return backup;
     });
@@ -102,7 +109,13 @@ export async function backUpToFile(admin: AdminOptions, to: string | Writable): 
   }
 }
 
-async function copyInto(directory: string, admin: AdminOptions, since?: number): Promise<TakenBackup> {
+async function copyInto(
+  directory: string,
+  admin: AdminOptions,
+  releases?: string,
+  since?: number,
+): Promise<TakenBackup> {
+  const releaseFiles = releases === undefined ? [] : releaseFilesAt(releases);
   const taken = new Date().toISOString();
   await using connection = await openConnection(admin);
   const { log, offer, startPosition } = await connection.run(copyFromCluster(connection, directory, since));
@@ -114,7 +127,14 @@ async function copyInto(directory: string, admin: AdminOptions, since?: number):
     time: new Date(log.timeMs).toISOString(),
   };
   sideFiles(directory).replace('backup.json', `${JSON.stringify(info, undefined, 2)}\n`);
-  return { ...info, startPosition, memberId: offer.memberId, leaderMemberId: offer.leaderMemberId };
+  copyReleases(releaseFiles, directory);
+  return {
+    ...info,
+    ...missingIn(directory),
+    startPosition,
+    memberId: offer.memberId,
+    leaderMemberId: offer.leaderMemberId,
+  };
 }
 
 function retentionOf(keep: NonNullable<BackupOptions['keep']>): (backup: BackupInfo, newer: number) => boolean {

@@ -1,4 +1,4 @@
-import { rethrowingErrorHandler } from '../../agrona/internal.ts';
+import { NULL_POSITION, rethrowingErrorHandler } from '../../agrona/internal.ts';
 import { FragmentAssembler } from '../../client/internal.ts';
 import { MessageHeaderDecoder, SessionMessageHeaderDecoder } from '../../cluster/codecs/mod.ts';
 import { type MemberFiles, RecordedStream, readEntries } from '../../replay/mod.ts';
@@ -30,6 +30,8 @@ interface StoredSnapshot {
 export class StoredReleases {
   /** The hash of the release that is active at the end. */
   active: string | undefined;
+  /** The hashes of all that have been active. */
+  readonly used = new Set<string>();
   /** By hash. The log of an unsecured cluster has no files. */
   readonly files = new Map<string, Release>();
   /** The deploy under way. Chunks are kept by sender and offset, because the log also has those that the members refused. */
@@ -65,8 +67,15 @@ export class StoredReleases {
     });
   }
 
+  #use(hash: string | undefined): void {
+    if (hash !== undefined) {
+      this.active = hash;
+      this.used.add(hash);
+    }
+  }
+
   #onSnapshot({ releases: { activations, files, pending }, pausedAt = 0 }: StoredSnapshot): void {
-    this.active = activations[0]?.hash;
+    this.#use(activations[0]?.hash);
     for (const [hash, bytes] of files) {
       this.#add(hash, bytes);
     }
@@ -79,7 +88,7 @@ export class StoredReleases {
 
   #onLeader(message: ClientMessage | undefined, position: number): void {
     if (message?.kind === 'useVersion') {
-      this.active = (message.version !== 0 && this.#prepared.get(message.preparedAt)) || this.active;
+      this.#use(message.version === 0 ? undefined : this.#prepared.get(message.preparedAt));
       this.#prepared.delete(message.preparedAt);
     }
     const step = message?.kind === 'releaseStep' ? message.step : undefined;
@@ -156,7 +165,7 @@ function snapshotWithReleases(member: MemberFiles, recordingId: number): StoredS
       hasReleases = false;
     }
   });
-  const stream = new RecordedStream(member, recordingId, 0, rethrowingErrorHandler);
+  const stream = new RecordedStream(member, recordingId, NULL_POSITION, rethrowingErrorHandler);
   try {
     while (hasReleases !== false && stream.feed(FRAGMENTS) > 0) {
       for (let position = -1; position !== stream.image.position; ) {

@@ -47,6 +47,13 @@ export function compareVersions(
 
   const second = new WatchedService({ ...other, service: { ...other.service, previous: undefined }, values });
   second.takeOver(replay.service);
+  const { migrate } = replay.service.kit.core.service;
+  const step = Object.keys(migrate).find((version) => Number(version) >= other.service.version);
+  if (step !== undefined) {
+    warnings.push(
+      `The other code has version ${other.service.version}, but was given a state that migrate[${step}] has converted, so its results may be meaningless.`,
+    );
+  }
   const known = answersOnly ? replay.service : undefined;
   const [was, wouldBe] = [effectsOf(replay.service, known), effectsOf(second, known)];
   let callCount = 0;

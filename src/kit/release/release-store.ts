@@ -6,6 +6,8 @@ import type { AnyService } from '../definition/mod.ts';
 import { loadRelease } from './load-release.ts';
 import { parseRelease, type Release } from './release-file.ts';
 
+const ADOPTED = 'before-first-switch';
+
 export interface ReleaseStoreOptions {
   /** The release with which a member was started. */
   readonly own?: Release | undefined;
@@ -48,6 +50,13 @@ export class ReleaseStore {
     return service;
   }
 
+  /** The member's own release has applied the log so far. A start with the next image may have to replay that part. */
+  keepProgram(directory: string): void {
+    if (this.own !== undefined && adoptedIn(directory, this.#files) === undefined) {
+      keepRelease({ ...this.own, hash: ADOPTED }, directory, this.#files);
+    }
+  }
+
   #fromDisk(hash: string, directory: string): Release {
     const { own, program, isProgramOnly } = this.#options;
     const given =
@@ -73,6 +82,12 @@ export class ReleaseStore {
     }
     return release;
   }
+}
+
+/** Returns the path of the code for the log before the first release, if the member has kept it. */
+export function adoptedIn(directory: string, files: FileSystem): string | undefined {
+  const path = keptPath(directory, ADOPTED);
+  return files.exists(path) ? path : undefined;
 }
 
 export function isReleaseFile(pathOrUrl: string): boolean {
