@@ -332,6 +332,7 @@ export const COMMANDS: readonly Command[] = [
       file: text('writes one backup as a .tar.gz instead; - is standard output', 'file'),
       every: duration('repeats at this interval, such as 12h, until Ctrl-C'),
       keep: retention('retention: 7 keeps seven backups, 30d keeps 30 days; unlimited by default'),
+      releases: text("adds the code of an unsecured cluster: a release, a folder, or a member's directory", 'path'),
       credentials,
     },
     summary: 'backs up a running cluster: the latest snapshot and the log after it',

@@ -4,13 +4,14 @@ import { type BackupOptions, ClusterAdmin, type TakenBackup } from '../../operat
 import { MAX_TIMER_MS } from '../../platform/native/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
+import { warnOfMissingReleases } from '../output/restore-output.ts';
 
 /** When to try again after a backup has failed, unless the next one is due earlier. */
 const RETRY_MS = 600_000;
 
 /** `aeron backup <members> --to <folder>`: copies a running cluster, once or repeatedly. */
 export async function backup(line: AdminLine<BackupOptions & { file: string; every: number }>): Promise<number> {
-  const { to, file, every, keep } = line.flags;
+  const { to, file, every, keep, releases } = line.flags;
   if (file !== undefined && (line.words.length > 1 || (to ?? every ?? keep) !== undefined)) {
     throw new UsageError('--file makes one backup, and takes neither --to, --every nor --keep');
   }
@@ -23,18 +24,23 @@ export async function backup(line: AdminLine<BackupOptions & { file: string; eve
   const options = await adminOptionsOf(line);
   const admin = new ClusterAdmin(options);
   if (to !== undefined) {
-    const run = () => addBackup(admin, { to, keep });
+    const run = () => addBackup(admin, { to, keep, releases });
     await (every === undefined ? run() : repeat(run, every, options.signal));
-  } else if (file === '-') {
-    console.error(`The backup ${describe(await admin.backupToFile(process.stdout))}`);
+    return 0;
+  }
+  const result = await admin.backupToFile(file === '-' ? process.stdout : file!, { releases });
+  warnOfMissingReleases(result);
+  if (file === '-') {
+    console.error(`The backup ${describe(result)}`);
   } else {
-    console.log(`${file} ${describe(await admin.backupToFile(file!))}`);
+    console.log(`${file} ${describe(result)}`);
   }
   return 0;
 }
 
 async function addBackup(admin: ClusterAdmin, options: BackupOptions): Promise<void> {
   const result = await admin.backup(options);
+  warnOfMissingReleases(result);
   if (result.gapPosition !== undefined) {
     console.error(
       `WARNING: the members no longer have the log from position ${result.gapPosition} to ${result.startPosition}, so ` +

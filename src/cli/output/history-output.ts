@@ -1,3 +1,5 @@
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { printable } from '../../agrona/internal.ts';
 import {
@@ -11,6 +13,7 @@ import {
   type When,
 } from '../../kit/history/mod.ts';
 import { toJson } from '../../kit/http/mod.ts';
+import { backupsIn } from '../../operations/internal.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { exactTime } from '../moments.ts';
@@ -37,7 +40,11 @@ export function sourceOf({ words, flags }: HistoryLine, maxWords: number): Sourc
       `does not know what to do with '${printable(words[maxWords]!)}'; put a path or a time with spaces in quotes`,
     );
   }
-  return { directory, module: flags.service, withData: flags.json === true };
+  const latest =
+    statSync(directory, { throwIfNoEntry: false })?.isDirectory() && !existsSync(join(directory, 'archive'))
+      ? backupsIn(directory).at(-1)
+      : undefined;
+  return { directory: latest?.directory ?? directory, module: flags.service, withData: flags.json === true };
 }
 
 /** Says which code is about to run. A directory from elsewhere may name any file. */

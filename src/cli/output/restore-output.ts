@@ -1,4 +1,5 @@
 import { basename, resolve } from 'node:path';
+import { printable } from '../../agrona/internal.ts';
 import type { RestoreResult } from '../../operations/internal.ts';
 
 /** Prints what was verified, or restored into the directory `to`. */
@@ -20,6 +21,7 @@ export function printRestored(result: RestoreResult, to: string | undefined): vo
   if (memberIds?.some((id, index) => id !== index)) {
     console.log(`The member ids are ${memberIds.join(', ')}. The option members may still list removed members.`);
   }
+  warnOfMissingReleases(result);
   if (result.release !== undefined) {
     console.log(
       `${result.release} is the service's code from the backup. A member will run it, so start one only if you trust the backup.`,
@@ -27,6 +29,15 @@ export function printRestored(result: RestoreResult, to: string | undefined): vo
   }
   if (to !== undefined) {
     console.log(adviceFor(to, memberCount!, service));
+  }
+}
+
+export function warnOfMissingReleases({ missingReleases = [] }: Pick<RestoreResult, 'missingReleases'>): void {
+  for (const hash of missingReleases) {
+    console.error(
+      `WARNING: no member can start from this backup without releases/${printable(hash)}.release. An unsecured cluster sends no ` +
+        'code: copy that file from a member or from the build, or back up with --releases',
+    );
   }
 }
 
