@@ -36,7 +36,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   members: 'credentials',
   credentials: 'dir role allow-plaintext',
   skip: 'timeout force credentials',
-  backup: 'to file every keep credentials',
+  backup: 'to file every keep releases credentials',
   restore: 'to members until check service',
   recover: 'to confirm members',
   standby: 'dir service address credentials',
