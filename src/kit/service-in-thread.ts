@@ -12,7 +12,7 @@ import {
 } from './host/mod.ts';
 import { type LoadedCode, loadedCode } from './loaded-code.ts';
 import { type ReleasePolicy, releaseStoreOf } from './member-releases.ts';
-import { isReleaseFile, loadRelease, readRelease } from './release/mod.ts';
+import { adoptedIn, isReleaseFile, loadRelease, readRelease } from './release/mod.ts';
 import { RunningCall } from './running-call.ts';
 import { serviceModuleOf } from './service-module.ts';
 
@@ -57,7 +57,9 @@ export default async function loadKitService(
 ): Promise<KitService> {
   const { files } = defaultPlatform();
   const release = isReleaseFile(module) ? readRelease(module, files) : undefined;
-  const released = release && loadRelease(release, LOAD_TIMEOUT_MS);
+  const directory = thread?.options?.directory;
+  const adopted = directory && adoptedIn(directory, files);
+  const released = release && loadRelease(adopted ? readRelease(adopted, files) : release, LOAD_TIMEOUT_MS);
   const policy = { program: module, ...thread?.policy };
   const releases = releaseStoreOf(policy, ingressEndpoints.length > 0 ? release : undefined);
   if (thread === undefined || !('running' in thread)) {

@@ -2,7 +2,7 @@ import { AeronError, type Platform } from '../../platform/mod.ts';
 import { moduleUrl } from '../../threads/mod.ts';
 import { type AnyService, defineService, versionsOf } from '../definition/mod.ts';
 import { hashOfModule, loadDefinition, readServiceNote } from '../host/mod.ts';
-import { isReleaseFile, loadRelease, ReleaseStore, readRelease } from '../release/mod.ts';
+import { adoptedIn, isReleaseFile, loadRelease, ReleaseStore, readRelease } from '../release/mod.ts';
 import { MemberLog } from './member-log.ts';
 import type { Source } from './results.ts';
 import { StoredReleases } from './stored-releases.ts';
@@ -30,7 +30,8 @@ export interface Code {
 
 /** Returns the URL of the module that was given, or else of the one that `serve` has noted. */
 export function moduleOf({ directory, module }: Source, platform: Platform): string | undefined {
-  return module === undefined ? readServiceNote(directory, platform)?.module : moduleUrl(module);
+  const path = module ?? adoptedIn(directory, platform.files);
+  return path === undefined ? readServiceNote(directory, platform)?.module : moduleUrl(path);
 }
 
 /** Returns the hash of the release that is active at the end of a log. Runs no code. */

@@ -37,6 +37,14 @@ export class ReleaseCode {
     return unguarded(() => this.source?.trustsLog(this.#directory) === true);
   }
 
+  keepProgram(): void {
+    try {
+      unguarded(() => this.source?.keepProgram(this.#directory));
+    } catch (error) {
+      this.#report(error as AeronError); // The switch must not depend on this disk.
+    }
+  }
+
   /** @throws as `ReleaseSource.load` */
   load(hash: string, fromLog: Uint8Array | undefined, timeoutMs = LOAD_MS): AnyService {
     const { source } = this;

@@ -6,6 +6,8 @@ export interface ReleaseSource {
   readonly own?: { readonly hash: string; readonly version: number; readonly bytes: Uint8Array } | undefined;
   /** Whether code may travel in the log. Otherwise only files on this machine run. */
   trustsLog(directory: string): boolean;
+  /** Called at the first switch of a log that began without releases. */
+  keepProgram(directory: string): void;
   /** Interrupts a task that takes too long. */
   runWithin(limitMs: number, task: () => void): void;
   /**

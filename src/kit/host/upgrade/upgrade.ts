@@ -218,6 +218,9 @@ export class Upgrade {
     if (deploy !== undefined && version === 0) {
       core.releases.end(INTERRUPTED, nowMs);
     } else if (deploy !== undefined) {
+      if (!deploy.isFirst && core.releases.active === undefined) {
+        this.code.keepProgram();
+      }
       core.releases.activate(deploy, version, position, nowMs);
       this.#phase = SERVING;
     }

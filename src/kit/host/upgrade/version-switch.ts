@@ -50,13 +50,15 @@ export class VersionSwitch {
     if (next === undefined) {
       return `this program has no version whose previous one is ${core.service.version}`;
     }
-    const migrated = this.#migrate(core, `version ${next.version}`, () => migratedCore(core, next, this.#report));
+    const migrated = this.#migrate(core, `the migration to version ${next.version}`, () =>
+      migratedCore(core, next, this.#report),
+    );
     return migrated instanceof ServiceCore ? migrated : migrated.message;
   }
 
   #migrate(core: ServiceCore, title: string, migrate: () => ServiceCore): ServiceCore | DeployFailure {
     for (const observer of core.observers) {
-      observer.onBegin?.(`the migration to ${title}`, undefined, core.pausedAt, 0);
+      observer.onBegin?.(title, undefined, core.pausedAt, 0);
     }
     try {
       const migrated = guardedPart('migrate', migrate)();
@@ -98,7 +100,9 @@ export class VersionSwitch {
 
   #migrateToRelease(core: ServiceCore): ServiceCore | DeployFailure {
     const deploy = core.releases.prepared!;
-    return this.#migrate(core, nameOfRelease(deploy.hash), () => this.#code.migrate(core, deploy));
+    return this.#migrate(core, `loading and activating ${nameOfRelease(deploy.hash)}`, () =>
+      this.#code.migrate(core, deploy),
+    );
   }
 
   /**
