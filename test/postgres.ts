@@ -14,7 +14,7 @@ const BIN = [
 ].find((folder) => existsSync(join(folder, 'initdb')));
 
 /** The option `skip` of a test that needs Postgres. */
-export const WITHOUT_POSTGRES = BIN === undefined && 'needs Postgres: apt install postgresql';
+export const WITHOUT_POSTGRES = BIN === undefined && !process.env['CI'] && 'needs Postgres: apt install postgresql';
 
 /** Starts a private Postgres server on a Unix socket. */
 export async function startPostgres() {
