@@ -4,7 +4,8 @@
  * The definition of a service: its state, commands, queries, timers and topics. Members and clients derive their types
  * from it. This module loads neither the code of members nor that of clients.
  */
-export { type Access, type AnyUser, accessOf, hasAccessRules, isPublic, type User, user } from './access.ts';
+export type { Access, AnyUser, User } from './access.ts';
+export { accessOf, hasAccessRules, isPublic, user } from './access-rules.ts';
 export { CallError } from './call-error.ts';
 export { isNameOfClient } from './check-definition.ts';
 export { checkNames } from './check-names.ts';
@@ -41,20 +42,20 @@ export type {
   Following,
   FollowOptions,
   QueriesOf,
+  QueryName,
   ServiceClient,
   TopicGap,
   TopicReset,
   UserOf,
+  WithQueries,
 } from './service-client.ts';
 export { DEFAULT_HISTORY, type Topic, topic } from './topic.ts';
 export { TOPIC_CURSOR, topicCursor } from './topic-cursor.ts';
 export { firstNewest, versionsOf } from './versions.ts';
 export {
   type LiveQueries,
-  type QueryName,
   WATCH,
   type Watchable,
   type WatchOptions,
-  type WithQueries,
   watch,
 } from './watch.ts';

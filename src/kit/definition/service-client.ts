@@ -1,7 +1,6 @@
 import type { AnyUser } from './access.ts';
 import type { Service } from './service.ts';
 import type { Topic } from './topic.ts';
-import type { WithQueries } from './watch.ts';
 
 /**
  * A client of a service, with a method for each command and query.
@@ -160,3 +159,17 @@ export interface ClientEvents {
   /** The client still cannot reach the cluster, and keeps trying; or the service announces a pause, for a migration of its state. */
   waiting: { readonly forMs: number; readonly reason: string };
 }
+
+/** Tells the compiler which methods of a client are queries. No such property exists at run time. */
+export interface WithQueries<Names> {
+  readonly [QUERY_NAMES]?: Names;
+}
+
+declare const QUERY_NAMES: unique symbol;
+
+/** The names of the queries of a client; those of all its calls if its type does not distinguish them. */
+export type QueryName<Client> = string &
+  keyof Client &
+  (typeof QUERY_NAMES extends keyof Client
+    ? Client[typeof QUERY_NAMES]
+    : Exclude<keyof Client, keyof ClientMembers<unknown>>);

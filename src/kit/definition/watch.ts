@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import type { CallOptions, ClientMembers } from './service-client.ts';
+import type { CallOptions, QueryName } from './service-client.ts';
 
 /** The key of the method behind `watch`. It is a symbol, so that it cannot collide with the name of a handler. */
 export const WATCH: unique symbol = Symbol.for('aeron-ts.watch');
@@ -14,20 +14,6 @@ export interface Watchable {
   /** The watch starts with the first `next()`. `return()` ends it, even while a `next()` is pending. */
   [WATCH](name: string, input: unknown, options?: WatchOptions): AsyncIterableIterator<unknown>;
 }
-
-/** Tells the compiler which methods of a client are queries. No such property exists at run time. */
-export interface WithQueries<Names> {
-  readonly [QUERY_NAMES]?: Names;
-}
-
-declare const QUERY_NAMES: unique symbol;
-
-/** The names of the queries of a client; those of all its calls if its type does not distinguish them. */
-export type QueryName<Client> = string &
-  keyof Client &
-  (typeof QUERY_NAMES extends keyof Client
-    ? Client[typeof QUERY_NAMES]
-    : Exclude<keyof Client, keyof ClientMembers<unknown>>);
 
 /** The queries of a client, as methods that return live results. */
 export type LiveQueries<Client> = { readonly [Name in QueryName<Client>]: LiveQuery<Client[Name]> };
