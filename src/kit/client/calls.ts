@@ -397,7 +397,7 @@ function withoutResult(isQuery: boolean, length: unknown): CallError {
   }
   const text =
     length === undefined
-      ? 'the call was applied, or may have been, but its result is no longer stored, or exceeds the limit of this client'
+      ? 'the call was applied, or may have been, but its result is no longer stored (see retention), or exceeds the limit of this client'
       : `the call was applied, but its result${size} exceeds the limit of this client`;
   return new CallError('RESULT_FORGOTTEN', `${text}; query the state, or connect with a greater maxMessageLength`, {
     outcome: 'unknown',
