@@ -46,7 +46,7 @@ export function checkDefinition(service: AnyService): void {
     const isStep = typeof step === 'function' && isCount(Number(key)) && Number(key) < version;
     check(
       isStep,
-      `migrate[${key}] of ${who} is not a step to version ${version}; use functions for versions from 1 to ${version - 1}`,
+      `migrate[${key}] of ${who} is not a step to version ${version}; ${Number(key) >= version ? `set version: ${Number(key) + 1}` : `use functions for versions from 1 to ${version - 1}`}`,
     );
   }
   check(

@@ -65,3 +65,11 @@ describe('The check of the state before a switch', () => {
     assert.deepEqual(withoutUnusedFields(old, next, { empty: [], used: [1], sum: 0 }), { used: [1], sum: 0n });
   });
 });
+
+it('refuses a new field that a migration leaves undefined, instead of resetting it', () => {
+  const old = serviceOf({ accounts: new Map() });
+  const next = serviceOf({ wallets: new Map() }, { version: 2 });
+  assert.deepEqual(shapeProblems(old, next, withoutUnusedFields(old, next, { wallets: undefined }), []), [
+    'state.wallets is undefined, but the new code expects a Map; convert the data in migrate[1]',
+  ]);
+});

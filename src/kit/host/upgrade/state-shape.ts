@@ -44,7 +44,8 @@ export function withoutUnusedFields(old: AnyService, next: AnyService, state: un
     return state;
   }
   const entries = Object.entries(state).flatMap(([field, value]) => {
-    if (fieldProblem(field, before, after, value) === undefined || !areEqual(encode(value), encode(before[field]))) {
+    const isChanged = Object.hasOwn(before, field) && fieldProblem(field, before, after, value) !== undefined;
+    if (!isChanged || !areEqual(encode(value), encode(before[field]))) {
       return [[field, value]];
     }
     return Object.hasOwn(after, field) ? [[field, structuredClone(after[field])]] : [];
