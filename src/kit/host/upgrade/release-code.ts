@@ -96,6 +96,11 @@ export function misfitOf(old: ServiceCore, { service: next, state }: ServiceCore
           `it has version ${next.version}, and migrate[${step}] has converted the state since; deploy that code as version ` +
             `${version + 1}, with a migration that converts the state back`,
         ];
+  for (const [field, initial] of Object.entries(Object(initialStateOf(next)))) {
+    if (initial !== undefined && Object(state.raw)[field] === undefined && Object(old.state.raw)[field] !== undefined) {
+      problems.push(`state.${field} has data, but is undefined after the migration; return it from that step`);
+    }
+  }
   for (const effect of old.outbox.names().filter((each) => !Object.hasOwn(next.effects, each))) {
     problems.push(`effects.${effect} was removed, but has pending effects; keep it until they have ended`);
   }
