@@ -30,6 +30,7 @@ describe('A deploy', () => {
         [failing('state.total = 0; throw new Error("half done");'), 'UPGRADE_FAILED', /migrate\[1\].*half done/],
         [failing('throw new Error("€".repeat(50000));'), 'UPGRADE_FAILED', /€/],
         [failing('return { count: state.count };'), 'STATE_MISMATCH', /state\.total/],
+        [failing('return { ...state, totl: state.total };'), 'STATE_MISMATCH', /state\.totl comes from/],
         [feesRelease(2, { parts: RENAMED }), 'STATE_MISMATCH', /state\.total/],
         [feesRelease(2, { parts: 'timers: {}' }), 'STATE_MISMATCH', /timers\.reminder/],
       ] as const) {
@@ -37,7 +38,7 @@ describe('A deploy', () => {
         assert.equal((await client.pay()).fee, 1);
       }
       assert.equal((await deploy(good, { dryRun: true })).changed, false);
-      assert.deepEqual(await client.totals(), { count: 13, total: 13 });
+      assert.deepEqual(await client.totals(), { count: 14, total: 14 });
       assert.equal((await list()).length, 1);
       await agree();
     });

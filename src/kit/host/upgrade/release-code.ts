@@ -6,7 +6,7 @@ import { type Deploy, type DeployFailure, nameOfRelease } from '../machine/relea
 import { ServiceCore } from '../machine/service-core.ts';
 import { migratedCore } from '../machine/snapshot.ts';
 import type { ReleaseSource } from './release-source.ts';
-import { shapeProblems, withoutUnusedFields } from './state-shape.ts';
+import { migrationProblems, shapeProblems, withoutUnusedFields } from './state-shape.ts';
 
 const TRIAL_LOAD_MS = 5000;
 /** A release that has passed its trial must load on a busy machine too. */
@@ -96,11 +96,7 @@ export function misfitOf(old: ServiceCore, { service: next, state }: ServiceCore
           `it has version ${next.version}, and migrate[${step}] has converted the state since; deploy that code as version ` +
             `${version + 1}, with a migration that converts the state back`,
         ];
-  for (const [field, initial] of Object.entries(Object(initialStateOf(next)))) {
-    if (initial !== undefined && Object(state.raw)[field] === undefined && Object(old.state.raw)[field] !== undefined) {
-      problems.push(`state.${field} has data, but is undefined after the migration; return it from that step`);
-    }
-  }
+  problems.push(...migrationProblems(next, old.state.raw, state.raw));
   for (const effect of old.outbox.names().filter((each) => !Object.hasOwn(next.effects, each))) {
     problems.push(`effects.${effect} was removed, but has pending effects; keep it until they have ended`);
   }

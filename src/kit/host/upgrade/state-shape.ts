@@ -37,6 +37,27 @@ export function shapeProblems(
   return problems.length > MAX_PROBLEMS ? [...problems.slice(0, MAX_PROBLEMS), 'and more'] : problems;
 }
 
+/** Returns the fields that a migration has forgotten or misspelled. */
+export function migrationProblems(next: AnyService, stored: unknown, migrated: unknown): string[] {
+  const initial = initialStateOf(next);
+  // An empty initial state declares no fields: it is a dictionary.
+  if (!isObject(stored) || !isObject(migrated) || !isObject(initial) || Object.keys(initial).length === 0) {
+    return [];
+  }
+  const lost = Object.keys(initial)
+    .filter((field) => initial[field] !== undefined && stored[field] !== undefined && migrated[field] === undefined)
+    .map(
+      (field) => `state${propertyStep(field)} has data, but is undefined after the migration; return it from that step`,
+    );
+  const stray = Object.keys(migrated)
+    .filter((field) => !Object.hasOwn(stored, field) && !Object.hasOwn(initial, field))
+    .map(
+      (field) =>
+        `state${propertyStep(field)} comes from the migration, but is not in state(); fix its name or add it there`,
+    );
+  return [...lost, ...stray].slice(0, MAX_PROBLEMS);
+}
+
 /** Drops the fields that `next` has removed and resets those that it has retyped, if they still have their initial value. */
 export function withoutUnusedFields(old: AnyService, next: AnyService, state: unknown): unknown {
   const [before, after] = [initialStateOf(old), initialStateOf(next)];
