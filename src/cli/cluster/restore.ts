@@ -22,5 +22,5 @@ export async function restore({ flags, words: [from, ...rest] }: Line): Promise<
       `The service has loaded it, and applied the log from position ${result.startPosition} to ${result.position}`,
     );
   }
-  return 0;
+  return check && result.missingReleases !== undefined ? 1 : 0;
 }
