@@ -43,12 +43,22 @@ describe('the installation of the package', () => {
 
   it('runs no install scripts of dependencies, because package managers refuse them', () => {
     const { packages } = JSON.parse(read('package-lock.json')) as {
-      readonly packages: Readonly<Record<string, { readonly hasInstallScript?: boolean }>>;
+      readonly packages: Readonly<Record<string, { readonly hasInstallScript?: boolean; readonly dev?: boolean }>>;
     };
+    const withScripts = Object.keys(packages).filter((path) => path !== '' && packages[path]!.hasInstallScript);
     assert.deepEqual(
-      Object.keys(packages).filter((path) => path !== '' && packages[path]!.hasInstallScript),
+      withScripts.filter((path) => !packages[path]!.dev),
       [],
     );
+    // The scripts of build tools are declined, here and in new projects.
+    const declined = Object.fromEntries(withScripts.map((path) => [path.replace('node_modules/', ''), false]));
+    assert.deepEqual(JSON.parse(read('package.json')).allowScripts, declined);
+    for (const template of ['samples/ledger', 'samples/shop']) {
+      assert.deepEqual(JSON.parse(read(`${template}/package.template.json`)).allowScripts, declined);
+      for (const name of Object.keys(declined)) {
+        assert.match(read(`${template}/pnpm-workspace.yaml`), new RegExp(`^  ${name}: false$`, 'm'));
+      }
+    }
   });
 
   it('has a version that matches CHANGELOG.md', () => {

@@ -1,0 +1,3 @@
+# For pnpm, which fails at an install script unless it is listed. esbuild works without its script.
+allowBuilds:
+  esbuild: false
