@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
@@ -25,9 +25,14 @@ describe('the package in an empty project', () => {
     execFileSync(process.execPath, args, { cwd: project.directory, encoding: 'utf8', timeout: 240_000 });
   const sourcesOf = (map: string): string[] => JSON.parse(readFileSync(join(dist, map), 'utf8')).sources;
 
-  it('has entry points that can be imported', () => {
-    const program = ENTRIES.map((entry) => `await import('${entry}');`).join('\n');
+  it('has entry points that can be imported, and only the hooks need React', () => {
+    const hooks = 'aeron-ts/kit/react';
+    const program = ENTRIES.filter((entry) => entry !== hooks)
+      .map((entry) => `await import('${entry}');`)
+      .join('\n');
     node('--input-type=module', '--eval', `${program}\nprocess.exit(0);`);
+    symlinkSync(join(ROOT, 'node_modules', 'react'), join(project.directory, 'node_modules', 'react'));
+    node('--input-type=module', '--eval', `await import('${hooks}');`);
   });
 
   it('has types for every entry point, and for the complete programs in the guides', () => {

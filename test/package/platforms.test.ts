@@ -10,7 +10,9 @@ const BROWSER_ENTRIES = Object.entries(PACKAGE.exports)
   .map(([path]) => PACKAGE.name + path.slice(1));
 
 const FORBID_NODE = `
-  import { register } from 'node:module';
+  import { createRequire, register } from 'node:module';
+  // React reads process.env.NODE_ENV, which bundlers replace.
+  createRequire(process.cwd() + '/')('react');
   const hook = \`export async function resolve(specifier, context, next) {
     if (/^node:/.test(specifier)) {
       throw new Error(specifier + ' is imported by ' + context.parentURL);
