@@ -71,7 +71,7 @@ describe("upstream's samples on our driver", () => {
     ]) {
       assert.ok(counters.includes(` - ${name}: `), `no ${name} in\n${counters}`);
     }
-    assert.match(counters, /\d+: +\d+ - Bytes sent/);
+    assert.match(counters, /\d+: +[\d,]+ - Bytes sent/);
 
     const streams = await outputOf('StreamStat');
     const stream = streams.split('\n').find((line) => line.includes(`streamId=1001 channel=${channel} :`));
