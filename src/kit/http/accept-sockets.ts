@@ -41,15 +41,27 @@ export function acceptSockets(
   if (!routes.has(server)) {
     routes.set(server, new Map());
     server.on('upgrade', (...upgrade: Upgrade) => route(server, upgrade));
+    declineEarly(server);
   }
   routes.get(server)!.set(`${service.settings.basePath}/socket`, new SocketServer(service, onError));
 }
 
+function isWebSocket({ headers }: Upgrade[0]): boolean {
+  return /^websocket$/i.test(headers.upgrade ?? '');
+}
+
+/** On Node.js 26, `decline` cannot hand back a request with a body. It has a hook that keeps such requests from being diverted. */
+function declineEarly(server: NodeServer & { shouldUpgradeCallback?: (request: Upgrade[0]) => boolean }): void {
+  const shouldUpgrade = server.shouldUpgradeCallback?.bind(server);
+  if (shouldUpgrade !== undefined) {
+    server.shouldUpgradeCallback = (request) =>
+      (isWebSocket(request) || server.listenerCount('upgrade') > 1) && shouldUpgrade(request);
+  }
+}
+
 function route(server: NodeServer, upgrade: Upgrade): void {
   const [request, stream] = upgrade;
-  const incoming = /^websocket$/i.test(request.headers.upgrade ?? '')
-    ? ifValid(() => new NodeIncoming(request))
-    : undefined;
+  const incoming = isWebSocket(request) ? ifValid(() => new NodeIncoming(request)) : undefined;
   const sockets = incoming && routes.get(server)!.get(incoming.url.pathname);
   if (sockets !== undefined) {
     stream.on('error', () => stream.destroy());
