@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { ROOT } from './run.ts';
 
 /**
@@ -12,13 +12,27 @@ export function earlierRelease(commit: string): string | undefined {
     return undefined;
   }
   const clone = join(ROOT, '.cache', 'earlier', commit);
-  const dist = join(clone, 'build', 'dist');
-  if (!existsSync(join(dist, 'kit.js'))) {
-    rmSync(clone, { recursive: true, force: true });
-    execFileSync('git', ['clone', '--quiet', '--shared', '--no-checkout', ROOT, clone], { cwd: ROOT, stdio: 'pipe' });
-    execFileSync('git', ['checkout', '--quiet', commit], { cwd: clone, stdio: 'pipe' });
-    execFileSync('npm', ['ci', '--ignore-scripts'], { cwd: clone, stdio: 'pipe' });
-    execFileSync('npx', ['rolldown', '-c'], { cwd: clone, stdio: 'pipe' });
+  if (!existsSync(clone)) {
+    build(commit, clone);
   }
-  return dist;
+  return join(clone, 'build', 'dist');
+}
+
+/** Test files run in parallel, so `clone` appears only when it is complete, and the first process to finish wins. */
+function build(commit: string, clone: string): void {
+  mkdirSync(dirname(clone), { recursive: true });
+  const cwd = mkdtempSync(`${clone}-`);
+  const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd, stdio: 'pipe' });
+  try {
+    run('git', 'clone', '--quiet', '--shared', '--no-checkout', ROOT, '.');
+    run('git', 'checkout', '--quiet', commit);
+    run('npm', 'ci', '--ignore-scripts');
+    run('npx', 'rolldown', '-c');
+    renameSync(cwd, clone);
+  } catch (error) {
+    rmSync(cwd, { recursive: true, force: true });
+    if (!existsSync(clone)) {
+      throw error;
+    }
+  }
 }
