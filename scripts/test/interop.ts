@@ -12,6 +12,15 @@ try {
   process.exit(1);
 }
 const all = builtTests('test/interop');
-const named = new Set(positionals.flatMap((filter) => builtTests('test/interop', [], filter)));
+const named = new Set(
+  positionals.flatMap((filter) => {
+    const found = builtTests('test/interop', [], filter);
+    if (found.length === 0) {
+      console.error(`no file in test/interop has '${filter}' in its path`);
+      process.exit(1);
+    }
+    return found;
+  }),
+);
 const files = values.except || positionals.length === 0 ? all.filter((file) => !named.has(file)) : [...named];
 process.exitCode = await runTests(files.map((file) => [file]));
