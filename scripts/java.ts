@@ -18,6 +18,8 @@ export type AeronVersion = (typeof AERON_VERSIONS)[keyof typeof AERON_VERSIONS];
 
 const CACHE = join(ROOT, '.cache', 'java');
 const SOURCES = [join(ROOT, 'test', 'interop', 'java'), join(ROOT, 'test', 'bench', 'java')];
+/** Sources that use features which `AERON_VERSIONS.tutorial` lacks. */
+const CURRENT_SOURCES = join(ROOT, 'test', 'interop', 'java', 'current');
 
 /** What makes upstream's components write an event log. Maven Central has no newer one for `AERON_VERSIONS`. */
 const AGENT_JAR = join(CACHE, `aeron-agent-${AERON_VERSIONS.tutorial}.jar`);
@@ -68,7 +70,8 @@ export function prepareJava(): void {
     ['uk.co.real-logic', 'sbe-all', SBE_VERSION],
   ]);
   for (const version of versions) {
-    compile(SOURCES, jarOf(version), classesOf(version));
+    const folders = version === AERON_VERSIONS.tutorial ? SOURCES : [...SOURCES, CURRENT_SOURCES];
+    compile(folders.filter(existsSync), jarOf(version), classesOf(version));
   }
   compile(SBE_SOURCES, SBE_JAR, SBE_CLASSES);
 }
