@@ -45,7 +45,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   driver: {
     imports: BASE,
     folders:
-      'counters congestion-control media loss-injection channel logs flow-control streams streams/image streams/network receiver sender clients conductor',
+      'counters congestion-control media loss-injection channel names logs flow-control streams streams/image streams/network receiver sender clients conductor',
   },
   'archive/codecs': { imports: ['sbe'] },
   'archive/mark-codecs': { imports: ['sbe'] },

@@ -626,6 +626,10 @@ export const ERROR_CODES = {
     'A file of the recording is not in the directory of the archive.',
     'Restore the file, or replay from a later position. `aeron archive-tool <dir> verify` shows what is there.',
   ],
+  MODULE_FAILED: [
+    'A custom name resolver, flow control or congestion control threw an error or returned an invalid value.',
+    'Fix the function that the message names, and restart the driver.',
+  ],
   NEW_LEADER_TIMEOUT: [
     'The client has lost the leader of the cluster, and has found no new one in time.',
     'Check that more than half of the members run, then connect again. `newLeaderTimeoutNs` sets how long the client searches.',
@@ -864,6 +868,10 @@ export const ERROR_CODES = {
   TOO_MANY_KEYS: [
     'The idempotency keys that the service remembers fill `limits.maxKeysLength`, so a call with a new key was not applied.',
     'Call again when older keys have expired. Raise that limit, or shorten `limits.keyTimeoutMs`.',
+  ],
+  TOO_MANY_NEIGHBORS: [
+    'Name resolution between drivers has reached its limit of names or neighbors, and ignores new ones.',
+    'Raise `resolverNeighborLimit`, or check who sends to the port of `resolverInterface`.',
   ],
   TOO_MANY_RECEIVERS: [
     'More receivers join a stream than its flow control can track.',
