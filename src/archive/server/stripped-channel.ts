@@ -18,6 +18,7 @@ const KEPT = [
   'cc',
   'so-rcvbuf',
   'so-sndbuf',
+  'so-tos',
   'rcv-wnd',
   'channel-snd-ts-offset',
   'channel-rcv-ts-offset',
