@@ -4,28 +4,25 @@ import { issue, MEMBER } from '../security/keys.ts';
 import { type Benchmark, comparison } from './compare.ts';
 import type { Measure, Measurement, Side } from './measurement.ts';
 import { type MemberOptions, Members } from './members.ts';
-import { etcd } from './peers/etcd.ts';
+import { underLoad } from './peers/load.ts';
 import { natsRequests } from './peers/nats.ts';
-import type { Peer } from './peers/peer.ts';
-import { findProgram, underLoad } from './peers.ts';
-import { median } from './table.ts';
+import { findProgram } from './peers.ts';
 
 /** Members compare what they have done for some seconds after their start, and streams outlive their sessions for a while. */
 const STARTING_MS = 10_000;
-const PEERS: Partial<Record<Side, Peer>> = { etcd, nats: natsRequests };
+const natsServer = findProgram('nats-server');
 
 /**
  * Calls of a service of aeron-ts/kit, by `connect`. Beside them, for the side `echo`: messages to an echo service, by
- * `ClusterClient`. Both clients are in programs with an event loop. Other systems are measured with their own clients.
+ * `ClusterClient`. Both clients are in programs with an event loop. NATS is measured with its own client.
  */
 function callsOf(count: 1 | 3, syncLevel: 0 | 1, window: 1 | 1000, isSecured = false): Measurement {
   const members = `${count} member${count === 1 ? '' : 's'}`;
   return {
     name: `calls of aeron-ts/kit, ${members}, sync level ${syncLevel}, ${window === 1 ? 'one outstanding' : `window ${window}`}${isSecured ? ', encrypted' : ''}`,
     run: async (stage, side, seconds) => {
-      const peer = PEERS[side];
-      if (peer !== undefined) {
-        return measurePeer(stage, peer, count, window, seconds);
+      if (side === 'nats') {
+        return measureNats(stage, count, window, seconds);
       }
       const isLedger = side !== 'echo';
       const options: MemberOptions = {
@@ -51,13 +48,11 @@ function callsOf(count: 1 | 3, syncLevel: 0 | 1, window: 1 | 1000, isSecured = f
   };
 }
 
-async function measurePeer(stage: Stage, peer: Peer, count: number, window: number, seconds: number): Promise<Measure> {
-  const cluster = await peer.start(stage, findProgram(peer.program!)!, count);
+async function measureNats(stage: Stage, count: number, window: number, seconds: number): Promise<Measure> {
+  const cluster = await natsRequests(stage, natsServer!, count);
   try {
-    const { timesNs, rate, cpu, clientCpu } = await underLoad(cluster, window, 1, seconds);
-    const sorted = timesNs.sort();
-    const at = (share: number) => sorted[Math.floor(sorted.length * share)]!;
-    const figures: Measure = window === 1 ? { p50: median(sorted), p99: at(0.99), 'p99.9': at(0.999) } : { rate };
+    const { rate, cpu, clientCpu, logBytes, ...times } = await underLoad(cluster, cluster.request, window, seconds);
+    const figures: Measure = window === 1 ? times : { rate };
     return { ...figures, 'CPU-time-in-the-client': clientCpu, cpu };
   } finally {
     await cluster.close();
@@ -74,11 +69,11 @@ const calls: readonly Measurement[] = (
 
 const inTurn = comparison(calls);
 
-/** The kit beside our own echo service instead of Java's, and beside etcd and NATS if they are on the PATH. */
+/** The kit beside our own echo service instead of Java's, and beside NATS if it is on the PATH. */
 export const kit: Benchmark = {
   ...inTurn,
   run: (settings, onResult) => {
-    const installed = (Object.keys(PEERS) as Side[]).filter((side) => findProgram(PEERS[side]!.program!) !== undefined);
+    const installed: Side[] = natsServer === undefined ? [] : ['nats'];
     const instead: Partial<Record<Side, readonly Side[]>> = { typescript: ['kit'], java: ['echo', ...installed] };
     const sides = settings.sides.flatMap((side) => instead[side] ?? [side]);
     return inTurn.run({ ...settings, sides }, onResult);

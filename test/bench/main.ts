@@ -12,7 +12,7 @@ import { growth } from './growth.ts';
 import { kit, security } from './kit.ts';
 import type { Side } from './measurement.ts';
 import { overview } from './overview.ts';
-import { peers } from './peers.ts';
+import { commits, peers, reads } from './peers.ts';
 import { beginProfiles, takeProfile } from './profile.ts';
 import { report } from './report.ts';
 import { keeper } from './results.ts';
@@ -32,6 +32,8 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   kit,
   security,
   peers,
+  commits,
+  reads,
   console: watching,
 };
 
@@ -39,7 +41,7 @@ const USAGE = `usage: npm run bench -- [benchmark ...] [options]
        npm run bench -- report    fills docs/reference/benchmarks.md with the latest results, which may come from several runs
 benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which takes about a minute
   --only <text>     only rows whose names contain this text; given several times, all of them
-  --rounds <count>  how often each side has its turn; 3 by default, and 1 in the overview
+  --rounds <count>  how often each side has its turn; 3 by default, and 1 in the overview and with other systems
   --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default, and 1 in the overview
   --side <side>     one side alone: typescript, java or baseline
   --profile         our side alone, in one round, with the share of each component in its time

@@ -1,14 +1,15 @@
 import type { Stage } from '../interop/stage.ts';
 
 /**
- * Whose programs are measured: this clone's, upstream's, or those of the clone that BENCH_BASELINE names; or the C driver. Only the benchmark of the
- * kit has the others: its calls, and beside them our echo service, etcd and NATS.
+ * Whose programs are measured: this clone's, upstream's, or those of the clone that BENCH_BASELINE names; or the C driver. Only the benchmarks of the
+ * kit have the others: its calls, and beside them our echo service, etcd, NATS and Postgres.
  */
-export type Side = 'typescript' | 'java' | 'baseline' | 'c' | 'kit' | 'echo' | 'etcd' | 'nats';
+export type Side = 'typescript' | 'java' | 'baseline' | 'c' | 'kit' | 'echo' | 'etcd' | 'nats' | 'postgres';
 
 /**
  * What one run has measured, by name: names that end with `rate` are messages per second, those that end with `share` are
- * shares of a core, and all others are times in nanoseconds. `cpu` is the CPU time of a message.
+ * shares of a core, those that end with `bytes` are sizes,
+ * and all others are times in nanoseconds. `cpu` is the CPU time of a message.
  */
 export type Measure = Readonly<Record<string, number>>;
 

@@ -40,7 +40,8 @@ function latestResults(all: readonly KeptResult[], benchmark: string, names: rea
     (each) =>
       each.benchmark === benchmark &&
       each.seconds >= 4 &&
-      (benchmark === 'peers' || ['java', 'c', 'echo', 'unwatched'].some((side) => side in each.sides)),
+      (benchmark === 'peers' ||
+        ['java', 'c', 'echo', 'etcd', 'postgres', 'unwatched'].some((side) => side in each.sides)),
   );
   const latest = names.map((name) => {
     const byCommit = new Map<string, KeptResult>();

@@ -17,6 +17,7 @@ export const TITLES: Readonly<Record<string, string>> = {
   kit: 'aeron-ts/kit',
   echo: 'echo service',
   etcd: 'etcd',
+  postgres: 'Postgres',
   nats: 'NATS request-reply',
   watched: 'with a console',
   unwatched: 'without',
@@ -61,7 +62,7 @@ export function rows({ name, sides, command }: Result): string {
 }
 
 function ratioOf([first, second]: readonly number[]): string[] {
-  return second === undefined ? [] : [(first! / second).toFixed(2)];
+  return second === undefined ? [] : [second === 0 ? '' : (first! / second).toFixed(2)];
 }
 
 export function median(sorted: ArrayLike<number>): number {
@@ -78,6 +79,9 @@ export function spread(key: string, sorted: readonly number[]): string {
 
 /** The unit in which a value is easy to read. See `Measure`. */
 function unitOf(key: string, value: number): { unit: string; size: number } {
+  if (key.endsWith('bytes')) {
+    return { unit: 'B', size: 1 };
+  }
   if (key.endsWith('share')) {
     return { unit: '%', size: 0.01 };
   }

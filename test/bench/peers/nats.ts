@@ -4,7 +4,7 @@ import type { Child } from '../../interop/child.ts';
 import type { Stage } from '../../interop/stage.ts';
 import { freePort } from '../../ports.ts';
 import { DISK, startScript } from '../start-program.ts';
-import { loadClient, type Peer, until, VALUE } from './peer.ts';
+import { loadClient, type Servers, until } from './peer.ts';
 
 interface Connection {
   request(subject: string, data: Uint8Array): Promise<unknown>;
@@ -43,24 +43,17 @@ function startServers(stage: Stage, program: string, count: number): { members: 
 }
 
 /** Requests that another program answers, through the servers. Nothing is stored or replicated. */
-export const natsRequests: Peer = {
-  name: 'NATS request-reply',
-  syncs: 'no',
-  timeout: 'at once',
-  program: 'nats-server',
-  start: async (stage, program, count = 3) => {
-    const { members, servers } = startServers(stage, program, count);
-    const client = await connectTo(servers.slice(0, 1));
-    // The client is installed now, if it was not.
-    const responder = startScript(stage, 'typescript', 'peers/nats-responder-main', { server: servers.at(-1)! });
-    const data = new TextEncoder().encode(VALUE);
-    const write = () => client.request('bench', data);
-    await until('the first answer through NATS', write);
-    return {
-      members: [...members, responder],
-      write,
-      close: () => client.close(),
-      leader: async () => responder,
-    };
-  },
-};
+export async function natsRequests(
+  stage: Stage,
+  program: string,
+  count: number,
+): Promise<Servers & { request(): Promise<unknown> }> {
+  const { members, servers } = startServers(stage, program, count);
+  const client = await connectTo(servers.slice(0, 1));
+  // The client is installed now, if it was not.
+  const responder = startScript(stage, 'typescript', 'peers/nats-responder-main', { server: servers.at(-1)! });
+  const data = new Uint8Array(32);
+  const request = () => client.request('bench', data);
+  await until('the first answer through NATS', request);
+  return { members: [...members, responder], request, close: () => client.close() };
+}

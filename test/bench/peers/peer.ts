@@ -1,47 +1,56 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { Child } from '../../interop/child.ts';
 import type { Stage } from '../../interop/stage.ts';
-import { DISK } from '../start-program.ts';
+import type { Transfer } from './workload.ts';
 
-/** A system that teams use from Node, with its members on this machine. */
-export interface Peer {
+/** A system that teams use from Node, with three members on this machine. */
+export interface Peer<Cluster extends PeerCluster = PeerCluster> {
   readonly name: string;
-  /** What a member has on its disk when it acknowledges a write, in words for the table. */
-  readonly syncs: string;
-  /** After which time a dead leader is noticed, in words for the table. */
-  readonly timeout: string;
+  /** Whether two members have synced a transfer to disk when it is acknowledged. */
+  readonly isSynced: boolean;
+  /** The number of transfers in flight for measuring throughput. More only add lock waits or conflicts. */
+  readonly window: number;
   /** The program of a member, if it is not ours. */
   readonly program?: string;
-  /** @param count the number of members, 3 by default; only some can have another */
-  readonly start: (stage: Stage, program: string, count?: number) => Promise<PeerCluster>;
+  /** Resolves when all accounts have their opening balance. */
+  readonly start: (stage: Stage, program: string) => Promise<Cluster>;
 }
 
-export interface PeerCluster {
+/** Running servers, and a client in this process. */
+export interface Servers {
   readonly members: readonly Child[];
-  /** How many writes the client sends together and waits for together, if that is what it is meant for; 1 by default. */
-  readonly batch?: number;
-  /** Resolves when `count` writes of 32 bytes are committed. */
-  write(count: number): Promise<unknown>;
   /** The processes that do the work, if they are not those of the members. */
   pids?(): number[];
-  /** Missing if nothing replaces a dead leader. */
-  leader?(): Promise<Child>;
+  /** The bytes that the leader has written to its log. */
+  logBytes?(): Promise<number>;
   /** Closes the client. The members are killed later. */
   close(): Promise<unknown>;
 }
 
-/** The value that is written: 32 bytes. */
-export const VALUE = 'x'.repeat(32);
+export interface PeerCluster extends Servers {
+  /** Resolves when the transfer is committed. */
+  transfer(transfer: Transfer): Promise<unknown>;
+  /** The balances of all accounts, in order. */
+  balances(): Promise<readonly number[]>;
+  /** Missing if there is no single leader, or nothing replaces it. */
+  leader?(): Promise<Child>;
+}
+
+export interface ReadableCluster extends PeerCluster {
+  /** A linearizable read. */
+  balance(account: number): Promise<number>;
+}
 
 /**
- * Loads a client library from the registry that npm is set up for. It is installed beside the results, because nothing
+ * Loads a client library from the registry that npm is set up for. It is installed in the user's cache, because nothing
  * else in the project needs it.
  */
 export function loadClient(name: string, version: string): unknown {
-  const folder = join(DISK, 'clients', name);
+  const folder = join(homedir(), '.cache', 'aeron-ts-bench', `${name}@${version}`);
   const need = createRequire(join(folder, 'index.js'));
   if (!existsSync(join(folder, 'node_modules', name))) {
     mkdirSync(folder, { recursive: true });

@@ -1,26 +1,34 @@
 import { execFileSync } from 'node:child_process';
 import { chownSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import pg from 'pg';
 import { freePort } from '../../ports.ts';
 import { DISK } from '../start-program.ts';
-import { loadClient, type Peer, until, VALUE } from './peer.ts';
+import { type Peer, until } from './peer.ts';
+import { ACCOUNTS, OPENING_BALANCE } from './workload.ts';
 
-interface Pool {
-  on(event: 'error', handler: () => void): void;
-  query(query: string | { name: string; text: string; values: string[] }): Promise<{ rowCount: number }>;
-  end(): Promise<void>;
-}
-
-const CONNECTIONS = 50;
+const CONNECTIONS = 16;
+/** Free space in each page keeps updates out of the index. Locking the lower id first prevents deadlocks. */
+const SCHEMA = `
+  CREATE TABLE accounts (id int PRIMARY KEY, balance bigint NOT NULL CHECK (balance >= 0)) WITH (fillfactor = 50);
+  INSERT INTO accounts SELECT generate_series(0, ${ACCOUNTS - 1}), ${OPENING_BALANCE};
+  ANALYZE accounts;
+  CREATE FUNCTION transfer(source int, target int, amount int) RETURNS void LANGUAGE plpgsql AS $$
+  DECLARE
+    change int := CASE WHEN source < target THEN -amount ELSE amount END;
+  BEGIN
+    UPDATE accounts SET balance = balance + change WHERE id = least(source, target);
+    UPDATE accounts SET balance = balance - change WHERE id = greatest(source, target);
+  END $$`;
 /** Postgres refuses to run as root. */
 const NOBODY = 65534;
 const AS_USER = process.getuid?.() === 0 ? ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'] : [];
 
 /** A primary with two standbys, one of which has synced a transaction before it is acknowledged. Nothing replaces a dead primary. */
 export const postgres: Peer = {
-  name: 'Postgres, INSERT',
-  syncs: 'yes',
-  timeout: 'takes another tool',
+  name: 'Postgres',
+  isSynced: true,
+  window: CONNECTIONS,
   program: 'postgres',
   start: async (stage, program) => {
     const commandOf = (name: string, ...args: string[]): [string, string[]] => {
@@ -38,9 +46,8 @@ export const postgres: Peer = {
       return stage.program(`postgres ${id}`, ...commandOf('postgres', '-D', data, ...settings));
     };
     const primary = startMember(0, 'initdb', '-A', 'trust');
-    const { Pool } = loadClient('pg', '8.16.3') as { Pool: new (options: object) => Pool };
     const options = { host: '127.0.0.1', port, user: 'bench', database: 'postgres' };
-    const pool = new Pool({ ...options, max: CONNECTIONS, idleTimeoutMillis: 0 });
+    const pool = new pg.Pool({ ...options, max: CONNECTIONS, idleTimeoutMillis: 0 });
     pool.on('error', () => {});
     await until('the start of Postgres', () => pool.query('SELECT 1'));
     const source = ['-h', '127.0.0.1', '-p', `${port}`, '--checkpoint=fast', '--write-recovery-conf'];
@@ -49,8 +56,9 @@ export const postgres: Peer = {
       const { rowCount } = await pool.query("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'quorum'");
       return rowCount === 2 || undefined;
     });
-    await pool.query('CREATE TABLE writes (value text)');
-    const insert = { name: 'insert', text: 'INSERT INTO writes VALUES ($1)', values: [VALUE] };
+    await pool.query(SCHEMA);
+    // Otherwise the files of the new databases would be written back during the measurement.
+    execFileSync('sync');
     return {
       members,
       // Each connection has a process of its own.
@@ -59,7 +67,12 @@ export const postgres: Peer = {
           .trim()
           .split('\n')
           .map(Number),
-      write: () => pool.query(insert),
+      transfer: ({ from, to, amount }) =>
+        pool.query({ name: 'transfer', text: 'SELECT transfer($1, $2, $3)', values: [from, to, amount] }),
+      balances: async () => {
+        const { rows } = await pool.query<{ balance: string }>('SELECT balance FROM accounts ORDER BY id');
+        return rows.map(({ balance }) => Number(balance));
+      },
       close: async () => {
         await pool.end();
         // Unlike SIGKILL, this ends the other processes of a server too, and frees its shared memory.

@@ -2,17 +2,17 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { freePort } from '../../ports.ts';
 import { DISK } from '../start-program.ts';
-import { loadClient, type Peer, until, VALUE } from './peer.ts';
+import { loadClient, type Peer, until } from './peer.ts';
+import { ALL_ACCOUNTS, OPENING_BALANCE, type Transfer } from './workload.ts';
 
 interface Pipeline {
-  set(key: string, value: string): Pipeline;
-  wait(replicas: number, timeoutMs: number): Pipeline;
+  call(command: string, ...args: (string | number)[]): Pipeline;
   exec(): Promise<ReadonlyArray<readonly [error: Error | null, result: unknown]>>;
 }
 interface Client {
   on(event: 'error', handler: () => void): void;
   pipeline(): Pipeline;
-  call(command: string, ...args: string[]): Promise<string[]>;
+  call(command: string, ...args: (string | number)[]): Promise<string[]>;
   disconnect(): void;
 }
 interface Address {
@@ -26,12 +26,24 @@ type Redis = new (
 const TIMEOUT_MS = 1000;
 /** Under load, a replica is sometimes more than 100 ms late. */
 const WAIT_MS = 5000;
+const PIPELINE_LENGTH = 250;
+const LIBRARY = `#!lua name=bank
+redis.register_function('transfer', function(keys, args)
+  if tonumber(redis.call('GET', keys[1])) < tonumber(args[1]) then
+    return redis.error_reply('insufficient funds')
+  end
+  redis.call('DECRBY', keys[1], args[1])
+  redis.call('INCRBY', keys[2], args[1])
+end)`;
 
-/** A primary with two replicas. WAIT 1 returns when one of them has the write, and Sentinel replaces a dead primary. */
-export const redis: Peer = {
-  name: 'Redis, SET and WAIT 1',
-  syncs: 'no, every second',
-  timeout: '1 s',
+/**
+ * A primary with two replicas, and Sentinel to replace it. WAIT returns when a replica has received a transfer. WAITAOF,
+ * which needs Redis 7.2, returns when the primary and a replica have synced it.
+ */
+export const redis = (isSynced: boolean): Peer => ({
+  name: `Redis, ${isSynced ? 'WAITAOF' : 'WAIT'}`,
+  isSynced,
+  window: 1000,
   program: 'redis-server',
   start: async (stage, program) => {
     const ports = Array.from({ length: 3 }, () => freePort());
@@ -39,7 +51,14 @@ export const redis: Peer = {
     const members = ports.map((port, id) =>
       stage.program(`redis ${id}`, program, [
         ...['--port', `${port}`, '--dir', dirname(stage.directory(DISK)), '--appendonly', 'yes', '--save', ''],
-        ...['--repl-diskless-sync-delay', '0'],
+        ...[
+          '--repl-diskless-sync-delay',
+          '0',
+          '--bind',
+          '127.0.0.1',
+          '--appendfsync',
+          isSynced ? 'always' : 'everysec',
+        ],
         ...(id === 0 ? [] : ['--replicaof', '127.0.0.1', `${ports[0]}`]),
       ]),
     );
@@ -47,7 +66,7 @@ export const redis: Peer = {
       const file = join(dirname(stage.directory()), 'sentinel.conf');
       writeFileSync(
         file,
-        `port ${port}\nsentinel monitor bench 127.0.0.1 ${ports[0]} 2\n` +
+        `bind 127.0.0.1\nport ${port}\nsentinel monitor bench 127.0.0.1 ${ports[0]} 2\n` +
           `sentinel down-after-milliseconds bench ${TIMEOUT_MS}\n`,
       );
       stage.program('redis sentinel', program, [file, '--sentinel']);
@@ -65,22 +84,43 @@ export const redis: Peer = {
     });
     // Without a handler, the lost connection to a killed primary would end this process. It connects again by itself.
     client.on('error', () => {});
-    const write = async (count: number) => {
-      const pipeline = client.pipeline();
-      for (let i = 0; i < count; i++) {
-        pipeline.set('key', VALUE);
-      }
-      const results = await pipeline.wait(1, WAIT_MS).exec();
-      const [error, replicas] = results.at(-1)!;
-      if (error !== null || replicas === 0) {
-        throw error ?? new Error('no replica has the write');
-      }
-      return results;
+    await until('the first write to Redis', () => client.call('FUNCTION', 'LOAD', 'REPLACE', LIBRARY));
+    await client.call('MSET', ...ALL_ACCOUNTS.flatMap((account) => [account, OPENING_BALANCE]));
+    return {
+      members,
+      transfer: pipelined(client, isSynced),
+      balances: async () => (await client.call('MGET', ...ALL_ACCOUNTS)).map(Number),
+      leader: async () => members[0]!,
+      close: async () => client.disconnect(),
     };
-    await until('the first write to Redis', () => write(1));
-    return { members, batch: 500, write, leader: async () => members[0]!, close: async () => client.disconnect() };
   },
-};
+});
+
+/** Transfers that begin together share a pipeline, and one wait for the replicas. */
+function pipelined(client: Client, isSynced: boolean): (transfer: Transfer) => Promise<void> {
+  let open: { pipeline: Pipeline; length: number; committed: Promise<void> } | undefined;
+  const commit = async (pipeline: Pipeline) => {
+    await new Promise((resolve) => process.nextTick(resolve));
+    open = undefined;
+    const results = await (isSynced
+      ? pipeline.call('WAITAOF', 1, 1, WAIT_MS)
+      : pipeline.call('WAIT', 1, WAIT_MS)
+    ).exec();
+    const failed = results.find(([error]) => error !== null);
+    if (failed !== undefined || [results.at(-1)![1]].flat().includes(0)) {
+      throw failed?.[0] ?? new Error(`no replica acknowledged the transfers in ${WAIT_MS} ms`);
+    }
+  };
+  return ({ from, to, amount }) => {
+    if (open === undefined || open.length === PIPELINE_LENGTH) {
+      const pipeline = client.pipeline();
+      open = { pipeline, length: 0, committed: commit(pipeline) };
+    }
+    open.pipeline.call('FCALL', 'transfer', 2, from, to, amount);
+    open.length++;
+    return open.committed;
+  };
+}
 
 /** Whether a sentinel knows both replicas and both other sentinels. Before that, it cannot replace the primary. */
 async function knowsAll(sentinel: Client): Promise<true | undefined> {
