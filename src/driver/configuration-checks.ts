@@ -2,6 +2,7 @@ import { AeronError, createIdleStrategy } from '../agrona/internal.ts';
 import type { Platform } from '../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor, SetupFlyweight } from '../protocol/internal.ts';
 import type { DriverOptions } from './driver-options.ts';
+import { DRIVER_MODULES } from './module-options.ts';
 
 const { MAX_UDP_PAYLOAD_LENGTH } = SetupFlyweight;
 
@@ -37,6 +38,13 @@ function configurationError(message: string): AeronError {
  * @throws AeronError CONFIGURATION
  */
 export function validateOptions(options: DriverOptions, platform: Platform): void {
+  for (const [module, supplier] of DRIVER_MODULES) {
+    if (options[module] !== undefined && options[supplier] === undefined) {
+      throw configurationError(
+        `option ${module} = '${options[module]}' is only loaded by 'aeron-ts/launch'; give an engine its ${supplier}`,
+      );
+    }
+  }
   validateIdleStrategy(options, platform);
   validateMtuLength(options.mtuLength);
   validateMtuLength(options.ipcMtuLength);

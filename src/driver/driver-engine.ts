@@ -12,6 +12,7 @@ import {
 } from '../agrona/internal.ts';
 import { defaultPlatform, type Platform } from '../platform/mod.ts';
 import { CommonContext } from '../protocol/internal.ts';
+import type { HostNames } from './channel/host-names.ts';
 import { refuseSecuredDriver } from './channel/protections.ts';
 import { DriverConductor } from './conductor/driver-conductor.ts';
 import { RequestQueue } from './conductor/request-queue.ts';
@@ -22,6 +23,7 @@ import { DriverRuntime } from './driver-runtime.ts';
 import { recreateDirectory } from './logs/driver-directory.ts';
 import { DriverMemory } from './logs/driver-memory.ts';
 import { probeSocketBuffers } from './media/system-socket-buffers.ts';
+import { type DriverNames, openNames } from './names/open-names.ts';
 import { Receiver } from './receiver/receiver.ts';
 import { Sender } from './sender/sender.ts';
 
@@ -54,6 +56,7 @@ export class DriverEngine {
   #receivedCount = 0;
 
   private constructor(runtime: DriverRuntime, options: DriverOptions) {
+    const resolver = openNamesOrClose(runtime);
     const requests = new RequestQueue();
     const { context } = runtime;
     const sender = new Sender({ context, resolver: requests });
@@ -61,11 +64,12 @@ export class DriverEngine {
     this.#runtime = runtime;
     this.options = options;
     this.aeronDirectoryName = context.aeronDirectoryName;
-    this.#conductor = this.#newConductor(sender, receiver, requests);
+    this.#conductor = this.#newConductor(sender, receiver, requests, resolver?.names);
     const agents = new CompositeAgent([
       sender,
       readability(context),
       this.#counted(receiver),
+      ...(resolver === undefined ? [] : [resolver.agent]),
       this.#conductor,
       ...(context.security === undefined ? [] : [context.security]),
       ...notesForStandIn(context, sender, receiver),
@@ -151,7 +155,12 @@ export class DriverEngine {
     this.sharedAgentInvoker.close();
   }
 
-  #newConductor(sender: Sender, receiver: Receiver, requests: RequestQueue): DriverConductor {
+  #newConductor(
+    sender: Sender,
+    receiver: Receiver,
+    requests: RequestQueue,
+    names: HostNames | undefined,
+  ): DriverConductor {
     const runtime = this.#runtime;
     return new DriverConductor({
       ...runtime.context,
@@ -161,6 +170,7 @@ export class DriverEngine {
       sender,
       receiver,
       requests,
+      names,
     });
   }
 
@@ -269,6 +279,17 @@ function newRuntime(platform: Platform, options: DriverOptions, aeronDirectoryNa
     memory?.close();
     // Otherwise the next driver would wait for this one to complete its start.
     platform.files.removeTree(aeronDirectoryName);
+    throw error;
+  }
+}
+
+function openNamesOrClose(runtime: DriverRuntime): DriverNames | undefined {
+  const { context } = runtime;
+  try {
+    return openNames(context);
+  } catch (error) {
+    runtime.close();
+    context.platform.files.removeTree(context.aeronDirectoryName);
     throw error;
   }
 }

@@ -17,6 +17,8 @@ import {
 } from '../agrona/internal.ts';
 import type { Platform } from '../platform/mod.ts';
 import { describeCredentials, LogBufferDescriptor, SetupFlyweight } from '../protocol/internal.ts';
+import { GOSSIP_OPTIONS } from './gossip-options.ts';
+import { MODULE_OPTIONS } from './module-options.ts';
 
 const GIB = 1024 * MIB;
 const INT32_MAX = 2 ** 31 - 1;
@@ -362,6 +364,13 @@ export const DRIVER_OPTIONS = defineOptions({
       'Receive buffer of sockets (SO_RCVBUF), at least `initialWindowLength`: what does not fit is lost. The ' +
       'system may have a lower limit (net.core.rmem_max), of which the driver warns. 0 leaves the default of the ' +
       'system.',
+  }),
+  socketTos: Option.int({
+    property: 'aeron.socket.tos',
+    default: 0,
+    min: 0,
+    max: 255,
+    description: 'The IP type-of-service byte (DSCP times 4) of datagrams on channels without `so-tos=`.',
   }),
   socketMulticastTtl: Option.int({
     property: 'aeron.socket.multicast.ttl',
@@ -781,11 +790,8 @@ export const DRIVER_OPTIONS = defineOptions({
       'How many datagrams of a publication are sent with one system call. A lower value gives other publications ' +
       'their turn sooner.',
   }),
-  resolverName: Option.string({
-    property: 'aeron.driver.resolver.name',
-    defaultText: 'none',
-    description: 'Name of this driver, shown by its counters.',
-  }),
+  ...GOSSIP_OPTIONS,
+  ...MODULE_OPTIONS,
   senderWildcardPortRange: Option.string({
     property: 'aeron.sender.wildcard.port.range',
     default: '',

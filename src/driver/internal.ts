@@ -12,3 +12,4 @@ export {
 export { driverFilesLength } from './logs/driver-memory.ts';
 export { describeShortage } from './logs/log-space.ts';
 export { probeSocketBuffers } from './media/system-socket-buffers.ts';
+export { DRIVER_MODULES } from './module-options.ts';

@@ -31,6 +31,7 @@
  *     receiver/  sender/    the two agents of the network
  *     streams/              the streams of subscriptions: IPC publications, network/ publications, image/ (remote ones)
  *     logs/  flow-control/  the memory of streams, and the limits for sending them
+ *     names/                name resolution by gossip between drivers, and by a custom resolver
  *     channel/              the parameters in the channels of clients
  *     media/                UDP channels and their endpoints; loss-injection/ drops frames on purpose
  *     counters/  congestion-control/
@@ -44,6 +45,17 @@
  */
 
 export * from './deprecated.ts';
+export type {
+  CongestionControl,
+  CongestionControlSupplier,
+  ControlledStream,
+  FlowControl,
+  FlowControlSupplier,
+  ImageProgress,
+  NameResolver,
+  NameResolverSupplier,
+  ReceiverStatus,
+} from './driver-modules.ts';
 export {
   DRIVER_OPTIONS,
   DriverEngine,

@@ -40,6 +40,7 @@ export const GROUP_TAG_PARAM_NAME = 'gtag';
 export const SPIES_SIMULATE_CONNECTION_PARAM_NAME = 'ssc';
 export const SOCKET_SNDBUF_PARAM_NAME = 'so-sndbuf';
 export const SOCKET_RCVBUF_PARAM_NAME = 'so-rcvbuf';
+export const SOCKET_TOS_PARAM_NAME = 'so-tos';
 export const RECEIVER_WINDOW_LENGTH_PARAM_NAME = 'rcv-wnd';
 export const MEDIA_RCV_TIMESTAMP_OFFSET_PARAM_NAME = 'media-rcv-ts-offset';
 export const CHANNEL_RECEIVE_TIMESTAMP_OFFSET_PARAM_NAME = 'channel-rcv-ts-offset';

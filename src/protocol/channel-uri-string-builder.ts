@@ -30,7 +30,7 @@ const KINDS = {
   [Names.TERM_ID_PARAM_NAME]: 'int32',
   [Names.TERM_OFFSET_PARAM_NAME]: 'term-offset',
   [Names.SESSION_ID_PARAM_NAME]: 'session-id',
-  [Names.TTL_PARAM_NAME]: 'ttl',
+  [Names.TTL_PARAM_NAME]: 'byte',
   [Names.RELIABLE_STREAM_PARAM_NAME]: 'boolean',
   [Names.LINGER_PARAM_NAME]: 'duration',
   [Names.ALIAS_PARAM_NAME]: 'text',
@@ -45,6 +45,7 @@ const KINDS = {
   [Names.SPIES_SIMULATE_CONNECTION_PARAM_NAME]: 'boolean',
   [Names.SOCKET_SNDBUF_PARAM_NAME]: 'size',
   [Names.SOCKET_RCVBUF_PARAM_NAME]: 'size',
+  [Names.SOCKET_TOS_PARAM_NAME]: 'byte',
   [Names.RECEIVER_WINDOW_LENGTH_PARAM_NAME]: 'size',
   [Names.MEDIA_RCV_TIMESTAMP_OFFSET_PARAM_NAME]: 'timestamp-offset',
   [Names.CHANNEL_RECEIVE_TIMESTAMP_OFFSET_PARAM_NAME]: 'timestamp-offset',
@@ -257,6 +258,11 @@ export class ChannelUriStringBuilder {
     return this.set(Names.SOCKET_RCVBUF_PARAM_NAME, length);
   }
 
+  /** The IP type-of-service byte, from 0 to 255: the DSCP times 4. */
+  socketTos(tos: number | undefined): this {
+    return this.set(Names.SOCKET_TOS_PARAM_NAME, tos);
+  }
+
   receiverWindowLength(length: number | string | undefined): this {
     return this.set(Names.RECEIVER_WINDOW_LENGTH_PARAM_NAME, length);
   }
@@ -384,7 +390,7 @@ function normalise(name: string, kind: Kind, value: string | number | bigint | b
       return String(integer(name, value, MIN_INT32, MAX_INT32));
     case 'count':
       return String(integer(name, value, 0, MAX_INT32));
-    case 'ttl':
+    case 'byte':
       return String(integer(name, value, 0, 255));
     case 'int64':
       return long(name, value);

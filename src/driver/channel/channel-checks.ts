@@ -16,16 +16,23 @@ const INVALID_DESTINATION_KEYS = [
   ChannelParameters.RESPONSE_CORRELATION_ID_PARAM_NAME,
 ];
 
-/** Checks that a channel declares the same buffer lengths as the endpoint that it shares. */
-export function checkSameBufferLengths(udpChannel: UdpChannel, endpoint: SocketOfChannels): void {
+/** Checks that a channel declares the same socket options as the endpoint that it shares. */
+export function checkSameSocketOptions(udpChannel: UdpChannel, endpoint: SocketOfChannels): void {
   checkSameLength('so-rcvbuf', udpChannel.socketRcvbufLength, endpoint.socketRcvbufLength, udpChannel, endpoint);
   checkSameLength('so-sndbuf', udpChannel.socketSndbufLength, endpoint.socketSndbufLength, udpChannel, endpoint);
+  if (udpChannel.socketTos !== undefined && udpChannel.socketTos !== endpoint.socketTos) {
+    throw invalid(
+      `so-tos=${udpChannel.socketTos} does not match existing value of ${endpoint.socketTos}: existingChannel=${endpoint.originalUriString}`,
+      udpChannel.originalUriString,
+    );
+  }
 }
 
 interface SocketOfChannels {
   readonly originalUriString: string;
   readonly socketRcvbufLength: number;
   readonly socketSndbufLength: number;
+  readonly socketTos: number;
 }
 
 function checkSameLength(

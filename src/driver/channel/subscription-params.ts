@@ -41,7 +41,9 @@ export function getSubscriptionParams(
 ): SubscriptionParams {
   checkWords(uri);
   startingPositionParams(uri);
-  checkCongestionControl(uri.get('cc'));
+  if (ctx.customCongestionControl === undefined) {
+    checkCongestionControl(uri.get('cc'));
+  }
   const sessionId = intParam(uri, 'session-id');
   const configuredTermLength = uri.isIpc ? ctx.ipcTermBufferLength : ctx.publicationTermBufferLength;
   const termLength = publisherTermLength === 0 ? configuredTermLength : publisherTermLength;

@@ -1,4 +1,5 @@
 import type { ManyToOneRingBuffer } from '../../agrona/internal.ts';
+import type { HostNames } from '../channel/host-names.ts';
 import type { DriverContext } from '../driver-context.ts';
 import type { LogFactory } from '../logs/log-factory.ts';
 import type { Receiver } from '../receiver/receiver.ts';
@@ -15,4 +16,6 @@ export interface ConductorContext extends DriverContext {
   readonly receiver: Receiver;
   /** Requests from the sender and the receiver to the conductor. */
   readonly requests: RequestQueue;
+  /** undefined if the system resolves all names. */
+  readonly names?: HostNames | undefined;
 }

@@ -66,7 +66,7 @@ export class DriverConductor implements Agent, ConductorRequests {
   constructor(ctx: ConductorContext) {
     const resources = new DriverResources(ctx);
     const linker = new SubscriptionLinker(ctx, resources);
-    const channels = new ChannelParser(ctx);
+    const channels = new ChannelParser(ctx, ctx.names);
     const clients = new ClientRegistry(ctx, resources);
     const sendEndpoints = new SendChannelEndpoints(ctx, resources);
     const receiveEndpoints = new ReceiveChannelEndpoints(ctx, resources);

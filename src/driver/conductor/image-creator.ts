@@ -7,7 +7,7 @@ import {
 } from '../channel/subscription-params.ts';
 import { NetworkSubscriptionLink } from '../clients/subscription-link.ts';
 import { validateInitialWindowLength, validateMtuLength } from '../configuration-checks.ts';
-import { newCongestionControl } from '../congestion-control/congestion-control-supplier.ts';
+import { selectCongestionControl } from '../congestion-control/custom-congestion-control.ts';
 import {
   allocatePerImage,
   allocateReceiverHwm,
@@ -201,7 +201,7 @@ export class ImageCreator {
     };
     return makeOrClose((own) => {
       const congestionControl = own(
-        newCongestionControl({
+        selectCongestionControl(ctx, scope, {
           name: udpChannel.channelUri.get('cc'),
           defaults: ctx,
           termLength: request.termLength,

@@ -11,6 +11,7 @@ import {
   allocateSenderPosition,
   type StreamCounterScope,
 } from '../counters/stream-counters.ts';
+import { newCustomFlowControl } from '../flow-control/custom-flow-control.ts';
 import type { FlowControl, FlowControlSupplier } from '../flow-control/flow-control.ts';
 import {
   defaultUnicastFlowControlSupplier,
@@ -58,8 +59,10 @@ export class NetworkPublicationFactory {
     const resources = this.#resources;
     const { command, endpoint, params, udpChannel } = spec;
     const scope = scopeOf(command, params);
+    const { sessionId, termLength, mtuLength } = params;
+    const stream = { channel: command.channel, streamId: command.streamId, sessionId, termLength, mtuLength };
     const publication = makeOrClose((own) => {
-      const flowControl = own(this.#newFlowControl(udpChannel, scope));
+      const flowControl = own(newCustomFlowControl(ctx, udpChannel, stream) ?? this.#newFlowControl(udpChannel, scope));
       return new NetworkPublication({
         registrationId: command.correlationId,
         context: ctx,

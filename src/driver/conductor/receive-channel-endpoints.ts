@@ -1,5 +1,5 @@
 import { AeronError } from '../../agrona/internal.ts';
-import { checkSameBufferLengths } from '../channel/channel-checks.ts';
+import { checkSameSocketOptions } from '../channel/channel-checks.ts';
 import { type SubscriptionParams, validateInitialWindowForRcvBuf } from '../channel/subscription-params.ts';
 import { NetworkSubscriptionLink } from '../clients/subscription-link.ts';
 import { allocateReceiveChannelStatus, allocateReceiveLocalSocketAddress } from '../counters/channel-counters.ts';
@@ -56,7 +56,7 @@ export class ReceiveChannelEndpoints {
       throw conflict(`channel-rcv-ts-offset=${udpChannel.channelReceiveTimestampOffset}`, existing, channel);
     }
     validateInitialWindowForRcvBuf(params, channel, endpoint.socketRcvbufLength, this.#ctx, existing);
-    checkSameBufferLengths(udpChannel, endpoint);
+    checkSameSocketOptions(udpChannel, endpoint);
   }
 
   /**

@@ -1,6 +1,6 @@
 import { AeronError } from '../../agrona/internal.ts';
 import { ControlProtocolError, ErrorCode } from '../../protocol/internal.ts';
-import { checkSameBufferLengths } from '../channel/channel-checks.ts';
+import { checkSameSocketOptions } from '../channel/channel-checks.ts';
 import { type PublicationParams, validateMtuForSndbuf } from '../channel/publication-params.ts';
 import {
   allocateMdcDestinations,
@@ -89,7 +89,7 @@ export class SendChannelEndpoints {
       );
     }
     validateMtuForSndbuf(params, endpoint.socketSndbufLength, this.#ctx, udpChannel.originalUriString, existing);
-    checkSameBufferLengths(udpChannel, endpoint);
+    checkSameSocketOptions(udpChannel, endpoint);
   }
 
   /**

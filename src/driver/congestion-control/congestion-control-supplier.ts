@@ -31,8 +31,7 @@ export interface CongestionControlParams {
 export function newCongestionControl(params: CongestionControlParams): CongestionControl {
   const { name, defaults, mtuLength, newCounter, nowNs } = params;
   checkCongestionControl(name);
-  // With a window of at most half a term, the log can be cleaned in time.
-  const maxWindowLength = Math.min(params.windowLength, params.termLength >> 1);
+  const maxWindowLength = maxWindowLengthOf(params);
   if ((name ?? defaultName(defaults.congestionControlSupplier)) === 'static') {
     return new StaticWindowCongestionControl(maxWindowLength);
   }
@@ -44,6 +43,11 @@ export function newCongestionControl(params: CongestionControlParams): Congestio
     rttCounter: newCounter('rcv-cc-cubic-rtt'),
     windowCounter: newCounter('rcv-cc-cubic-wnd'),
   });
+}
+
+/** With a window of at most half a term, the log can be cleaned in time. */
+export function maxWindowLengthOf({ windowLength, termLength }: CongestionControlParams): number {
+  return Math.min(windowLength, termLength >> 1);
 }
 
 /** @throws AeronError INVALID_CHANNEL when `name`, the value of a channel's `cc` parameter, is unknown */

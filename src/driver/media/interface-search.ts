@@ -98,7 +98,7 @@ function parseSearchAddress(value: string, addressOf: AddressOf): SearchAddress 
     throw invalid(`expected format is 'address[:port][/prefix]' or '{interface_name}[:port]': interface=${value}`);
   }
   const host = hostOfInterface(value)!;
-  const address = addressOf(host);
+  const address = addressOf(host, 'interface');
   if (address === undefined) {
     throw unknownHost(host, 'interface', value);
   }

@@ -18,12 +18,12 @@ export class ReceiveDestinationTransport extends UdpChannelTransport {
 
   /**
    * @param localSocketAddressIndicator a 'rcv-local-sockaddr' counter, which the transport closes
-   * @param socketLengths the lengths of the socket buffers, those of the endpoint to which the destination belongs
+   * @param endpoint the one to which the destination belongs, and whose socket options it inherits
    */
   constructor(
     udpChannel: UdpChannel,
     localSocketAddressIndicator: AtomicCounter,
-    socketLengths: { readonly socketRcvbufLength: number; readonly socketSndbufLength: number },
+    endpoint: Pick<UdpChannelTransport, 'socketRcvbufLength' | 'socketSndbufLength' | 'socketTos'>,
     context: DriverContext,
   ) {
     super(
@@ -31,8 +31,9 @@ export class ReceiveDestinationTransport extends UdpChannelTransport {
       { endPointAddress: udpChannel.remoteData, bindAddress: udpChannel.remoteData, connectAddress: undefined },
       context.receiverPortManager,
       context,
-      socketLengths.socketRcvbufLength,
-      socketLengths.socketSndbufLength,
+      endpoint.socketRcvbufLength,
+      endpoint.socketSndbufLength,
+      endpoint.socketTos,
     );
     this.localSocketAddressIndicator = localSocketAddressIndicator;
     this.currentControlAddress = udpChannel.hasExplicitControl ? udpChannel.localControl : undefined;

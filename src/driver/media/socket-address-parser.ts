@@ -9,7 +9,7 @@ interface HostAndPort {
 }
 
 /** Returns the address of a host, with port 0; undefined when the host is unknown. */
-export type AddressOf = (host: string) => SocketAddress | undefined;
+export type AddressOf = (host: string, uriParamName: string) => SocketAddress | undefined;
 
 const IPV4_FORM = /^([^:[\]]*):(\d+)$/;
 const IPV6_FORM = /^\[([0-9a-fA-F:.]*)(?:%[A-Za-z0-9_.~-]+)?\]:(\d+)$/;
@@ -35,7 +35,7 @@ export function parseHostAndPort(value: string, uriParamName: string): HostAndPo
 /** Returns the address of an endpoint or a control value. @throws AeronError INVALID_CHANNEL, UNKNOWN_HOST */
 export function resolveSocketAddress(value: string, uriParamName: string, addressOf: AddressOf): SocketAddress {
   const { host, port } = parseHostAndPort(value, uriParamName);
-  const address = addressOf(host);
+  const address = addressOf(host, uriParamName);
   if (address === undefined) {
     throw unknownHost(host, uriParamName, value);
   }

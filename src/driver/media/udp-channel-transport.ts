@@ -55,6 +55,7 @@ export abstract class UdpChannelTransport {
   readonly udpChannel: UdpChannel;
   readonly socketSndbufLength: number;
   readonly socketRcvbufLength: number;
+  readonly socketTos: number;
   /** All datagrams pass through this if the driver has credentials. */
   sealedSocket: SealedSocket | undefined = undefined;
   protected readonly context: DriverContext;
@@ -84,6 +85,7 @@ export abstract class UdpChannelTransport {
     context: DriverContext,
     socketRcvbufLength = udpChannel.socketRcvbufLengthOrDefault(context.socketRcvbufLength),
     socketSndbufLength = udpChannel.socketSndbufLengthOrDefault(context.socketSndbufLength),
+    defaultTos = context.socketTos,
   ) {
     this.udpChannel = udpChannel;
     this.context = context;
@@ -93,6 +95,7 @@ export abstract class UdpChannelTransport {
     this.connectAddress = addresses.connectAddress;
     this.socketRcvbufLength = socketRcvbufLength;
     this.socketSndbufLength = socketSndbufLength;
+    this.socketTos = udpChannel.socketTos ?? defaultTos;
     this.framesIn = context.eventLog?.ifEnabled('FRAME_IN');
     this.framesOut = context.eventLog?.ifEnabled('FRAME_OUT');
     this.standIn = context.platform.standIn;
@@ -344,6 +347,7 @@ export abstract class UdpChannelTransport {
     const roomForLostMachines = this.udpChannel.isMultiDestination ? context.osMaxSocketSndbufLength : 0;
     return context.platform.network.openUdp({
       ...options,
+      ...(this.socketTos > 0 && { typeOfService: this.socketTos }),
       receiveBufferLength: Math.max(socketRcvbufLength, roomForWindow, roomForSenders),
       sendBufferLength: socketSndbufLength || roomForLostMachines,
     });

@@ -24,7 +24,7 @@ export type ControlMode = (typeof ControlMode)[keyof typeof ControlMode];
 
 /** The timestamp offset for 'reserved': the timestamp is written to the reserved value of the data header. */
 export const RESERVED_VALUE_MESSAGE_OFFSET = -8;
-const TTL_MAX = 255;
+const BYTE_MAX = 255;
 const INT32_MAX = 0x7fffffff;
 
 /** The environment of the parser: the interfaces of the machine, and addresses for names. */
@@ -32,6 +32,14 @@ export interface UdpChannelEnvironment {
   readonly network: Network;
   /** Returns the address of every host that `UdpChannel.hostsOf` has returned. */
   readonly addressOf: AddressOf;
+  /** The channel with the `endpoint` and `control` values that a custom resolver has substituted. */
+  readonly translated?: ChannelUri;
+}
+
+/** A host, and the parameter that names it. */
+export interface ChannelHost {
+  readonly host: string;
+  readonly uriParamName: string;
 }
 
 let nextUniqueCanonicalFormValue = 0;
@@ -83,6 +91,8 @@ export class UdpChannel {
   readonly socketRcvbufLength: number;
   /** `so-sndbuf=` in bytes, or 0. */
   readonly socketSndbufLength: number;
+  /** `so-tos=` */
+  readonly socketTos: number | undefined;
   /** `rcv-wnd=` in bytes, or 0. */
   readonly receiverWindowLength: number;
   /** `nak-delay=` in nanoseconds. */
@@ -108,7 +118,8 @@ export class UdpChannel {
     this.localInterface = addresses.localInterface;
     this.canonicalForm = addresses.canonicalForm;
     this.admit = channelUri.get('admit');
-    this.multicastTtl = this.isMulticast ? parseTtl(channelUri) : 0;
+    this.multicastTtl = this.isMulticast ? (parseByte(channelUri, 'ttl') ?? 0) : 0;
+    this.socketTos = parseByte(channelUri, 'so-tos');
     this.tag = parseTag(channelUri);
     this.socketRcvbufLength = parseBufferLength(channelUri, 'so-rcvbuf');
     this.socketSndbufLength = parseBufferLength(channelUri, 'so-sndbuf');
@@ -131,13 +142,13 @@ export class UdpChannel {
   }
 
   /** Returns the hosts that must be resolved before the channel can be parsed. @throws AeronError INVALID_CHANNEL */
-  static hostsOf(channelUri: ChannelUri): string[] {
+  static hostsOf(channelUri: ChannelUri): ChannelHost[] {
     const hosts = ['endpoint', 'control'].flatMap((name) => {
       const value = channelUri.get(name);
-      return value === undefined ? [] : [parseHostAndPort(value, name).host];
+      return value === undefined ? [] : [{ host: parseHostAndPort(value, name).host, uriParamName: name }];
     });
     const interfaceHost = hostOfInterface(channelUri.get('interface'));
-    return interfaceHost === undefined ? hosts : [...hosts, interfaceHost];
+    return interfaceHost === undefined ? hosts : [...hosts, { host: interfaceHost, uriParamName: 'interface' }];
   }
 
   /**
@@ -287,11 +298,13 @@ function resolveAddresses(
   environment: UdpChannelEnvironment,
   isDestination: boolean,
 ): Addresses {
-  const { addressOf } = environment;
+  const { addressOf, translated = channelUri } = environment;
   const endpointValue = channelUri.get('endpoint');
   const controlValue = channelUri.get('control');
-  const endpoint = endpointValue === undefined ? undefined : resolveSocketAddress(endpointValue, 'endpoint', addressOf);
-  const control = controlValue === undefined ? undefined : resolveSocketAddress(controlValue, 'control', addressOf);
+  const [endpoint, control] = ['endpoint', 'control'].map((name) => {
+    const value = translated.get(name);
+    return value === undefined ? undefined : resolveSocketAddress(value, name, addressOf);
+  });
   validateDistinguishable(channelUri, channel);
 
   const remote = endpoint ?? anyAddress(control?.family ?? 4);
@@ -400,16 +413,16 @@ function validateDistinguishable(channelUri: ChannelUri, channel: string): void 
   }
 }
 
-function parseTtl(channelUri: ChannelUri): number {
-  const value = channelUri.get('ttl');
+function parseByte(channelUri: ChannelUri, paramName: string): number | undefined {
+  const value = channelUri.get(paramName);
   if (value === undefined) {
-    return 0;
+    return undefined;
   }
-  const ttl = Number(value);
-  if (!/^\d+$/.test(value) || ttl > TTL_MAX) {
-    throw invalid(`ttl must be an integer from 0 to ${TTL_MAX}: ttl=${value}`);
+  const byte = Number(value);
+  if (!/^\d+$/.test(value) || byte > BYTE_MAX) {
+    throw invalid(`${paramName} must be an integer from 0 to ${BYTE_MAX}: ${paramName}=${value}`);
   }
-  return ttl;
+  return byte;
 }
 
 function parseTag(channelUri: ChannelUri): number | undefined {
