@@ -1,11 +1,5 @@
-import {
-  AeronError,
-  type AuthenticatorSupplier,
-  type AuthorisationServiceSupplier,
-  type CredentialsSupplier,
-  messageOf,
-} from '../agrona/internal.ts';
-import { moduleUrl } from '../threads/mod.ts';
+import type { AuthenticatorSupplier, AuthorisationServiceSupplier, CredentialsSupplier } from '../agrona/internal.ts';
+import { loadSupplierModule } from './supplier-module.ts';
 
 interface AuthenticatorExports {
   readonly default?: AuthenticatorSupplier;
@@ -19,18 +13,5 @@ interface AuthenticatorExports {
  * @throws AeronError CONFIGURATION
  */
 export async function loadAuthenticator(module: string | undefined): Promise<AuthenticatorExports> {
-  if (module === undefined) {
-    return {};
-  }
-  try {
-    const exports: AuthenticatorExports = await import(moduleUrl(module));
-    if (typeof exports.default !== 'function') {
-      throw new Error('its default export must be a function that returns an Authenticator');
-    }
-    return exports;
-  } catch (cause) {
-    throw new AeronError('CONFIGURATION', `the authenticator ${module} cannot be loaded: ${messageOf(cause)}`, {
-      cause,
-    });
-  }
+  return module === undefined ? {} : loadSupplierModule(module, 'the authenticator', 'an Authenticator');
 }

@@ -16,6 +16,7 @@ import type { Platform } from '../platform/mod.ts';
 import { loadService, type ServiceModule } from '../threads/mod.ts';
 import { loadAuthenticator } from './authenticator-module.ts';
 import type { NodeParts } from './node-parts.ts';
+import { loadSupplierModule } from './supplier-module.ts';
 
 /** The options that a node sets for each of its components. */
 export interface ComponentWorld {
@@ -53,7 +54,7 @@ export async function loadComponents(
   serviceName?: string,
 ) {
   // Sequential, because Jest's module loader fails when two concurrent imports share modules.
-  const loadedDriver = driver && (await loadDriver(driver));
+  const loadedDriver = driver && (await loadDriver(driver, platform));
   const clients: ClientComponent[] = [];
   if (archive !== undefined) {
     clients.push(await loadArchive(archive, platform));
@@ -72,8 +73,15 @@ export async function loadComponents(
   return { driver: loadedDriver, clients };
 }
 
-async function loadDriver(options: GivenDriverOptions) {
-  const { DriverEngine } = await import('../driver/internal.ts');
+async function loadDriver(given: GivenDriverOptions, platform: Platform) {
+  const { DRIVER_MODULES, DRIVER_OPTIONS, DriverEngine } = await import('../driver/internal.ts');
+  let options = given;
+  for (const [option, supplier, result] of DRIVER_MODULES) {
+    const module = findOption(DRIVER_OPTIONS, option, given, platform);
+    if (module !== undefined && given[supplier] === undefined) {
+      options = { ...options, [supplier]: (await loadSupplierModule(module, option, result)).default };
+    }
+  }
   return {
     options,
     /** @param onTermination called when a client terminates the driver, unless the options have a `terminationHook` */
