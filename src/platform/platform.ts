@@ -244,6 +244,8 @@ export interface UdpSocketOptions {
   readonly multicastInterface?: NetworkInterface;
   /** TTL of multicast datagrams; 0 for the system's default. */
   readonly multicastTtl?: number;
+  /** The type-of-service byte (IPv4) or traffic class (IPv6) of sent datagrams; 0 by default. */
+  readonly typeOfService?: number;
   /** Whether members on this host also receive the multicast that it sends; true by default. */
   readonly multicastLoopback?: boolean;
   /** Lengths of the socket buffers (SO_RCVBUF, SO_SNDBUF) in bytes; 0 or undefined for the system's default. */

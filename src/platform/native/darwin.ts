@@ -34,6 +34,8 @@ export const darwin: SystemInterface = {
   ipMtu: 0,
   ipv6Mtu: 0,
   ipMulticastInterface: 9,
+  ipTypeOfService: 3,
+  ipv6TrafficClass: 36,
   ipMulticastTtl: 10,
   ipMulticastLoop: 11,
   ipAddMembership: 12,

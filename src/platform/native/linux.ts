@@ -34,6 +34,8 @@ export const linux: SystemInterface = {
   ipMtu: 14,
   ipv6Mtu: 24,
   ipMulticastInterface: 32,
+  ipTypeOfService: 1,
+  ipv6TrafficClass: 67,
   ipMulticastTtl: 33,
   ipMulticastLoop: 34,
   ipAddMembership: 35,

@@ -264,6 +264,9 @@ function configure(target: SocketOptions, options: UdpSocketOptions): void {
   if (options.multicastInterface !== undefined) {
     target.setMulticastInterface(options.multicastInterface);
   }
+  if (options.typeOfService) {
+    target.setTypeOfService(options.typeOfService);
+  }
   if (options.multicastTtl) {
     target.setMulticastTtl(options.multicastTtl);
   }

@@ -67,6 +67,14 @@ export class SocketOptions {
     return this.words[0]! / system.bufferLengthFactor;
   }
 
+  setTypeOfService(value: number): void {
+    if (this.family === 4) {
+      this.#setInt(`set the type of service ${value} of`, LEVEL_IPV4, system.ipTypeOfService, value);
+    } else {
+      this.#setInt(`set the traffic class ${value} of`, LEVEL_IPV6, system.ipv6TrafficClass, value);
+    }
+  }
+
   setMulticastInterface(on: NetworkInterface): void {
     if (this.family === 4) {
       this.#setGroupRequest(undefined, on);

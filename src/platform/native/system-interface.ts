@@ -45,6 +45,8 @@ export interface SystemInterface {
   readonly ipMtu: number;
   readonly ipv6Mtu: number;
   readonly ipMulticastInterface: number;
+  readonly ipTypeOfService: number;
+  readonly ipv6TrafficClass: number;
   readonly ipMulticastTtl: number;
   readonly ipMulticastLoop: number;
   readonly ipAddMembership: number;
