@@ -52,6 +52,27 @@ export interface Doorbell {
    * sleep: earlier changes do not ring again. Listening does not keep the process alive.
    */
   listen(callback: () => void): ScheduledCall;
+  /** The bell for the opposite direction. */
+  readonly driver?: DriverBell;
+}
+
+/**
+ * Wakes a media driver that sleeps on its sockets in another thread of this process. A driver polls shared memory every
+ * millisecond, unless each of its clients either runs in its thread or is registered here.
+ */
+export interface DriverBell {
+  /**
+   * Promises that a client rings after everything that it writes for the driver. This has no effect outside the thread that
+   * launched the driver, or if the process has no file descriptors left.
+   */
+  register(clientId: number): void;
+  isRegistered(clientId: number): boolean;
+  /** Ends the driver's current sleep, or prevents its next one. Only the former takes a system call. */
+  ring(): void;
+  /** For the driver: lets a ring end the waits of a poller, as a readable socket would. */
+  attach(poller: SocketPoller): void;
+  /** For the driver, before each duty cycle: forgets earlier rings, because the cycle will find their work. */
+  clear(): void;
 }
 
 export interface Clock {

@@ -13,8 +13,9 @@ const ZEROS_LENGTH = 1024 * 1024;
 /** At least as long as the structure on any system. */
 const STATVFS_LENGTH = 256;
 
-/** The file system that was asked for last. A member asks for the same one a hundred times per second. */
-let latest: { readonly path: string; readonly totalBlocks: number; readonly blockLength: number } | undefined;
+/** The file systems of recent paths. A member asks for the same few a hundred times per second. */
+const recent = new Map<string, { readonly totalBlocks: number; readonly blockLength: number }>();
+const MAX_RECENT = 16;
 
 /** Number of bytes that an ordinary process can still use on the file system of `path`. */
 export function usableSpace(path: string): number {
@@ -50,15 +51,20 @@ function lengthOf(path: string, blocks: number, totalBlocks: number): number {
  *                       | bsize  | frsize  | blocks ...
  */
 function blockLengthOf(path: string, totalBlocks: number): number {
-  if (latest?.path === path && latest.totalBlocks === totalBlocks) {
-    return latest.blockLength;
+  const known = recent.get(path);
+  if (known?.totalBlocks === totalBlocks) {
+    return known.blockLength;
   }
   const memory = new NativeMemory(STATVFS_LENGTH);
   if (libc().statvfs(path, memory.address) !== 0) {
     throw systemError('get the free space of', path);
   }
-  latest = { path, totalBlocks, blockLength: Number(new DataView(memory.arrayBuffer).getBigUint64(8, true)) };
-  return latest.blockLength;
+  const blockLength = Number(new DataView(memory.arrayBuffer).getBigUint64(8, true));
+  if (recent.size >= MAX_RECENT) {
+    recent.clear();
+  }
+  recent.set(path, { totalBlocks, blockLength });
+  return blockLength;
 }
 
 /**
