@@ -7,12 +7,10 @@ import {
   messageOf,
   SECOND_NS,
 } from '../agrona/internal.ts';
-import { Wait } from '../client/internal.ts';
 import { ClusterMarkFile, MemberDirectory } from '../cluster/files/mod.ts';
 import {
   ClusterNode,
   type ClusterNodeOptions,
-  heap,
   type LogOptions,
   logTargetOf,
   moduleUrl,
@@ -23,15 +21,13 @@ import {
   warnTo,
   withProperties,
 } from '../launch/internal.ts';
-import { defaultPlatform, type Platform, PlatformError, type SocketAddress, type UdpSocket } from '../platform/mod.ts';
+import { defaultPlatform, type Platform } from '../platform/mod.ts';
 import { CommonContext } from '../protocol/internal.ts';
 import { type AnyService, checkNames, type Duration, type Service } from './definition/mod.ts';
-import { prepareMemberWorker } from './effect-worker.ts';
 import { newRunningHandler, type RunningHandler, watchHandlers } from './handler-watch.ts';
 import {
   appVersionOf,
   changedMemberCount,
-  KitService,
   memberCountFile,
   outlineOf,
   readMemberCount,
@@ -41,13 +37,14 @@ import {
   writeMemberCount,
   writeServiceNote,
 } from './host/mod.ts';
-import { type ReleasePolicy, releaseStoreOf } from './member-releases.ts';
+import { addressOf, holdPorts } from './member-ports.ts';
+import type { ReleasePolicy } from './member-releases.ts';
 import { checkSecurity } from './member-security.ts';
-import { endpointsOf, type MemberAddress, PORTS_OF_MEMBER, parseMembers } from './members.ts';
+import { endpointsOf, type MemberAddress, parseMembers } from './members.ts';
 import { keepRelease, loadRelease, readRelease } from './release/mod.ts';
 import { chooseClusterMembers } from './restored-members.ts';
 import { retentionOf } from './retention.ts';
-import { RunningCall, readInterruptedCall } from './running-call.ts';
+import { readInterruptedCall } from './running-call.ts';
 import type { MemberThread } from './service-in-thread.ts';
 import { serviceModuleOf } from './service-module.ts';
 import { describeInterruption, listenForSkip } from './skip-listener.ts';
@@ -218,7 +215,8 @@ export async function launchMember(given: Service | string | URL, options: Serve
   const warn = warnTo(newLog(logTargetOf({ ...log, member }, environment), clock));
   const platform = withProperties(defaultPlatform(), new Map(), warn);
   const credentials = checkSecurity({ ...options, module: program }, platform);
-  const startWorker = prepareMemberWorker(options, warn);
+  const startWorker =
+    options.effects === undefined ? undefined : (await import('./effect-worker.ts')).prepareMemberWorker(options, warn);
   const directory = absolutePath(platform, `${options.dir}/${service.name}-${member}`);
   const aeronDirectoryName =
     options.node?.driver?.aeronDirectoryName ??
@@ -263,7 +261,7 @@ export async function launchMember(given: Service | string | URL, options: Serve
       platform.files.removeTree(aeronDirectoryName);
       checkMemory(aeronDirectoryName, platform);
       try {
-        return await ClusterNode.launch(nodeOptions(service, options, { ...place, module }, running), {
+        return await ClusterNode.launch(await nodeOptions(service, options, { ...place, module }, running), {
           timeouts,
           log,
         });
@@ -383,7 +381,7 @@ interface Place {
   readonly aeronDirectoryName: string;
 }
 
-function nodeOptions(
+async function nodeOptions(
   service: Service,
   {
     member,
@@ -408,7 +406,7 @@ function nodeOptions(
     policy,
   }: Place,
   running: RunningHandler,
-): ClusterNodeOptions {
+): Promise<ClusterNodeOptions> {
   const replicationChannel = `aeron:udp?endpoint=${address.host}:0`;
   const appVersion = appVersionOf(service);
   const ingressEndpoints = addresses.map(({ host, port }) => `${host}:${port}`);
@@ -468,7 +466,7 @@ function nodeOptions(
       ...(authenticator !== undefined && { authenticatorModule: moduleUrl(authenticator) }),
       ...node.consensusModule,
     },
-    services: [{ ...serviceOf(service, module, ingressEndpoints, thread), ...cluster, ...containerOptions }],
+    services: [{ ...(await serviceOf(service, module, ingressEndpoints, thread)), ...cluster, ...containerOptions }],
   };
 }
 
@@ -497,22 +495,15 @@ function clusterIdIn(clusterDir: string, { files }: Platform): number | undefine
  * Returns the service itself to run it in this thread, or its module to run it in a worker thread, which reports the
  * running handler to this one.
  */
-function serviceOf(
+async function serviceOf(
   service: Service,
   module: string | URL | undefined,
   ingressEndpoints: readonly string[],
   thread: MemberThread,
-): ClusterNodeOptions['services'][number] {
+): Promise<ClusterNodeOptions['services'][number]> {
   if (module === undefined) {
-    const observers = [new RunningCall(thread.options.directory!)];
-    return {
-      clusteredService: new KitService(service as AnyService, ingressEndpoints, undefined, {
-        ...thread.options,
-        heap,
-        observers,
-        releases: releaseStoreOf({ ...thread.policy }),
-      }),
-    };
+    const { serviceInThisThread } = await import('./service-in-this-thread.ts');
+    return { clusteredService: serviceInThisThread(service as AnyService, ingressEndpoints, thread) };
   }
   const { serviceModule, serviceArguments = [] } = serviceModuleOf(moduleUrl(module), service.name, ingressEndpoints);
   return { serviceModule, serviceArguments: [...serviceArguments, thread] };
@@ -570,70 +561,6 @@ function endedBySignals(
     await closed.catch(() => {});
   };
   return { aeronDirectoryName: first.aeronDirectoryName, closed, close, [Symbol.asyncDispose]: close };
-}
-
-/**
- * Binds the ports of a member, to check that they are free and that the address belongs to this machine. Returns a
- * function that releases them. Until then, no other process can start the same member.
- * @throws AeronError UNKNOWN_HOST; PlatformError EADDRINUSE, EADDRNOTAVAIL
- */
-async function holdPorts({ host, port }: MemberAddress, member: number, platform: Platform): Promise<() => void> {
-  const local = await addressOf(host, platform);
-  const sockets: UdpSocket[] = [];
-  const release = () => {
-    for (const socket of sockets) {
-      socket.close();
-    }
-  };
-  try {
-    for (let offset = 0; offset < PORTS_OF_MEMBER; offset++) {
-      sockets.push(platform.network.openUdp({ bind: local.withPort(port + offset) }));
-    }
-    return release;
-  } catch (error) {
-    release();
-    throw explained(error as PlatformError, `member ${member}, '${host}:${port}',`, port + sockets.length);
-  }
-}
-
-function explained(error: PlatformError, member: string, port: number): Error {
-  switch (error.code) {
-    case 'EADDRINUSE':
-      return new PlatformError(
-        'EADDRINUSE',
-        error.operation,
-        `${member} needs the UDP port ${port}, which is in use: the member is already running, or another program uses the port. Stop it, ` +
-          'or give the members other ports',
-        { cause: error },
-      );
-    case 'EADDRNOTAVAIL':
-      return new PlatformError(
-        'EADDRNOTAVAIL',
-        error.operation,
-        `${member} has an address of another machine: start each member on the machine that is listed for it in the option members`,
-        { cause: error },
-      );
-    default:
-      return error;
-  }
-}
-
-async function addressOf(host: string, platform: Platform): Promise<SocketAddress> {
-  const lookUp = platform.network.lookUp(host.replace(/^\[|\]$/g, ''));
-  const wait = new Wait(platform, undefined);
-  for (;;) {
-    const addresses = lookUp.addresses();
-    if (addresses !== undefined) {
-      if (addresses[0] === undefined) {
-        throw new AeronError(
-          'UNKNOWN_HOST',
-          `option members: the host name '${host}' cannot be resolved on this machine`,
-        );
-      }
-      return addresses[0];
-    }
-    await wait.next();
-  }
 }
 
 function hasFallenBehind(error: unknown): boolean {

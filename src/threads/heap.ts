@@ -12,6 +12,10 @@ let youngLength = 48 * 1024 * 1024;
 /** The memory of a member without data, besides the heap of its service: code, other threads and term buffers. */
 const BASE_LENGTH = 96 * 1024 * 1024;
 
+/** The limit of a container rarely changes, and finding it takes five files. A member asks twenty times per second. */
+const USES_OF_LIMIT = 100;
+const known = { limit: 0, uses: 0 };
+
 /** The heap of this thread. V8 terminates the process when it is full. */
 export const heap = {
   /**
@@ -25,7 +29,7 @@ export const heap = {
     const { used_heap_size, heap_size_limit } = getHeapStatistics();
     // A snapshot needs the byte arrays once more, and a fraction of the heap.
     const needed = BASE_LENGTH + 1.25 * used_heap_size + 2 * process.memoryUsage().arrayBuffers;
-    return Math.max(used_heap_size / (heap_size_limit - youngLength), needed / (containerLimit() ?? totalmem()));
+    return Math.max(used_heap_size / (heap_size_limit - youngLength), needed / memoryLimit());
   },
   /** The size of the heap for long-lived objects, in bytes. */
   get limit(): number {
@@ -53,6 +57,13 @@ export const heap = {
     gc({ type: 'minor' });
   },
 };
+
+function memoryLimit(): number {
+  if (known.uses++ % USES_OF_LIMIT === 0) {
+    known.limit = containerLimit() ?? totalmem();
+  }
+  return known.limit;
+}
 
 /** Undefined without a limit, or if no member could run within it, which shows that it is not enforced. */
 function containerLimit(): number | undefined {

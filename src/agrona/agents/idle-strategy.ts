@@ -186,13 +186,15 @@ export class BackoffIdleStrategy implements IdleStrategy {
 export interface Quiet {
   /** The duration that replaces sleeps of 1 ms and more when only sockets and timers matter; 0 when other events do. */
   parkNs(): number;
-  /** Whether all clients run in this thread, so that spinning between two datagrams is pointless. */
+  /** Whether all clients run in this thread or wake it, so that spinning between two datagrams is pointless. */
   isAlone(): boolean;
   /**
    * The part of the last work count that was for datagrams. If it equals the whole work count, the datagrams were
    * heartbeats: anything else gives the clients work in the same duty cycle.
    */
   receivedCount(): number;
+  /** The monotonic time. With it, a thread that is alone only yields while it has work frequently. */
+  nanoTime?(): number;
 }
 
 const NEVER_QUIET: Quiet = { parkNs: () => 0, isAlone: () => false, receivedCount: () => 0 };
@@ -204,6 +206,10 @@ const NEVER_QUIET: Quiet = { parkNs: () => 0, isAlone: () => false, receivedCoun
  * this, a thousand messages count more.
  */
 const BUSY_WORK = 4096;
+
+/** Work is frequent if this many duty cycles have some within this time. The heartbeats of a small cluster stay below that. */
+const FREQUENT_CYCLES = 32;
+const FREQUENT_WITHIN_NS = 64 * MILLISECOND_NS;
 
 /**
  * A `BackoffIdleStrategy` that sleeps on the sockets of a poller. It wakes at the first datagram, so the longest sleep
@@ -223,6 +229,9 @@ export class SocketWaitIdleStrategy implements IdleStrategy {
   private workSinceSleep = 0;
   /** Whether a datagram has ended the last sleep within a millisecond. More may follow immediately. */
   private hasNews = true;
+  private isWorkFrequent = true;
+  private workingCycles = 0;
+  private countedSinceNs = 0;
 
   constructor(platform: Parking, poller: SocketPoller, options: BackoffOptions = {}, quiet: Quiet = NEVER_QUIET) {
     this.platform = platform;
@@ -234,6 +243,7 @@ export class SocketWaitIdleStrategy implements IdleStrategy {
   idle(workCount: number): void {
     if (workCount > 0 && !(this.isAtRest && workCount <= this.quiet.receivedCount())) {
       this.workSinceSleep += workCount;
+      this.countWorkingCycle();
       this.reset();
     } else if (this.quiet.isAlone()) {
       this.idleAlone();
@@ -247,12 +257,21 @@ export class SocketWaitIdleStrategy implements IdleStrategy {
     this.isAtRest = false;
   }
 
+  private countWorkingCycle(): void {
+    if (++this.workingCycles === FREQUENT_CYCLES) {
+      const nowNs = this.quiet.nanoTime?.() ?? 0;
+      this.isWorkFrequent = nowNs - this.countedSinceNs < FREQUENT_WITHIN_NS;
+      this.countedSinceNs = nowNs;
+      this.workingCycles = 0;
+    }
+  }
+
   private idleAlone(): void {
     if (this.isAtRest) {
       this.wait(Math.max(QUIET_FROM_NS, this.quiet.parkNs()));
       return;
     }
-    if (this.hasNews && this.backoff.spin()) {
+    if (this.hasNews && this.isWorkFrequent && this.backoff.spin()) {
       this.platform.park(0);
       return;
     }
