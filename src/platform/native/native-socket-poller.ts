@@ -12,6 +12,15 @@ const INITIAL_CAPACITY = 16;
 const NS_PER_MS = 1_000_000;
 const LONGEST_MS = 0x7fff_ffff;
 
+/** Lets another thread end a wait. */
+export interface Waker {
+  /** Becomes readable to end the wait; negative while there is none. */
+  readonly descriptor: number;
+  /** Returns false if the thread must not sleep. `afterSleep` follows in either case. */
+  beforeSleep(): boolean;
+  afterSleep(isReadable: boolean): void;
+}
+
 /**
  *     struct pollfd      0        4         6         8
  *                        +--------+---------+---------+
@@ -19,6 +28,7 @@ const LONGEST_MS = 0x7fff_ffff;
  *                        +--------+---------+---------+
  */
 export class NativeSocketPoller implements SocketPoller {
+  waker: Waker | undefined;
   private readonly lib: Libc = libc();
   private readonly indexes = new Map<UdpSocket, number>();
   private readonly sockets: NativeUdpSocket[] = [];
@@ -67,18 +77,36 @@ export class NativeSocketPoller implements SocketPoller {
     if (this.isClosed) {
       throw new PlatformError('EBADF', 'wait', 'cannot wait with a poller that was closed (EBADF)');
     }
+    const { waker } = this;
+    return timeoutNs > 0 && waker !== undefined && waker.descriptor >= 0
+      ? this.waitWith(waker, timeoutNs)
+      : this.waitFor(this.sockets.length, timeoutNs);
+  }
+
+  /** The descriptor of the waker follows those of the sockets. */
+  private waitWith(waker: Waker, timeoutNs: number): number {
+    const index = this.sockets.length;
+    this.ensureCapacity(index + 1);
+    this.words[index * 2] = waker.descriptor;
+    this.words[index * 2 + 1] = POLLIN;
+    const count = waker.beforeSleep() ? this.waitFor(index + 1, timeoutNs) : 1;
+    waker.afterSleep(((this.words[index * 2 + 1]! >>> 16) & POLLIN) !== 0);
+    return count;
+  }
+
+  private waitFor(descriptorCount: number, timeoutNs: number): number {
     let count: number;
     let leftNs = timeoutNs;
     do {
       const sleepNs = Math.min(leftNs, longestSleepNs());
-      count = this.poll(sleepNs);
+      count = this.poll(descriptorCount, sleepNs);
       leftNs -= sleepNs;
     } while (count === 0 && leftNs > 0 && !hasSyncEnded());
     if (count >= 0) {
       return count;
     }
     const errno = this.lib.errno[0]!;
-    for (let i = 0; i < this.sockets.length; i++) {
+    for (let i = 0; i < descriptorCount; i++) {
       this.words[i * 2 + 1] = POLLIN;
     }
     if (errno !== constants.errno.EINTR) {
@@ -101,13 +129,13 @@ export class NativeSocketPoller implements SocketPoller {
     this.indexes.clear();
   }
 
-  private poll(timeoutNs: number): number {
+  private poll(descriptorCount: number, timeoutNs: number): number {
     if (this.hasBatchCalls) {
       this.timeout.set(timeoutNs);
-      return this.lib.ppoll(this.descriptorsAddress, this.sockets.length, this.timeoutAddress, 0);
+      return this.lib.ppoll(this.descriptorsAddress, descriptorCount, this.timeoutAddress, 0);
     }
     const timeoutMs = Math.min(Math.ceil(Math.max(0, timeoutNs) / NS_PER_MS), LONGEST_MS);
-    return this.lib.poll(this.descriptorsAddress, this.sockets.length, timeoutMs);
+    return this.lib.poll(this.descriptorsAddress, descriptorCount, timeoutMs);
   }
 
   private place(socket: NativeUdpSocket, index: number): void {
