@@ -71,7 +71,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   'cluster/purge': { imports: CLUSTER },
   'cluster/consensus': {
     imports: [...CLUSTER, 'cluster/purge', 'cluster/admin'],
-    folders: 'core member services log clients replicated snapshots peers handlers actions start sides',
+    folders: 'core member services log clients extension replicated snapshots peers handlers actions start sides',
   },
   'cluster/tool': { imports: [...CLUSTER, 'cluster/purge', 'cluster/admin'] },
   threads: { imports: ['platform', 'agrona', 'platform/native', 'cluster/service'], access: 'node' },

@@ -334,6 +334,10 @@ export const ERROR_CODES = {
   EPERM: ['The system does not permit the operation.', 'Run the process as a user with the permission.'],
   EROFS: ['The file system is read-only.', 'Mount it for writing, or choose another directory.'],
   EXDEV: ['A file cannot be renamed to a place on another disk.', 'Keep the files of a component on one file system.'],
+  EXTENSION_FAILED: [
+    'A callback of the consensus module extension threw an error or returned a promise.',
+    'Fix the callback that the message names. `cause` has the original error.',
+  ],
   FALLEN_BEHIND: [
     'The leader has purged the log that this member lacks. This is the cause of its termination.',
     'Restart the member, which then copies a snapshot. `serve()` does so automatically.',

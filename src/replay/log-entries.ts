@@ -41,10 +41,9 @@ export type EntryHandler = (moment: Moment, buffer: AtomicBuffer, offset: number
 
 /** Returns the time of an entry of a log, in milliseconds since 1970; undefined if it has none. */
 function timeOfEntry(buffer: AtomicBuffer, offset: number, length: number): number | undefined {
-  if (length < HEADER_LENGTH) {
+  if (length < HEADER_LENGTH || messageHeader.wrap(buffer, offset).schemaId() !== TimerEventDecoder.SCHEMA_ID) {
     return undefined;
   }
-  messageHeader.wrap(buffer, offset);
   const message = TIMED.get(messageHeader.templateId())?.wrap(
     buffer,
     offset + HEADER_LENGTH,

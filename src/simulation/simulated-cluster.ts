@@ -5,8 +5,8 @@ import { type ClusterSettings, ingressEndpointsOf } from './member-components.ts
 import { SimulatedMember } from './simulated-member.ts';
 
 export interface SimulatedClusterOptions {
-  /** Creates the service of a member each time the member starts. */
-  readonly newService: (memberId: number) => ClusteredService;
+  /** Creates the service of a member each time the member starts. Omit it if `consensusModule` has an extension. */
+  readonly newService?: (memberId: number) => ClusteredService;
   /** Number of members; 3 by default. */
   readonly memberCount?: number;
   /**
@@ -40,13 +40,14 @@ export class SimulatedCluster {
   readonly members: readonly SimulatedMember[];
   /** Ingress endpoints for clients, which use the ingress channel 'aeron:udp'. */
   readonly ingressEndpoints: string;
-  readonly #newService: (memberId: number) => ClusteredService;
+  readonly #newService: SimulatedClusterOptions['newService'];
 
   private constructor(world: SimulatedWorld, options: SimulatedClusterOptions) {
     const { memberCount = 3, fileSyncLevel = 0, consensusModule = {}, variables = {}, onError } = options;
     const ids = Array.from({ length: memberCount }, (_, id) => id);
     const addresses = ids.map((id) => (options.useHostNames === true ? `member-${id}` : `10.0.0.${id + 1}`));
-    const settings: ClusterSettings = { addresses, fileSyncLevel, serviceCount: 1, consensusModule };
+    const serviceCount = options.newService === undefined ? 0 : 1;
+    const settings: ClusterSettings = { addresses, fileSyncLevel, serviceCount, consensusModule };
     this.ingressEndpoints = ingressEndpointsOf(addresses);
     this.#newService = options.newService;
     this.members = ids.map((id) => {
@@ -82,6 +83,6 @@ export class SimulatedCluster {
    * @throws any error of the components
    */
   start(memberId: number): void {
-    this.members[memberId]!.start([this.#newService(memberId)]);
+    this.members[memberId]!.start(this.#newService === undefined ? [] : [this.#newService(memberId)]);
   }
 }
