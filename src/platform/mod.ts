@@ -21,6 +21,7 @@ export type {
   Clock,
   Cryptography,
   Doorbell,
+  DriverBell,
   Environment,
   FileStat,
   FileSystem,
