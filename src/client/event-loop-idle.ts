@@ -17,6 +17,8 @@ export interface Patience {
  * rings, and lets deadlines be checked.
  */
 const LISTENING_SLEEP_MS = 16;
+/** The same while `isAtRest`. */
+const RESTING_SLEEP_MS = 100;
 const USUAL: Patience = { eagerTurns: 50, sleepMs: 1, longestSleepMs: LISTENING_SLEEP_MS, keepAlive: true };
 /**
  * The doorbell rings for all clients of a driver. After this many rings without progress, a client sleeps without it,
@@ -33,6 +35,8 @@ const MAX_VAIN_RINGS = 8;
  * The last poll finds changes made before the listener was registered.
  */
 export class EventLoopIdle {
+  /** Whether the owner has no close deadline, and the doorbell rings for everything else that it waits for. */
+  isAtRest = false;
   readonly #scheduler: Scheduler;
   #turns = 0;
   #vainRings = 0;
@@ -97,7 +101,7 @@ export class EventLoopIdle {
       this.#listening = bell.listen(this.#onRing);
       return this.#scheduler.soon(look);
     }
-    return this.#sleep(look, Math.max(sleepMs, LISTENING_SLEEP_MS), keepAlive);
+    return this.#sleep(look, Math.max(sleepMs, this.isAtRest ? RESTING_SLEEP_MS : LISTENING_SLEEP_MS), keepAlive);
   }
 
   #sleep(look: () => void, sleepMs: number, keepAlive: boolean): ScheduledCall {

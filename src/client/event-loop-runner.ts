@@ -56,13 +56,19 @@ export class EventLoopRunner {
     this.#driverInvoker?.invoke();
     const workCount = this.#invoker.invoke();
     this.#isRunning = false;
+    const { doorbell } = this.#conductor.commands;
+    this.#idle.isAtRest = doorbell?.driver?.isRegistered(this.#conductor.clientId) === true;
     if (workCount > 0) {
       this.#idle.reset();
+      if (this.#idle.isAtRest) {
+        // Others may have polled after the driver's ring, but before this cycle added their image or publication.
+        doorbell?.ring();
+      }
     }
     const isAwaited = this.#conductor.pending.hasWaiters;
     const hasEnded = this.#invoker.isClosed || (this.#onlyWhileAwaited && !isAwaited);
     this.#next = hasEnded
       ? undefined
-      : this.#idle.next(this.#run, this.#conductor.commands.doorbell, isAwaited ? WHILE_AWAITED : this.#whileIdle);
+      : this.#idle.next(this.#run, doorbell, isAwaited ? WHILE_AWAITED : this.#whileIdle);
   };
 }

@@ -1,11 +1,21 @@
 /// <reference lib="es2024.sharedmemory" />
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import type { Doorbell, ScheduledCall } from '../mod.ts';
+import { NativeDriverBell } from './native-driver-bell.ts';
 import { setImmediate } from './originals.ts';
 
 const SILENT = 0;
 /** The state of the word while there are listeners. */
 const AWAITED = 1;
+
+/** The memory that the threads share. */
+interface Placed {
+  readonly word: Int32Array;
+  readonly driver: SharedArrayBuffer;
+}
+
+/** The bells of the drivers that this thread has launched. */
+const ownDriverBells = new WeakMap<Placed, NativeDriverBell>();
 
 /**
  * A doorbell based on a word that the threads of a process share. Listeners set the word and wait for it to change; the
@@ -19,12 +29,14 @@ const AWAITED = 1;
  * a listener, or the listener sees the written data when it looks.
  */
 class NativeDoorbell implements Doorbell {
+  readonly driver: NativeDriverBell;
   readonly #word: Int32Array;
   readonly #listeners = new Set<() => void>();
   #isWaiting = false;
 
-  constructor(word: Int32Array) {
-    this.#word = word;
+  constructor(placed: Placed) {
+    this.#word = placed.word;
+    this.driver = ownDriverBells.get(placed) ?? new NativeDriverBell(placed.driver);
   }
 
   ring(): void {
@@ -61,19 +73,22 @@ class NativeDoorbell implements Doorbell {
  * function that rings it one last time and removes it.
  */
 export function placeDoorbell(name: string): () => void {
-  const word = new Int32Array(new SharedArrayBuffer(4));
-  setEnvironmentData(keyOf(name), word);
+  const driverBell = new NativeDriverBell();
+  const placed = { word: new Int32Array(new SharedArrayBuffer(4)), driver: driverBell.shared };
+  ownDriverBells.set(placed, driverBell);
+  setEnvironmentData(keyOf(name), placed);
   return () => {
-    if (getEnvironmentData(keyOf(name)) === word) {
+    if (getEnvironmentData(keyOf(name)) === placed) {
       setEnvironmentData(keyOf(name), undefined);
     }
-    new NativeDoorbell(word).ring();
+    driverBell.close();
+    new NativeDoorbell(placed).ring();
   };
 }
 
 export function findDoorbell(name: string): Doorbell | undefined {
-  const word = getEnvironmentData(keyOf(name));
-  return word === undefined ? undefined : new NativeDoorbell(word as Int32Array);
+  const placed = getEnvironmentData(keyOf(name));
+  return placed === undefined ? undefined : new NativeDoorbell(placed as Placed);
 }
 
 function keyOf(name: string): string {
