@@ -10,7 +10,7 @@ import {
   type OptionSources,
   resolveOptions,
 } from '../agrona/internal.ts';
-import { defaultPlatform, type Platform } from '../platform/mod.ts';
+import { type Doorbell, defaultPlatform, type Platform } from '../platform/mod.ts';
 import { CommonContext } from '../protocol/internal.ts';
 import type { HostNames } from './channel/host-names.ts';
 import { refuseSecuredDriver } from './channel/protections.ts';
@@ -25,6 +25,7 @@ import { DriverMemory } from './logs/driver-memory.ts';
 import { probeSocketBuffers } from './media/system-socket-buffers.ts';
 import { type DriverNames, openNames } from './names/open-names.ts';
 import { Receiver } from './receiver/receiver.ts';
+import { RoutineWork } from './routine-work.ts';
 import { Sender } from './sender/sender.ts';
 
 const CLIENT_INTERVAL_NS = 4 * MILLISECOND_NS;
@@ -54,6 +55,7 @@ export class DriverEngine {
   readonly #runtime: DriverRuntime;
   /** The work count of the receiver in its last duty cycle. */
   #receivedCount = 0;
+  readonly #doorbell: Doorbell | undefined;
 
   private constructor(runtime: DriverRuntime, options: DriverOptions) {
     const resolver = openNamesOrClose(runtime);
@@ -64,6 +66,8 @@ export class DriverEngine {
     this.#runtime = runtime;
     this.options = options;
     this.aeronDirectoryName = context.aeronDirectoryName;
+    this.#doorbell = context.platform.doorbell(context.aeronDirectoryName);
+    this.#doorbell?.driver?.attach(context.readableSockets.poller);
     this.#conductor = this.#newConductor(sender, receiver, requests, resolver?.names);
     const agents = new CompositeAgent([
       sender,
@@ -119,12 +123,14 @@ export class DriverEngine {
   ): IdleStrategy {
     const { platform, readableSockets } = this.#runtime.context;
     const { sharedIdleStrategy, sharedIdleStrategyInitArgs: initArgs } = this.options;
+    const quietCount = () => localClientCount + this.#conductor.countRinging(this.#doorbell?.driver);
     return createIdleStrategy(sharedIdleStrategy, platform, {
       poller: readableSockets.poller,
       quiet: {
-        parkNs: () => Math.min(this.#conductor.quietParkNs(localClientCount), nextDeadlineNs() - this.#nanoTime()),
-        isAlone: () => this.#conductor.isAlone(localClientCount),
+        parkNs: () => Math.min(this.#conductor.quietParkNs(quietCount()), nextDeadlineNs() - this.#nanoTime()),
+        isAlone: () => this.#conductor.isAlone(quietCount()),
         receivedCount: () => this.#receivedCount,
+        nanoTime: () => this.#nanoTime(),
       },
       ...(initArgs === undefined ? {} : { initArgs }),
     });
@@ -192,16 +198,22 @@ export class DriverEngine {
 
   #newAgent(agents: CompositeAgent): Agent {
     const runtime = this.#runtime;
-    const { aeronDirectoryName, platform } = runtime.context;
-    const doorbell = platform.doorbell(aeronDirectoryName);
+    const conductor = this.#conductor;
+    const doorbell = this.#doorbell;
+    const routine = new RoutineWork(runtime.context);
     return {
       roleName: agents.roleName,
       onStart: () => agents.onStart(),
       doWork: () => {
+        doorbell?.driver?.clear();
         const workCount = agents.doWork();
-        if (workCount > 0) {
+        if (workCount > 0 && doorbell !== undefined) {
+          const isRoutine = workCount === routine.take(conductor.silentCheckCount);
+          if (isRoutine && conductor.isAlone(conductor.countRinging(doorbell.driver))) {
+            return 0;
+          }
           // There is new data in images, more space for publications, or a response for clients.
-          doorbell?.ring();
+          doorbell.ring();
         }
         return workCount;
       },

@@ -35,6 +35,8 @@ type Encode<T> = (buffer: AtomicBuffer, offset: number, message: T) => number;
  * Upstream: `io.aeron.driver.ClientProxy`.
  */
 export class ClientProxy {
+  /** The number of messages so far. */
+  sentCount = 0;
   readonly #transmitter: BroadcastTransmitter;
   readonly #buffer: AtomicBuffer;
   readonly #eventLog: DriverEventLog | undefined;
@@ -128,6 +130,7 @@ export class ClientProxy {
     if (this.#eventLog !== undefined) {
       logCommand(this.#eventLog, msgTypeId, this.#buffer, 0, length);
     }
+    this.sentCount++;
     this.#transmitter.transmit(msgTypeId, this.#buffer, 0, length);
   }
 }

@@ -1,5 +1,5 @@
 import { type Agent, MILLISECOND_NS } from '../../agrona/internal.ts';
-import type { SocketAddress } from '../../platform/mod.ts';
+import type { DriverBell, SocketAddress } from '../../platform/mod.ts';
 import { ChannelParameters, type PublicationErrorFrame, SystemCounterDescriptor } from '../../protocol/internal.ts';
 import { ChannelParser } from '../channel/channel-parser.ts';
 import { LogFreer } from '../logs/log-freer.ts';
@@ -48,6 +48,8 @@ const NO_HEARTBEAT = -1;
  */
 export class DriverConductor implements Agent, ConductorRequests {
   readonly roleName = 'driver-conductor';
+  /** The number of timer checks that had nothing to tell clients. */
+  silentCheckCount = 0;
   readonly #ctx: ConductorContext;
   readonly #resources: DriverResources;
   readonly #reResolutions: ReResolutions;
@@ -129,6 +131,16 @@ export class DriverConductor implements Agent, ConductorRequests {
       publicationImages.some(({ hasGap }) => hasGap) ||
       networkPublications.some(({ isResending }) => isResending);
     return isBusy ? 0 : QUIET_PARK_NS;
+  }
+
+  /** The number of clients that wake the driver, and so need no more polling than those in its thread. */
+  countRinging(bell: DriverBell | undefined): number {
+    const { clients } = this.#resources;
+    let count = 0;
+    for (let i = 0; bell !== undefined && i < clients.length; i++) {
+      count += bell.isRegistered(clients[i]!.clientId) ? 1 : 0;
+    }
+    return count;
   }
 
   /** Whether there are clients, and all of them run in this thread. */
@@ -297,7 +309,9 @@ export class DriverConductor implements Agent, ConductorRequests {
     this.#timerCheckDeadlineNs = nowNs + this.#ctx.timerIntervalNs;
     const nowMs = this.#ctx.cachedEpochClock.epochTimeMs();
     this.#ctx.toDriverCommands.setConsumerHeartbeatTime(nowMs);
+    const { sentCount } = this.#ctx.clientProxy;
     this.#lifecycle.checkResources(nowNs, nowMs);
+    this.silentCheckCount += this.#ctx.clientProxy.sentCount === sentCount ? 1 : 0;
     this.#ctx.logFactory.checkSpace();
     this.#checkForBlockedToDriverCommands(nowNs);
     return 1;
