@@ -49,10 +49,10 @@ export class ClientConductor implements Agent, AnswersAgent {
     const { platform, aeronDirectoryName } = context;
     const countersReader = new CountersReader(connection.countersMetaData, connection.countersValues);
     const clientId = connection.toDriver.nextCorrelationId();
-    const driver = new DriverProxy(connection.toDriver, clientId);
+    const doorbell = platform.doorbell(absolutePath(platform, aeronDirectoryName));
+    const driver = new DriverProxy(connection.toDriver, clientId, doorbell?.driver);
     const handlers = new ClientHandlers(context, countersReader, () => driver.nextCorrelationId());
     const resources = new ClientResources(context, clientId, handlers);
-    const doorbell = platform.doorbell(absolutePath(platform, aeronDirectoryName));
     const shared = { context, driver, pending, resources, handlers };
     this.commands = new ClientCommands({ ...shared, countersReader, doorbell, agent: this });
     const listener = new DriverEventsHandler({

@@ -1,4 +1,5 @@
 import { AeronError, AtomicBuffer, checkInt32, type ManyToOneRingBuffer, NULL_VALUE } from '../agrona/internal.ts';
+import type { DriverBell } from '../platform/mod.ts';
 import {
   ControlProtocolEvents,
   CorrelatedMessageFlyweight,
@@ -25,8 +26,10 @@ export class DriverProxy {
   readonly clientId: number;
   readonly #toDriver: ManyToOneRingBuffer;
   readonly #scratch: AtomicBuffer;
+  readonly #bell: DriverBell | undefined;
 
-  constructor(toDriver: ManyToOneRingBuffer, clientId: number) {
+  constructor(toDriver: ManyToOneRingBuffer, clientId: number, bell?: DriverBell) {
+    this.#bell = bell;
     this.#toDriver = toDriver;
     this.clientId = clientId;
     this.#scratch = AtomicBuffer.allocate(toDriver.maxMsgLength & ~7);
@@ -127,6 +130,7 @@ export class DriverProxy {
     const message = { clientId: this.clientId, correlationId: NULL_VALUE };
     const length = CorrelatedMessageFlyweight.encode(this.#scratch, 0, message);
     this.#toDriver.write(ControlProtocolEvents.CLIENT_CLOSE, this.#scratch, 0, length);
+    this.#bell?.ring();
   }
 
   #correlated(): { clientId: number; correlationId: number } {
@@ -159,6 +163,7 @@ export class DriverProxy {
         `the command buffer of the driver has no room for ${length} bytes; check that the driver runs and is not overloaded`,
       );
     }
+    this.#bell?.ring();
     return correlationId;
   }
 }
