@@ -300,6 +300,11 @@ export interface UdpSocket {
    */
   receive(batch: ReceiveBatch): number;
   /**
+   * Lets the system put consecutive datagrams of a sender into one slot, where it supports that (UDP GRO). From now on,
+   * `receive` needs slots of 64 KiB and may return more datagrams than slots; `ReceiveBatch.offsets` locates them.
+   */
+  enableCoalescing?(): void;
+  /**
    * Restricts the socket to one peer: it only exchanges datagrams with that. Returns false when there is no route to
    * the peer; the socket is then not connected.
    */
@@ -323,6 +328,11 @@ export interface ReceiveBatch {
   readonly slots: number;
   readonly slotLength: number;
   readonly lengths: Int32Array;
+  /**
+   * The offset of each datagram, on platforms with `UdpSocket.enableCoalescing`. Coalesced datagrams may be unaligned, and
+   * receiving them may replace this array and `lengths` with longer ones.
+   */
+  readonly offsets?: Int32Array;
   /** The sender of the i-th datagram. Returns the same object for an address that was seen recently. */
   source(index: number): SocketAddress;
 }

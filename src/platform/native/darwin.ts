@@ -23,6 +23,7 @@ export const darwin: SystemInterface = {
 
   udpLevel: 17,
   udpSegment: 0,
+  udpGro: 0,
 
   socketLevel: 0xffff,
   reuseAddress: 0x4,

@@ -23,6 +23,7 @@ export const linux: SystemInterface = {
 
   udpLevel: 17,
   udpSegment: 103,
+  udpGro: 104,
 
   socketLevel: 1,
   reuseAddress: 2,

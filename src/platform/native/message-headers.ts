@@ -24,6 +24,8 @@ import { system } from './system.ts';
  *                              | 18        | level | type  | segment   |        |     as what is left
  *                              |           |       |       | length    |        |
  *                              +-----------+-------+-------+-----------+--------+
+ *
+ * A received control message has the length 20, because its segment length has 32 bits.
  */
 const HEADER_WORDS = 16;
 const NAME_LENGTH_WORD = 2;
@@ -106,6 +108,19 @@ export class MessageHeaders {
   setSegmentLength(index: number, segmentLength: number): void {
     this.words[index * HEADER_WORDS + CONTROL_LENGTH_WORD] = segmentLength === 0 ? 0 : CONTROL_LENGTH;
     this.words[this.firstControlWord + index * CONTROL_WORDS + SEGMENT_LENGTH_WORD] = segmentLength;
+  }
+
+  /** Gives the system room to report the segment length of a received message. */
+  expectSegments(index: number): void {
+    this.words[index * HEADER_WORDS + CONTROL_LENGTH_WORD] = CONTROL_LENGTH;
+  }
+
+  /** The length of the datagrams in a received message, of which the last may be shorter; 0 if it is one datagram. */
+  receivedSegmentLength(index: number): number {
+    const { words } = this;
+    const control = this.firstControlWord + index * CONTROL_WORDS;
+    const isReported = words[index * HEADER_WORDS + CONTROL_LENGTH_WORD] !== 0 && words[control + 3] === system.udpGro;
+    return isReported ? words[control + SEGMENT_LENGTH_WORD]! : 0;
   }
 
   /** Length of the message in bytes, as written by the system. */

@@ -148,8 +148,7 @@ export class NativeUdpSocket implements UdpSocket {
     for (;;) {
       const count = this.transfer.receive(this.fd, target.headers);
       if (count >= 0) {
-        target.complete(count);
-        return count;
+        return target.complete(count);
       }
       const errno = this.errno[0]!;
       if (errno === EAGAIN) {
@@ -162,6 +161,10 @@ export class NativeUdpSocket implements UdpSocket {
         throw this.failure('receive from', errno);
       }
     }
+  }
+
+  enableCoalescing(): void {
+    this.options.enableGro();
   }
 
   connect(peer: SocketAddress): boolean {

@@ -45,6 +45,14 @@ export class SocketOptions {
     }
   }
 
+  /** Has no effect on macOS and on Linux before 5.0, which keep delivering one datagram per message. */
+  enableGro(): void {
+    if (system.udpGro !== 0) {
+      this.words[0] = 1;
+      libc().setsockopt(this.fd, system.udpLevel, system.udpGro, this.memory.address, 4);
+    }
+  }
+
   /** Sets a buffer length in bytes. The system may choose a smaller one, which `bufferLength` returns. */
   setBufferLength(direction: 'receive' | 'send', length: number): void {
     const name = direction === 'receive' ? system.receiveBuffer : system.sendBuffer;

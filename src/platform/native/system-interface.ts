@@ -31,6 +31,8 @@ export interface SystemInterface {
   readonly udpLevel: number;
   /** Type of the control message that makes the system split a message into datagrams; 0 when it does not exist. */
   readonly udpSegment: number;
+  /** The option, and the type of the control message, for receiving several datagrams as one message; 0 when it does not exist. */
+  readonly udpGro: number;
 
   readonly socketLevel: number;
   readonly reuseAddress: number;
