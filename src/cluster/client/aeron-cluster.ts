@@ -192,13 +192,15 @@ export class AeronCluster {
     const wait = new Wait(context.platform, signal);
     const aeron = context.aeron ?? (await connectAeron(context, wait));
     const connect = new AsyncConnect(context, aeron, likelyLeader, egressTimeoutNs);
+    const bell = context.platform.doorbell(aeron.context.aeronDirectoryName);
     try {
       for (;;) {
+        const { state } = connect;
         const cluster = connect.poll();
         if (cluster !== undefined) {
           return cluster;
         }
-        await wait.next();
+        await wait.next(connect.state === state && bell?.driver?.isRegistered(aeron.clientId) ? bell : undefined);
       }
     } finally {
       connect.close();
@@ -628,6 +630,7 @@ export class AeronCluster {
     if (position > 0) {
       encode(this.#bufferClaim.buffer, this.#bufferClaim.offset);
       this.#bufferClaim.commit();
+      publication.doorbell?.driver?.ring();
     } else if (position === MAX_POSITION_EXCEEDED) {
       throw new ClusterError(
         'MAX_POSITION_EXCEEDED',

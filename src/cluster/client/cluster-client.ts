@@ -8,7 +8,7 @@ import {
   SendQueue,
   Wait,
 } from '../../client/internal.ts';
-import { defaultPlatform, type Platform, type ScheduledCall } from '../../platform/mod.ts';
+import { type DriverBell, defaultPlatform, type Platform, type ScheduledCall } from '../../platform/mod.ts';
 import { AdminResponseCode, EventCode } from '../codecs/mod.ts';
 import { ClusterError, isResponseEgress } from '../protocol/mod.ts';
 import { AeronCluster, type ConnectHints, FRAGMENT_LIMIT, SessionState } from './aeron-cluster.ts';
@@ -86,6 +86,8 @@ export class ClusterClient {
   /** The leader whose loss has not been reported yet. */
   #leaderMemberId: number | undefined;
   readonly #idle: EventLoopIdle;
+  /** Set if the driver relies on this client to wake it. */
+  readonly #driverBell: DriverBell | undefined;
   #next: ScheduledCall | undefined;
   readonly #sendQueue: SendQueue;
   readonly #claim = new BufferClaim();
@@ -96,6 +98,8 @@ export class ClusterClient {
     this.#platform = session.context.platform;
     this.#idle = new EventLoopIdle(this.#platform.scheduler);
     this.#sendQueue = new SendQueue(this.#platform, session.ingressPublication?.doorbell);
+    const driverBell = session.ingressPublication?.doorbell?.driver;
+    this.#driverBell = driverBell?.isRegistered(session.aeron.clientId) ? driverBell : undefined;
     this.#inbox = inbox;
     this.#keepAliveIntervalNs = keepAliveIntervalNs;
     this.#lastSentNs = this.#nowNs;
@@ -330,6 +334,11 @@ export class ClusterClient {
     if (workCount > 0) {
       this.#idle.reset();
     }
+    if (workCount > 1) {
+      // There was a backlog, so the leader may be waiting for a status message.
+      this.#driverBell?.ring();
+    }
+    this.#idle.isAtRest = this.#driverBell !== undefined && this.#isSteady && !this.session.isPaused;
     this.#next = this.#idle.next(this.#run, this.session.egressSubscription.doorbell);
   };
 
@@ -423,6 +432,7 @@ export class ClusterClient {
     if (position === Publication.ADMIN_ACTION) {
       position = this.#offer(bytes);
     }
+    this.#driverBell?.ring();
     if (position >= 0) {
       this.#lastSentNs = this.#nowNs;
       this.#sentCount++;

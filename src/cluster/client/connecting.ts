@@ -303,6 +303,7 @@ export class Connecting {
   #sendMessage(): void {
     const position = this.#ingress!.publication!.offer(this.#buffer, 0, this.#messageLength);
     if (position > 0) {
+      this.#ingress!.publication!.doorbell?.driver?.ring();
       this.#state = S.POLL_RESPONSE;
       this.#requestedNs = this.#nowNs;
     } else if (position === Publication.NOT_CONNECTED) {
