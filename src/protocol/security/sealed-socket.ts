@@ -155,7 +155,7 @@ export class SealedSocket {
 
   #onPacket(batch: ReceiveBatch, slot: number): number {
     const buffer = this.#received;
-    const offset = slot * batch.slotLength;
+    const offset = batch.offsets?.[slot] ?? slot * batch.slotLength;
     const length = batch.lengths[slot]!;
     const source = batch.source(slot);
     if (!isSealed(buffer, offset, length)) {
