@@ -8,9 +8,15 @@ import { cryptography } from '../security/keys.ts';
 /** Simulated machines with the addresses 10.0.0.1, 10.0.0.2 and so on, each with a driver and a client. */
 export class DriverSite {
   readonly world: SimulatedWorld;
+  readonly warnings: string[] = [];
 
   constructor(loss = 0) {
-    this.world = new SimulatedWorld({ seed: 1, cryptography, links: { latencyNs: 200_000, loss }, onPrint: () => {} });
+    this.world = new SimulatedWorld({
+      seed: 1,
+      cryptography,
+      links: { latencyNs: 200_000, loss },
+      onTrace: ({ kind, detail }) => kind === 'warn' && this.warnings.push(detail),
+    });
   }
 
   host() {

@@ -91,8 +91,8 @@ describe('Name resolution between drivers', () => {
     send([entry('b', '10.0.0.1'), entry('b', '10.0.0.9', { ageInMs: 500 })]);
     send(['10.0.0.1', 'localhost', 'a'].map((name) => entry(name, '10.0.0.9', { flags: Entry.SELF_FLAG })));
     assert.deepEqual(
-      ['b:9001', '10.0.0.1:9002', 'localhost:9003', 'a:9004'].map(
-        (at) => a.subscribe(`endpoint=${at}`).resolvedEndpoint(),
+      ['b:9001', '10.0.0.1:9002', 'localhost:9003', 'a:9004'].map((at) =>
+        a.subscribe(`endpoint=${at}`).resolvedEndpoint(),
       ),
       ['10.0.0.1:9001', '10.0.0.1:9002', '127.0.0.1:9003', '0.0.0.0:9004'],
     );
@@ -177,12 +177,21 @@ describe('Name resolution between drivers', () => {
     assert.match(a.errors(), /dropped plain text from 10.0.0.4:8050/);
   });
 
+  it('stays off with a warning if the name or the interface is missing', () => {
+    for (const options of [{ resolverName: undefined }, { resolverInterface: undefined }]) {
+      const site = new DriverSite();
+      const node = site.launch(named('a', options));
+      assert.match(site.warnings.join(), /is off: set both resolverName and resolverInterface/);
+      assert.throws(() => node.publish('endpoint=a:9000'), /unknown host 'a'/);
+    }
+  });
+
   it('names an invalid option, and leaves the directory and the port free', () => {
     const site = new DriverSite();
     const host = site.host();
     host.process('other').platform.network.openUdp({ bind: SocketAddress.of('0.0.0.0', 8051) });
     for (const [options, message] of [
-      [{ resolverName: undefined }, /resolverName .*1 to 512 printable ASCII/],
+      [{ resolverName: 'zürich' }, /resolverName .*1 to 512 printable ASCII/],
       [{ resolverInterface: '0.0.0.0:8051' }, /resolverInterface .*in use/],
       [{ resolverInterface: 'nowhere:8050' }, /resolverInterface .*unknown host 'nowhere'/],
       [{ resolverBootstrapNeighbor: 'h1' }, /resolverBootstrapNeighbor .*port is required/],

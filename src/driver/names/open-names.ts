@@ -19,17 +19,20 @@ export interface DriverNames {
 
 /** Returns undefined if the options leave all names to the system. @throws AeronError CONFIGURATION, MODULE_FAILED */
 export function openNames(context: DriverContext): DriverNames | undefined {
-  if (context.resolverInterface === undefined && context.resolverBootstrapNeighbor !== undefined) {
+  const { resolverName, resolverInterface, resolverBootstrapNeighbor } = context;
+  const hasGossip = Boolean(resolverName && resolverInterface);
+  if (!hasGossip && (resolverInterface || resolverBootstrapNeighbor)) {
+    // Not an error, because earlier releases ignored these properties.
     context.platform.environment.warn(
-      "resolverBootstrapNeighbor has no effect without resolverInterface, such as '0.0.0.0:0'",
+      'name resolution between drivers is off: set both resolverName and resolverInterface',
     );
   }
-  if (context.resolverInterface === undefined && context.customNameResolver === undefined) {
+  if (!hasGossip && context.customNameResolver === undefined) {
     return undefined;
   }
   const local = new LocalNames(context);
   try {
-    const gossip = context.resolverInterface === undefined ? undefined : openGossip(context, local);
+    const gossip = hasGossip ? openGossip(context, local) : undefined;
     const onClose = () => {
       gossip?.close();
       local.close();
