@@ -47,6 +47,7 @@ export class DataTransportPoller {
   ): void {
     const socket = transport.receiveSocket;
     if (socket !== undefined) {
+      socket.enableCoalescing?.();
       this.readableSockets.add(socket);
       this.transports.push({ channelEndpoint, transport, socket, transportIndex });
     }
@@ -115,7 +116,7 @@ export class DataTransportPoller {
           this.dispatch(entry, i);
         }
       }
-    } while (count === this.batch.slots && sum < references.imageCount);
+    } while (count >= this.batch.slots && sum < references.imageCount);
     return bytesReceived;
   }
 
@@ -128,15 +129,15 @@ export class DataTransportPoller {
     }
   }
 
-  private dispatch(entry: ChannelAndTransport, slot: number): void {
+  private dispatch(entry: ChannelAndTransport, index: number): void {
     const batch = this.batch;
     try {
-      entry.channelEndpoint.framePeer = entry.transport.sealedSocket?.peers[slot];
+      entry.channelEndpoint.framePeer = entry.transport.sealedSocket?.peers[index];
       entry.channelEndpoint.onFrame(
         this.buffer,
-        slot * BATCH_SLOT_LENGTH,
-        batch.lengths[slot]!,
-        batch.source(slot),
+        batch.offsets?.[index] ?? index * BATCH_SLOT_LENGTH,
+        batch.lengths[index]!,
+        batch.source(index),
         entry.transportIndex,
       );
     } catch (error) {

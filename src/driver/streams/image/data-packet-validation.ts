@@ -11,7 +11,7 @@ const FRAME_ALIGNMENT_MASK = FrameDescriptor.FRAME_ALIGNMENT - 1;
  * a multiple of 32, and must lie within the term. Together they must fill the datagram exactly. Only the header of a
  * padding frame at the end is sent.
  *
- * The datagram starts at a multiple of 8 of the buffer and has at least one header.
+ * The datagram has at least one header.
  *
  * Upstream: `PublicationImage.validatePacket`, which also accepts frames shorter than their header.
  *
