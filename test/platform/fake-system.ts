@@ -24,6 +24,7 @@ const OPTIONS: Record<SystemName, Record<number, Record<number, string>>> = {
   Linux: {
     1: { 2: 'SO_REUSEADDR', 7: 'SO_SNDBUF', 8: 'SO_RCVBUF' },
     0: {
+      1: 'IP_TOS',
       14: 'IP_MTU',
       32: 'IP_MULTICAST_IF',
       33: 'IP_MULTICAST_TTL',
@@ -41,11 +42,13 @@ const OPTIONS: Record<SystemName, Record<number, Record<number, string>>> = {
       24: 'IPV6_MTU',
       26: 'IPV6_V6ONLY',
       29: 'IPV6_MULTICAST_ALL',
+      67: 'IPV6_TCLASS',
     },
   },
   macOS: {
     65535: { 4: 'SO_REUSEADDR', 512: 'SO_REUSEPORT', 4097: 'SO_SNDBUF', 4098: 'SO_RCVBUF' },
     0: {
+      3: 'IP_TOS',
       9: 'IP_MULTICAST_IF',
       10: 'IP_MULTICAST_TTL',
       11: 'IP_MULTICAST_LOOP',
@@ -59,6 +62,7 @@ const OPTIONS: Record<SystemName, Record<number, Record<number, string>>> = {
       12: 'IPV6_JOIN_GROUP',
       13: 'IPV6_LEAVE_GROUP',
       27: 'IPV6_V6ONLY',
+      36: 'IPV6_TCLASS',
     },
   },
 };

@@ -90,6 +90,14 @@ for (const name of SYSTEMS) {
       }
     });
 
+    it('sets the type of service for IPv4, and the traffic class for IPv6', (test) => {
+      const { kernel, open } = machine(test, name);
+      open({ typeOfService: 184 }).close();
+      assert.deepEqual(kernel.options.IP_TOS, int(184));
+      open({ bind: HERE_6, typeOfService: 40 }).close();
+      assert.deepEqual(kernel.options.IPV6_TCLASS, int(40));
+    });
+
     for (const multicastLoopback of [true, false]) {
       it(`sets all options for a group of IPv4, ${multicastLoopback ? 'with' : 'without'} loopback`, (test) => {
         const { kernel, open } = machine(test, name);
