@@ -1,16 +1,11 @@
 import { parseSlotKey, type SlotKey } from '../../encoding/mod.ts';
 import { UNKNOWN_OUTCOME } from './outcome-encoding.ts';
+import { PackedKeys, type StoredCall } from './packed-keys.ts';
 
 /** A command that was called with an idempotency key. */
-export interface KeyedCall {
+export interface KeyedCall extends StoredCall {
   /** The key, after the principal of the client: see `scopedKey`. */
   readonly key: string;
-  /** The hash of the command's name and input. */
-  readonly callHash: number;
-  /** The cluster time of the call, in milliseconds. */
-  readonly timeMs: number;
-  /** The encoded result or rejection. */
-  outcome: Uint8Array;
 }
 
 export interface KeyLimits {
@@ -29,6 +24,8 @@ const MAX_FORGOTTEN = 1000;
  * `slot-key.ts`.
  */
 export class IdempotencyKeys implements Iterable<KeyedCall> {
+  /** The explicit keys since log format 5. Only the other keys are objects, and are iterated. */
+  packed = new PackedKeys();
   readonly #limits: KeyLimits;
   readonly #byKey = new Map<string, KeyedCall>();
   /** The call that was added last for each slot. */
@@ -44,20 +41,20 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
   }
 
   get size(): number {
-    return this.#byKey.size;
+    return this.#byKey.size + this.packed.size;
   }
 
   /** The approximate memory of all keys and their outcomes, in bytes. */
   get length(): number {
-    return this.#length;
+    return this.#length + this.packed.length;
   }
 
   get isFull(): boolean {
-    return this.#length >= this.#limits.maxKeysLength;
+    return this.length >= this.#limits.maxKeysLength;
   }
 
-  get(key: string): KeyedCall | undefined {
-    return this.#byKey.get(key);
+  get(key: string): StoredCall | undefined {
+    return this.#byKey.get(key) ?? this.packed.get(key);
   }
 
   add(call: KeyedCall): void {
@@ -85,6 +82,7 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
 
   /** Forgets keys that are older than the timeout. */
   expire(nowMs: number, maxCount = MAX_FORGOTTEN): void {
+    this.packed.expire(nowMs - this.#limits.keyTimeoutMs, maxCount);
     for (let count = 0; count < maxCount; count++) {
       const oldest = this.#oldest();
       if (oldest === undefined || oldest.timeMs + this.#limits.keyTimeoutMs > nowMs) {
@@ -93,7 +91,7 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
       this.#queue[this.#forgotten++] = undefined;
       this.#remove(oldest);
     }
-    if (this.#queue.length > 2 * this.size) {
+    if (this.#queue.length > 2 * this.#byKey.size) {
       this.#queue = [...this.#byKey.keys()];
       this.#forgotten = 0;
     }
@@ -102,6 +100,7 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
   /** Deletes the outcomes of calls up to `limitMs`. Their keys stay until the timeout, so no command is applied twice. */
   expireOutcomes(limitMs: number, nowMs: number): void {
     this.expire(nowMs, Number.POSITIVE_INFINITY);
+    this.packed.eraseOutcomes(limitMs);
     for (const call of this.#byKey.values()) {
       if (call.timeMs <= limitMs) {
         this.#length += UNKNOWN_OUTCOME.length - call.outcome.length;
