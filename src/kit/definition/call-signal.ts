@@ -1,0 +1,25 @@
+import type { CallOptions } from './service-client.ts';
+
+/** The part of an `AbortSignal` that a call needs. */
+export interface CallSignal {
+  readonly aborted: boolean;
+  readonly reason: unknown;
+  throwIfAborted(): void;
+  addEventListener(type: 'abort', listener: () => void, options?: { once: true }): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+}
+
+export type LightCallOptions = Omit<CallOptions, 'signal'> & { readonly signal?: CallSignal };
+type LightMethod = (input: unknown, options?: LightCallOptions) => Promise<unknown>;
+
+const lightMethods = new WeakSet<object>();
+
+/** Marks a method of a client as accepting any `CallSignal`. A program's wrapper around it still gets an `AbortSignal`. */
+export function lightMethod(method: LightMethod): LightMethod {
+  lightMethods.add(method);
+  return method;
+}
+
+export function isLightMethod(method: object): method is LightMethod {
+  return lightMethods.has(method);
+}
