@@ -7,6 +7,7 @@ import type { Client } from './clients.ts';
 import { initialStateOf } from './handlers.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
 import type { OutboxSnapshot } from './outbox.ts';
+import { PackedKeys, type PackedKeysSnapshot } from './packed-keys.ts';
 import type { ReleaseTable } from './releases.ts';
 import { ServiceCore } from './service-core.ts';
 import type { Timer } from './timers.ts';
@@ -30,6 +31,7 @@ interface Snapshot {
   readonly clients: ReadonlyArray<Omit<Client, 'outcomes'> & { readonly outcomes: ReadonlyMap<number, Uint8Array> }>;
   /** Set only if the service remembers idempotency keys, oldest first. */
   readonly keys?: ReadonlyArray<readonly [key: string, callHash: number, timeMs: number, outcome: Uint8Array]>;
+  readonly packedKeys?: PackedKeysSnapshot;
   readonly timers: readonly Timer[];
   readonly lastTimerId: number;
   readonly outbox?: OutboxSnapshot;
@@ -57,9 +59,10 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
     state: core.state.raw,
     initialFields: fieldsOf(core.service.state()),
     clients: [...core.clients].map((client) => ({ ...client, outcomes: new Map(client.outcomes) })),
-    ...(core.keys.size > 0 && {
+    ...(core.keys.size > core.keys.packed.size && {
       keys: Array.from(core.keys, ({ key, callHash, timeMs, outcome }) => [key, callHash, timeMs, outcome] as const),
     }),
+    ...(core.keys.packed.size > 0 && { packedKeys: core.keys.packed.snapshot() }),
     timers: [...core.timers],
     lastTimerId: core.lastTimerId,
     ...(outbox && { outbox }),
@@ -135,7 +138,7 @@ export function migratedCore(
 /** Gives a new version of a service everything but the state of the old one: its clients, timers, topics and so on. */
 export function continueIn(next: ServiceCore, old: ServiceCore): ServiceCore {
   next.state.format = old.format;
-  return filled(next, snapshotOfCore(old));
+  return filled(next, { ...snapshotOfCore(old), packedKeys: old.keys.packed.copy().snapshot() });
 }
 
 function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
@@ -145,6 +148,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   for (const [key, callHash, timeMs, outcome] of snapshot.keys ?? []) {
     core.keys.add({ key, callHash, timeMs, outcome });
   }
+  core.keys.packed = new PackedKeys(snapshot.packedKeys);
   for (const timer of snapshot.timers) {
     core.timers.add(timer);
   }
