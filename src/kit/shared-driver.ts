@@ -157,6 +157,8 @@ export class SharedDriver {
         errorHandler: () => {},
         subscriberErrorHandler: rethrowingErrorHandler,
       });
+      // This client only publishes through `ClusterClient`, which rings.
+      platform.doorbell(aeron.context.aeronDirectoryName)?.driver?.register(aeron.clientId);
       if (this.#users === 0) {
         aeron.close();
       }

@@ -88,8 +88,10 @@ async function restart(processes: Processes): Promise<Figures> {
   for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
     // Lets the slowest member catch up.
     await sleep(1000);
+    const stopMs = performance.now();
     await processes.stop(signal);
     const startMs = performance.now();
+    figures[`exit after ${signal}, ms`] = startMs - stopMs;
     processes.start();
     assert.equal((await processes.add(0)).rows, ROWS);
     figures[`restart after ${signal}, ms`] = performance.now() - startMs;
