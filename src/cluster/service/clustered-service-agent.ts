@@ -142,7 +142,7 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
       return this.lastSlowTickNs;
     }
     const laterNs = this.laterSnapshot?.nextDeadlineNs ?? Number.POSITIVE_INFINITY;
-    return this.service.doBackgroundWork === undefined
+    return this.service.doBackgroundWork === undefined || this.cluster.isAtRest?.() === true
       ? laterNs
       : Math.min(laterNs, this.backgroundWorkNs + BACKGROUND_WORK_INTERVAL_NS);
   }

@@ -5,10 +5,7 @@ import type { Checks } from './divergence/checks.ts';
 import { snapshotPositions } from './divergence/evidence.ts';
 import type { HostParts } from './parts.ts';
 import type { Snapshots } from './snapshots.ts';
-
-/** One word with a `StopPhase`, shared by the service and the thread that stops its member. */
-export type StopSignal = Int32Array;
-export const StopPhase = { RUNNING: 0, REQUESTED: 1, SNAPSHOT_BEGUN: 2, READY: 3 } as const;
+import { StopPhase, type StopSignal } from './stop-signal.ts';
 
 /** Clients do not notice when a leader encodes a state of this length itself. */
 const SMALL_STATE_LENGTH = MIB;

@@ -7,6 +7,7 @@ import {
   ClusterRole,
   type NewLeadershipTerm,
   nameHandlers,
+  restWhen,
 } from '../../cluster/service/mod.ts';
 import { guarded, unguarded } from '../../platform/guard/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
@@ -15,7 +16,7 @@ import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './clu
 import { type AnswerTo, type CopyRequest, PROOF, TRY_MIGRATION, TRY_RELEASE, WHOLE_STATE } from './copied-state.ts';
 import { Checks, type VerificationOptions } from './divergence/checks.ts';
 import { KnownMembers } from './divergence/known-members.ts';
-import { GracefulStop, type StopSignal } from './graceful-stop.ts';
+import { GracefulStop } from './graceful-stop.ts';
 import { MAX_BATCH_LENGTH } from './leader/egress.ts';
 import { Expiry } from './leader/expiry.ts';
 import { Leader } from './leader/leader.ts';
@@ -31,6 +32,7 @@ import { guardedPage } from './machine/topic-access.ts';
 import { readMemberCount, writeMemberCount } from './member-count.ts';
 import { checkedState, Snapshots } from './snapshots.ts';
 import { Statistics } from './statistics/statistics.ts';
+import type { StopSignal } from './stop-signal.ts';
 import { ReleaseCode } from './upgrade/release-code.ts';
 import type { ReleaseSource } from './upgrade/release-source.ts';
 import { Upgrade } from './upgrade/upgrade.ts';
@@ -128,6 +130,9 @@ export class KitService implements ClusteredService {
 
   onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
     this.#assemble(cluster);
+    if (this.#options.isReporting) {
+      restWhen(cluster, () => this.#leader.isAtRest && this.#checks.watch?.isAtRest !== false);
+    }
     if (snapshotImage === undefined) {
       this.upgrade.startEmpty();
       return;

@@ -23,7 +23,6 @@ export {
   WHOLE_STATE,
 } from './copied-state.ts';
 export { copyDiffers } from './divergence/verifier.ts';
-export { StopPhase, type StopSignal } from './graceful-stop.ts';
 export { type HostOptions, KitService } from './kit-service.ts';
 export { identityIn } from './leader/identity.ts';
 export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './leader/slow-queries.ts';
@@ -58,7 +57,8 @@ export type { PageQuestion, TopicPage } from './machine/topics.ts';
 export { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
 export { type Outline, outlineOf } from './outline.ts';
 export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.ts';
-export { handlersOf } from './statistics/statistics.ts';
+export { handlersOf } from './statistics/handlers-of.ts';
+export { StopPhase, type StopSignal } from './stop-signal.ts';
 export { hashOfDefinition } from './upgrade/definition-hash.ts';
 export { appVersionOf } from './upgrade/version-in-log.ts';
 export { VersionSwitch } from './upgrade/version-switch.ts';

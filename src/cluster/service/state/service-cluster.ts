@@ -33,6 +33,8 @@ export class ServiceCluster implements Cluster {
   readonly handlerTimes: HandlerTimes | undefined;
   /** See `continueDuringSnapshots`. */
   copyState: (() => CopiedState | undefined) | undefined;
+  /** See `restWhen`. */
+  isAtRest: (() => boolean) | undefined;
   private readonly consensusModuleProxy: ConsensusModuleProxy;
   private currentTime = 0n;
   private activeCallback: LifecycleCallback | undefined;

@@ -79,6 +79,11 @@ export class MemberWatch {
     offerDigest(this.#cluster, own);
   }
 
+  /** Whether nobody waits for this member to connect or to send. */
+  get isAtRest(): boolean {
+    return this.#judgesNs !== Infinity && !this.#comparison.hasNews && !this.#isStopping && !this.#hasNextVersion;
+  }
+
   get divergence(): string | undefined {
     return this.#comparison.divergence;
   }

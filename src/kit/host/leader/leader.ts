@@ -86,6 +86,11 @@ export class Leader {
     return this.#pollWatches(nowNs) + (this.slowQueries?.poll(nowNs, this.#p.cluster.logPosition) ?? 0);
   }
 
+  /** Whether no client waits for the next `poll`. */
+  get isAtRest(): boolean {
+    return this.watches.isAtRest && this.slowQueries?.isAtRest !== false;
+  }
+
   onTerm(): void {
     this.messages.onTerm();
     // Clients send their subscriptions to the new leader.

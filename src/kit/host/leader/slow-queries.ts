@@ -178,6 +178,10 @@ export class SlowQueries {
     return false;
   }
 
+  get isAtRest(): boolean {
+    return this.#copy === undefined;
+  }
+
   /** Sends available answers. Call this in every duty cycle. Returns the number of answers sent. */
   poll(nowNs: number, logPosition: number): number {
     const copy = this.#copy;

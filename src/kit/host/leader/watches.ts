@@ -223,6 +223,10 @@ export class Watches {
     return (this.#stale.size > 0 ? this.#collect() : 0) + (this.#due.size > 0 ? this.#notify(nowNs) : 0);
   }
 
+  get isAtRest(): boolean {
+    return this.#stale.size === 0 && this.#due.size === 0;
+  }
+
   #collect(): number {
     const deadlineNs = this.#nowNs() + POLL_NS;
     for (const { watches } of this.#stale) {
