@@ -11,6 +11,7 @@ import { sampledLength } from '../machine/sampled-length.ts';
 import type { CallObserver, ServiceCore } from '../machine/service-core.ts';
 import { ClientStatistics } from './client-statistics.ts';
 import { HandlerStatistics } from './handler-statistics.ts';
+import { handlersOf } from './handlers-of.ts';
 import { Tally } from './tally.ts';
 
 const MAX_TOPICS = 100;
@@ -157,11 +158,4 @@ export class Statistics implements CallObserver {
       errorHandler(error as AeronError);
     }
   }
-}
-
-/** Lists the handlers of one version, with the titles that a `CallObserver` receives. */
-export function handlersOf({ commands, queries, timers, outcomes }: AnyService) {
-  return Object.entries({ command: commands, query: queries, timer: timers, outcome: outcomes }).flatMap(
-    ([kind, handlers]) => Object.keys(handlers).map((name) => ({ title: `${kind} '${name}'`, kind, name })),
-  );
 }
