@@ -1,4 +1,4 @@
-import { type CallOptions, type ClientMembers, WATCH, type WatchOptions } from '../definition/mod.ts';
+import { type ClientMembers, lightMethod, WATCH, type WatchOptions } from '../definition/mod.ts';
 import type { ServiceCaller } from './service-caller.ts';
 
 /**
@@ -33,7 +33,7 @@ export function clientObject(caller: ServiceCaller, close: () => Promise<void>, 
     closed,
     [Symbol.asyncDispose]: close,
   };
-  const methodOf = (name: string) => (input: unknown, options?: CallOptions) => caller.call(name, input, options);
+  const methodOf = (name: string) => lightMethod((input, options) => caller.call(name, input, options));
   const watch = (name: string, input: unknown, options?: WatchOptions) => caller.watch(name, input, options);
   const methods = Object.fromEntries(caller.names.map((name) => [name, methodOf(name)]));
   const client = new Proxy<Record<string | symbol, unknown>>(

@@ -4,8 +4,10 @@ import type { Platform, ScheduledCall } from '../../platform/mod.ts';
 import {
   CallError,
   type CallOptions,
+  type CallSignal,
   type ClientEvents,
   type FollowOptions,
+  type LightCallOptions,
   Rejection,
   type WatchOptions,
 } from '../definition/mod.ts';
@@ -148,7 +150,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
    * Calls a command or a query.
    * @throws Rejection; CallError
    */
-  call(name: string, input: unknown, options?: CallOptions): Promise<unknown> {
+  call(name: string, input: unknown, options?: LightCallOptions): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const signal = options?.signal;
       if (this.#isClosed) {
@@ -313,8 +315,9 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     return bytes;
   }
 
-  /** Returns a call that is rejected when the signal is aborted. If it has been sent, the service still has to answer it. */
-  #cancellable({ resolve, reject, ...sent }: Call, signal: AbortSignal): Call {
+  /** Makes a call reject when the signal is aborted. If it has been sent, the service still has to answer it. */
+  #cancellable(call: Call, signal: CallSignal): Call {
+    const { resolve, reject } = call;
     const abort = () => reject(cancelled(!this.#calls.remove(call), signal));
     const settled =
       <T>(settle: (value: T) => void) =>
@@ -322,7 +325,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
         signal.removeEventListener('abort', abort);
         settle(value);
       };
-    const call = { ...sent, resolve: settled(resolve), reject: settled(reject) };
+    Object.assign(call, { resolve: settled(resolve), reject: settled(reject) });
     signal.addEventListener('abort', abort, { once: true });
     return call;
   }
@@ -550,7 +553,7 @@ function closedError(wasSent: boolean, cause?: unknown): CallError {
   });
 }
 
-function cancelled(wasSent: boolean, { reason }: AbortSignal): CallError {
+function cancelled(wasSent: boolean, { reason }: CallSignal): CallError {
   return wasSent
     ? new CallError('CANCELLED', 'the signal of the call was aborted after it was sent: it may still be applied', {
         outcome: 'unknown',
