@@ -99,16 +99,11 @@ describe('Acknowledged calls outlast a change of code', () => {
     const { dir, members, module } = shop;
     const startStandby = async (name: string, port: number) => {
       const address = `localhost:${ownPorts() + port}`;
-      const started = place.node('dist/aeron.js', [
-        'standby',
-        members[0]!,
-        '--dir',
-        join(dir, name),
-        '--service',
-        module,
-        '--address',
-        address,
-      ]);
+      const started = place.node(
+        'dist/aeron.js',
+        ['standby', members[0]!, '--dir', join(dir, name), '--service', module, '--address', address],
+        { AERON_DIR: place.directory() },
+      );
       await started.line(/follows/, PATIENCE_MS);
       return started;
     };
