@@ -1,4 +1,4 @@
-export { ControlledEgressAdapter, EgressAdapter, IngressSessionDecorator } from './client/mod.ts';
+export { ControlledEgressAdapter, EgressAdapter } from './client/mod.ts';
 export {
   ConsensusModule,
   /** @deprecated Only for other parts of this package. */

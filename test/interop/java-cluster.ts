@@ -100,7 +100,12 @@ export class JavaMember {
 
   /** Gives it another list of members for its next start. */
   list(clusterMembers: string): void {
-    this.#properties = { ...this.#properties, 'aeron.cluster.members': clusterMembers };
+    this.configure({ 'aeron.cluster.members': clusterMembers });
+  }
+
+  /** Sets properties for its next start. */
+  configure(properties: Options): void {
+    this.#properties = { ...this.#properties, ...properties };
   }
 
   start(): Child {

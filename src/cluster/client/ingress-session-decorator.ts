@@ -3,14 +3,10 @@ import type { Publication } from '../../client/internal.ts';
 import { SESSION_HEADER_LENGTH, SessionHeader } from '../protocol/mod.ts';
 
 /**
- * Puts the session header in front of messages, for programs that manage a session themselves, without an
- * `AeronCluster`. Send all messages of a session through the publication that opened it. After a change of leader, use
- * the one that was the first to send for the session: members of this implementation ignore messages from any other
- * one.
+ * Puts the session header in front of messages, for a session's second publication. That must use the same media driver
+ * and channel as the first: members of this implementation ignore messages from any other source.
  *
  * Upstream: `io.aeron.cluster.client.IngressSessionDecorator`.
- *
- * @deprecated Write `cluster.offer(buffer, offset, length)` of an `AeronCluster`, which puts the header in front.
  */
 export class IngressSessionDecorator {
   /** Length of the header in bytes. */

@@ -101,6 +101,7 @@ export function createContext(given: ConsensusModuleOptions, givenSources?: Opti
       `retentionSeconds=${options.retentionSeconds} needs purgeLog; enable that, or remove the retention`,
     );
   }
+  checkExtension(options);
   const members = parseClusterMembers(required(options, 'clusterMembers'));
   const ownClock = clusterClockOf(options, platform);
   const agreedClock = options.agreedClusterTime
@@ -145,6 +146,27 @@ export function createContext(given: ConsensusModuleOptions, givenSources?: Opti
     joinTimeoutNs: Math.max(leaderHeartbeatTimeoutNs, LEAST_JOIN_TIMEOUT_NS),
     isLogMdc: logUri.isUdp && logUri.get('endpoint') === undefined,
   };
+}
+
+function checkExtension({ consensusModuleExtension, extensionModule, serviceCount }: ResolvedOptions): void {
+  if (consensusModuleExtension === undefined && extensionModule) {
+    throw new ClusterError(
+      'CONFIGURATION',
+      `option extensionModule = '${extensionModule}' is only loaded by 'aeron-ts/launch'; give an engine its consensusModuleExtension`,
+    );
+  }
+  if (consensusModuleExtension === undefined && serviceCount === 0) {
+    throw new ClusterError(
+      'CONFIGURATION',
+      'serviceCount=0 needs a consensusModuleExtension or an extensionModule; set one, or run a service',
+    );
+  }
+  if (consensusModuleExtension !== undefined && serviceCount !== 0) {
+    throw new ClusterError(
+      'CONFIGURATION',
+      `serviceCount=${serviceCount} must be 0 with a consensusModuleExtension, which replaces the services`,
+    );
+  }
 }
 
 function clusterClockOf({ clusterClock }: ResolvedOptions, { clock }: Platform): ClusterClock {

@@ -15,6 +15,7 @@ import {
 } from '../../archive/client/mod.ts';
 import { ClusterEvent, ConsensusModuleState } from '../protocol/mod.ts';
 import type { Tick } from './core/events.ts';
+import type { ExtensionHost } from './extension/extension-host.ts';
 import type { ControlToggles } from './handlers/control-toggles.ts';
 import type { RecordingCopier } from './log/recording-copier.ts';
 import type { DiskRoom } from './member/disk-room.ts';
@@ -36,6 +37,7 @@ const EAGER_TICK_INTERVAL_NS = MILLISECOND_NS;
 const EAGER_FOR_NS = SECOND_NS;
 export interface MemberRoundsParts extends MemberBase {
   readonly core: MemberCore;
+  readonly extension?: ExtensionHost | undefined;
   readonly liveness: Liveness;
   readonly disk: DiskRoom;
   readonly purger: Purger;
@@ -97,6 +99,7 @@ export class MemberRounds {
       }
       workCount += this.#procedureWork();
       this.#tickCore();
+      workCount += this.#p.extension?.work(nowNs) ?? 0;
     } catch (error) {
       this.#onError(error);
     }
@@ -125,7 +128,7 @@ export class MemberRounds {
     const nextTimerNs = core.isLeader
       ? nowNs + logSide.replicated.nsToNextTimer(context.clock)
       : Number.POSITIVE_INFINITY;
-    return Math.min(core.nextDeadlineNs, nextTimerNs);
+    return Math.min(core.nextDeadlineNs, nextTimerNs, this.#p.extension?.nextDeadlineNs ?? nextTimerNs);
   }
 
   /** Reads the messages of services. While a member starts, this is all that its duty cycle does. */
@@ -205,6 +208,7 @@ export class MemberRounds {
     const { archive, background, clients, logSide, peers, procedures, state } = this.#p;
     procedures.clear();
     background.clear();
+    this.#p.extension?.close();
     logSide.close();
     this.#stopRecording();
     archive.close();

@@ -4,6 +4,7 @@ import { openClusterEventLog } from '../../events/mod.ts';
 import { ActionPerformer } from './actions/action-performer.ts';
 import { LogActions } from './actions/log-actions.ts';
 import type { ConsensusModuleContext } from './context.ts';
+import { ExtensionHost } from './extension/extension-host.ts';
 import { ControlToggles } from './handlers/control-toggles.ts';
 import { LogPublisher } from './log/log-publisher.ts';
 import { RecordingCopier } from './log/recording-copier.ts';
@@ -72,9 +73,30 @@ export class Member {
     const changes = new ChangeRequests(core, core.step);
     this.changes = changes;
     const controls = new ControlRequests(core, counters);
-    const base: MemberBase = { controls, changes, context, events, report, roster, state, step: core.step, view: core };
+    const shared: MemberBase = {
+      controls,
+      changes,
+      context,
+      events,
+      report,
+      roster,
+      state,
+      step: core.step,
+      view: core,
+    };
     const compatibility = new Compatibility(context);
     const publisher = new LogPublisher(context.logChannel);
+    const extension: ExtensionHost | undefined =
+      context.consensusModuleExtension &&
+      new ExtensionHost(context.consensusModuleExtension, {
+        ...shared,
+        aeron,
+        commitPosition: counters.commitPosition,
+        publisher,
+        sessions: () => clients.sessions,
+        logSide: () => logSide,
+      });
+    const base = { ...shared, extension };
     const clients = new ClientSide(base, resources, publisher);
     const logSide = new LogSide(base, resources, connections, {
       core,

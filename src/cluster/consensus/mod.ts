@@ -27,6 +27,7 @@
  *     services/     the services of this node: messages to and from them, and their acks
  *     log/          the log: published, received, replayed, recorded and replicated
  *     clients/      ingress, egress, and the sessions of clients
+ *     extension/    a user's state machine that runs here in place of services
  *     replicated/   the state that is the same on all members: sessions, timers, messages of services
  *     snapshots/    snapshots of that state: taken, recorded, loaded, copied from standbys, purged with the log
  *     peers/        the other members, and backups: the consensus channel, catch-up, requests of backups
@@ -70,6 +71,14 @@ export { encodeClusterMembers, parseClusterMembers } from './core/cluster-member
 export type { Change } from './core/events.ts';
 export type { MemberList } from './core/member-list.ts';
 export { ConsensusModule } from './deprecated.ts';
+export type {
+  ClusterClientSession,
+  ConsensusControlState,
+  ConsensusModuleControl,
+  ConsensusModuleExtension,
+  ExtensionMessage,
+  ExtensionPublication,
+} from './extension/consensus-module-extension.ts';
 export { LogAdapter, type LogListener } from './log/log-adapter.ts';
 export { awaitStopPosition, stopLeftRecording, withinMessageTimeout } from './log/log-recording.ts';
 export { LocalReplay } from './log/log-replay.ts';

@@ -22,6 +22,7 @@ import type { AeronArchiveOptions } from '../../archive/client/mod.ts';
 import type { Aeron } from '../../client/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import type { ClusterTimeUnit } from '../codecs/mod.ts';
+import type { ConsensusModuleExtension } from './extension/consensus-module-extension.ts';
 import type { ClusterClock } from './member/cluster-clock.ts';
 
 const MAX_SERVICE_COUNT = 10;
@@ -298,11 +299,28 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
   serviceCount: Option.int({
     property: 'aeron.cluster.service.count',
     default: 1,
-    min: 1,
+    min: 0,
     max: MAX_SERVICE_COUNT,
     description:
       'Number of services on each member. It must be the same on all members, and each service has its own ' +
-      '`serviceId`, from 0.',
+      '`serviceId`, from 0. It is 0 if, and only if, there is a `consensusModuleExtension`.',
+  }),
+  consensusModuleExtension: Option.object<ConsensusModuleExtension | (() => ConsensusModuleExtension)>({
+    description:
+      'A state machine that runs inside the consensus module in place of services, or a function that creates it at each start. ' +
+      'All members need the same one, and `serviceCount` 0.',
+  }),
+  extensionModule: Option.string({
+    property: 'aeron.cluster.consensus.module.extension',
+    description:
+      'Path or URL of a module whose default export is a function that returns the `consensusModuleExtension`.',
+  }),
+  acceptSecondPublications: Option.boolean({
+    property: 'aeron.cluster.accept.second.publications',
+    default: true,
+    description:
+      "Accept a session's messages from further publications with the source address, port and credential of its first one, " +
+      'which means from the same media driver. With false, a session has only one publication.',
   }),
   maxConcurrentSessions: Option.int({
     property: 'aeron.cluster.max.sessions',

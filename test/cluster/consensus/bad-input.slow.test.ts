@@ -133,7 +133,11 @@ describe('a cluster message from a client', () => {
   /** Sends a message in the name of another client's session, and then the other messages. */
   function intrude(node: NodeWorld, sessionId: number, leadershipTermId: number, ...others: AtomicBuffer[]): void {
     const { aeron } = node.aeron(`stranger of ${sessionId} in ${leadershipTermId}`);
-    const id = aeron.asyncAddExclusivePublication('aeron:udp?endpoint=10.0.0.1:9002|term-length=64k', 101);
+    // With `interface`, it has another socket than the client, like a stranger with its own driver on the same host.
+    const id = aeron.asyncAddExclusivePublication(
+      'aeron:udp?endpoint=10.0.0.1:9002|interface=10.0.0.1|term-length=64k',
+      101,
+    );
     node.until(() => aeron.getExclusivePublication(id)?.isConnected === true);
     const message = AtomicBuffer.ofString('add 1000');
     const session = new IngressSessionDecorator(sessionId, leadershipTermId);

@@ -10,6 +10,7 @@ import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { IngressChannels } from '../clients/ingress-channels.ts';
 import type { ActionOf } from '../core/actions.ts';
 import type { ConsensusEvent } from '../core/events.ts';
+import type { ExtensionHost } from '../extension/extension-host.ts';
 import type { MemberLog } from '../log/member-log.ts';
 import type { RecoveryPlanner } from '../log/recovery-planner.ts';
 import type { Failures } from '../member/failures.ts';
@@ -53,6 +54,7 @@ export interface LogActionsParts {
   readonly catchups: CatchupReplays;
   readonly roster: Roster;
   readonly snapshots: SnapshotTaker;
+  readonly extension?: ExtensionHost | undefined;
   /** Runs the procedures that take more than one duty cycle. */
   readonly procedures: ProcedureQueue;
   /** Passes an event to the core. */
@@ -125,6 +127,7 @@ export class LogActions {
     const { catchups, controlToggle, ingress, log, replicated, sessions, snapshots, state, step, view } = this.#p;
     ingress.close();
     snapshots.onLeadershipEnd();
+    this.#p.extension?.prepareForNewLeadership(logPosition);
     catchups.stopAll();
     controlToggle.set(ClusterControlToggle.INACTIVE);
     const appendPosition = yield* log.leave();

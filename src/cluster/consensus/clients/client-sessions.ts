@@ -295,7 +295,7 @@ export class ClientSessions {
   /** Called when the stream on which a client sends has ended. */
   onUnavailableIngressImage(imageCorrelationId: number): void {
     for (const session of this.table.sessions) {
-      if (session.ingress.imageCorrelationId === imageCorrelationId && session.isOpen) {
+      if (session.ingress.endsWith(imageCorrelationId) && session.isOpen) {
         session.closing(CloseReason.TIMEOUT);
       }
     }

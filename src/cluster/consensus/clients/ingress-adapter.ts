@@ -47,6 +47,13 @@ export interface IngressListener {
     length: number,
     header: Header,
   ): ControlledFragmentAction;
+  /** Called for a message of another schema. Returns undefined when there is no extension to handle it. */
+  onExtensionMessage?(
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+    header: Header,
+  ): ControlledFragmentAction | undefined;
   onSessionClose(leadershipTermId: number, clusterSessionId: number, header: Header): void;
   onSessionKeepAlive(leadershipTermId: number, clusterSessionId: number, header: Header): void;
   onIngressPaused(leadershipTermId: number, clusterSessionId: number, header: Header): void;
@@ -133,6 +140,11 @@ export class IngressAdapter {
   ): ControlledFragmentAction => {
     const messageHeader = this.#header.wrap(buffer, offset);
     if (length < HEADER_LENGTH || messageHeader.schemaId() !== SCHEMA_ID) {
+      const action =
+        length < HEADER_LENGTH ? undefined : this.#listener.onExtensionMessage?.(buffer, offset, length, header);
+      if (action !== undefined) {
+        return action;
+      }
       const what = length < HEADER_LENGTH ? `${length} bytes` : `schemaId=${messageHeader.schemaId()}`;
       this.#listener.onMalformedIngress(`expected schemaId=${SCHEMA_ID}, actual: ${what}`, header);
       return CONTINUE;

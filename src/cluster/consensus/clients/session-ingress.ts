@@ -10,9 +10,12 @@ const NO_IMAGE = -1;
  * The image from which messages of a session are accepted. The id of a session is not secret, so it does not identify
  * the sender:
  *
- *     opened by this leader      only the image of the connect request, whose credentials were checked
+ *     opened by this leader      the image of the connect request, whose credentials were checked
  *     only known from the log    the first image that sends for it after the client was told the new leader. It is
  *                                replaced once by an image from the host that receives the answers
+ *
+ * Further images may send for the session if they have the socket and the credential of that one. They come from the
+ * same media driver, whose clients can already write to each other's log buffers.
  *
  * Upstream accepts messages of every session from every image.
  */
@@ -23,7 +26,12 @@ export class SessionIngress {
   host = '';
   /** The credential with which the session was opened at this leader, as 'role:name'. */
   peer: string | undefined = undefined;
+  /** Whether a further image has sent for the session. */
+  hasSecondPublication = false;
   readonly #responseChannel: string;
+  #sourceIdentity: string | undefined = undefined;
+  #sourcePeer: string | undefined = undefined;
+  #isOpeningImage = false;
   /** Whether this image can no longer be replaced. */
   #isCertain = false;
   #strangerCorrelationId = NO_IMAGE;
@@ -34,7 +42,7 @@ export class SessionIngress {
 
   /** Called when a client opens the session through an image. */
   open({ image }: Header): void {
-    this.imageCorrelationId = image?.correlationId ?? NO_IMAGE;
+    this.#bind(image, true);
     this.host = hostOf(image);
     this.peer = image?.peer;
     this.#isCertain = true;
@@ -45,12 +53,25 @@ export class SessionIngress {
    * this member leads again.
    */
   forget(): void {
-    this.imageCorrelationId = NO_IMAGE;
+    this.#bind(undefined, false);
     this.#isCertain = false;
   }
 
   isOwn({ image }: Header): boolean {
     return image !== undefined && image.correlationId === this.imageCorrelationId;
+  }
+
+  /** Whether an image has the socket and the credential of the session's image. */
+  hasSourceOf({ peer, sourceIdentity }: Image): boolean {
+    return sourceIdentity === this.#sourceIdentity && peer === this.#sourcePeer;
+  }
+
+  /**
+   * Whether the end of an image means that the client has gone. A new leader cannot tell which of several images is the
+   * client's main one, and leaves such a session to its timeout.
+   */
+  endsWith(imageCorrelationId: number): boolean {
+    return imageCorrelationId === this.imageCorrelationId && (this.#isOpeningImage || !this.hasSecondPublication);
   }
 
   /** Makes another image that of the session, if that is allowed. Returns whether it was. */
@@ -62,7 +83,7 @@ export class SessionIngress {
     if (this.imageCorrelationId !== NO_IMAGE && !isFromClient) {
       return false;
     }
-    this.imageCorrelationId = image.correlationId;
+    this.#bind(image, false);
     this.#isCertain = isFromClient;
     return true;
   }
@@ -81,6 +102,13 @@ export class SessionIngress {
         ),
       );
     }
+  }
+
+  #bind(image: Image | undefined, isOpeningImage: boolean): void {
+    this.imageCorrelationId = image?.correlationId ?? NO_IMAGE;
+    this.#sourceIdentity = image?.sourceIdentity;
+    this.#sourcePeer = image?.peer;
+    this.#isOpeningImage = isOpeningImage;
   }
 
   #hasCredentialOf({ peer }: Image): boolean {

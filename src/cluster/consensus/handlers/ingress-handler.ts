@@ -19,6 +19,7 @@ import type { EgressPublisher } from '../clients/egress-publisher.ts';
 import type { IngressListener } from '../clients/ingress-adapter.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { Intake } from '../core/consensus-core.ts';
+import type { ExtensionHost } from '../extension/extension-host.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
 import type { ChangeAnswer, ChangeRequests } from '../member/change-requests.ts';
 import { bindResponseChannel, refineResponseChannel, restrictResponseChannel } from '../member/channels.ts';
@@ -33,6 +34,7 @@ export interface IngressHandlerParts {
   readonly pause: ClientPause;
   readonly changes: ChangeRequests;
   readonly log: LogPublisher;
+  readonly extension?: ExtensionHost | undefined;
   readonly egress: EgressPublisher;
   readonly authorisation: AuthorisationService;
   readonly controlToggle: AtomicCounter;
@@ -46,6 +48,8 @@ export class IngressHandler implements IngressListener {
   #time: bigint | undefined;
   #nowNs = 0;
   #intake: Intake = 'take';
+  /** The images that have requested a session. None of them is the second publication of another session. */
+  readonly #connectImages = new WeakSet<Image>();
 
   constructor(parts: IngressHandlerParts) {
     this.#p = parts;
@@ -57,6 +61,9 @@ export class IngressHandler implements IngressListener {
 
   onSessionConnect(request: ConnectRequest): void {
     const { context, sessions, view } = this.#p;
+    if (request.header.image !== undefined) {
+      this.#connectImages.add(request.header.image);
+    }
     let responseChannel: string;
     try {
       responseChannel = refineResponseChannel(request.responseChannel, context);
@@ -111,6 +118,37 @@ export class IngressHandler implements IngressListener {
     session.timeOfLastActivityNs = this.#nowNs;
     return CONTINUE;
   }
+
+  onExtensionMessage(
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+    header: Header,
+  ): ControlledFragmentAction | undefined {
+    const { extension, report, view } = this.#p;
+    if (extension === undefined) {
+      return undefined;
+    }
+    if (!view.isLeader) {
+      return CONTINUE;
+    }
+    if (view.intake === 'refuse') {
+      report(new ClusterEvent(`dropped a message for the extension: ${NO_ROOM}`));
+      return CONTINUE;
+    }
+    // The extension may close a session, which gives the log a newer time.
+    this.#time = undefined;
+    return extension.onIngress(buffer, offset, length, header, this.#sessionOfSender);
+  }
+
+  readonly #sessionOfSender = (clusterSessionId: number, header: Header): ClusterSession | undefined => {
+    const { view } = this.#p;
+    const session = this.#sessionOf(view.leadershipTermId, clusterSessionId, header);
+    if (session !== undefined) {
+      session.timeOfLastActivityNs = view.nowNs;
+    }
+    return session;
+  };
 
   onSessionClose(leadershipTermId: number, clusterSessionId: number, header: Header): void {
     if (this.#sessionOf(leadershipTermId, clusterSessionId, header) !== undefined) {
@@ -229,7 +267,20 @@ export class IngressHandler implements IngressListener {
     if (session === undefined || !session.isOpen) {
       return undefined;
     }
-    return session.ingress.isOwn(header) || this.#mayTakeOver(session, header) ? session : undefined;
+    const isClient =
+      session.ingress.isOwn(header) || this.#acceptSecond(session, header) || this.#mayTakeOver(session, header);
+    return isClient ? session : undefined;
+  }
+
+  /** Accepts an image as a further publication of the session's client, if it is one. */
+  #acceptSecond({ ingress }: ClusterSession, { image }: Header): boolean {
+    const isSecond =
+      image !== undefined &&
+      ingress.hasSourceOf(image) &&
+      this.#p.context.acceptSecondPublications &&
+      !this.#connectImages.has(image);
+    ingress.hasSecondPublication ||= isSecond;
+    return isSecond;
   }
 
   /**

@@ -1,11 +1,12 @@
 import type { AtomicBuffer } from '../../../agrona/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
 import { type CloseReason, ClusterAction, type ClusterTimeUnit } from '../../codecs/mod.ts';
-import { ClusterActionFlags, type ClusterError, ConsensusModuleState, timeUnitName } from '../../protocol/mod.ts';
+import { ClusterActionFlags, ClusterError, ConsensusModuleState, timeUnitName } from '../../protocol/mod.ts';
 import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { MemberList } from '../core/member-list.ts';
+import type { ExtensionHost } from '../extension/extension-host.ts';
 import type { LogListener } from '../log/log-adapter.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { Failures } from '../member/failures.ts';
@@ -22,6 +23,7 @@ export interface LogHandlerParts {
   readonly replicated: ReplicatedState;
   readonly sessions: ClientSessions;
   readonly snapshots: SnapshotTaker;
+  readonly extension?: ExtensionHost | undefined;
   readonly compatibility: Compatibility;
   /** undefined when events are not logged. */
   readonly events: ClusterEventLog | undefined;
@@ -118,7 +120,9 @@ export class LogHandler implements LogListener, SnapshotListener {
   onLoadState(state: Parameters<SnapshotListener['onLoadState']>[0]): void {
     const { replicated } = this.#p;
     replicated.sessions.loadNextSessionId(state.nextSessionId);
-    replicated.pendingMessages(0).loadState(state.nextServiceSessionId, state.logServiceSessionId);
+    if (this.#p.extension === undefined) {
+      replicated.pendingMessages(0).loadState(state.nextServiceSessionId, state.logServiceSessionId);
+    }
   }
 
   onLoadClusterSession(session: Parameters<SnapshotListener['onLoadClusterSession']>[0]): void {
@@ -135,6 +139,12 @@ export class LogHandler implements LogListener, SnapshotListener {
   }
 
   onLoadPendingMessageTracker(tracker: Parameters<SnapshotListener['onLoadPendingMessageTracker']>[0]): void {
+    if (this.#p.extension !== undefined) {
+      throw new ClusterError(
+        'CONFIGURATION',
+        'the snapshot has the state of services; start this member with them, and without an extension',
+      );
+    }
     const messages = this.#p.replicated.pendingMessages(tracker.serviceId);
     messages.loadState(tracker.nextServiceSessionId, tracker.logServiceSessionId);
   }

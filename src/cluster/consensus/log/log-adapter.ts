@@ -75,6 +75,7 @@ export interface LogListener {
 export class LogAdapter {
   readonly #listener: LogListener;
   readonly #fragmentLimit: number;
+  readonly #hasExtension: boolean;
   readonly #header = new MessageHeaderDecoder();
   readonly #sessionOpen = new SessionOpenEventDecoder();
   readonly #sessionClose = new SessionCloseEventDecoder();
@@ -92,12 +93,22 @@ export class LogAdapter {
   #timeLow = 0;
   #timeHigh = 0;
 
-  constructor(listener: LogListener, fragmentLimit: number) {
+  /** @param extension receives each fragment after the listener, and handles the messages of other schemas */
+  constructor(listener: LogListener, fragmentLimit: number, extension?: ControlledFragmentHandler) {
     this.#listener = listener;
     this.#fragmentLimit = fragmentLimit;
-    this.#onFragment = new ImageControlledFragmentAssembler((buffer, offset, length, header) =>
+    this.#hasExtension = extension !== undefined;
+    const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) =>
       this.#onMessage(buffer, offset, length, header),
-    ).onFragment;
+    );
+    this.#onFragment =
+      extension === undefined
+        ? onFragment
+        : (buffer, offset, length, header) => {
+            const action = onFragment(buffer, offset, length, header);
+            extension(buffer, offset, length, header);
+            return action;
+          };
   }
 
   get image(): Image | undefined {
@@ -173,9 +184,12 @@ export class LogAdapter {
     const blockLength = messageHeader.blockLength();
     const version = messageHeader.version();
     if (schemaId !== SCHEMA_ID) {
+      if (this.#hasExtension) {
+        return CONTINUE;
+      }
       throw new ClusterError(
         'UNKNOWN_SCHEMA',
-        `the message at position ${header.position} of the log has schemaId=${schemaId}, expected ${SCHEMA_ID}: extensions of the consensus module are not supported`,
+        `the message at position ${header.position} of the log has schemaId=${schemaId}, expected ${SCHEMA_ID}: only a member with the cluster's consensusModuleExtension can apply it`,
       );
     }
     if (length < HEADER_LENGTH + blockLength) {

@@ -6,6 +6,7 @@ import {
   type ClusterAction,
   ClusterActionRequestEncoder,
   type ClusterTimeUnit,
+  MessageHeaderDecoder,
   MessageHeaderEncoder,
   NewLeadershipTermEventEncoder,
   SessionCloseEventEncoder,
@@ -45,6 +46,7 @@ export class LogPublisher {
   readonly #destinationChannel: string;
   readonly #claim = new BufferClaim();
   readonly #messageHeader = new MessageHeaderEncoder();
+  readonly #extensionHeader = new MessageHeaderDecoder();
   readonly #sessionHeaderBuffer = AtomicBuffer.allocate(SESSION_HEADER_LENGTH);
   readonly #sessionHeader = new SessionMessageHeaderEncoder();
   readonly #sessionOpen = new SessionOpenEventEncoder();
@@ -131,6 +133,18 @@ export class LogPublisher {
     const publication = this.#open();
     this.#sessionHeader.leadershipTermId(leadershipTermId).clusterSessionId(clusterSessionId).timestamp(timestamp);
     return attempts.offerTwo(publication, this.#sessionHeaderBuffer, 0, SESSION_HEADER_LENGTH, buffer, offset, length);
+  }
+
+  /** @throws ClusterError MALFORMED_MESSAGE for a message that members would mistake for one of their own */
+  appendExtensionMessage(buffer: AtomicBuffer, offset: number, length: number): number {
+    const { SCHEMA_ID } = SessionMessageHeaderEncoder;
+    if (length < HEADER_LENGTH || this.#extensionHeader.wrap(buffer, offset).schemaId() === SCHEMA_ID) {
+      throw new ClusterError(
+        'MALFORMED_MESSAGE',
+        `cannot append this message of ${length} bytes: it must begin with an SBE header whose schemaId is not ${SCHEMA_ID}`,
+      );
+    }
+    return attempts.offer(this.#open(), buffer, offset, length);
   }
 
   appendSessionOpen(session: LoggedSession, leadershipTermId: number, timestamp: bigint): number {

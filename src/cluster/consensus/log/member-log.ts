@@ -5,7 +5,7 @@ import {
   ReplayMerge,
   SourceLocation,
 } from '../../../archive/client/mod.ts';
-import { Adding, type Aeron, type Image } from '../../../client/internal.ts';
+import { Adding, type Aeron, type ControlledFragmentHandler, type Image } from '../../../client/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
 import { ChannelUri } from '../../../protocol/internal.ts';
 import { ClusterEvent, ClusterRole } from '../../protocol/mod.ts';
@@ -24,6 +24,12 @@ import { LogSubscription } from './log-subscription.ts';
 import { MemberListSearch } from './member-list-search.ts';
 import type { RecoveryPlanner } from './recovery-planner.ts';
 
+/** Reads the log inside the consensus module. */
+interface LogReader {
+  readonly onFragment: ControlledFragmentHandler;
+  joinAsLeader(channel: string, streamId: number, logPosition: number): Procedure<void>;
+}
+
 export interface MemberLogParameters {
   readonly aeron: Aeron;
   readonly archive: AeronArchive;
@@ -33,6 +39,7 @@ export interface MemberLogParameters {
   readonly planner: RecoveryPlanner;
   readonly services: Services;
   readonly listener: LogListener;
+  readonly extension?: { readonly log: LogReader } | undefined;
   readonly roster: Roster;
   /** Runs the procedures that end with the attempt of an election. */
   readonly procedures: ProcedureQueue;
@@ -64,7 +71,7 @@ export class MemberLog {
     const { aeron, context, listener } = parameters;
     this.#p = parameters;
     this.publisher = parameters.publisher;
-    this.adapter = new LogAdapter(listener, context.logFragmentLimit);
+    this.adapter = new LogAdapter(listener, context.logFragmentLimit, parameters.extension?.log.onFragment);
     this.recording = parameters.recording;
     this.#subscription = new LogSubscription(aeron, context);
     this.lists = new MemberListSearch(parameters);
@@ -181,6 +188,9 @@ export class MemberLog {
       logChannel: isIpc ? channel : `aeron-spy:${channel}`,
     };
     yield* services.join(join, () => !this.publisher.isConnected);
+    if (this.#p.extension !== undefined) {
+      yield* this.#p.extension.log.joinAsLeader(join.logChannel, context.logStreamId, logPosition);
+    }
   }
 
   /** Subscribes to the log of a leader. Returns the endpoint for the replay if the destination is `catchup`. */

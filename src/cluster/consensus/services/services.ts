@@ -38,6 +38,8 @@ interface Joining {
  * not belong to the current request is an error.
  */
 export class Services {
+  /** The position that `terminate` was called with. */
+  terminationPosition: number | undefined;
   readonly #p: ServicesParameters;
   readonly #acks: ServiceAcks;
   readonly #clientIds: number[];
@@ -101,6 +103,9 @@ export class Services {
    * @throws ClusterError SERVICE_UNREACHABLE; ClusterEvent when the log has gone before all had joined
    */
   *join(join: JoinLog, hasGone: () => boolean): Procedure<void> {
+    if (this.#p.serviceCount === 0) {
+      return;
+    }
     yield* this.settle();
     if (this.#joining !== undefined) {
       this.#acks.supersede(this.#joining.logPosition);
@@ -173,7 +178,8 @@ export class Services {
    * reached.
    */
   terminate(logPosition: number): void {
-    if (!this.#p.proxy.terminationPosition(logPosition, true)) {
+    this.terminationPosition = logPosition;
+    if (this.#p.serviceCount > 0 && !this.#p.proxy.terminationPosition(logPosition, true)) {
       this.#p.report(new ClusterEvent('failed to send service termination position'));
     }
   }

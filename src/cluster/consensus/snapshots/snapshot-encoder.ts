@@ -9,9 +9,10 @@ import {
   SnapshotMarkerEncoder,
   TimerEncoder,
 } from '../../codecs/mod.ts';
-import { encodeSnapshotMark, type SnapshotMarks, SnapshotType } from '../../protocol/mod.ts';
+import { ClusterError, encodeSnapshotMark, type SnapshotMarks, SnapshotType } from '../../protocol/mod.ts';
 import type { ClusterSession } from '../clients/cluster-session.ts';
 import type { MemberList } from '../core/member-list.ts';
+import type { ExtensionPublication } from '../extension/consensus-module-extension.ts';
 import { encodeMemberList, memberListLength } from '../log/member-list-entry.ts';
 import type { PendingServiceMessages } from '../replicated/pending-service-messages.ts';
 import type { ConsensusModuleContent } from '../replicated/replicated-state.ts';
@@ -22,6 +23,8 @@ const INITIAL_LENGTH = 4 * 1024;
 const FIXED_LENGTH = 256;
 const SERVICE_CHECKSUM_LENGTH = 16;
 const NO_TIME = -1n;
+/** The `serviceId` of the checksum over an extension's messages. Its `length` is their number. */
+export const EXTENSION_CHECKSUM_ID = -2;
 
 /** Encoded messages, one after the other. */
 export interface EncodedMessages {
@@ -49,11 +52,18 @@ export interface OpenSnapshot {
  * Encodes the snapshot of a consensus module in one step. The messages can then be written while the state changes:
  *
  *     marker BEGIN · state · sessions · timers · for each service: its counts, its pending messages · members, if changed
- *     checksums of all this, and of the services' snapshots · marker END
+ *     checksums of all this, and of the services' snapshots · marker END · messages of the extension
  *
  * Upstream: `io.aeron.cluster.ConsensusModuleSnapshotTaker`, which has no checksums. Its loader ignores them.
+ *
+ * @throws what `writeExtension` throws
  */
-export function encodeSnapshot(marks: SnapshotMarks, content: ConsensusModuleContent): OpenSnapshot {
+export function encodeSnapshot(
+  marks: SnapshotMarks,
+  content: ConsensusModuleContent,
+  writeExtension?: (snapshot: ExtensionPublication) => void,
+): OpenSnapshot {
+  const extension = writeExtension && encodeExtension(writeExtension);
   const encoder = new SnapshotEncoder();
   encoder.mark(SnapshotMark.BEGIN, marks);
   encoder.state(content);
@@ -71,9 +81,40 @@ export function encodeSnapshot(marks: SnapshotMarks, content: ConsensusModuleCon
   }
   return {
     end: (services) => {
-      encoder.checksums(services);
+      encoder.checksums(extension === undefined ? services : [extension.checksum]);
       encoder.mark(SnapshotMark.END, marks);
+      extension?.appendTo(encoder);
       return encoder;
+    },
+  };
+}
+
+function encodeExtension(write: (snapshot: ExtensionPublication) => void) {
+  const messages = new SnapshotEncoder();
+  let isOpen = true;
+  write({
+    offer: (buffer, offset = 0, length = buffer.capacity - offset) => {
+      if (!isOpen) {
+        throw new ClusterError('ILLEGAL_STATE', 'the snapshot can only be written during onTakeSnapshot');
+      }
+      messages.copy(buffer, offset, length);
+      return messages.ends.length;
+    },
+  });
+  isOpen = false;
+  const { buffer, ends } = messages;
+  return {
+    checksum: {
+      serviceId: EXTENSION_CHECKSUM_ID,
+      length: ends.length,
+      checksum: crc32c().compute(buffer, 0, ends.at(-1) ?? 0),
+    },
+    appendTo(encoder: SnapshotEncoder): void {
+      let begin = 0;
+      for (const end of ends) {
+        encoder.copy(buffer, begin, end - begin);
+        begin = end;
+      }
     },
   };
 }
@@ -150,10 +191,14 @@ class SnapshotEncoder implements EncodedMessages {
         .serviceId(messages.serviceId),
     );
     messages.forEach(({ buffer }) => {
-      this.#ensure(buffer.capacity);
-      this.buffer.putBytes(this.#end, buffer, 0, buffer.capacity);
-      this.#moveEnd(buffer.capacity);
+      this.copy(buffer, 0, buffer.capacity);
     });
+  }
+
+  copy(buffer: AtomicBuffer, offset: number, length: number): void {
+    this.#ensure(length);
+    this.buffer.putBytes(this.#end, buffer, offset, length);
+    this.#moveEnd(length);
   }
 
   memberList(list: MemberList): void {

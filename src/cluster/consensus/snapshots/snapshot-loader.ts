@@ -1,4 +1,4 @@
-import { type AtomicBuffer, crc32c } from '../../../agrona/internal.ts';
+import { AtomicBuffer, crc32c } from '../../../agrona/internal.ts';
 import { ControlledFragmentAction, type Image, ImageControlledFragmentAssembler } from '../../../client/internal.ts';
 import { isMalformed, sbeBuffer } from '../../../sbe/mod.ts';
 import {
@@ -19,7 +19,7 @@ import { ClusterError, SnapshotMarkReader, SnapshotType } from '../../protocol/m
 import type { MemberList } from '../core/member-list.ts';
 import { readMemberList } from '../log/member-list-entry.ts';
 import { serviceIdOfLogMessage } from '../replicated/pending-service-messages.ts';
-import type { ServiceChecksum } from './snapshot-encoder.ts';
+import { EXTENSION_CHECKSUM_ID, type ServiceChecksum } from './snapshot-encoder.ts';
 
 const { BREAK, CONTINUE } = ControlledFragmentAction;
 const FRAGMENT_LIMIT = 10;
@@ -69,22 +69,44 @@ export class SnapshotLoader {
   readonly #marks = new SnapshotMarkReader(SnapshotType.CONSENSUS_MODULE);
   /** The checksum of the messages that were read so far. */
   #checksum = 0;
+  readonly #extensionMessages: AtomicBuffer[] | undefined;
+  /** The number and the checksum of the messages after the end marker, which are those of an extension. */
+  readonly #extension = { length: 0, checksum: 0 };
 
-  constructor(image: Image, listener: SnapshotListener) {
+  /** @param extensionMessages receives copies of the extension's messages */
+  constructor(image: Image, listener: SnapshotListener, extensionMessages?: AtomicBuffer[]) {
+    this.#extensionMessages = extensionMessages;
     this.#image = image;
     this.#listener = listener;
     this.#assembler = new ImageControlledFragmentAssembler((buffer, offset, length) => {
       try {
-        return this.#onMessage(buffer, offset, length);
+        return this.isDone ? this.#onExtensionMessage(buffer, offset, length) : this.#onMessage(buffer, offset, length);
       } catch (error) {
         throw isMalformed(error) ? invalid(`it is damaged: ${error.message}`, error) : error;
       }
     });
   }
 
-  /** Whether the whole snapshot was read. */
+  /** Whether the state of the consensus module was read. That of an extension follows, up to the end of the recording. */
   get isDone(): boolean {
     return this.#marks.isDone;
+  }
+
+  /** The checksum that the extension's messages must have; undefined without an extension, and in Java's snapshots. */
+  get extensionChecksum(): ServiceChecksum | undefined {
+    return this.services?.find(({ serviceId }) => serviceId === EXTENSION_CHECKSUM_ID);
+  }
+
+  /** Called at the end of the recording. @throws ClusterError INVALID_SNAPSHOT */
+  verifyExtension(): void {
+    const { length, checksum } = this.#extension;
+    const expected = this.extensionChecksum;
+    if (expected !== undefined && (expected.length !== length || expected.checksum !== checksum)) {
+      throw invalid(
+        `the extension's state in the snapshot is damaged: it has ${length} messages with checksum=${checksum}, ` +
+          `instead of ${expected.length} with checksum=${expected.checksum}`,
+      );
+    }
   }
 
   /**
@@ -161,6 +183,17 @@ export class SnapshotLoader {
       default:
         return CONTINUE;
     }
+  }
+
+  #onExtensionMessage(buffer: AtomicBuffer, offset: number, length: number): ControlledFragmentAction {
+    this.#extension.length++;
+    this.#extension.checksum = crc32c().compute(buffer, offset, length, this.#extension.checksum);
+    if (this.#extensionMessages !== undefined) {
+      const copy = AtomicBuffer.allocate(length);
+      copy.putBytes(0, buffer, offset, length);
+      this.#extensionMessages.push(copy);
+    }
+    return CONTINUE;
   }
 
   #onChecksums(message: SnapshotChecksumsDecoder): void {

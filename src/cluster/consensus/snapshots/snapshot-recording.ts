@@ -1,4 +1,4 @@
-import { CountersDescriptor, crc32c, type Procedure, until } from '../../../agrona/internal.ts';
+import { type AtomicBuffer, CountersDescriptor, crc32c, type Procedure, until } from '../../../agrona/internal.ts';
 import { type AeronArchive, RecordingPos, SourceLocation } from '../../../archive/client/mod.ts';
 import {
   type Aeron,
@@ -75,20 +75,33 @@ export class SnapshotRecording {
   /**
    * Loads the snapshot of a consensus module. Returns the checksums of the services' snapshots; undefined when it does
    * not contain them.
+   * @param extensionMessages receives the messages of the extension
    * @throws ClusterError INVALID_SNAPSHOT; ArchiveError; and what the listener throws
    */
-  *load(recordingId: number, listener: SnapshotListener): Procedure<readonly ServiceChecksum[] | undefined> {
+  *load(
+    recordingId: number,
+    listener: SnapshotListener,
+    extensionMessages?: AtomicBuffer[],
+  ): Procedure<readonly ServiceChecksum[] | undefined> {
     const replay = new LocalReplay(this.#archive);
     try {
       const image = yield* this.#startReplay(replay, recordingId);
-      const loader = new SnapshotLoader(image, listener);
-      while (!loader.isDone) {
-        if (loader.poll() === 0) {
-          if (image.isClosed) {
-            throw new ClusterError('INVALID_SNAPSHOT', `snapshot ended unexpectedly: recordingId=${recordingId}`);
+      const loader = new SnapshotLoader(image, listener, extensionMessages);
+      const readUntil = function* (isRead: () => boolean): Procedure<void> {
+        while (!isRead()) {
+          if (loader.poll() === 0 && !isRead()) {
+            if (image.isClosed) {
+              throw new ClusterError('INVALID_SNAPSHOT', `snapshot ended unexpectedly: recordingId=${recordingId}`);
+            }
+            yield;
           }
-          yield;
         }
+      };
+      yield* readUntil(() => loader.isDone);
+      if (extensionMessages !== undefined || loader.extensionChecksum !== undefined) {
+        const length = yield* awaitStopPosition(this.#archive, recordingId);
+        yield* readUntil(() => image.position >= length);
+        loader.verifyExtension();
       }
       return loader.services;
     } finally {

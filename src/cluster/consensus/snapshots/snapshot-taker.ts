@@ -1,5 +1,11 @@
-import { type AtomicCounter, messageOf, NULL_VALUE, type Procedure } from '../../../agrona/internal.ts';
-import type { SnapshotDuration } from '../../protocol/mod.ts';
+import {
+  AgentTerminationError,
+  type AtomicCounter,
+  messageOf,
+  NULL_VALUE,
+  type Procedure,
+} from '../../../agrona/internal.ts';
+import type { SnapshotDuration, SnapshotMarks } from '../../protocol/mod.ts';
 import {
   ClusterControlToggle,
   ClusterError,
@@ -10,6 +16,7 @@ import {
 import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ConsensusEvent } from '../core/events.ts';
+import type { ExtensionHost } from '../extension/extension-host.ts';
 import type { Failures } from '../member/failures.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { ModuleState } from '../member/module-state.ts';
@@ -27,6 +34,7 @@ export interface SnapshotTakerParts {
   readonly controlToggle: Pick<AtomicCounter, 'compareAndSet' | 'set'>;
   readonly duration: Pick<SnapshotDuration, 'begin' | 'end'>;
   readonly services: Services;
+  readonly extension?: ExtensionHost | undefined;
   readonly replicated: ReplicatedState;
   readonly sessions: ClientSessions;
   /** Records the snapshot of the consensus module, and adds all snapshots to the recording log. */
@@ -135,7 +143,7 @@ export class SnapshotTaker {
   }
 
   #complete(logPosition: number, timestamp: bigint, acks: readonly ServiceAck[]): void {
-    const { context, duration, procedures, replicated, sessions, view } = this.#p;
+    const { context, duration, procedures, sessions, view } = this.#p;
     const leadershipTermId = this.#leadershipTermId;
     const { clock, appVersion } = context;
     // A service whose copy is still taking an earlier snapshot takes no other one.
@@ -144,7 +152,7 @@ export class SnapshotTaker {
       : this.#reportFailed(acks);
     // The state must be encoded now: the log does not advance, but the services continue to send messages and timers.
     const marks = { logPosition, leadershipTermId, timeUnit: clock.timeUnit, appVersion };
-    const open = hasFailed ? undefined : encodeSnapshot(marks, replicated.content);
+    const open = hasFailed ? undefined : this.#encode(marks);
     const at = { logPosition, leadershipTermId, timestamp, acks };
     if (open !== undefined && acks.some(({ relevantId }) => relevantId === SNAPSHOT_FOLLOWS)) {
       this.#later = { at, open };
@@ -158,6 +166,20 @@ export class SnapshotTaker {
     // turn.
     steps.next();
     procedures.add(steps);
+  }
+
+  /** Returns undefined when the state cannot be encoded, as when the extension throws. */
+  #encode(marks: SnapshotMarks): OpenSnapshot | undefined {
+    const { extension, failures, replicated } = this.#p;
+    try {
+      return encodeSnapshot(marks, replicated.content, extension?.takeSnapshot);
+    } catch (cause) {
+      if (cause instanceof AgentTerminationError) {
+        throw cause;
+      }
+      failures.report(new ClusterError('SNAPSHOT_FAILED', `failed to take snapshot: ${messageOf(cause)}`, { cause }));
+      return undefined;
+    }
   }
 
   /** Reports services that have failed to take the snapshot. Returns whether there are any. */

@@ -1,10 +1,11 @@
-import { MILLISECOND_NS, NULL_VALUE, type Procedure, until } from '../../../agrona/internal.ts';
+import { type AtomicBuffer, MILLISECOND_NS, NULL_VALUE, type Procedure, until } from '../../../agrona/internal.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import { EntryType, type NodeStateFile, type RecordingLog, type RecoveryPlan } from '../../files/mod.ts';
 import { asyncAddRecoveryStateCounter, ClusterError } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { ConsensusCore } from '../core/consensus-core.ts';
 import type { RecoveredState } from '../core/core-state.ts';
+import type { ExtensionHost } from '../extension/extension-host.ts';
 import type { LogRecording } from '../log/log-recording.ts';
 import type { MemberListSearch } from '../log/member-list-search.ts';
 import type { RecoveryPlanner } from '../log/recovery-planner.ts';
@@ -13,6 +14,7 @@ import type { Roster } from '../member/roster.ts';
 import type { ModuleCounters } from '../module-counters.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { Services } from '../services/services.ts';
+import { EXTENSION_CHECKSUM_ID } from '../snapshots/snapshot-encoder.ts';
 import type { SnapshotListener } from '../snapshots/snapshot-loader.ts';
 import type { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
 import { unloadable } from './find-damage.ts';
@@ -29,6 +31,7 @@ export interface RecoveryParts {
   readonly snapshotListener: SnapshotListener;
   readonly replicated: ReplicatedState;
   readonly services: Services;
+  readonly extension?: ExtensionHost | undefined;
   readonly counters: ModuleCounters;
   readonly lists: MemberListSearch;
   readonly roster: Roster;
@@ -66,22 +69,31 @@ export function* recover(parts: RecoveryParts): Procedure<ConsensusCore> {
  * Returns the position of the snapshot; 0 when there is none. `findDamage` has already verified those of the services.
  */
 function* loadSnapshot(parts: RecoveryParts, plan: RecoveryPlan): Procedure<number> {
-  const { context, counters, replicated, snapshotListener, snapshotRecording } = parts;
+  const { context, counters, extension, replicated, snapshotListener, snapshotRecording } = parts;
   const [snapshot] = plan.snapshots;
   if (snapshot === undefined) {
+    extension?.start(undefined);
     return 0;
   }
+  const extensionMessages: AtomicBuffer[] | undefined = extension && [];
   try {
-    yield* snapshotRecording.load(snapshot.recordingId, snapshotListener);
+    const checksums = yield* snapshotRecording.load(snapshot.recordingId, snapshotListener, extensionMessages);
+    if (extension === undefined && checksums?.some(({ serviceId }) => serviceId === EXTENSION_CHECKSUM_ID)) {
+      throw new ClusterError(
+        'CONFIGURATION',
+        'the snapshot has the state of an extension; start this member with that consensusModuleExtension and serviceCount=0',
+      );
+    }
     replicated.verifyLoaded();
   } catch (cause) {
-    if (cause instanceof ClusterError && (cause.code === 'APP_VERSION' || cause.code === 'TIME_UNIT')) {
+    if (cause instanceof ClusterError && ['APP_VERSION', 'TIME_UNIT', 'CONFIGURATION'].includes(cause.code)) {
       throw cause;
     }
     throw unloadable("the consensus module's snapshot", snapshot, cause);
   }
   context.agreedClock?.follow(snapshot.timestamp);
   counters.commitPosition.setRelease(snapshot.logPosition);
+  extension?.start(extensionMessages);
   return snapshot.logPosition;
 }
 

@@ -193,8 +193,12 @@ function* findSnapshot(
 function* readLastMark(parts: RestoreParts, recordingId: number, stopPosition: number) {
   let last: { readonly typeId: bigint; readonly logPosition: number } | undefined;
   const onFragment = messageReader(SnapshotMarkerDecoder, (marker, position) => {
-    // The state of a service follows after its markers. Its checksum shows later whether it is complete.
-    const isLast = position === stopPosition || marker.typeId() === SnapshotType.SERVICE;
+    const hasExtension = parts.context.serviceCount === 0;
+    if (hasExtension && last !== undefined) {
+      return; // The extension has markers of its own.
+    }
+    // The state of a service or an extension follows after its markers. Its checksum shows later whether it is complete.
+    const isLast = position === stopPosition || marker.typeId() === SnapshotType.SERVICE || hasExtension;
     const isEnd = marker.mark() === SnapshotMark.END && isLast;
     last = isEnd ? { typeId: marker.typeId(), logPosition: marker.logPosition() } : undefined;
   });
@@ -208,6 +212,18 @@ function* readLastMark(parts: RestoreParts, recordingId: number, stopPosition: n
   return last;
 }
 
+/** Only a checksum shows whether an extension's state is complete, and Java writes none. */
+function* isProvenComplete(recording: SnapshotRecording, recordingId: number): Procedure<boolean> {
+  try {
+    return (yield* recording.load(recordingId, IGNORING_SNAPSHOT)) !== undefined;
+  } catch (error) {
+    if (!isDamage(error)) {
+      throw error;
+    }
+    return false;
+  }
+}
+
 /**
  * Returns the recordings of the services in the order of their ids; undefined when some are missing, or cannot be
  * distinguished.
@@ -217,6 +233,9 @@ function* inOrder(
   moduleRecordingId: number,
   recordingIds: readonly number[],
 ): Procedure<readonly number[] | undefined> {
+  if (serviceCount === 0) {
+    return (yield* isProvenComplete(snapshotRecording, moduleRecordingId)) ? [] : undefined;
+  }
   if (recordingIds.length < serviceCount || (recordingIds.length === 1 && serviceCount === 1)) {
     return recordingIds.length === serviceCount ? recordingIds : undefined;
   }

@@ -18,7 +18,7 @@ function heard(ingress: SessionIngress, ...sources: string[]): string[] {
 }
 
 describe('the leader accepts messages for a session', () => {
-  it('only from the image that has opened it', () => {
+  it('from the image that has opened it, which no other can replace', () => {
     const ingress = new SessionIngress('aeron:udp?endpoint=10.0.0.5:9100');
     ingress.open(headerOf('10.0.0.7:4000', 1));
     assert.deepEqual(heard(ingress, '10.0.0.5:4001', '10.0.0.9:4002'), []);

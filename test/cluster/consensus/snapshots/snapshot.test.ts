@@ -12,6 +12,7 @@ import {
   PendingMessageTrackerDecoder,
   SnapshotChecksumsDecoder,
 } from '../../../../src/cluster/codecs/mod.ts';
+import { IGNORING_SNAPSHOT } from '../../../../src/cluster/consensus/mod.ts';
 import { ReplicatedState } from '../../../../src/cluster/consensus/replicated/replicated-state.ts';
 import {
   type EncodedMessages,
@@ -119,6 +120,30 @@ describe('a snapshot of a consensus module', () => {
     const plain = without(CHECKSUMS, messages);
     assert.equal(plain.ends.length, messages.ends.length - 1);
     assert.equal(load(plain).pendingMessages(1).isEmpty, false);
+  });
+
+  it("is refused when the extension's messages are truncated or damaged", () => {
+    const { content } = new ReplicatedState(new SessionsUnderTest().sessions.table, 0);
+    const { buffer, ends } = encodeSnapshot(MARKS, content, (snapshot) => {
+      snapshot.offer(AtomicBuffer.ofString('one'), 0, 3);
+      snapshot.offer(AtomicBuffer.ofString('two'), 0, 3);
+    }).end([]);
+    const read = (missingCount: number) => {
+      const messages: AtomicBuffer[] = [];
+      const loader = new SnapshotLoader(
+        imageOf({ buffer, ends: ends.slice(0, ends.length - missingCount) }),
+        IGNORING_SNAPSHOT,
+        messages,
+      );
+      while (loader.poll() > 0) {}
+      loader.verifyExtension();
+      return messages.map(({ u8 }) => String.fromCharCode(...u8));
+    };
+    assert.deepEqual(read(0), ['one', 'two']);
+    assert.throws(() => read(1), /has 1 messages .* instead of 2/);
+    assert.throws(() => read(2), /has 0 messages .* instead of 2/);
+    buffer.u8[ends.at(-1)! - 1]! ^= 1;
+    assert.throws(() => read(0), { code: 'INVALID_SNAPSHOT' });
   });
 
   it('loads in the format of every older release', () => {
