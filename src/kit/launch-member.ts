@@ -457,6 +457,7 @@ async function nodeOptions(
       maxConcurrentSessions: MAX_CLIENTS,
       appVersion,
       agreedClusterTime: true,
+      acceptSecondPublications: false,
       snapshotsInBackground: true,
       snapshotLogLength: SNAPSHOT_LOG_LENGTH,
       snapshotIntervalNs: SNAPSHOT_INTERVAL_NS,

@@ -7,7 +7,7 @@ import {
   type OptionTable,
 } from '../agrona/internal.ts';
 import type { GivenArchiveOptions } from '../archive/server/mod.ts';
-import type { ConsensusModuleOptions } from '../cluster/consensus/mod.ts';
+import type { ConsensusModuleExtension, ConsensusModuleOptions } from '../cluster/consensus/mod.ts';
 import type { GivenServiceOptions } from '../cluster/service/mod.ts';
 import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
@@ -118,6 +118,9 @@ async function loadConsensusModule(given: ConsensusModuleOptions, platform: Plat
     ...given,
     authenticatorSupplier: given.authenticatorSupplier ?? loaded.default,
     authorisationServiceSupplier: given.authorisationServiceSupplier ?? loaded.authorisationServiceSupplier,
+    consensusModuleExtension:
+      given.consensusModuleExtension ??
+      (await loadExtension(findOption(CONSENSUS_MODULE_OPTIONS, 'extensionModule', given, platform))),
     credentialsSupplier: given.credentialsSupplier ?? loaded.credentialsSupplier,
     archiveContext: { credentialsSupplier: loaded.credentialsSupplier, ...given.archiveContext },
   };
@@ -128,6 +131,13 @@ async function loadConsensusModule(given: ConsensusModuleOptions, platform: Plat
     idleStrategy: (platform) => idleStrategyOf(CONSENSUS_MODULE_OPTIONS, options, platform),
     launch: (world) => ({ invoker: ConsensusModuleEngine.launch({ ...options, ...world }).invoker }),
   };
+}
+
+async function loadExtension(module: string | undefined) {
+  type Exports = { readonly default: () => ConsensusModuleExtension };
+  return module
+    ? (await loadSupplierModule<Exports>(module, 'the extension', 'a ConsensusModuleExtension')).default
+    : undefined;
 }
 
 async function loadStandby(options: StandbyOptions): Promise<ClientComponent> {
