@@ -44,6 +44,7 @@ function checksumsIn(archive: ArchiveFiles, snapshot: Snapshot): SnapshotLoader[
   if (loader?.isDone !== true) {
     throw damaged(archive, snapshot, 'ends in the middle');
   }
+  loader.verifyExtension();
   return loader.services;
 }
 
