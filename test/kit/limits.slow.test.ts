@@ -69,7 +69,7 @@ describe('A member with a small heap serves other clients while it enforces', ()
   before(() =>
     member.start({
       maxStateLength: 20e6,
-      maxKeysLength: 1e6,
+      maxKeysLength: 2e5,
       maxTimers: 10_000,
       maxInFlight: 64,
       maxClients: 3,
@@ -189,7 +189,8 @@ describe('A member with a small heap and two sessions serves other clients while
 
 describe('A member with the default limits refuses calls before its memory is full of', () => {
   const fillers: Record<string, (client: Client) => Promise<never>> = {
-    'idempotency keys': (client) => repeat(1000, () => client.add(undefined, withNewKey())),
+    'automatic idempotency keys': (client) =>
+      repeat(1000, () => client.add(undefined, { idempotencyKey: `aeron-slot:${crypto.randomUUID()}:1` })),
     timers: (client) => repeat(1, () => client.remind(500)),
     'topic messages': (client) => repeat(1, () => client.announce([1000, 1])),
   };

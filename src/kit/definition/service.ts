@@ -90,8 +90,8 @@ export interface ServiceLimits {
   /** How long the outcome of a call with an idempotency key is remembered, in milliseconds of cluster time. One hour by default. */
   readonly keyTimeoutMs: number;
   /**
-   * The memory for idempotency keys, in bytes: each counts with its length, that of its outcome, and 400 more. When it is
-   * full, calls with new keys fail. 256 MiB by default.
+   * The memory for idempotency keys, in bytes: each counts as its outcome plus 56 (about 450 for automatic keys, and before log
+   * format 5). When it is full, calls with new keys fail. 256 MiB by default.
    */
   readonly maxKeysLength: number;
   /**

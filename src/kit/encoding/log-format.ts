@@ -29,6 +29,7 @@
  * - Client ids depend on cluster time, so that a restored log does not assign the ids of the lost one again.
  * - The order of properties in the input does not count when a call is compared with the first one of its idempotency key.
  * - An automatic idempotency key releases the previous one of its slot: see `slot-key.ts`.
+ * - An explicit idempotency key is stored as a digest, and counts as 56 bytes plus its outcome: see `packed-keys.ts`.
  * - Handlers can request effects. Snapshots contain the outbox, and the call 'aeron:effects' is built in.
  * - `ExpireData` drops old topic messages and stored results.
  * - Validator issues, rejections and failures have a maximum length.

@@ -130,12 +130,12 @@ describe('Log format 5', () => {
     }
     core.isGrowthLimited = true;
     let dropped = 0;
-    while (call(['drop', `${dropped}`]) === undefined) {
+    while (call(['drop', `aeron-slot:${dropped}:1`]) === undefined) {
       dropped++;
     }
-    assert(dropped > 5000 && dropped < 5300, `${dropped}`);
+    assert(dropped > 4900 && dropped < 5100, `${dropped}`);
     assert.deepEqual(
-      [error(['drop', 'next'])[0], call(['drop', '0']), call('drop')],
+      [error(['drop', 'next'])[0], call(['drop', 'aeron-slot:0:1']), call('drop')],
       ['MEMORY_FULL', undefined, undefined],
     );
     assert.equal(continueIn(newCore(), core).keyReserveEnd, 2 * 1024 * 1024);

@@ -27,6 +27,7 @@ import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './
 import { EFFECT_OVERHEAD, Outbox } from './outbox.ts';
 import { bounded, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
+import { PACKED_KEY_LENGTH } from './packed-keys.ts';
 import { QueryTrace } from './query-trace.ts';
 import { RELEASE_CALL, Releases } from './releases.ts';
 import { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
@@ -204,9 +205,9 @@ export class ServiceCore implements Effects {
     );
   }
 
-  /** The additional heap for writing or loading a snapshot, in bytes: both create objects for each key and timer. */
+  /** The additional heap for writing or loading a snapshot, in bytes: both create objects for each unpacked key and timer. */
   get snapshotReserve(): number {
-    return 250 * (this.keys.size + this.timers.size);
+    return 250 * (this.keys.size - this.keys.packed.size + this.timers.size);
   }
 
   /** Registers a client, and returns its id. */
@@ -466,7 +467,9 @@ export class ServiceCore implements Effects {
     }
     const isLimited = this.isGrowthLimited && this.format >= 5;
     this.keyReserveEnd = isLimited ? (this.keyReserveEnd ?? this.keys.length + KEY_RESERVE) : undefined;
-    const mustFree = this.keys.length < (this.keyReserveEnd ?? 0) ? 1 : KEY_OVERHEAD + key.length;
+    const isPacked = this.format >= 5 && slotKey === undefined;
+    const keyLength = isPacked ? PACKED_KEY_LENGTH : KEY_OVERHEAD + key.length;
+    const mustFree = this.keys.length < (this.keyReserveEnd ?? 0) ? 1 : keyLength;
     this.#change(command, input, caller, entry, outcomes, isLimited ? -mustFree : 0);
     const outcome = outcomes.at(outcomes.length - 1);
     if (isFailure(outcome) && (isLimited || !slotKey?.isOrdered)) {
@@ -476,6 +479,8 @@ export class ServiceCore implements Effects {
       // A rejection is final only if it is stored.
       outcomes.removeFrom(outcomes.length - 1);
       outcomes.add(failureOf('MEMORY_FULL', memoryFull(true).message));
+    } else if (isPacked) {
+      this.keys.packed.add(key, { callHash, timeMs: entry.nowMs, outcome });
     } else {
       slotKey && this.keys.release(slotKey);
       this.keys.add({ key, callHash, timeMs: entry.nowMs, outcome });
