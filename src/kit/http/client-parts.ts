@@ -110,16 +110,19 @@ export function isTemporary({ status }: Response): boolean {
   return [408, 429, 502, 503, 504].includes(status);
 }
 
-/** A signal that is aborted with another one, after a silence, and at `end`. */
+/** A signal that is aborted with another one, after a silence, and at `end`. After `stop`, it is never aborted. */
 export function watchdog(
   outer: AbortSignal | undefined,
   ms: number,
-): { signal: AbortSignal; reset(): void; end(): void } {
+): { signal: AbortSignal; reset(): void; stop(): void; end(): void } {
   const controller = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const end = () => {
+  const stop = () => {
     clearTimeout(timer);
     outer?.removeEventListener('abort', end);
+  };
+  const end = () => {
+    stop();
     controller.abort();
   };
   const reset = () => {
@@ -128,7 +131,7 @@ export function watchdog(
   };
   outer?.addEventListener('abort', end);
   reset();
-  return { signal: controller.signal, reset, end };
+  return { signal: controller.signal, reset, stop, end };
 }
 
 /** Waits before the next attempt, partly at random, so that the clients of a failed gateway do not all return at once. */

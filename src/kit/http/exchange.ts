@@ -1,14 +1,17 @@
+import type { CallSignal } from '../definition/mod.ts';
+
 /** A request as the gateway sees it. Adapters implement it for `Request` and for the servers of Node.js. */
 export interface Incoming {
   readonly method: string;
-  readonly url: URL;
+  /** Requests may share this object. */
+  readonly url: Readonly<URL>;
   /** @param name in lower case */
   header(name: string): string | null;
   /**
    * Passes each chunk of the body to `take`, and resolves with whether the body was complete. If `take` throws or the signal is
    * aborted, it rejects and discards the rest.
    */
-  read(take: (chunk: Uint8Array) => void, signal: AbortSignal): Promise<boolean>;
+  read(take: (chunk: Uint8Array) => void, signal: CallSignal): Promise<boolean>;
   /** Calls the listener when the client disconnects, at once if it already has. Returns a function that removes it. */
   onAbort(listener: () => void): () => void;
   /** Returns the request for a user's hook. Building one is expensive. */

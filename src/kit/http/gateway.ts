@@ -1,7 +1,7 @@
 import { EventRoutes } from './event-routes.ts';
 import type { Incoming, Reply } from './exchange.ts';
 import type { GatewayOptions } from './gateway-options.ts';
-import { type Client, GuardedService, MAX_NAME_LENGTH, type Method, type Pending } from './guarded-service.ts';
+import { type Client, callFor, GuardedService, MAX_NAME_LENGTH, type Method, type Pending } from './guarded-service.ts';
 import { notApplied } from './not-applied.ts';
 import { openApi } from './open-api.ts';
 import type { JsonForm } from './plain-json.ts';
@@ -80,10 +80,8 @@ export class Gateway {
       return [];
     }
     try {
-      const segments = pathname
-        .slice(basePath.length + 1)
-        .split('/')
-        .map(decodeURIComponent);
+      const path = pathname.slice(basePath.length + 1);
+      const segments = /[/%]/.test(path) ? path.split('/').map(decodeURIComponent) : [path];
       return segments.every(({ length }) => length > 0 && length <= MAX_NAME_LENGTH) ? segments : [];
     } catch {
       return []; // The escapes are not UTF-8.
@@ -121,9 +119,8 @@ export class Gateway {
     }
     // The draft of the IETF puts the key in quotes, and most clients do not.
     const idempotencyKey = request.header('idempotency-key')?.replace(/^"(.*)"$/, '$1');
-    pending.isCalled = true;
     // An `await` here would retain the parsed input, which is many times larger than the bytes that the client keeps.
-    return method(input, { signal, idempotencyKey, user });
+    return callFor(pending, method, input, idempotencyKey, user);
   }
 }
 

@@ -1,4 +1,12 @@
-import { CallError, type CallOptions, type ClientMembers, isNameOfClient, type Watchable } from '../definition/mod.ts';
+import {
+  CallError,
+  type CallOptions,
+  type CallSignal,
+  type ClientMembers,
+  isLightMethod,
+  isNameOfClient,
+  type Watchable,
+} from '../definition/mod.ts';
 import { type Login, logIn } from './authentication.ts';
 import type { Incoming } from './exchange.ts';
 import type { Subscribe } from './frames.ts';
@@ -6,6 +14,7 @@ import { type GatewayOptions, type RequestedCall, settingsOf } from './gateway-o
 import { notApplied } from './not-applied.ts';
 import { Origins } from './origins.ts';
 import { startOf } from './request-input.ts';
+import { RequestSignal } from './request-signal.ts';
 import { type Slot, WaitingCalls } from './waiting-calls.ts';
 
 export type Client = Pick<ClientMembers<object>, 'follow' | 'closed'> &
@@ -19,7 +28,7 @@ export type Requester = Pick<Incoming, 'onAbort' | 'toRequest'>;
 export interface Pending {
   readonly slot: Slot;
   /** Aborted at the deadline, and when the client disconnects. */
-  readonly signal: AbortSignal;
+  readonly signal: RequestSignal;
   isCalled: boolean;
 }
 
@@ -89,7 +98,7 @@ export class GuardedService {
   }
 
   /** @throws CallError UNAUTHENTICATED, INVALID_USER; the reason of the signal */
-  logIn(request: Requester, signal: AbortSignal | undefined): Promise<Login> {
+  logIn(request: Requester, signal: CallSignal | undefined): Promise<Login> {
     const { authenticate } = this.settings;
     const login = logIn(authenticate, () => request.toRequest());
     return authenticate === undefined || signal === undefined ? login : within(signal, login);
@@ -103,7 +112,7 @@ export class GuardedService {
   async admitSubscription(
     request: Requester,
     { type, id, name, input, after }: Subscribe,
-    signal: AbortSignal | undefined,
+    signal: CallSignal | undefined,
   ): Promise<Subscribe> {
     type === 'watch' ? this.requireMethod(name) : this.#checkTopic(name);
     const checked = type === 'watch' ? { type, id, name, input } : { type, id, name, after: startOf(after) };
@@ -154,15 +163,15 @@ export class GuardedService {
   async limited<T>(request: Requester, work: (pending: Pending) => Promise<T>): Promise<T> {
     this.checkOpen();
     const { deadline } = this.settings;
-    const ending = new AbortController();
-    const pending = { slot: this.#calls.enter(), signal: ending.signal, isCalled: false };
-    const timer = setTimeout(() => ending.abort('deadline'), deadline);
-    const unwatch = request.onAbort(() => ending.abort());
+    const signal = new RequestSignal();
+    const pending = { slot: this.#calls.enter(), signal, isCalled: false };
+    const timer = setTimeout(() => signal.abort('deadline'), deadline);
+    const unwatch = request.onAbort(() => signal.abort('disconnect'));
     try {
-      pending.signal.throwIfAborted();
+      signal.throwIfAborted();
       return await work(pending);
     } catch (error) {
-      throw pending.signal.aborted ? interruption(error, pending, deadline) : error;
+      throw signal.aborted ? interruption(error, pending, deadline) : error;
     } finally {
       unwatch();
       clearTimeout(timer);
@@ -177,7 +186,7 @@ export class GuardedService {
   }
 
   /** @throws CallError FORBIDDEN_CALL; the reason of the signal */
-  async admit(request: Requester, call: RequestedCall, signal: AbortSignal): Promise<void> {
+  async admit(request: Requester, call: RequestedCall, signal: CallSignal): Promise<void> {
     signal.throwIfAborted();
     const decision = this.settings.authorize!(request.toRequest(), call);
     if ((await within(signal, decision)) !== true) {
@@ -186,8 +195,23 @@ export class GuardedService {
   }
 }
 
+/** Makes the call of a request. */
+export function callFor(
+  pending: Pending,
+  method: Method,
+  input: unknown,
+  idempotencyKey: string | undefined,
+  user: CallOptions['user'],
+): Promise<unknown> {
+  const { signal } = pending;
+  pending.isCalled = true;
+  return isLightMethod(method)
+    ? method(input, { signal, idempotencyKey, user })
+    : method(input, { signal: signal.toAbortSignal(), idempotencyKey, user });
+}
+
 /** Rejects with the reason of the signal if that is aborted first. */
-function within<T>(signal: AbortSignal, work: T | Promise<T>): Promise<T> {
+function within<T>(signal: CallSignal, work: T | Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = () => reject(signal.reason);
     signal.addEventListener('abort', abort);

@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import type { ClientMembers } from '../definition/mod.ts';
+import type { CallSignal, ClientMembers } from '../definition/mod.ts';
 import type { Incoming } from './exchange.ts';
 import { Gateway } from './gateway.ts';
 import type { GatewayOptions } from './gateway-options.ts';
@@ -63,7 +63,7 @@ function incomingOf(request: Request): Incoming {
 async function read(
   reader: ReadableStreamDefaultReader<Uint8Array>,
   take: (chunk: Uint8Array) => void,
-  signal: AbortSignal,
+  signal: CallSignal,
 ): Promise<boolean> {
   const cancel = () => void reader.cancel().catch(() => {});
   signal.addEventListener('abort', cancel);

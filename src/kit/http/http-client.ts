@@ -106,7 +106,8 @@ async function call(
     } catch (cause) {
       failure = failureOf(cause);
     }
-    watch.end();
+    // Aborting is slow, and a complete response has nothing left to release.
+    response === undefined ? watch.end() : watch.stop();
     if (response?.status === 204) {
       return undefined;
     }

@@ -28,7 +28,7 @@ const DATE_TIME =
  * @throws CallError NOT_PLAIN_DATA
  */
 export function toJson(value: unknown): string {
-  return JSON.stringify(tagged(value, 'value', 0));
+  return JSON.stringify(isOrdinary(value) ? value : tagged(value, 'value', 0));
 }
 
 /**
@@ -36,7 +36,26 @@ export function toJson(value: unknown): string {
  * @throws SyntaxError; CallError INVALID_JSON
  */
 export function fromJson(text: string): unknown {
-  return untagged(JSON.parse(text), 'value');
+  const json = JSON.parse(text);
+  return isOrdinary(json) ? json : untagged(json, 'value');
+}
+
+/** Returns true only for a value that is the same with and without tags, and therefore needs no conversion. */
+export function isOrdinary(value: unknown, depth = 0): boolean {
+  if (typeof value !== 'object' || value === null) {
+    return typeof value === 'number'
+      ? isSafe(value) && !Object.is(value, -0)
+      : value === null || typeof value === 'string' || typeof value === 'boolean';
+  }
+  if (depth > MAX_DEPTH || 'toJSON' in value) {
+    return false;
+  }
+  // Unlike `every`, `findIndex` visits holes.
+  return Array.isArray(value)
+    ? value.findIndex((each) => !isOrdinary(each, depth + 1)) < 0
+    : Object.getPrototypeOf(value) === Object.prototype &&
+        !(Symbol.toStringTag in value) &&
+        Object.keys(value).every((key) => key[0] !== '$' && isOrdinary(Reflect.get(value, key), depth + 1));
 }
 
 function tagged(value: unknown, path: string, depth: number): unknown {

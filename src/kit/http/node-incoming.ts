@@ -1,3 +1,4 @@
+import type { CallSignal } from '../definition/mod.ts';
 import type { Incoming } from './exchange.ts';
 
 /** The parts of an `IncomingMessage` of node:http, or of an `Http2ServerRequest`, that a gateway uses. */
@@ -30,6 +31,10 @@ export interface NodeResponse {
   on(event: 'close' | 'drain', listener: () => void): unknown;
 }
 
+const MAX_RECENT_URLS = 128;
+/** Parsed URLs by their paths. Most requests go to a few of them. */
+const recentUrls = new Map<string, { readonly host: string; readonly url: URL }>();
+
 /** A request to a server of node:http or node:http2. */
 export class NodeIncoming implements Incoming {
   readonly method: string;
@@ -46,12 +51,8 @@ export class NodeIncoming implements Incoming {
   constructor(request: NodeRequest, response?: NodeResponse) {
     const { method = 'GET', url = '/', originalUrl: path = url, headers } = request;
     const host = String(headers[':authority'] ?? headers['host'] ?? 'localhost');
-    // Otherwise the header could contain a path, other than the one that the framework has checked.
-    if (!/^[\w.:[\]-]+$/.test(host) || !path.startsWith('/')) {
-      throw new TypeError('invalid host or path');
-    }
     this.method = method;
-    this.url = new URL(`http://${host}${path}`);
+    this.url = urlOf(host, path);
     this.#request = request;
     this.#isAborted = response?.destroyed || request.aborted === true;
     response?.on('close', () => (response.writableEnded && !request.aborted) || this.#abort());
@@ -63,7 +64,7 @@ export class NodeIncoming implements Incoming {
     return this.#request.headers[name]?.toString() ?? null;
   }
 
-  read(take: (chunk: Uint8Array) => void, signal: AbortSignal): Promise<boolean> {
+  read(take: (chunk: Uint8Array) => void, signal: CallSignal): Promise<boolean> {
     const request = this.#request;
     return new Promise((resolve, reject) => {
       let taker: typeof take | undefined = take;
@@ -120,6 +121,23 @@ export class NodeIncoming implements Incoming {
       }
     }
   }
+}
+
+function urlOf(host: string, path: string): URL {
+  const recent = recentUrls.get(path);
+  if (recent?.host === host) {
+    return recent.url;
+  }
+  // Otherwise the header could contain a path, other than the one that the framework has checked.
+  if (!/^[\w.:[\]-]+$/.test(host) || !path.startsWith('/')) {
+    throw new TypeError('invalid host or path');
+  }
+  const url = new URL(`http://${host}${path}`);
+  if (recentUrls.size === MAX_RECENT_URLS) {
+    recentUrls.clear();
+  }
+  recentUrls.set(path, { host, url });
+  return url;
 }
 
 /** Reads only on demand. Node.js discards a body that nobody has begun to read, and this discards the rest of a cancelled one. */

@@ -9,6 +9,8 @@ import { notApplied } from './not-applied.ts';
 export class Origins {
   readonly #origins: ReadonlySet<string>;
   readonly #hostnames: ReadonlySet<string>;
+  /** Saves parsing the same IP address for each request. */
+  #lastAccepted: string | undefined;
 
   /** @throws AeronError CONFIGURATION */
   constructor(origins: readonly string[]) {
@@ -30,13 +32,13 @@ export class Origins {
   check(request: Incoming): void {
     const { host, hostname } = request.url;
     // In a DNS rebinding attack, the name of another site resolves to the gateway, and its pages count as the same origin.
-    const isLocal = !hostname.includes('.') || hostname.endsWith('.localhost') || parseIp(hostname) !== undefined;
-    if (!isLocal && !this.#hostnames.has(hostname)) {
+    if (hostname !== this.#lastAccepted && !this.#hostnames.has(hostname) && !isLocal(hostname)) {
       throw notApplied(
         'FORBIDDEN_ORIGIN',
         `this gateway is not called '${hostname}'; if it is, add https://${host} to its origins`,
       );
     }
+    this.#lastAccepted = hostname;
     const origin = request.header('origin');
     const site = request.header('sec-fetch-site');
     // Browsers send Sec-Fetch-Site only by HTTPS and to localhost. Programs send neither header.
@@ -71,6 +73,10 @@ export class Origins {
     };
     return { ...reply, headers };
   }
+}
+
+function isLocal(hostname: string): boolean {
+  return !hostname.includes('.') || hostname.endsWith('.localhost') || parseIp(hostname) !== undefined;
 }
 
 function isOrigin(text: string): boolean {

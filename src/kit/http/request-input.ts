@@ -1,8 +1,8 @@
 import { AeronError } from '../../platform/mod.ts';
-import { parseCursor } from '../definition/mod.ts';
+import { type CallSignal, parseCursor } from '../definition/mod.ts';
 import { Collisions } from '../encoding/mod.ts';
 import type { Incoming } from './exchange.ts';
-import { untagged } from './json.ts';
+import { isOrdinary, untagged } from './json.ts';
 import { notApplied } from './not-applied.ts';
 import type { Slot } from './waiting-calls.ts';
 
@@ -55,7 +55,7 @@ export function inputOf(request: Incoming, bytes: Uint8Array, slot: Pick<Slot, '
  */
 export function checkedInput(text: string, json: unknown, hold: (heapLength: number) => void): unknown {
   hold(2 * text.length + checkStructure(text));
-  return untagged(json, 'input', checkKeys);
+  return isOrdinary(json) ? json : untagged(json, 'input', checkKeys);
 }
 
 /**
@@ -82,7 +82,7 @@ export async function bodyOf(
   request: Incoming,
   maxLength: number,
   slot: Slot,
-  signal: AbortSignal,
+  signal: CallSignal,
 ): Promise<Uint8Array> {
   const checkLength = (length: number) => {
     if (length > maxLength) {
@@ -93,11 +93,19 @@ export async function bodyOf(
     }
   };
   signal.throwIfAborted();
-  checkLength(Number(request.header('content-length')));
-  let bytes = EMPTY;
+  const declared = Number(request.header('content-length'));
+  checkLength(declared);
+  let bytes: Uint8Array = EMPTY;
   let length = 0;
   const take = (chunk: Uint8Array) => {
     checkLength(length + chunk.length);
+    // A body in one chunk needs no copy, unless it would retain a larger buffer.
+    if (length === 0 && chunk.length === declared && chunk.buffer.byteLength === declared) {
+      slot.hold(declared);
+      bytes = chunk;
+      length = declared;
+      return;
+    }
     // A list of chunks would need much more memory than their bytes, if each has only one.
     if (length + chunk.length > bytes.length) {
       const capacity = Math.min(2 * length + chunk.length, maxLength);
@@ -114,7 +122,7 @@ export async function bodyOf(
       throw notApplied('INVALID_REQUEST', 'the connection has ended before the body; send the request again');
     }
     slot.hold(length);
-    return bytes.subarray(0, length);
+    return length === bytes.length ? bytes : bytes.subarray(0, length);
   } finally {
     // The server's request retains `take`.
     bytes = EMPTY;
@@ -139,7 +147,8 @@ function checkStructure(text: string): number {
       }
       end = i + 1;
     } else if (character === ':') {
-      const key = JSON.parse(text.slice(start, end)) as string;
+      const raw = text.slice(start + 1, end - 1);
+      const key = raw.includes('\\') ? (JSON.parse(`"${raw}"`) as string) : raw;
       const keys = open.at(-1)!;
       if (keys.has(key)) {
         throw notApplied(

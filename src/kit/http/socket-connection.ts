@@ -11,7 +11,7 @@ import {
   SOCKET_WINDOW,
   type Subscribe,
 } from './frames.ts';
-import type { GuardedService, Pending, Requester } from './guarded-service.ts';
+import { callFor, type GuardedService, type Pending, type Requester } from './guarded-service.ts';
 import { gatewayFailed, notApplied } from './not-applied.ts';
 import { errorValue, frameText, isAnswer, relay } from './relay.ts';
 import { checkedInput } from './request-input.ts';
@@ -283,8 +283,7 @@ export class SocketConnection implements Requester {
     if (this.#service.settings.authorize !== undefined) {
       await this.#service.admit(this, { kind: 'call', name, input }, signal);
     }
-    pending.isCalled = true;
-    const result = method(input, { signal, idempotencyKey: key, user: this.#login!.user });
+    const result = callFor(pending, method, input, key, this.#login!.user);
     pass();
     return result;
   }

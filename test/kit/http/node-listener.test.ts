@@ -59,6 +59,29 @@ describe('the adapter for node:http', () => {
     assert.equal(inputs.includes(12), false);
   });
 
+  it('checks the host of each request to the same path', async (test) => {
+    const port = await listen(test, nodeListener(handler(client)));
+    const hosts = ['localhost', 'other.example', 'other.example', 'localhost/echo?'];
+    const answers = await exchange(port, hosts.map((host) => `${head('Content-Length: 1', host)}7`).join('') + LAST);
+    assert.deepEqual(answers.match(/(?<=HTTP\/1.1 )\d+/g), ['200', '403', '403', '400', '200']);
+  });
+
+  it('gives a wrapped client a standard signal, which is aborted when the connection ends', async (test) => {
+    let given: AbortSignal | undefined;
+    const wrapped = {
+      ...client,
+      echo(_: unknown, { signal }: { signal: AbortSignal }) {
+        given = signal;
+        return once(signal, 'abort').then(() => {});
+      },
+    };
+    const socket = connect(await listen(test, nodeListener(handler(wrapped, { deadline: '1h' }))), '127.0.0.1');
+    socket.write(LAST);
+    assert.ok((await until('the call', () => given)) instanceof AbortSignal);
+    socket.destroy();
+    await until('the abort', () => given?.aborted);
+  });
+
   it('refuses what a Request cannot express, and a path in the header Host', async (test) => {
     const port = await listen(
       test,
