@@ -23,7 +23,7 @@ const counter = defineService({
     addLast: (state, numbers: number[]) => (state.count += numbers.pop()!),
   },
   queries: { count: ({ count }) => count },
-  limits: { keyTimeoutMs: 1000, maxKeysLength: 1200 },
+  limits: { keyTimeoutMs: 1000, maxKeysLength: 170 },
 });
 
 /** Makes a call with a new client, as a program does that has started again. Returns the result, or the code of the error. */
@@ -82,7 +82,7 @@ describe('an idempotency key', () => {
     assert.deepEqual([call(service, 'add', 1, 'a'), call(service, 'add', 1, 'b')], [5, 2]);
     service.advance(1000);
     call(service, 'add', 1);
-    assert.equal('keys' in (decode(service.snapshot()) as object), false);
+    assert.equal('packedKeys' in (decode(service.snapshot()) as object), false);
   });
 
   it('makes a call malformed if it is invalid, and in a log of an earlier format', () => {
