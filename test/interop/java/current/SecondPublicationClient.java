@@ -25,7 +25,7 @@ public final class SecondPublicationClient {
                 .egressChannel("aeron:udp?endpoint=localhost:0")
                 .ingressChannel("aeron:udp?term-length=64k")
                 .ingressEndpoints(args[1]))) {
-            cluster.extendEgressListener(
+            cluster.egressListenerExtension(
                 (blockLength, templateId, schemaId, version, buffer, offset, length) -> answer = "sum " + buffer.getLong(offset + 8));
             final Publication first = cluster.ingressPublication();
             final Publication second = cluster.context().aeron().addExclusivePublication(first.channel(), first.streamId());
