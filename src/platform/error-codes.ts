@@ -664,6 +664,10 @@ export const ERROR_CODES = {
     'A member was elected leader whose ingress endpoint the client does not know.',
     'List all members in `ingressEndpoints`.',
   ],
+  NO_LIVE_STREAM: [
+    'A persistent subscription finds no publisher on its live channel. It keeps following the recording.',
+    'Check that the publisher runs, and that `liveChannel` reaches it.',
+  ],
   NO_NATIVE_PLATFORM: [
     'Drivers, clients and archives do not run on this machine, or the package @koromix/koffi-* that they need is missing.',
     'Use Node.js 20 or later, on Linux or macOS on x64 or arm64 (WSL and containers do as well), and install with optional dependencies.',
@@ -852,6 +856,10 @@ export const ERROR_CODES = {
   STORAGE_SPACE: [
     'The file system has no space for a new stream or recording, or the disks of a cluster have none for a call, which was not applied.',
     'Free some space, choose shorter terms or segments, or use sparse files. Then make the call again.',
+  ],
+  STREAM_MISMATCH: [
+    'The live stream of a persistent subscription is not the stream in its recording.',
+    'Check `recordingId`, `liveChannel` and `liveStreamId`. A restarted publisher must extend the recording.',
   ],
   THREAD_ENDED: [
     'The thread of a component has exited before the component had ended.',
