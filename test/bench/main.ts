@@ -42,7 +42,7 @@ const USAGE = `usage: npm run bench -- [benchmark ...] [options]
 benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which takes about a minute
   --only <text>     only rows whose names contain this text; given several times, all of them
   --rounds <count>  how often each side has its turn; 3 by default, and 1 in the overview and with other systems
-  --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default, and 1 in the overview
+  --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default, 1 in the overview, 12 in commits and reads
   --side <side>     one side alone: typescript, java or baseline
   --profile         our side alone, in one round, with the share of each component in its time
 AERONMD=<path> names upstream's C driver

@@ -17,7 +17,6 @@ import { checkTotal, OPENING_BALANCE, Workload } from './peers/workload.ts';
 import { median, spread } from './table.ts';
 
 const PEERS: readonly Peer[] = [aeron(1), postgres, etcd, restate, redis(true), aeron(0), redis(false)];
-const DEFAULTS = { rounds: 1, seconds: 4 };
 const READS_IN_FLIGHT = 1000;
 const FAIL_OVER_LIMIT_MS = 60_000;
 const ATTEMPT_INTERVAL_MS = 10;
@@ -40,7 +39,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
 /** Transfers between accounts, in the kit and in the other systems that are on the PATH, each with its own client in this process. */
 export const peers: Benchmark = {
   names: PEERS.map(({ name }) => name),
-  defaults: DEFAULTS,
+  defaults: { rounds: 1, seconds: 4 },
   run: (settings, onResult) => {
     const programs = new Map(PEERS.map(({ program }) => [program, program === undefined ? '' : findProgram(program)]));
     for (const [program, path] of programs) {
@@ -87,8 +86,8 @@ export const commits = versus('durable transfer, one at a time,', 'postgres', po
 export const reads = versus('linearizable read,', 'etcd', etcd, async (cluster, seconds) => {
   const workload = new Workload();
   const read = async () => equal(await cluster.balance(workload.account()), OPENING_BALANCE);
-  const loaded = await underLoad(cluster, read, READS_IN_FLIGHT, seconds);
-  const one = await underLoad(cluster, read, 1, seconds);
+  const loaded = await underLoad(cluster, read, READS_IN_FLIGHT, seconds / 2);
+  const one = await underLoad(cluster, read, 1, seconds / 2);
   return {
     [`window-${READS_IN_FLIGHT}-rate`]: loaded.rate,
     [`window-${READS_IN_FLIGHT}-cpu`]: loaded.cpu,
@@ -115,7 +114,7 @@ function versus<Cluster extends PeerCluster>(
   const instead: Partial<Record<Side, Side>> = { typescript: 'kit', java: other };
   return {
     ...inTurn,
-    defaults: DEFAULTS,
+    defaults: { rounds: 1, seconds: 12 },
     run: (settings, onResult) =>
       inTurn.run({ ...settings, sides: settings.sides.map((side) => instead[side] ?? side) }, onResult),
   };

@@ -23,7 +23,7 @@ const KEYS = ALL_ACCOUNTS.map((account) => Buffer.from(`${account}`.padStart(6, 
 export const etcd: Peer<ReadableCluster> = {
   name: 'etcd',
   isSynced: true,
-  window: 32,
+  window: 16,
   program: 'etcd',
   start: async (stage, program) => {
     const ports = Array.from({ length: 3 }, () => [freePort(), freePort()] as const);

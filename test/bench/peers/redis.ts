@@ -67,7 +67,11 @@ export const redis = (isSynced: boolean): Peer => ({
       writeFileSync(
         file,
         `bind 127.0.0.1\nport ${port}\nsentinel monitor bench 127.0.0.1 ${ports[0]} 2\n` +
-          `sentinel down-after-milliseconds bench ${TIMEOUT_MS}\n`,
+          `sentinel down-after-milliseconds bench ${TIMEOUT_MS}\n` +
+          ports
+            .slice(1)
+            .map((replica) => `sentinel known-replica bench 127.0.0.1 ${replica}\n`)
+            .join(''),
       );
       stage.program('redis sentinel', program, [file, '--sentinel']);
     }
@@ -102,10 +106,9 @@ function pipelined(client: Client, isSynced: boolean): (transfer: Transfer) => P
   const commit = async (pipeline: Pipeline) => {
     await new Promise((resolve) => process.nextTick(resolve));
     open = undefined;
-    const results = await (isSynced
-      ? pipeline.call('WAITAOF', 1, 1, WAIT_MS)
-      : pipeline.call('WAIT', 1, WAIT_MS)
-    ).exec();
+    // A replica reports its offsets before it syncs, and then only once a second. A second wait makes it report again.
+    pipeline.call('WAIT', 1, WAIT_MS);
+    const results = await (isSynced ? pipeline.call('WAITAOF', 1, 1, WAIT_MS) : pipeline).exec();
     const failed = results.find(([error]) => error !== null);
     if (failed !== undefined || [results.at(-1)![1]].flat().includes(0)) {
       throw failed?.[0] ?? new Error(`no replica acknowledged the transfers in ${WAIT_MS} ms`);

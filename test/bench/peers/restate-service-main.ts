@@ -15,6 +15,14 @@ interface Sdk {
   readonly TerminalError: new (message: string) => Error;
 }
 
+// The SDK uses this method, which Node.js 20 lacks.
+if (!Reflect.has(Promise, 'withResolvers')) {
+  Reflect.set(Promise, 'withResolvers', () => {
+    const resolvers = {};
+    const promise = new Promise((resolve, reject) => Object.assign(resolvers, { resolve, reject }));
+    return { promise, ...resolvers };
+  });
+}
 process.env['RESTATE_LOGGING'] = 'ERROR';
 const sdk = loadClient('@restatedev/restate-sdk', '1.17.2') as Sdk;
 const balance = async (context: Context) => (await context.get('balance')) ?? OPENING_BALANCE;

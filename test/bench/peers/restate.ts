@@ -8,6 +8,8 @@ import { type Peer, until } from './peer.ts';
 import { ALL_ACCOUNTS, checkTotal } from './workload.ts';
 
 const WINDOW = 64;
+/** Restate retries a failing handler for about an hour. */
+const TIMEOUT_MS = 20_000;
 
 type Addresses = Readonly<Record<'fabric' | 'admin' | 'ingress', string>>;
 
@@ -78,9 +80,13 @@ ${listenAt(nodes[id]!.ingress)}
 /** Uses node:http, which takes less CPU time than the `fetch` of Restate's own client. */
 async function post(agent: Agent, url: string, input: unknown): Promise<string> {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    request(url, { agent, method: 'POST', headers: { 'content-type': 'application/json' } }, resolve)
-      .on('error', reject)
-      .end(JSON.stringify(input));
+    const sent = request(
+      url,
+      { agent, timeout: TIMEOUT_MS, method: 'POST', headers: { 'content-type': 'application/json' } },
+      resolve,
+    );
+    sent.on('timeout', () => sent.destroy(new Error(`${url} did not answer in ${TIMEOUT_MS} ms`)));
+    sent.on('error', reject).end(JSON.stringify(input));
   });
   const body = await text(response);
   if (response.statusCode! >= 300) {
