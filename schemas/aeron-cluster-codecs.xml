@@ -714,4 +714,26 @@
   <sbe:message name="StampCarrier" id="30011" description="Carries the trailer with the stamp of a member outside of elections">
     <field name="memberId" id="1" type="int32" description="Member id of the sender"/>
   </sbe:message>
+
+  <sbe:message name="AcceptReads" id="30012" description="The leader's service can answer one kind of message without the log">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
+    <field name="kind" id="2" type="int32" description="Template id and schema id in the header of those messages, as one word"/>
+  </sbe:message>
+
+  <sbe:message name="ReadHeader" id="30013" description="Precedes a message of a client that reaches the service without the log">
+    <field name="round" id="1" type="count_t" description="The first round of LeaderCheck that begins after its arrival"/>
+    <field name="logPosition" id="2" type="logPosition_t" description="End of the log at its arrival"/>
+    <field name="clusterSessionId" id="3" type="clusterSessionId_t"/>
+    <field name="timestamp" id="4" type="time_t"/>
+  </sbe:message>
+
+  <sbe:message name="LeaderCheck" id="30014" description="Sent by a leader, and returned by each member that still follows it">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
+    <field name="round" id="2" type="count_t"/>
+    <field name="memberId" id="3" type="int32" description="Member id of the sender"/>
+  </sbe:message>
+
+  <sbe:message name="ReadsConfirmed" id="30015" description="Tells the service that a quorum has returned a LeaderCheck">
+    <field name="round" id="1" type="count_t"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -71,6 +71,24 @@
     <data name="payload" id="4" type="varDataEncoding" description="[[name, input], ...]; none, to say that the client is alive. Since log format 3, [name, idempotency key] may replace a name"/>
   </sbe:message>
 
+  <sbe:message name="Queries" id="70" sinceVersion="2"
+               description="Since log format 5: like Calls, but changes nothing, so the leader need not log it">
+    <field name="clientId" id="1" type="clientId_t"/>
+    <field name="firstSequence" id="2" type="sequence_t"/>
+    <field name="acknowledged" id="3" type="sequence_t"/>
+    <field name="after" id="4" type="sequence_t" description="The last earlier call that was not sent in Queries; 0 for none"/>
+    <data name="payload" id="5" type="varDataEncoding"/>
+  </sbe:message>
+
+  <sbe:message name="CallsAfterQueries" id="71" sinceVersion="2"
+               description="Since log format 5: like Calls, but skips the sequence numbers of the Queries before it">
+    <field name="clientId" id="1" type="clientId_t"/>
+    <field name="firstSequence" id="2" type="sequence_t"/>
+    <field name="acknowledged" id="3" type="sequence_t"/>
+    <field name="after" id="4" type="sequence_t" description="The last earlier call that was not sent in Queries; 0 for none"/>
+    <data name="payload" id="5" type="varDataEncoding"/>
+  </sbe:message>
+
   <sbe:message name="Results" id="4" description="Answers to the calls of one message, in their order">
     <field name="clientId" id="1" type="clientId_t"/>
     <field name="firstSequence" id="2" type="sequence_t" description="Sequence of the first call"/>

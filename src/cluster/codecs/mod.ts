@@ -66,3 +66,7 @@ export * from './member-list.ts';
 export * from './hello.ts';
 export * from './members-event.ts';
 export * from './stamp-carrier.ts';
+export * from './accept-reads.ts';
+export * from './read-header.ts';
+export * from './leader-check.ts';
+export * from './reads-confirmed.ts';

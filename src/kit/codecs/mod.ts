@@ -3,6 +3,8 @@ export * from './types.ts';
 export * from './open-client.ts';
 export * from './client-opened.ts';
 export * from './calls.ts';
+export * from './queries.ts';
+export * from './calls-after-queries.ts';
 export * from './results.ts';
 export * from './resume-from.ts';
 export * from './client-unknown.ts';

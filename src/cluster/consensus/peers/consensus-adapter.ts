@@ -13,6 +13,7 @@ import {
   HeartbeatRequestDecoder,
   HelloDecoder,
   HelloKind,
+  LeaderCheckDecoder,
   LogPurgedDecoder,
   MemberClockDecoder,
   MessageHeaderDecoder,
@@ -27,6 +28,7 @@ import {
 } from '../../codecs/mod.ts';
 import type { Snapshot } from '../../files/mod.ts';
 import { ClusterError, readTrailer } from '../../protocol/mod.ts';
+import type { LeaderCheck } from '../clients/read-index.ts';
 import { parseClusterMembers, parseMemberEndpoints } from '../core/cluster-members.ts';
 import type { Change } from '../core/events.ts';
 import type { ConsensusMessage, Hello } from '../core/messages.ts';
@@ -76,6 +78,7 @@ export interface ConsensusListener {
   onConsensusChallengeResponse(correlationId: bigint, encodedCredentials: Uint8Array, header: Header): void;
   /** Called with the clock of a member, in milliseconds since 1970. */
   onMemberClock(memberId: number, epochMs: number, header: Header): void;
+  onLeaderCheck?(check: LeaderCheck, header: Header): void;
   /** Called with the trailer of a message, before the message itself. */
   onStamp?(text: string, header: Header): void;
   /** Called when a message is truncated, or does not belong to this protocol. */
@@ -92,6 +95,7 @@ export class ConsensusAdapter {
   readonly #header = new MessageHeaderDecoder();
   readonly #appendPosition = new AppendPositionDecoder();
   readonly #commitPosition = new CommitPositionDecoder();
+  readonly #leaderCheck = new LeaderCheckDecoder();
   readonly #assembler: FragmentAssembler;
 
   constructor(subscription: Subscription, listener: ConsensusListener) {
@@ -178,6 +182,15 @@ export class ConsensusAdapter {
           logPosition: message.logPosition(),
           leaderMemberId: message.leaderMemberId(),
         });
+      }
+      case LeaderCheckDecoder.TEMPLATE_ID: {
+        const message = this.#leaderCheck.wrap(buffer, offset, blockLength, version);
+        const check = {
+          leadershipTermId: message.leadershipTermId(),
+          round: message.round(),
+          memberId: message.memberId(),
+        };
+        return () => listener.onLeaderCheck?.(check, header);
       }
       case CanvassPositionDecoder.TEMPLATE_ID: {
         const message = new CanvassPositionDecoder().wrap(buffer, offset, blockLength, version);
@@ -370,6 +383,7 @@ function isWholePosition(templateId: number, length: number): boolean {
   const bodyLength = length - HEADER_LENGTH;
   return (
     (templateId === AppendPositionDecoder.TEMPLATE_ID && bodyLength >= AppendPositionDecoder.BLOCK_LENGTH) ||
+    (templateId === LeaderCheckDecoder.TEMPLATE_ID && bodyLength >= LeaderCheckDecoder.BLOCK_LENGTH) ||
     (templateId === CommitPositionDecoder.TEMPLATE_ID && bodyLength >= CommitPositionDecoder.BLOCK_LENGTH)
   );
 }

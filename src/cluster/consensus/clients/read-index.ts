@@ -1,0 +1,199 @@
+import { AtomicBuffer, KIB, MIB, MILLISECOND_NS } from '../../../agrona/internal.ts';
+import type { Publication } from '../../../client/internal.ts';
+import {
+  LeaderCheckEncoder,
+  MessageHeaderEncoder,
+  ReadHeaderEncoder,
+  ReadsConfirmedEncoder,
+} from '../../codecs/mod.ts';
+import type { ConsensusModuleContext } from '../context.ts';
+import { quorumThreshold } from '../core/quorum.ts';
+import type { MemberView } from '../member/member-view.ts';
+import type { Roster } from '../member/roster.ts';
+
+/** The maximum total length of the reads that wait for one round. */
+const MAX_WAITING_LENGTH = MIB;
+/** The part of the stream to the service that reads leave free, because other messages on it must not fail. */
+const RESERVED_LENGTH = 16 * KIB;
+/** When a round takes longer, reads use the log: the quorum may now include members that do not answer checks. */
+const OVERDUE_NS = 500 * MILLISECOND_NS;
+const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
+/** The offset of the template id and the schema id in a message header. */
+const KIND_OFFSET = 2;
+
+export interface LeaderCheck {
+  readonly leadershipTermId: number;
+  readonly round: number;
+  readonly memberId: number;
+}
+
+export interface ReadIndexParts {
+  readonly view: MemberView;
+  readonly context: Pick<ConsensusModuleContext, 'leaderHeartbeatIntervalNs' | 'serviceCount'>;
+  readonly roster: Pick<Roster, 'voters'>;
+  readonly toService: Publication;
+  readonly toMember: (memberId: number, buffer: AtomicBuffer, length: number) => void;
+}
+
+/**
+ * Passes read-only messages to the leader's service without logging them: ReadIndex, section 6.4 of the Raft dissertation.
+ *
+ *     client ── read ─▶ leader ── ReadHeader: end of the log, next round ─▶ service
+ *                       leader ◀─ LeaderCheck of that round ─▶ followers
+ *                       leader ── ReadsConfirmed, after a quorum ─────────▶ service ── answer ─▶ client
+ *
+ * One round runs at a time, for all reads that arrived before it began. Time only decides when to resend and when to use the log.
+ */
+export class ReadIndex {
+  readonly #p: ReadIndexParts;
+  readonly #buffer = AtomicBuffer.allocate(HEADER_LENGTH + ReadHeaderEncoder.BLOCK_LENGTH);
+  readonly #header = new MessageHeaderEncoder();
+  readonly #read = new ReadHeaderEncoder();
+  readonly #check = new LeaderCheckEncoder();
+  readonly #confirmation = new ReadsConfirmedEncoder();
+  /** The last round that each follower has answered. Rounds are numbered across terms. */
+  readonly #answered = new Map<number, number>();
+  /** The term in which the service accepts reads, and their kind. */
+  #termId: number | undefined;
+  #kind = 0;
+  /** Whether a quorum has answered in this term. Java members and older releases never do. */
+  #isSupported = false;
+  #round = 0;
+  #isRunning = false;
+  #begunNs = 0;
+  #sentNs = 0;
+  #waitingLength = 0;
+
+  constructor(parts: ReadIndexParts) {
+    this.#p = parts;
+  }
+
+  onAcceptReads(leadershipTermId: number, kind: number): void {
+    if (this.#p.context.serviceCount === 1) {
+      this.#termId = leadershipTermId;
+      this.#kind = kind;
+      this.#isSupported = false;
+      this.#isRunning = false;
+    }
+  }
+
+  /**
+   * Passes a message to the service if it is a read. Returns false if it has to be logged.
+   * @param log its end covers everything committed, the first entry of this term, and the earlier messages of the client
+   */
+  offer(
+    sessionId: number,
+    log: { readonly position: number },
+    time: bigint,
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+  ): boolean {
+    if (!this.#isSupported || length < HEADER_LENGTH || buffer.getInt32(offset + KIND_OFFSET) !== this.#kind) {
+      return false;
+    }
+    const { toService, view } = this.#p;
+    const total = this.#buffer.capacity + length;
+    const isOverdue = this.#isRunning && view.nowNs - this.#begunNs > OVERDUE_NS && view.intake === 'take';
+    // At the end of a term buffer, padding can take as much space as the message.
+    const fits = total <= toService.maxMessageLength && 2 * total + RESERVED_LENGTH <= toService.availableWindow;
+    if (!this.#isLeading || isOverdue || !fits || this.#waitingLength + total > MAX_WAITING_LENGTH) {
+      return false;
+    }
+    const { limit } = this.#read
+      .wrapAndApplyHeader(this.#buffer, 0, this.#header)
+      .round(this.#round + 1)
+      .logPosition(log.position)
+      .clusterSessionId(sessionId)
+      .timestamp(time);
+    // The first attempt fails at the end of a term buffer.
+    for (let attempt = 0; attempt < 2; attempt++) {
+      if (toService.offerTwo(this.#buffer, 0, limit, buffer, offset, length) > 0) {
+        this.#waitingLength += total;
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A follower returns the check of its leader. It votes only in elections, so it has not helped to elect another one yet. */
+  onLeaderCheck({ leadershipTermId, round, memberId }: LeaderCheck): void {
+    const { view } = this.#p;
+    if (view.isInElection || leadershipTermId !== view.leadershipTermId) {
+      return;
+    }
+    if (view.isLeader && round === this.#round) {
+      this.#answered.set(memberId, round);
+    } else if (!view.isLeader && memberId === view.leaderMemberId) {
+      this.#send(memberId, round);
+    }
+  }
+
+  /** Called after the messages of clients were read. Returns the amount of work done. */
+  poll(): number {
+    if (this.#termId === undefined || !this.#isLeading) {
+      return 0;
+    }
+    const { context, view } = this.#p;
+    const workCount = this.#confirm();
+    if (!this.#isRunning && (this.#waitingLength > 0 || !this.#isSupported)) {
+      this.#round++;
+      this.#isRunning = true;
+      this.#waitingLength = 0;
+      this.#begunNs = view.nowNs;
+    } else if (!this.#isRunning || view.nowNs - this.#sentNs < context.leaderHeartbeatIntervalNs) {
+      return workCount;
+    }
+    this.#askFollowers();
+    return 1 + this.#confirm();
+  }
+
+  get #isLeading(): boolean {
+    const { view } = this.#p;
+    return view.isLeader && !view.isInElection && view.leadershipTermId === this.#termId;
+  }
+
+  #askFollowers(): void {
+    const { roster, view } = this.#p;
+    this.#sentNs = view.nowNs;
+    for (const { id } of roster.voters) {
+      if (!this.#hasAnswered(id)) {
+        this.#send(id, this.#round);
+      }
+    }
+  }
+
+  #hasAnswered(memberId: number): boolean {
+    return memberId === this.#p.view.memberId || this.#answered.get(memberId) === this.#round;
+  }
+
+  #hasQuorum(): boolean {
+    const { voters } = this.#p.roster;
+    let count = 0;
+    for (const { id } of voters) {
+      count += this.#hasAnswered(id) ? 1 : 0;
+    }
+    return count >= quorumThreshold(voters.length);
+  }
+
+  #confirm(): number {
+    if (!this.#isRunning || !this.#hasQuorum()) {
+      return 0;
+    }
+    const { toService } = this.#p;
+    const { limit } = this.#confirmation.wrapAndApplyHeader(this.#buffer, 0, this.#header).round(this.#round);
+    this.#isSupported = true;
+    this.#isRunning = toService.offer(this.#buffer, 0, limit) < 0 && toService.offer(this.#buffer, 0, limit) < 0;
+    return this.#isRunning ? 0 : 1;
+  }
+
+  #send(memberId: number, round: number): void {
+    const { toMember, view } = this.#p;
+    const { limit } = this.#check
+      .wrapAndApplyHeader(this.#buffer, 0, this.#header)
+      .leadershipTermId(view.leadershipTermId)
+      .round(round)
+      .memberId(view.memberId);
+    toMember(memberId, this.#buffer, limit);
+  }
+}
