@@ -168,8 +168,7 @@ export class Admission {
    * @param stamp the latest stamp on the stream of the message
    */
   admit(message: ConsensusMessage, stamp: MemberStamp | undefined): ConsensusMessage | undefined {
-    // A stamp that `hear` has not kept belongs to a refused sender.
-    const isRefused = stamp !== undefined && this.#stamps.get(stamp.memberId) !== stamp;
+    const isRefused = stamp !== undefined && this.isRefused(stamp);
     switch (message.type) {
       case 'hello':
         return this.#admitHello(message, stamp);
@@ -208,6 +207,11 @@ export class Admission {
       default:
         return isRefused ? undefined : message;
     }
+  }
+
+  /** A stamp that `hear` has not kept belongs to a refused sender. */
+  isRefused(stamp: MemberStamp | undefined): boolean {
+    return stamp !== undefined && this.#stamps.get(stamp.memberId) !== stamp;
   }
 
   /** Says what a member without a vote waits for. */

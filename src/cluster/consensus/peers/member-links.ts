@@ -1,5 +1,5 @@
 import { type AtomicBuffer, type ErrorHandler, messageOf } from '../../../agrona/internal.ts';
-import type { Aeron, ExclusivePublication } from '../../../client/internal.ts';
+import { type Aeron, type ExclusivePublication, Publication } from '../../../client/internal.ts';
 import { ChannelUri } from '../../../protocol/internal.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
@@ -95,9 +95,12 @@ export class MemberLinks {
     return this.publicationTo(memberId)?.isConnected === true;
   }
 
-  /** Offers an encoded message to a member, once. A caller that needs an answer must retry. */
+  /** Offers an encoded message to a member. A caller that needs an answer must retry. */
   offer(memberId: number, buffer: AtomicBuffer, length: number): void {
-    this.publicationTo(memberId)?.offer(buffer, 0, length);
+    const publication = this.publicationTo(memberId);
+    if (publication?.offer(buffer, 0, length) === Publication.ADMIN_ACTION) {
+      publication.offer(buffer, 0, length);
+    }
   }
 
   /** Continues to add publications. Returns the number of added publications. */
