@@ -1,9 +1,9 @@
 import { AeronError, machineClock, SECOND_NS } from '../../../agrona/internal.ts';
 import { type ServiceReport, serviceReportPath, type TopicReport } from '../../../cluster/protocol/mod.ts';
-import type { Cluster } from '../../../cluster/service/mod.ts';
+import type { ClientSession, Cluster } from '../../../cluster/service/mod.ts';
 import type { Clock } from '../../../platform/mod.ts';
 import { type AnyService, Rejection, versionsOf } from '../../definition/mod.ts';
-import { decode, EFFECTS, OutcomeCode } from '../../encoding/mod.ts';
+import { type CallBatch, decode, EFFECTS, OutcomeCode } from '../../encoding/mod.ts';
 import type { KnownMembers } from '../divergence/known-members.ts';
 import type { Followers } from '../leader/followers.ts';
 import { reportOutbox } from '../machine/outbox-report.ts';
@@ -52,6 +52,10 @@ export class Statistics implements CallObserver {
     for (const { title, kind, name } of versionsOf(service).flatMap(handlersOf)) {
       this.#handlers.set(title, this.#handlers.get(title) ?? new HandlerStatistics(kind, name));
     }
+  }
+
+  onRead({ calls }: CallBatch, session: ClientSession): void {
+    this.clients.addCalls(session, calls.length);
   }
 
   onBegin(title: string): void {
