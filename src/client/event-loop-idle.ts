@@ -25,6 +25,12 @@ const USUAL: Patience = { eagerTurns: 50, sleepMs: 1, longestSleepMs: LISTENING_
  * and twice as long each time, so that a thousand idle clients cost little while others receive messages.
  */
 const MAX_VAIN_RINGS = 8;
+/**
+ * After this many consecutive waits that outlasted the eager turns, most waits go straight to the doorbell: spinning
+ * only takes CPU time from the threads that produce the answer. One in `SPIN_RETRY_INTERVAL` still spins, to detect a change.
+ */
+const MAX_LONG_WAITS = 4;
+const SPIN_RETRY_INTERVAL = 16;
 
 /**
  * Decides when code on the event loop polls shared memory again: at once for a few turns, and then when the doorbell
@@ -38,7 +44,10 @@ export class EventLoopIdle {
   /** Whether the owner has no close deadline, and the doorbell rings for everything else that it waits for. */
   isAtRest = false;
   readonly #scheduler: Scheduler;
+  readonly #isAdaptive: boolean;
   #turns = 0;
+  #longWaits = 0;
+  #isLongWait = false;
   #vainRings = 0;
   /** The duration of the next sleep without the doorbell, as a multiple of the usual one. */
   #vainSleeps = 1;
@@ -47,12 +56,19 @@ export class EventLoopIdle {
   /** Ends the sleep. */
   #wake: (() => void) | undefined;
 
-  constructor(scheduler: Scheduler) {
+  /**
+   * @param isAdaptive whether to stop spinning while answers are slow. Two such pollers that answer each other would
+   *   keep each other slow.
+   */
+  constructor(scheduler: Scheduler, isAdaptive = false) {
+    this.#isAdaptive = isAdaptive;
     this.#scheduler = scheduler;
   }
 
   /** Starts again with polls at every turn. Call it after progress, before `next`. */
   reset(): void {
+    this.#longWaits = this.#isAdaptive && this.#isLongWait ? this.#longWaits + 1 : 0;
+    this.#isLongWait = false;
     this.#turns = 0;
     this.listenAgain();
   }
@@ -79,7 +95,10 @@ export class EventLoopIdle {
    */
   next(look: () => void, bell: Doorbell | undefined, patience = USUAL): ScheduledCall {
     const { eagerTurns, sleepMs, longestSleepMs = sleepMs, keepAlive } = patience;
-    if (this.#turns < eagerTurns) {
+    const maySpin =
+      bell === undefined || this.#longWaits < MAX_LONG_WAITS || this.#longWaits % SPIN_RETRY_INTERVAL === 0;
+    // One turn always remains, because the poll that made progress may have left messages behind.
+    if (this.#turns < eagerTurns && (maySpin || this.#turns === 0)) {
       this.#turns++;
       return this.#scheduler.soon(look);
     }
@@ -101,6 +120,7 @@ export class EventLoopIdle {
       this.#listening = bell.listen(this.#onRing);
       return this.#scheduler.soon(look);
     }
+    this.#isLongWait = true;
     return this.#sleep(look, Math.max(sleepMs, this.isAtRest ? RESTING_SLEEP_MS : LISTENING_SLEEP_MS), keepAlive);
   }
 

@@ -6,10 +6,13 @@ import type { Doorbell, ScheduledCall } from '../../src/platform/mod.ts';
 
 /** A scheduler and a bell that note what is asked of them, and call back when the test says so. */
 class Stage {
-  readonly idle = new EventLoopIdle({
-    soon: (callback) => this.#plan('soon', callback),
-    after: (delayMs, callback) => this.#plan(`${delayMs} ms`, callback),
-  });
+  readonly idle = new EventLoopIdle(
+    {
+      soon: (callback) => this.#plan('soon', callback),
+      after: (delayMs, callback) => this.#plan(`${delayMs} ms`, callback),
+    },
+    true,
+  );
   readonly doorbell: Doorbell = {
     ring: () => {
       const callbacks = [...this.#listeners];
@@ -94,6 +97,23 @@ describe('EventLoopIdle', () => {
     const { looks } = stage;
     stage.doorbell.ring();
     assert.deepEqual([stage.looks, stage.planned], [looks + 1, undefined]);
+  });
+
+  it('rarely spins while answers are slow, and spins again once one is fast', () => {
+    const stage = new Stage();
+    const pollsForSlowAnswer = () => {
+      stage.looks = 0;
+      stage.fallAsleep();
+      const { looks } = stage;
+      stage.doorbell.ring();
+      stage.idle.reset();
+      return looks;
+    };
+    assert.deepEqual(Array.from({ length: 18 }, pollsForSlowAnswer), [51, 51, 51, 51, ...new Array(12).fill(2), 51, 2]);
+    stage.next(stage.doorbell);
+    stage.pass();
+    stage.idle.reset();
+    assert.equal(pollsForSlowAnswer(), 51);
   });
 
   it('does not sleep when the doorbell rang between the last poll and the sleep', () => {
