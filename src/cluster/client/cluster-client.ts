@@ -96,7 +96,7 @@ export class ClusterClient {
   private constructor(session: AeronCluster, inbox: Inbox, keepAliveIntervalNs: number) {
     this.session = session;
     this.#platform = session.context.platform;
-    this.#idle = new EventLoopIdle(this.#platform.scheduler);
+    this.#idle = new EventLoopIdle(this.#platform.scheduler, true);
     this.#sendQueue = new SendQueue(this.#platform, session.ingressPublication?.doorbell);
     const driverBell = session.ingressPublication?.doorbell?.driver;
     this.#driverBell = driverBell?.isRegistered(session.aeron.clientId) ? driverBell : undefined;
