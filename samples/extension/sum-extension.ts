@@ -9,7 +9,7 @@ const LENGTH = 24;
 export function encode(clusterSessionId: number, value: bigint): AtomicBuffer {
   const message = AtomicBuffer.allocate(LENGTH);
   message.putInt16(0, LENGTH - 8); // blockLength
-  message.putInt16(2, 1); // templateId
+  message.putInt16(2, 1000); // templateId
   message.putInt16(4, SCHEMA_ID);
   message.putBigInt64(8, BigInt(clusterSessionId));
   message.putBigInt64(16, value);

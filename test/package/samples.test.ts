@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -10,6 +10,7 @@ import { PackedProject } from './packed-project.ts';
 
 const LONG_MS = 120_000;
 const PORT_BASE = ownPorts();
+const SENT_FILE = join(ROOT, 'package-lock.json');
 
 type Programs = Readonly<Record<string, { readonly words: readonly string[]; readonly prints: RegExp }>>;
 
@@ -32,6 +33,15 @@ const SERVERS: Programs = {
 const PROGRAMS: Programs = {
   'hello.js': { words: [], prints: /^hello$/ },
   'record-and-replay.js': { words: ['recorded', String(PORT_BASE + 200)], prints: /^recording 0 of stream 1001$/ },
+  'ping-pong.js': { words: ['50', String(PORT_BASE + 230)], prints: /^50 round trips: p50 \d+ µs/ },
+  'throughput.js': { words: ['100000'], prints: /^100000 messages of 32 bytes: [\d,]+ messages\/s$/ },
+  'file-transfer.js': {
+    words: [SENT_FILE, 'received', String(PORT_BASE + 231)],
+    prints: new RegExp(`^received ${statSync(SENT_FILE).size} bytes, and the SHA-256 matches$`),
+  },
+  'response-channels.js': { words: [String(PORT_BASE + 232)], prints: /^ada got "hello, ada", bob got "hello, bob"$/ },
+  'replay-merge.js': { words: ['merged', String(PORT_BASE + 234)], prints: /^received all \d{5,} messages in order$/ },
+  'extension/main.js': { words: ['sum-data', '5'], prints: /^sum 5$/ },
   'counter/main.js': { words: ['counter-data', 'to', 'be'], prints: /^to: 1, be: 1$/ },
   'coins/day-main.js': { words: ['coins-data', `localhost:${PORT_BASE + 160}`], prints: /^The log is in / },
   'double-entry/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 170}`], prints: /^4: 50 from shop to fees/ },
@@ -68,6 +78,7 @@ describe('the samples in an installed package', () => {
     const environment = {
       AERON_DIR: join(memory, 'aeron'),
       COUNTER_PORT_BASE: String(PORT_BASE + 100),
+      SUM_PORT_BASE: String(PORT_BASE + 240),
       OWN_PACE_PORT_BASE: String(PORT_BASE + 110),
       MEMBERS: `localhost:${PORT_BASE + (file.startsWith('locks/') ? 120 : file.startsWith('http/') ? 150 : 130)}`,
     };
