@@ -3,6 +3,7 @@ import type { RecordingSignalEvent } from '../../archive/client/mod.ts';
 import { openClusterEventLog } from '../../events/mod.ts';
 import { ActionPerformer } from './actions/action-performer.ts';
 import { LogActions } from './actions/log-actions.ts';
+import { ReadIndex } from './clients/read-index.ts';
 import type { ConsensusModuleContext } from './context.ts';
 import { ExtensionHost } from './extension/extension-host.ts';
 import { ControlToggles } from './handlers/control-toggles.ts';
@@ -73,7 +74,15 @@ export class Member {
     const changes = new ChangeRequests(core, core.step);
     this.changes = changes;
     const controls = new ControlRequests(core, counters);
+    const reads: ReadIndex = new ReadIndex({
+      context,
+      roster,
+      view: core,
+      toService: connections.servicePublication,
+      toMember: (id, buffer, length) => peers.links.offer(id, buffer, length),
+    });
     const shared: MemberBase = {
+      reads,
       controls,
       changes,
       context,

@@ -1,6 +1,7 @@
 import { type ErrorHandler, messageOf, printable } from '../../../agrona/internal.ts';
 import type { Header, Image } from '../../../client/internal.ts';
 import { ClusterError, ClusterEvent, ConsensusModuleState } from '../../protocol/mod.ts';
+import type { LeaderCheck, ReadIndex } from '../clients/read-index.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { Change, ConsensusEvent } from '../core/events.ts';
 import { type ConsensusMessage, senderOf } from '../core/messages.ts';
@@ -29,6 +30,7 @@ export interface ConsensusHandlerParts {
   readonly events: ConsensusEvents | undefined;
   /** Passes an event to the core. */
   readonly step: (event: ConsensusEvent) => void;
+  readonly reads?: ReadIndex;
   readonly report: ErrorHandler;
 }
 
@@ -139,6 +141,13 @@ export class ConsensusHandler implements ConsensusListener {
 
   onConsensusChallengeResponse(correlationId: bigint, encodedCredentials: Uint8Array, header: Header): void {
     this.#p.backups.onChallengeResponse(correlationId, encodedCredentials, header);
+  }
+
+  onLeaderCheck(check: LeaderCheck, { image }: Header): void {
+    const { addresses, admission, reads } = this.#p;
+    if (image && addresses.isHeard(check.memberId, image) && !admission.isRefused(this.#stamps.get(image))) {
+      reads?.onLeaderCheck(check);
+    }
   }
 
   onMemberClock(memberId: number, epochMs: number, { image }: Header): void {

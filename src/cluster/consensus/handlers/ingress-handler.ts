@@ -17,6 +17,7 @@ import type { ClientSessions, ConnectRequest } from '../clients/client-sessions.
 import type { ClusterSession } from '../clients/cluster-session.ts';
 import type { EgressPublisher } from '../clients/egress-publisher.ts';
 import type { IngressListener } from '../clients/ingress-adapter.ts';
+import type { ReadIndex } from '../clients/read-index.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { Intake } from '../core/consensus-core.ts';
 import type { ExtensionHost } from '../extension/extension-host.ts';
@@ -38,6 +39,7 @@ export interface IngressHandlerParts {
   readonly egress: EgressPublisher;
   readonly authorisation: AuthorisationService;
   readonly controlToggle: AtomicCounter;
+  readonly reads?: ReadIndex;
   readonly report: ErrorHandler;
 }
 
@@ -99,6 +101,10 @@ export class IngressHandler implements IngressListener {
       // The keep-alives of the client come after this message, and cannot be read.
       session.timeOfLastActivityNs = this.#nowNs;
       return ABORT;
+    }
+    if (this.#p.reads?.offer(clusterSessionId, log, this.#time, buffer, offset, length)) {
+      session.timeOfLastActivityNs = this.#nowNs;
+      return CONTINUE;
     }
     if (this.#intake === 'refuse') {
       session.timeOfLastActivityNs = this.#nowNs;

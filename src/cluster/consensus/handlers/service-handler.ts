@@ -2,6 +2,7 @@ import type { AtomicBuffer, ErrorHandler } from '../../../agrona/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
 import { ConsensusModuleState, LATER_ACK_ID, type TimerOrigin, timeUnitName } from '../../protocol/mod.ts';
 import type { ClientSessions } from '../clients/client-sessions.ts';
+import type { ReadIndex } from '../clients/read-index.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
 import type { Change, ConsensusEvent } from '../core/events.ts';
@@ -28,6 +29,7 @@ export interface ServiceHandlerParts {
   readonly events: ClusterEventLog | undefined;
   /** Passes an event to the core. */
   readonly step: (event: ConsensusEvent) => void;
+  readonly reads?: ReadIndex;
   readonly report: ErrorHandler;
 }
 
@@ -37,6 +39,10 @@ export class ServiceHandler implements ServiceListener {
 
   constructor(parts: ServiceHandlerParts) {
     this.#p = parts;
+  }
+
+  onAcceptReads(leadershipTermId: number, kind: number): void {
+    this.#p.reads?.onAcceptReads(leadershipTermId, kind);
   }
 
   onServiceMessage(serviceId: number, buffer: AtomicBuffer, offset: number, length: number): void {

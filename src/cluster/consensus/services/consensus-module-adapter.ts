@@ -1,6 +1,7 @@
 import type { AtomicBuffer } from '../../../agrona/internal.ts';
 import { ControlledFragmentAction, ControlledFragmentAssembler, type Subscription } from '../../../client/internal.ts';
 import {
+  AcceptReadsDecoder,
   BooleanType,
   CancelTimerDecoder,
   ChangeRequestDecoder,
@@ -26,6 +27,7 @@ const BODY_LENGTHS = new Map<number, number>(
     CancelTimerDecoder,
     ServiceAckDecoder,
     ClusterMembersQueryDecoder,
+    AcceptReadsDecoder,
     ChangeRequestDecoder,
   ].map(({ TEMPLATE_ID, BLOCK_LENGTH }) => [TEMPLATE_ID, BLOCK_LENGTH]),
 );
@@ -34,6 +36,7 @@ const BODY_LENGTHS = new Map<number, number>(
 export interface ServiceListener {
   /** Called when a service offers a message to its own cluster. */
   onServiceMessage(serviceId: number, buffer: AtomicBuffer, offset: number, length: number): void;
+  onAcceptReads?(leadershipTermId: number, kind: number): void;
   onServiceCloseSession(clusterSessionId: number): void;
   onScheduleTimer(correlationId: bigint, deadline: bigint, origin: TimerOrigin | undefined): void;
   onCancelTimer(correlationId: bigint): void;
@@ -135,6 +138,11 @@ export class ConsensusModuleAdapter {
         const request = new ChangeRequestDecoder().wrap(buffer, bodyOffset, blockLength, version);
         // Tools on this machine only ask for a successor.
         this.#listener.onChangeRequest(request.correlationId(), { type: 'handOver', memberId: request.memberId() });
+        return CONTINUE;
+      }
+      case AcceptReadsDecoder.TEMPLATE_ID: {
+        const accept = new AcceptReadsDecoder().wrap(buffer, bodyOffset, blockLength, version);
+        this.#listener.onAcceptReads?.(accept.leadershipTermId(), accept.kind());
         return CONTINUE;
       }
       default:
