@@ -22,6 +22,7 @@ import type { ContainerResources } from './container-resources.ts';
 import { ClusterTerminationError } from './errors.ts';
 import { BoundedLogAdapter } from './log/bounded-log-adapter.ts';
 import { LogJoin } from './log/log-join.ts';
+import { PendingReads } from './log/pending-reads.ts';
 import { ServiceLogHandler } from './log/service-log-handler.ts';
 import { ServiceAcks } from './service-acks.ts';
 import { tryStartService } from './service-start.ts';
@@ -56,6 +57,7 @@ const TERMINATION_ACK_ATTEMPTS = 5;
  */
 export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
   readonly roleName: string;
+  readonly reads: PendingReads;
   private readonly resources: ContainerResources;
   private readonly aeron: Aeron;
   private readonly aeronInvoker: AgentInvoker;
@@ -109,6 +111,8 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
       resources.errorHandler,
       this.handlerTimes,
     );
+    this.reads = new PendingReads(this.cluster, this.consensusModuleProxy, resources.errorHandler);
+    this.cluster.reads = this.reads;
     this.acks = new ServiceAcks(this.cluster, this.consensusModuleProxy, resources.errorHandler);
     this.snapshots = new ServiceSnapshots(this.cluster, service, resources.archiveOptions);
     this.logHandler = new ServiceLogHandler({
@@ -117,7 +121,7 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
       errorHandler: resources.errorHandler,
       takeSnapshot: (...request) => this.takeSnapshot(...request),
     });
-    this.logAdapter = new BoundedLogAdapter(this.logHandler, options.logFragmentLimit);
+    this.logAdapter = new BoundedLogAdapter(this.logHandler, options.logFragmentLimit, this.reads);
   }
 
   onStart(): void {
@@ -335,6 +339,8 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
     }
     const { logFragmentLimit } = this.resources.options;
     const limit = this.commitPosition!.get();
+    // After the limit was read, so that no entry below it can overtake a read.
+    const received = this.reads.isAccepting ? this.serviceAdapter.drain() : 0;
     let polled = 0;
     for (let polls = 0; polls < POLLS_WHEN_BEHIND && polled === polls * logFragmentLimit; polls++) {
       try {
@@ -343,14 +349,19 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
         this.handlerTimes?.end();
       }
     }
+    const answered = this.reads.runConfirmed(logAdapter.image.position);
+    if (answered > 0) {
+      this.handlerTimes?.end();
+    }
     if (polled === 0 && logAdapter.isDone) {
       this.closeLog();
     }
-    return polled;
+    return polled + received + answered;
   }
 
   private closeLog(): void {
     const { cluster, logAdapter } = this;
+    this.reads.clear();
     cluster.logPosition = Math.max(logAdapter.image!.position, cluster.logPosition);
     logAdapter.close();
     this.logHandler.onLogClosed();

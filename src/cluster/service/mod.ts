@@ -35,6 +35,7 @@
 export { unguarded } from '../../platform/guard/mod.ts';
 export { CloseReason, ClusterTimeUnit } from '../codecs/mod.ts';
 export { ClusterError, ClusterEvent, ClusterRole, SESSION_HEADER_LENGTH } from '../protocol/mod.ts';
+export { acceptReads } from './accept-reads.ts';
 export { answerLater } from './answer-later.ts';
 export { type AppVersionValidator, semanticVersionValidator } from './api/app-version-validator.ts';
 export { type ClientSession, MOCKED_OFFER } from './api/client-session.ts';
@@ -46,6 +47,7 @@ export { continueDuringSnapshots } from './continue-during-snapshots.ts';
 export { ClusteredServiceContainer } from './deprecated.ts';
 export { ClusterTerminationError } from './errors.ts';
 export { guardedService } from './guarded-service.ts';
+export type { Reader } from './log/pending-reads.ts';
 export { nameHandlers } from './name-handlers.ts';
 export { restWhen } from './rest-when.ts';
 export { ServiceContainerEngine } from './service-container-engine.ts';

@@ -42,8 +42,13 @@ const MISFITS = 3;
  *
  * The service may answer a long query after later calls. Such a query is overtaken: it remains open, but counts as
  * acknowledged, so that the later calls do not wait for it.
+ *
+ * New calls that are all queries form a read, which the leader need not log. So each batch names the last logged call before it,
+ * and the service detects gaps by that.
  */
 export class Calls {
+  /** Whether the service accepts reads. */
+  usesReads = false;
   readonly #maxInFlight: number;
   /** Calls that have no sequence number yet, in the order in which they were made. */
   #waiting: Call[] = [];
@@ -52,6 +57,12 @@ export class Calls {
    * and the old tables would keep completed calls alive until the next major garbage collection.
    */
   readonly #open: Array<Call | undefined>;
+  /** For each call in `#open`, the last logged call before it. */
+  readonly #after: number[];
+  /** The last call that is not part of a read. */
+  #lastLogged = 0;
+  /** Whether the first waiting calls are queries that were refused because of a command. They must not join another one. */
+  #hasRefusedQueries = false;
   /** The open queries up to `#acknowledged`, by sequence number. */
   readonly #overtaken = new Map<number, Call>();
   /** The sequence numbers of overtaken queries to send again. Some may have been answered since. */
@@ -77,6 +88,7 @@ export class Calls {
   /** @param maxInFlight the maximum number of calls in flight */
   constructor(maxInFlight: number) {
     this.#maxInFlight = maxInFlight;
+    this.#after = new Array(maxInFlight).fill(0);
     this.#open = new Array(maxInFlight).fill(undefined);
   }
 
@@ -121,7 +133,8 @@ export class Calls {
       this.#repeated.delete(sequence);
       const query = this.#overtaken.get(sequence);
       if (query !== undefined) {
-        return { clientId, firstSequence: sequence, acknowledged: this.#acknowledged, calls: [query.bytes] };
+        const batch = { clientId, firstSequence: sequence, acknowledged: this.#acknowledged, calls: [query.bytes] };
+        return this.usesReads ? { ...batch, isRead: true, after: 0 } : batch;
       }
     }
     while (this.#cursor < this.#next && this.#openAt(this.#cursor) === undefined) {
@@ -131,21 +144,41 @@ export class Calls {
     const calls: Uint8Array[] = [];
     let length = 0;
     let numbered = 0;
+    const isResent = firstSequence < this.#next;
+    const after = this.#loggedBefore(firstSequence);
+    let isRead = isResent ? this.#isRead(firstSequence) : this.usesReads;
     for (;;) {
       const call = this.#cursor < this.#next ? this.#openAt(this.#cursor) : this.#waitingAt(numbered);
       if (call === undefined || (calls.length > 0 && length + call.bytes.length > maxLength)) {
         break;
       }
-      if (this.#cursor === this.#next) {
+      if (this.#cursor >= this.#next) {
+        if (isRead && (isResent || (this.#hasRefusedQueries && numbered > 0 && !call.isQuery))) {
+          break;
+        }
+        isRead &&= call.isQuery === true;
         this.#open[this.#next++ % this.#maxInFlight] = call;
         numbered++;
+      } else if (this.#isRead(this.#cursor) !== isRead) {
+        break;
       }
       calls.push(call.bytes);
       length += call.bytes.length;
       this.#cursor++;
     }
     this.#waiting.splice(0, numbered);
-    return calls.length === 0 ? undefined : { clientId, firstSequence, acknowledged: this.#acknowledged, calls };
+    for (let sequence = this.#next - numbered; sequence < this.#next; sequence++) {
+      this.#after[sequence % this.#maxInFlight] = this.#lastLogged;
+      this.#lastLogged = isRead ? this.#lastLogged : sequence;
+    }
+    this.#hasRefusedQueries &&= this.#waiting[0]?.isQuery === true;
+    if (calls.length === 0) {
+      return undefined;
+    }
+    const acknowledged = this.#acknowledged;
+    return isRead || after < firstSequence - 1
+      ? { clientId, firstSequence, acknowledged, calls, isRead, after }
+      : { clientId, firstSequence, acknowledged, calls };
   }
 
   /** Returns an empty message, which keeps the client alive in the service and acknowledges all results. */
@@ -194,8 +227,11 @@ export class Calls {
     return isProgress;
   }
 
-  /** Handles a gap: the service has applied all calls before `sequence`, but has not received that one. */
-  onResumeFrom(clientId: number, sequence: number): void {
+  /** Handles a gap: the service has applied all calls before `missing`, but has not received that one. */
+  onResumeFrom(clientId: number, missing: number): void {
+    // The service does not remember the reads that it has answered.
+    const firstOpen = this.#acknowledged + 1;
+    const sequence = missing > this.#loggedBefore(firstOpen) ? Math.max(missing, firstOpen) : missing;
     if (clientId !== this.#clientId || sequence === this.#resumedFrom) {
       return;
     }
@@ -229,6 +265,10 @@ export class Calls {
    * @param refusedFrom the first call of the refused message; Infinity if it contained none
    */
   onRefused(refusedFrom: number, error: CallError): void {
+    if (this.usesReads && refusedFrom !== Infinity) {
+      this.#refuseCommands(refusedFrom, error);
+      return;
+    }
     const refused = this.#waiting;
     this.#waiting = [];
     // A refusal of a message from before the last rewind does not apply to what was sent since.
@@ -266,6 +306,47 @@ export class Calls {
   /** The number of answered calls up to `#acknowledged`. All others that were sent count as in flight. */
   get #answeredCount(): number {
     return this.#acknowledged - this.#overtaken.size;
+  }
+
+  /** @param sequence a call in flight, or the next one */
+  #loggedBefore(sequence: number): number {
+    return sequence < this.#next ? this.#after[sequence % this.#maxInFlight]! : this.#lastLogged;
+  }
+
+  #isRead(sequence: number): boolean {
+    return this.#loggedBefore(sequence + 1) !== sequence;
+  }
+
+  /** Handles a refusal by a cluster that may still answer reads. Later batches skip the refused sequence numbers. */
+  #refuseCommands(first: number, error: CallError): void {
+    const isOpen = this.#openAt(first) !== undefined;
+    const calls: Call[] = [];
+    if (isOpen && this.#isRead(first)) {
+      // A refused read leaves no gap, so later commands may still be applied.
+      for (let sequence = first; sequence < this.#next && this.#isRead(sequence); sequence++) {
+        this.#withdraw(sequence)?.reject(error);
+      }
+    } else if (isOpen && first >= this.#doubtfulBefore) {
+      this.#lastLogged = this.#loggedBefore(first);
+      this.#doubtfulBefore = this.#next;
+      for (let sequence = first; sequence < this.#next; sequence++) {
+        this.#after[sequence % this.#maxInFlight] = this.#lastLogged;
+        calls.push(this.#withdraw(sequence) ?? REFUSED);
+      }
+    }
+    this.#acknowledge();
+    const unsent = [...calls, ...this.#waiting];
+    this.#waiting = unsent.filter((call) => call.isQuery);
+    this.#hasRefusedQueries = true;
+    for (const call of unsent.filter((each) => !each.isQuery)) {
+      call.reject(error);
+    }
+  }
+
+  #withdraw(sequence: number): Call | undefined {
+    const call = this.#openAt(sequence);
+    this.#open[sequence % this.#maxInFlight] = undefined;
+    return call;
   }
 
   /** Acknowledges calls up to the first open one, and overtaken queries. */
@@ -347,6 +428,7 @@ export class Calls {
     this.#next = 1;
     this.#cursor = 1;
     this.#doubtfulBefore = 1;
+    this.#lastLogged = 0;
     this.#lastAnswered = 0;
     this.#resumedFrom = 0;
     this.#misfits = 0;

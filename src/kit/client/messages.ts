@@ -1,5 +1,6 @@
 import { type SbeBuffer, sbeBuffer } from '../../sbe/mod.ts';
 import {
+  CallsAfterQueriesEncoder,
   CallsDecoder,
   CallsEncoder,
   ClientOpenedDecoder,
@@ -8,6 +9,7 @@ import {
   MessageHeaderDecoder,
   MessageHeaderEncoder,
   OpenClientEncoder,
+  QueriesEncoder,
   ResultsDecoder,
   ResumeFromDecoder,
   StaleWatchesDecoder,
@@ -68,23 +70,37 @@ export function openClient(correlationId: number): Uint8Array {
   return written(begun(new OpenClientEncoder(), 0).correlationId(correlationId));
 }
 
-export function calls({ clientId, firstSequence, acknowledged, calls }: CallBatch<Uint8Array>): Uint8Array {
+export function calls({
+  clientId,
+  firstSequence,
+  acknowledged,
+  after,
+  isRead,
+  calls,
+}: CallBatch<Uint8Array>): Uint8Array {
   const payload = encodeList(calls);
+  const encoder =
+    after === undefined
+      ? begun(new CallsEncoder(), payload.length)
+      : begun(isRead ? new QueriesEncoder() : new CallsAfterQueriesEncoder(), payload.length).after(after);
   return written(
-    begun(new CallsEncoder(), payload.length)
-      .clientId(clientId)
-      .firstSequence(firstSequence)
-      .acknowledged(acknowledged)
-      .putPayload(payload),
+    encoder.clientId(clientId).firstSequence(firstSequence).acknowledged(acknowledged).putPayload(payload),
   );
 }
 
 /** Returns the sequence number of the first call in a message with this header; Infinity if there is none. */
 export function firstSequenceOf(head: Uint8Array): number {
-  const decoder = new CallsDecoder();
-  const isWhole = head.length >= MessageHeaderDecoder.ENCODED_LENGTH + CallsDecoder.BLOCK_LENGTH;
-  return isWhole && decoder.wrapAndApplyHeader(sbeBuffer(head), 0, new MessageHeaderDecoder())
-    ? decoder.firstSequence()
+  const { ENCODED_LENGTH } = MessageHeaderDecoder;
+  if (head.length < ENCODED_LENGTH + CallsDecoder.BLOCK_LENGTH || head.length === calls(PROBE).length) {
+    return Infinity;
+  }
+  const buffer = sbeBuffer(head);
+  const header = new MessageHeaderDecoder().wrap(buffer, 0);
+  // These messages begin with the same fields.
+  return [CallsEncoder, CallsAfterQueriesEncoder, QueriesEncoder].some(
+    ({ TEMPLATE_ID }) => TEMPLATE_ID === header.templateId(),
+  )
+    ? new CallsDecoder().wrap(buffer, ENCODED_LENGTH, header.blockLength(), header.version()).firstSequence()
     : Infinity;
 }
 

@@ -78,6 +78,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   /** The time of the last message from the service while responses are pending. */
   #quietSinceNs = 0;
   #patienceNs = FIRST_PATIENCE_NS;
+  /** The time of the last message that keeps this client alive in the service. Reads do not. */
   #lastSentNs = 0;
   #isHeartbeatDue = false;
   #checkedNs = 0;
@@ -236,6 +237,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   onRefused(code: string, reason: string, refusedFrom = Infinity): void {
     this.#answered();
     this.#calls.onRefused(refusedFrom, new CallError(code, reason, { outcome: 'not applied' }));
+    this.#pumpSoon();
   }
 
   onSessionEnd(): void {
@@ -360,6 +362,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#sessions.announce(upgrade.reason);
     }
     this.#maxMessageLength = Math.min(this.#options.maxMessageLength, facts.maxMessageLength ?? Infinity);
+    this.#calls.usesReads = facts.acceptsReads === true;
     this.#commands = facts.commands;
     this.#queries = facts.queries;
     this.#areNamesComplete = true;
@@ -406,7 +409,6 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
         if (message === undefined) {
           break;
         }
-        this.#lastSentNs = this.#nowNs;
         await session.send(message);
       }
     } catch (error) {
@@ -429,6 +431,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       const isProbe = hasId && !this.#hasProbed;
       this.#isOpening = true;
       this.#hasProbed = true;
+      this.#lastSentNs = this.#nowNs;
       return isProbe ? Messages.calls(Messages.PROBE) : Messages.openClient(++this.#correlationId);
     }
     if (!this.#isPeerChecked) {
@@ -450,6 +453,9 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     const heartbeat = this.#isHeartbeatDue ? this.#calls.heartbeat() : undefined;
     this.#isHeartbeatDue = false;
     const message = heartbeat ?? (this.#topics.isSettling ? undefined : this.#calls.take(maxLength));
+    if (message !== undefined && !message.isRead) {
+      this.#lastSentNs = this.#nowNs;
+    }
     return message && Messages.calls(message);
   }
 

@@ -5,10 +5,17 @@ export interface CallBatch<Call = unknown> {
   readonly firstSequence: number;
   /** The sequence number up to which the client has received all results. */
   readonly acknowledged: number;
+  /** Set if the batch has only queries and changes nothing, not even the sequence number of its client. It need not be logged. */
+  readonly isRead?: boolean;
+  /** The last earlier call that is not in such a batch; by default the one before `firstSequence`. */
+  readonly after?: number | undefined;
   readonly calls: readonly Call[];
   /** The encoded calls, in a batch that was read from the log. Valid only while its entry is applied. */
   readonly payload?: Uint8Array | undefined;
 }
+
+/** The first log format with `isRead` and `after`. */
+export const READ_FORMAT = 5;
 
 /** The first element of an encoded outcome: see `Results` in schemas/aeron-kit-codecs.xml. */
 export const OutcomeCode = { RESULT: 0, REJECTION: 1, FAILURE: 2, UNKNOWN: 3 } as const;

@@ -31,6 +31,7 @@
  * - An automatic idempotency key releases the previous one of its slot: see `slot-key.ts`.
  * - An explicit idempotency key is stored as a digest, and counts as 56 bytes plus its outcome: see `packed-keys.ts`.
  * - Handlers can request effects. Snapshots contain the outbox, and the call 'aeron:effects' is built in.
+ * - `Queries` change nothing and need not be logged. `CallsAfterQueries` skips their sequence numbers.
  * - `ExpireData` drops old topic messages and stored results.
  * - Validator issues, rejections and failures have a maximum length.
  * - An error thrown by a check of zod is treated like one of the handler.

@@ -21,6 +21,7 @@ export {
   isKeyedName,
   MAX_KEY_LENGTH,
   OutcomeCode,
+  READ_FORMAT,
 } from './call-batch.ts';
 export { clientNameIn, MAX_CLIENT_NAME_LENGTH, withClientName } from './client-name.ts';
 export { Collisions } from './collisions.ts';

@@ -7,6 +7,8 @@ export interface ServiceFacts {
   readonly queries: readonly string[];
   /** The maximum length of a message in the log, in bytes. Not sent by older members. */
   readonly maxMessageLength?: number;
+  /** Set if clients may send `Queries`. */
+  readonly acceptsReads?: boolean;
   /** Missing unless the leader has a later version. */
   readonly upgrade?: UpgradeFacts;
   /** Describes how the members differ; missing while they agree. */

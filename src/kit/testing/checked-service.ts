@@ -41,6 +41,17 @@ export function checkedService(
   const thread = slowQueries && new SimulatedThread(slowQueries, nowNs, () => ({ answer }));
   const kit = new KitService(service, service.previous === undefined ? [] : ingressEndpoints, thread, {
     hasPlainCursors: true,
+    observers: [
+      {
+        onRead: (...read) => {
+          try {
+            reference.read(...read);
+          } catch (error) {
+            inspection.fail(error);
+          }
+        },
+      },
+    ],
   });
   const compare = (timestamp: bigint, message: Entry, session?: ClientSession) => {
     try {

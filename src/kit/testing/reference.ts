@@ -2,7 +2,7 @@ import { messageOf } from '../../agrona/internal.ts';
 import { unguarded } from '../../platform/guard/mod.ts';
 import { InvariantError } from '../../simulation/internal.ts';
 import { type AnyHandler, type AnyService, accessOf, type Context } from '../definition/mod.ts';
-import type { LogFormat } from '../encoding/mod.ts';
+import { type CallBatch, decode, encode, type LogFormat } from '../encoding/mod.ts';
 import {
   type ClientMessage,
   type CopyQuestion,
@@ -107,14 +107,7 @@ export class Reference {
     } else if (message.kind === 'openClient') {
       this.#core.openClient(sender!, entry);
     } else if (message.kind === 'calls') {
-      this.#core.call(message, sender!, entry, {
-        sendResults: (clientId, firstSequence, outcomes) =>
-          [...outcomes].forEach((outcome, index) => {
-            this.#addAnswer(clientId, firstSequence + index, { order: ++this.#order, outcome });
-          }),
-        sendResumeFrom() {},
-        sendClientUnknown() {},
-      });
+      this.#call(this.#core, message, sender!, entry, () => ++this.#order);
     }
     this.#check();
     this.#throwFailure();
@@ -126,9 +119,19 @@ export class Reference {
     const known = this.#lastKnown(position);
     const core = this.#coreAfter(known, known.service);
     const outcome = core.ask(question, entry);
-    // Between the answers at this position and the next one, in the order of these queries.
-    const order = known.order + 1 - 1 / (++this.#lateAnswers + 1);
+    const order = this.#orderAfter(known);
     this.#addAnswer(question.caller.clientId, question.sequence, { order, outcome });
+  }
+
+  /** Adds the answers to queries that are not in the log. Those of a deposed leader get an order that is too early. */
+  read(batch: CallBatch, sender: Sender, entry: LogEntry): void {
+    const known = this.#lastKnown(entry.position);
+    // Handlers may change their input, and the member has yet to run them.
+    const calls = decode(encode(batch.calls)) as unknown[];
+    this.#call(this.#coreAfter(known, known.service), { ...batch, calls }, sender, entry, () =>
+      this.#orderAfter(known),
+    );
+    this.#throwFailure();
   }
 
   /** The ids of the effects of these names that are waiting or running. */
@@ -152,6 +155,22 @@ export class Reference {
     this.#unchecked = `the migration to version ${service.version}`;
     this.#check();
     this.#throwFailure();
+  }
+
+  #call(core: ServiceCore, batch: CallBatch, sender: Sender, entry: LogEntry, nextOrder: () => number): void {
+    core.call(batch, sender, entry, {
+      sendResults: (clientId, firstSequence, outcomes) =>
+        [...outcomes].forEach((outcome, index) => {
+          this.#addAnswer(clientId, firstSequence + index, { order: nextOrder(), outcome });
+        }),
+      sendResumeFrom() {},
+      sendClientUnknown() {},
+    });
+  }
+
+  /** Between the answers of an entry and those of the next one, in the order of these queries. */
+  #orderAfter({ order }: Known): number {
+    return order + 1 - 1 / (++this.#lateAnswers + 1);
   }
 
   #note(position: number): Known {

@@ -64,7 +64,7 @@ export class ClientSide {
       fragments += this.#adapter.poll();
     }
     this.pause.poll();
-    return fragments;
+    return fragments + this.#base.reads.poll();
   }
 
   slowTick(nowNs: number): number {

@@ -1,6 +1,7 @@
 import { AeronError, type AtomicBuffer } from '../../../agrona/internal.ts';
 import { BufferClaim, type DirectBufferVector, Publication } from '../../../client/internal.ts';
 import {
+  AcceptReadsEncoder,
   CancelTimerEncoder,
   CloseSessionEncoder,
   MessageHeaderEncoder,
@@ -58,6 +59,19 @@ export class ConsensusModuleProxy {
     this.cancelTimerEncoder
       .wrapAndApplyHeader(bufferClaim.buffer, bufferClaim.offset, this.messageHeader)
       .correlationId(correlationId);
+    bufferClaim.commit();
+    return true;
+  }
+
+  acceptReads(leadershipTermId: number, kind: number): boolean {
+    if (!this.claim(AcceptReadsEncoder.BLOCK_LENGTH)) {
+      return false;
+    }
+    const { bufferClaim } = this;
+    new AcceptReadsEncoder()
+      .wrapAndApplyHeader(bufferClaim.buffer, bufferClaim.offset, this.messageHeader)
+      .leadershipTermId(leadershipTermId)
+      .kind(kind);
     bufferClaim.commit();
     return true;
   }

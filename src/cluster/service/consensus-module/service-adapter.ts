@@ -5,12 +5,16 @@ import {
   BooleanType,
   JoinLogDecoder,
   MessageHeaderDecoder,
+  ReadHeaderDecoder,
+  ReadsConfirmedDecoder,
   RequestServiceAckDecoder,
   ServiceTerminationPositionDecoder,
 } from '../../codecs/mod.ts';
 import { ClusterRole } from '../../protocol/mod.ts';
+import type { PendingReads } from '../log/pending-reads.ts';
 
 const FRAGMENT_LIMIT = 1;
+const ALL_FRAGMENTS = 2 ** 30;
 
 /** The part of the log that the service reads next. Upstream: `ActiveLogEvent`. */
 export interface ActiveLog {
@@ -29,6 +33,7 @@ export interface ActiveLog {
 }
 
 export interface ConsensusModuleListener {
+  readonly reads?: PendingReads;
   onJoinLog(log: ActiveLog): void;
   onServiceTerminationPosition(logPosition: number, isAckRequired: boolean): void;
   onRequestServiceAck(logPosition: number): void;
@@ -42,6 +47,8 @@ export class ServiceAdapter {
   private readonly joinLogDecoder = new JoinLogDecoder();
   private readonly requestServiceAckDecoder = new RequestServiceAckDecoder();
   private readonly terminationPositionDecoder = new ServiceTerminationPositionDecoder();
+  private readonly readHeaderDecoder = new ReadHeaderDecoder();
+  private readonly readsConfirmedDecoder = new ReadsConfirmedDecoder();
   private readonly assembler = new FragmentAssembler((buffer, offset, length) =>
     this.onMessage(buffer, offset, length),
   );
@@ -53,6 +60,14 @@ export class ServiceAdapter {
 
   poll(): number {
     return this.subscription.poll(this.assembler.onFragment, FRAGMENT_LIMIT);
+  }
+
+  /** Receives everything that was sent before this call. That can span two term buffers, and a poll reads only one. */
+  drain(): number {
+    const { assembler, subscription } = this;
+    return (
+      subscription.poll(assembler.onFragment, ALL_FRAGMENTS) + subscription.poll(assembler.onFragment, ALL_FRAGMENTS)
+    );
   }
 
   close(): void {
@@ -68,6 +83,16 @@ export class ServiceAdapter {
     const blockLength = header.blockLength();
     const version = header.version();
     switch (header.templateId()) {
+      case ReadHeaderDecoder.TEMPLATE_ID: {
+        const read = this.readHeaderDecoder.wrap(message, bodyOffset, blockLength, version);
+        this.listener.reads?.add(read, message.u8.subarray(read.limit));
+        break;
+      }
+      case ReadsConfirmedDecoder.TEMPLATE_ID:
+        this.listener.reads?.onConfirmed(
+          this.readsConfirmedDecoder.wrap(message, bodyOffset, blockLength, version).round(),
+        );
+        break;
       case JoinLogDecoder.TEMPLATE_ID:
         this.listener.onJoinLog(toActiveLog(this.joinLogDecoder.wrap(message, bodyOffset, blockLength, version)));
         break;

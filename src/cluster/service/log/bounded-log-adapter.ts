@@ -19,6 +19,7 @@ import {
 } from '../../codecs/mod.ts';
 import { SESSION_HEADER_LENGTH, SESSION_ID_OFFSET } from '../../protocol/mod.ts';
 import { checkSchema } from '../consensus-module/service-adapter.ts';
+import type { PendingReads } from './pending-reads.ts';
 import type { ServiceLogHandler } from './service-log-handler.ts';
 
 const { CONTINUE } = ControlledFragmentAction;
@@ -49,6 +50,7 @@ export class BoundedLogAdapter {
   private timestampLow = 0;
   private timestampHigh = 0;
   private readonly handler: ServiceLogHandler;
+  private readonly reads: PendingReads | undefined;
   private readonly fragmentLimit: number;
   private readonly messageHeader = new MessageHeaderDecoder();
   private readonly timerEvent = new TimerEventDecoder();
@@ -61,7 +63,8 @@ export class BoundedLogAdapter {
     this.onMessage(buffer, offset, length, header),
   );
 
-  constructor(handler: ServiceLogHandler, fragmentLimit: number) {
+  constructor(handler: ServiceLogHandler, fragmentLimit: number, reads?: PendingReads) {
+    this.reads = reads;
     this.handler = handler;
     this.fragmentLimit = fragmentLimit;
   }
@@ -126,6 +129,9 @@ export class BoundedLogAdapter {
   }
 
   private onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledFragmentAction {
+    if (this.reads?.isEmpty === false) {
+      this.reads.runBeforeEntry(header.position);
+    }
     const { view } = buffer;
     if (view.getInt32(offset + KIND_OFFSET, true) === SESSION_MESSAGE_KIND && length >= SESSION_HEADER_LENGTH) {
       // Read as two words, which costs less than a bigint.

@@ -205,6 +205,7 @@ export class ServiceLogHandler {
       );
       throw new AgentTerminationError();
     }
+    cluster.reads?.onTerm(event.leadershipTermId());
     cluster.sessionHeader.leadershipTermId = event.leadershipTermId();
     cluster.logPosition = event.logPosition();
     cluster.time = event.timestamp();

@@ -6,6 +6,7 @@ import type { ClientSession } from '../api/client-session.ts';
 import type { Cluster } from '../api/cluster.ts';
 import type { ServiceContext } from '../api/service-options.ts';
 import type { ConsensusModuleProxy } from '../consensus-module/consensus-module-proxy.ts';
+import type { PendingReads } from '../log/pending-reads.ts';
 import type { HandlerTimes } from '../times/handler-times.ts';
 import type { CopiedState } from './copied-state.ts';
 import { OpenSessions } from './open-sessions.ts';
@@ -35,6 +36,8 @@ export class ServiceCluster implements Cluster {
   copyState: (() => CopiedState | undefined) | undefined;
   /** See `restWhen`. */
   isAtRest: (() => boolean) | undefined;
+  /** See `acceptReads`; undefined in a replay. */
+  reads: PendingReads | undefined;
   private readonly consensusModuleProxy: ConsensusModuleProxy;
   private currentTime = 0n;
   private activeCallback: LifecycleCallback | undefined;

@@ -58,6 +58,7 @@ const topicMessages = new TopicMessagesEncoder();
 export class Egress implements Answers<ClientSession> {
   query?: Answers<ClientSession>['query'];
   watch?: Answers<ClientSession>['watch'];
+  acceptsReads?: () => boolean;
   timeline: string | undefined;
   /** Leaves the timeline out of the cursors that queries return. */
   hasPlainCursors = false;
@@ -99,6 +100,7 @@ export class Egress implements Answers<ClientSession> {
       commands: Object.keys(commands),
       queries: Object.keys(queries),
       maxMessageLength: this.#cluster.maxMessageLength,
+      ...(this.acceptsReads?.() && { acceptsReads: true }),
       ...(upgrade && { upgrade }),
       ...(divergence !== undefined && { divergence }),
       ...(identity && { identity }),

@@ -1,6 +1,6 @@
 import { answerLater, ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
-import type { UpgradeFacts } from '../../encoding/mod.ts';
+import { READ_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { OutcomeList } from '../machine/outcome-list.ts';
 import type { HostParts } from '../parts.ts';
@@ -11,6 +11,7 @@ import { HeapWatch } from './heap-watch.ts';
 import { identityIn } from './identity.ts';
 import { LeaderMessages } from './leader-messages.ts';
 import { SlowQueries } from './slow-queries.ts';
+import { UnloggedQueries } from './unlogged-queries.ts';
 import { Watches } from './watches.ts';
 
 /** The correlation id of a service description that does not answer the opening of a client. */
@@ -23,6 +24,7 @@ export class Leader {
   readonly watches: Watches;
   readonly messages: LeaderMessages;
   readonly slowQueries: SlowQueries | undefined;
+  readonly reads: UnloggedQueries;
   readonly #p: HostParts;
   readonly #heap: HeapWatch | undefined;
   /** False for a service without background work. */
@@ -38,6 +40,8 @@ export class Leader {
     );
     this.#p = parts;
     this.egress = egress;
+    this.reads = new UnloggedQueries(parts, egress);
+    egress.acceptsReads = () => parts.upgrade.core.format >= READ_FORMAT;
     this.messages = new LeaderMessages(cluster);
     this.followers = new Followers(egress, program.limits.maxTopics, new GuardedFollowers(parts, egress));
     this.#heap = heap && new HeapWatch(heap);
@@ -103,6 +107,7 @@ export class Leader {
     this.followers.maxTopics = service.limits.maxTopics;
     const published = topics.takePublished();
     if (isLeader) {
+      this.reads.enable();
       if (!this.watches.isEmpty) {
         this.watches.onPublished(published);
         while (!this.#isPolled && this.#pollWatches(this.#p.cluster.aeron.context.platform.clock.nanoTime()) > 0) {}

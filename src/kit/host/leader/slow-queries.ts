@@ -382,8 +382,11 @@ function detached(question: Question): Question {
   if (question.batch === undefined) {
     return question;
   }
-  const { clientId, firstSequence, acknowledged, payload } = question.batch;
-  return { ...question, batch: { clientId, firstSequence, acknowledged, payload: payload && new Uint8Array(payload) } };
+  const { clientId, firstSequence, acknowledged, after, payload } = question.batch;
+  return {
+    ...question,
+    batch: { clientId, firstSequence, acknowledged, after, payload: payload && new Uint8Array(payload) },
+  };
 }
 
 export function isSame(a: QuestionId, b: QuestionId): boolean {

@@ -43,3 +43,13 @@ export function unknownCall(definition: AnyService, call: unknown, name: unknown
       )
     : failureOf('MALFORMED_MESSAGE', 'the call is not encoded as [name, input]; use the client of aeron-ts/kit');
 }
+
+/** The outcome of a call that a client has sent as a query, because an earlier version of the service had such a query. */
+export function notAQuery(service: AnyService, call: unknown, name: unknown): Uint8Array {
+  return typeof name === 'string' && Object.hasOwn(service.commands, name)
+    ? failureOf(
+        'UNKNOWN_CALL',
+        `'${name}' was sent as a query, but is a command in version ${service.version}; call it again`,
+      )
+    : unknownCall(service, call, name);
+}

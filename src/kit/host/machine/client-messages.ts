@@ -1,5 +1,6 @@
 import type { SbeBuffer } from '../../../sbe/mod.ts';
 import {
+  CallsAfterQueriesDecoder,
   CallsDecoder,
   DigestDecoder,
   ExpireDataDecoder,
@@ -8,13 +9,14 @@ import {
   MessageHeaderDecoder,
   OpenClientDecoder,
   PrepareVersionDecoder,
+  QueriesDecoder,
   ReleaseStepDecoder,
   UnfollowDecoder,
   UnwatchDecoder,
   UseFormatDecoder,
   UseVersionDecoder,
 } from '../../codecs/mod.ts';
-import { type CallBatch, decode, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { type CallBatch, decode, type LogFormat, NEWEST_FORMAT, READ_FORMAT } from '../../encoding/mod.ts';
 import type { Digest } from './digest.ts';
 import type { ReleaseStep } from './releases.ts';
 
@@ -36,6 +38,8 @@ export type ClientMessage =
 const header = new MessageHeaderDecoder();
 const openClient = new OpenClientDecoder();
 const calls = new CallsDecoder();
+const callsAfterQueries = new CallsAfterQueriesDecoder();
+const queries = new QueriesDecoder();
 const follow = new FollowDecoder();
 const unfollow = new UnfollowDecoder();
 const unwatch = new UnwatchDecoder();
@@ -56,6 +60,8 @@ const BLOCK_LENGTHS: ReadonlyMap<number, number> = new Map([
   ...[
     OpenClientDecoder,
     CallsDecoder,
+    CallsAfterQueriesDecoder,
+    QueriesDecoder,
     FollowDecoder,
     UnfollowDecoder,
     UnwatchDecoder,
@@ -101,18 +107,15 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
     return undefined;
   }
   switch (header.templateId()) {
-    case CallsDecoder.TEMPLATE_ID: {
-      calls.wrap(buffer, start, blockLength, header.version());
-      const payload = bytesOf(calls, end);
-      const list = decoded(payload, format);
-      return {
-        kind: 'calls',
-        clientId: calls.clientId(),
-        firstSequence: calls.firstSequence(),
-        acknowledged: calls.acknowledged(),
-        calls: Array.isArray(list) ? list : [list],
-        payload,
-      };
+    case CallsDecoder.TEMPLATE_ID:
+      return batchOf(calls.wrap(buffer, start, blockLength, header.version()), end, format);
+    case CallsAfterQueriesDecoder.TEMPLATE_ID:
+    case QueriesDecoder.TEMPLATE_ID: {
+      const isRead = header.templateId() === QueriesDecoder.TEMPLATE_ID;
+      const message = (isRead ? queries : callsAfterQueries).wrap(buffer, start, blockLength, header.version());
+      return format < READ_FORMAT
+        ? undefined
+        : Object.assign(batchOf(message, end, format), { isRead, after: message.after() });
     }
     case FollowDecoder.TEMPLATE_ID: {
       const topic = decoded(bytesOf(follow.wrap(buffer, start, blockLength, header.version()), end), format);
@@ -165,6 +168,20 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
       openClient.wrap(buffer, start, blockLength, header.version());
       return { kind: 'openClient', correlationId: openClient.correlationId() };
   }
+}
+
+function batchOf(message: CallsDecoder | CallsAfterQueriesDecoder | QueriesDecoder, end: number, format: LogFormat) {
+  const payload = bytesOf(message, end);
+  const list = decoded(payload, format);
+  return {
+    kind: 'calls' as const,
+    clientId: message.clientId(),
+    firstSequence: message.firstSequence(),
+    acknowledged: message.acknowledged(),
+    calls: Array.isArray(list) ? list : [list],
+    // A copy needs it only for the commands before a slow query.
+    payload: message === queries ? undefined : payload,
+  };
 }
 
 interface WithPayload {

@@ -1,3 +1,4 @@
+import type { CallBatch } from '../../encoding/mod.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
 import type { OutcomeList } from './outcome-list.ts';
 
@@ -83,6 +84,25 @@ export class Clients {
       this.#clients.set(id, client);
     }
     return client;
+  }
+
+  /** Like `hear`, but changes nothing: returns a temporary copy of the client. */
+  peek(id: number, principal: Uint8Array): Client | undefined {
+    const client = this.#clients.get(id);
+    return client !== undefined && areEqual(client.principal, principal) ? { ...client } : undefined;
+  }
+
+  /**
+   * Skips the sequence numbers of reads, unless an earlier call is missing. Returns false for a read that has to be dropped
+   * for this reason: the client resends it after that call.
+   */
+  skipReads(client: Client, { after, calls, firstSequence, isRead }: CallBatch): boolean {
+    if (after === undefined || after > client.applied) {
+      return !isRead;
+    }
+    // A read is answered like a resent call, which never runs a command.
+    client.applied = Math.max(client.applied, firstSequence - 1 + (isRead ? calls.length : 0));
+    return true;
   }
 
   add(client: Client): void {

@@ -17,7 +17,7 @@ import {
 } from '../../encoding/mod.ts';
 import { TrackedState } from '../../state/mod.ts';
 import { refusalOf, userKey } from './access.ts';
-import { CLIENT_IN_USE, KEY_REUSED, memoryFull, tooManyKeys, unknownCall } from './call-failures.ts';
+import { CLIENT_IN_USE, KEY_REUSED, memoryFull, notAQuery, tooManyKeys, unknownCall } from './call-failures.ts';
 import { type Client, Clients, clientIdAt } from './clients.ts';
 import { applyEffectRequest, type EffectHost } from './effect-requests.ts';
 import { type Effects, HandlerContext, type LogEntry } from './handler-context.ts';
@@ -97,6 +97,8 @@ export interface CallObserver {
    * @param name any value, if the call is malformed
    */
   onCommand?(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void;
+  /** Called on the leader before it answers queries that are not in the log. */
+  onRead?(batch: CallBatch, sender: Sender & { readonly responseChannel: string }, entry: LogEntry): void;
   onTimer?(timer: Timer, outcomes: OutcomeList): void;
   /** Called after the outcome handler of an effect. */
   onOutcome?(name: string, input: () => unknown, outcomes: OutcomeList): void;
@@ -231,23 +233,29 @@ export class ServiceCore implements Effects {
    * @param batch its decoded calls: normally `[name, input]` each, or an AeronError if a call is malformed
    */
   call<S extends Sender>(batch: CallBatch, sender: S, entry: LogEntry, answers: Answers<S>): void {
-    const { clientId, firstSequence, calls } = batch;
-    const client = this.clients.hear(clientId, sender.encodedPrincipal, entry.nowMs);
+    const { clientId, firstSequence, calls, isRead } = batch;
+    const client = isRead
+      ? this.clients.peek(clientId, sender.encodedPrincipal)
+      : this.clients.hear(clientId, sender.encodedPrincipal, entry.nowMs);
     if (client === undefined) {
       answers.sendClientUnknown(clientId, firstSequence, sender);
       return;
     }
     const isInUse = sender.id < client.sessionId;
     const isStarted = entry.position === this.#startedAt;
-    if (!isInUse && !isStarted) {
+    if (!isInUse && !isStarted && !isRead) {
       client.sessionId = sender.id;
       this.clients.acknowledge(client, batch.acknowledged);
     }
-    if (this.pausedAt !== 0) {
+    // Reads continue in a pause: later commands would overtake a dropped one.
+    if (this.pausedAt !== 0 && (!isRead || this.releases.prepared?.isFirst)) {
       return; // After the pause, the leader asks all clients to send their calls again.
     }
+    if (!isInUse && !this.clients.skipReads(client, batch)) {
+      return;
+    }
     if (!isStarted) {
-      this.keys.expire(entry.nowMs);
+      isRead || this.keys.expire(entry.nowMs);
       this.#runs = 0;
     }
     const caller = { clientId, principal: sender.encodedPrincipal };
@@ -390,7 +398,7 @@ export class ServiceCore implements Effects {
         : this.#watch(query, question, entry, outcomes, answers, sender);
     }
     if (query !== undefined || !isNew) {
-      outcomes.add(UNKNOWN_OUTCOME);
+      outcomes.add(batch.isRead && !query ? this.#bounded(notAQuery(this.service, call, name)) : UNKNOWN_OUTCOME);
       return true;
     }
     if (command === undefined && name === EFFECTS && this.format >= 5) {

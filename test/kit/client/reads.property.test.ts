@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import fc from 'fast-check';
+import { Calls, type Outcome } from '../../../src/kit/client/calls.ts';
+import * as Messages from '../../../src/kit/client/messages.ts';
+import type { AnyService } from '../../../src/kit/definition/mod.ts';
+import { decode, encodeCall } from '../../../src/kit/encoding/mod.ts';
+import { decodeMessage, ServiceCore } from '../../../src/kit/host/mod.ts';
+import { CallError, defineService } from '../../../src/kit/mod.ts';
+import { sbeBuffer } from '../../../src/sbe/mod.ts';
+
+const list = defineService({
+  name: 'list',
+  state: () => ({ ids: [] as number[] }),
+  commands: { add: (state, id: number) => void state.ids.push(id) },
+  queries: { all: (state) => state.ids },
+});
+const FULL = new CallError('STORAGE_SPACE', 'the disks are full', { outcome: 'not applied' });
+const SENDER = { id: 1, encodedPrincipal: new Uint8Array() };
+const ENTRY = { position: 32, nowMs: 0, isLeader: true };
+const STEPS = ['add', 'all', 'send', 'deliver', 'answer'] as const;
+const FAULTS = ['refuse', 'refusal', 'loseCall', 'loseAnswer', 'rewind', 'heartbeat'] as const;
+type Step = (typeof STEPS | typeof FAULTS)[number];
+
+/** Runs the steps on a client and a service, and then lets all calls finish. A call's id is its index. */
+function run(steps: readonly Step[]) {
+  const core = new ServiceCore(list as AnyService, { ids: [] }, assert.ifError);
+  const calls = new Calls(6);
+  const made: { readonly name: string; result?: unknown; error?: unknown }[] = [];
+  const ingress: Uint8Array[] = [];
+  const egress: (() => unknown)[] = [];
+  const refusals: number[] = [];
+  const call = (name: string) => {
+    const id = made.push({ name }) - 1;
+    calls.add({
+      bytes: encodeCall(name, id),
+      isQuery: name === 'all',
+      resolve: (result) => Object.assign(made[id]!, { result }),
+      reject: (error) => Object.assign(made[id]!, { error }),
+    });
+  };
+  const actions: Record<Step, () => unknown> = {
+    add: () => call('add'),
+    all: () => call('all'),
+    send() {
+      const batch = calls.take(20);
+      return batch && ingress.push(Messages.calls(batch));
+    },
+    deliver() {
+      const bytes = ingress.shift();
+      const batch = bytes && decodeMessage(sbeBuffer(bytes), 0, bytes.length);
+      if (batch?.kind === 'calls') {
+        core.call(batch, SENDER, ENTRY, {
+          sendResults: (id, first, outcomes) =>
+            egress.push(() =>
+              calls.onResults(
+                id,
+                first,
+                [...outcomes].map((each) => decode(each) as Outcome),
+              ),
+            ),
+          sendResumeFrom: (id, sequence) => egress.push(() => calls.onResumeFrom(id, sequence)),
+          sendClientUnknown: () => assert.fail('the client is known'),
+        });
+      }
+    },
+    answer: () => egress.shift()?.(),
+    refuse: () => ingress.length > 0 && refusals.push(Messages.firstSequenceOf(ingress.shift()!)),
+    refusal: () => refusals.length > 0 && calls.onRefused(refusals.shift()!, FULL),
+    loseCall: () => ingress.shift(),
+    loseAnswer: () => egress.shift(),
+    rewind: () => calls.rewind(),
+    heartbeat: () => ingress.push(Messages.calls(calls.heartbeat()!)),
+  };
+  const drain = () => {
+    while (actions.send() || ingress.length + egress.length > 0) {
+      actions.deliver();
+      actions.answer();
+    }
+  };
+  calls.usesReads = true;
+  calls.onOpened(core.openClient(SENDER, ENTRY));
+  for (const step of steps) {
+    actions[step]();
+  }
+  drain();
+  calls.rewind();
+  drain();
+  return { made, applied: (core.state.raw as { ids: number[] }).ids };
+}
+
+function check(kinds: readonly Step[], isSeen: (command: number, query: number) => boolean): void {
+  const property = fc.property(fc.array(fc.constantFrom(...kinds), { maxLength: 150, size: 'max' }), (steps) => {
+    const { made, applied } = run(steps);
+    assert.deepEqual(
+      applied,
+      made.flatMap((call, id) => (call.name === 'add' && 'result' in call ? [id] : [])),
+    );
+    for (const [id, call] of made.entries()) {
+      assert('result' in call || call.error === FULL, `call ${id}: ${call.error}`);
+      if (Array.isArray(call.result)) {
+        assert.deepEqual(
+          call.result.filter((each) => isSeen(each, id)),
+          applied.filter((each) => each < id),
+        );
+      }
+    }
+  });
+  fc.assert(property, { seed: Number(process.env['PROPERTY_SEED'] ?? 1), numRuns: 500 });
+}
+
+describe('A client that sends queries as reads', () => {
+  it('sees exactly its earlier commands', () => {
+    check(STEPS, () => true);
+  });
+
+  it('has each accepted command applied once, and seen by its later queries, despite losses and refusals', () => {
+    check([...STEPS, ...STEPS, ...FAULTS], (command, query) => command < query);
+  });
+});
