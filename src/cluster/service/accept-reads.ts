@@ -1,5 +1,5 @@
 import type { Cluster } from './api/cluster.ts';
-import type { Reader } from './log/pending-reads.ts';
+import type { Reader } from './state/pending-reads.ts';
 import { ServiceCluster } from './state/service-cluster.ts';
 
 /**

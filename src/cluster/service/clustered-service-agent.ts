@@ -22,12 +22,12 @@ import type { ContainerResources } from './container-resources.ts';
 import { ClusterTerminationError } from './errors.ts';
 import { BoundedLogAdapter } from './log/bounded-log-adapter.ts';
 import { LogJoin } from './log/log-join.ts';
-import { PendingReads } from './log/pending-reads.ts';
 import { ServiceLogHandler } from './log/service-log-handler.ts';
 import { ServiceAcks } from './service-acks.ts';
 import { tryStartService } from './service-start.ts';
 import { LaterSnapshot } from './snapshots/later-snapshot.ts';
 import { ServiceSnapshots } from './snapshots/service-snapshots.ts';
+import { PendingReads } from './state/pending-reads.ts';
 import { ServiceCluster } from './state/service-cluster.ts';
 import type { HandlerTimes } from './times/handler-times.ts';
 

@@ -7,6 +7,7 @@ import { ClientSessions, type ResponseRequest } from '../clients/client-sessions
 import { EgressPublisher } from '../clients/egress-publisher.ts';
 import { IngressAdapter } from '../clients/ingress-adapter.ts';
 import { IngressChannels } from '../clients/ingress-channels.ts';
+import type { ReadIndex } from '../clients/read-index.ts';
 import { SessionEvents } from '../clients/session-events.ts';
 import { PublishedSessionResponse, type SessionResponse } from '../clients/session-response.ts';
 import type { ConsensusModuleContext } from '../context.ts';
@@ -29,11 +30,13 @@ export class ClientSide {
   /** Answers requests for a session, including those of backups. */
   readonly requests: ReturnType<typeof requestsOf>;
   readonly #base: MemberBase;
+  readonly #reads: ReadIndex;
   readonly #adapter: IngressAdapter;
 
-  constructor(base: MemberBase, { aeron, counters }: Resources, log: LogPublisher) {
+  constructor(base: MemberBase & { readonly reads: ReadIndex }, { aeron, counters }: Resources, log: LogPublisher) {
     const { context } = base;
     this.#base = base;
+    this.#reads = base.reads;
     this.requests = requestsOf(base, aeron);
     this.sessions = new ClientSessions({
       ...this.requests,
@@ -64,7 +67,7 @@ export class ClientSide {
       fragments += this.#adapter.poll();
     }
     this.pause.poll();
-    return fragments + this.#base.reads.poll();
+    return fragments + this.#reads.poll();
   }
 
   slowTick(nowNs: number): number {

@@ -11,7 +11,6 @@ import {
   ServiceTerminationPositionDecoder,
 } from '../../codecs/mod.ts';
 import { ClusterRole } from '../../protocol/mod.ts';
-import type { PendingReads } from '../log/pending-reads.ts';
 
 const FRAGMENT_LIMIT = 1;
 const ALL_FRAGMENTS = 2 ** 30;
@@ -33,7 +32,7 @@ export interface ActiveLog {
 }
 
 export interface ConsensusModuleListener {
-  readonly reads?: PendingReads;
+  readonly reads?: { add(header: ReadHeaderDecoder, message: Uint8Array): void; onConfirmed(round: number): void };
   onJoinLog(log: ActiveLog): void;
   onServiceTerminationPosition(logPosition: number, isAckRequired: boolean): void;
   onRequestServiceAck(logPosition: number): void;

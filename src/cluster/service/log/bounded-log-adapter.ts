@@ -19,7 +19,7 @@ import {
 } from '../../codecs/mod.ts';
 import { SESSION_HEADER_LENGTH, SESSION_ID_OFFSET } from '../../protocol/mod.ts';
 import { checkSchema } from '../consensus-module/service-adapter.ts';
-import type { PendingReads } from './pending-reads.ts';
+import type { PendingReads } from '../state/pending-reads.ts';
 import type { ServiceLogHandler } from './service-log-handler.ts';
 
 const { CONTINUE } = ControlledFragmentAction;

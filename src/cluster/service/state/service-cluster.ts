@@ -6,10 +6,10 @@ import type { ClientSession } from '../api/client-session.ts';
 import type { Cluster } from '../api/cluster.ts';
 import type { ServiceContext } from '../api/service-options.ts';
 import type { ConsensusModuleProxy } from '../consensus-module/consensus-module-proxy.ts';
-import type { PendingReads } from '../log/pending-reads.ts';
 import type { HandlerTimes } from '../times/handler-times.ts';
 import type { CopiedState } from './copied-state.ts';
 import { OpenSessions } from './open-sessions.ts';
+import type { PendingReads } from './pending-reads.ts';
 import { PromisedCallbacks } from './promised-callbacks.ts';
 
 const CLOSE_SESSION_ATTEMPTS = 3;
