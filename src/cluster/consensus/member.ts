@@ -82,7 +82,6 @@ export class Member {
       toMember: (id, buffer, length) => peers.links.offer(id, buffer, length),
     });
     const shared: MemberBase = {
-      reads,
       controls,
       changes,
       context,
@@ -105,7 +104,7 @@ export class Member {
         sessions: () => clients.sessions,
         logSide: () => logSide,
       });
-    const base = { ...shared, extension };
+    const base = { ...shared, extension, reads };
     const clients = new ClientSide(base, resources, publisher);
     const logSide = new LogSide(base, resources, connections, {
       core,

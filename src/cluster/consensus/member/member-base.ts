@@ -1,6 +1,5 @@
 import type { ErrorHandler } from '../../../agrona/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
-import type { ReadIndex } from '../clients/read-index.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { ChangeRequests } from './change-requests.ts';
@@ -16,7 +15,6 @@ export interface MemberBase {
   readonly context: ConsensusModuleContext;
   /** undefined when events are not logged. */
   readonly events: ClusterEventLog | undefined;
-  readonly reads: ReadIndex;
   readonly report: ErrorHandler;
   readonly roster: Roster;
   readonly state: ModuleState;
