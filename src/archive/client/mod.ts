@@ -9,6 +9,7 @@
  *            └── RequestSession ◀── answers, signals ── controlResponseChannel └─────────┘
  *
  *       ReplayMerge ─────── replays, then joins the live stream
+ *       persistent/ ─────── the same on any channel, and replays again when the live stream is lost
  *       RecordingEvents* ── progress of recordings, on a channel of their own
  *       RecordingPos ────── progress of recordings in counters, on the archive's own driver
  *
@@ -59,6 +60,9 @@ export {
 export { ERASE_FLAG, eraseBefore } from './erase-request.ts';
 export { ArchiveError, ArchiveErrorCode, ArchiveTimeoutError, archiveErrorCodeName } from './errors.ts';
 export { LOCAL_CONTROL_OPTIONS, type LocalArchiveOptions, localArchiveOptions } from './local-archive.ts';
+export type { PersistentSubscriptionState } from './persistent/counters.ts';
+export type { PersistentSubscriptionListener, PersistentSubscriptionOptions } from './persistent/options.ts';
+export { PersistentSubscription } from './persistent/persistent-subscription.ts';
 export type {
   RecordingDescriptor,
   RecordingDescriptorConsumer,
