@@ -42,7 +42,7 @@ export const greedy = defineService({
   queries: {
     count: (state) => state.count,
     text: (_state, length: number) => 'x'.repeat(length),
-    slowCount(state, { steps }: { steps: number; padding?: string }) {
+    slowCount(state, { steps }: { steps: number; padding?: number[] }) {
       let sum = 0;
       for (let i = 0; i < steps; i++) {
         sum += Math.sqrt(i);

@@ -137,12 +137,15 @@ describe('A member with a small heap serves other clients while it enforces', ()
       results.map((count) => count - results[0]),
       [0, 0, 1, 1, 2],
     );
+    const unlogged = slow();
+    await sleep(0);
+    assert.equal(await client.add(), (await unlogged) + 1);
   });
 
   it('queryTimeoutMs, and the length of waiting slow queries', async () => {
     const { client } = member;
     const endless = member.refuses(client.slowCount({ steps: Infinity }), 'QUERY_TIMEOUT', /queryTimeoutMs/);
-    const padded = { steps: 1, padding: 'x'.repeat(120_000) };
+    const padded = { steps: 1, padding: new Array(27_000).fill(0) };
     const answers = await Promise.all(
       times(80, () => client.slowCount(padded).catch(({ message }: CallError) => message)),
     );
