@@ -43,14 +43,14 @@ export async function send(
       return position;
     }
   }
-  return queue.send(() => tryOffer(publication, bytes), signal);
+  return queue.send(() => tryOffer(publication, bytes), signal, bytes);
 }
 
 function sendsOf(publication: Publication): Sends {
   let sends = sendsOfPublications.get(publication);
   if (sends === undefined) {
     const { doorbell, platform } = publication;
-    sends = { wait: new Wait(platform, undefined), queue: new SendQueue(platform, doorbell) };
+    sends = { wait: new Wait(platform, undefined), queue: new SendQueue(platform, doorbell, publication) };
     sendsOfPublications.set(publication, sends);
   }
   return sends;

@@ -47,6 +47,35 @@ describe('send(publication, message)', () => {
     assert.equal(positions.at(-1), publication.position);
   });
 
+  it('resolves each queued message with its own position, across terms, fragments and aborts', async () => {
+    const { world, subscription, publication } = await open();
+    subscription.close();
+    await world.until(() => !publication.isConnected);
+    const texts = Array.from({ length: 1500 }, (_, i) => String(i % 10).repeat(i % 97 === 5 ? 3000 : i % 200));
+    const aborted = [0, 1, 700, 701, 1499];
+    const controller = new AbortController();
+    const sends = Promise.allSettled(
+      texts.map((each, i) => send(publication, each, aborted.includes(i) ? { signal: controller.signal } : {})),
+    );
+    controller.abort();
+    const stream = messages(await addSubscription(world));
+    const read = async () => {
+      const positions = [];
+      for (const expected of texts.filter((_, i) => !aborted.includes(i))) {
+        const { value } = await stream.next();
+        assert.equal(text(value!), expected);
+        positions.push(value!.position);
+      }
+      return positions;
+    };
+    const positions = await world.settle(read());
+    assert.deepEqual(
+      (await world.settle(sends)).flatMap((each) => ('value' in each ? [each.value] : [])),
+      positions,
+    );
+    assert.equal(publication.position, positions.at(-1));
+  });
+
   it('rejects when its signal is aborted, and the next message is sent', async () => {
     const { world, subscription, publication } = await open();
     subscription.close();
