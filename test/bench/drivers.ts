@@ -79,6 +79,8 @@ function withItsClients(length: number): Measurement {
 export const besideC: readonly Measurement[] = [
   ...[32, 1344].map(withItsClients),
   ...[32, 1344].map((length) => withOurClients(`UDP throughput ${length} B`, { ...udpRate, length })),
+  // The C publisher sends only one length.
+  withOurClients('UDP throughput mixed 32–512 B', { ...udpRate, minLength: 32, length: 512 }),
   // The C samples for round trips spin, and would need three cores.
   withOurClients('UDP round trip 32 B, yielding', { ...udpRoundTrip, driverIdle: 'yield', clientIdle: 'yield' }),
 ];

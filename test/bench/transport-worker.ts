@@ -2,6 +2,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import type { AtomicBuffer as Buffer } from '../../src/agrona/internal.ts';
 import { Aeron, type ExclusivePublication, type Subscription } from '../../src/client/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { Prng } from '../../src/platform/simulated/prng.ts';
 import { cpuTimeNs } from './cpu-time.ts';
 import { percentiles } from './program.ts';
 
@@ -11,6 +12,8 @@ interface Options {
   readonly channel: string;
   readonly replyChannel: string;
   readonly length: string;
+  /** If set, messages have random lengths from this up to `length`. */
+  readonly minLength?: string;
   readonly clientIdle: string;
   readonly publication?: string;
   /** The number of messages for each call of `offerMany`; by default, `offer` is called. */
@@ -42,7 +45,7 @@ const length = Number(options.length);
 
 switch (role) {
   case 'publisher':
-    publish();
+    (options.minLength === undefined ? publish : publishMixed)();
     break;
   case 'subscriber':
     subscribe();
@@ -71,6 +74,26 @@ function publish(): void {
       if ((run === undefined ? publication.offer(buffer, 0, length) : publication.offerMany(run)) < 0) {
         idle.idle(0);
       } else {
+        idle.reset();
+      }
+    }
+  }
+}
+
+function publishMixed(): void {
+  const publication = exclusive(options.channel, 1001);
+  const buffer = AtomicBuffer.allocate(length);
+  const random = Prng.seeded(1);
+  const min = Number(options.minLength);
+  const lengths = Int32Array.from({ length: 4096 }, () => min + random.nextDouble() * (length - min + 1));
+  let sent = 0;
+  while (Atomics.load(stop, 0) === 0) {
+    conductor.invoke();
+    for (let i = 0; i < 1000; i++) {
+      if (publication.offer(buffer, 0, lengths[sent]!) < 0) {
+        idle.idle(0);
+      } else {
+        sent = (sent + 1) % lengths.length;
         idle.reset();
       }
     }
