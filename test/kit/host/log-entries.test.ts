@@ -58,6 +58,7 @@ const FACTS = {
   commands: ['add', 'note', 'at', 'say'],
   queries: ['sum'],
   maxMessageLength: 8000,
+  acceptsReads: true,
 };
 const USE_FORMAT = { kind: 'useFormat', format: NEWEST_FORMAT };
 const ALONE = ['a:1'];
