@@ -41,6 +41,7 @@ interface Fixture {
 const OURS: readonly string[] = [
   ...['SnapshotChecksums', 'MemberClock', 'LogPurged', 'TakeOver', 'PauseIngress', 'IngressPaused'],
   ...['ChangeRequest', 'ChangeResponse', 'MemberList', 'Hello', 'MembersEvent', 'StampCarrier'],
+  ...['AcceptReads', 'ReadHeader', 'LeaderCheck', 'ReadsConfirmed'],
 ];
 
 const present = (of: { sinceVersion: number }, version: number) => of.sinceVersion <= version;
