@@ -1,7 +1,7 @@
 /*
  * The memory that a service counts for an idempotency key, beside the memory that it takes, both without the outcome.
  *
- *     npm run build && node --expose-gc build/test/bench/http/keys-main.js [keys=200000]
+ *     npm run build && node --expose-gc build/test/bench/http/keys-main.js [keys=400000]
  */
 import { randomUUID } from 'node:crypto';
 import { encode, type LogFormat, OutcomeCode, slotKey } from '../../../src/kit/encoding/mod.ts';
@@ -10,7 +10,7 @@ import { cpuTimeOfMessage, options } from '../program.ts';
 import { tally } from './tally.ts';
 
 const BATCH = 100;
-const count = BATCH * Math.ceil(Number(options['keys'] ?? 200_000) / BATCH);
+const count = BATCH * Math.ceil(Number(options['keys'] ?? 400_000) / BATCH);
 const outcomeLength = encode([OutcomeCode.RESULT, { total: 0 }]).length;
 /** Keeps earlier services alive, so that they are not collected during a later measurement. */
 const scripts: ScriptedService[] = [];
