@@ -49,7 +49,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   },
   'archive/codecs': { imports: ['sbe'] },
   'archive/mark-codecs': { imports: ['sbe'] },
-  'archive/client': { imports: ARCHIVE_CLIENT },
+  'archive/client': { imports: ARCHIVE_CLIENT, folders: 'persistent' },
   'archive/server': {
     imports: [...ARCHIVE_CLIENT, 'archive/mark-codecs', 'archive/client'],
     folders: 'segments catalog sessions recording replay administration replication control',
