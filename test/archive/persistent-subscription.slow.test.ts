@@ -280,6 +280,7 @@ describe('a persistent subscription with bad input', () => {
     const w = new PersistentWorld();
     for (const wrong of [
       { recordingId: -1 },
+      { startPositon: 0, recordingId: 0 },
       { startPosition: 7 },
       { startPosition: -3 },
       { liveStreamId: 0.5 },

@@ -32,12 +32,31 @@ export interface PersistentSubscriptionOptions {
   readonly listener?: PersistentSubscriptionListener;
 }
 
+const NAMES: readonly string[] = [
+  'aeron',
+  'aeronArchiveContext',
+  'recordingId',
+  'startPosition',
+  'liveChannel',
+  'liveStreamId',
+  'replayChannel',
+  'replayStreamId',
+  'listener',
+] satisfies (keyof PersistentSubscriptionOptions)[];
+
 /** Validates the options and resolves those of the archive client. @throws AeronError CONFIGURATION, INVALID_CHANNEL */
 export function checkOptions(options: PersistentSubscriptionOptions): AeronArchiveContext {
   const { aeron, recordingId, startPosition = FROM_LIVE } = options;
+  const unknown = Object.keys(options).find((name) => !NAMES.includes(name));
+  if (unknown !== undefined) {
+    throw new AeronError('CONFIGURATION', `unknown option ${unknown}; the options are ${NAMES.join(', ')}`);
+  }
   const check = (name: keyof PersistentSubscriptionOptions, isValid: boolean, expected: string): void => {
     if (!isValid) {
-      throw new AeronError('CONFIGURATION', `${name} must be ${expected}, not ${options[name]}`);
+      throw new AeronError(
+        'CONFIGURATION',
+        `${name} must be ${expected}, not ${options[name]} (${typeof options[name]})`,
+      );
     }
   };
   check('aeron', aeron?.isClosed === false, 'an open Aeron client');
@@ -46,7 +65,7 @@ export function checkOptions(options: PersistentSubscriptionOptions): AeronArchi
     'startPosition',
     Number.isSafeInteger(startPosition) &&
       (startPosition < 0 ? startPosition >= FROM_LIVE : startPosition % FrameDescriptor.FRAME_ALIGNMENT === 0),
-    `FROM_START, FROM_LIVE or the position of a message (a multiple of ${FrameDescriptor.FRAME_ALIGNMENT})`,
+    `FROM_START, FROM_LIVE or the position of a message (a number divisible by ${FrameDescriptor.FRAME_ALIGNMENT})`,
   );
   for (const name of ['liveStreamId', 'replayStreamId'] as const) {
     check(name, options[name] === (Number(options[name]) | 0), 'a 32-bit integer');
