@@ -15,7 +15,7 @@ import { cpuTimeNs } from './cpu-time.ts';
 import { DISK, prepareBaseline } from './start-program.ts';
 
 const ROWS = 200_000;
-const ROWS_IN_CALL = 1000;
+const ROWS_IN_CALL = 10_000;
 const IDLE_MS = 5000;
 const CALLS = 41;
 const PAUSE_MS = 37;
