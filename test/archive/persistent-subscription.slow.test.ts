@@ -113,6 +113,18 @@ describe('a persistent subscription', () => {
     assert.deepEqual(w.events, ['joined', 'left', 'joined']);
   });
 
+  it('falls back when the publisher outruns it to serve a faster receiver', () => {
+    const w = stoppedAt('LIVE');
+    const fast = w.run(Adding.subscription(w.publisher, ROUTES.udp.live.replace('10.0.0.2', '10.0.0.1'), STREAM_ID));
+    w.archive.host.process('fast').run(() => fast.poll(() => {}, 100));
+    w.flowUntil(() => fast.isConnected);
+    w.publish(200);
+    w.flowFor(SECOND_NS / 4);
+    assert(w.subscription.isLive && w.received < w.sent - 100);
+    w.reachLive();
+    assert.deepEqual(w.events, ['joined', 'left', 'joined']);
+  });
+
   it('delivers aborted messages again', () => {
     const w = new PersistentWorld();
     const subscription = w.subscribe();
