@@ -46,19 +46,19 @@ export class PersistentSubscription {
   #isClosed = false;
   #isStepping = false;
 
-  #handler: FragmentHandler = () => {};
+  private handler: FragmentHandler = () => {};
   #controlledHandler: ControlledFragmentHandler | undefined;
   /** Shared by all images and both kinds of poll, because a switch can fall in the middle of a message. */
   readonly #assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
     if (this.#controlledHandler !== undefined) {
       return this.#controlledHandler(buffer, offset, length, header);
     }
-    this.#handler(buffer, offset, length, header);
+    this.handler(buffer, offset, length, header);
     return ControlledFragmentAction.CONTINUE;
   });
   readonly #onFragment: FragmentHandler = (buffer, offset, length, header) => {
     if ((buffer.u8[offset - FLAGS_BEFORE_PAYLOAD]! & UNFRAGMENTED) === UNFRAGMENTED) {
-      this.#handler(buffer, offset, length, header);
+      this.handler(buffer, offset, length, header);
     } else {
       this.#assembler.onFragment(buffer, offset, length, header);
     }
@@ -109,7 +109,7 @@ export class PersistentSubscription {
    */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
     const image = this.#currentImage();
-    this.#handler = handler;
+    this.handler = handler;
     this.#controlledHandler = undefined;
     return image === undefined ? 0 : image.poll(this.#onFragment, fragmentLimit);
   }
