@@ -352,6 +352,33 @@ describe('a consensus module extension', () => {
     assert.deepEqual([notes, entries[loadedCount - 1]], [['first', 'second'], 'first']);
   });
 
+  for (const [missing, error] of [
+    [['onLogExtensionMessage'], /schemaId=7001, but the extension has no onLogExtensionMessage/],
+    [['onLogExtensionMessage', 'onTakeSnapshot'], /failed to start: .*lacks onStart or onTakeSnapshot/],
+  ] as const) {
+    it(`stops instead of losing state when restarted without ${missing.join(' and ')}`, () => {
+      const overrides: ConsensusModuleExtension = {};
+      const { site, agreed, snapshot, awaitError } = launch({ memberCount: 1, overrides });
+      const client = site.client();
+      send(client, 'one');
+      snapshot();
+      send(client, 'two');
+      site.settle();
+      const { leader } = site;
+      for (const name of missing) {
+        Reflect.set(overrides, name, undefined);
+      }
+      site.restart(leader);
+      awaitError(error);
+      site.until(() => !leader.isRunning);
+      for (const name of missing) {
+        delete overrides[name];
+      }
+      site.restart(leader);
+      assert.deepEqual(agreed().notes, ['one', 'two']);
+    });
+  }
+
   it('cannot be replaced by a service', () => {
     const { site, snapshot, startOn, awaitError } = launch({ memberCount: 1 });
     snapshot();
@@ -359,6 +386,22 @@ describe('a consensus module extension', () => {
     leader.stop();
     startOn(leader.host, ['10.0.0.1'], [new TextService(() => {})]);
     awaitError(/failed to start: .*has the state of an extension/);
+  });
+
+  it('cannot be replaced by a service before its first snapshot', () => {
+    const { site, startOn, awaitError, journalOf } = launch({ memberCount: 1 });
+    send(site.client(), 'one');
+    site.settle();
+    const { leader } = site;
+    leader.stop();
+    const wrong = startOn(leader.host, ['10.0.0.1'], [new TextService(() => {})]);
+    awaitError(/schemaId=7001, expected 111/);
+    site.until(() => !wrong.isRunning);
+    wrong.kill();
+    const right = startOn(leader.host, ['10.0.0.1']);
+    site.until(() => right.isLeader);
+    site.pass(SECOND_NS);
+    assert.deepEqual(journalOf(0).notes, ['one']);
   });
 
   it('needs serviceCount 0, and the other way round', () => {

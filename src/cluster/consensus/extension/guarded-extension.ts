@@ -51,11 +51,20 @@ export function guardExtension(extension: ConsensusModuleExtension, report: Erro
       }
     };
   };
+  const onStart = guard('onStart', rethrowingErrorHandler);
   return {
-    onStart: guard('onStart', rethrowingErrorHandler),
+    onStart(control, snapshot) {
+      if (snapshot?.length && !(extension.onTakeSnapshot && extension.onStart)) {
+        throw new ClusterError(
+          'CONFIGURATION',
+          'the snapshot has the state of an extension, but this one lacks onStart or onTakeSnapshot and would lose it; add both',
+        );
+      }
+      onStart(control, snapshot);
+    },
     onTakeSnapshot: guard('onTakeSnapshot', rethrowingErrorHandler),
     onIngressExtensionMessage: guard('onIngressExtensionMessage'),
-    onLogExtensionMessage: guard('onLogExtensionMessage'),
+    onLogExtensionMessage: extension.onLogExtensionMessage ? guard('onLogExtensionMessage') : refuseLogMessage,
     onSessionOpened: guard('onSessionOpened'),
     onSessionClosed: guard('onSessionClosed'),
     onNewLeadershipTerm: guard('onNewLeadershipTerm'),
@@ -66,4 +75,11 @@ export function guardExtension(extension: ConsensusModuleExtension, report: Erro
     slowTickWork: guard('slowTickWork'),
     close: guard('close'),
   };
+}
+
+/** Stops the member, because the next snapshot would lose a skipped message for good. */
+function refuseLogMessage(_blockLength: number, _templateId: number, schemaId: number): never {
+  throw new AgentTerminationError(
+    `the log has a message with schemaId=${schemaId}, but the extension has no onLogExtensionMessage; add it and restart`,
+  );
 }

@@ -1,4 +1,4 @@
-import type { AtomicBuffer } from '../../../agrona/internal.ts';
+import { AgentTerminationError, type AtomicBuffer } from '../../../agrona/internal.ts';
 import {
   ControlledFragmentAction,
   type ControlledFragmentHandler,
@@ -187,10 +187,12 @@ export class LogAdapter {
       if (this.#hasExtension) {
         return CONTINUE;
       }
-      throw new ClusterError(
+      const cause = new ClusterError(
         'UNKNOWN_SCHEMA',
         `the message at position ${header.position} of the log has schemaId=${schemaId}, expected ${SCHEMA_ID}: only a member with the cluster's consensusModuleExtension can apply it`,
       );
+      // If the member continued, its next snapshot would lose the message for good.
+      throw new AgentTerminationError(cause.message, { cause });
     }
     if (length < HEADER_LENGTH + blockLength) {
       throw malformed(header, `it has ${length} bytes, but blockLength=${blockLength}`);

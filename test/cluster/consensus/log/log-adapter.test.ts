@@ -70,7 +70,7 @@ describe('the log adapter of a member', () => {
     assert.equal(adapter.time, time);
     assert.throws(() => poll(31), /it has 31 bytes/);
     message.putInt16(4, 7);
-    assert.throws(() => poll(32), { code: 'UNKNOWN_SCHEMA' });
+    assert.throws(() => poll(32), { code: 'AGENT_TERMINATION', message: /schemaId=7, expected 111/ });
   });
 
   it('refuses truncated entries, whatever their lengths say', () => {
