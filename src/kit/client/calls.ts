@@ -63,6 +63,8 @@ export class Calls {
   #lastLogged = 0;
   /** Whether the first waiting calls are queries that were refused because of a command. They must not join another one. */
   #hasRefusedQueries = false;
+  /** Queries that were open at an eviction. They restart only once, or one that outlasts the client timeout would never end. */
+  readonly #restarted = new WeakSet<Call>();
   /** The open queries up to `#acknowledged`, by sequence number. */
   readonly #overtaken = new Map<number, Call>();
   /** The sequence numbers of overtaken queries to send again. Some may have been answered since. */
@@ -418,7 +420,14 @@ export class Calls {
     const again: Call[] = [];
     const lost: Call[] = [];
     for (const [sequence, call] of this.#allOpen()) {
-      (sequence >= Math.max(refusedFrom, this.#doubtfulBefore) ? again : lost).push(call);
+      if (sequence >= Math.max(refusedFrom, this.#doubtfulBefore)) {
+        again.push(call);
+      } else if (call.isQuery === true && error === undefined && !this.#restarted.has(call)) {
+        this.#restarted.add(call);
+        again.push(call);
+      } else {
+        lost.push(call);
+      }
     }
     this.#overtaken.clear();
     this.#open.fill(undefined);

@@ -216,6 +216,22 @@ describe('The calls of a service client', () => {
     assert.equal(world.settled.get(1), 'unknown');
   });
 
+  it('restart once if they are queries that were open when the service evicted the client', () => {
+    const outcomes = [1, 2].map((evictions) => {
+      const world = new World();
+      world.call({ isQuery: true });
+      for (let i = 0; i < evictions; i++) {
+        world.exchange({ withAnswer: false });
+        world.service.clients.clear();
+        world.calls.rewind();
+        world.exchange();
+      }
+      world.settle();
+      return world.settled.get(1);
+    });
+    assert.deepEqual(outcomes, ['result', 'unknown']);
+  });
+
   it('are sent again at once when a message or an answer before them was lost', () => {
     const world = new World();
     world.call();
