@@ -43,6 +43,13 @@ export default {
     // The group of the page that is shown opens by itself.
     sidebar: sidebar.map((group, index) => ({ ...group, collapsed: index > 1 })),
     outline: [2, 3],
-    search: { provider: 'local', options: { detailedView: true } },
+    search: {
+      provider: 'local',
+      options: {
+        detailedView: true,
+        // A page about the term ranks above a section of another page. Only sections have parent titles.
+        miniSearch: { searchOptions: { boostDocument: (_id, _term, { titles }) => (titles.length === 0 ? 2 : 1) } },
+      },
+    },
   },
 };
