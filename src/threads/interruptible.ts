@@ -11,16 +11,28 @@ const script = new Script("globalThis[Symbol.for('aeron-ts.interruptible-task')]
  */
 export function runWithin(limitMs: number, task: () => void): boolean {
   const tasks = globalThis as Record<symbol, unknown>;
-  tasks[TASK] = task;
+  // Node.js also reports a timeout for a task that has ended, if its watchdog thread was scheduled late.
+  let hasReturned = false;
+  let thrown: { readonly error: unknown } | undefined;
+  tasks[TASK] = () => {
+    try {
+      task();
+      hasReturned = true;
+    } catch (error) {
+      thrown = { error };
+    }
+  };
   try {
     script.runInThisContext({ timeout: limitMs });
-    return true;
   } catch (error) {
-    if ((error as { code?: string }).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
-      return false;
+    if ((error as { code?: string }).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
+      throw error;
     }
-    throw error;
   } finally {
     tasks[TASK] = undefined;
   }
+  if (thrown !== undefined) {
+    throw thrown.error;
+  }
+  return hasReturned;
 }
