@@ -27,7 +27,7 @@ function identityIn(principal: Uint8Array): Identity | undefined {
   return identities.get(principal);
 }
 
-function isOperator(role: CredentialRole | undefined): boolean {
+export function isOperator(role: CredentialRole | undefined): boolean {
   return role === 'operator' || role === 'member';
 }
 

@@ -2,6 +2,7 @@ import { identityOf } from '../../../agrona/internal.ts';
 import type { AeronError } from '../../../platform/mod.ts';
 import type { Caller } from '../../definition/mod.ts';
 import type { LogFormat } from '../../encoding/mod.ts';
+import { isOperator } from './access.ts';
 import { failureOf, resultOf } from './outcome-encoding.ts';
 
 /** The built-in call through which operators send a `ReleaseRequest`. It returns a `ReleaseStatus`. */
@@ -157,14 +158,14 @@ export class Releases {
   /** Returns the outcome of a `RELEASE_CALL`; undefined if the format has no such call. */
   answer(input: unknown, caller: Caller, nowMs: number, format: LogFormat): Uint8Array | undefined {
     const identity = caller.user === undefined ? identityOf(caller.principal) : undefined;
-    const isOperator = identity?.role === 'operator' || identity?.role === 'member';
+    const mayDeploy = isOperator(identity?.role);
     const request = Object(input) as ReleaseRequest;
     if (format < RELEASE_FORMAT) {
-      this.wantedMs = isOperator && request.kind === 'enable' ? nowMs : this.wantedMs;
+      this.wantedMs = mayDeploy && request.kind === 'enable' ? nowMs : this.wantedMs;
       return undefined;
     }
     const isOpen = request.kind === 'list' && caller.user === undefined && caller.principal.length === 0;
-    const answer = isOperator || isOpen ? this.#answer(request, identity?.name, nowMs) : NOT_SECURED;
+    const answer = mayDeploy || isOpen ? this.#answer(request, identity?.name, nowMs) : NOT_SECURED;
     return 'code' in answer ? failureOf(answer.code, answer.message) : resultOf(answer);
   }
 
