@@ -29,6 +29,8 @@ export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './leader/sl
 export { Watches } from './leader/watches.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
 export { mayActAs } from './machine/access.ts';
+export type { Answers, Sender } from './machine/answers.ts';
+export type { CallObserver } from './machine/call-observer.ts';
 export { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
 export type { Client } from './machine/clients.ts';
 export { HandlerContext, type LogEntry } from './machine/handler-context.ts';
@@ -47,7 +49,7 @@ export {
   type ReleaseStatus,
   type ReleaseTable,
 } from './machine/releases.ts';
-export { type Answers, type CallObserver, type Sender, ServiceCore } from './machine/service-core.ts';
+export { ServiceCore } from './machine/service-core.ts';
 export { placeOf, SKIPPED_CALLS_FILE } from './machine/skipped-calls.ts';
 export { continueIn, decodeSnapshot, encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
 export { snapshotOf } from './machine/snapshot-stream.ts';

@@ -4,8 +4,9 @@ import { type ClusterClient, SessionState } from '../../../src/cluster/client/mo
 import { Calls, type Outcome, ServiceCaller } from '../../../src/kit/client/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { decode, encodeCall } from '../../../src/kit/encoding/mod.ts';
+import type { Answers } from '../../../src/kit/host/machine/answers.ts';
 import { decodeMessage } from '../../../src/kit/host/machine/client-messages.ts';
-import { type Answers, ServiceCore } from '../../../src/kit/host/machine/service-core.ts';
+import { ServiceCore } from '../../../src/kit/host/machine/service-core.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { sbeBuffer } from '../../../src/sbe/mod.ts';
 import { SimulatedWorld } from '../../../src/simulation/mod.ts';

@@ -1,6 +1,7 @@
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { decode } from '../../../src/kit/encoding/mod.ts';
-import { type Answers, ServiceCore } from '../../../src/kit/host/machine/service-core.ts';
+import type { Answers } from '../../../src/kit/host/machine/answers.ts';
+import { ServiceCore } from '../../../src/kit/host/machine/service-core.ts';
 import { decodeSnapshot, encodeSnapshot } from '../../../src/kit/host/machine/snapshot.ts';
 
 /** A service without a cluster: what a member does with messages of the log. */

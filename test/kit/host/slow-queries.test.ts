@@ -8,7 +8,7 @@ import {
   type CopyQuestion,
   SlowQueries,
 } from '../../../src/kit/host/leader/slow-queries.ts';
-import type { Question } from '../../../src/kit/host/machine/service-core.ts';
+import type { Question } from '../../../src/kit/host/machine/answers.ts';
 import { resultOf } from '../../../src/kit/host/mod.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { AeronError } from '../../../src/platform/mod.ts';

@@ -11,9 +11,9 @@ import {
 } from '../../codecs/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
 import { encode, encodeList, type ServiceFacts, timelineOf, type UpgradeFacts } from '../../encoding/mod.ts';
+import type { Answers } from '../machine/answers.ts';
 import { shortened } from '../machine/outcome-encoding.ts';
 import { OutcomeList } from '../machine/outcome-list.ts';
-import type { Answers } from '../machine/service-core.ts';
 import type { GuardedPage } from '../machine/topic-access.ts';
 import type { TopicPage } from '../machine/topics.ts';
 

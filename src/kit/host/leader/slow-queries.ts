@@ -3,10 +3,10 @@ import { guardedPart, unguarded } from '../../../platform/guard/mod.ts';
 import type { Clock } from '../../../platform/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
 import { roughLength } from '../../encoding/mod.ts';
+import type { Question } from '../machine/answers.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { failureOf } from '../machine/outcome-encoding.ts';
 import { QueryTrace } from '../machine/query-trace.ts';
-import type { Question } from '../machine/service-core.ts';
 import type { Heap } from './heap-watch.ts';
 
 /** Queries that are interrupted after this time, in milliseconds, are answered by the copy, also in future. */

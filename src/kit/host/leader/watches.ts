@@ -8,9 +8,9 @@ import {
   withElement,
 } from '../../encoding/mod.ts';
 import { Fields, ReadIndex, type Reads, type TrackedState } from '../../state/mod.ts';
+import type { Question } from '../machine/answers.ts';
 import { failureOf, isResult } from '../machine/outcome-encoding.ts';
 import { keyOfInput, QueryTrace, topicField } from '../machine/query-trace.ts';
-import type { Question } from '../machine/service-core.ts';
 import { isSame } from './slow-queries.ts';
 import { WatchBudget } from './watch-budget.ts';
 

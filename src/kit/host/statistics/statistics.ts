@@ -6,9 +6,10 @@ import { type AnyService, Rejection, versionsOf } from '../../definition/mod.ts'
 import { type CallBatch, decode, EFFECTS, OutcomeCode } from '../../encoding/mod.ts';
 import type { KnownMembers } from '../divergence/known-members.ts';
 import type { Followers } from '../leader/followers.ts';
+import type { CallObserver } from '../machine/call-observer.ts';
 import { reportOutbox } from '../machine/outbox-report.ts';
 import { sampledLength } from '../machine/sampled-length.ts';
-import type { CallObserver, ServiceCore } from '../machine/service-core.ts';
+import type { ServiceCore } from '../machine/service-core.ts';
 import { ClientStatistics } from './client-statistics.ts';
 import { HandlerStatistics } from './handler-statistics.ts';
 import { handlersOf } from './handlers-of.ts';

@@ -1,0 +1,290 @@
+import { AeronError } from '../../../platform/mod.ts';
+import { type Caller, Rejection } from '../../definition/mod.ts';
+import { hashOf, parseSlotKey, roughLength, unorderedHashOf } from '../../encoding/mod.ts';
+import type { TrackedState } from '../../state/mod.ts';
+import { userKey } from './access.ts';
+import type { Answers, Question, Sender } from './answers.ts';
+import { KEY_REUSED, memoryFull, tooManyKeys } from './call-failures.ts';
+import type { CallObserver } from './call-observer.ts';
+import type { Clients } from './clients.ts';
+import { type Effects, HandlerContext, type LogEntry } from './handler-context.ts';
+import { addOutcomeOf, outcomeOfError, type Run } from './handlers.ts';
+import { type IdempotencyKeys, KEY_OVERHEAD, scopedKey } from './idempotency-keys.ts';
+import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './inherited-keys.ts';
+import { bounded, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
+import { OutcomeList } from './outcome-list.ts';
+import { PACKED_KEY_LENGTH } from './packed-keys.ts';
+import { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
+
+/** The minimum interval between two measurements of the state's size, which take long if the state is large. */
+const MEASURE_INTERVAL_MS = 10_000;
+/** Rejections may have this length even if `maxResultLength` is less, so that the issues of a validator always fit. */
+const MIN_REJECTION_LIMIT = 32 * 1024;
+/** While growth is limited, the part of a result beyond this length counts as growth, because it is kept for its client. */
+const SHORT_RESULT_LENGTH = 1024;
+/** While growth is limited, the memory for the keys of commands that remove less than their key adds, in bytes. */
+const KEY_RESERVE = 2 * 1024 * 1024;
+
+/** The parts of `ServiceCore` that a run of a handler reads or changes. */
+export interface Machine extends Effects {
+  readonly state: TrackedState<unknown>;
+  readonly clients: Clients;
+  readonly keys: IdempotencyKeys;
+  readonly isGrowthLimited: boolean;
+  readonly skipped: ReadonlySet<string>;
+  readonly observers: readonly CallObserver[];
+  stateLength: number;
+  measuredMs: number;
+  keyReserveEnd: number | undefined;
+}
+
+/** Runs one handler at a time: atomically, within the memory limits, and once per idempotency key. */
+export class HandlerRunner {
+  /** The number of handlers that have run for the current log entry. */
+  runs = 0;
+  readonly #machine: Machine;
+  readonly #report: (error: AeronError) => void;
+
+  constructor(machine: Machine, report: (error: AeronError) => void) {
+    this.#machine = machine;
+    this.#report = report;
+  }
+
+  /** Adds the outcome that a key is known with, or runs the command and remembers its outcome. */
+  changeOnce(
+    command: Run,
+    name: string,
+    idempotencyKey: string,
+    input: unknown,
+    caller: Caller,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+  ): void {
+    const machine = this.#machine;
+    const key = caller.user ? userKey(caller.user, idempotencyKey) : scopedKey(caller.principal, idempotencyKey);
+    // The handler may change its input.
+    const callHash = (machine.format >= 5 ? unorderedHashOf : hashOf)(input, hashOf(name, 0));
+    const earlier = machine.keys.get(key);
+    if (earlier !== undefined) {
+      // The key may be from before format 5.
+      const isSame = earlier.callHash === callHash || earlier.callHash === hashOf(input, hashOf(name, 0));
+      outcomes.add(isSame ? earlier.outcome : KEY_REUSED);
+      return;
+    }
+    const slotKey = machine.format >= 5 ? parseSlotKey(key) : undefined;
+    if (slotKey !== undefined && machine.keys.isReleased(slotKey)) {
+      outcomes.add(UNKNOWN_OUTCOME);
+      return;
+    }
+    if (machine.keys.isFull) {
+      outcomes.add(tooManyKeys(machine.service.limits));
+      return;
+    }
+    const isLimited = machine.isGrowthLimited && machine.format >= 5;
+    machine.keyReserveEnd = isLimited ? (machine.keyReserveEnd ?? machine.keys.length + KEY_RESERVE) : undefined;
+    const isPacked = machine.format >= 5 && slotKey === undefined;
+    const keyLength = isPacked ? PACKED_KEY_LENGTH : KEY_OVERHEAD + key.length;
+    const mustFree = machine.keys.length < (machine.keyReserveEnd ?? 0) ? 1 : keyLength;
+    this.change(command, input, caller, entry, outcomes, isLimited ? -mustFree : 0);
+    const outcome = outcomes.at(outcomes.length - 1);
+    if (isFailure(outcome) && (isLimited || !slotKey?.isOrdered)) {
+      return; // A failure has changed nothing, and its cause may be gone at the next attempt.
+    }
+    if (isLimited && !isResult(outcome)) {
+      // A rejection is final only if it is stored.
+      outcomes.removeFrom(outcomes.length - 1);
+      outcomes.add(failureOf('MEMORY_FULL', memoryFull(true).message));
+    } else if (isPacked) {
+      machine.keys.packed.add(key, { callHash, timeMs: entry.nowMs, outcome });
+    } else {
+      slotKey && machine.keys.release(slotKey);
+      machine.keys.add({ key, callHash, timeMs: entry.nowMs, outcome });
+    }
+  }
+
+  /**
+   * Runs a handler that may change the state, atomically, and adds its outcome.
+   * @param freed the length of the payload that was removed with the expired timer: it can be set again while growth is limited.
+   *   Negative if the call has to make room for its idempotency key.
+   */
+  change(
+    handler: Run,
+    input: unknown,
+    caller: Caller | undefined,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+    freed = 0,
+  ): void {
+    const machine = this.#machine;
+    const context = new HandlerContext(machine, entry, this.runs++, caller);
+    const { length } = outcomes;
+    const inherited = countInheritedKeys();
+    this.#begin(handler, input, entry, this.runs - 1);
+    try {
+      if (machine.skipped.size > 0 && machine.skipped.has(placeOf(entry.position, this.runs - 1))) {
+        throw new AeronError('CALL_SKIPPED', `the members do not apply it, as ${SKIPPED_CALLS_FILE} says`);
+      }
+      // The result is encoded before the commit: if it cannot be sent, the command must not be applied.
+      const result = handler(machine.state.writable, input, context, machine.format);
+      if (machine.format > 1) {
+        refuseInheritedKeys(inherited);
+      }
+      addOutcomeOf(result, machine.service.limits.maxResultLength, outcomes);
+      // Changes that only remove data are allowed even when the state is full.
+      const isResultCounted = machine.isGrowthLimited && machine.format >= 5 && caller !== undefined;
+      const added =
+        context.length + (isResultCounted ? Math.max(0, outcomes.lengthOf(length) - SHORT_RESULT_LENGTH) : 0);
+      const room = (machine.isGrowthLimited ? freed : this.#room()) - added;
+      machine.stateLength += machine.state.commit(added === 0 && freed >= 0 ? Math.max(0, room) : room);
+      context.commit();
+      if (machine.state.isHashed) {
+        machine.state.hash = outcomes.hashOfLast(hashOf(context.hash, machine.state.hash));
+      }
+      this.#end(undefined);
+    } catch (error) {
+      if (machine.format > 1) {
+        removeInheritedKeys(inherited);
+      }
+      outcomes.removeFrom(length);
+      // The details of a rejection may contain parts of the state, which become stale with the rollback.
+      const rejection = machine.format > 1 && Rejection.is(error) ? this.#outcomeOf(handler, error) : undefined;
+      machine.state.rollback();
+      context.rollback();
+      const isTooLarge = AeronError.is(error) && error.code === 'STATE_TOO_LARGE';
+      if (isTooLarge && !machine.isGrowthLimited && this.#measure(entry.nowMs)) {
+        this.#end(undefined);
+        this.change(handler, input, caller, entry, outcomes);
+        return;
+      }
+      const cause = isTooLarge && machine.isGrowthLimited ? memoryFull(freed < 0) : error;
+      const outcome = this.bounded(rejection ?? this.#outcomeOf(handler, cause));
+      // The hash does not include the messages of failures, because they may contain file names, which differ between members.
+      machine.state.hash = hashOf(Rejection.is(error) ? outcome : 'failure', machine.state.hash);
+      outcomes.add(outcome);
+      this.#end(cause);
+    }
+  }
+
+  watch<S extends Sender>(
+    run: Run,
+    question: Question,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+    answers: Answers<S>,
+    sender: S,
+  ): boolean {
+    const outcome = answers.watch?.(question, entry, sender, (isSupervised) =>
+      this.outcomeOfQuery(run, question, entry, isSupervised ? answers : undefined, sender),
+    );
+    if (outcome !== undefined) {
+      outcomes.add(outcome);
+    }
+    return outcome !== undefined;
+  }
+
+  outcomeOfQuery<S extends Sender>(
+    run: Run,
+    question: Question,
+    entry: LogEntry,
+    answers?: Answers<S>,
+    sender?: S,
+  ): Uint8Array | undefined {
+    const outcomes = new OutcomeList();
+    return this.query(run, question, entry, outcomes, answers, sender) ? outcomes.at(0) : undefined;
+  }
+
+  /** Runs a query, and adds its outcome. Returns false if the outcome will follow later. */
+  query<S extends Sender>(
+    run: Run,
+    question: Question,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+    answers?: Answers<S>,
+    sender?: S,
+  ): boolean {
+    const machine = this.#machine;
+    const { input, caller } = question;
+    const context = new HandlerContext(machine, entry, this.runs, caller, true, question.timeline);
+    const { length } = outcomes;
+    const inherited = countInheritedKeys();
+    this.#begin(run, input, entry, this.runs);
+    const answer = () => {
+      // An interrupted attempt may precede this one.
+      machine.state.rollback();
+      outcomes.removeFrom(length);
+      const result = machine.state.query((state) => run(state, input, context, machine.format));
+      addOutcomeOf(result, machine.service.limits.maxResultLength, outcomes);
+    };
+    try {
+      if (answers?.query === undefined || sender === undefined) {
+        answer();
+      } else if (!answers.query(question, entry, sender, answer)) {
+        removeInheritedKeys(inherited);
+        outcomes.removeFrom(length);
+        this.#end(undefined, true);
+        return false;
+      }
+      // In each log format, because only the leader runs queries: the other members would not have the additions.
+      refuseInheritedKeys(inherited);
+      this.#end(undefined);
+    } catch (error) {
+      removeInheritedKeys(inherited);
+      outcomes.removeFrom(length);
+      outcomes.add(this.bounded(this.#outcomeOf(run, error)));
+      this.#end(error);
+    } finally {
+      machine.state.rollback();
+      context.rollback();
+    }
+    return true;
+  }
+
+  bounded(outcome: Uint8Array): Uint8Array {
+    const machine = this.#machine;
+    return machine.format >= 5
+      ? bounded(outcome, Math.max(MIN_REJECTION_LIMIT, machine.service.limits.maxResultLength))
+      : outcome;
+  }
+
+  #begin({ title }: Run, input: unknown, { position }: LogEntry, run: number): void {
+    for (const observer of this.#machine.observers) {
+      observer.onBegin?.(title, input, position, run);
+    }
+  }
+
+  #end(error: unknown, isInterrupted = false): void {
+    for (const observer of this.#machine.observers) {
+      observer.onEnd?.(error, isInterrupted);
+    }
+  }
+
+  /**
+   * The number of bytes by which the state may grow while growth is not limited. It depends only on the log: if it
+   * depended on free memory, one member could refuse a command that another one applies.
+   */
+  #room(): number {
+    const machine = this.#machine;
+    const length =
+      machine.stateLength +
+      machine.clients.length +
+      machine.timers.length +
+      machine.topics.length +
+      machine.outbox.length;
+    return machine.service.limits.maxStateLength - length;
+  }
+
+  /** Measures the size of the state. Returns false if it was measured only recently. */
+  #measure(nowMs: number): boolean {
+    const machine = this.#machine;
+    if (nowMs - machine.measuredMs < MEASURE_INTERVAL_MS) {
+      return false;
+    }
+    machine.measuredMs = nowMs;
+    machine.stateLength = roughLength(machine.state.raw);
+    return true;
+  }
+
+  #outcomeOf({ title }: Run, error: unknown): Uint8Array {
+    return outcomeOfError(`${title} of service '${this.#machine.service.name}'`, error, this.#report);
+  }
+}
