@@ -736,4 +736,24 @@
   <sbe:message name="ReadsConfirmed" id="30015" description="Tells the service that a quorum has returned a LeaderCheck">
     <field name="round" id="1" type="count_t"/>
   </sbe:message>
+
+  <sbe:message name="MemberHealth" id="30016" description="Tells another member how well this one works">
+    <field name="logPosition" id="1" type="logPosition_t" description="End of the log of a leader; -1 from other members"/>
+    <field name="memberId" id="2" type="int32" description="Member id of the sender"/>
+    <field name="fitness" id="3" type="int32" description="0 if it cannot serve, 1 if it is slow, 2 if it is healthy"/>
+    <field name="suspectId" id="4" type="int32" description="The leader that it finds unresponsive; -1 for none"/>
+    <field name="diskDelayMs" id="5" type="int32" description="Its longest recent wait for the log to be recorded"/>
+    <field name="serviceDelayMs" id="6" type="int32" description="The longest recent stall of its services"/>
+  </sbe:message>
+
+  <sbe:message name="ServiceHealth" id="30017" description="Tells the consensus module why a service cannot serve">
+    <field name="serviceId" id="1" type="int32"/>
+    <data name="reason" id="2" type="varDataEncoding" description="UTF-8; empty when it can serve again"/>
+  </sbe:message>
+
+  <sbe:message name="UnavailableEvent" id="30018" description="Tells a client why the leader does not answer">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
+    <field name="clusterSessionId" id="2" type="clusterSessionId_t"/>
+    <data name="reason" id="3" type="varDataEncoding" description="UTF-8"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -70,3 +70,6 @@ export * from './accept-reads.ts';
 export * from './read-header.ts';
 export * from './leader-check.ts';
 export * from './reads-confirmed.ts';
+export * from './member-health.ts';
+export * from './service-health.ts';
+export * from './unavailable-event.ts';

@@ -296,6 +296,7 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
     }
     this.checkTerminationPosition();
     this.acks.sendRequested();
+    this.cluster.health.send(this.consensusModuleProxy, this.resources.options.serviceId);
     return workCount;
   }
 

@@ -48,6 +48,7 @@ export { ClusteredServiceContainer } from './deprecated.ts';
 export { ClusterTerminationError } from './errors.ts';
 export { guardedService } from './guarded-service.ts';
 export { nameHandlers } from './name-handlers.ts';
+export { reportUnhealthy } from './report-unhealthy.ts';
 export { restWhen } from './rest-when.ts';
 export { ServiceContainerEngine } from './service-container-engine.ts';
 export { loadContainerState, type ReplayStart, type ReplaySurroundings, ServiceReplay } from './service-replay.ts';

@@ -1,4 +1,4 @@
-import { AeronError, type AtomicBuffer } from '../../../agrona/internal.ts';
+import { AeronError, AtomicBuffer } from '../../../agrona/internal.ts';
 import { BufferClaim, type DirectBufferVector, Publication } from '../../../client/internal.ts';
 import {
   AcceptReadsEncoder,
@@ -7,6 +7,7 @@ import {
   MessageHeaderEncoder,
   ScheduleTimerEncoder,
   ServiceAckEncoder,
+  ServiceHealthEncoder,
 } from '../../codecs/mod.ts';
 import { claimLengthOf, putTimerOrigin, SESSION_HEADER_LENGTH, TIMER_ORIGIN_LENGTH } from '../../protocol/mod.ts';
 
@@ -74,6 +75,15 @@ export class ConsensusModuleProxy {
       .kind(kind);
     bufferClaim.commit();
     return true;
+  }
+
+  /** Does not throw: a consensus module that has gone needs no report. */
+  serviceHealth(serviceId: number, reason: string): boolean {
+    const bytes = new TextEncoder().encode(reason);
+    const length = HEADER_LENGTH + ServiceHealthEncoder.BLOCK_LENGTH + 4 + bytes.length;
+    const buffer = AtomicBuffer.allocate(length);
+    new ServiceHealthEncoder().wrapAndApplyHeader(buffer, 0, this.messageHeader).serviceId(serviceId).putReason(bytes);
+    return this.publication.offer(buffer, 0, length) > 0;
   }
 
   closeSession(clusterSessionId: number): boolean {

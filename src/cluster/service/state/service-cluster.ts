@@ -11,6 +11,7 @@ import type { CopiedState } from './copied-state.ts';
 import { OpenSessions } from './open-sessions.ts';
 import type { PendingReads } from './pending-reads.ts';
 import { PromisedCallbacks } from './promised-callbacks.ts';
+import { ServiceHealth } from './service-health.ts';
 
 const CLOSE_SESSION_ATTEMPTS = 3;
 
@@ -36,6 +37,8 @@ export class ServiceCluster implements Cluster {
   copyState: (() => CopiedState | undefined) | undefined;
   /** See `restWhen`. */
   isAtRest: (() => boolean) | undefined;
+  /** See `reportUnhealthy`. */
+  readonly health = new ServiceHealth();
   /** See `acceptReads`; undefined in a replay. */
   reads: PendingReads | undefined;
   private readonly consensusModuleProxy: ConsensusModuleProxy;
