@@ -1,17 +1,20 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { ROOT } from './run.ts';
+
+/** The path of an `aeron-all-<version>.jar` to use as the current release. It is never downloaded. */
+const NAMED_JAR = process.env['INTEROP_JAR'] || undefined;
 
 /** Releases of upstream that the interop tests use, from Maven Central. They include upstream's samples. */
 export const AERON_VERSIONS = {
-  /** The newest release with a complete `aeron-all`. */
-  current: '1.51.0',
+  /** The release that most tests run against. */
+  current: NAMED_JAR === undefined ? '1.47.4' : versionOf(NAMED_JAR),
   /** The release line that the public tutorial uses. */
   tutorial: '1.44.1',
 } as const;
 
-/** The version of upstream's SBE tool that ours is compared with. Released at the time of `AERON_VERSIONS.current`. */
+/** The version of upstream's SBE tool that ours is compared with. */
 const SBE_VERSION = '1.38.1';
 
 export type AeronVersion = (typeof AERON_VERSIONS)[keyof typeof AERON_VERSIONS];
@@ -20,8 +23,10 @@ const CACHE = join(ROOT, '.cache', 'java');
 const SOURCES = [join(ROOT, 'test', 'interop', 'java'), join(ROOT, 'test', 'bench', 'java')];
 /** Sources that use features which `AERON_VERSIONS.tutorial` lacks. */
 const CURRENT_SOURCES = join(ROOT, 'test', 'interop', 'java', 'current');
+/** Sources that need Aeron 1.51. */
+const NEWER_SOURCES = join(ROOT, 'test', 'interop', 'java', 'newer');
 
-/** What makes upstream's components write an event log. Maven Central has no newer one for `AERON_VERSIONS`. */
+/** What makes upstream's components write an event log. */
 const AGENT_JAR = join(CACHE, `aeron-agent-${AERON_VERSIONS.tutorial}.jar`);
 
 const SBE_SOURCES = [join(ROOT, 'test', 'interop', 'java', 'sbe')];
@@ -38,9 +43,19 @@ export const JAVA_OPTIONS: readonly string[] = [
   '--add-opens=java.base/java.util.zip=ALL-UNNAMED',
   // Tests start many short programs, for which the optimising compiler only costs time. Benchmarks need it.
   ...(process.argv.at(-1)!.endsWith('.test.js')
-    ? ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
+    ? ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData']
     : ['-XX:+UseParallelGC']),
 ];
+
+/** Whether `version` is `minimum` or later. */
+export function isAtLeast(minimum: string, version: AeronVersion = AERON_VERSIONS.current): boolean {
+  return version.localeCompare(minimum, 'en', { numeric: true }) >= 0;
+}
+
+/** The `skip` option of a test that needs release `minimum` or later. */
+export function skipBefore(minimum: string): string | false {
+  return !isAtLeast(minimum) && `needs Aeron ${minimum} or later: set INTEROP_JAR to the path of its aeron-all jar`;
+}
 
 /** The class path with the jars of a version, and our own classes compiled against them. */
 export function classPath(version: AeronVersion): string {
@@ -65,18 +80,35 @@ export function prepareJava(): void {
   mkdirSync(CACHE, { recursive: true });
   const versions = Object.values(AERON_VERSIONS);
   fetchJars([
-    ...versions.map((version) => ['io.aeron', 'aeron-all', version] as const),
+    ...versions
+      .filter((version) => !existsSync(jarOf(version)))
+      .map((version) => ['io.aeron', 'aeron-all', version] as const),
     ['io.aeron', 'aeron-agent', AERON_VERSIONS.tutorial],
     ['uk.co.real-logic', 'sbe-all', SBE_VERSION],
   ]);
   for (const version of versions) {
-    const folders = version === AERON_VERSIONS.tutorial ? SOURCES : [...SOURCES, CURRENT_SOURCES];
+    const folders = [
+      ...SOURCES,
+      ...(isAtLeast('1.47', version) ? [CURRENT_SOURCES] : []),
+      ...(isAtLeast('1.51', version) ? [NEWER_SOURCES] : []),
+    ];
     compile(folders.filter(existsSync), jarOf(version), classesOf(version));
   }
   compile(SBE_SOURCES, SBE_JAR, SBE_CLASSES);
 }
 
+function versionOf(jar: string): string {
+  const version = /^aeron-all-(\d+\.\d+\.\d+.*)\.jar$/.exec(basename(jar))?.[1];
+  if (version === undefined || !existsSync(jar)) {
+    throw new Error(`INTEROP_JAR must be the path of an existing aeron-all-<version>.jar, not '${jar}'`);
+  }
+  return version;
+}
+
 function jarOf(version: AeronVersion): string {
+  if (NAMED_JAR !== undefined && version === AERON_VERSIONS.current) {
+    return resolve(NAMED_JAR);
+  }
   return join(CACHE, `aeron-all-${version}.jar`);
 }
 

@@ -113,7 +113,11 @@ function overwrite(archiveDir: string, name: string, position: number, bytes: Ui
 
 const CHECKSUM = 'io.aeron.archive.checksum.Crc32c';
 const normalised = (text: string) =>
-  text.replace(/^\d\d:\d\d:\d\d /gm, '').replace(/(sbeSchemaId=10\d\|sbeSchemaVersion)=[\d/]+/g, '$1=N');
+  text
+    // 1.47 capitalizes this message.
+    .replace('INFO: Mark file', 'INFO: mark file')
+    .replace(/^\d\d:\d\d:\d\d /gm, '')
+    .replace(/(sbeSchemaId=10\d\|sbeSchemaVersion)=[\d/]+/g, '$1=N');
 
 describe('an archive directory of ours', () => {
   for (const version of Object.values(AERON_VERSIONS)) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { AeronVersion } from '../../scripts/java.ts';
+import { type AeronVersion, skipBefore } from '../../scripts/java.ts';
 import {
   type AeronArchive,
   ArchiveError,
@@ -39,6 +39,7 @@ const LARGE_FRAME = 1056;
 
 /** All requests of our client, on an archive of one language and version. */
 export function describeOperations(title: string, language: Language, version?: AeronVersion): void {
+  const lacksNewerRequests = version !== undefined || (language === 'java' && skipBefore('1.51'));
   describe(title, () => {
     const stage = new Stage();
     let place: ArchivePlace;
@@ -311,17 +312,15 @@ export function describeOperations(title: string, language: Language, version?: 
       await archive.stopReplay(open).then(undefined, orEnded);
     });
 
-    it('replays what is recorded now, and nothing more', { timeout: LIVE_MS }, async () => {
+    it('replays what is recorded now, and nothing more', { timeout: LIVE_MS, skip: lacksNewerRequests }, async () => {
       const stream = streamId();
       const publication = await archive.addRecordedExclusivePublication(RECORDED_CHANNEL, stream);
       await publish(publication, 0, 10, 100);
       const recordingId = await recordingOf(archive, stream, publication.sessionId);
       await recorded(archive, recordingId, publication.position);
-      if (version === undefined) {
-        const replay = await archive.replay(recordingId, 'aeron:ipc', streamId(), { length: REPLAY_ALL_AND_STOP });
-        await expectMessages(replay, 0, 10);
-        await until('the replay ends', () => replay.images.every((image) => image.isEndOfStream));
-      }
+      const replay = await archive.replay(recordingId, 'aeron:ipc', streamId(), { length: REPLAY_ALL_AND_STOP });
+      await expectMessages(replay, 0, 10);
+      await until('the replay ends', () => replay.images.every((image) => image.isEndOfStream));
       await archive.stopRecording(publication);
       publication.close();
     });
@@ -417,12 +416,13 @@ export function describeOperations(title: string, language: Language, version?: 
       assert.equal(archive.state, 'CONNECTED');
       assert.equal(archive.pollForErrorResponse(), undefined);
       archive.checkForErrorResponse();
+    });
+
+    it('updates the channel of a recording', { skip: lacksNewerRequests }, async () => {
       const { recordingId } = await record(archive, streamId(), 1);
-      if (version === undefined) {
-        await archive.updateChannel(recordingId, 'aeron:ipc?alias=renamed');
-        const [descriptor] = await listOne(archive, recordingId);
-        assert.match(descriptor!.originalChannel, /alias=renamed/);
-      }
+      await archive.updateChannel(recordingId, 'aeron:ipc?alias=renamed');
+      const [descriptor] = await listOne(archive, recordingId);
+      assert.match(descriptor!.originalChannel, /alias=renamed/);
     });
   });
 }

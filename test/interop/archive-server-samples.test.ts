@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { AERON_VERSIONS } from '../../scripts/java.ts';
+import { AERON_VERSIONS, skipBefore } from '../../scripts/java.ts';
 import { freePort } from '../ports.ts';
 import { type ArchivePlace, type Options, Stage } from './stage.ts';
 
@@ -72,7 +72,10 @@ for (const version of [AERON_VERSIONS.current, AERON_VERSIONS.tutorial]) {
       assert.equal(await second.exit(), 0, second.output);
     });
 
-    it('ReplayMergeSubscriber', { timeout: LIVE_MS, skip: version === AERON_VERSIONS.tutorial }, async () => {
+    it('ReplayMergeSubscriber', {
+      timeout: LIVE_MS,
+      skip: version === AERON_VERSIONS.tutorial || skipBefore('1.51'),
+    }, async () => {
       const properties = {
         'aeron.sample.channel': `aeron:udp?endpoint=localhost:${freePort()}`,
         'aeron.sample.messages': 1000,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
 import { encode } from '../../samples/extension/sum-extension.ts';
+import { skipBefore } from '../../scripts/java.ts';
 import { AeronCluster } from '../../src/cluster/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
 import { until } from '../robustness/place.ts';
@@ -63,7 +64,21 @@ describe('extensions and second publications', () => {
     assert.deepEqual(await addInJava(cluster, 'service'), ['sum 1', 'sum 2']);
   });
 
-  it("each implementation leads the other, and loads the other's snapshot and log", async () => {
+  it('our extension answers the second publication of a Java client', async () => {
+    const properties = { ...CALM, 'aeron.cluster.consensus.module.extension': EXTENSIONS.typescript };
+    const cluster = new JavaCluster(stage, {
+      consensusModules: ['typescript'],
+      services: 0,
+      hasWholeNodes: true,
+      properties,
+    });
+    cluster.start();
+    assert.deepEqual(await addInJava(cluster, 'extension'), ['sum 1', 'sum 2']);
+  });
+
+  it("each implementation leads the other, and loads the other's snapshot and log", {
+    skip: skipBefore('1.51'),
+  }, async () => {
     const cluster = new JavaCluster(stage, { members: 2, services: 0, hasWholeNodes: true, properties: CALM });
     const { members } = cluster;
     const start = (javaId: number) => {

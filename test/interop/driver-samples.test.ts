@@ -87,7 +87,7 @@ describe("upstream's samples on our driver", () => {
 
     await publisher.kill('SIGTERM');
     await subscriber.line(/^Unavailable image on /);
-    await subscriber.kill('SIGTERM');
+    await subscriber.kill('SIGINT');
     assert.match(subscriber.output, /^Shutting down\.\.\.$/m);
   });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
-import { AERON_VERSIONS } from '../../scripts/java.ts';
+import { AERON_VERSIONS, isAtLeast } from '../../scripts/java.ts';
 import { Observer } from '../../src/observe/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { until } from '../robustness/place.ts';
@@ -47,7 +47,7 @@ describe('an observer', () => {
       const [{ role, electionState, sessions, logRecordingId, appendPosition }] = members as [(typeof members)[0]];
       assert.deepEqual([role, electionState], ['LEADER', 'CLOSED']);
       // Older versions show no clients.
-      assert.equal(sessions.length, version === AERON_VERSIONS.current ? 1 : 0);
+      assert.equal(sessions.length, isAtLeast('1.49', version) ? 1 : 0);
       const log = archives[0]?.recordings.find(({ recordingId }) => recordingId === logRecordingId);
       assert.deepEqual([log?.state, log?.position], ['active', appendPosition]);
       assert(drivers[0]?.publications.some(({ streamId, subscribers }) => streamId === 100 && subscribers.length > 1));

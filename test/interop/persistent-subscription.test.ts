@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { skipBefore } from '../../scripts/java.ts';
 import { type AeronArchive, PersistentSubscription } from '../../src/archive/mod.ts';
 import { freePort } from '../ports.ts';
 import { connect, messageOf, optionsFor, publish, RECORDED_CHANNEL, streamId, until } from './archive-place.ts';
@@ -26,7 +27,7 @@ function routeOf(media: 'IPC' | 'spy' | 'UDP') {
 
 for (const language of ['java', 'typescript'] as const) {
   const title = language === 'java' ? "our persistent subscription on Java's archive" : "Java's on our archive";
-  describe(title, () => {
+  describe(title, { skip: language === 'typescript' && skipBefore('1.51') }, () => {
     const stage = new Stage();
     let place: ArchivePlace;
     let archive: AeronArchive;

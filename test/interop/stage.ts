@@ -47,6 +47,8 @@ export const PATIENT_WITH_CLIENTS: Options = {
   'aeron.publication.unblock.timeout': '40s',
   'aeron.driver.timeout': 60_000,
 };
+/** Response channels are experimental in 1.47. */
+const JAVA_PROPERTIES: Options = { ...PATIENT_WITH_CLIENTS, 'aeron.enable.experimental.features': true };
 const DRIVER_PROPERTIES: Options = {
   ...PATIENT_WITH_CLIENTS,
   'aeron.threading.mode': 'SHARED',
@@ -176,7 +178,7 @@ export class Stage {
     properties: Options = {},
     version: AeronVersion = AERON_VERSIONS.current,
   ): Child {
-    const definitions = Object.entries({ ...PATIENT_WITH_CLIENTS, ...properties }).map(
+    const definitions = Object.entries({ ...JAVA_PROPERTIES, ...properties }).map(
       ([name, value]) => `-D${name}=${value}`,
     );
     return this.#keep(

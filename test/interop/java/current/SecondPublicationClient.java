@@ -45,7 +45,7 @@ public final class SecondPublicationClient {
 
     private static long add(final AeronCluster cluster, final Publication publication, final String target) {
         if ("extension".equals(target)) {
-            return publication.offer(SumExtension.encode(cluster.clusterSessionId(), 1));
+            return publication.offer(SumMessage.encode(cluster.clusterSessionId(), 1));
         }
         final UnsafeBuffer text = new UnsafeBuffer("add 1".getBytes(StandardCharsets.UTF_8));
         return new IngressSessionDecorator(cluster.clusterSessionId(), cluster.leadershipTermId())

@@ -8,28 +8,15 @@ import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.Header;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** The counterpart of samples/extension/sum-extension.ts. Prints START and SUM with its state. */
 public final class SumExtension implements ConsensusModuleExtension {
-    private static final int SCHEMA_ID = 7001;
-
     private ConsensusModuleControl control;
     private ConsensusControlState leadership;
     private long sum;
 
-    static UnsafeBuffer encode(final long sessionId, final long value) {
-        final UnsafeBuffer message = new UnsafeBuffer(new byte[24]);
-        message.putShort(0, (short)16);
-        message.putShort(2, (short)1000);
-        message.putShort(4, (short)SCHEMA_ID);
-        message.putLong(8, sessionId);
-        message.putLong(16, value);
-        return message;
-    }
-
     public int supportedSchemaId() {
-        return SCHEMA_ID;
+        return SumMessage.SCHEMA_ID;
     }
 
     public void onStart(final ConsensusModuleControl control, final Image snapshot) {
@@ -67,7 +54,7 @@ public final class SumExtension implements ConsensusModuleExtension {
         }
         final long committed = control.aeron().countersReader().getCounterValue(control.commitPositionCounterId());
         return leadership.leaderLogSubscription().imageAtIndex(0).boundedPoll((buffer, offset, length, header) -> {
-            if (buffer.getShort(offset + 4) == SCHEMA_ID) {
+            if (buffer.getShort(offset + 4) == SumMessage.SCHEMA_ID) {
                 apply(buffer, offset + 8);
             }
         }, committed, Integer.MAX_VALUE);
@@ -78,13 +65,13 @@ public final class SumExtension implements ConsensusModuleExtension {
         System.out.println("SUM " + sum);
         final ClusterClientSession session = control.getClientSession(buffer.getLong(offset));
         if (leadership != null && session != null) {
-            session.responsePublication().offer(encode(session.id(), sum));
+            session.responsePublication().offer(SumMessage.encode(session.id(), sum));
         }
     }
 
     public void onTakeSnapshot(final ExclusivePublication snapshot) {
         consensusWork(0);
-        while (snapshot.offer(encode(0, sum)) < 0) {
+        while (snapshot.offer(SumMessage.encode(0, sum)) < 0) {
             Thread.yield();
         }
     }
