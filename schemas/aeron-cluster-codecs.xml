@@ -748,12 +748,12 @@
 
   <sbe:message name="ServiceHealth" id="30017" description="Tells the consensus module why a service cannot serve">
     <field name="serviceId" id="1" type="int32"/>
-    <data name="reason" id="2" type="varDataEncoding" description="UTF-8; empty when it can serve again"/>
+    <data name="reason" id="2" type="varAsciiEncoding" description="Empty when it can serve again"/>
   </sbe:message>
 
   <sbe:message name="UnavailableEvent" id="30018" description="Tells a client why the leader does not answer">
     <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
     <field name="clusterSessionId" id="2" type="clusterSessionId_t"/>
-    <data name="reason" id="3" type="varDataEncoding" description="UTF-8"/>
+    <data name="reason" id="3" type="varAsciiEncoding"/>
   </sbe:message>
 </sbe:messageSchema>

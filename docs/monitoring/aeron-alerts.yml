@@ -62,6 +62,14 @@ groups:
         annotations:
           summary: Member {{ $labels.member }} of cluster {{ or $labels.exported_cluster $labels.cluster }} is {{ $value | humanize }}B behind
 
+      - alert: AeronMemberUnhealthy
+        expr: aeron_cluster_unhealthy == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.member }} of cluster {{ $labels.cluster }} is unhealthy
+          description: It lets the other members lead. Its log and its /readyz have the reason.
+
       - alert: AeronClockWrong
         expr: abs(aeron_cluster_clock_difference_seconds) > 1
         for: 1m

@@ -59,7 +59,11 @@ export async function monitorMember(
     '/healthz': () => probe('ok'),
     '/readyz': () => {
       const [member] = observe().members;
-      return probe(readinessOf(member), { role: member?.role, electionState: member?.electionState });
+      return probe(readinessOf(member), {
+        role: member?.role,
+        electionState: member?.electionState,
+        reason: member?.unhealthyReason,
+      });
     },
     '/metrics': (accept: string | undefined, authorization = '') =>
       isAuthorized(authorization) ? renderMetrics(observe(), accept) : UNAUTHORIZED,
@@ -94,10 +98,13 @@ function probe(status: string, details = {}) {
   return { status: status === 'ok' ? 200 : 503, contentType: 'application/json', text };
 }
 
-/** A member is ready while it leads, or follows a leader with which it has caught up. */
+/** A healthy member is ready while it leads, or follows a leader with which it has caught up. */
 function readinessOf(member: MemberView | undefined): string {
   if (member === undefined || !member.isAlive || !member.services.every(({ isAlive }) => isAlive)) {
-    return 'not running';
+    return member?.standsStill ? 'stalled' : 'not running';
+  }
+  if (member.unhealthyReason !== undefined) {
+    return 'unhealthy';
   }
   if (member.standsStill || member.services.some(({ busyWith }) => (busyWith?.forMs ?? 0) >= STALL_MS)) {
     return 'stalled';

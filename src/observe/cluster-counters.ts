@@ -1,3 +1,4 @@
+import { REASON_LABEL, UNHEALTHY_TYPE_ID } from '../cluster/protocol/mod.ts';
 import { AeronCounters, StreamCounter } from '../protocol/internal.ts';
 import type { DriverCounters } from './driver-counters.ts';
 import type { CounterView, SessionView } from './observation.ts';
@@ -30,6 +31,12 @@ export class ClusterCounters {
   versionOf(typeId: number): string | undefined {
     const [counter] = this.#ofType(typeId);
     return counter === undefined ? undefined : this.#counters?.versionOfOwner(counter);
+  }
+
+  /** Returns why the member is unhealthy; undefined if it is not. */
+  unhealthyReason(): string | undefined {
+    const label = this.#ofType(UNHEALTHY_TYPE_ID)[0]?.label;
+    return label?.slice(label.indexOf(REASON_LABEL) + REASON_LABEL.length);
   }
 
   sessions(): SessionView[] {

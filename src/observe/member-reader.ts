@@ -53,6 +53,7 @@ export class MemberReader {
       const value = component.isAlive ? counters.valueOf(typeId) : undefined;
       return value === undefined ? undefined : nameOf(value as T);
     };
+    const unhealthyReason = component.isAlive ? counters.unhealthyReason() : undefined;
     return {
       ...component,
       directory: this.#directory,
@@ -71,6 +72,7 @@ export class MemberReader {
       elections: counters.valueOf(Type.CLUSTER_ELECTION_COUNT_TYPE_ID),
       snapshots: counters.valueOf(Type.CLUSTER_SNAPSHOT_COUNTER_TYPE_ID),
       clockDifferenceMs: counters.valueOf(CLOCK_DIFFERENCE_TYPE_ID),
+      ...(unhealthyReason !== undefined && { unhealthyReason }),
       services: this.#readServices(header.servicesClusterDir || this.#directory, countersOf, counters, logRecording),
       sessions: counters.sessions(),
       log,

@@ -174,6 +174,12 @@ const MEMBERS = defineMetrics<MemberView>(
     ['counter', 'errors', Type.CLUSTER_CONSENSUS_MODULE_ERROR_COUNT_TYPE_ID],
     [
       'gauge',
+      'unhealthy',
+      ({ isAlive, unhealthyReason }) => (isAlive ? Number(unhealthyReason !== undefined) : undefined),
+      '1 while the member has a slow or full disk, a stuck service or a disputed state.',
+    ],
+    [
+      'gauge',
       'clock_difference_seconds',
       ({ clockDifferenceMs, isAlive }) =>
         isAlive && clockDifferenceMs !== undefined ? clockDifferenceMs / 1000 : undefined,

@@ -217,6 +217,8 @@ export interface MemberView extends ProcessView {
    * Missing if the members do not compare their clocks.
    */
   readonly clockDifferenceMs?: number;
+  /** Why the member is unhealthy, in about 300 characters at most; missing if it is not. */
+  readonly unhealthyReason?: string;
   readonly services: readonly ServiceView[];
   /** The connected clients of the cluster, if this version shows them in counters. Followers have none. */
   readonly sessions: readonly SessionView[];

@@ -21,6 +21,8 @@ const LOOKS_UNTIL_BUSY = 3;
  * fit into one term.
  */
 const LOOKS_UNTIL_DEAD = 60_000 / LOOK_INTERVAL_MS;
+/** The time without a beat that `run` reports. */
+const BLOCKED_MS = 10_000;
 const LOOKS_PER_TURN = 2;
 const MTU = 1408;
 const TERM_ID = 0;
@@ -82,10 +84,16 @@ export class StandIn {
     this.#received = AtomicBuffer.over(this.#batch.memory);
   }
 
-  /** Runs until `StandInNotes.end` is called. */
-  run(): void {
+  /**
+   * Runs until `StandInNotes.end` is called.
+   * @param onBlocked called once each time that the thread stays busy for long
+   */
+  run(onBlocked?: (forMs: number) => void): void {
     while (this.#notes.rest(LOOK_INTERVAL_MS)) {
       this.look();
+      if (this.#looks * LOOK_INTERVAL_MS === BLOCKED_MS) {
+        onBlocked?.(BLOCKED_MS);
+      }
     }
   }
 

@@ -57,7 +57,7 @@ describe('A cluster whose service handles one message for seconds', () => {
 
   for (const [who, command] of [
     ['all members are busy', 'all 3000 a'],
-    ['the leader alone is busy', 'leader 5000 b'],
+    ['the leader alone is briefly busy', 'leader 2000 b'],
   ] as const) {
     it(`keeps the leader and the sessions while ${who}`, async (t) => {
       const { members, client, other } = cluster;

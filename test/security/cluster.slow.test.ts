@@ -40,7 +40,7 @@ describe('A secured cluster', () => {
     await site.pass(1);
     const leader = cluster.leader!;
     const term = leader.leadershipTermId;
-    leader.beBusy(4 * SECOND_NS);
+    leader.beBusy(2.5 * SECOND_NS);
     await site.pass(5);
     assert.deepEqual(
       cluster.members.map((each) => each.leadershipTermId),

@@ -22,7 +22,6 @@ function launch(seed: number) {
 
 describe('a simulated cluster whose services compute for 20 s', () => {
   const cases: Record<string, (member: SimulatedMember, leader: SimulatedMember) => boolean> = {
-    'the leader': (member, leader) => member === leader,
     'the followers': (member, leader) => member !== leader,
     'all members': () => true,
   };
@@ -43,9 +42,9 @@ describe('a simulated cluster whose services compute for 20 s', () => {
     });
   }
 
-  it('elects another leader when the service of the leader computes for more than a minute', () => {
+  it('elects another leader within seconds when only the leader computes', () => {
     const { world, cluster, leader } = launch(6);
-    leader.beBusy(100 * SECOND_NS);
+    leader.beBusy(20 * SECOND_NS);
     const successor = cluster.members.find((member) => member !== leader)!;
     const termId = leader.leadershipTermId;
     let replacedNs = 0;
@@ -55,7 +54,7 @@ describe('a simulated cluster whose services compute for 20 s', () => {
       world.after(SECOND_NS / 10, watch);
     };
     watch();
-    world.run(80 * SECOND_NS);
-    assert.ok(replacedNs > 60 * SECOND_NS && replacedNs < 70 * SECOND_NS, `replaced after ${replacedNs} ns`);
+    world.run(20 * SECOND_NS);
+    assert.ok(replacedNs > 2 * SECOND_NS && replacedNs < 5 * SECOND_NS, `replaced after ${replacedNs} ns`);
   });
 });

@@ -84,6 +84,14 @@ function findEnded({ archives, drivers, members }: Observation): Ended[] {
   ];
 }
 
+export function checkHealthOfMembers({ running: { observation } }: Facts): Finding[] {
+  return observation.members.flatMap(({ memberId, unhealthyReason }): Finding[] =>
+    unhealthyReason === undefined
+      ? []
+      : [{ severity: 'error', what: `member ${memberId} is unhealthy: ${unhealthyReason}` }],
+  );
+}
+
 /** Finds members whose clocks differ from those of most others. */
 export function checkClocksOfMembers({ running: { observation } }: Facts): Finding[] {
   return observation.members.flatMap(({ clockDifferenceMs = 0, isAlive, memberId }): Finding[] => {

@@ -117,6 +117,8 @@ export class AeronCluster {
   readonly newLeaderTimeoutNs: number;
   /** The subscription on which the messages of the cluster arrive. */
   readonly egressSubscription: Subscription;
+  /** @internal Called repeatedly while the leader cannot serve. */
+  onUnavailable: ((reason: string) => void) | undefined;
   #state: SessionState = S.CONNECTED;
   #deadlineNs = 0;
   #leadershipTermId: number;
@@ -165,6 +167,7 @@ export class AeronCluster {
       onMembers: (ingressEndpoints) => {
         this.#ingressEndpoints &&= ingressEndpoints;
       },
+      onUnavailable: (reason) => this.onUnavailable?.(reason),
       onPause: (durationMs) => {
         this.#pauseEndNs = this.#nowNs + Math.min(durationMs * MILLISECOND_NS, this.newLeaderTimeoutNs);
         this.#isPauseConfirmed = false;

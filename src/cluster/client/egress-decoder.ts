@@ -10,6 +10,7 @@ import {
   PauseIngressDecoder,
   SessionEventDecoder,
   SessionMessageHeaderDecoder,
+  UnavailableEventDecoder,
 } from '../codecs/mod.ts';
 import { ClusterError, SESSION_HEADER_LENGTH, SESSION_ID_OFFSET } from '../protocol/mod.ts';
 import type {
@@ -36,6 +37,8 @@ export interface SessionHooks {
   onPause(durationMs: number): void;
   /** Called when the members of the cluster have changed. */
   onMembers(ingressEndpoints: string): void;
+  /** Called repeatedly while the leader cannot serve. */
+  onUnavailable(reason: string): void;
   onNewLeader(leadershipTermId: number, leaderMemberId: number, ingressEndpoints: string, header: Header): void;
 }
 
@@ -93,6 +96,8 @@ export class EgressDecoder {
         return this.onNewLeader(this.newLeaderEvent.wrap(message, HEADER_LENGTH, blockLength, version), header);
       case MembersEventDecoder.TEMPLATE_ID:
         return this.onMembers(new MembersEventDecoder().wrap(message, HEADER_LENGTH, blockLength, version));
+      case UnavailableEventDecoder.TEMPLATE_ID:
+        return this.onUnavailable(new UnavailableEventDecoder().wrap(message, HEADER_LENGTH, blockLength, version));
       case PauseIngressDecoder.TEMPLATE_ID:
         return this.onPause(new PauseIngressDecoder().wrap(message, HEADER_LENGTH, blockLength, version));
       case AdminResponseDecoder.TEMPLATE_ID:
@@ -227,6 +232,21 @@ export class EgressDecoder {
     }
     if (this.isForSession(event)) {
       this.hooks?.onMembers(event.ingressEndpoints);
+    }
+    return CONTINUE;
+  }
+
+  private onUnavailable(decoder: UnavailableEventDecoder): ControlledFragmentAction {
+    const event = whole(decoder, () => ({
+      clusterSessionId: decoder.clusterSessionId(),
+      leadershipTermId: decoder.leadershipTermId(),
+      reason: decoder.reason(),
+    }));
+    if (event === undefined) {
+      return this.refuse();
+    }
+    if (this.isForSession(event)) {
+      this.hooks?.onUnavailable(event.reason);
     }
     return CONTINUE;
   }

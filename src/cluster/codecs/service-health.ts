@@ -1,5 +1,5 @@
 // Generated from its schema by `npm run generate`; changes belong there.
-import { checkCount, getBytes, putBytes, type SbeBuffer } from '../../sbe/mod.ts';
+import { checkCount, getBytes, getText, putBytes, putText, type SbeBuffer } from '../../sbe/mod.ts';
 import * as T from './types.ts';
 
 /** Tells the consensus module why a service cannot serve */
@@ -35,12 +35,22 @@ export class ServiceHealthEncoder {
     return this;
   }
 
-  /** UTF-8; empty when it can serve again */
+  /** Empty when it can serve again */
   putReason(source: Uint8Array, sourceOffset = 0, length = source.length - sourceOffset): ServiceHealthEncoder {
     checkCount('length of reason', length, 1073741824);
     const start = this.limit;
     this.buffer.view.setUint32(start, length, true);
     putBytes(this.buffer, start + 4, source, sourceOffset, length);
+    this.limit = start + 4 + length;
+    return this;
+  }
+
+  /** Empty when it can serve again */
+  reason(text: string): ServiceHealthEncoder {
+    const start = this.limit;
+    const length = putText(this.buffer, start + 4, text);
+    checkCount('length of reason', length, 1073741824);
+    this.buffer.view.setUint32(start, length, true);
     this.limit = start + 4 + length;
     return this;
   }
@@ -101,5 +111,13 @@ export class ServiceHealthDecoder {
     const length = this.buffer.view.getUint32(this.limit, true);
     this.limit += 4 + length;
     return length;
+  }
+
+  /** Empty when it can serve again */
+  reason(): string {
+    const start = this.limit + 4;
+    const length = this.buffer.view.getUint32(this.limit, true);
+    this.limit = start + length;
+    return getText(this.buffer, start, length, false);
   }
 }

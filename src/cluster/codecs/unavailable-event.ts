@@ -1,5 +1,5 @@
 // Generated from its schema by `npm run generate`; changes belong there.
-import { checkCount, getBytes, getSafeInteger, putBytes, putSafeInteger, type SbeBuffer } from '../../sbe/mod.ts';
+import { checkCount, getBytes, getSafeInteger, getText, putBytes, putSafeInteger, putText, type SbeBuffer } from '../../sbe/mod.ts';
 import * as T from './types.ts';
 
 /** Tells a client why the leader does not answer */
@@ -42,12 +42,20 @@ export class UnavailableEventEncoder {
     return this;
   }
 
-  /** UTF-8 */
   putReason(source: Uint8Array, sourceOffset = 0, length = source.length - sourceOffset): UnavailableEventEncoder {
     checkCount('length of reason', length, 1073741824);
     const start = this.limit;
     this.buffer.view.setUint32(start, length, true);
     putBytes(this.buffer, start + 4, source, sourceOffset, length);
+    this.limit = start + 4 + length;
+    return this;
+  }
+
+  reason(text: string): UnavailableEventEncoder {
+    const start = this.limit;
+    const length = putText(this.buffer, start + 4, text);
+    checkCount('length of reason', length, 1073741824);
+    this.buffer.view.setUint32(start, length, true);
     this.limit = start + 4 + length;
     return this;
   }
@@ -114,5 +122,12 @@ export class UnavailableEventDecoder {
     const length = this.buffer.view.getUint32(this.limit, true);
     this.limit += 4 + length;
     return length;
+  }
+
+  reason(): string {
+    const start = this.limit + 4;
+    const length = this.buffer.view.getUint32(this.limit, true);
+    this.limit = start + length;
+    return getText(this.buffer, start, length, false);
   }
 }

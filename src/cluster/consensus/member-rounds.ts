@@ -17,6 +17,7 @@ import { ClusterEvent, ConsensusModuleState } from '../protocol/mod.ts';
 import type { Tick } from './core/events.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
 import type { ControlToggles } from './handlers/control-toggles.ts';
+import type { HealthMonitor } from './health-monitor.ts';
 import type { RecordingCopier } from './log/recording-copier.ts';
 import type { DiskRoom } from './member/disk-room.ts';
 import type { Liveness } from './member/liveness.ts';
@@ -40,6 +41,7 @@ export interface MemberRoundsParts extends MemberBase {
   readonly extension?: ExtensionHost | undefined;
   readonly liveness: Liveness;
   readonly disk: DiskRoom;
+  readonly health: HealthMonitor;
   readonly purger: Purger;
   readonly archive: AeronArchive;
   readonly clients: ClientSide;
@@ -213,6 +215,7 @@ export class MemberRounds {
     this.#stopRecording();
     archive.close();
     if (!ownsAeron) {
+      this.#p.health.close();
       peers.close();
       clients.close();
       logSide.closeServices();
@@ -266,6 +269,7 @@ export class MemberRounds {
     }
     this.#tick.hasRoom = disk.look();
     this.#tick.earlySnapshotLength = disk.earlySnapshotLength;
+    this.#p.health.poll();
     purger.poll(nowNs);
     this.#p.controls.poll();
     let workCount = this.pollArchive() + peers.slowTick(nowNs);

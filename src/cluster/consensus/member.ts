@@ -7,6 +7,7 @@ import { ReadIndex } from './clients/read-index.ts';
 import type { ConsensusModuleContext } from './context.ts';
 import { ExtensionHost } from './extension/extension-host.ts';
 import { ControlToggles } from './handlers/control-toggles.ts';
+import { HealthMonitor } from './health-monitor.ts';
 import { LogPublisher } from './log/log-publisher.ts';
 import { RecordingCopier } from './log/recording-copier.ts';
 import { validateRecordingLog } from './log/validate-recording-log.ts';
@@ -209,6 +210,7 @@ export class Member {
       core,
       liveness,
       disk,
+      health: new HealthMonitor({ ...base, aeron, core, clients, logSide, peers }),
       purger: new Purger({ ...files, core, snapshotCount: counters.snapshotCount, disk, background, failures }),
       archive,
       clients,

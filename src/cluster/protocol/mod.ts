@@ -11,6 +11,7 @@
  *     counters.ts            the counters of a cluster on the media driver, and how to find them
  *     clock-difference.ts    the difference of a member's clock from the others: counter and message
  *     slow-handlers.ts       slow handlers of a service: counters and messages
+ *     member-health.ts       the counter that says why a member is unhealthy
  *     recovery-state.ts      the counter from which services learn how to start
  *     snapshot-marks.ts      the markers at the beginning and at the end of a snapshot
  *     later-snapshots.ts     how a service answers when a copy of it takes the snapshot
@@ -31,6 +32,7 @@ export { discardRecording, type RecordingRemover } from './discard-recording.ts'
 export { ElectionState, electionStateName } from './election-state.ts';
 export { ClusterError, ClusterEvent } from './errors.ts';
 export { LATER_ACK_ID, SNAPSHOT_FOLLOWS } from './later-snapshots.ts';
+export { REASON_LABEL, UNHEALTHY_TYPE_ID } from './member-health.ts';
 export { invalidMembers, type MemberEndpoints, Members, parseMemberEndpoints } from './members.ts';
 export {
   ClusterActionFlags,

@@ -121,6 +121,9 @@ function clusterFindings(cluster: ClusterState, history: History): Finding[] {
       }
       continue;
     }
+    if (view.unhealthyReason !== undefined) {
+      findings.push(alarm(`${name} is unhealthy: ${view.unhealthyReason}`));
+    }
     const { clockDifferenceMs = 0 } = view;
     if (Math.abs(clockDifferenceMs) >= MAX_CLOCK_DIFFERENCE_MS) {
       const direction = clockDifferenceMs > 0 ? 'fast' : 'slow';

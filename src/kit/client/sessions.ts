@@ -1,4 +1,4 @@
-import { AeronError, MILLISECOND_NS } from '../../agrona/internal.ts';
+import { AeronError, MILLISECOND_NS, printable } from '../../agrona/internal.ts';
 import { type ClusterClient, type ClusterClientOptions, SessionState } from '../../cluster/client/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import type { ClientEvents } from '../definition/mod.ts';
@@ -77,6 +77,8 @@ export class Sessions {
   #leaderMemberId: number | undefined;
   #lostNs: number;
   #hasWarned = false;
+  /** What a leader has last said about why it cannot serve; undefined once the service has answered. */
+  #unavailable: AeronError | undefined;
   /** The session to use next, if it is already open. */
   #next: Opened | undefined;
 
@@ -127,7 +129,7 @@ export class Sessions {
     await Promise.resolve();
     while (!signal.aborted) {
       const [lostNs, hasWarned] = [this.#lostNs, this.#hasWarned];
-      const reason = await this.#useSession().catch((error: unknown) => error);
+      const reason = await this.#useSession().catch((error: unknown) => this.#withClusterReason(error));
       const { code, message } = (reason ?? {}) as AeronError;
       const isWrongPeer = code === 'WRONG_SERVICE' || code === 'WRONG_CLUSTER';
       if (isWrongPeer) {
@@ -195,13 +197,37 @@ export class Sessions {
       fail = resolve;
     });
     const onMessage: OnMessage = (_sessionId, _timestamp, buffer, offset, length) => {
+      this.#unavailable = undefined;
       try {
         this.#owner.onMessage(buffer.u8.subarray(offset, offset + length));
       } catch (error) {
         fail(error);
       }
     };
-    return { session: await this.#options.openSession(signal, onMessage, memberId), failed };
+    const client = await this.#options.openSession(signal, onMessage, memberId);
+    client.session.onUnavailable = (reason) => this.#onUnavailable(reason, fail);
+    return { session: client, failed };
+  }
+
+  #onUnavailable(reason: string, endSession: (reason: unknown) => void): void {
+    if (this.#unavailable === undefined) {
+      this.#lostNs = this.#options.platform.clock.nanoTime();
+    }
+    this.#unavailable = new AeronError('CLUSTER_UNAVAILABLE', printable(reason));
+    if (this.#lostForMs >= this.#options.giveUpAfterMs) {
+      endSession(this.#unavailable);
+    } else {
+      this.report(this.#unavailable.message);
+    }
+  }
+
+  /** Members that fall silent after they have named a problem are probably being restarted because of it. */
+  #withClusterReason(error: unknown): unknown {
+    if (this.#unavailable === undefined || !AeronError.hasCode(error, 'CLUSTER_CONNECT_TIMEOUT')) {
+      return error;
+    }
+    const message = `no leader answers. The last report of the cluster was: ${this.#unavailable.message}`;
+    return new AeronError('CLUSTER_CONNECT_TIMEOUT', message, { cause: error });
   }
 
   /**
@@ -255,8 +281,10 @@ export class Sessions {
       this.#hasWarned = false;
       this.#emit('connected', { leaderMemberId: session.leaderMemberId });
     } else {
+      if (this.#unavailable === undefined) {
+        this.#lostNs = this.#options.platform.clock.nanoTime();
+      }
       // `session.leaderMemberId` may already be the next leader.
-      this.#lostNs = this.#options.platform.clock.nanoTime();
       this.#emit('disconnected', { leaderMemberId: lost });
     }
   }

@@ -1,8 +1,10 @@
-import { workerData } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
 import { StandInNotes } from '../../platform/mod.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { StandIn } from '../../protocol/internal.ts';
 import type { ToStandIn } from './start-stand-in.ts';
 
 const { shared, aeronDirectoryName } = workerData as ToStandIn;
-new StandIn(nativePlatform(), new StandInNotes(shared), aeronDirectoryName).run();
+new StandIn(nativePlatform(), new StandInNotes(shared), aeronDirectoryName).run((forMs) =>
+  parentPort!.postMessage(forMs),
+);

@@ -28,6 +28,9 @@ export function startStandIn(name: string, node: RunningNode, notes: StandInNote
         execArgv: [],
         resourceLimits: RESOURCE_LIMITS,
       });
+      worker.on('message', (forMs: number) =>
+        warn(`${name} has been blocked for ${forMs / 1000} s, by its disk or by a handler that does not return`),
+      );
       worker.unref();
       worker.once('error', (error) => warn(describe(name, error)));
     } catch (error) {

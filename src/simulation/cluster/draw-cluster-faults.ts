@@ -183,11 +183,15 @@ export function drawDiskTrouble(draw: Draw, range: FaultRange): ClusterFault[] {
 
 /**
  * Draws how long services compute while nothing else happens. Below 600 ms, the heartbeat timeout expires
- * before a stand-in takes over.
+ * before a stand-in takes over. A leader that computes alone for much longer than that timeout is replaced.
  */
 export function drawLastWork(draw: Draw, leaderHeartbeatTimeoutNs: number): ClusterScenario['lastWork'] {
   const isPossible = leaderHeartbeatTimeoutNs >= 600 * MILLISECOND_NS;
-  return isPossible && draw.chance(0.4) ? { isOfAll: draw.chance(0.5), forNs: workNs(draw) } : undefined;
+  if (!isPossible || !draw.chance(0.4)) {
+    return undefined;
+  }
+  const isOfAll = draw.chance(0.5);
+  return { isOfAll, forNs: Math.min(workNs(draw), isOfAll ? Infinity : 2 * leaderHeartbeatTimeoutNs) };
 }
 
 /** Draws the members that stay broken at the end, which are always a minority. */

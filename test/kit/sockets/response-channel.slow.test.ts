@@ -29,7 +29,7 @@ describe('clients on response channels', () => {
       };
       const leader = cluster.leader!;
       await site.pass(0.5);
-      leader.beBusy(3 * SECOND_NS);
+      leader.beBusy(2.5 * SECOND_NS);
       await site.pass(3.5);
       assert.equal(losses, 0);
       leader.kill();

@@ -11,6 +11,7 @@ import {
   NewLeaderEventEncoder,
   PauseIngressEncoder,
   SessionEventEncoder,
+  UnavailableEventEncoder,
 } from '../../codecs/mod.ts';
 import { PROTOCOL_SEMANTIC_VERSION } from '../../protocol/mod.ts';
 import type { ClusterSession, EventName } from './cluster-session.ts';
@@ -80,6 +81,15 @@ export class EgressPublisher {
       .leadershipTermId(leadershipTermId)
       .clusterSessionId(session.id)
       .ingressEndpoints(ingressEndpoints);
+    return this.#offered(session, encoder.encodedLength());
+  }
+
+  unavailable(session: ClusterSession, leadershipTermId: number, reason: string): boolean {
+    const encoder = new UnavailableEventEncoder()
+      .wrapAndApplyHeader(this.#buffer, 0, this.#header)
+      .leadershipTermId(leadershipTermId)
+      .clusterSessionId(session.id)
+      .reason(reason);
     return this.#offered(session, encoder.encodedLength());
   }
 

@@ -22,6 +22,8 @@ const MOST_DOUBLINGS = 4;
  * The number of times that a member asks for votes against a leader of an earlier term before it follows that leader.
  */
 const MOST_CHALLENGES = 4;
+/** How long an unhealthy member waits for a fitter one to win, in multiples of `healthUnitNs`. */
+const MAX_DEFERENCE = 3;
 
 /** The first half of an election: the members compare their logs, one becomes a candidate, and the others vote. */
 export class Ballot {
@@ -89,6 +91,19 @@ export class Ballot {
 
   get #isAbstaining(): boolean {
     return this.#record.core.nowNs < this.#abstentionDeadlineNs || !this.#mayLead;
+  }
+
+  /** Whether this member is unhealthy, and a fitter one can win, or may be able to once all that are running have canvassed. */
+  get #defersToFitter(): boolean {
+    const { config, health, members } = this.#record.core;
+    const fitter = members.filter((other) => health.isFitter(other) && !other.isNonVoter);
+    return (
+      fitter.length > 0 &&
+      config.appointedLeaderId === NULL_VALUE &&
+      !this.#record.isStateOlderThan(MAX_DEFERENCE * health.reports.unitNs) &&
+      (fitter.some((other) => isQuorumCandidate(members, other)) ||
+        members.some(({ id, isHeard }) => !isHeard && health.reports.of(id) !== undefined))
+    );
   }
 
   get #mayLead(): boolean {
@@ -228,7 +243,7 @@ export class Ballot {
     }
     const isOwnLogLonger =
       compareLog(record.logTermId, record.appendPosition, request.logLeadershipTermId, request.logPosition) > 0;
-    if (isOwnLogLonger && this.#isAbstaining) {
+    if (isOwnLogLonger && (this.#isAbstaining || this.#defersToFitter)) {
       // A vote against a candidate is a veto. This member has just failed to lead, and its veto would leave the cluster
       // without any leader. Without its answer, the candidate needs the votes of a quorum of other members, and one of
       // them has all committed entries.
@@ -297,7 +312,7 @@ export class Ballot {
     if (core.membership.isUncertain && this.#record.isStateOlderThan(2 * config.leaderHeartbeatTimeoutNs)) {
       return fail('there is no leader, and this member cannot lead before it has read its log');
     }
-    if (this.#isOtherAppointed || !this.#mayLead) {
+    if (this.#isOtherAppointed || !this.#mayLead || this.#defersToFitter) {
       return undefined;
     }
     // A member that has failed to lead would probably fail again. It waits as long as another member could win.

@@ -8,6 +8,7 @@ import type { ElectionRecord } from './election-record.ts';
 import type { Change, ConsensusEvent, LocalEvent, LogImageClosed, LogRecordingStopped, Tick } from './events.ts';
 import { Followership } from './followership.ts';
 import { HandOver } from './hand-over.ts';
+import type { Health, HealthCheck } from './health.ts';
 import { Introductions } from './introductions.ts';
 import { Invariants } from './invariants.ts';
 import { Leadership } from './leadership.ts';
@@ -25,6 +26,7 @@ import {
   type RequestVote,
 } from './messages.ts';
 import { hasQuorumRoom } from './quorum.ts';
+import { Resignation } from './resignation.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { Termination } from './termination.ts';
 
@@ -85,6 +87,7 @@ export class ConsensusCore {
   readonly #termination: Termination;
   readonly #snapshots: SnapshotSchedule;
   readonly #handOver: HandOver;
+  readonly #resignation: Resignation;
   readonly #memberChange: MemberChange;
   readonly #introductions: Introductions;
   /** Whether this leader was elected as the only member. Only then does its log advance without a receiver. */
@@ -94,8 +97,6 @@ export class ConsensusCore {
   #election: Election | undefined = undefined;
   /** The session id of the log that this member publishes as leader. */
   #logSessionId = 0;
-  /** The time since which this leader has been holding new work back. */
-  #heldSinceNs: number | undefined = undefined;
   #timeOfLastStepNs: number | undefined = undefined;
   #pausedNs = 0;
 
@@ -108,6 +109,7 @@ export class ConsensusCore {
     this.#followership = new Followership(this.#state);
     this.#termination = new Termination(this.#state);
     this.#handOver = new HandOver(this.#state);
+    this.#resignation = new Resignation(this.#state);
     this.#memberChange = new MemberChange(this.#state, this.#leadership);
     this.#introductions = new Introductions(this.#state);
     this.#snapshots = new SnapshotSchedule(this.#state, recovered.commitPosition);
@@ -131,6 +133,10 @@ export class ConsensusCore {
   get followedMemberId(): number {
     const leader = this.#election === undefined ? this.#state.leader : this.#election.leader;
     return leader?.id ?? NULL_VALUE;
+  }
+
+  get health(): Health {
+    return this.#state.health;
   }
 
   get commitPosition(): number {
@@ -308,6 +314,12 @@ export class ConsensusCore {
   }
 
   #onMessage(event: ConsensusMessage): void {
+    if (
+      (event.type === 'commitPosition' || event.type === 'newLeadershipTerm') &&
+      this.#rejects(event.leaderMemberId)
+    ) {
+      return;
+    }
     switch (event.type) {
       case 'canvassPosition':
         this.#onCanvassPosition(event);
@@ -400,6 +412,12 @@ export class ConsensusCore {
 
   #onLocalEvent(event: Exclude<LocalEvent, { type: 'tick' | 'started' }>): void {
     switch (event.type) {
+      case 'healthCheck':
+        this.#onHealthCheck(event);
+        return;
+      case 'healthReport':
+        this.health.reports.add(event);
+        return;
       case 'logPublicationAdded':
         this.#logSessionId = event.sessionId;
         this.#election?.onEvent(event);
@@ -523,6 +541,7 @@ export class ConsensusCore {
     const takeOver = this.#takeOver;
     this.#takeOver = undefined;
     this.#handOver.onElectionStarted();
+    this.#resignation.onElectionStarted();
     this.#memberChange.end('NOT_LEADER', 'an election has begun meanwhile');
     state.setRole(ClusterRole.FOLLOWER);
     state.actions.push({
@@ -603,7 +622,7 @@ export class ConsensusCore {
       this.#election?.abstain();
     } else {
       this.#changeMembers();
-      this.#leaveLeadWithoutRoom();
+      this.#resignIfUnhealthy();
     }
   }
 
@@ -622,23 +641,37 @@ export class ConsensusCore {
     }
   }
 
-  /**
-   * Steps down when the disk of this leader is full and the others have space. Disks often fill at the same time, so
-   * the others first have time to report that theirs are full as well.
-   */
-  #leaveLeadWithoutRoom(): void {
-    const { config, moduleState, nowNs } = this.#state;
-    if (this.#intakeByRoom !== 'hold' || this.isInElection) {
-      this.#heldSinceNs = undefined;
+  #resignIfUnhealthy(): void {
+    if (this.isInElection || this.#termination.isRequested) {
       return;
     }
-    this.#heldSinceNs ??= nowNs;
-    const isSure = nowNs - this.#heldSinceNs >= 2 * config.leaderHeartbeatIntervalNs;
-    if (isSure && moduleState === ConsensusModuleState.ACTIVE) {
-      this.#heldSinceNs = undefined;
-      this.#enterElection('the disk of this leader is full, and the others have room');
+    const reason = this.#resignation.reasonToStepDown(this.#intakeByRoom === 'hold');
+    if (reason !== undefined) {
+      this.#enterElection(reason);
       this.#election?.abstain();
+    } else if (!this.#handOver.isUnderWay && !this.#memberChange.isUnderWay && this.#resignation.isHandOverDue()) {
+      this.#handOver.begin(NULL_VALUE);
     }
+  }
+
+  #onHealthCheck(check: HealthCheck): void {
+    const { health, isActiveOrSuspended } = this.#state;
+    const leaderId = this.followedMemberId;
+    health.onCheck(check, leaderId, this.isInElection);
+    if (!isActiveOrSuspended || !this.#rejects(leaderId)) {
+      return;
+    }
+    const reason = `the leader, member ${leaderId}, is unresponsive: it is blocked by its disk or a handler, gets no CPU, or loses messages`;
+    if (this.#election === undefined) {
+      this.#enterElection(reason, true);
+    } else {
+      this.#election.leaveLeader(reason);
+    }
+  }
+
+  #rejects(leaderId: number): boolean {
+    const { config, health } = this.#state;
+    return health.rejects(leaderId) && config.appointedLeaderId === NULL_VALUE && !this.#termination.isRequested;
   }
 
   /**
@@ -678,6 +711,7 @@ export class ConsensusCore {
   }
 
   #onCanvassPosition(message: CanvassPosition): void {
+    this.health.reports.forgetIfOutdated(message.followerMemberId);
     if (this.#election !== undefined) {
       this.#election.onCanvassPosition(message);
     } else if (this.#state.isLeader) {

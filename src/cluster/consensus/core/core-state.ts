@@ -5,6 +5,8 @@ import type { ChangeEnded } from './actions.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { determineMember } from './cluster-members.ts';
 import type { Tick } from './events.ts';
+import { Health } from './health.ts';
+import { healthUnitNs } from './health-reports.ts';
 import type { MemberList } from './member-list.ts';
 import { Membership } from './membership.ts';
 import type { ConsensusMessage, Hello } from './messages.ts';
@@ -77,6 +79,7 @@ export class CoreState {
   readonly thisMember: ClusterMember;
   readonly actions = new ActionQueue();
   readonly terms: TermLog;
+  readonly health: Health;
   nowNs = 0;
   role: ClusterRole = ClusterRole.FOLLOWER;
   /** The leader of the last completed election; undefined before the first. */
@@ -112,6 +115,7 @@ export class CoreState {
 
   constructor(config: ConsensusConfig, recovered: RecoveredState) {
     this.config = config;
+    this.health = new Health(this, healthUnitNs(config));
 
     this.thisMember = determineMember(config.members, config.memberId, '');
     this.membership = new Membership(config.members, this.thisMember, recovered.restoredTermId ?? NULL_VALUE);

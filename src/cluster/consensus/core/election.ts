@@ -317,6 +317,13 @@ export class Election {
     this.#ballot.abstain(2 * this.#record.core.config.leaderHeartbeatTimeoutNs);
   }
 
+  /** Starts over if this member is about to follow a leader. */
+  leaveLeader(reason: string): void {
+    if (this.#record.isFollowing) {
+      this.#fail(reason);
+    }
+  }
+
   #fail(reason: string): void {
     this.#record.core.report(reason);
     this.#beginAgain(reason);

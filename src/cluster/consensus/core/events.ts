@@ -1,4 +1,6 @@
 import type { ConsensusModuleState } from '../../protocol/mod.ts';
+import type { HealthCheck } from './health.ts';
+import type { HealthReport } from './health-reports.ts';
 import type { MemberList } from './member-list.ts';
 import type { ConsensusMessage } from './messages.ts';
 
@@ -219,6 +221,8 @@ interface ClientsPaused {
 
 export type LocalEvent =
   | Tick
+  | HealthCheck
+  | HealthReport
   | Started
   | SnapshotEnded
   | Prepared

@@ -3,6 +3,7 @@ import { ConsensusModuleState } from '../../protocol/mod.ts';
 import type { ChangeEnded } from './actions.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import type { CoreState } from './core-state.ts';
+import { Fitness } from './health-reports.ts';
 
 /** Says why a member takes no part in changes. */
 export const IS_STATIC = "is one of Java's, or of an earlier release";
@@ -65,7 +66,7 @@ export class HandOver {
   }
 
   #refusal(memberId: number): string | undefined {
-    const { config, members, moduleState, thisMember } = this.#state;
+    const { config, health, members, moduleState, thisMember } = this.#state;
     const named = members.find(({ id }) => id === memberId);
     if (memberId !== NULL_VALUE && named === undefined) {
       return `there is no member ${memberId}: the members are ${members.map(({ id }) => id).join(', ')}`;
@@ -78,6 +79,9 @@ export class HandOver {
     }
     if (moduleState === ConsensusModuleState.SUSPENDED) {
       return 'the cluster is suspended: resume it first';
+    }
+    if (named !== undefined && health.fitnessOf(named) === Fitness.UNABLE && health.fitness !== Fitness.UNABLE) {
+      return `member ${memberId} cannot serve, and its log says why: repair it, or name another member`;
     }
     return named?.isStatic === true
       ? `member ${memberId} ${IS_STATIC}, and cannot be told to take over: name another member, or none`
@@ -130,7 +134,7 @@ export class HandOver {
    * elect one of them when the log ends, which takes longer.
    */
   #successorAt(position: number): ClusterMember | undefined {
-    const { config, members, nowNs, thisMember } = this.#state;
+    const { config, health, members, nowNs, thisMember } = this.#state;
     const ready = (this.#named === undefined ? members : [this.#named]).filter(
       (member) =>
         member !== thisMember &&
@@ -138,8 +142,10 @@ export class HandOver {
         member.hasRoom &&
         member.isActive(nowNs, config.leaderHeartbeatTimeoutNs),
     );
-    const preferred = ready.filter(({ isStatic }) => isStatic !== true);
-    return (preferred.length > 0 ? preferred : ready).find(({ logPosition }) => logPosition >= position);
+    const bestFitness = Math.max(...ready.map((member) => health.fitnessOf(member)));
+    const fittest = ready.filter((member) => health.fitnessOf(member) === bestFitness);
+    const preferred = fittest.filter(({ isStatic }) => isStatic !== true);
+    return (preferred.length > 0 ? preferred : fittest).find(({ logPosition }) => logPosition >= position);
   }
 
   #giveUp(isActive: boolean): void {

@@ -4,6 +4,7 @@ import { ClusterError, ClusterEvent, ConsensusModuleState } from '../../protocol
 import type { LeaderCheck, ReadIndex } from '../clients/read-index.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { Change, ConsensusEvent } from '../core/events.ts';
+import type { HealthReport } from '../core/health-reports.ts';
 import { type ConsensusMessage, senderOf } from '../core/messages.ts';
 import { refineResponseChannel } from '../member/channels.ts';
 import type { Compatibility } from '../member/compatibility.ts';
@@ -147,6 +148,14 @@ export class ConsensusHandler implements ConsensusListener {
     const { addresses, admission, reads } = this.#p;
     if (image && addresses.isHeard(check.memberId, image) && !admission.isRefused(this.#stamps.get(image))) {
       reads?.onLeaderCheck(check);
+    }
+  }
+
+  onHealthReport(report: HealthReport, { image }: Header): void {
+    const { addresses, admission, roster, step } = this.#p;
+    const isPeer = roster.peers.some(({ id }) => id === report.memberId);
+    if (image && isPeer && addresses.isHeard(report.memberId, image) && !admission.isRefused(this.#stamps.get(image))) {
+      step(report);
     }
   }
 

@@ -49,6 +49,10 @@ export class ServiceHandler implements ServiceListener {
     this.#p.replicated.enqueueMessage(serviceId, buffer, offset, length);
   }
 
+  onServiceHealth(serviceId: number, reason: string): void {
+    this.#p.services.onHealth(serviceId, reason);
+  }
+
   onServiceCloseSession(clusterSessionId: number): void {
     const { sessions, view } = this.#p;
     const isActiveLeader = view.isLeader && !view.isInElection && view.state === ConsensusModuleState.ACTIVE;

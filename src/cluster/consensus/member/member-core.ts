@@ -5,6 +5,7 @@ import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionExecutor } from '../core/action-queue.ts';
 import type { ConsensusCore, Intake } from '../core/consensus-core.ts';
 import type { ConsensusEvent } from '../core/events.ts';
+import type { Health } from '../core/health.ts';
 import type { MemberView } from './member-view.ts';
 import type { ModuleState } from './module-state.ts';
 import type { Roster } from './roster.ts';
@@ -59,6 +60,11 @@ export class MemberCore implements MemberView {
   /** See `ConsensusCore.nextDeadlineNs`. */
   get nextDeadlineNs(): number {
     return this.#core!.nextDeadlineNs;
+  }
+
+  /** Available once the core has started. */
+  get health(): Health {
+    return this.#core!.health;
   }
 
   get ingressEndpoints(): string {

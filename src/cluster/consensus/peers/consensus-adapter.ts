@@ -16,6 +16,7 @@ import {
   LeaderCheckDecoder,
   LogPurgedDecoder,
   MemberClockDecoder,
+  MemberHealthDecoder,
   MessageHeaderDecoder,
   NewLeadershipTermDecoder,
   RequestVoteDecoder,
@@ -31,11 +32,13 @@ import { ClusterError, readTrailer } from '../../protocol/mod.ts';
 import type { LeaderCheck } from '../clients/read-index.ts';
 import { parseClusterMembers, parseMemberEndpoints } from '../core/cluster-members.ts';
 import type { Change } from '../core/events.ts';
+import type { HealthReport } from '../core/health-reports.ts';
 import type { ConsensusMessage, Hello } from '../core/messages.ts';
 import { readChange } from '../member/change-messages.ts';
 import type { Control } from '../member/control-requests.ts';
 import { readBytes, readLooseInteger, readSnapshot } from '../member/wire.ts';
 import type { LeaderContext } from './consensus-events.ts';
+import { decodeHealthReport } from './health-codec.ts';
 
 const FRAGMENT_LIMIT = 10;
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
@@ -78,6 +81,7 @@ export interface ConsensusListener {
   onConsensusChallengeResponse(correlationId: bigint, encodedCredentials: Uint8Array, header: Header): void;
   /** Called with the clock of a member, in milliseconds since 1970. */
   onMemberClock(memberId: number, epochMs: number, header: Header): void;
+  onHealthReport?(report: HealthReport, header: Header): void;
   onLeaderCheck?(check: LeaderCheck, header: Header): void;
   /** Called with the trailer of a message, before the message itself. */
   onStamp?(text: string, header: Header): void;
@@ -292,6 +296,10 @@ export class ConsensusAdapter {
           logPosition: message.logPosition(),
           memberId: message.memberId(),
         });
+      }
+      case MemberHealthDecoder.TEMPLATE_ID: {
+        const report = decodeHealthReport(new MemberHealthDecoder().wrap(buffer, offset, blockLength, version));
+        return () => listener.onHealthReport?.(report, header);
       }
       case MemberClockDecoder.TEMPLATE_ID: {
         const message = new MemberClockDecoder().wrap(buffer, offset, blockLength, version);

@@ -10,6 +10,7 @@ import {
   MessageHeaderDecoder,
   ScheduleTimerDecoder,
   ServiceAckDecoder,
+  ServiceHealthDecoder,
   SessionMessageHeaderDecoder,
 } from '../../codecs/mod.ts';
 import { ClusterError, getTimerOrigin, SESSION_HEADER_LENGTH, type TimerOrigin } from '../../protocol/mod.ts';
@@ -18,7 +19,7 @@ import type { Change } from '../core/events.ts';
 const { BREAK, CONTINUE } = ControlledFragmentAction;
 const FRAGMENT_LIMIT = 25;
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
-/** The lengths of the known messages, without their header. None of them has variable data. */
+/** The lengths of the known messages, without their header and their variable data. */
 const BODY_LENGTHS = new Map<number, number>(
   [
     SessionMessageHeaderDecoder,
@@ -28,6 +29,7 @@ const BODY_LENGTHS = new Map<number, number>(
     ServiceAckDecoder,
     ClusterMembersQueryDecoder,
     AcceptReadsDecoder,
+    ServiceHealthDecoder,
     ChangeRequestDecoder,
   ].map(({ TEMPLATE_ID, BLOCK_LENGTH }) => [TEMPLATE_ID, BLOCK_LENGTH]),
 );
@@ -37,6 +39,7 @@ export interface ServiceListener {
   /** Called when a service offers a message to its own cluster. */
   onServiceMessage(serviceId: number, buffer: AtomicBuffer, offset: number, length: number): void;
   onAcceptReads?(leadershipTermId: number, kind: number): void;
+  onServiceHealth?(serviceId: number, reason: string): void;
   onServiceCloseSession(clusterSessionId: number): void;
   onScheduleTimer(correlationId: bigint, deadline: bigint, origin: TimerOrigin | undefined): void;
   onCancelTimer(correlationId: bigint): void;
@@ -143,6 +146,11 @@ export class ConsensusModuleAdapter {
       case AcceptReadsDecoder.TEMPLATE_ID: {
         const accept = new AcceptReadsDecoder().wrap(buffer, bodyOffset, blockLength, version);
         this.#listener.onAcceptReads?.(accept.leadershipTermId(), accept.kind());
+        return CONTINUE;
+      }
+      case ServiceHealthDecoder.TEMPLATE_ID: {
+        const health = new ServiceHealthDecoder().wrap(buffer, bodyOffset, blockLength, version);
+        this.#listener.onServiceHealth?.(health.serviceId(), health.reason());
         return CONTINUE;
       }
       default:

@@ -43,6 +43,8 @@ export class Services {
   readonly #p: ServicesParameters;
   readonly #acks: ServiceAcks;
   readonly #clientIds: number[];
+  /** Why each service cannot serve; '' if it can. */
+  readonly #reasons: string[];
   /** The log that not all services have joined yet. */
   #joining: Joining | undefined;
 
@@ -51,6 +53,19 @@ export class Services {
     this.#p = parameters;
     this.#acks = new ServiceAcks(serviceCount);
     this.#clientIds = new Array<number>(serviceCount).fill(NULL_VALUE);
+    this.#reasons = new Array<string>(serviceCount).fill('');
+  }
+
+  /** The reason of the first service that cannot serve; undefined if all can. */
+  get unavailableReason(): string | undefined {
+    return this.#reasons.find(Boolean);
+  }
+
+  /** @param reason '' when the service can serve again */
+  onHealth(serviceId: number, reason: string): void {
+    if (serviceId in this.#reasons) {
+      this.#reasons[serviceId] = reason;
+    }
   }
 
   /** Called when a service has sent an ack. @throws ClusterError DUPLICATE_SERVICE, UNKNOWN_SERVICE */

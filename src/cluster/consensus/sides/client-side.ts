@@ -4,6 +4,7 @@ import { ConsensusModuleState } from '../../protocol/mod.ts';
 import { guardAuthorisation } from '../clients/authorisation.ts';
 import { ClientPause } from '../clients/client-pause.ts';
 import { ClientSessions, type ResponseRequest } from '../clients/client-sessions.ts';
+import type { ClusterSession } from '../clients/cluster-session.ts';
 import { EgressPublisher } from '../clients/egress-publisher.ts';
 import { IngressAdapter } from '../clients/ingress-adapter.ts';
 import { IngressChannels } from '../clients/ingress-channels.ts';
@@ -83,13 +84,19 @@ export class ClientSide {
     return workCount;
   }
 
+  /** Tells the clients why this leader does not answer. Java clients and earlier versions ignore that. */
+  tellUnavailable(reason: string): void {
+    for (const session of this.sessions.table.sessions.filter(knowsLeader)) {
+      this.requests.egress.unavailable(session, this.#base.view.leadershipTermId, reason);
+    }
+  }
+
   /** Sends the members to the clients that may have other ones. They need them for their next session. */
   #tellMembers(): void {
     const { ingressEndpoints, leadershipTermId } = this.#base.view;
     for (const session of this.sessions.table.sessions) {
-      const isReady = session.isOpen && !session.hasOpenEventPending && !session.hasNewLeaderEventPending;
       if (
-        isReady &&
+        knowsLeader(session) &&
         session.toldEndpoints !== ingressEndpoints &&
         this.requests.egress.members(session, leadershipTermId, ingressEndpoints)
       ) {
@@ -102,6 +109,10 @@ export class ClientSide {
     this.ingress.close();
     this.sessions.close();
   }
+}
+
+function knowsLeader(session: ClusterSession): boolean {
+  return session.isOpen && !session.hasOpenEventPending && !session.hasNewLeaderEventPending;
 }
 
 function requestsOf({ context, events, report }: MemberBase, aeron: Aeron) {

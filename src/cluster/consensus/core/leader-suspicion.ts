@@ -1,0 +1,69 @@
+import { NULL_VALUE } from '../../../agrona/internal.ts';
+import type { ClusterMember } from './cluster-member.ts';
+import type { HealthReports } from './health-reports.ts';
+import { quorumThreshold } from './quorum.ts';
+
+// In multiples of `healthUnitNs`.
+const MAX_OVERDUE = 2.5;
+const SUSPECT_FOR = 10;
+const PAUSE_MEMORY = 60;
+
+const PUNCTUAL_WEIGHT = 0.15;
+const OTHERS_WEIGHT = 2;
+
+/**
+ * Detects a leader that cannot notice its own failure, because its thread is blocked or starved, or its messages are lost. The time
+ * for which its reports are overdue adds up. The sum falls slowly while they are punctual, and quickly while the members that
+ * would replace it are overdue.
+ *
+ * A slow command blocks every member, and a slow query blocks whichever one leads. Another leader would not help in either case, so
+ * a follower allows the leader twice the time for which it has recently been blocked itself.
+ */
+export class LeaderSuspicion {
+  readonly #reports: HealthReports;
+  #leaderId = NULL_VALUE;
+  #overdueNs = 0;
+  #ownPausesNs = 0;
+  #suspectId = NULL_VALUE;
+  #suspectUntilNs = 0;
+
+  constructor(reports: HealthReports) {
+    this.#reports = reports;
+  }
+
+  /** The current or former leader that was recently unresponsive; -1 for none. */
+  get suspectId(): number {
+    return this.#reports.nowNs < this.#suspectUntilNs ? this.#suspectId : NULL_VALUE;
+  }
+
+  onOwnPause(pauseNs: number): void {
+    this.#overdueNs = Math.max(0, this.#overdueNs - pauseNs);
+    this.#ownPausesNs = Math.min(this.#ownPausesNs + pauseNs, PAUSE_MEMORY * this.#reports.unitNs);
+  }
+
+  /**
+   * @param leaderId the member that this one follows; -1 while it canvasses, in which case the last leader is still observed
+   * @param members all voters, including this one
+   */
+  update(elapsedNs: number, leaderId: number, members: readonly ClusterMember[]): void {
+    const reports = this.#reports;
+    const { nowNs, unitNs } = reports;
+    this.#ownPausesNs *= 1 - elapsedNs / (PAUSE_MEMORY * unitNs);
+    if (leaderId !== NULL_VALUE && leaderId !== this.#leaderId) {
+      this.#leaderId = leaderId;
+      this.#overdueNs = 0;
+    }
+    let punctual = 0;
+    for (const { id } of members) {
+      punctual += id === this.#leaderId || reports.isOverdue(id) ? 0 : 1;
+    }
+    const leaderWeight = reports.isOverdue(this.#leaderId) ? 1 : -PUNCTUAL_WEIGHT;
+    const weight = punctual < quorumThreshold(members.length) ? leaderWeight - OTHERS_WEIGHT : leaderWeight;
+    const limitNs = MAX_OVERDUE * unitNs + 2 * this.#ownPausesNs;
+    this.#overdueNs = Math.max(0, Math.min(this.#overdueNs + weight * elapsedNs, limitNs));
+    if (weight > 0 && this.#overdueNs === limitNs) {
+      this.#suspectId = this.#leaderId;
+      this.#suspectUntilNs = nowNs + SUSPECT_FOR * unitNs;
+    }
+  }
+}

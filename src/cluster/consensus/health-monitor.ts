@@ -1,0 +1,127 @@
+import { AtomicBuffer, CountersDescriptor, machineClock, NULL_VALUE, SECOND_NS } from '../../agrona/internal.ts';
+import type { Aeron } from '../../client/internal.ts';
+import type { Clock } from '../../platform/mod.ts';
+import { asyncAddClusterCounter, ClusterEvent, REASON_LABEL, UNHEALTHY_TYPE_ID } from '../protocol/mod.ts';
+import type { Ailment, HealthCheck } from './core/health.ts';
+import { REPORTS_PER_UNIT } from './core/health-reports.ts';
+import type { MemberBase } from './member/member-base.ts';
+import type { MemberCore } from './member/member-core.ts';
+import { encodeHealthReport, HEALTH_REPORT_LENGTH } from './peers/health-codec.ts';
+import { ServicePositions } from './services/service-positions.ts';
+import type { ClientSide } from './sides/client-side.ts';
+import type { LogSide } from './sides/log-side.ts';
+import type { PeerSide } from './sides/peer-side.ts';
+
+const REASONS: Readonly<Record<Exclude<Ailment, 'unavailable service'>, string>> = {
+  'slow disk':
+    'it records the log too slowly, or not at all; check its disk, and on a follower the link from the leader',
+  'stuck service': 'its service has stalled while those of the other members continue; restart it if this lasts',
+  unresponsive: 'its followers did not hear from it in time; check its disk, CPU and network, and for slow handlers',
+  'full disk': 'its disk is full; free space there',
+};
+/** In bytes. The rest of the label is for the name of the counter. */
+const MAX_LABEL_REASON_LENGTH = CountersDescriptor.MAX_LABEL_LENGTH - 64;
+
+interface HealthMonitorParts extends MemberBase {
+  readonly aeron: Aeron;
+  readonly core: MemberCore;
+  readonly clients: ClientSide;
+  readonly logSide: LogSide;
+  readonly peers: PeerSide;
+}
+
+/** Passes the measurements of this member to the core, and publishes the verdict to peers, operators and clients. */
+export class HealthMonitor {
+  readonly #p: HealthMonitorParts;
+  readonly #clock: Clock;
+  readonly #positions: ServicePositions;
+  readonly #buffer = AtomicBuffer.allocate(HEALTH_REPORT_LENGTH);
+  readonly #check: HealthCheck = {
+    type: 'healthCheck',
+    elapsedNs: 0,
+    servicePosition: NULL_VALUE,
+    isServiceUnavailable: false,
+    canVote: false,
+  };
+  #checkedNs: number | undefined;
+  #nextReportNs = Number.NEGATIVE_INFINITY;
+  #nextNoticeNs = Number.NEGATIVE_INFINITY;
+  #reason: string | undefined;
+  #counterRegistrationId: number | undefined;
+
+  constructor(parts: HealthMonitorParts) {
+    const { aeron, context, logSide } = parts;
+    this.#p = parts;
+    this.#clock = machineClock(context.platform.clock);
+    this.#positions = new ServicePositions(aeron.countersReader, logSide.services, context.logStreamId);
+  }
+
+  /** Call this about every 10 ms. */
+  poll(): void {
+    const { clients, core, logSide, peers } = this.#p;
+    const { health } = core;
+    const nowNs = this.#clock.nanoTime();
+    const serviceReason = logSide.services.unavailableReason;
+    this.#check.elapsedNs = nowNs - (this.#checkedNs ?? nowNs);
+    this.#check.servicePosition = this.#positions.slowest(this.#logSessionId);
+    this.#check.isServiceUnavailable = serviceReason !== undefined;
+    this.#check.canVote = peers.admission.right.obstacle === undefined;
+    this.#checkedNs = nowNs;
+    core.step(this.#check);
+
+    const { ailment } = health;
+    const reason = ailment === 'unavailable service' ? serviceReason : ailment && REASONS[ailment];
+    if (reason !== this.#reason || nowNs >= this.#nextReportNs) {
+      this.#nextReportNs = nowNs + health.reports.unitNs / REPORTS_PER_UNIT;
+      this.#tellPeers();
+    }
+    if (reason !== this.#reason) {
+      this.#tellOperators(ailment, reason);
+    }
+    if (health.isUnavailable && core.isLeader && !core.isInElection && nowNs >= this.#nextNoticeNs) {
+      this.#nextNoticeNs = nowNs + SECOND_NS / 2;
+      clients.tellUnavailable(`the leader, member ${core.memberId}, cannot serve: ${reason}`);
+    }
+  }
+
+  /** Removes the counter. */
+  close(): void {
+    if (this.#counterRegistrationId !== undefined) {
+      this.#p.aeron.asyncRemoveCounter(this.#counterRegistrationId);
+      this.#counterRegistrationId = undefined;
+    }
+  }
+
+  get #logSessionId(): number | undefined {
+    const { adapter, publisher } = this.#p.logSide.log;
+    if (this.#p.core.isInElection) {
+      return undefined;
+    }
+    return publisher.isConnected ? publisher.sessionId : adapter.image?.sessionId;
+  }
+
+  #tellPeers(): void {
+    const { core, peers, roster } = this.#p;
+    encodeHealthReport(this.#buffer, core.health.report);
+    for (const { id } of roster.peers) {
+      peers.links.offer(id, this.#buffer, HEALTH_REPORT_LENGTH);
+    }
+  }
+
+  #tellOperators(ailment: Ailment | undefined, reason: string | undefined): void {
+    const { aeron, context, report } = this.#p;
+    this.#reason = reason;
+    this.close();
+    if (reason === undefined) {
+      return;
+    }
+    const { read } = new TextEncoder().encodeInto(reason, new Uint8Array(MAX_LABEL_REASON_LENGTH));
+    const suffix = REASON_LABEL + reason.slice(0, read);
+    const name = 'Cluster member unhealthy';
+    this.#counterRegistrationId = asyncAddClusterCounter(aeron, UNHEALTHY_TYPE_ID, name, context.clusterId, suffix);
+    // `DiskRoom` and services log their own problems, in more detail.
+    if (ailment !== 'full disk' && ailment !== 'unavailable service') {
+      report(new ClusterEvent(`this member is unhealthy: ${reason}`));
+    }
+  }
+}

@@ -1,0 +1,32 @@
+import { type AtomicBuffer, MILLISECOND_NS } from '../../../agrona/internal.ts';
+import { type MemberHealthDecoder, MemberHealthEncoder, MessageHeaderEncoder } from '../../codecs/mod.ts';
+import type { HealthReport } from '../core/health-reports.ts';
+
+export const HEALTH_REPORT_LENGTH: number = MessageHeaderEncoder.ENCODED_LENGTH + MemberHealthEncoder.BLOCK_LENGTH;
+
+export function encodeHealthReport(buffer: AtomicBuffer, report: HealthReport): void {
+  new MemberHealthEncoder()
+    .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+    .logPosition(report.logPosition)
+    .memberId(report.memberId)
+    .fitness(report.fitness)
+    .suspectId(report.suspectId)
+    .diskDelayMs(toInt32Ms(report.diskDelayNs))
+    .serviceDelayMs(toInt32Ms(report.serviceDelayNs));
+}
+
+export function decodeHealthReport(message: MemberHealthDecoder): HealthReport {
+  return {
+    type: 'healthReport',
+    logPosition: message.logPosition(),
+    memberId: message.memberId(),
+    fitness: message.fitness(),
+    suspectId: message.suspectId(),
+    diskDelayNs: message.diskDelayMs() * MILLISECOND_NS,
+    serviceDelayNs: message.serviceDelayMs() * MILLISECOND_NS,
+  };
+}
+
+function toInt32Ms(durationNs: number): number {
+  return Math.min(Math.round(durationNs / MILLISECOND_NS), 2 ** 31 - 1);
+}
