@@ -9,6 +9,7 @@ import { ClusterFaultScript } from './cluster-fault-script.ts';
 import type { ClusterStage } from './cluster-stage.ts';
 import { describeLastWork, describeLeftOut } from './describe-cluster-scenario.ts';
 import { DiskComparison } from './disk-comparison.ts';
+import { GrayFailures } from './gray-failures.ts';
 import { LogJournal } from './log-journal.ts';
 import { onMemberEvent } from './member-events.ts';
 import { OperatedMember, USUAL_CAPACITY } from './operated-member.ts';
@@ -147,6 +148,7 @@ export class ClusterRun implements ClusterStage {
     }
     this.#becomeCalm();
     this.#awaitProgress();
+    this.#sufferGrayFailures();
     this.#awaitOneEnd();
     this.#awaitLastSnapshot();
     this.#stayIdle();
@@ -189,6 +191,20 @@ export class ClusterRun implements ClusterStage {
     this.story.tell('the cluster answers again');
     if (leftOut !== undefined) {
       this.#script.bringBack(leftOut);
+    }
+  }
+
+  #sufferGrayFailures(): void {
+    const { grayFailures } = this.scenario;
+    if (grayFailures === undefined) {
+      return;
+    }
+    this.#runUntil(() => this.members.every(({ hasData }) => hasData), RECOVERY_NS);
+    const gray = new GrayFailures(this, this.members, this.clients);
+    gray.begin(grayFailures);
+    this.#runUntil(() => gray.isOver, Number.POSITIVE_INFINITY);
+    if (gray.violation !== undefined) {
+      this.fail(gray.violation);
     }
   }
 

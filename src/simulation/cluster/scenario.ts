@@ -17,6 +17,8 @@ export interface ClusterScenario {
   readonly faults: readonly ClusterFault[];
   /** Members that stay broken when the faults have stopped: the others must answer without them. */
   readonly leftOut: LeftOut | undefined;
+  /** Failures that begin when the cluster answers again, each on another member. */
+  readonly grayFailures?: readonly GrayFailure[];
   /** undefined for the default timeouts of a local network, which drivers and clients then also use. */
   readonly timeouts: ClusterTimeouts | undefined;
   /** Interval between snapshots that the operator asks for; Infinity for none. */
@@ -78,6 +80,24 @@ export interface ClusterTimeouts {
   readonly electionStatusIntervalNs: number;
   readonly startupCanvassTimeoutNs: number;
   readonly sessionTimeoutNs: number;
+}
+
+export const GRAY_KINDS = [
+  'hung syncs',
+  'slow syncs',
+  'lossy links',
+  'cannot send',
+  'cannot receive',
+  'starved',
+  'stuck service',
+] as const;
+
+/** A failure after which a member still runs. */
+export interface GrayFailure {
+  readonly kind: (typeof GRAY_KINDS)[number];
+  readonly isOfLeader: boolean;
+  /** From 0 to 1. */
+  readonly severity: number;
 }
 
 export interface LeftOut {

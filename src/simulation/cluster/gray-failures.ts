@@ -1,0 +1,116 @@
+import { formatDuration, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
+import type { ClusterClientProgram } from './cluster-client-program.ts';
+import type { ClusterStage } from './cluster-stage.ts';
+import type { OperatedMember } from './operated-member.ts';
+import type { GrayFailure } from './scenario.ts';
+
+/** The time for which the cluster is observed after the last failure. It outlasts the memory of an ailment. */
+const OBSERVED_NS = 20 * SECOND_NS;
+/** The longest time without an answer. It includes the 4 s for which a client waits for the answer to a lost request. */
+const MAX_OUTAGE_NS = 10 * SECOND_NS;
+const SAMPLE_NS = 50 * MILLISECOND_NS;
+const FOREVER_NS = 3600 * SECOND_NS;
+
+/**
+ * Makes a minority of the members sick, one after the other, and checks that clients keep getting answers although nothing is
+ * repaired. It runs in callbacks of the world, because a member that is blocked in a sync does not return to the caller.
+ */
+export class GrayFailures {
+  isOver = false;
+  /** Set if the cluster has stopped answering. */
+  violation: string | undefined;
+  readonly #stage: ClusterStage;
+  readonly #members: readonly OperatedMember[];
+  readonly #clients: readonly ClusterClientProgram[];
+  readonly #sick: OperatedMember[] = [];
+  #longestOutageNs = 0;
+
+  constructor(stage: ClusterStage, members: readonly OperatedMember[], clients: readonly ClusterClientProgram[]) {
+    this.#stage = stage;
+    this.#members = members;
+    this.#clients = clients;
+  }
+
+  begin(failures: readonly GrayFailure[]): void {
+    const { world } = this.#stage;
+    failures.forEach((failure, index) => {
+      world.after((index * OBSERVED_NS) / 2, () => this.#inject(failure));
+    });
+    world.after(((failures.length + 1) * OBSERVED_NS) / 2, () => this.#end());
+    for (const client of this.#clients) {
+      this.#observe(client, client.acknowledged.length, world.now);
+    }
+  }
+
+  #observe(client: ClusterClientProgram, answers: number, answeredNs: number): void {
+    const { world } = this.#stage;
+    const outageNs = world.now - answeredNs;
+    this.#longestOutageNs = Math.max(this.#longestOutageNs, outageNs);
+    if (outageNs > MAX_OUTAGE_NS) {
+      this.violation ??= `${client.scenario.name} has had no answer for ${formatDuration(MAX_OUTAGE_NS)}, although a quorum is healthy`;
+    } else if (!this.isOver) {
+      const { length } = client.acknowledged;
+      const lastNs = length > answers ? world.now : answeredNs;
+      world.after(SAMPLE_NS, () => this.#observe(client, length, lastNs));
+    }
+  }
+
+  #inject({ kind, isOfLeader, severity }: GrayFailure): void {
+    const { story, world } = this.#stage;
+    const healthy = this.#members.filter((each) => !this.#sick.includes(each));
+    const member = healthy.find(({ isLeader }) => isLeader === isOfLeader) ?? healthy[0]!;
+    const { name } = member.scenario;
+    const others = this.#members.filter((each) => each !== member).map(({ scenario }) => scenario.name);
+    const someOthers = severity < 0.5 ? others.slice(0, others.length / 2) : others;
+    this.#sick.push(member);
+    story.tell(`gray failure of ${name}: ${kind}, severity ${severity.toFixed(2)}`);
+    story.visit(`fault: ${kind}`);
+    switch (kind) {
+      case 'hung syncs':
+        member.breakDisk({ syncLatencyNs: FOREVER_NS }, false);
+        return;
+      case 'slow syncs':
+        member.breakDisk({ syncLatencyNs: Math.round(100 * MILLISECOND_NS * 100 ** severity) }, false);
+        return;
+      case 'lossy links':
+        for (const other of others) {
+          world.link(name, other).set({ loss: 0.1 + 0.85 * severity });
+          world.link(other, name).set({ loss: 0.1 + 0.85 * severity });
+        }
+        return;
+      case 'cannot send':
+        world.partitionOneWay([name], someOthers);
+        return;
+      case 'cannot receive':
+        world.partitionOneWay(someOthers, [name]);
+        return;
+      case 'starved':
+        this.#starve(member, Math.round(100 * MILLISECOND_NS * 30 ** severity));
+        return;
+      case 'stuck service':
+        member.scenario.isOneLoop ? member.beBusy(FOREVER_NS) : member.pauseComponent('service-0');
+    }
+  }
+
+  #starve(member: OperatedMember, pauseNs: number): void {
+    const { world } = this.#stage;
+    if (!this.isOver) {
+      member.pause();
+      world.after(pauseNs, () => member.resume());
+      world.after(pauseNs + 10 * MILLISECOND_NS, () => this.#starve(member, pauseNs));
+    }
+  }
+
+  /** Restarts the sick members on sound hardware, so that their disks can be compared with the others. */
+  #end(): void {
+    const { story, world } = this.#stage;
+    this.isOver = true;
+    story.tell(`the longest outage was ${formatDuration(this.#longestOutageNs)}`);
+    story.visit(`longest outage: up to ${Math.ceil(this.#longestOutageNs / SECOND_NS)} s`);
+    world.setLinks({ loss: 0, isDown: false });
+    for (const member of this.#sick) {
+      member.repairDisk();
+      member.kill(SECOND_NS);
+    }
+  }
+}

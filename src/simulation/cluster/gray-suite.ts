@@ -1,0 +1,52 @@
+import { MILLISECOND_NS } from '../../agrona/internal.ts';
+import { Draw } from '../draw.ts';
+import { newSuite, type Suite, withoutOne } from '../suite.ts';
+import { ClusterRun } from './cluster-run.ts';
+import { describeClusterScenario } from './describe-cluster-scenario.ts';
+import { drawClusterScenario } from './draw-cluster-scenario.ts';
+import { type ClusterScenario, GRAY_KINDS } from './scenario.ts';
+
+/** Clusters with the kit's timeouts, in which a minority is sick but not dead. */
+export const graySuite: Suite = newSuite({
+  name: 'gray',
+  description: 'a minority with hung or slow disks, bad links or no CPU is not repaired: the cluster keeps answering',
+  visitable: GRAY_KINDS.map((kind) => `fault: ${kind}`),
+  draw: drawGrayScenario,
+  describe: (scenario) => [...describeClusterScenario(scenario), JSON.stringify(scenario.grayFailures)],
+  newRun: (scenario, options) => new ClusterRun(scenario, options),
+  simpler: (scenario) => withoutOne(scenario.grayFailures!).map((grayFailures) => ({ ...scenario, grayFailures })),
+});
+
+function drawGrayScenario(seed: number): ClusterScenario {
+  const base = drawClusterScenario(seed);
+  const draw = Draw.seeded(seed, 'gray');
+  const grayFailures = Array.from({ length: base.members.length >> 1 }, () => ({
+    kind: draw.pick(GRAY_KINDS),
+    isOfLeader: draw.chance(0.75),
+    severity: draw.real(1),
+  }));
+  // All members share one call stack. A healthy one must not be waiting, in a sync or a snapshot, when a sick one blocks.
+  const canBlock = grayFailures.some(({ kind }) => ['hung syncs', 'slow syncs', 'stuck service'].includes(kind));
+  return {
+    ...base,
+    ...(canBlock && {
+      members: base.members.map((member) => ({ ...member, syncLatencyNs: 0 })),
+      snapshotIntervalNs: Number.POSITIVE_INFINITY,
+      ownSnapshots: undefined,
+    }),
+    grayFailures,
+    cycleNs: MILLISECOND_NS,
+    idleNs: 10 * MILLISECOND_NS,
+    clients: base.clients.slice(0, 1).map((client) => ({ ...client, thinkNs: 200 * MILLISECOND_NS })),
+    requests: { ...base.requests, flood: 0, leave: 0 },
+    goodbyes: 0,
+    faults: [],
+    faultsNs: 0,
+    leftOut: undefined,
+    timeouts: undefined,
+    fileSyncLevel: 1,
+    removesMarkFiles: true,
+    silenceNs: 0,
+    lastWork: undefined,
+  };
+}

@@ -1,0 +1,18 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { findSuite, formatStoryLine } from '../../src/simulation/internal.ts';
+
+describe('A simulated cluster keeps answering and loses nothing', () => {
+  for (const [seed, kind] of [
+    [3, 'hung syncs'],
+    [6, 'lossy links'],
+    [18, 'stuck service'],
+    [32, 'starved'],
+  ] as const) {
+    it(`with a leader that is never repaired: ${kind}`, () => {
+      const { failure, story, visits } = findSuite('gray').run(seed);
+      assert.equal(failure, undefined, story.slice(-40).map(formatStoryLine).join('\n'));
+      assert(visits.has(`fault: ${kind}`));
+    });
+  }
+});
