@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
+import { promisify } from 'node:util';
 import { CounterService } from '../../samples/counter/counter-service.ts';
 import { ROOT } from '../../scripts/run.ts';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
 import * as kit from '../../src/kit/mod.ts';
 import { AeronArchive, ArchivingMediaDriver, ClusterClient, ClusterNode, messages, send } from '../../src/mod.ts';
+import { ClusterAdmin, restore } from '../../src/operations/mod.ts';
 import { serve } from '../kit/bundled-serve.ts';
 import { freePort, ownPorts } from '../ports.ts';
 import { until } from '../robustness/place.ts';
@@ -188,6 +190,49 @@ for (const commit of commitsWith('cluster')) {
         const words = ['restore', join(dir, backup), '--to', join(dir, 'restored', 'book-0')];
         execFileSync(process.execPath, [join(ROOT, 'build/dist/aeron.js'), ...words]);
         await expectState(join(dir, 'restored'), answers);
+      });
+    }
+  });
+}
+
+for (const commit of commitsWith('releases')) {
+  describe(`A secured cluster of release ${commit} with deployed code`, () => {
+    type Order = { user: string; price: number; isPaid: boolean };
+    type Shop = kit.Service<unknown, { buy(): Order }, { orders(): Order[] }>;
+    const asEve = { user: { id: 'eve' } };
+
+    for (const isRestored of [false, true]) {
+      it(`keeps its credentials, releases, keys and effects${isRestored ? ' in a backup' : ''}`, async () => {
+        const { dir, answers } = stored(commit, 'releases');
+        const members = [`localhost:${ownPorts()}`];
+        const as = (name: string) => ({ members, credentials: join(dir, 'credentials', `${name}.key`) });
+        const data = isRestored ? join(dir, 'restored') : dir;
+        if (isRestored) {
+          await restore({ from: join(dir, 'backup.tar.gz'), to: join(data, 'shop-0') });
+        }
+        const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
+        await using _member = await serve(join(dir, 'shop.release'), { ...as('member'), member: 0, dir: data, node });
+        await using client = await kit.connect<Shop>(as('web'));
+        for (const order of answers as Order[]) {
+          assert.deepEqual(await client.buy(undefined, { user: { id: order.user }, idempotencyKey: 'first' }), order);
+        }
+        assert.deepEqual(await client.orders(undefined, asEve), answers);
+
+        const admin = new ClusterAdmin(as('operator'));
+        assert.equal((await client.buy(undefined, asEve)).price, 30);
+        await admin.rollback();
+        assert.equal((await client.buy(undefined, asEve)).price, 20);
+
+        if (isRestored) {
+          const words = ['effects', members[0]!, 'resume', '--credentials', as('operator').credentials];
+          await promisify(execFile)(process.execPath, [join(ROOT, 'build/dist/aeron.js'), ...words]);
+        }
+        await using _worker = await kit.runEffects({ ...as('payments'), effects: { charge: () => 'paid' } });
+        for await (const orders of kit.watch(client).orders(undefined, asEve)) {
+          if (orders.every((order) => order.isPaid)) {
+            break;
+          }
+        }
       });
     }
   });

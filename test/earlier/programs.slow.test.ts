@@ -33,6 +33,10 @@ const PROGRAMS: Readonly<
     ['samples/hello.js', [], /^hello$/],
     ['samples/counter/main.js', ['counted', 'to', 'be'], /^to: 1, be: 1$/],
   ],
+  '65bcaec4': [
+    ['samples/hello.js', [], /^hello$/],
+    ['samples/counter/main.js', ['counted', 'to', 'be'], /^to: 1, be: 1$/],
+  ],
 };
 
 describe('programs written for earlier releases', () => {
@@ -41,7 +45,7 @@ describe('programs written for earlier releases', () => {
   const children: Child[] = [];
   before(() => {
     project = new PackedProject();
-    for (const library of ['express', 'fastify', 'zod']) {
+    for (const library of ['express', 'fastify', 'pg', 'zod']) {
       symlinkSync(join(ROOT, 'node_modules', library), join(project.directory, 'node_modules', library));
     }
   });

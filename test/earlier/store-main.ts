@@ -61,4 +61,7 @@ if (hasKit) {
 if (existsSync(join(checkout, 'src/operations'))) {
   store('cluster', 'store-cluster.mjs', (data, answers) => [checkout, data, port, answers]);
 }
+if (existsSync(join(checkout, 'src/kit/release'))) {
+  store('releases', 'store-releases.mjs', (data, answers) => [checkout, data, port, answers]);
+}
 process.exit();
