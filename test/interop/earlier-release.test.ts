@@ -58,7 +58,7 @@ for (const commit of ['b98a5020', 'cd6ada45']) {
       await later.kill('SIGTERM');
       const refused = run(earlier);
       assert.notEqual(await refused.exit(), 0);
-      assert.match(refused.output, /has the data of a cluster of 1\.5 members|format 5/);
+      assert.match(refused.output, /has the data of a cluster of 1\.6 members|format 6/);
     });
 
     it('can be replaced one by one and back, without a lost call or a wrong accusation', {

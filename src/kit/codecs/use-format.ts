@@ -1,5 +1,5 @@
 // Generated from its schema by `npm run generate`; changes belong there.
-import type { SbeBuffer } from '../../sbe/mod.ts';
+import { checkCount, getBytes, putBytes, type SbeBuffer } from '../../sbe/mod.ts';
 import * as T from './types.ts';
 
 /** From the service of the leader: from here on, the entries of the log are applied by the rules of this format */
@@ -32,6 +32,16 @@ export class UseFormatEncoder {
 
   format(value: number): UseFormatEncoder {
     this.buffer.view.setInt32(this.offset, value, true);
+    return this;
+  }
+
+  /** The time zone of the cluster. Absent before format 6 */
+  putPayload(source: Uint8Array, sourceOffset = 0, length = source.length - sourceOffset): UseFormatEncoder {
+    checkCount('length of payload', length, 1073741824);
+    const start = this.limit;
+    this.buffer.view.setUint32(start, length, true);
+    putBytes(this.buffer, start + 4, source, sourceOffset, length);
+    this.limit = start + 4 + length;
     return this;
   }
 }
@@ -71,5 +81,25 @@ export class UseFormatDecoder {
 
   format(): number {
     return this.buffer.view.getInt32(this.offset, true);
+  }
+
+  /** Length of the data in bytes. Does not move past it. */
+  payloadLength(): number {
+    return this.buffer.view.getUint32(this.limit, true);
+  }
+
+  /** Copies as much as fits, moves past the data, and returns the number of bytes copied. */
+  getPayload(target: Uint8Array, targetOffset = 0): number {
+    const start = this.limit + 4;
+    const length = this.buffer.view.getUint32(this.limit, true);
+    this.limit = start + length;
+    return getBytes(this.buffer, start, target, targetOffset, length);
+  }
+
+  /** Moves past the data and returns its length. */
+  skipPayload(): number {
+    const length = this.buffer.view.getUint32(this.limit, true);
+    this.limit += 4 + length;
+    return length;
   }
 }

@@ -36,7 +36,11 @@
  * - Validator issues, rejections and failures have a maximum length.
  * - An error thrown by a check of zod is treated like one of the handler.
  * - While growth is limited, idempotency keys and long outcomes count as growth. Commands that remove data have a reserve for keys.
+ *
+ * Changes in format 6:
+ *
+ * - `UseFormat` and snapshots name the time zone in which handlers read date-times that have none.
  */
-export type LogFormat = 1 | 2 | 3 | 4 | 5;
+export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6;
 
-export const NEWEST_FORMAT: LogFormat = 5;
+export const NEWEST_FORMAT: LogFormat = 6;

@@ -9,7 +9,7 @@ import {
   nameHandlers,
   restWhen,
 } from '../../cluster/service/mod.ts';
-import { guarded, unguarded } from '../../platform/guard/mod.ts';
+import { guarded, inTimeZone, unguarded, useTimeZone } from '../../platform/guard/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { encode, type LogFormat, roughLength } from '../encoding/mod.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
@@ -156,6 +156,7 @@ export class KitService implements ClusteredService {
     offset: number,
     length: number,
   ): void {
+    useTimeZone(this.core.timeZone);
     const message = decodeMessage(buffer, offset, length, this.format);
     const entry = this.#entry(timestamp);
     if (message?.kind === 'digest') {
@@ -172,6 +173,7 @@ export class KitService implements ClusteredService {
   }
 
   onTimerEvent(correlationId: bigint, timestamp: bigint): void {
+    useTimeZone(this.core.timeZone);
     const entry = this.#entry(timestamp);
     if (correlationId === timerIdOf(this.#cluster, TIMER_ID)) {
       this.#timerMs = undefined;
@@ -213,6 +215,7 @@ export class KitService implements ClusteredService {
   }
 
   onNewLeadershipTermEvent({ appVersion, leaderMemberId, timestamp }: NewLeadershipTerm): void {
+    useTimeZone(this.core.timeZone);
     this.upgrade.onTerm(appVersion);
     this.core.releases.onTerm(this.#entry(timestamp).nowMs);
     this.#leader.onTerm();
@@ -229,6 +232,10 @@ export class KitService implements ClusteredService {
   /** Answers a question of another thread, in a copy of the service. */
   answer<Asked extends CopyRequest>(asked: Asked): AnswerTo<Asked>;
   answer(asked: CopyRequest): unknown {
+    return inTimeZone(this.core.timeZone, () => this.#answer(asked));
+  }
+
+  #answer(asked: CopyRequest): unknown {
     this.upgrade.follow();
     if (asked === PROOF) {
       return this.#checks.proof;
@@ -330,7 +337,7 @@ export class KitService implements ClusteredService {
 
   #onLeaderMessage(message: ClientMessage, entry: LogEntry): void {
     if (message.kind === 'useFormat') {
-      this.upgrade.useFormat(message.format);
+      this.upgrade.useFormat(message.format, message.timeZone);
       this.#noteFormat();
       this.#driver.format.onChosen();
       this.#driver.advance(entry);

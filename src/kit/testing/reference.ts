@@ -103,7 +103,7 @@ export class Reference {
       this.#core = this.#switch.use(this.#core, message.version, position);
       this.#unchecked = `the migration to version ${message.version}`;
     } else if (message.kind === 'useFormat') {
-      this.#core.useFormat(message.format as LogFormat);
+      this.#core.useFormat(message.format as LogFormat, message.timeZone);
     } else if (message.kind === 'openClient') {
       this.#core.openClient(sender!, entry);
     } else if (message.kind === 'calls') {

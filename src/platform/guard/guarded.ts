@@ -1,6 +1,7 @@
 import { AeronError } from '../mod.ts';
 import { callersOf, isOfNode } from './callers.ts';
 import { type Advice, PROMISE_INSTEAD } from './refused-calls.ts';
+import type { TimeZone } from './time-zone.ts';
 
 /** A callback that runs on all members of a cluster, and must be deterministic. */
 interface ReplicatedCallback {
@@ -16,6 +17,8 @@ interface ReplicatedCallback {
 interface GuardState {
   /** The callback that is running; undefined outside of guarded callbacks. */
   running: ReplicatedCallback | undefined;
+  /** The zone of date-times that name none; undefined for that of the machine. */
+  timeZone?: TimeZone | undefined;
   /** The number of services of this thread that have a guard. */
   users: number;
   /** Restores the original functions when the last of these services has ended. */
@@ -53,7 +56,8 @@ function guardedAs<Given extends unknown[], Result>(
   callback: (...given: Given) => Result,
 ): (...given: Given) => Result {
   return (...given) => {
-    const outer = guard.running;
+    const { running: outer, timeZone } = guard;
+    guard.timeZone = replicated.isOfKit ? timeZone : undefined;
     guard.running = replicated;
     try {
       const result = callback(...given);
@@ -66,6 +70,7 @@ function guardedAs<Given extends unknown[], Result>(
         forgetPromises(replicated);
       }
       guard.running = outer;
+      guard.timeZone = timeZone;
     }
   };
 }
@@ -82,6 +87,24 @@ export function guardedPart<Given extends unknown[], Result>(
   return (...given) => (guard.running === undefined ? part(...given) : inner(...given));
 }
 
+/** Makes the rest of the running callback, and its parts, read date-times without a zone in this one. */
+export function useTimeZone(zone: TimeZone | undefined): void {
+  if (guard.running !== undefined) {
+    guard.timeZone = zone;
+  }
+}
+
+/** Like `useTimeZone`, for code outside guarded callbacks. Has an effect only while the guard is installed. */
+export function inTimeZone<Result>(zone: TimeZone | undefined, action: () => Result): Result {
+  const outer = guard.timeZone;
+  guard.timeZone = zone;
+  try {
+    return action();
+  } finally {
+    guard.timeZone = outer;
+  }
+}
+
 /**
  * Calls `action` without the guard, and returns its result. Use it for code that never affects the state of a service,
  * such as logs and metrics: `unguarded(() => latencies.record(performance.now() - begin))`.
@@ -90,12 +113,14 @@ export function unguarded<Given extends unknown[], Result>(
   action: (...given: Given) => Result,
   ...given: Given
 ): Result {
-  const outer = guard.running;
+  const { running: outer, timeZone } = guard;
   guard.running = undefined;
+  guard.timeZone = undefined;
   try {
     return action(...given);
   } finally {
     guard.running = outer;
+    guard.timeZone = timeZone;
   }
 }
 

@@ -1,5 +1,6 @@
 import { guard, notePromise, refuse } from './guarded.ts';
 import { ENVIRONMENT_INSTEAD, REFUSED_CALLS, type RefusedCalls } from './refused-calls.ts';
+import { dateArgumentIn, ZONED_CALLS, type ZonedCall } from './zoned-dates.ts';
 
 type AnyFunction = (...given: unknown[]) => unknown;
 type Properties = Record<string, unknown>;
@@ -51,6 +52,13 @@ function replaceAll(): () => void {
         replaced.add(owner as Properties, names.at(-1)!, prefix, refused);
       }
     }
+  }
+  for (const [path, call] of Object.entries(ZONED_CALLS)) {
+    const names = path.split('.');
+    const name = names.pop()!;
+    const owner = names.reduce<unknown>(propertyOf, Date) as Properties;
+    const value = replacementOf(owner[name] as AnyFunction, (original) => zonedFunction(original, call));
+    replaced.set(owner, name, { value });
   }
   if (process?.env !== undefined) {
     replaced.set(process as Properties, 'env', { value: replacementOf(process.env, guardedEnvironment) });
@@ -146,6 +154,7 @@ class ReplacedProperties {
 /** A proxy keeps the prototype and the properties of the function, such as `setTimeout[promisify.custom]`. */
 function guardedFunction(original: AnyFunction, name: string, refused: RefusedCalls): AnyFunction {
   const { instead, isAllowed, isRefusedToNode } = refused;
+  const isDate = name === 'Date' || name === 'Date.constructor';
   const handler: ProxyHandler<AnyFunction> = {
     apply(target, self, given) {
       if (guard.running !== undefined && isAllowed?.(given, false) !== true) {
@@ -157,10 +166,23 @@ function guardedFunction(original: AnyFunction, name: string, refused: RefusedCa
       if (guard.running !== undefined && isAllowed?.(given, true) !== true) {
         refuse(`new ${name}()`, instead, handler.construct, isRefusedToNode);
       }
+      const zone = guard.timeZone;
+      if (isDate && zone !== undefined && given.length === 1) {
+        given[0] = dateArgumentIn(zone, given[0]);
+      }
       return Reflect.construct(target, given, newTarget) as object;
     },
   };
   return new Proxy(original, handler);
+}
+
+function zonedFunction(original: AnyFunction, call: ZonedCall): AnyFunction {
+  return new Proxy(original, {
+    apply(target, self, given) {
+      const zone = guard.timeZone;
+      return zone === undefined ? Reflect.apply(target, self, given) : call(zone, self, given);
+    },
+  });
 }
 
 function guardedEnvironment(environment: Properties): Properties {

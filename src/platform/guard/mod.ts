@@ -17,5 +17,6 @@
  * docs/concepts/determinism.md lists the calls that the guard detects, and those that it cannot detect.
  */
 export { ignoringRejections } from './dropped-promises.ts';
-export { guarded, guardedLoad, guardedPart, unguarded } from './guarded.ts';
+export { guarded, guardedLoad, guardedPart, inTimeZone, unguarded, useTimeZone } from './guarded.ts';
 export { installGuard } from './install-guard.ts';
+export { localTimeZone, type TimeZone } from './time-zone.ts';

@@ -22,6 +22,7 @@ import {
 } from '../../../src/kit/host/mod.ts';
 import { FormatChoice } from '../../../src/kit/host/upgrade/format-choice.ts';
 import { defineService } from '../../../src/kit/mod.ts';
+import { localTimeZone } from '../../../src/platform/guard/mod.ts';
 import { HostedService, PlayedThread } from './hosted-service.ts';
 
 const one = defineService({
@@ -60,12 +61,15 @@ const FACTS = {
   maxMessageLength: 8000,
   acceptsReads: true,
 };
-const USE_FORMAT = { kind: 'useFormat', format: NEWEST_FORMAT };
+const USE_FORMAT = { kind: 'useFormat', format: NEWEST_FORMAT, timeZone: localTimeZone() };
 const ALONE = ['a:1'];
 const THREE = ['a:1', 'b:2', 'c:3'];
 const codesOf = ({ errors }: HostedService) => errors.map(({ code }) => code);
 const useFormat = (member: HostedService, format: number) =>
-  member.apply((...start) => new Codecs.UseFormatEncoder().wrapAndApplyHeader(...start).format(format));
+  member.apply((...start) => {
+    const message = new Codecs.UseFormatEncoder().wrapAndApplyHeader(...start).format(format);
+    return format < 6 ? message : message.putPayload(encode(localTimeZone()));
+  });
 
 describe('a service with a new log', () => {
   it('answers the clients that open when the log has the newest format', () => {

@@ -1,5 +1,6 @@
 import { AtomicBuffer } from '../../../agrona/internal.ts';
 import { type Cluster, ClusterRole } from '../../../cluster/service/mod.ts';
+import { localTimeZone, unguarded } from '../../../platform/guard/mod.ts';
 import {
   ExpireDataEncoder,
   LimitGrowthEncoder,
@@ -44,7 +45,13 @@ export class LeaderMessages {
   }
 
   useFormat(nowMs: number, format: LogFormat): void {
-    this.#tell(nowMs, (buffer) => new UseFormatEncoder().wrapAndApplyHeader(buffer, 0, header).format(format));
+    this.#tell(nowMs, (buffer) => {
+      const encoder = new UseFormatEncoder().wrapAndApplyHeader(buffer, 0, header).format(format);
+      if (format >= 6) {
+        encoder.putPayload(encodeValue(unguarded(localTimeZone)));
+      }
+      return encoder;
+    });
   }
 
   limitGrowth(nowMs: number, isLimited: boolean): void {

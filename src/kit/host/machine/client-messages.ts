@@ -1,3 +1,4 @@
+import type { TimeZone } from '../../../platform/guard/mod.ts';
 import type { SbeBuffer } from '../../../sbe/mod.ts';
 import {
   CallsAfterQueriesDecoder,
@@ -28,7 +29,7 @@ export type ClientMessage =
   | { readonly kind: 'unfollow'; readonly topic: string }
   | { readonly kind: 'unwatch'; readonly ids: readonly number[] }
   | ({ readonly kind: 'digest' } & Digest)
-  | { readonly kind: 'useFormat'; readonly format: number }
+  | { readonly kind: 'useFormat'; readonly format: number; readonly timeZone?: TimeZone }
   | { readonly kind: 'prepareVersion'; readonly version: number }
   | { readonly kind: 'releaseStep'; readonly step: ReleaseStep }
   | { readonly kind: 'useVersion'; readonly preparedAt: number; readonly version: number }
@@ -156,8 +157,11 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
     case UseVersionDecoder.TEMPLATE_ID:
       useVersion.wrap(buffer, start, blockLength, header.version());
       return { kind: 'useVersion', preparedAt: useVersion.preparedAt(), version: useVersion.serviceVersion() };
-    case UseFormatDecoder.TEMPLATE_ID:
-      return { kind: 'useFormat', format: useFormat.wrap(buffer, start, blockLength, header.version()).format() };
+    case UseFormatDecoder.TEMPLATE_ID: {
+      const zone = decoded(bytesOf(useFormat.wrap(buffer, start, blockLength, header.version()), end), format);
+      const hasZone = typeof zone === 'string' || typeof zone === 'number';
+      return { kind: 'useFormat', format: useFormat.format(), ...(hasZone && { timeZone: zone }) };
+    }
     case ExpireDataDecoder.TEMPLATE_ID:
       expireData.wrap(buffer, start, blockLength, header.version());
       return { kind: 'expireData', maxAgeMs: expireData.maxAgeMs() };

@@ -1,3 +1,4 @@
+import { type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, type Caller, hasAccessRules } from '../../definition/mod.ts';
 import {
@@ -68,6 +69,8 @@ export class ServiceCore implements Machine {
   skipped: ReadonlySet<string> = new Set();
   /** The cluster time of the last measurement of the state's size. */
   measuredMs = 0;
+  /** The zone of date-times that name none. Before format 6 it is undefined, and each machine uses its own. */
+  timeZone: TimeZone | undefined;
   observers: readonly CallObserver[] = [];
   readonly #report: (error: AeronError) => void;
   readonly #runner: HandlerRunner;
@@ -140,7 +143,8 @@ export class ServiceCore implements Machine {
   }
 
   /** Switches to another log format. A member that does not support it diverges, which the comparison of members detects. */
-  useFormat(format: LogFormat): void {
+  useFormat(format: LogFormat, timeZone?: TimeZone): void {
+    this.timeZone ??= timeZone;
     this.state.format = format;
     this.state.hash = hashOf(format, this.state.hash);
   }
@@ -150,6 +154,7 @@ export class ServiceCore implements Machine {
    * @param batch its decoded calls: normally `[name, input]` each, or an AeronError if a call is malformed
    */
   call<S extends Sender>(batch: CallBatch, sender: S, entry: LogEntry, answers: Answers<S>): void {
+    useTimeZone(this.timeZone);
     const { clientId, firstSequence, calls, isRead } = batch;
     const client = isRead
       ? this.clients.peek(clientId, sender.encodedPrincipal)
@@ -208,6 +213,7 @@ export class ServiceCore implements Machine {
 
   /** Runs a query after the calls that precede it in its message. Returns its outcome, packed with its trace if it is watched. */
   ask(question: Question, entry: LogEntry): Uint8Array {
+    useTimeZone(this.timeZone);
     this.#applyCallsBefore(question, entry);
     const query = this.#queries.get(question.name);
     const run = () =>

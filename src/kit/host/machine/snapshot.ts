@@ -1,5 +1,5 @@
 import { messageOf } from '../../../agrona/internal.ts';
-import { guardedPart } from '../../../platform/guard/mod.ts';
+import { guardedPart, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
 import { decode, emptyCopy, encode, encodeState, fillCopy, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
@@ -43,6 +43,7 @@ interface Snapshot {
   readonly topicMarks?: readonly TopicMark[];
   /** Set only if the snapshot was taken in the middle of a switch to another version. */
   readonly pausedAt?: number;
+  readonly timeZone?: TimeZone;
   /** The hash of everything since the members last compared their state. */
   readonly hash: number;
   readonly topics: ReadonlyArray<readonly [name: string, newest: number, messages: readonly Uint8Array[]]>;
@@ -72,6 +73,7 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
     ...(core.keyReserveEnd !== undefined && { keyReserveEnd: core.keyReserveEnd }),
     ...(core.topics.marks.length > 0 && { topicMarks: core.topics.marks }),
     ...(core.pausedAt !== 0 && { pausedAt: core.pausedAt }),
+    ...(core.timeZone !== undefined && { timeZone: core.timeZone }),
     hash: core.state.hash,
     topics: [...core.topics].map(([name, { newest, messages }]) => [name, newest, messages]),
   };
@@ -92,6 +94,7 @@ export function decodeSnapshot(
 ): ServiceCore {
   checkFormat(header);
   const snapshot = decoded(bytes);
+  useTimeZone(snapshot.timeZone);
   const service = activeIn?.(snapshot.releases) ?? program;
   checkHeader(service, header);
   const from = header.serviceVersion;
@@ -122,6 +125,7 @@ export function migratedCore(
   report: (error: AeronError) => void,
   afterSteps = (state: unknown) => state,
 ): ServiceCore {
+  useTimeZone(core.timeZone);
   const copy = emptyCopy(core.state.raw as object);
   fillCopy(copy, core.state.raw as object, 1);
   const failure = (step: number, cause: unknown) =>
@@ -162,6 +166,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   core.keyReserveEnd = snapshot.keyReserveEnd;
   core.topics.marks = snapshot.topicMarks ?? [];
   core.pausedAt = snapshot.pausedAt ?? 0;
+  core.timeZone = snapshot.timeZone;
   core.state.hash = snapshot.hash;
   for (const [name, newest, messages] of snapshot.topics) {
     core.topics.restore(name, new History(newest, messages));

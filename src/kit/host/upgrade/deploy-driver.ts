@@ -1,5 +1,6 @@
 import { AeronError, messageOf, type Procedure } from '../../../agrona/internal.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
+import { NEWEST_FORMAT } from '../../encoding/mod.ts';
 import { request, TRY_RELEASE } from '../copied-state.ts';
 import type { LeaderMessages } from '../leader/leader-messages.ts';
 import type { Copy } from '../leader/slow-queries.ts';
@@ -61,7 +62,7 @@ export class DeployDriver {
     const { image } = this;
     const { pending, lastId, files } = core.releases.table;
     if (core.format < RELEASE_FORMAT) {
-      this.#messages.useFormat(nowMs, RELEASE_FORMAT);
+      this.#messages.useFormat(nowMs, this.#p.upgrade.isNew ? NEWEST_FORMAT : RELEASE_FORMAT);
     } else if (image !== undefined && pending === undefined) {
       const length = code.trustsLog && !files.has(image.hash) ? image.bytes.length : 0;
       this.#messages.releaseStep(nowMs, { kind: 'install', id: lastId + 1, hash: image.hash, length });

@@ -1,5 +1,6 @@
 import { type AeronError, AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
 import type { Cluster } from '../../../cluster/service/mod.ts';
+import { type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
 import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
@@ -234,13 +235,19 @@ export class Upgrade {
   }
 
   /** @throws AgentTerminationError if this release does not support the format */
-  useFormat(format: number): void {
+  useFormat(format: number, timeZone?: TimeZone): void {
     if (format > NEWEST_FORMAT) {
       throw new AgentTerminationError(
         `the log has format ${format} starting at position ${this.#cluster.logPosition}, and this release of aeron-ts supports formats up to ` +
           `${NEWEST_FORMAT}; update aeron-ts on this member`,
       );
     }
-    this.core.useFormat(format as LogFormat);
+    this.core.useFormat(format as LogFormat, timeZone);
+    useTimeZone(this.core.timeZone);
+    if (timeZone !== undefined && this.phase === 'new') {
+      // The first initial state was created in the zone of this machine.
+      const { service } = this.core;
+      this.use(continueIn(new ServiceCore(service, initialStateOf(service), this.#report), this.core));
+    }
   }
 }
