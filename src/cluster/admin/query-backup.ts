@@ -8,6 +8,7 @@ import {
   MessageHeaderEncoder,
 } from '../codecs/mod.ts';
 import {
+  addSkippedCalls,
   type IdentityRecord,
   identityIn,
   type LogIdentity,
@@ -88,11 +89,7 @@ export function storeOffer(directory: MemberDirectory, { lineage, skippedCalls }
   if (lineage !== undefined && readIdentity(directory) === undefined) {
     writeIdentity(directory, lineage);
   }
-  const known = directory.read('skipped-calls')?.split(/\s+/) ?? [];
-  const added = (skippedCalls?.match(/\d+\.\d+/g) ?? []).filter((call) => !known.includes(call));
-  if (added.length > 0) {
-    directory.replace('skipped-calls', `${[...known, ...added].join('\n')}\n`);
-  }
+  addSkippedCalls(directory, skippedCalls);
 }
 
 function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | undefined {

@@ -55,3 +55,4 @@ export {
   timestampMs,
 } from './recording-log-entry.ts';
 export type { RecordingExtent, RecordingLookUp, RecoveryLog, RecoveryPlan, Snapshot } from './recovery-plan.ts';
+export { addSkippedCalls } from './skipped-calls.ts';

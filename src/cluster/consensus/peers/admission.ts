@@ -1,5 +1,5 @@
 import { NULL_VALUE, printable, SECOND_NS } from '../../../agrona/internal.ts';
-import { type IdentityRecord, identityMismatch } from '../../files/mod.ts';
+import { addSkippedCalls, type IdentityRecord, identityMismatch } from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
 import { NO_ORIGIN } from '../core/member-list.ts';
 import {
@@ -19,6 +19,8 @@ import { VotingRight } from './voting-right.ts';
 /** A member that cannot vote and finds no leader says so after the first of these times, and repeats it after the second. */
 const FIRST_REPORT_NS = 5 * SECOND_NS;
 const REPORT_INTERVAL_NS = 60 * SECOND_NS;
+/** Keeps an announcement within one message of the shortest term. A copy from the leader has all skipped calls. */
+const MAX_ANNOUNCED_SKIPS = 200;
 
 /**
  * Stands between the consensus channel and the core, which assumes that all members share one history and never forget
@@ -41,6 +43,7 @@ export class Admission {
   /** The last refusal that was reported for each member. */
   readonly #refusals = new Map<number, string>();
   #isCoreRunning = false;
+  #skippedCalls: string | undefined;
   #reportNs: number | undefined;
 
   constructor(base: MemberBase, resources: Resources) {
@@ -53,6 +56,15 @@ export class Admission {
 
   /** The stamp of this member. */
   get text(): string {
+    return this.#stampWith(undefined);
+  }
+
+  /** The stamp with which this member announces its term. */
+  get leaderText(): string {
+    return this.#stampWith(this.#skippedCalls);
+  }
+
+  #stampWith(skippedCalls: string | undefined): string {
     const { context, roster, view } = this.#base;
     const { nodeState, recordingLog } = this.#resources;
     const newestTermId = Math.max(
@@ -69,6 +81,7 @@ export class Admission {
       termId: view.isInElection ? newestTermId : view.leadershipTermId,
       voters: roster.voters.map(({ id }) => id),
       unstamped: [...this.#unstamped],
+      skippedCalls,
     } satisfies MemberStamp);
   }
 
@@ -95,6 +108,8 @@ export class Admission {
   }
 
   onBallotWon(): void {
+    const skipped = this.#base.context.directory.read('skipped-calls');
+    this.#skippedCalls = skipped?.split(/\s+/).slice(0, MAX_ANNOUNCED_SKIPS).join(' ');
     this.identity.propose(this.#resources.nodeState.candidateTermId(), [...this.#stamps.values()]);
   }
 
@@ -288,6 +303,9 @@ export class Admission {
       } else if (isFounding && this.#isCoreRunning) {
         right.isNew = false;
       }
+    }
+    if (stamp?.skippedCalls !== undefined && (this.#isEmpty || right.hasLostStorage)) {
+      addSkippedCalls(this.#base.context.directory, stamp.skippedCalls);
     }
     if (stamp !== undefined && this.#isEmpty) {
       identity.adopt(stamp);

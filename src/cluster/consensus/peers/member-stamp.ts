@@ -19,6 +19,8 @@ export interface MemberStamp extends IdentityRecord {
   /** The ids of the voters, and of the members that send no stamps. */
   readonly voters: readonly number[];
   readonly unstamped: readonly number[];
+  /** When a leader announces its term: its file `skipped-calls`, which a member needs to apply the log from the start. */
+  readonly skippedCalls?: string | undefined;
 }
 
 /** Returns undefined if the text is invalid. */
@@ -27,6 +29,7 @@ export function parseStamp(text: string): MemberStamp | undefined {
   const stamp: MemberStamp | undefined = record && JSON.parse(text);
   const isValid =
     typeof stamp?.endpoint === 'string' &&
+    typeof (stamp.skippedCalls ?? '') === 'string' &&
     [[stamp.memberId, stamp.leaderId, stamp.termId], stamp.voters, stamp.unstamped].every(
       (numbers) => Array.isArray(numbers) && numbers.every(Number.isSafeInteger),
     );

@@ -27,7 +27,8 @@ export class StampingPublisher {
 
   send(publication: ExclusivePublication | undefined, message: ConsensusMessage): boolean {
     if (message.type !== 'appendPosition' && message.type !== 'commitPosition') {
-      return this.#publisher.send(publication, message, this.#admission.text);
+      const stamp = message.type === 'newLeadershipTerm' ? this.#admission.leaderText : this.#admission.text;
+      return this.#publisher.send(publication, message, stamp);
     }
     return this.refresh(publication, Number.NEGATIVE_INFINITY) && this.#publisher.send(publication, message);
   }
