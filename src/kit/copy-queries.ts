@@ -1,4 +1,4 @@
-import { AeronError } from '../agrona/internal.ts';
+import { AeronError, within } from '../agrona/internal.ts';
 import type { Wait } from '../client/internal.ts';
 import { complete } from '../launch/internal.ts';
 import type { Clock } from '../platform/mod.ts';
@@ -78,9 +78,13 @@ export class CopyQueries {
   ): Promise<AnswerTo<Asked>> {
     const ask = async () => {
       this.follow(position);
+      const copy = this.#copy!;
       const limit = { ms: query === undefined ? Infinity : this.#timeoutMs, nowNs: () => this.#clock.nanoTime() };
       try {
-        return await complete(request(this.#copy!, asked, position, limit), wait);
+        return await complete(
+          within(request(copy, asked, position, limit), () => this.#copy !== copy, replaced),
+          wait,
+        );
       } catch (error) {
         this.close();
         throw error;
@@ -99,4 +103,8 @@ export class CopyQueries {
     }
     return reply.answer;
   }
+}
+
+function replaced(): AeronError {
+  return new AeronError('THREAD_ENDED', 'the copy of the service was replaced before it answered; ask again');
 }

@@ -235,6 +235,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     ).then((page) => ({ ...page, timeline: queries.timeline() })),
   );
   const follow = () => {
+    noteSkips();
     const before = position;
     position = watch.position ?? 0;
     if (position > 0) {
