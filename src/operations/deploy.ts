@@ -109,6 +109,10 @@ async function switchTo(
   const [active] = known;
   const isStored = known.some((each) => each.hash === hash && each.stored);
   if (active?.hash === hash && isStored) {
+    if (active.suspended !== undefined && !dryRun) {
+      onProgress?.(`Resuming ${printable(active.suspended.join(', '))}.`);
+      await send(client, { kind: 'resume', hash });
+    }
     return { hash, version, changed: false, position: active.position };
   }
   const deploy = new Deploy(client, isStored ? { hash, version } : target, active?.hash, plan);

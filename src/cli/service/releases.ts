@@ -13,13 +13,17 @@ export async function releases(line: AdminLine<{ json: boolean }>): Promise<numb
     throw new UsageError('needs the members of the cluster, as in: aeron releases a:9000,b:9000,c:9000');
   }
   const listed = await new ClusterAdmin(await adminOptionsOf(line)).releases();
-  const rows = listed.map(({ hash, version, position, timeMs, by, active, stored }) => [
+  const rows = listed.map(({ hash, version, position, timeMs, by, active, stored, suspended }) => [
     shortHash(hash),
     String(version),
     exactTime(timeMs),
     String(position),
     printable(by),
-    active ? 'active' : stored ? 'stored' : 'not stored',
+    active
+      ? `active${suspended ? `; suspended: ${printable(suspended.join(', '))}` : ''}`
+      : stored
+        ? 'stored'
+        : 'not stored',
   ]);
   if (line.flags.json) {
     printLines([jsonLine({ releases: listed })]);

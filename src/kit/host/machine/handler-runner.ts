@@ -14,7 +14,10 @@ import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './
 import { bounded, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import { PACKED_KEY_LENGTH } from './packed-keys.ts';
-import { placeOf, SKIPPED_CALLS_FILE } from './skipped-calls.ts';
+import type { Releases } from './releases.ts';
+import { placeOf } from './skipped-calls.ts';
+import { isTimerSuspended, resumeTimers, skipRun } from './suspension.ts';
+import type { Timer } from './timers.ts';
 
 /** The minimum interval between two measurements of the state's size, which take long if the state is large. */
 const MEASURE_INTERVAL_MS = 10_000;
@@ -30,6 +33,7 @@ export interface Machine extends Effects {
   readonly state: TrackedState<unknown>;
   readonly clients: Clients;
   readonly keys: IdempotencyKeys;
+  readonly releases: Releases;
   readonly isGrowthLimited: boolean;
   readonly skipped: ReadonlySet<string>;
   readonly observers: readonly CallObserver[];
@@ -48,6 +52,24 @@ export class HandlerRunner {
   constructor(machine: Machine, report: (error: AeronError) => void) {
     this.#machine = machine;
     this.#report = report;
+    machine.releases.onResume = (isNewCode) => resumeTimers(machine, isNewCode);
+  }
+
+  /** Parks the next due timer if its handler is suspended, which counts as a run. Returns whether it did. */
+  parkDueTimer(nowMs: number): boolean {
+    const machine = this.#machine;
+    const isParked =
+      machine.releases.active?.suspended !== undefined &&
+      machine.timers.parkDue(nowMs, ({ name }) => isTimerSuspended(machine, name));
+    this.runs += isParked ? 1 : 0;
+    return isParked;
+  }
+
+  /** Called after the run of a timer. A skipped one is kept for the fixed code, since it may be what sets the next one. */
+  keepIfSkipped(timer: Timer, { title }: Run): void {
+    if (timer.intervalMs === undefined && this.#machine.releases.isSuspended(title)) {
+      this.#machine.timers.addParked(timer, true);
+    }
   }
 
   /** Adds the outcome that a key is known with, or runs the command and remembers its outcome. */
@@ -121,8 +143,9 @@ export class HandlerRunner {
     const inherited = countInheritedKeys();
     this.#begin(handler, input, entry, this.runs - 1);
     try {
-      if (machine.skipped.size > 0 && machine.skipped.has(placeOf(entry.position, this.runs - 1))) {
-        throw new AeronError('CALL_SKIPPED', `the members do not apply it, as ${SKIPPED_CALLS_FILE} says`);
+      const isListed = machine.skipped.size > 0 && machine.skipped.has(placeOf(entry.position, this.runs - 1));
+      if (isListed || machine.releases.isSuspended(handler.title)) {
+        throw skipRun(machine, handler.title);
       }
       // The result is encoded before the commit: if it cannot be sent, the command must not be applied.
       const result = handler(machine.state.writable, input, context, machine.format);

@@ -29,6 +29,8 @@ export interface Activation {
   readonly timeMs: number;
   /** The name of the operator's credential, or 'members' if they were started with the release. */
   readonly by: string;
+  /** The handlers that this release stopped running after a skip, such as "timer 'sweep'". */
+  readonly suspended?: readonly string[];
 }
 
 export interface DeployFailure {
@@ -69,6 +71,8 @@ export type ReleaseRequest =
   | ReleaseChunk
   | { readonly kind: 'status'; readonly id: number }
   | { readonly kind: 'list' }
+  // Resumes the suspended handlers of the active release.
+  | { readonly kind: 'resume'; readonly hash: string; readonly id?: undefined }
   // Asks for the log format of releases.
   | { readonly kind: 'enable' };
 
@@ -136,6 +140,8 @@ export class Releases {
   };
   /** When an operator last tried to deploy although the log format has no releases. Not replicated. */
   wantedMs = -Infinity;
+  /** Called before suspended handlers resume. */
+  onResume: ((isNewCode: boolean) => void) | undefined;
 
   get active(): Activation | undefined {
     return this.table.activations[0];
@@ -148,6 +154,30 @@ export class Releases {
   /** The deploy for which calls are paused. */
   get prepared(): Deploy | undefined {
     return this.pending?.stage === 'prepared' ? this.pending : undefined;
+  }
+
+  isSuspended(title: string): boolean {
+    return this.active?.suspended?.includes(title) === true;
+  }
+
+  /** Suspends a handler of the active release: see `suspension.ts`. */
+  suspend(title: string): void {
+    if (!this.isSuspended(title)) {
+      const active = this.active!;
+      this.#replaceActive({ ...active, suspended: [...(active.suspended ?? []), title] });
+    }
+  }
+
+  #replaceActive(active: Activation): void {
+    this.table.activations = [active, ...this.table.activations.slice(1)];
+  }
+
+  #resume(isNewCode: boolean): void {
+    if (this.active?.suspended !== undefined) {
+      const { suspended: _, ...active } = this.active;
+      this.onResume?.(isNewCode);
+      this.#replaceActive(active);
+    }
   }
 
   /** Returns undefined if the file is not in the log. */
@@ -187,6 +217,7 @@ export class Releases {
 
   activate({ hash, operator = 'members' }: Deploy, version: number, position: number, timeMs: number): void {
     const { table } = this;
+    this.#resume(true);
     table.activations = [{ hash, version, position, timeMs, by: operator }, ...table.activations].slice(
       0,
       MAX_ACTIVATIONS,
@@ -236,6 +267,14 @@ export class Releases {
     if (request.kind === 'list' || request.kind === 'enable') {
       return { activations: activations.map((each) => ({ ...each, stored: files.has(each.hash) })) };
     }
+    if (request.kind === 'resume' && this.active?.suspended !== undefined && this.active.hash === request.hash) {
+      // The trial of a pending deploy may have relied on the suspension.
+      const refusal = this.#refusalOf({ hash: request.hash, length: 0, replaces: undefined });
+      if (refusal === undefined) {
+        this.#resume(false);
+      }
+      return refusal ?? {};
+    }
     if (request.kind === 'begin') {
       return this.#refusalOf(request) ?? this.#begin(request, operator, nowMs);
     }
@@ -249,7 +288,15 @@ export class Releases {
     return { stage: pending.stage };
   }
 
-  #refusalOf({ hash, length, replaces }: ReleaseRequest & { kind: 'begin' }): DeployFailure | undefined {
+  #refusalOf({
+    hash,
+    length,
+    replaces,
+  }: {
+    hash: string;
+    length: number;
+    replaces: string | undefined;
+  }): DeployFailure | undefined {
     const { pending, active } = this;
     const isHash = typeof hash === 'string' && /^[0-9a-f]{64}$/.test(hash);
     if (!isHash || !Number.isInteger(length) || length < 0 || length > MAX_LENGTH) {

@@ -11,6 +11,8 @@ export interface Timer {
   deadlineMs: number;
   /** The interval of a repeating timer; undefined if it runs once. */
   readonly intervalMs: number | undefined;
+  /** Set while the timer waits for its suspended handler. Its own `deadlineMs` is then infinite. */
+  readonly parked?: { readonly deadlineMs: number; readonly isSkipped: boolean };
 }
 
 /** A timer and its index in the heap. */
@@ -81,6 +83,33 @@ export class Timers {
       this.#down(slot);
     }
     return timer;
+  }
+
+  /** Parks the next timer if it is due and has to wait. Returns whether it did. */
+  parkDue(nowMs: number, mustWait: (timer: Timer) => boolean): boolean {
+    const slot = this.#heap[0];
+    if (slot === undefined || slot.timer.deadlineMs > nowMs || !mustWait(slot.timer)) {
+      return false;
+    }
+    this.#remove(slot);
+    this.addParked(slot.timer, false);
+    return true;
+  }
+
+  /** Adds a timer that can be cancelled or replaced, but does not expire before `unpark`. */
+  addParked(timer: Timer, isSkipped: boolean): void {
+    this.add({ ...timer, deadlineMs: Infinity, parked: { deadlineMs: timer.deadlineMs, isSkipped } });
+  }
+
+  /** Restores the deadlines of parked timers, and removes obsolete timers, whether parked or not. */
+  unpark(isObsolete: (timer: Timer) => boolean): void {
+    for (const slot of this.#heap.filter(({ timer }) => timer.parked !== undefined || isObsolete(timer))) {
+      const { parked, ...timer } = slot.timer;
+      this.#remove(slot);
+      if (!isObsolete(slot.timer)) {
+        this.add({ ...timer, deadlineMs: parked!.deadlineMs });
+      }
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import { initialStateOf } from '../machine/handlers.ts';
 import { type Deploy, type DeployFailure, nameOfRelease } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
 import { migratedCore } from '../machine/snapshot.ts';
+import { isTimerSuspended } from '../machine/suspension.ts';
 import type { ReleaseSource } from './release-source.ts';
 import { migrationProblems, shapeProblems, withoutUnusedFields } from './state-shape.ts';
 
@@ -90,7 +91,7 @@ export function misfitOf(old: ServiceCore, { service: next, state }: ServiceCore
           old.service,
           next,
           state.raw,
-          Array.from(old.timers, (timer) => timer.name),
+          Array.from(old.timers, (timer) => timer.name).filter((timer) => !isTimerSuspended(old, timer)),
         )
       : [
           `it has version ${next.version}, and migrate[${step}] has converted the state since; deploy that code as version ` +
