@@ -58,6 +58,7 @@ export function watchHandlers(
   running: RunningHandler,
   { scheduler, environment }: Platform,
   directory: string,
+  members: readonly string[],
 ) {
   let lastRun = 0;
   let ticks = 0;
@@ -70,7 +71,7 @@ export function watchHandlers(
       environment.warn(
         `${titles[number - 1]} of service '${service.name}' has not returned for ${(ticks * TICK_MS) / 1000} s, and blocks this member. ` +
           'The other members run the same call. If it never returns, stop all members, fix the handler, and start them again: ' +
-          `they then apply the call, which is in the log. To skip it instead, which is the only way with a release, run 'aeron skip <members> ${placeOf(position, run)}' and ` +
+          `they then apply the call, which is in the log. To skip it instead, which is the only way with a release, run 'aeron skip ${members.join()} ${placeOf(position, run)}' and ` +
           `restart them. Without the tool, write ${placeOf(position, run)} into a ` +
           `file ${SKIPPED_CALLS_FILE} in the directory of each member, here ${directory}/${SKIPPED_CALLS_FILE}`,
       );

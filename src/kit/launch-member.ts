@@ -11,6 +11,7 @@ import { ClusterMarkFile, MemberDirectory } from '../cluster/files/mod.ts';
 import {
   ClusterNode,
   type ClusterNodeOptions,
+  heap,
   type LogOptions,
   logTargetOf,
   moduleUrl,
@@ -37,6 +38,7 @@ import {
   writeMemberCount,
   writeServiceNote,
 } from './host/mod.ts';
+import { type Hold, InterruptedStart } from './interrupted-start.ts';
 import { addressOf, holdPorts } from './member-ports.ts';
 import type { ReleasePolicy } from './member-releases.ts';
 import { checkSecurity } from './member-security.ts';
@@ -47,7 +49,7 @@ import { retentionOf } from './retention.ts';
 import { readInterruptedCall } from './running-call.ts';
 import type { MemberThread } from './service-in-thread.ts';
 import { serviceModuleOf } from './service-module.ts';
-import { describeInterruption, listenForSkip } from './skip-listener.ts';
+import { describeInterruption } from './skip-listener.ts';
 import { awaitStopSnapshot } from './stop-snapshot.ts';
 
 /**
@@ -244,7 +246,7 @@ export async function launchMember(given: Service | string | URL, options: Serve
       policy: { credentials, program },
     };
     const running = newRunningHandler();
-    const launch = async (): Promise<ClusterNode> => {
+    const launch = async (hold?: Hold): Promise<ClusterNode> => {
       // Tools still need the earlier module for the log before the first release.
       const code = release === undefined ? { module } : { module: undefined, ...readServiceNote(directory, platform) };
       writeServiceNote(
@@ -261,7 +263,7 @@ export async function launchMember(given: Service | string | URL, options: Serve
       platform.files.removeTree(aeronDirectoryName);
       checkMemory(aeronDirectoryName, platform);
       try {
-        return await ClusterNode.launch(await nodeOptions(service, options, { ...place, module }, running), {
+        return await ClusterNode.launch(await nodeOptions(service, options, { ...place, module, hold }, running), {
           timeouts,
           log,
         });
@@ -276,25 +278,29 @@ export async function launchMember(given: Service | string | URL, options: Serve
         return launch();
       }
     };
-    const interrupted = readInterruptedCall(service as AnyService, files, platform);
-    if (interrupted !== undefined) {
-      const consensusAddress = (await addressOf(address.host, platform)).withPort(address.port + 1);
-      const memberCount = changedMemberCount(directory, platform, clusterDir) ?? addresses.length;
-      const stopped = { directory: files, consensusAddress, memberId: member, memberCount, members: options.members };
-      await listenForSkip(interrupted, { ...stopped, credentials }, platform);
-    }
+    const start = await interruptedStartOf(service as AnyService, options, place, platform);
+    let hold = await start?.next();
+    let closeWorker: (() => Promise<void>) | undefined;
+    const launchNode = async (): Promise<MemberNode> => {
+      const node = await launch(hold);
+      closeWorker ??= hold === undefined ? startWorker?.(aeronDirectoryName) : undefined;
+      return { node, hold };
+    };
+    const relaunch = async (signal: AbortSignal): Promise<MemberNode | undefined> => {
+      hold = await start?.next(signal);
+      return signal.aborted ? undefined : launchNode();
+    };
     const monitor = await monitorMember(options.monitor, [clusterDir, archiveDir], platform, credentials);
-    const node = await launch().catch((error) => {
+    const first = await launchNode().catch((error) => {
       monitor?.close();
       throw error;
     });
-    const endWatch = watchHandlers(service as AnyService, running, platform, directory);
-    const closeWorker = startWorker?.(aeronDirectoryName);
+    const endWatch = watchHandlers(service as AnyService, running, platform, directory, options.members);
     const beforeStop = async ({ ended }: ClusterNode) => {
       await closeWorker?.();
-      return options.snapshotOnStop === false ? undefined : awaitStopSnapshot(stopSignal, ended, platform);
+      return options.snapshotOnStop === false || hold ? undefined : awaitStopSnapshot(stopSignal, ended, platform);
     };
-    return endedBySignals(node, launch, beforeStop, () => {
+    return endedBySignals(first, relaunch, beforeStop, () => {
       monitor?.close();
       endWatch();
       void closeWorker?.();
@@ -308,6 +314,30 @@ export async function launchMember(given: Service | string | URL, options: Serve
     leaveDirectory();
     throw error;
   }
+}
+
+/** Returns undefined unless the member has exited during a call. */
+async function interruptedStartOf(
+  service: AnyService,
+  { member: memberId, members }: ServeOptions,
+  { files, address, policy }: Pick<Place, 'files' | 'address' | 'policy'>,
+  platform: Platform,
+): Promise<InterruptedStart | undefined> {
+  const call = readInterruptedCall(service, files, platform);
+  if (call === undefined) {
+    return undefined;
+  }
+  const consensusAddress = (await addressOf(address.host, platform)).withPort(address.port + 1);
+  const memberCount = changedMemberCount(files.root, platform, files.clusterDir) ?? members.length;
+  const member = {
+    directory: files,
+    consensusAddress,
+    memberId,
+    memberCount,
+    members,
+    credentials: policy.credentials,
+  };
+  return new InterruptedStart(call, member, `${outlineOf(service).textHash} ${heap.limit}`, platform);
 }
 
 /** @throws AeronError CONFIGURATION, MISSING_RELEASE, INVALID_RELEASE, RELEASE_LOAD_FAILED */
@@ -376,6 +406,7 @@ interface Place {
   readonly clusterMembers: string;
   readonly files: MemberDirectory;
   readonly module: string | undefined;
+  readonly hold: Hold | undefined;
   readonly stopSignal: StopSignal;
   readonly policy: ReleasePolicy;
   readonly aeronDirectoryName: string;
@@ -402,6 +433,7 @@ async function nodeOptions(
     files: { root: directory, clusterDir, archiveDir },
     aeronDirectoryName,
     module,
+    hold,
     stopSignal,
     policy,
   }: Place,
@@ -426,6 +458,9 @@ async function nodeOptions(
     clusterDir,
     containerOptions,
   };
+  const hosted = hold
+    ? { clusteredService: hold.service, determinismGuard: false }
+    : await serviceOf(service, module, ingressEndpoints, thread);
   return {
     driver: {
       aeronDirectoryName,
@@ -467,7 +502,7 @@ async function nodeOptions(
       ...(authenticator !== undefined && { authenticatorModule: moduleUrl(authenticator) }),
       ...node.consensusModule,
     },
-    services: [{ ...(await serviceOf(service, module, ingressEndpoints, thread)), ...cluster, ...containerOptions }],
+    services: [{ ...cluster, ...containerOptions, ...hosted }],
   };
 }
 
@@ -522,26 +557,35 @@ function checkMemory(aeronDirectoryName: string, { files }: Platform): void {
   }
 }
 
+interface MemberNode {
+  readonly node: ClusterNode;
+  readonly hold: Hold | undefined;
+}
+
 /**
  * Shuts the node down gracefully when the process receives SIGINT or SIGTERM.
- * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot
+ * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot, or whose hold has ended
  */
 function endedBySignals(
-  first: ClusterNode,
-  relaunch: () => Promise<ClusterNode>,
+  first: MemberNode,
+  relaunch: (signal: AbortSignal) => Promise<MemberNode | undefined>,
   beforeStop: (node: ClusterNode) => Promise<void> | undefined,
   leaveDirectory: () => void,
 ): ServedMember {
   const barrier = new ShutdownSignalBarrier();
-  const run = async (node: ClusterNode) => {
+  const run = async ({ node, hold }: MemberNode) => {
+    let isRelaunched = true;
     try {
-      await barrier.await(node);
+      const stopped = barrier.await(node).then(() => false);
+      isRelaunched = await Promise.race([stopped, hold?.ended.then(() => true) ?? stopped]);
     } catch (error) {
       if (!hasFallenBehind(error)) {
         throw error;
       }
+    }
+    if (isRelaunched) {
       await node.close();
-      return relaunch();
+      return relaunch(barrier.abortSignal);
     }
     await beforeStop(node);
     await node.close();
@@ -549,7 +593,7 @@ function endedBySignals(
   };
   const closed = (async () => {
     try {
-      for (let node: ClusterNode | undefined = first; node !== undefined; ) {
+      for (let node: MemberNode | undefined = first; node !== undefined; ) {
         node = await run(node);
       }
     } finally {
@@ -561,7 +605,7 @@ function endedBySignals(
     barrier.signal();
     await closed.catch(() => {});
   };
-  return { aeronDirectoryName: first.aeronDirectoryName, closed, close, [Symbol.asyncDispose]: close };
+  return { aeronDirectoryName: first.node.aeronDirectoryName, closed, close, [Symbol.asyncDispose]: close };
 }
 
 function hasFallenBehind(error: unknown): boolean {

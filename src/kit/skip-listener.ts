@@ -1,5 +1,5 @@
 import { MILLISECOND_NS, SECOND_NS } from '../agrona/internal.ts';
-import type { MemberDirectory } from '../cluster/files/mod.ts';
+import { addSkippedCalls, type MemberDirectory } from '../cluster/files/mod.ts';
 import type { Platform, SocketAddress } from '../platform/mod.ts';
 import { loadKeyring, sealSocket } from '../protocol/internal.ts';
 import { decodeSkipMessage, encodeSkipMessage } from './encoding/mod.ts';
@@ -13,7 +13,7 @@ const POLL_MS = 20;
 const SLOTS = 64;
 const MAX_LENGTH = 256;
 
-interface StoppedMember {
+export interface StoppedMember {
   readonly directory: MemberDirectory;
   readonly consensusAddress: SocketAddress;
   /** With them, only members and operators are heard. */
@@ -34,16 +34,25 @@ export function describeInterruption({ title, place, attempts }: InterruptedCall
   );
 }
 
-/** Gives `aeron skip` the chance to skip a call before the member runs it again. No other call can be skipped this way. */
-export async function listenForSkip(call: InterruptedCall, member: StoppedMember, platform: Platform): Promise<void> {
+export function isCallSkipped(directory: MemberDirectory, place: string): boolean {
+  return directory.read('skipped-calls')?.split(/\s+/).includes(place) === true;
+}
+
+/**
+ * Gives `aeron skip` the chance to skip a call before the member runs it again. No other call can be skipped this way.
+ * Returns whether the tool has asked about this call.
+ */
+export async function listenForSkip(
+  call: InterruptedCall,
+  member: StoppedMember,
+  platform: Platform,
+  signal?: AbortSignal,
+): Promise<boolean> {
   const { clock, environment, network, scheduler } = platform;
   const { directory, memberId, memberCount } = member;
   const { place } = call;
-  const skipped = directory.read('skipped-calls')?.split(/\s+/) ?? [];
-  let isSkipped = skipped.includes(place);
-  if (isSkipped) {
-    return;
-  }
+  let isSkipped = false;
+  let wasAsked = false;
   const keyring = member.credentials === undefined ? undefined : loadKeyring(member.credentials, platform);
   const plain = network.openUdp({ bind: member.consensusAddress });
   try {
@@ -53,7 +62,10 @@ export async function listenForSkip(call: InterruptedCall, member: StoppedMember
     const batch = network.createReceiveBatch(SLOTS, MAX_LENGTH);
     const bytes = new Uint8Array(batch.memory.arrayBuffer, batch.memory.byteOffset, batch.memory.length);
     const startNs = clock.nanoTime();
-    for (let endNs = startNs + (call.attempts > 1 ? LONG_NS : SHORT_NS); clock.nanoTime() < endNs; ) {
+    for (
+      let endNs = startNs + (call.attempts > 1 ? LONG_NS : SHORT_NS);
+      clock.nanoTime() < endNs && !signal?.aborted;
+    ) {
       await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, { keepAlive: true }));
       for (let slot = 0, count = socket.receive(batch); slot < count; slot++) {
         const start = slot * batch.slotLength;
@@ -61,11 +73,12 @@ export async function listenForSkip(call: InterruptedCall, member: StoppedMember
         if (request === undefined || !['ask', 'hold', 'skip'].includes(request.kind)) {
           continue;
         }
+        wasAsked ||= request.place === place;
         const isObeyed = request.kind !== 'ask' && request.place === place;
         if (isObeyed && !isSkipped) {
           isSkipped = request.kind === 'skip';
           if (isSkipped) {
-            directory.replace('skipped-calls', `${[...skipped, place].join('\n')}\n`);
+            addSkippedCalls(directory, place);
             environment.warn(`call ${place}, ${call.title}, is skipped at the request of ${batch.source(slot)}`);
           }
           // After a skip the member lingers, in case its answer is lost.
@@ -83,6 +96,7 @@ export async function listenForSkip(call: InterruptedCall, member: StoppedMember
         socket.send(batch.memory, start, answer.length, batch.source(slot));
       }
     }
+    return wasAsked;
   } finally {
     plain.close();
   }

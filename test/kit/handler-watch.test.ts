@@ -40,7 +40,7 @@ it('A handler that does not return is reported by another thread', () => {
     pass(seconds);
     observer.onEnd?.(undefined, false);
   };
-  const end = watchHandlers(service, running, platform, '/data/slow-0');
+  const end = watchHandlers(service, running, platform, '/data/slow-0', ['a:9000']);
 
   run('quick');
   pass(20);

@@ -9,6 +9,8 @@ const FILES = {
   'skipped-calls': 'root',
   /** The last command or timer that the service has begun. Binary. */
   'running-call': 'root',
+  /** The interrupted call that the last start has run again, and with which code and memory. */
+  'retried-call': 'root',
   /** The name and the module of the service, for tools. */
   'service.json': 'root',
   /** The process that uses the directory. */
