@@ -3,6 +3,7 @@
 import type { Platform } from '../mod.ts';
 import { NativePlatform } from './native-platform.ts';
 
+export { installInterruptSignal } from './interrupt-signal.ts';
 export { placeDoorbell } from './native-doorbell.ts';
 export { MAX_TIMER_MS } from './native-scheduler.ts';
 export { findPathMtu } from './route.ts';
