@@ -40,6 +40,7 @@
  * Changes in format 6:
  *
  * - `UseFormat` and snapshots name the time zone in which handlers read date-times that have none.
+ * - Skipping a run of a release suspends its handler until the next deploy.
  */
 export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6;
 

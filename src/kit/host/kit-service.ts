@@ -77,6 +77,7 @@ export class KitService implements ClusteredService {
   #expiry: Expiry | undefined;
   #stop: GracefulStop | undefined;
   #statistics: Statistics | undefined;
+  #skipped: ReadonlySet<string> = new Set();
   /** The deadline of the cluster timer in milliseconds; undefined when it is not set. */
   #timerMs: number | undefined;
 
@@ -215,6 +216,11 @@ export class KitService implements ClusteredService {
   }
 
   onNewLeadershipTermEvent({ appVersion, leaderMemberId, timestamp }: NewLeadershipTerm): void {
+    if (this.upgrade.isNew) {
+      // An empty member gets the list from its leader, after its service has started.
+      this.#skipped = unguarded(() => readSkippedCalls(this.#directory, this.#cluster.aeron.context.platform));
+      this.core.skipped = this.#skipped;
+    }
     useTimeZone(this.core.timeZone);
     this.upgrade.onTerm(appVersion);
     this.core.releases.onTerm(this.#entry(timestamp).nowMs);
@@ -266,11 +272,11 @@ export class KitService implements ClusteredService {
     const names = { service: `service '${program.name}'`, option: 'handlerBudgetMs', lengthOf: roughLength };
     const onBegin = nameHandlers(cluster, names);
     const all = [onBegin && { onBegin }, this.#statistics, ...(this.#options.observers ?? [])];
-    const skipped = unguarded(() => readSkippedCalls(this.#directory, platform));
+    this.#skipped = unguarded(() => readSkippedCalls(this.#directory, platform));
     const code = new ReleaseCode(this.#options.releases, this.#directory, report);
     this.upgrade = new Upgrade(program, code, cluster, report, (core) => {
       this.#statistics?.addHandlers(core.service);
-      core.skipped = skipped;
+      core.skipped = this.#skipped;
       core.observers = [this.#checks, ...all].filter((observer) => observer !== undefined);
       this.#driver.reset();
     });

@@ -235,6 +235,9 @@ export class ServiceCore implements Machine {
   expireTimers(entry: LogEntry): void {
     this.#runner.runs = 0;
     while (this.#runner.runs < MAX_TIMER_RUNS && this.pausedAt === 0) {
+      if (this.#runner.parkDueTimer(entry.nowMs)) {
+        continue;
+      }
       const timer = this.timers.takeDue(entry.nowMs);
       if (timer === undefined) {
         return;
@@ -253,6 +256,7 @@ export class ServiceCore implements Machine {
       const freed = timer.intervalMs === undefined ? timer.payload.length : 0;
       const outcomes = new OutcomeList();
       this.#runner.change(handler, decode(timer.payload, false, this.format), undefined, entry, outcomes, freed);
+      this.#runner.keepIfSkipped(timer, handler);
       for (const observer of this.observers) {
         observer.onTimer?.(timer, outcomes);
       }
