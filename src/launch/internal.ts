@@ -13,7 +13,15 @@ export {
 } from '../replay/determinism/mod.ts';
 export { ServiceCopy } from '../replay/worker/mod.ts';
 export type { ServiceModule } from '../threads/mod.ts';
-export { heap, moduleUrl, type Properties, type Property, runWithin, withProperties } from '../threads/mod.ts';
+export {
+  heap,
+  moduleUrl,
+  type Properties,
+  type Property,
+  runWithin,
+  watchdog,
+  withProperties,
+} from '../threads/mod.ts';
 export { Archive } from './archive.ts';
 export { ArchivingMediaDriver } from './archiving-media-driver.ts';
 export { ClusterNode, type ClusterNodeOptions } from './cluster-node.ts';

@@ -56,6 +56,11 @@ export const heap = {
     // Byte arrays are freed in the background. The next collection waits for that.
     gc({ type: 'minor' });
   },
+  /** Like `collect`, and returns the free pages to the system, which V8 keeps since Node.js 22. */
+  shrink(): void {
+    heap.collect();
+    runInNewContext('gc')({ type: 'major', flavor: 'last-resort' });
+  },
 };
 
 function memoryLimit(): number {

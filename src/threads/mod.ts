@@ -10,5 +10,7 @@ export { heap } from './heap.ts';
 export { runWithin } from './interruptible.ts';
 export { moduleUrl } from './module-url.ts';
 export { type Properties, type Property, withProperties } from './properties.ts';
+export { monitorGrowth } from './runaway-memory.ts';
 export { loadService, type ServiceModule, withLocation } from './service-module.ts';
 export { type Report, serveTasks, TaskProcess } from './task-process.ts';
+export { watchdog } from './watchdog.ts';

@@ -145,7 +145,7 @@ describe('A member with a small heap serves other clients while it enforces', ()
   it('queryTimeoutMs, and the length of waiting slow queries', async () => {
     const { client } = member;
     const endless = member.refuses(client.slowCount({ steps: Infinity }), 'QUERY_TIMEOUT', /queryTimeoutMs/);
-    const padded = { steps: 1, padding: new Array(27_000).fill(0) };
+    const padded = { steps: Infinity, padding: new Array(27_000).fill(0) };
     const answers = await Promise.all(
       times(80, () => client.slowCount(padded).catch(({ message }: CallError) => message)),
     );
@@ -183,7 +183,7 @@ describe('A member with a small heap and two sessions serves other clients while
   it('the number of waiting slow queries', async () => {
     const { client } = member;
     const endless = member.refuses(client.slowCount({ steps: Infinity }), 'QUERY_TIMEOUT', /queryTimeoutMs/);
-    const waiting = times(1010, () => client.slowCount({ steps: 1 }));
+    const waiting = times(1010, () => client.slowCount({ steps: Infinity }));
     await member.refuses(Promise.all(waiting), 'QUERY_FAILED', /limits for slow queries are 1000/);
     await Promise.allSettled(waiting);
     await endless;

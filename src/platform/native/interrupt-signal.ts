@@ -1,22 +1,27 @@
 import { constants } from 'node:os';
-import { loadFromProcess } from './libc.ts';
+import { libc, loadFromProcess } from './libc.ts';
 
-/** A `struct sigaction`, in an array that is longer than on any system. The first word is the handler. */
+/** A `struct sigaction`, in an array that is longer than on any system. It begins with the handler and the signal mask. */
 type Action = BigUint64Array;
 type Sigaction = (signal: number, action: Action | null, previous: Action | null) => number;
 type Bindings = { binding(name: 'contextify'): { startSigintWatchdog(): boolean } };
 
 const SIG_DFL = 0n;
 const SIG_IGN = 1n;
+/** An unusual signal mask, by which other threads recognize the action: SIGINT and SIGPIPE. */
+const OWN_MASK = 0x1002;
+const MASK_INDEX = 2;
+/** How long to wait for another thread that is installing the action. */
+const MAX_WAIT_MS = 300;
 
 /**
  * Makes SIGURG, in place of SIGINT, interrupt the latest script that runs with `breakOnSigint`, for the life of the process.
  * Node.js then keeps the thread behind that option, instead of starting one for each script.
  *
- * SIGINT keeps its handler. SIGURG is ignored by default, so a stray one is harmless. Nothing changes if it has a handler already.
+ * SIGINT keeps its handler. SIGURG is ignored by default, so a stray one is harmless. Returns false if the program uses it.
  * @throws Error if Node.js lacks or forbids the binding
  */
-export function installInterruptSignal(): void {
+export function installInterruptSignal(): boolean {
   const { SIGINT, SIGURG } = constants.signals;
   const sigaction = loadFromProcess(['int sigaction(int, void *, void *)'])!['sigaction'] as Sigaction;
   const swap = (signal: number, action: Action | null): Action => {
@@ -24,22 +29,29 @@ export function installInterruptSignal(): void {
     sigaction(signal, action, previous);
     return previous;
   };
+  const isInstalled = (): boolean => {
+    for (let ms = 0; ms < MAX_WAIT_MS && swap(SIGURG, null)[0] === SIG_IGN; ms++) {
+      libc().poll(0n, 0, 1);
+    }
+    return new Uint32Array(swap(SIGURG, null).buffer)[MASK_INDEX] === OWN_MASK;
+  };
   if (swap(SIGURG, null)[0] !== SIG_DFL) {
-    return;
+    return isInstalled();
   }
   const contextify = (process as unknown as Bindings).binding('contextify');
   // The swap is atomic, so only one thread of the process continues.
   const found = swap(SIGURG, newAction(SIG_IGN));
   if (found[0] !== SIG_DFL) {
     swap(SIGURG, found[0] === SIG_IGN ? null : found);
-    return;
+    return isInstalled();
   }
   const ofProgram = swap(SIGINT, null);
   contextify.startSigintWatchdog();
   const ofNode = swap(SIGINT, ofProgram);
-  if (ofNode[0] !== ofProgram[0]) {
-    swap(SIGURG, ofNode);
-  }
+  new Uint32Array(ofNode.buffer)[MASK_INDEX] = OWN_MASK;
+  // The handler is unchanged if the thread was running already, as in the REPL.
+  swap(SIGURG, ofNode[0] === ofProgram[0] ? found : ofNode);
+  return isInstalled();
 }
 
 function newAction(handler: bigint): Action {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { decode } from '../../../src/kit/encoding/mod.ts';
+import { QueryLimit } from '../../../src/kit/host/leader/query-limit.ts';
 import {
   type Copy,
   type CopyMessage,
@@ -55,12 +56,19 @@ class Threads {
     },
     heap: { share: 0, collect() {} },
   };
+  readonly clock = { nanoTime: () => this.nowNs, epochTimeMs: () => 0, epochTimeNs: () => 0n };
+  readonly watchdog = this.thread.runWithin;
   readonly queries = new SlowQueries(
     service,
     this.thread,
-    { nanoTime: () => this.nowNs, epochTimeMs: () => 0, epochTimeNs: () => 0n },
+    this.clock,
     (error) => this.errors.push((error as { code: string }).code),
     (sessionId, { sequence }, outcome) => this.sent.push([sessionId, sequence, decode(outcome)]),
+    new QueryLimit(
+      () => this.watchdog,
+      this.clock,
+      () => service.limits.queryTimeoutMs,
+    ),
   );
 
   ask(sequence: number, sessionId = 1): boolean {
@@ -110,12 +118,11 @@ describe('queries of a service', () => {
         threads.ask(i);
       }
       threads.queryMs = 3000;
-      const isRun = threads.ask(100);
-      assert.equal(isRun, shortRuns > 0, 'only the first runs are interrupted');
+      assert(!threads.ask(100));
       assert(!threads.ask(101));
       assert(!threads.ask(102));
       threads.hear(BEGINS, answered(3000));
-      assert.deepEqual(threads.sent, [[1, isRun ? 101 : 100, [0, 1]]]);
+      assert.deepEqual(threads.sent, [[1, 100, [0, 1]]]);
     }
   });
 
@@ -185,6 +192,7 @@ describe('queries of a service', () => {
     threads.queryMs = 3000;
     assert(!threads.ask(1));
     threads.queryMs = 0;
+    threads.hear(BEGINS, answered(3000));
     for (let i = 2; i <= 11; i++) {
       assert(!threads.ask(i));
       threads.hear(BEGINS, answered(1));
@@ -267,12 +275,13 @@ describe('the limits for slow queries', () => {
     }, false);
   }
 
-  it('are 80 ms for the first run, 20 ms for the next ones, and none after twenty short ones', () => {
+  it('are 80 ms for the first run, 20 ms for the next ones, and 100 ms after twenty short ones', () => {
     assert.deepEqual([runsHere(80), runsHere(81), runsHere(1, 20), runsHere(1, 21)], [true, false, true, false]);
     assert.deepEqual(
       [19, 20].map((count) => runsHere(...times(count, 20), 99)),
       [false, true],
     );
+    assert.equal(runsHere(...times(20, 20), 101), false);
   });
 
   it('are ten runs in a row of up to 10 ms in the copy, after which a query is watched like a new one', () => {

@@ -1,7 +1,7 @@
 import type { ClientSession } from '../../../cluster/service/mod.ts';
 import { unitsPerMs } from '../cluster-timers.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
-import { isRestricted, refusedPage, TopicView, WITHHELD } from '../machine/topic-access.ts';
+import { isRestricted, type RuleLimit, refusedPage, TopicView, WITHHELD } from '../machine/topic-access.ts';
 import type { TopicPage } from '../machine/topics.ts';
 import type { HostParts } from '../parts.ts';
 import { type Egress, MAX_BATCH_LENGTH } from './egress.ts';
@@ -25,19 +25,21 @@ interface Subscription {
 export class GuardedFollowers {
   readonly #p: HostParts;
   readonly #egress: Egress;
+  readonly #limit: RuleLimit;
   /** By session id and subscription name. */
   readonly #bySession = new Map<number, Map<string, Subscription>>();
   readonly #byTopic = new Map<string, Set<Subscription>>();
   #length = 0;
 
-  constructor(parts: HostParts, egress: Egress) {
+  constructor(parts: HostParts, egress: Egress, limit: RuleLimit) {
+    this.#limit = limit;
     this.#p = parts;
     this.#egress = egress;
   }
 
   /** Answers a `Follow`. Returns false instead if it has the plain name of a public topic. */
   follow(session: ClientSession, name: string, number: number): boolean {
-    const view = TopicView.of(name, session.encodedPrincipal);
+    const view = TopicView.of(name, session.encodedPrincipal, this.#limit);
     if (view === undefined) {
       return this.turnsAway(name, [session]);
     }

@@ -10,12 +10,16 @@ import { GuardedFollowers } from './guarded-followers.ts';
 import { HeapWatch } from './heap-watch.ts';
 import { identityIn } from './identity.ts';
 import { LeaderMessages } from './leader-messages.ts';
+import { MAX_BLOCK_ALONE_MS, MAX_BLOCK_MS, QueryLimit, type RunWithin } from './query-limit.ts';
 import { SlowQueries } from './slow-queries.ts';
 import { UnloggedQueries } from './unlogged-queries.ts';
 import { Watches } from './watches.ts';
 
 /** The correlation id of a service description that does not answer the opening of a client. */
 const NO_OPENING = 0;
+
+/** Where a query may run: also in the copy, only in this thread, or only briefly in this thread. */
+type Placement = 'anywhere' | 'here' | 'briefly';
 
 /** The work that only the leader does for clients. */
 export class Leader {
@@ -24,13 +28,15 @@ export class Leader {
   readonly watches: Watches;
   readonly messages: LeaderMessages;
   readonly slowQueries: SlowQueries | undefined;
+  readonly limit: QueryLimit;
   readonly reads: UnloggedQueries;
   readonly #p: HostParts;
   readonly #heap: HeapWatch | undefined;
   /** False for a service without background work. */
   #isPolled = false;
+  #placement: Placement = 'anywhere';
 
-  constructor(parts: HostParts, heap = parts.thread?.heap) {
+  constructor(parts: HostParts, heap = parts.thread?.heap, watchdog?: () => RunWithin) {
     const { cluster, program, thread } = parts;
     // An offline replay has no member id. Its answers must follow from the log alone, because tools compare them.
     const egress = new Egress(cluster, () =>
@@ -40,10 +46,20 @@ export class Leader {
     );
     this.#p = parts;
     this.egress = egress;
+    this.limit = new QueryLimit(watchdog, cluster.aeron.context.platform.clock, () =>
+      Math.min(
+        parts.upgrade.core.service.limits.queryTimeoutMs,
+        parts.members.ids.length > 1 ? MAX_BLOCK_MS : MAX_BLOCK_ALONE_MS,
+      ),
+    );
     this.reads = new UnloggedQueries(parts, egress);
     egress.acceptsReads = () => parts.upgrade.core.format >= READ_FORMAT;
     this.messages = new LeaderMessages(cluster);
-    this.followers = new Followers(egress, program.limits.maxTopics, new GuardedFollowers(parts, egress));
+    this.followers = new Followers(
+      egress,
+      program.limits.maxTopics,
+      new GuardedFollowers(parts, egress, this.limit.run),
+    );
     this.#heap = heap && new HeapWatch(heap);
     this.watches = new Watches(
       () => cluster.aeron.context.platform.clock.nanoTime(),
@@ -57,7 +73,25 @@ export class Leader {
       },
     );
     egress.watch = (question, { nowMs }, to, run) =>
-      cluster.memberId < 0 ? run(true) : this.watches.answer(parts.upgrade.core.state, question, to.id, nowMs, run);
+      cluster.memberId < 0
+        ? run(true)
+        : this.watches.answer(
+            parts.upgrade.core.state,
+            question,
+            to.id,
+            nowMs,
+            (mayMove) => this.#runPlaced(mayMove ? 'anywhere' : 'here', run),
+            () => this.#runPlaced('briefly', run),
+          );
+    egress.query = (question, entry, to, run) => {
+      const queries = this.slowQueries;
+      if (queries === undefined || this.#placement === 'here') {
+        this.limit.run(question, run);
+        return true;
+      }
+      queries.use(parts.upgrade.core.service);
+      return this.#placement === 'briefly' ? queries.attempt(question, run) : queries.run(question, entry, to.id, run);
+    };
     if (thread !== undefined) {
       const { errorHandler, platform } = cluster.aeron.context;
       const queries = new SlowQueries(
@@ -74,11 +108,8 @@ export class Leader {
             );
           }
         },
+        this.limit,
       );
-      egress.query = (question, entry, to, run) => {
-        queries.use(parts.upgrade.core.service);
-        return queries.run(question, entry, to.id, run);
-      };
       queries.onDiscarded = () => this.watches.use(undefined);
       this.slowQueries = queries;
     }
@@ -130,6 +161,15 @@ export class Leader {
           this.egress.sendResumeFrom(id, applied + 1, session);
         }
       }
+    }
+  }
+
+  #runPlaced(placement: Placement, run: (isSupervised: boolean) => Uint8Array | undefined): Uint8Array | undefined {
+    this.#placement = placement;
+    try {
+      return run(true);
+    } finally {
+      this.#placement = 'anywhere';
     }
   }
 

@@ -8,6 +8,8 @@ import type { LogEntry } from '../machine/handler-context.ts';
 import { failureOf } from '../machine/outcome-encoding.ts';
 import { QueryTrace } from '../machine/query-trace.ts';
 import type { Heap } from './heap-watch.ts';
+import { callerKey, Overruns, RepeatedTimeouts } from './overruns.ts';
+import type { QueryLimit } from './query-limit.ts';
 
 /** Queries that are interrupted after this time, in milliseconds, are answered by the copy, also in future. */
 const LONG_MS = 20;
@@ -16,11 +18,10 @@ const LONG_MS = 20;
  * service's module, such as an index, which an interruption would leave incomplete.
  */
 const FIRST_LONG_MS = 80;
-/**
- * The number of runs of a query that are subject to interruption. After that, the query is trusted, because
- * supervising a run costs 0.1 ms.
- */
+/** The number of short runs with an exact limit, which costs 0.1 ms each. After that, the query is left to the watchdog. */
 const WATCHED_RUNS = 20;
+/** The limit that the watchdog enforces, in milliseconds. It leaves room for a garbage collection. */
+const TRUSTED_MS = 100;
 /**
  * If the copy answers a query within this time for a number of consecutive runs, the query is considered fast again:
  * the machine may have been busy before.
@@ -117,6 +118,9 @@ export class SlowQueries {
   readonly #clock: Clock;
   readonly #report: ErrorHandler;
   readonly #send: Send;
+  readonly #limit: QueryLimit;
+  readonly #overruns: Overruns;
+  #timeouts: RepeatedTimeouts;
   readonly #runWithin: (limitMs: number, task: () => void) => boolean;
   readonly #experience = new Map<string, Experience>();
   /** The queries waiting for the copy, in the order in which it answers them. */
@@ -130,7 +134,17 @@ export class SlowQueries {
   #doCopiesDiffer = false;
 
   /** @param send sends an outcome to a client */
-  constructor(service: AnyService, thread: ServiceThread, clock: Clock, report: ErrorHandler, send: Send) {
+  constructor(
+    service: AnyService,
+    thread: ServiceThread,
+    clock: Clock,
+    report: ErrorHandler,
+    send: Send,
+    limit: QueryLimit,
+  ) {
+    this.#limit = limit;
+    this.#overruns = new Overruns(clock);
+    this.#timeouts = new RepeatedTimeouts(clock);
     this.#service = service;
     this.#thread = thread;
     this.#clock = clock;
@@ -145,6 +159,7 @@ export class SlowQueries {
     if (service !== this.#service) {
       this.#service = service;
       this.#experience.clear();
+      this.#timeouts = new RepeatedTimeouts(this.#clock);
     }
   }
 
@@ -161,11 +176,21 @@ export class SlowQueries {
       return false;
     }
     const experience = this.#experienceWith(question.name);
-    if (!experience.isLong && this.#runWatched(experience, run)) {
+    const { isLong } = experience;
+    if (!isLong && this.#runWatched(experience, run)) {
       return true;
     }
     if (this.#doCopiesDiffer || (this.#copy === undefined && !unguarded(() => this.#thread.hasRoomForCopy))) {
       return this.#runWithoutCopy(question, sessionId, run);
+    }
+    // A query may be slow for one input only. The others must not wait behind that one.
+    const refusal = this.#refusalOf(question);
+    if (isLong && (this.#waiting.length > 0 || refusal !== undefined) && this.attempt(question, run)) {
+      return true;
+    }
+    if (refusal !== undefined) {
+      this.#refuse(question, sessionId, refusal);
+      return false;
     }
     const length = roughLength(question.input) + (question.batch?.payload?.length ?? 0);
     const waitingLength = this.#waiting.reduce((sum, each) => sum + each.length, 0);
@@ -176,6 +201,11 @@ export class SlowQueries {
       this.#send(sessionId, question, failureOf('QUERY_FAILED', text));
     }
     return false;
+  }
+
+  /** Gives a query that counts as slow a short time in this thread. Returns whether it has completed. */
+  attempt(question: Question, run: () => void): boolean {
+    return this.#overruns.attempt(question, LONG_MS, () => this.#runWithin(LONG_MS, run));
   }
 
   get isAtRest(): boolean {
@@ -248,7 +278,7 @@ export class SlowQueries {
           this.#runWithin(experience.limitMs, timed) ||
           (experience.wasEverShort === true && this.#runWithin(LONG_MS, timed));
       } else {
-        timed();
+        hasReturned = this.#limit.within(TRUSTED_MS, timed) || this.#runWithin(LONG_MS, timed);
       }
     } finally {
       // After a long run that has returned, the next ones are watched again: the machine may have been busy.
@@ -264,31 +294,45 @@ export class SlowQueries {
   /** Runs a slow query in the thread of the member, where all other calls wait for it. Returns false if it was refused. */
   #runWithoutCopy(question: Question, sessionId: number, run: () => void): boolean {
     const { queryTimeoutMs } = this.#service.limits;
-    const limitMs = this.#doCopiesDiffer ? queryTimeoutMs : Math.min(queryTimeoutMs, WITHOUT_MEMORY_MS);
+    const limitMs = this.#doCopiesDiffer ? this.#limit.maxMs() : Math.min(queryTimeoutMs, WITHOUT_MEMORY_MS);
     const startNs = this.#clock.nanoTime();
-    if (this.#runWithin(limitMs, run)) {
+    const reason = this.#limit.tryRun(question, limitMs, run);
+    if (reason === undefined) {
       this.#noteSlowRun(question.name, (this.#clock.nanoTime() - startNs) / 1e6);
       return true;
     }
-    const error =
-      limitMs === queryTimeoutMs
+    const error = this.#doCopiesDiffer
+      ? new AeronError(
+          'QUERY_TIMEOUT',
+          `query '${question.name}' of service '${this.#service.name}' cannot run in a copy, and ${reason}; ask for less, or ` +
+            'fix the cause of COPY_DIFFERS in the error log of the leader',
+        )
+      : limitMs === queryTimeoutMs
         ? this.#timeoutOf(question)
         : new AeronError(
             'MEMORY_FULL',
             `query '${question.name}' of service '${this.#service.name}' takes more than ${limitMs} ms, and the leader has no memory ` +
               'for the copy of the state that answers slow queries; ask for less, or give the members three times the memory of their data',
           );
-    const outcome = failureOf(error.code, error.message);
     this.#report(error);
+    this.#refuse(question, sessionId, failureOf(error.code, error.message));
+    return false;
+  }
+
+  #refusalOf(question: Question): Uint8Array | undefined {
+    const text = this.#timeouts.refusal(callerKey(question), question.name);
+    return text === undefined ? undefined : failureOf('QUERY_TIMEOUT', text);
+  }
+
+  #refuse(question: Question, sessionId: number, outcome: Uint8Array): void {
     this.#send(sessionId, question, outcome);
     this.onSettled?.(question.name, outcome, undefined);
-    return false;
   }
 
   #timeoutOf({ name }: Question): AeronError {
     return new AeronError(
       'QUERY_TIMEOUT',
-      `query '${name}' of service '${this.#service.name}' had no result after ${this.#service.limits.queryTimeoutMs} ms, and was ended: ask for less, ` +
+      `query '${name}' of service '${this.#service.name}' had no result after ${this.#service.limits.queryTimeoutMs} ms, and was ended: check it for an endless loop, ask for less, ` +
         'or raise limits.queryTimeoutMs of the service',
     );
   }
@@ -340,7 +384,7 @@ export class SlowQueries {
     if (this.#sinceNs !== undefined && nowNs - this.#sinceNs >= queryTimeoutMs * 1e6) {
       const error = this.#timeoutOf(this.#waiting[0]!.question);
       this.#report(error);
-      this.#settle(failureOf(error.code, error.message));
+      this.#timeouts.add(callerKey(this.#settle(failureOf(error.code, error.message))), queryTimeoutMs);
       this.#startAgain();
     }
   }
@@ -362,6 +406,14 @@ export class SlowQueries {
 
   #startAgain(): void {
     this.#close();
+    for (const waiting of this.#waiting.splice(0)) {
+      const refusal = this.#refusalOf(waiting.question);
+      if (refusal === undefined) {
+        this.#waiting.push(waiting);
+      } else {
+        this.#refuse(waiting.question, waiting.sessionId, refusal);
+      }
+    }
     if (this.#waiting.length > 0) {
       this.#copy = this.#thread.openCopy();
       for (const waiting of this.#waiting) {

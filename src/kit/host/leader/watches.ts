@@ -21,6 +21,8 @@ const RESERVED_WATCHES = 32;
 const MAX_SHARED_LENGTH = 32 * 1024 * 1024;
 /** How long a watch waits while the copy runs another one of the same query. */
 const COPY_WAIT_MS = 50;
+/** The most that a run without a result is charged, so that an endless one does not pause the other watches of its query. */
+const MAX_FAILURE_NS = 100e6;
 const RESEND_NS = 10e6;
 /** The time that one `poll` may spend on stale watches. */
 const POLL_NS = 500_000;
@@ -115,6 +117,7 @@ export class Watches {
   /**
    * Returns the outcome of a watched query; undefined if `SlowQueries` sends it.
    * @param run runs the query, which may be delegated to the copy if it is supervised
+   * @param attempt runs it for a short time, while the copy is busy with another watch of the same query
    */
   answer(
     state: TrackedState<unknown>,
@@ -122,6 +125,7 @@ export class Watches {
     sessionId: number,
     nowMs: number,
     run: (isSupervised: boolean) => Uint8Array | undefined,
+    attempt?: () => Uint8Array | undefined,
   ): Uint8Array | undefined {
     this.use(state);
     const { name } = question;
@@ -134,26 +138,29 @@ export class Watches {
     const repeated = delegated !== undefined && isSame(delegated.question, question) ? delegated : undefined;
     const key = `${name.length} ${name}${keyOfInput(question.input)}`;
     const known = repeated === undefined ? this.#known(key, nowMs) : undefined;
-    const waitMs = this.#budget.waitMs(name, sessionId, startNs) || (delegated && !known ? COPY_WAIT_MS : 0);
+    const waitMs = this.#budget.waitMs(name, sessionId, startNs);
     if (waitMs > 0 && repeated === undefined) {
       return encode([WATCH_LATER, waitMs]);
     }
     const running = repeated ?? { question, key, nowMs, changed: new Fields(), watch };
     running.watch = watch;
-    if (known === undefined) {
+    const isCopyBusy = delegated !== undefined && repeated === undefined && known === undefined;
+    if (known === undefined && !isCopyBusy) {
       // Before the run, because `settle` may be called during it.
       this.#delegated.set(name, running);
       this.#index.recorders.add(running.changed);
     }
     const trace = new QueryTrace(known?.shared?.input);
-    let outcome = trace.during(state, () => run(known === undefined));
+    let outcome = trace.during(state, () => (isCopyBusy ? attempt?.() : run(known === undefined)));
     if (outcome !== undefined) {
       this.#finish(running);
       outcome = this.#register(running, trace, outcome, trace.isSkipped ? known : undefined);
     }
     state.reportCommits(this.#index);
-    this.#budget.charge(name, sessionId, startNs, this.#nowNs());
-    return outcome;
+    const endNs = this.#nowNs();
+    const hasResult = outcome !== undefined && isResult(outcome);
+    this.#budget.charge(name, sessionId, startNs, hasResult ? endNs : Math.min(endNs, startNs + MAX_FAILURE_NS));
+    return outcome ?? (isCopyBusy ? encode([WATCH_LATER, COPY_WAIT_MS]) : undefined);
   }
 
   /** Returns the outcome to send for a watched query that `SlowQueries` has answered. */

@@ -2,12 +2,16 @@ import type { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, type Caller, isPublic, Rejection, type Topic, type User } from '../../definition/mod.ts';
 import { decode, encodeList, parseSubscription, type TopicRefusal } from '../../encoding/mod.ts';
 import { AccessDenied, admit, isGranted, ruleOf } from './access.ts';
+import type { Question } from './answers.ts';
 import { HandlerContext, type LogEntry } from './handler-context.ts';
 import { outcomeOfError } from './handlers.ts';
 import type { ServiceCore } from './service-core.ts';
 import type { TopicPage } from './topics.ts';
 
 export type GuardedPage = TopicPage & { readonly refusal?: TopicRefusal };
+
+/** Runs an access rule, possibly twice, and throws if it takes too long. */
+export type RuleLimit = (asked: Pick<Question, 'name' | 'input' | 'caller'>, rule: () => void) => void;
 
 /** Replaces a message that a subscriber may not see. */
 export const WITHHELD = encodeList([]);
@@ -33,20 +37,22 @@ export class TopicView {
   readonly topic: string;
   readonly #name: string;
   readonly #caller: Caller;
+  readonly #limit: RuleLimit;
   /** The version of the service that has admitted the caller. */
   #admittedBy: AnyService | undefined;
   #user: User | undefined;
 
-  private constructor(name: string, topic: string, caller: Caller) {
+  private constructor(name: string, topic: string, caller: Caller, limit: RuleLimit) {
+    this.#limit = limit;
     this.topic = topic;
     this.#name = name;
     this.#caller = caller;
   }
 
   /** Returns undefined unless the name is a `subscriptionName`. */
-  static of(name: string, principal: Uint8Array): TopicView | undefined {
+  static of(name: string, principal: Uint8Array, limit: RuleLimit = (_asked, rule) => rule()): TopicView | undefined {
     const parsed = parseSubscription(name);
-    return parsed && new TopicView(name, parsed.topic, { clientId: 0, principal, user: parsed.user });
+    return parsed && new TopicView(name, parsed.topic, { clientId: 0, principal, user: parsed.user }, limit);
   }
 
   /** Applies the access rule to a page. If the rule throws, the error is reported and the subscription is refused. */
@@ -67,7 +73,7 @@ export class TopicView {
     const { service, state } = core;
     const topic = declared(service, this.topic);
     if (this.#admittedBy !== service) {
-      this.#user = admit(service, ruleOf(service, topic), this.#caller);
+      this.#user = this.#limited(() => admit(service, ruleOf(service, topic), this.#caller));
       this.#admittedBy = service;
     }
     const when = topic?.when;
@@ -79,10 +85,21 @@ export class TopicView {
     const context = new HandlerContext(core, entry, 0, this.#caller, true);
     context.user = this.#user;
     try {
-      return state.query((readable) => messages.map((message) => isGranted(when(readable, message, context))));
+      return this.#limited(() => {
+        state.rollback(); // An interrupted attempt may precede this one.
+        return state.query((readable) => messages.map((message) => isGranted(when(readable, message, context))));
+      });
     } finally {
       state.rollback();
     }
+  }
+
+  #limited<Result>(rule: () => Result): Result {
+    let result!: Result;
+    this.#limit({ name: `topic ${this.topic}`, input: undefined, caller: this.#caller }, () => {
+      result = rule();
+    });
+    return result;
   }
 }
 
@@ -92,8 +109,9 @@ export function guardedPage(
   { topic, number, principal = new Uint8Array() }: { topic: string; number: number; principal?: Uint8Array },
   entry: LogEntry,
   maxLength: number,
+  limit?: RuleLimit,
 ): GuardedPage {
-  const view = TopicView.of(topic, principal);
+  const view = TopicView.of(topic, principal, limit);
   const page = core.topics.page(view?.topic ?? topic, number, maxLength);
   if (view !== undefined) {
     return view.filter(page, core, entry, () => {});

@@ -1,0 +1,27 @@
+import { heap } from './heap.ts';
+
+const MIB = 1024 * 1024;
+
+/**
+ * While a task runs, the process may double and grow by this many bytes more. V8 aborts the process, even from a worker thread,
+ * when one array reaches about 900 MB, which an endless loop does within seconds.
+ */
+export const BASE_GROWTH = 512 * MIB;
+
+/** The upper bound of that growth, in bytes: a third of the heap or the container. */
+export function maxGrowth(): number {
+  return Math.max(128 * MIB, Math.min(heap.limit, process.constrainedMemory() || Infinity) / 3);
+}
+
+/** Calls `onRunaway` when the process has grown too much, for a task of another thread. Returns a function that stops the checks. */
+export function monitorGrowth(onRunaway: () => void): () => void {
+  let ceiling: number | undefined;
+  const timer = setInterval(() => {
+    const rss = process.memoryUsage.rss();
+    ceiling ??= rss + Math.min(rss + BASE_GROWTH, maxGrowth());
+    if (rss > ceiling) {
+      onRunaway();
+    }
+  }, 10).unref();
+  return () => clearInterval(timer);
+}

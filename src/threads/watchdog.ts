@@ -1,0 +1,151 @@
+import { Script } from 'node:vm';
+import { Worker } from 'node:worker_threads';
+import { installInterruptSignal } from '../platform/native/internal.ts';
+import { heap } from './heap.ts';
+import { runWithin } from './interruptible.ts';
+import { BASE_GROWTH, maxGrowth } from './runaway-memory.ts';
+
+/*
+ * A time limit for frequent tasks. The option `timeout` of `node:vm` starts a thread for each run. Here, a task only writes its
+ * number to shared memory and runs with `breakOnSigint`. One thread samples that number, and sends a signal if it stays too long.
+ */
+
+// The indexes of the shared words.
+/** Incremented before and after each task, so it is odd while one runs. */
+const RUN = 0;
+const LIMIT_MS = 1;
+/** The last run that exceeded its time, and the last that exceeded its memory. */
+const TIMED_OUT = 2;
+const OUTGROWN = 3;
+const STATE = 4;
+
+const STARTING = 0;
+const SAMPLING = 1;
+const PARKED = 2;
+
+const TICK_MS = 10;
+const IDLE_MS = 100;
+/** How long to wait for the thread, and for the signal of the self-test. */
+const START_MS = 300;
+
+/** It is text, so that bundlers need not know it. A tick counts at most fivefold, because the process may have been suspended. */
+const THREAD = `
+const { words, maxGrowth } = require('node:worker_threads').workerData;
+Atomics.store(words, ${STATE}, ${SAMPLING});
+Atomics.notify(words, ${STATE});
+for (let seen, ceiling, elapsedMs = 0; ; ) {
+  const startMs = performance.now();
+  Atomics.wait(words, ${STATE}, ${SAMPLING}, ${TICK_MS});
+  elapsedMs += Math.min(performance.now() - startMs, ${5 * TICK_MS});
+  const run = Atomics.load(words, ${RUN});
+  if (run !== seen) {
+    [seen, ceiling, elapsedMs] = [run, undefined, 0];
+  } else if (run & 1) {
+    let rss = 0;
+    try {
+      rss = process.memoryUsage.rss();
+      ceiling ??= rss + Math.min(rss + ${BASE_GROWTH}, maxGrowth);
+    } catch {} // It needs a file descriptor. The time limit holds without one.
+    if (rss > ceiling || elapsedMs >= words[${LIMIT_MS}]) {
+      Atomics.store(words, rss > ceiling ? ${OUTGROWN} : ${TIMED_OUT}, run);
+      process.kill(process.pid, 'SIGURG');
+    }
+  } else if (elapsedMs >= ${IDLE_MS}) {
+    Atomics.store(words, ${STATE}, ${PARKED});
+    Atomics.wait(words, ${RUN}, run);
+    Atomics.store(words, ${STATE}, ${SAMPLING});
+  }
+}`;
+
+const TASK = Symbol.for('aeron-ts.watchdog-task');
+const script = new Script("globalThis[Symbol.for('aeron-ts.watchdog-task')]()");
+const OPTIONS = { breakOnSigint: true, displayErrors: false };
+const noListeners = (): number => 0;
+
+let started: typeof runWithin | undefined;
+
+/**
+ * Returns a function like `runWithin` that costs microseconds, and also interrupts a task that fills the memory. It interrupts up
+ * to 20 ms late, and may restart a task. Tasks must not nest. Where the signal does not work, it returns `runWithin` itself.
+ */
+export function watchdog(): typeof runWithin {
+  started ??= start();
+  return started;
+}
+
+function start(): typeof runWithin {
+  const words = new Int32Array(new SharedArrayBuffer(4 * (STATE + 1)));
+  try {
+    // Repeated, because a script of another thread may take the signal.
+    const interruptItself = (): void => {
+      for (let ms = 0; ms < START_MS; ms += TICK_MS) {
+        process.kill(process.pid, 'SIGURG');
+        Atomics.wait(words, STATE, STARTING, TICK_MS);
+      }
+    };
+    if (!installInterruptSignal() || runUntilSignal(interruptItself)) {
+      return runWithin;
+    }
+    const workerData = { words, maxGrowth: maxGrowth() };
+    new Worker(THREAD, { eval: true, workerData, execArgv: [], env: {}, name: 'watchdog' })
+      .on('error', () => Atomics.store(words, STATE, STARTING))
+      .unref();
+  } catch {
+    return runWithin; // It enforces the same time limit.
+  }
+  let hasWaited = false;
+  return (limitMs, task) => {
+    // Only the thread limits the memory, which a long task can fill.
+    if (!hasWaited && limitMs > START_MS) {
+      hasWaited = true;
+      Atomics.wait(words, STATE, STARTING, START_MS);
+    }
+    return Atomics.load(words, STATE) === STARTING ? runWithin(limitMs, task) : runSampled(words, limitMs, task);
+  };
+}
+
+function runSampled(words: Int32Array, limitMs: number, task: () => void): boolean {
+  words[LIMIT_MS] = limitMs;
+  const run = Atomics.add(words, RUN, 1) + 1;
+  if (Atomics.load(words, STATE) === PARKED) {
+    Atomics.notify(words, RUN);
+  }
+  try {
+    if (runUntilSignal(task)) {
+      return true;
+    }
+  } finally {
+    Atomics.add(words, RUN, 1);
+  }
+  if (Atomics.load(words, OUTGROWN) === run) {
+    heap.shrink(); // Otherwise its garbage would raise the ceiling of the next task.
+    return false;
+  }
+  // The signal may have been meant for the previous task, or for another thread.
+  return Atomics.load(words, TIMED_OUT) !== run && runWithin(limitMs, task);
+}
+
+/** Returns false if the task was interrupted. */
+function runUntilSignal(task: () => void): boolean {
+  const tasks = globalThis as Record<symbol, unknown>;
+  const { listenerCount } = process;
+  let hasReturned = false;
+  tasks[TASK] = (): void => {
+    process.listenerCount = listenerCount;
+    task();
+    hasReturned = true;
+  };
+  // If Node.js sees listeners for SIGINT, it removes them during the script, and that signal would kill the process.
+  process.listenerCount = noListeners;
+  try {
+    script.runInThisContext(OPTIONS);
+  } catch (error) {
+    if ((error as { code?: string } | undefined)?.code !== 'ERR_SCRIPT_EXECUTION_INTERRUPTED') {
+      throw error;
+    }
+  } finally {
+    process.listenerCount = listenerCount;
+    tasks[TASK] = undefined;
+  }
+  return hasReturned;
+}
