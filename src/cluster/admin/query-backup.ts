@@ -40,6 +40,8 @@ export interface BackupOffer {
   readonly lineage: IdentityRecord | undefined;
   /** The text of the member's file `skipped-calls`, if it has one. */
   readonly skippedCalls: string | undefined;
+  /** The cluster time of the answer, in milliseconds since 1970; undefined from Java or an earlier release. */
+  readonly timeMs?: number | undefined;
 }
 
 interface BackupQueryOptions extends MemberLink {
@@ -119,7 +121,9 @@ function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | und
   const trailer = readTrailer(message, 0, message.u8.length) ?? '';
   const record = parseIdentity(trailer);
   const skipped: unknown = record && JSON.parse(trailer).skippedCalls;
+  const timeMs: unknown = record && JSON.parse(trailer).timeMs;
   return {
+    timeMs: typeof timeMs === 'number' ? timeMs : undefined,
     logRecordingId: response.logRecordingId(),
     commitPositionCounterId: response.commitPositionCounterId(),
     leaderMemberId: response.leaderMemberId(),

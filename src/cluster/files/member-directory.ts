@@ -31,6 +31,8 @@ const FILES = {
   'restored-members': 'clusterDir',
   /** Exists while a member that had no log has not finished its copy. */
   joining: 'clusterDir',
+  /** A jump of the clocks that waits for confirmation. */
+  'clock-jump': 'clusterDir',
   /** The `LagNote` of a member that has fallen behind the purged log. */
   'copy-from-leader.json': 'clusterDir',
 } as const;
