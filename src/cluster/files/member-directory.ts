@@ -21,6 +21,8 @@ const FILES = {
   'replay-digests': 'clusterDir',
   /** The cluster id and the timeline. */
   'identity.json': 'clusterDir',
+  /** A second copy, from which a member repairs `identity.json`. */
+  'identity.copy': 'clusterDir',
   /** The latest member list of the log, once the members have changed. Elections go by the log itself. */
   members: 'clusterDir',
   /** The members that a standby follows. */
