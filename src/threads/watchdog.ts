@@ -25,8 +25,12 @@ const PARKED = 2;
 
 const TICK_MS = 10;
 const IDLE_MS = 100;
-/** How long to wait for the thread, and for the signal of the self-test. */
-const START_MS = 300;
+/** How long the self-test waits for its signal. */
+const SELF_TEST_MS = 1000;
+/** A task with a longer limit waits for the thread to start, because only the thread limits the memory. */
+const LONG_MS = 300;
+/** After this many signals that were meant for others, a task runs without `breakOnSigint`, so that they reach their target. */
+const MAX_STRAY_SIGNALS = 3;
 
 /** It is text, so that bundlers need not know it. A tick counts at most fivefold, because the process may have been suspended. */
 const THREAD = `
@@ -78,7 +82,7 @@ function start(): typeof runWithin {
   try {
     // Repeated, because a script of another thread may take the signal.
     const interruptItself = (): void => {
-      for (let ms = 0; ms < START_MS; ms += TICK_MS) {
+      for (let ms = 0; ms < SELF_TEST_MS; ms += TICK_MS) {
         process.kill(process.pid, 'SIGURG');
         Atomics.wait(words, STATE, STARTING, TICK_MS);
       }
@@ -95,16 +99,15 @@ function start(): typeof runWithin {
   }
   let hasWaited = false;
   return (limitMs, task) => {
-    // Only the thread limits the memory, which a long task can fill.
-    if (!hasWaited && limitMs > START_MS) {
+    if (!hasWaited && limitMs > LONG_MS) {
       hasWaited = true;
-      Atomics.wait(words, STATE, STARTING, START_MS);
+      Atomics.wait(words, STATE, STARTING, limitMs / 5);
     }
     return Atomics.load(words, STATE) === STARTING ? runWithin(limitMs, task) : runSampled(words, limitMs, task);
   };
 }
 
-function runSampled(words: Int32Array, limitMs: number, task: () => void): boolean {
+function runSampled(words: Int32Array, limitMs: number, task: () => void, attempt = 1): boolean {
   words[LIMIT_MS] = limitMs;
   const run = Atomics.add(words, RUN, 1) + 1;
   if (Atomics.load(words, STATE) === PARKED) {
@@ -121,8 +124,11 @@ function runSampled(words: Int32Array, limitMs: number, task: () => void): boole
     heap.shrink(); // Otherwise its garbage would raise the ceiling of the next task.
     return false;
   }
-  // The signal may have been meant for the previous task, or for another thread.
-  return Atomics.load(words, TIMED_OUT) !== run && runWithin(limitMs, task);
+  if (Atomics.load(words, TIMED_OUT) === run) {
+    return false;
+  }
+  // The signal was meant for the previous task, or for another thread.
+  return attempt < MAX_STRAY_SIGNALS ? runSampled(words, limitMs, task, attempt + 1) : runWithin(limitMs, task);
 }
 
 /** Returns false if the task was interrupted. */

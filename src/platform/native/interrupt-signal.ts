@@ -4,7 +4,7 @@ import { libc, loadFromProcess } from './libc.ts';
 /** A `struct sigaction`, in an array that is longer than on any system. It begins with the handler and the signal mask. */
 type Action = BigUint64Array;
 type Sigaction = (signal: number, action: Action | null, previous: Action | null) => number;
-type Bindings = { binding(name: 'contextify'): { startSigintWatchdog(): boolean } };
+type Contextify = { startSigintWatchdog(): boolean };
 
 const SIG_DFL = 0n;
 const SIG_IGN = 1n;
@@ -38,7 +38,7 @@ export function installInterruptSignal(): boolean {
   if (swap(SIGURG, null)[0] !== SIG_DFL) {
     return isInstalled();
   }
-  const contextify = (process as unknown as Bindings).binding('contextify');
+  const contextify = loadBinding();
   // The swap is atomic, so only one thread of the process continues.
   const found = swap(SIGURG, newAction(SIG_IGN));
   if (found[0] !== SIG_DFL) {
@@ -52,6 +52,17 @@ export function installInterruptSignal(): boolean {
   // The handler is unchanged if the thread was running already, as in the REPL.
   swap(SIGURG, ofNode[0] === ofProgram[0] ? found : ofNode);
   return isInstalled();
+}
+
+/** `process.binding` warns with --pending-deprecation, about which the program could do nothing. */
+function loadBinding(): Contextify {
+  const { noDeprecation } = process;
+  Reflect.set(process, 'noDeprecation', true);
+  try {
+    return (process as unknown as { binding(name: string): Contextify }).binding('contextify');
+  } finally {
+    Reflect.set(process, 'noDeprecation', noDeprecation);
+  }
 }
 
 function newAction(handler: bigint): Action {
