@@ -1,5 +1,6 @@
-import { AeronError } from '../../platform/mod.ts';
+import { AeronError, PlatformError } from '../../platform/mod.ts';
 import type { MemberDirectory } from './member-directory.ts';
+import { REPLACEMENT_ADVICE } from './replacement-advice.ts';
 
 /** Older timelines are forgotten, and then count as unrelated. */
 const MAX_ANCESTORS = 8;
@@ -41,20 +42,40 @@ export function identityIn({ cluster, timeline, ancestors }: IdentityRecord): Lo
 /** @throws AeronError INVALID_NODE_STATE when the file is damaged */
 export function readIdentityRecord(directory: MemberDirectory): IdentityRecord {
   const record = directory.has('identity.json')
-    ? parseIdentity(directory.read('identity.json') ?? '')
+    ? (parseIdentity(directory.read('identity.json') ?? '') ?? parseIdentity(directory.read('identity.copy') ?? ''))
     : { ancestors: [] };
   if (record === undefined) {
     throw new AeronError(
       'INVALID_NODE_STATE',
-      `${directory.path('identity.json')} is damaged, so it is unknown which cluster the data belongs to: restore the file, ` +
-        'copy it from another member of the same cluster, or delete it if there is none',
+      `${directory.path('identity.json')} is damaged and has no intact copy, so it is unknown which cluster the data belongs to. ` +
+        `If this is the only member, delete the file. ${REPLACEMENT_ADVICE}`,
     );
   }
   return record;
 }
 
 export function writeIdentity(directory: MemberDirectory, identity: IdentityRecord): void {
+  // A crash must not leave an outdated copy.
+  directory.replace('identity.copy', undefined);
   directory.replace('identity.json', `${JSON.stringify(identity)}\n`);
+}
+
+/** Makes `identity.json` and its copy equal, which repairs the damaged one. On a full disk, that is left to the next call. */
+export function mirrorIdentity(directory: MemberDirectory): void {
+  const [text, copy] = [directory.read('identity.json'), directory.read('identity.copy')];
+  const isDamaged = directory.has('identity.json') && parseIdentity(text ?? '') === undefined;
+  try {
+    if (isDamaged && parseIdentity(copy ?? '') !== undefined) {
+      directory.replace('identity.json', `${copy}\n`);
+    } else if (!isDamaged && text !== copy) {
+      directory.replace('identity.copy', undefined);
+      directory.replace('identity.copy', text && `${text}\n`);
+    }
+  } catch (error) {
+    if (!(error instanceof PlatformError && error.isDiskFull)) {
+      throw error;
+    }
+  }
 }
 
 /**

@@ -307,6 +307,6 @@ describe('the cluster id and the timeline', () => {
     const [, b] = await three.begin();
     directoryOf(b).replace('identity.json', '{"cluster":');
     three.start(b);
-    await three.reported(/identity.json is damaged.*copy it from another member/);
+    await three.reported(/identity.json is damaged and has no intact copy/);
   });
 });
