@@ -68,7 +68,7 @@ export function ownDirectory(directory: string, markFiles: readonly string[], mo
     }
   }
   if (own !== undefined) {
-    writeFileSync(file, JSON.stringify({ ...own, inode } satisfies Owner));
+    writeOwner(file, { ...own, inode });
   }
   return () => rmSync(file, { force: true });
 }
@@ -121,6 +121,19 @@ function identityOf(pid: number): ProcessIdentity | undefined {
 
 function startTimeByPs(pid: number): string {
   return execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'utf8' }).trim();
+}
+
+function writeOwner(file: string, owner: Owner): void {
+  try {
+    writeFileSync(file, JSON.stringify(owner));
+  } catch (error) {
+    // A full disk must not prevent the start. Without an owner, the mark files decide.
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== 'ENOSPC' && code !== 'EDQUOT') {
+      throw error;
+    }
+    rmSync(file, { force: true });
+  }
 }
 
 function readOwner(file: string): Owner | undefined {

@@ -20,7 +20,7 @@ export function ensureMarkFileLink(
   const link = `${from}/${linkFilename}`;
   if (from === to) {
     platform.files.remove(link);
-  } else {
+  } else if (resolveMarkFileDir(platform, from, linkFilename) !== to) {
     platform.files.writeWhole(link, new TextEncoder().encode(to));
   }
 }

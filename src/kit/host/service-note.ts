@@ -20,7 +20,11 @@ export function writeServiceNote(directory: string, note: ServiceNote, platform:
     undefined,
     2,
   );
-  new MemberDirectory(platform.files, directory).replace('service.json', `${text}\n`);
+  const files = new MemberDirectory(platform.files, directory);
+  // A restart with the same code needs no free space.
+  if (files.read('service.json') !== text) {
+    files.replace('service.json', `${text}\n`);
+  }
 }
 
 /**

@@ -126,4 +126,27 @@ describe('three members of a cluster', () => {
     await three.until(() => full!.leadershipTermId === three.cluster.leader?.leadershipTermId, 'it is back');
     await three.until(() => full!.recordedLogPosition === three.cluster.leader?.recordedLogPosition, 'it has the log');
   });
+
+  it('start on disks without a free byte, and continue when there is space', async () => {
+    const { three, haveAll } = await threeMembers();
+    const { members } = three.cluster;
+    for (const member of members) {
+      member.kill();
+    }
+    await three.settle(11 * SECOND_NS);
+    const makeRoom = members.map((member) => fill(member, 0));
+    for (const { id } of members) {
+      three.cluster.start(id);
+    }
+    await three.settle(10 * SECOND_NS);
+    assert(haveAll());
+    for (const make of makeRoom) {
+      make();
+    }
+    await three.settle();
+    await three.until(() => three.cluster.leader !== undefined);
+    await three.connect();
+    three.send('add 2');
+    await three.until(() => three.messages.includes('sum 3'));
+  });
 });
