@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { ClusterAdmin } from 'aeron-ts/admin';
 import { connect, serve, standby } from 'aeron-ts/kit';
 import { ownPorts } from '../ports.ts';
 import { Place } from '../robustness/place.ts';
@@ -41,6 +42,7 @@ describe('Acknowledged calls outlast a change of code', () => {
       processes,
       module,
       setPrice,
+      cluster,
       start: (variables = {}) => Promise.all(members.map((_, id) => cluster.start(id, 'tickets-main', variables))),
       stop: (signal: NodeJS.Signals) => Promise.all(processes.map((each) => each.kill(signal, PATIENCE_MS))),
       /** Returns what has been paid in total. */
@@ -77,6 +79,38 @@ describe('Acknowledged calls outlast a change of code', () => {
     assert.equal(await shop.buy(1), 5001);
   });
 
+  it('on the leader alone: the cluster waits, says why and can be backed up, until the others get that code', async () => {
+    const { cluster, dir, members, processes, setPrice, buy } = install(3);
+    const monitorOf = (id: number) => `127.0.0.1:${ownPorts() + 20 + id}`;
+    const start = (id: number) => cluster.start(id, 'tickets-main', { AERON_MONITOR: monitorOf(id) });
+    await start(0);
+    setPrice(1);
+    await Promise.all([1, 2].map(start));
+    const admin = new ClusterAdmin({ members });
+    while ((await admin.health()).problem !== undefined) {}
+    await admin.transferLeadership(0);
+    assert.equal(await buy(2), 5000);
+
+    const advice = /member 0 gave results .* restart the others with its code.*REPLAY=\d+-\w+/;
+    for (const [id, member] of processes.entries()) {
+      await member.line(advice, PATIENCE_MS);
+      const response = await fetch(`http://${monitorOf(id)}/readyz`);
+      assert.equal(response.status, 503);
+      assert.match(await response.text(), advice);
+    }
+    await using client = await connect<Tickets>({ members, giveUpAfter: '5s' });
+    await assert.rejects(client.paid(), { message: advice });
+    await admin.backup({ to: join(dir, 'backups') });
+    assert(processes.every(({ ended }) => !ended));
+
+    setPrice(2500);
+    for (const id of [1, 2]) {
+      await processes[id]!.kill('SIGTERM', PATIENCE_MS);
+      await start(id);
+    }
+    assert.equal(await buy(1), 7500);
+  });
+
   for (const [file, reason] of [
     ['price', /is not used, because the entry at log position \d+ has other results/],
     ['helper.mjs', /is not used, because .*helper\.mjs has changed since the member started/],
@@ -91,6 +125,9 @@ describe('Acknowledged calls outlast a change of code', () => {
       await shop.stop('SIGTERM');
       await shop.start();
       assert.equal(await shop.buy(0), 5000);
+      assert.equal(await shop.tool('snapshot'), 0);
+      await shop.stop('SIGTERM');
+      assert.doesNotMatch(shop.processes[0]!.output, /is not used/);
     });
   }
 
@@ -126,7 +163,14 @@ describe('Acknowledged calls outlast a change of code', () => {
     await request;
     await equal.line(/has taken a snapshot/, PATIENCE_MS);
     await stale.line(/the snapshot of the standby at position \d+: service 0 has failed/, PATIENCE_MS);
-    assert.match(stale.output, /takes no snapshots and answers no queries/);
+    assert.match(stale.output, /takes no snapshots and answers no queries.*Give it the build of the members/);
+
+    await stale.kill('SIGTERM', PATIENCE_MS);
+    shop.setPrice(2500);
+    const repaired = await startStandby('stale', 25);
+    await shop.tool('standby-snapshot');
+    await repaired.line(/has taken a snapshot/, PATIENCE_MS);
+    assert.doesNotMatch(repaired.output, /takes no snapshots/);
   });
 
   it('because serve runs the definition that it was given, or refuses', async () => {

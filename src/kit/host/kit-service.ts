@@ -287,6 +287,7 @@ export class KitService implements ClusteredService {
     this.#checks = new Checks(parts, this.#options, () => {
       this.#snapshots.isDue = true;
     });
+    this.#leader.egress.isSilenced = () => this.#checks.isSilenced;
     this.#snapshots = new Snapshots(parts, this.#checks, () => this.answer(WHOLE_STATE));
     const { retentionMs, stopSignal } = this.#options;
     this.#expiry = retentionMs === undefined ? undefined : new Expiry(parts, this.#leader.messages, retentionMs);

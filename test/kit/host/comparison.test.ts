@@ -70,6 +70,18 @@ describe('the comparison of state hashes between members', () => {
     assert.match(script.reports.at(-1)!, /this member, 0, is wrong/);
   });
 
+  it('corrects its digest from before a restart, however long the log after it is', () => {
+    const script = new Script(2);
+    script.take();
+    script.hear(1, 1, {}, true);
+    script.hear(0, 2);
+    for (let position = 101; position < 1000; position++) {
+      script.take(position);
+    }
+    assert(script.comparison.hasNews);
+    assert.deepEqual(script.comparison.takeUnsent(0), [digestOf(0, 1, {})]);
+  });
+
   it('reports a difference without naming a wrong member when no majority agrees', () => {
     const script = new Script(3);
     script.take();

@@ -158,7 +158,7 @@ describe('a member that compares its state with the others', () => {
     assert.equal(member.sent.length, 1);
   });
 
-  it('judges itself only when the others have had time to speak, shows that, and does not stay the leader', (test) => {
+  it('judges itself only when the others have had time to speak, shows that, and keeps running as the leader', (test) => {
     const member = new Watched(test);
     member.compare(2);
     assert.deepEqual([member.run(3003).filter((event) => /DIFFER/.test(event)), member.counter], [[], 0]);
@@ -177,7 +177,8 @@ describe('a member that compares its state with the others', () => {
     member.run(10);
     assert.equal(member.sent.length, 5);
     member.cluster.role = ClusterRole.LEADER;
-    assert.throws(() => member.run(10), /has differed from most members since log position 100/);
+    member.run(10);
+    assert.equal(member.watch.comparison.isOutvoted, true);
   });
 
   it('says once that the cluster wants credentials, and judges all the same', (test) => {

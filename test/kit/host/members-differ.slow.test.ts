@@ -98,10 +98,10 @@ describe('members of a service', () => {
     rolls[odd.id] = Math.random;
     await service.settled(client.roll());
     await service.until('another one leads', () => table.leader !== undefined && table.leader !== odd);
-    assert.equal(odd.isRunning, false);
+    assert.equal(odd.isRunning, true);
     assert.equal(await service.settled(client.last()), 1);
     assert.equal(table.reporters('this member'), `${odd.id}`);
-    assert.equal(table.refusals(), '');
+    assert.equal(table.refusals(), `${odd.id}`);
   });
 
   it('report a difference in the first change after an election', async () => {

@@ -168,12 +168,38 @@ describe('A replay', () => {
     assert.deepEqual(await members.orders(), [2, 5, 5]);
   });
 
+  it('that differs on a member that missed a change of code is replaced by an empty directory', async () => {
+    const members = await Members.withOrders(3);
+    const { cluster, world } = members.simulated;
+    world.run(SECOND_NS);
+    const late = cluster.members.find((member) => member !== cluster.leader)!;
+    late.kill();
+    assert(cluster.leader!.takeSnapshot());
+    world.run(3 * SECOND_NS);
+    members.restart(shopOf(4));
+    assert.match(await members.refusal(), /already serve with this code, start this one with an empty directory/);
+    late.kill();
+    late.wipe();
+    members.errors = [];
+    cluster.start(late.id);
+    world.run(10 * SECOND_NS);
+    cluster.leader!.kill();
+    assert.deepEqual(await members.orders(), [2, 6, 5]);
+    assert.deepEqual(members.services[late.id]!.core.state.raw, { orders: [2, 6, 5], currency: 'EUR' });
+    assert.doesNotMatch(members.errors.join(), /ANSWERS_CHANGED/);
+  });
+
   for (const memberCount of [1, 3]) {
     it(`is checked against the digests in the log if ${memberCount} members have none of their own, as after a restore`, async () => {
       const members = await Members.withOrders(memberCount);
       members.simulated.world.run(SECOND_NS);
       members.restart(shopOf(4), true);
-      assert.match(await members.refusal(), /a call between log positions \d+ and \d+/);
+      if (memberCount === 1) {
+        await members.refusal();
+      }
+      const advisers = () => new Set(members.errors.filter((error) => /REPLAY=/.test(error)).map(([id]) => id));
+      await members.simulated.until('all members give advice', () => advisers().size === memberCount);
+      assert.match(members.errors.join(), /refuses to serve: a call between log positions \d+ and \d+/);
       members.restart(shopOf(6));
       assert.deepEqual(await members.orders(), [2, 6, 5]);
     });

@@ -1,11 +1,11 @@
 import { AeronError } from '../../../agrona/internal.ts';
-import { contradicts, fatal, type Verifier } from './verifier.ts';
+import { contradicts, fatal, isAnswered, type Verifier } from './verifier.ts';
 
 /** Ends the replay of a backup at the first digest for which a restored member would refuse to serve. Writes no files. */
 export function backupVerifier(service: string): Verifier {
   return {
     onLeaderDigest(window, leader) {
-      if (window.leaders.includes(leader.memberId) && contradicts(window, leader)) {
+      if (isAnswered({ window, leader }) && contradicts(window, leader)) {
         throw fatal(
           new AeronError(
             'ANSWERS_CHANGED',

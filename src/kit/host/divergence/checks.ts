@@ -10,6 +10,7 @@ import type { ServiceCore } from '../machine/service-core.ts';
 import type { HostParts } from '../parts.ts';
 import { backupVerifier } from './backup-verifier.ts';
 import { CopyVerifier } from './copy-verifier.ts';
+import { Dispute } from './dispute.ts';
 import { MemberVerifier } from './member-verifier.ts';
 import { MemberWatch, offerDigest } from './member-watch.ts';
 import { StandbyVerifier } from './standby-verifier.ts';
@@ -46,8 +47,12 @@ export class Checks implements CallObserver {
   readonly #onAccepted: () => void;
   readonly #startPosition: number;
   #chosen: Verifier | undefined;
+  #dispute: Dispute | undefined;
+  /** Whether this member may have sent results of the current window. */
+  #hasAnswered = false;
   #isSet = false;
   #takenAt: number;
+  #firstChangeAt: number | undefined;
   /** The windows whose digest the leader has not published yet, by their end. */
   readonly #windows = new Map<number, Window>();
   /** The last snapshot that was taken or loaded. Before the first one, the hash is that of the initial state. */
@@ -74,6 +79,11 @@ export class Checks implements CallObserver {
     return this.#chosen?.objection !== undefined || this.watch?.isInDoubt === true;
   }
 
+  /** Whether this member must send no results or topic messages, because its state is in dispute. */
+  get isSilenced(): boolean {
+    return this.#dispute?.isSilenced === true || this.member?.objection !== undefined;
+  }
+
   /**
    * Only a standby has to wait for proof, and only if its log has digests.
    * @throws AeronError ANSWERS_CHANGED, COPY_DIFFERS if the state is known to differ
@@ -95,8 +105,16 @@ export class Checks implements CallObserver {
   #readMembers(): void {
     const { cluster, members, program, report } = this.#p;
     members.read(cluster);
-    if (members.isShared) {
-      this.watch ??= new MemberWatch(cluster, program, members, report);
+    if (members.isShared && this.watch === undefined) {
+      this.watch = new MemberWatch(cluster, program, members, report);
+      this.#dispute = new Dispute(this.#p, this.watch);
+      this.#resumeDispute();
+    }
+  }
+
+  #resumeDispute(): void {
+    if (this.member !== undefined) {
+      this.#dispute?.resume(this.member, this.#startPosition);
     }
   }
 
@@ -104,12 +122,14 @@ export class Checks implements CallObserver {
     this.#leaderId = leaderId;
     this.#readMembers();
     this.watch?.startTerm();
+    this.#dispute?.judge();
   }
 
   poll(nowNs: number): number {
     if (this.#p.members.isDue(nowNs)) {
       this.#readMembers();
     }
+    this.#dispute?.poll(nowNs);
     return this.watch?.doBackgroundWork(nowNs) ?? 0;
   }
 
@@ -128,6 +148,7 @@ export class Checks implements CallObserver {
 
   onCommand(): void {
     this.changedAt = this.#p.cluster.logPosition;
+    this.#firstChangeAt ??= this.changedAt;
   }
 
   onOutcome(): void {
@@ -162,6 +183,7 @@ export class Checks implements CallObserver {
   afterEntry(entry: LogEntry): void {
     const { hash } = this.#p.upgrade.core.state;
     this.#verify(entry, hash);
+    this.#hasAnswered ||= entry.isLeader && !this.isSilenced;
     if (this.changedAt === entry.position && !this.#leaders.includes(this.#leaderId)) {
       this.#leaders.push(this.#leaderId);
     }
@@ -199,9 +221,7 @@ export class Checks implements CallObserver {
       token: 0,
       memberId: cluster.memberId,
       serviceVersion: service.version,
-      // A member that contradicts a leader vouches for nothing: it may be elected before it terminates.
-      hash:
-        upgrade.isHashUnknown || upgrade.awaitsRelease || this.member?.objection !== undefined ? 0 : state.hash >>> 0,
+      hash: upgrade.isHashUnknown || upgrade.awaitsRelease ? 0 : state.hash >>> 0,
       ...this.#snapshot,
       newestFormat: NEWEST_FORMAT,
       ...next,
@@ -211,31 +231,46 @@ export class Checks implements CallObserver {
     }
     this.#windows.set(own.position, {
       from: this.#takenAt,
+      firstChangeAt: this.#firstChangeAt,
       own,
       leaders: this.#leaders,
       isKnown: !upgrade.isHashUnknown,
     });
+    // A silenced member can still lead. Its hash would then pass for results that clients have seen.
+    const vouches = this.member?.objection === undefined && (!this.isSilenced || this.#hasAnswered);
+    const published = vouches ? own : { ...own, hash: 0 };
+    this.#hasAnswered = false;
     this.#takenAt = own.position;
+    this.#firstChangeAt = undefined;
     this.#leaders = [];
     this.#isSet = false;
     state.hash = 0;
     upgrade.isHashUnknown = false;
     if (this.watch !== undefined) {
-      this.watch.check(own, isAwaited);
+      this.watch.check(published, isAwaited);
     } else if (this.#publishes) {
-      offerDigest(cluster, own);
+      offerDigest(cluster, published);
     }
-    return own;
+    return published;
   }
 
   /** Returns whether the digest is from another member, or from this one while it has others. */
   hear(digest: Digest, isFromService: boolean): boolean {
+    const verifier = this.#verifier;
     const isOfMember = this.watch?.hear(digest, isFromService) === true;
     const window = isFromService ? this.#windows.get(digest.position) : undefined;
     if (window !== undefined) {
       this.#windows.delete(digest.position);
       const isSameTerm = this.#leaderId === UNKNOWN_LEADER;
-      this.#verifier.onLeaderDigest?.(isSameTerm ? { ...window, leaders: [digest.memberId] } : window, digest);
+      const claim = { window: isSameTerm ? { ...window, leaders: [digest.memberId] } : window, leader: digest };
+      this.#dispute?.onClaim(claim);
+      verifier.onLeaderDigest?.(claim.window, digest);
+    }
+    if (isOfMember) {
+      this.#dispute?.onMemberDigest(digest);
+    }
+    if (isOfMember || isFromService) {
+      this.#dispute?.judge();
     }
     return isOfMember;
   }
@@ -250,7 +285,10 @@ export class Checks implements CallObserver {
 
   /** Chosen at the first entry, because a service learns only then whether it is that of a member. */
   get #verifier(): Verifier {
-    this.#chosen ??= this.#newVerifier();
+    if (this.#chosen === undefined) {
+      this.#chosen = this.#newVerifier();
+      this.#resumeDispute();
+    }
     return this.#chosen;
   }
 

@@ -62,9 +62,6 @@ const DIGESTS_TOGETHER = 200;
 const SEND_AGAIN_NS = 1_000_000_000;
 /** How long to wait for the digests of the other members, which normally arrive within milliseconds. */
 const DOUBT_NS = 500_000_000;
-/** Advice for a member that is wrong. */
-export const START_AGAIN =
-  'Restart it. If it is still wrong, stop it, empty its directory, and start it while a majority is running: it then copies their state';
 
 /**
  * Compares the digests of the members. All digests are sent through the log, so all members have the same information,
@@ -75,6 +72,8 @@ export class Comparison {
    * The log position at which a majority had a different digest than this member, as determined by `report`; 0 if there is none.
    */
   differsAt = 0;
+  /** The position of a check that a dispute still needs; 0 if there is none. */
+  keptAt = 0;
   readonly #service: string;
   readonly #memberIds: () => readonly number[];
   readonly #report: (error: AeronError) => void;
@@ -98,7 +97,39 @@ export class Comparison {
 
   /** Whether this member may be wrong: it is, or that cannot be determined yet. */
   get isInDoubt(): boolean {
-    return [...this.#checks.values()].some(({ finding }) => finding !== undefined && finding.wrong !== 'others');
+    return this.doubtedAt > 0;
+  }
+
+  /** The first position at which this member may be wrong; 0 if there is none. */
+  get doubtedAt(): number {
+    return [...this.#checks.values()].find(isDoubted)?.own.position ?? 0;
+  }
+
+  /** Whether a majority agrees on something else, according to the latest digests in the log. */
+  get isOutvoted(): boolean {
+    return [...this.#checks.values()].some(({ finding }) => finding?.wrong === 'this');
+  }
+
+  get hasReported(): boolean {
+    return [...this.#reported].some((key) => key !== 'changed');
+  }
+
+  /** The latest hash of a member for a position; 0 if it is unknown. */
+  hashAt(position: number, memberId: number): number {
+    const check = this.#checks.get(position);
+    return (check?.own.memberId === memberId ? check.own : check?.heard.get(memberId))?.hash ?? 0;
+  }
+
+  /** The hash that most members have for a position, if there is one. */
+  majorityAt(position: number): number | undefined {
+    const hashes = this.#memberIds().map((id) => this.hashAt(position, id));
+    return hashes.find((hash) => hash !== 0 && 2 * hashes.filter((each) => each === hash).length > hashes.length);
+  }
+
+  /** Whether a majority agrees with this member about a position. */
+  isConfirmed(position: number): boolean {
+    const check = this.#checks.get(position);
+    return check !== undefined && !isDoubted(check) && this.majorityAt(position) === check.own.hash;
   }
 
   /** Describes a current difference between the members; undefined while all agree. */
@@ -115,9 +146,10 @@ export class Comparison {
   /** Whether this member should send its digests now, because there is a difference or many digests are pending. */
   get hasNews(): boolean {
     let untold = 0;
-    for (const { own, token, heard, finding } of this.#checks.values()) {
+    for (const check of this.#checks.values()) {
+      const { own, token, heard, finding } = check;
       untold += token !== 0 && !heard.has(own.memberId) ? 1 : 0;
-      if (finding !== undefined || untold >= DIGESTS_TOGETHER) {
+      if (finding !== undefined || isCorrection(check) || untold >= DIGESTS_TOGETHER) {
         return true;
       }
     }
@@ -127,8 +159,9 @@ export class Comparison {
   /** Adds the digest of this member at a position where all members create one. */
   take(own: Digest): void {
     if (this.#checks.size === MAX_CHECKS) {
-      const settled = [...this.#checks.values()].find(({ finding }) => finding === undefined);
-      this.#checks.delete((settled ?? this.#checks.values().next().value!).own.position);
+      const checks = [...this.#checks.values()].filter((check) => check.own.position !== this.keptAt);
+      const settled = checks.find((check) => check.finding === undefined && !isCorrection(check));
+      this.#checks.delete((settled ?? checks[0]!).own.position);
     }
     this.#checks.set(own.position, {
       own,
@@ -198,7 +231,8 @@ export class Comparison {
           continue;
         }
       }
-      const isSettled = finding === undefined || (finding.wrong === 'others' && !finding.isOpen);
+      const isSettled =
+        position !== this.keptAt && (finding === undefined || (finding.wrong === 'others' && !finding.isOpen));
       if (isSettled && this.#memberIds().every((id) => heard.has(id)) && isSame(own, heard.get(own.memberId))) {
         this.#checks.delete(position);
       }
@@ -238,7 +272,12 @@ export class Comparison {
     check.finding = findings.find((each) => each !== undefined && each.wrong === worst);
     const now = answered && heard.get(answered.memberId);
     const isChanged = now !== undefined && now.hash === own.hash && now.hash !== answered!.hash;
-    if (isChanged && SUBJECTS[0]!.isKnown(now, answered!) && (worst === undefined || worst === 'others')) {
+    if (
+      isChanged &&
+      this.keptAt === 0 &&
+      SUBJECTS[0]!.isKnown(now, answered!) &&
+      (worst === undefined || worst === 'others')
+    ) {
       this.#reportOnce(
         'changed',
         'ANSWERS_CHANGED',
@@ -266,7 +305,7 @@ export class Comparison {
     const like = known.length - different.length + 1;
     const unlike = Math.max(...different.map((one) => different.filter((each) => hash(each) === hash(one)).length));
     if (2 * unlike > this.#memberIds().length) {
-      const fate = `It takes no snapshots, and shuts down if it is the leader. ${START_AGAIN}`;
+      const fate = 'It answers no calls and takes no snapshots';
       return {
         wrong: 'this',
         who: '',
@@ -295,6 +334,16 @@ export class Comparison {
       this.#report(new Kind(code, `service '${this.#service}': ${text}`));
     }
   }
+}
+
+function isDoubted({ finding }: Check): boolean {
+  return finding !== undefined && finding.wrong !== 'others';
+}
+
+/** Whether the log has another hash of this member, from before a restart, by which the others still judge. */
+function isCorrection({ own, heard }: Check): boolean {
+  const logged = heard.get(own.memberId)?.hash ?? 0;
+  return logged !== 0 && own.hash !== 0 && logged !== own.hash;
 }
 
 function isSame(own: Digest, other: Digest | undefined): boolean {

@@ -6,6 +6,7 @@ import type { FileSystem } from '../../../platform/mod.ts';
 import { hashOf } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { DigestJournal } from './digest-journal.ts';
+import type { DisputedClaim } from './verifier.ts';
 
 /** A state with more top-level fields is hashed as a whole. */
 const MAX_FIELDS = 200;
@@ -23,6 +24,8 @@ interface Note {
   readonly origins?: readonly Origin[];
   /** The journal after this position contradicts a leader, so it is no evidence of what clients were told. */
   readonly disputedAfter?: number | undefined;
+  /** The first claim that is not settled. */
+  readonly dispute?: DisputedClaim | undefined;
   /** The position of a difference that an operator has accepted. */
   readonly acceptedAt?: number;
 }

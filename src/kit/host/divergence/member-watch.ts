@@ -1,10 +1,10 @@
-import { type AeronError, AgentTerminationError, AtomicBuffer } from '../../../agrona/internal.ts';
+import { type AeronError, AtomicBuffer } from '../../../agrona/internal.ts';
 import type { Counter } from '../../../client/internal.ts';
-import { type Cluster, ClusterRole } from '../../../cluster/service/mod.ts';
+import type { Cluster } from '../../../cluster/service/mod.ts';
 import { DigestEncoder, MessageHeaderEncoder } from '../../codecs/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
 import type { Digest } from '../machine/digest.ts';
-import { Comparison, START_AGAIN } from './comparison.ts';
+import { Comparison } from './comparison.ts';
 import type { KnownMembers } from './known-members.ts';
 import { MemberSession } from './member-session.ts';
 
@@ -34,9 +34,9 @@ const encoder = new DigestEncoder();
  *     all compare ◀─ the log has all digests ◀─ sessions of the other members, with the token: at once if somebody differs
  */
 export class MemberWatch {
+  readonly comparison: Comparison;
   readonly #cluster: Cluster;
   readonly #service: AnyService;
-  readonly #comparison: Comparison;
   readonly #session: MemberSession;
   /** The last digest of a leader with a token. A copy of it with `STOP_POSITION` announces that a member is stopping. */
   #ofLeader: Digest | undefined;
@@ -57,35 +57,35 @@ export class MemberWatch {
   constructor(cluster: Cluster, service: AnyService, members: KnownMembers, report: (error: AeronError) => void) {
     this.#cluster = cluster;
     this.#service = service;
-    this.#comparison = new Comparison(service.name, () => members.ids, report);
+    this.comparison = new Comparison(service.name, () => members.ids, report);
     this.#session = new MemberSession(cluster, members);
   }
 
   /** Whether the state of this member, and thus its snapshots, could be wrong. */
   get isInDoubt(): boolean {
-    return this.#comparison.isInDoubt;
+    return this.comparison.isInDoubt;
   }
 
   /** The newest log format that all members support, according to their digests. */
   get knownFormat(): number {
-    return this.#comparison.knownFormat;
+    return this.comparison.knownFormat;
   }
 
   /** Offers the digest of this member at the current log position. All members do so at the same positions. */
   check(digest: Digest, isAwaited = false): void {
     const own = { ...digest, token: this.#token };
     this.#hasNextVersion = isAwaited || digest.nextVersion !== 0;
-    this.#comparison.take(own);
+    this.comparison.take(own);
     offerDigest(this.#cluster, own);
   }
 
   /** Whether nobody waits for this member to connect or to send. */
   get isAtRest(): boolean {
-    return this.#judgesNs !== Infinity && !this.#comparison.hasNews && !this.#isStopping && !this.#hasNextVersion;
+    return this.#judgesNs !== Infinity && !this.comparison.hasNews && !this.#isStopping && !this.#hasNextVersion;
   }
 
   get divergence(): string | undefined {
-    return this.#comparison.divergence;
+    return this.comparison.divergence;
   }
 
   /** Tells the leader, through the log, that this member is stopping. */
@@ -103,21 +103,25 @@ export class MemberWatch {
     if (isFromService && digest.token !== 0) {
       this.#ofLeader = digest;
     }
-    return this.#comparison.hear(digest, isFromService);
+    return this.comparison.hear(digest, isFromService);
   }
 
   /** Called when a leader was elected. */
   startTerm(): void {
-    this.#comparison.startTerm();
+    this.comparison.startTerm();
   }
 
-  /** @throws AgentTerminationError if this member is the leader and has a wrong state, so that another one takes over */
+  /** Whether the members have had time to replace their digests from before a restart. */
+  isJudging(nowNs: number): boolean {
+    return nowNs >= this.#judgesNs;
+  }
+
   doBackgroundWork(nowNs: number): number {
-    const { aeron, memberId, role } = this.#cluster;
+    const { aeron, memberId } = this.#cluster;
     if (memberId < 0 || nowNs < this.#nextWorkNs) {
       return 0;
     }
-    const isUrgent = nowNs < this.#judgesNs || this.#comparison.hasNews || this.#isStopping;
+    const isUrgent = nowNs < this.#judgesNs || this.comparison.hasNews || this.#isStopping;
     const isTalking = isUrgent || this.#hasNextVersion;
     this.#nextWorkNs = nowNs + (isUrgent ? TALK_INTERVAL_NS : QUIET_INTERVAL_NS);
     this.#token ||= 1 + Math.floor(aeron.context.platform.random.nextDouble() * (Number.MAX_SAFE_INTEGER - 1));
@@ -128,17 +132,10 @@ export class MemberWatch {
     if (this.#judgesNs === Infinity && (canSend || this.#session.isRefused)) {
       this.#judgesNs = nowNs + TIME_TO_HEAR_NS;
     }
-    if (nowNs >= this.#judgesNs) {
-      this.#comparison.report(nowNs);
+    if (this.isJudging(nowNs)) {
+      this.comparison.report(nowNs);
     }
-    const { differsAt } = this.#comparison;
-    this.#show(differsAt);
-    if (differsAt > 0 && role === ClusterRole.LEADER) {
-      throw new AgentTerminationError(
-        `service '${this.#service.name}' of member ${memberId} is the leader, and has differed from most members since log ` +
-          `position ${differsAt}: it shuts down, so that another member takes over. ${START_AGAIN}`,
-      );
-    }
+    this.#show(this.comparison.differsAt);
     if (!canSend) {
       return 0;
     }
@@ -146,7 +143,7 @@ export class MemberWatch {
       this.#isStopDue = false;
       this.#session.send(...encoded({ ...this.#ofLeader, position: STOP_POSITION, memberId }));
     }
-    const unsent = this.#comparison.takeUnsent(nowNs);
+    const unsent = this.comparison.takeUnsent(nowNs);
     for (const digest of unsent) {
       this.#session.send(...encoded(digest));
     }

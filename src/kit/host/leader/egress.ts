@@ -59,6 +59,8 @@ export class Egress implements Answers<ClientSession> {
   query?: Answers<ClientSession>['query'];
   watch?: Answers<ClientSession>['watch'];
   acceptsReads?: () => boolean;
+  /** While it returns true, results and topic messages are dropped. Clients request them again. */
+  isSilenced?: () => boolean;
   timeline: string | undefined;
   /** Leaves the timeline out of the cursors that queries return. */
   hasPlainCursors = false;
@@ -117,7 +119,7 @@ export class Egress implements Answers<ClientSession> {
   sendResults(clientId: number, firstSequence: number, outcomes: OutcomeList, to: ClientSession): void {
     // The rest of the member runs between two messages anyway.
     this.#callCount = 0;
-    if (!this.#isLeader) {
+    if (!this.#isLeader || this.isSilenced?.()) {
       // Only the leader sends results, so the other members need not encode them.
       return;
     }
@@ -163,6 +165,9 @@ export class Egress implements Answers<ClientSession> {
 
   /** Sends a page of a topic to each of the sessions. */
   sendTopicMessages(page: PageToSend, sessions: Iterable<ClientSession>): void {
+    if (this.isSilenced?.()) {
+      return;
+    }
     const { topic, firstNumber, oldest, newest, messages, trueOldest, unknownNumber } = page;
     const optional = [trueOldest, timelineOf(this.#knownIdentity), unknownNumber, page.refusal];
     const rest = optional
