@@ -20,6 +20,7 @@ import { GracefulStop } from './graceful-stop.ts';
 import { MAX_BATCH_LENGTH } from './leader/egress.ts';
 import { Expiry } from './leader/expiry.ts';
 import { Leader } from './leader/leader.ts';
+import type { RunWithin } from './leader/query-limit.ts';
 import type { ServiceThread } from './leader/slow-queries.ts';
 import type { CallObserver } from './machine/call-observer.ts';
 import { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
@@ -44,6 +45,8 @@ export interface HostOptions extends VerificationOptions {
   readonly isReporting?: boolean;
   /** The heap to watch; by default that of the thread. */
   readonly heap?: ServiceThread['heap'];
+  /** Starts the watchdog that interrupts queries. A simulation has none. */
+  readonly watchdog?: () => RunWithin;
   /** Whether `topicCursor` omits the timeline, so that results follow from the log alone, as `simulate` checks. */
   readonly hasPlainCursors?: boolean;
   readonly observers?: readonly CallObserver[];
@@ -235,6 +238,11 @@ export class KitService implements ClusteredService {
     this.#snapshots.take(publication);
   }
 
+  /** Whether a copy that fills the memory during this question should be ended. */
+  isQuery(asked: CopyRequest): boolean {
+    return typeof asked === 'object' && 'question' in asked;
+  }
+
   /** Answers a question of another thread, in a copy of the service. */
   answer<Asked extends CopyRequest>(asked: Asked): AnswerTo<Asked>;
   answer(asked: CopyRequest): unknown {
@@ -257,7 +265,8 @@ export class KitService implements ClusteredService {
       return checkedState(this.core, this.replicated);
     }
     if ('topic' in asked) {
-      return encode(guardedPage(this.core, asked, this.#entry(this.#cluster.time), MAX_BATCH_LENGTH), 'page');
+      const entry = this.#entry(this.#cluster.time);
+      return encode(guardedPage(this.core, asked, entry, MAX_BATCH_LENGTH, this.#leader.limit.run), 'page');
     }
     // The copy may have applied later entries than that of the query.
     const nowMs = Math.max(asked.entry.nowMs, this.#entry(this.#cluster.time).nowMs);
@@ -281,7 +290,7 @@ export class KitService implements ClusteredService {
       this.#driver.reset();
     });
     const parts = { program, cluster, members, report, upgrade: this.upgrade, thread: this.#thread };
-    this.#leader = new Leader(parts, this.#options.heap);
+    this.#leader = new Leader(parts, this.#options.heap, this.#options.watchdog);
     this.#leader.egress.hasPlainCursors = this.#options.hasPlainCursors === true;
     this.#driver = new UpgradeDriver(parts, this.#leader);
     this.#checks = new Checks(parts, this.#options, () => {
