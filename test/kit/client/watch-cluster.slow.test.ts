@@ -37,7 +37,7 @@ async function start(options: ConstructorParameters<typeof UpgradedCluster>[1], 
   cluster.isEarlierRelease = isEarlierRelease;
   const { simulated } = cluster;
   const client = await simulated.connect<typeof counter>();
-  await simulated.until('the format is chosen', () => isEarlierRelease || cluster.services[0]!.format === 5);
+  await simulated.until('the format is chosen', () => isEarlierRelease || cluster.services[0]!.format >= 5);
   return { cluster, simulated, client };
 }
 
