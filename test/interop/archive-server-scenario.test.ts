@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import { AERON_VERSIONS, type AeronVersion } from '../../scripts/java.ts';
+import { AERON_VERSIONS, type AeronVersion, isAtLeast } from '../../scripts/java.ts';
 import { freePort } from '../ports.ts';
 import { type ArchivePlace, type Language, Stage } from './stage.ts';
 
@@ -19,6 +19,15 @@ const overResponseChannel: Way = ({ controlChannel }) => ({
 });
 const overIpc: Way = () => ({ request: 'aeron:ipc', response: 'aeron:ipc' });
 
+/** 1.47 has no error code for invalid positions, and other words for two of them. */
+function withOlderErrors(output: string): string {
+  return output
+    .replaceAll(': error 16 ', ': error 0 ')
+    .replaceAll('the limit position', 'highest recorded position')
+    .replace(/replayPosition=(\d+) .* does not point to a valid frame/g, '$1 position not aligned to a data header')
+    .replace(/(data header, recordingId=\d+).*/g, '$1');
+}
+
 describe("Java's archive client gets the same answers from our archive and Java's", () => {
   const stage = new Stage();
   after(() => stage.clear());
@@ -32,7 +41,7 @@ describe("Java's archive client gets the same answers from our archive and Java'
     assert.equal(exitCode, 0, client.output);
     assert.match(client.output, /^BYE$/m);
     await place.child.kill('SIGTERM');
-    return client.output.split('\n');
+    return (isAtLeast('1.51') ? client.output : withOlderErrors(client.output)).split('\n');
   };
 
   it(`with version ${AERON_VERSIONS.current} over UDP, with a port or a channel for the responses`, {

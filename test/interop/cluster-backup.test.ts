@@ -199,8 +199,10 @@ describe("our backup of Java's cluster", () => {
     const client = await start(cluster);
     client.type('add 5\n');
     await client.line(/^MESSAGE sum 5/);
-    // Only the leader takes it.
-    await Promise.any(cluster.members.map((member) => member.tool('snapshot')));
+    // Only the leader takes it. The tool of 1.47 exits with 0 on the others too.
+    await Promise.any(
+      cluster.members.map(async (member) => assert.match(await member.tool('snapshot'), /applied successfully/)),
+    );
     client.type('add 3\n');
     await client.line(/^MESSAGE sum 8/);
     const folder = stage.directory();

@@ -3,7 +3,7 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { AERON_VERSIONS, type AeronVersion } from '../../scripts/java.ts';
+import { AERON_VERSIONS, type AeronVersion, skipBefore } from '../../scripts/java.ts';
 import { ROOT } from '../../scripts/run.ts';
 import { freePort } from '../ports.ts';
 import type { Child } from './child.ts';
@@ -19,6 +19,9 @@ interface Result {
   readonly exitCode: number;
   readonly output: string;
 }
+
+/** Ours has the output and exit codes of later releases than 1.47. */
+const SAME_OUTPUT = { timeout: 300_000, skip: skipBefore('1.51') };
 
 /** Upstream's current tool and ours. */
 class Tools {
@@ -95,7 +98,20 @@ describe("aeron cluster-tool and upstream's ClusterTool", () => {
     return copy;
   };
 
-  it('print the same for a running Java member, and control it', { timeout: 300_000 }, async () => {
+  for (const version of Object.values(AERON_VERSIONS)) {
+    it(`read the same recording log of a Java member ${version}, which ours controls`, async () => {
+      const { member, service, tools } = await started(version);
+      const dir = member.clusterDirectory;
+      assert.equal((await tools.both([dir, 'pid'])).output, `${member.node!.pid}\n`);
+      for (const action of ['suspend', 'resume', 'snapshot']) {
+        assert.deepEqual(await tools.ours([dir, action]), said(action.toUpperCase()));
+      }
+      assert.match((await tools.both([dir, 'recording-log'])).output, /type=SNAPSHOT/);
+      await stopOrderly(tools, member, service);
+    });
+  }
+
+  it('print the same for a running Java member, and control it', SAME_OUTPUT, async () => {
     const { member, service, tools } = await started(AERON_VERSIONS.current);
     const dir = member.clusterDirectory;
     const { pid } = member.node!;
@@ -113,14 +129,14 @@ describe("aeron cluster-tool and upstream's ClusterTool", () => {
     await compareOffline(tools, member, ['pid', 'describe', 'recording-log', 'errors']);
   });
 
-  it('print the same for a running Java member of 1.44, and control it', { timeout: 300_000 }, async () => {
+  it('print the same for a running Java member of 1.44, and control it', SAME_OUTPUT, async () => {
     const { member, service, tools } = await started(AERON_VERSIONS.tutorial);
     await steer(tools, member);
     await stopOrderly(tools, member, service);
     await tools.both([member.clusterDirectory, 'describe']);
   });
 
-  it('print the same for a running member of ours, and control it', { timeout: 300_000 }, async () => {
+  it('print the same for a running member of ours, and control it', SAME_OUTPUT, async () => {
     const aeronDirectory = stage.directory();
     const home = dirname(aeronDirectory);
     const clusterDirectory = join(home, 'cluster');

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { it } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync } from 'node:zlib';
+import { isAtLeast } from '../../scripts/java.ts';
 import { ROOT } from '../../scripts/run.ts';
 import { freePort } from '../ports.ts';
 import type { Child } from './child.ts';
@@ -111,11 +112,18 @@ async function compare({ stage, directory }: Place, tool: Tool, ...words: readon
   }
 }
 
+/** The StreamStat of 1.47 lists fewer counters, and has one name for all publisher positions. */
+function withoutNewerCounters(output: string): string {
+  return output
+    .replace(/ (snd-bpe|snd-naks-received|rcv-naks-sent):\d+:\d+/g, '')
+    .replace(/pub-pos \(\w+\)/g, 'pub-pos');
+}
+
 /** The lines without times, in a fixed order: upstream's BacklogStat has the order of a hash table. */
 async function linesOf(tool: Child): Promise<string[]> {
   assert.equal(await tool.exit(), 0, tool.output);
   const output = tool.output.replace(/\d\d:\d\d:\d\d/g, 'TIME').replace(/^.*(?=Inspection dump)/gm, '');
-  const blocks = output.split('\n\n');
+  const blocks = (isAtLeast('1.51') ? output : withoutNewerCounters(output)).split('\n\n');
   const [head, ...rest] = blocks[0]!.split('\n');
   return [head!, ...[rest.join('\n'), ...blocks.slice(1)].sort()].flatMap((block) => block.split('\n'));
 }

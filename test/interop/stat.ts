@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
+import { isAtLeast } from '../../scripts/java.ts';
 import { freePort } from '../ports.ts';
 import { describeOnDriver, type Place } from './on-driver.ts';
 import type { Language } from './stage.ts';
@@ -80,11 +81,11 @@ async function outputOfTheirs(place: Place, words: readonly string[]): Promise<s
 
 const withoutValues = (output: string) => ({ head: headOf(output), labels: labelsOf(output) });
 
-/** Lines with counters, without their values, which change. */
+/** Lines with counters, without their values, which change. In 1.47, the column of ids is narrower. */
 function labelsOf(output: string): string[] {
   return output.split('\n').flatMap((line) => {
     const found = COUNTER.exec(line);
-    return found === null ? [] : [`${found[1]}${found[3]}`];
+    return found === null ? [] : [`${isAtLeast('1.51') ? found[1] : found[1]!.trimStart()}${found[3]}`];
   });
 }
 
