@@ -209,6 +209,16 @@ describe('the native platform', () => {
     again.unmap();
   });
 
+  it('creates no array buffer for the shortest stream log, which a node could never free', () => {
+    const [first, second] = [1, 2].map((i) => {
+      const log = platform.files.createMapped(`${scratchDirectory}/short${i}`, 3 * 64 * 1024 + 4096);
+      const { arrayBuffer } = log;
+      log.unmap();
+      return arrayBuffer;
+    });
+    assert(first === second);
+  });
+
   it('maps files in hugetlbfs, which need aligned addresses', {
     skip: process.platform !== 'linux',
   }, (test) => {

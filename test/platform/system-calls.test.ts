@@ -171,8 +171,9 @@ describe('the addresses for long files', () => {
     }
   });
 
-  it('are taken in whole pages by files from 1 MiB to 1 GiB', (test) => {
-    const mappings = [MIB - 1, MIB, MIB + 1, 1024 * MIB, 1024 * MIB + 1].map((length) =>
+  it('are taken in whole pages by files from 192 KiB to 1 GiB', (test) => {
+    const min = 192 * 1024;
+    const mappings = [min - 1, min, min + 1, 1024 * MIB, 1024 * MIB + 1].map((length) =>
       files.createMapped(newPath(test), length, { sparse: true }),
     );
     const offsets = mappings.map((file) =>
@@ -181,7 +182,7 @@ describe('the addresses for long files', () => {
     for (const file of mappings) {
       file.unmap();
     }
-    assert.deepEqual(offsets, ['alone', 0, MIB, 2 * MIB + PAGE, 'alone']);
+    assert.deepEqual(offsets, ['alone', 0, min, 2 * min + PAGE, 'alone']);
   });
 
   for (const name of SYSTEMS) {

@@ -10,8 +10,11 @@ import { fileError, systemError } from './system-error.ts';
 const { EINVAL } = constants.errno;
 const PROT_READ = 1;
 const PROT_WRITE = 2;
-/** Files of at least this length share an array buffer, unless they are longer than one of its regions. */
-const SHARED_FROM_LENGTH = 2 ** 20;
+/**
+ * Files of at least this length share an array buffer, unless they are longer than one of its regions. That includes the shortest
+ * stream log: Node.js keeps about 230 bytes for each new array buffer until the event loop runs, and that of a node never does.
+ */
+const SHARED_FROM_LENGTH = 3 * 64 * 1024;
 const SHARED_TO_LENGTH = 2 ** 30;
 
 /** The unit in which the system reports the space of a file, whatever its file system. */
