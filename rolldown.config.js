@@ -54,6 +54,7 @@ const code = {
     'stand-in-thread': 'src/launch/thread/stand-in-thread.ts',
     'task-relay': 'src/threads/task-relay.ts',
     'replay-tasks': 'src/replay/determinism/replay-tasks.ts',
+    'copy-supervisor-thread': 'src/replay/worker/copy-supervisor-thread.ts',
     'copy-thread': 'src/replay/worker/copy-thread.ts',
     'history-thread': 'src/kit/history/history-thread.ts',
     'dev-member': 'src/dev/dev-member.ts',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type FromCopy, ServiceCopy } from '../../src/replay/worker/service-copy.ts';
+import type { FromCopy } from '../../src/replay/worker/copy-messages.ts';
+import { ServiceCopy } from '../../src/replay/worker/service-copy.ts';
 
 const PATIENCE_MS = 30_000;
 

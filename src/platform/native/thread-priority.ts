@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { libc } from './libc.ts';
 import { system } from './system.ts';
@@ -16,14 +16,14 @@ const THREADS = '/proc/self/task';
  * under a filter for system calls, nothing changes.
  */
 export function lowerThreadPriority(): void {
-  if (system.schedulerCalls !== undefined && !hasFilter(libc().prctl)) {
+  if (system.schedulerCalls !== undefined && !isFiltered()) {
     setPriority(priorityAfter(THREAD_NICENESS));
   }
 }
 
 /** Lets other processes have the processor before all threads of this one, also those in which V8 compiles and collects garbage. */
 export function lowerProcessPriority(): void {
-  if (system.schedulerCalls !== undefined && hasFilter(libc().prctl)) {
+  if (system.schedulerCalls !== undefined && isFiltered()) {
     return;
   }
   const priority = priorityAfter(PROCESS_NICENESS);
@@ -33,6 +33,15 @@ export function lowerProcessPriority(): void {
     } catch {
       // The thread has ended meanwhile.
     }
+  }
+}
+
+/** Prefers /proc, because the FFI library never frees the stack that it maps for a thread. */
+function isFiltered(): boolean {
+  try {
+    return /^Seccomp:\s*[1-9]/m.test(readFileSync('/proc/thread-self/status', 'latin1'));
+  } catch {
+    return hasFilter(libc().prctl);
   }
 }
 

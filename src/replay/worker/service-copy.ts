@@ -1,16 +1,15 @@
-import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import { AeronError } from '../../agrona/internal.ts';
 import type { ClusteredService } from '../../cluster/service/mod.ts';
-import { Thread, threadFile } from '../../platform/native/internal.ts';
-import { type CrossingError, errorOf, type ServiceModule, withLocation } from '../../threads/mod.ts';
-
-/** The member whose service is copied. It may be running. */
-export interface CopiedMember {
-  /** An `AnsweringService`, with the container options that it has in the member. */
-  readonly service: ServiceModule;
-  readonly archiveDir: string;
-  readonly clusterDir: string;
-}
+import { errorOf, withLocation } from '../../threads/mod.ts';
+import {
+  CONTROL_LENGTH,
+  type CopiedMember,
+  CopyWord,
+  type FromCopy,
+  POSITION_INDEX,
+  type Question,
+} from './copy-messages.ts';
+import { CopySupervisor } from './copy-supervisor.ts';
 
 /**
  * A clustered service that can answer questions about its state. If an answer has the field `bytes`, a Uint8Array, its memory moves
@@ -19,50 +18,6 @@ export interface CopiedMember {
 export interface AnsweringService extends ClusteredService {
   answer(question: unknown): unknown;
 }
-
-/** The data that the thread of a copy receives when it starts. */
-export interface ToCopy {
-  readonly member: CopiedMember;
-  readonly port: MessagePort;
-  readonly control: SharedArrayBuffer;
-  /** False for the thread that starts the copy and waits for its end. */
-  readonly isWatched: boolean;
-  readonly isBackground: boolean;
-}
-
-export interface Question {
-  /** The copy answers after it has applied the log up to this position. */
-  readonly position: number;
-  readonly question: unknown;
-}
-
-/** The messages of a copy. Its thread sends errors as `CrossingError`. */
-export type FromCopy<SentError = AeronError> =
-  /** The copy has started to answer the next question. */
-  | { readonly kind: 'begins' }
-  /** The answer to a question. `errors` were reported while the copy worked on it. */
-  | {
-      readonly kind: 'answer';
-      readonly answer: unknown;
-      readonly elapsedMs: number;
-      readonly errors: readonly SentError[];
-    }
-  /** The copy could not start, or has failed. */
-  | { readonly kind: 'failed'; readonly errors: readonly SentError[] };
-
-/** The indexes of words in the memory shared by both threads. */
-export const CopyWord = {
-  /** Changes with each question, which wakes the copy. */
-  QUESTIONS: 0,
-  /** Changes with each message from the copy. */
-  MESSAGES: 1,
-  /** Changes when the thread of the copy has ended, for whatever reason. */
-  HAS_ENDED: 4,
-} as const;
-
-/** The index of the committed log position in the shared memory, as a double. */
-export const POSITION_INDEX = 1;
-const CONTROL_LENGTH = 24;
 
 const ENDED =
   'the thread of the copy has exited: its memory was full, or the service has called process.exit(); for more memory, start all ' +
@@ -75,32 +30,22 @@ const ENDED =
  * All methods work in a thread whose event loop is blocked.
  */
 export class ServiceCopy {
-  readonly #worker: Thread;
-  readonly #port: MessagePort;
+  readonly #supervisor = CopySupervisor.ofThisThread();
+  readonly #id: number;
   readonly #words: Int32Array;
   readonly #positions: Float64Array;
   #received = 0;
 
   /** @param isBackground whether no caller waits for the copy, so that other threads get the processor first */
   constructor(member: CopiedMember, isBackground = false) {
-    const { port1, port2 } = new MessageChannel();
     const control = new SharedArrayBuffer(CONTROL_LENGTH);
-    const workerData: ToCopy = {
-      member: { ...member, service: withLocation(member.service) },
-      port: port2,
-      control,
-      isWatched: false,
-      isBackground,
-    };
-    this.#port = port1;
     this.#words = new Int32Array(control);
     this.#positions = new Float64Array(control);
-    this.#worker = new Thread(threadFile('copy-thread.js', import.meta.url), {
-      workerData,
-      transferList: [port2],
-      name: 'copy-watch',
+    this.#id = this.#supervisor.open({
+      member: { ...member, service: withLocation(member.service) },
+      control,
+      isBackground,
     });
-    this.#worker.unref();
   }
 
   /** Sets the committed position of the log. The copy does not read beyond it. */
@@ -110,18 +55,18 @@ export class ServiceCopy {
 
   /** @param question any value that `structuredClone` accepts */
   ask(question: Question): void {
-    this.#port.postMessage(question);
-    Atomics.add(this.#words, CopyWord.QUESTIONS, 1);
-    Atomics.notify(this.#words, CopyWord.QUESTIONS);
+    this.#supervisor.ask(this.#id, question);
+    Atomics.add(this.#words, CopyWord.ASKED, 1);
   }
 
   /** Returns the next message from the copy; undefined if there is none. */
   take(): FromCopy | undefined {
-    const hasEnded = Atomics.load(this.#words, CopyWord.HAS_ENDED) !== 0; // First: its last message says more.
+    // Read first, because its last message says more.
+    const hasEnded = Atomics.load(this.#words, CopyWord.HAS_ENDED) !== 0 || this.#supervisor.hasEnded;
     if (Atomics.load(this.#words, CopyWord.MESSAGES) === this.#received) {
       return hasEnded ? { kind: 'failed', errors: [new AeronError('THREAD_ENDED', ENDED)] } : undefined;
     }
-    const message = receiveMessageOnPort(this.#port)?.message as FromCopy<CrossingError> | undefined;
+    const message = this.#supervisor.take(this.#id);
     if (message === undefined) {
       return undefined;
     }
@@ -131,7 +76,6 @@ export class ServiceCopy {
 
   /** Terminates the thread, even if it is busy. */
   close(): void {
-    this.#port.close();
-    void this.#worker.terminate();
+    this.#supervisor.close(this.#id);
   }
 }

@@ -1,0 +1,53 @@
+/*
+ * Starts and terminates the copies of one thread, and relays their messages:
+ *
+ *     member ── supervisor ──┬── copy
+ *                            └── copy
+ *
+ * Node.js reports the exit of a worker, and frees its stack and its ports, in the event loop of the parent. The event loop of a
+ * member never runs, so the member creates only this worker and one port, and keeps them.
+ */
+import { workerData } from 'node:worker_threads';
+import { Thread, threadFile } from '../../platform/native/internal.ts';
+import type { CrossingError } from '../../threads/mod.ts';
+import {
+  buffersIn,
+  CopyWord,
+  type FromCopy,
+  type FromSupervisor,
+  type SupervisorData,
+  type ToCopy,
+  type ToSupervisor,
+} from './copy-messages.ts';
+
+const { port, hasEnded } = workerData as SupervisorData;
+const copies = new Map<number, { readonly thread: Thread; readonly words: Int32Array }>();
+
+process.once('exit', () => Atomics.store(hasEnded, 0, 1));
+port.on('message', (request: ToSupervisor) => {
+  const copy = copies.get(request.id);
+  if (request.kind === 'open') {
+    open(request.id, request.data);
+  } else if (request.kind === 'close') {
+    copies.delete(request.id);
+    void copy?.thread.terminate();
+  } else if (copy !== undefined) {
+    copy.thread.postMessage(request.question);
+    Atomics.add(copy.words, CopyWord.DELIVERED, 1);
+    Atomics.notify(copy.words, CopyWord.DELIVERED);
+  }
+});
+
+function open(id: number, data: ToCopy): void {
+  const words = new Int32Array(data.control);
+  const thread = new Thread(threadFile('copy-thread.js', import.meta.url), { workerData: data, name: 'copy' });
+  copies.set(id, { thread, words });
+  thread.on('message', (message: FromCopy<CrossingError>) => {
+    if (copies.has(id)) {
+      port.postMessage({ id, message } satisfies FromSupervisor, buffersIn(message));
+      Atomics.add(words, CopyWord.MESSAGES, 1);
+    }
+  });
+  thread.on('error', () => {}); // The exit follows, which the member reports.
+  thread.once('exit', () => Atomics.store(words, CopyWord.HAS_ENDED, 1));
+}
