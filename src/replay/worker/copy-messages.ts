@@ -26,7 +26,7 @@ export interface Question {
 /** The messages of a copy. Its thread sends errors as `CrossingError`. */
 export type FromCopy<SentError = AeronError> =
   /** The copy has started to answer the next question. */
-  | { readonly kind: 'begins' }
+  | { readonly kind: 'begins'; readonly isQuery: boolean }
   /** The answer to a question. `errors` were reported while the copy worked on it. */
   | {
       readonly kind: 'answer';

@@ -9,7 +9,7 @@
  */
 import { workerData } from 'node:worker_threads';
 import { Thread, threadFile } from '../../platform/native/internal.ts';
-import type { CrossingError } from '../../threads/mod.ts';
+import { type CrossingError, monitorGrowth } from '../../threads/mod.ts';
 import {
   buffersIn,
   CopyWord,
@@ -42,12 +42,19 @@ function open(id: number, data: ToCopy): void {
   const words = new Int32Array(data.control);
   const thread = new Thread(threadFile('copy-thread.js', import.meta.url), { workerData: data, name: 'copy' });
   copies.set(id, { thread, words });
+  let stopMonitor: (() => void) | undefined;
   thread.on('message', (message: FromCopy<CrossingError>) => {
+    stopMonitor?.();
+    stopMonitor =
+      message.kind === 'begins' && message.isQuery ? monitorGrowth(() => void thread.terminate()) : undefined;
     if (copies.has(id)) {
       port.postMessage({ id, message } satisfies FromSupervisor, buffersIn(message));
       Atomics.add(words, CopyWord.MESSAGES, 1);
     }
   });
   thread.on('error', () => {}); // The exit follows, which the member reports.
-  thread.once('exit', () => Atomics.store(words, CopyWord.HAS_ENDED, 1));
+  thread.once('exit', () => {
+    stopMonitor?.();
+    Atomics.store(words, CopyWord.HAS_ENDED, 1);
+  });
 }

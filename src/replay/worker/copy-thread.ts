@@ -55,9 +55,10 @@ async function answerQuestions(): Promise<void> {
       }
       received = (received + 1) | 0;
       errors = [];
-      say({ kind: 'begins' });
+      const answering = service.clusteredService as AnsweringService;
+      say({ kind: 'begins', isQuery: answering.isQuery?.(asked.question) === true });
       const startMs = now();
-      const answer = (service.clusteredService as AnsweringService).answer(asked.question);
+      const answer = answering.answer(asked.question);
       say({ kind: 'answer', answer, elapsedMs: now() - startMs, errors });
       errors = undefined;
     }

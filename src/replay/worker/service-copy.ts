@@ -17,10 +17,13 @@ import { CopySupervisor } from './copy-supervisor.ts';
  */
 export interface AnsweringService extends ClusteredService {
   answer(question: unknown): unknown;
+  /** Whether a question runs code on a user's input. The copy is ended if it then fills the memory. */
+  isQuery?(question: unknown): boolean;
 }
 
 const ENDED =
-  'the thread of the copy has exited: its memory was full, or the service has called process.exit(); for more memory, start all ' +
+  'the thread of the copy has exited: its memory was full, as after an endless loop in a query, or ' +
+  'the service has called process.exit(); for more memory, start all ' +
   'members with NODE_OPTIONS=--max-old-space-size=8000, for 8 GB';
 
 /**
