@@ -18,7 +18,6 @@ import {
   monitorMember,
   newLog,
   ownDirectory,
-  ShutdownSignalBarrier,
   warnTo,
   withProperties,
 } from '../launch/internal.ts';
@@ -47,6 +46,7 @@ import { keepRelease, loadRelease, readRelease } from './release/mod.ts';
 import { chooseClusterMembers } from './restored-members.ts';
 import { retentionOf } from './retention.ts';
 import { readInterruptedCall } from './running-call.ts';
+import { endedBySignals, type MemberNode, type ServedMember } from './served-member.ts';
 import type { MemberThread } from './service-in-thread.ts';
 import { serviceModuleOf } from './service-module.ts';
 import { describeInterruption } from './skip-listener.ts';
@@ -74,6 +74,8 @@ const SNAPSHOT_INTERVAL_NS = 24 * 3600 * SECOND_NS;
  * next log during an election.
  */
 const MIN_MEMORY = 40 * MIB;
+
+export type { ServedMember };
 
 export interface ServeOptions extends LogOptions {
   /** The index of this member in `members`, starting with 0. */
@@ -173,16 +175,6 @@ const OPTIONS: Readonly<Record<keyof ServeOptions, true>> = {
   effects: true,
   node: true,
 };
-
-/** A running member of the cluster, with its service. */
-export interface ServedMember extends AsyncDisposable {
-  /** The directory of the member's media driver, which clients on the same machine can use as well. */
-  readonly aeronDirectoryName: string;
-  /** Resolves when the member has shut down, after `close` or a signal. Rejects if it failed. */
-  readonly closed: Promise<void>;
-  /** Shuts the member down gracefully. If it is the leader, the others elect a new one at once. */
-  close(): Promise<void>;
-}
 
 /** Starts a member; see `serve`. */
 export async function launchMember(given: Service | string | URL, options: ServeOptions): Promise<ServedMember> {
@@ -555,59 +547,4 @@ function checkMemory(aeronDirectoryName: string, { files }: Platform): void {
         "--shm-size=256m, or set the option node to { driver: { aeronDirectoryName: '...' } } with a directory on another file system",
     );
   }
-}
-
-interface MemberNode {
-  readonly node: ClusterNode;
-  readonly hold: Hold | undefined;
-}
-
-/**
- * Shuts the node down gracefully when the process receives SIGINT or SIGTERM.
- * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot, or whose hold has ended
- */
-function endedBySignals(
-  first: MemberNode,
-  relaunch: (signal: AbortSignal) => Promise<MemberNode | undefined>,
-  beforeStop: (node: ClusterNode) => Promise<void> | undefined,
-  leaveDirectory: () => void,
-): ServedMember {
-  const barrier = new ShutdownSignalBarrier();
-  const run = async ({ node, hold }: MemberNode) => {
-    let isRelaunched = true;
-    try {
-      const stopped = barrier.await(node).then(() => false);
-      isRelaunched = await Promise.race([stopped, hold?.ended.then(() => true) ?? stopped]);
-    } catch (error) {
-      if (!hasFallenBehind(error)) {
-        throw error;
-      }
-    }
-    if (isRelaunched) {
-      await node.close();
-      return relaunch(barrier.abortSignal);
-    }
-    await beforeStop(node);
-    await node.close();
-    return undefined;
-  };
-  const closed = (async () => {
-    try {
-      for (let node: MemberNode | undefined = first; node !== undefined; ) {
-        node = await run(node);
-      }
-    } finally {
-      leaveDirectory();
-      barrier.release();
-    }
-  })();
-  const close = async () => {
-    barrier.signal();
-    await closed.catch(() => {});
-  };
-  return { aeronDirectoryName: first.node.aeronDirectoryName, closed, close, [Symbol.asyncDispose]: close };
-}
-
-function hasFallenBehind(error: unknown): boolean {
-  return error instanceof Error && (hasFallenBehind(error.cause) || AeronError.hasCode(error, 'FALLEN_BEHIND'));
 }
