@@ -138,7 +138,7 @@ export class Releases {
     installed: undefined,
     refused: undefined,
   };
-  /** When an operator last tried to deploy although the log format has no releases. Not replicated. */
+  /** When an operator last tried to deploy, which asks for the newest log format. Not replicated. */
   wantedMs = -Infinity;
   /** Called before suspended handlers resume. */
   onResume: ((isNewCode: boolean) => void) | undefined;
@@ -276,6 +276,8 @@ export class Releases {
       return refusal ?? {};
     }
     if (request.kind === 'begin') {
+      // Only a format with suspensions can get rid of a release that hangs.
+      this.wantedMs = request.dryRun ? this.wantedMs : nowMs;
       return this.#refusalOf(request) ?? this.#begin(request, operator, nowMs);
     }
     if (pending === undefined || pending.id !== request.id) {

@@ -4,7 +4,7 @@ import { type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding
 import type { Leader } from '../leader/leader.ts';
 import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
-import { nameOfRelease, RELEASE_FORMAT, type ReleaseStep } from '../machine/releases.ts';
+import { nameOfRelease, type ReleaseStep } from '../machine/releases.ts';
 import type { HostParts } from '../parts.ts';
 import { hashOfDefinition } from './definition-hash.ts';
 import { DeployDriver } from './deploy-driver.ts';
@@ -13,7 +13,7 @@ import { upgradeFailed, VersionChoice } from './version-choice.ts';
 
 /** The first log format that can switch to another version of the service. */
 const SWITCH_FORMAT: LogFormat = 4;
-/** How long an attempt to deploy counts as a request for the format of releases. */
+/** How long an attempt to deploy counts as a request for the newest format. */
 const WANTED_MS = 5000;
 
 /** On the leader: offers the log entries that move `Upgrade` from phase to phase on all members. */
@@ -51,10 +51,10 @@ export class UpgradeDriver {
     };
   }
 
-  /** Whether the leader needs the digest of each member, to learn that all support releases. */
+  /** Whether the leader needs the digest of each member, to learn that all support the newest format. */
   needsFormats(nowMs: number): boolean {
     const { format, releases } = this.#p.upgrade.core;
-    return format < RELEASE_FORMAT && nowMs - releases.wantedMs < WANTED_MS;
+    return format < NEWEST_FORMAT && nowMs - releases.wantedMs < WANTED_MS;
   }
 
   /** Somebody who has edited the definition and restarted expects the edit to run. */
