@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { MemberDirectory } from '../../src/cluster/files/mod.ts';
+import { InterruptedStart } from '../../src/kit/interrupted-start.ts';
 import { defineService } from '../../src/kit/mod.ts';
 import { RunningCall, readInterruptedCall } from '../../src/kit/running-call.ts';
 import { listenForSkip } from '../../src/kit/skip-listener.ts';
@@ -38,6 +39,26 @@ describe('Skipping a call', () => {
     assert.equal(exitIn([64], 128)?.attempts, 2);
     assert.equal(exitIn([64, 128], 192, "query 'list'"), undefined);
     assert.deepEqual([exitIn([], 64), exitIn([64], 128)], [undefined, undefined]);
+  });
+
+  it('is awaited on hold only after a retry with the same code and memory, and never twice in a row', async (context) => {
+    context.mock.method(platform.environment, 'warn', () => {});
+    const directory = newDirectory(context);
+    const consensusAddress = SocketAddress.of('127.0.0.1', ownPorts() + 1);
+    const member = { directory, consensusAddress, memberId: 0, memberCount: 1, members: ['a:9000'] };
+    const call = { title: "command 'sell'", place: '128.0', attempts: 1 };
+    const start = async (setup: string) => {
+      const hold = await new InterruptedStart(call, member, setup, platform).next(AbortSignal.abort());
+      call.attempts += hold ? 0 : 1;
+      return hold ? 'holds' : 'runs';
+    };
+    const starts = [];
+    for (const setup of ['old', 'old', 'old', 'new', 'new', 'new']) {
+      starts.push(await start(setup));
+    }
+    assert.deepEqual(starts, ['runs', 'holds', 'runs', 'runs', 'holds', 'runs']);
+    directory.replace('skipped-calls', '128.0');
+    assert.equal(await start('new'), 'runs');
   });
 
   it('needs every member to report that call, unless it is forced', async (context) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type Authenticator, CountersReader, type CredentialsSupplier } from '../../../../src/agrona/mod.ts';
 import { ClusterControlToggle } from '../../../../src/cluster/consensus/mod.ts';
-import { EntryType, RecordingLog } from '../../../../src/cluster/files/mod.ts';
+import { EntryType, MemberDirectory, RecordingLog } from '../../../../src/cluster/files/mod.ts';
 import { AeronCounters, CncFile } from '../../../../src/protocol/mod.ts';
 import { ARCHIVE_DIRECTORY, CLUSTER_DIRECTORY } from '../../../../src/simulation/member-components.ts';
 import type { SimulatedMember } from '../../../../src/simulation/mod.ts';
@@ -155,6 +155,22 @@ describe('a member that has lost all of its files', () => {
     await three.connect();
     three.send('add 4');
     await three.until(() => three.messages.includes('sum 26'), 'it counts for the quorum');
+  });
+
+  it('has the skipped calls before it applies the log, even without a copy', async () => {
+    const three = new ThreeMembers({ consensusModule: { authenticatorSupplier: askTwice } });
+    const directoryOf = ({ host }: SimulatedMember) =>
+      MemberDirectory.ofCluster(host.process('operator').platform.files, CLUSTER_DIRECTORY);
+    for (const each of three.cluster.members) {
+      directoryOf(each).replace('skipped-calls', '96.0\n192.1\n');
+    }
+    const leader = await withSnapshot(three);
+    const member = three.cluster.members.find((each) => each !== leader)!;
+    directoryOf(member).replace('skipped-calls', undefined);
+    await startWiped(three, member);
+    await three.until(() => three.logs[member.id]!.length > 1);
+    assert.equal(three.logs[member.id]![0], 'START new');
+    assert.equal(directoryOf(member).read('skipped-calls'), '96.0\n192.1');
   });
 
   it('copies a snapshot of an earlier term than the current one', async () => {
