@@ -10,8 +10,10 @@ import {
   type Copy,
   type CopyQuestion,
   type CopyRequest,
+  inputKey,
   type PageQuestion,
   PROOF,
+  RepeatedTimeouts,
   request,
   type TopicPage,
 } from './host/mod.ts';
@@ -24,6 +26,7 @@ export class CopyQueries {
   readonly #openCopy: () => Copy;
   readonly #clock: Clock;
   readonly #timeoutMs: number;
+  readonly #timeouts: RepeatedTimeouts;
   #copy: Copy | undefined;
   /** Returns the timeline for the topic cursors that queries return. */
   timeline: () => string | undefined = () => undefined;
@@ -32,6 +35,7 @@ export class CopyQueries {
   constructor(openCopy: () => Copy, clock: Clock, timeoutMs: number) {
     this.#openCopy = openCopy;
     this.#clock = clock;
+    this.#timeouts = new RepeatedTimeouts(clock);
     this.#timeoutMs = timeoutMs;
   }
 
@@ -50,7 +54,17 @@ export class CopyQueries {
       question: { name, input, caller, sequence: 0, timeline: this.timeline() },
       entry: { position, nowMs: 0, isLeader: true },
     };
-    const answer = await this.#answer(asked, position, wait, name);
+    const key = inputKey(asked.question);
+    const refusal = this.#timeouts.refusal(key, name);
+    if (refusal !== undefined) {
+      throw new CallError('QUERY_TIMEOUT', refusal, { outcome: 'not applied' });
+    }
+    const answer = await this.#answer(asked, position, wait, name).catch((error: unknown) => {
+      if (AeronError.hasCode(error, 'QUERY_TIMEOUT')) {
+        this.#timeouts.add(key, this.#timeoutMs);
+      }
+      throw error;
+    });
     return new Promise((resolve, reject) => settle({ isQuery: true, resolve, reject }, decode(answer) as Outcome));
   }
 

@@ -1,5 +1,5 @@
 import { messageOf } from '../agrona/internal.ts';
-import { heap, runWithin, ServiceCopy } from '../launch/internal.ts';
+import { heap, runWithin, ServiceCopy, watchdog } from '../launch/internal.ts';
 import { defaultPlatform } from '../platform/mod.ts';
 import { type RunningHandler, runningObserver } from './handler-watch.ts';
 import {
@@ -68,7 +68,12 @@ export default async function loadKitService(
       (await (thread?.code === undefined
         ? loadDefinition(module, name, ORIGIN, thread?.outline)
         : loadSameCode(module, name!, thread.outline!, thread.code)));
-    return new KitService(found, ingressEndpoints, undefined, { verifies: 'replay', ...thread?.options, releases });
+    return new KitService(found, ingressEndpoints, undefined, {
+      verifies: 'replay',
+      ...thread?.options,
+      releases,
+      watchdog,
+    });
   }
   const { outline, options, running, archiveDir, clusterDir, containerOptions } = thread;
   const found = released ?? (await loadDefinition(module, name, ORIGIN, outline));
@@ -101,6 +106,7 @@ export default async function loadKitService(
   const kit: KitService = new KitService(found, ingressEndpoints, copies, {
     ...options,
     releases,
+    watchdog,
     observers: [runningObserver(running), new RunningCall(options.directory!)],
   });
   return kit;

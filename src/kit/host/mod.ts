@@ -25,6 +25,7 @@ export {
 export { copyDiffers } from './divergence/verifier.ts';
 export { type HostOptions, KitService } from './kit-service.ts';
 export { identityIn } from './leader/identity.ts';
+export { inputKey, RepeatedTimeouts } from './leader/overruns.ts';
 export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './leader/slow-queries.ts';
 export { Watches } from './leader/watches.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
