@@ -24,6 +24,7 @@ import {
 import { defaultPlatform, type Platform } from '../platform/mod.ts';
 import { CommonContext } from '../protocol/internal.ts';
 import { type AnyService, checkNames, type Duration, type Service } from './definition/mod.ts';
+import { FullDisk } from './full-disk.ts';
 import { newRunningHandler, type RunningHandler, watchHandlers } from './handler-watch.ts';
 import {
   appVersionOf,
@@ -215,7 +216,8 @@ export async function launchMember(given: Service | string | URL, options: Serve
   const aeronDirectoryName =
     options.node?.driver?.aeronDirectoryName ??
     `${CommonContext.defaultAeronDirectoryName(platform.environment)}-${service.name}-${member}-${address.port}`;
-  const leaveDirectory = await enterDirectory(directory, address, member, platform);
+  const fullDisk = new FullDisk(directory, aeronDirectoryName, platform);
+  const leaveDirectory = await fullDisk.retry(() => enterDirectory(directory, address, member, platform));
   try {
     const files = new MemberDirectory(
       platform.files,
@@ -224,9 +226,12 @@ export async function launchMember(given: Service | string | URL, options: Serve
       options.node?.archive?.archiveDir,
     );
     const { clusterDir, archiveDir } = files;
-    const clusterMembers = chooseClusterMembers(files, addresses, member);
-    checkMemberCount(files, addresses.length, platform);
-    let module = release === undefined ? program : moduleUrl(keepRelease(release, directory, platform.files));
+    const clusterMembers = await fullDisk.retry(() => chooseClusterMembers(files, addresses, member));
+    await fullDisk.retry(() => checkMemberCount(files, addresses.length, platform));
+    let module =
+      release === undefined
+        ? program
+        : moduleUrl(await fullDisk.retry(() => keepRelease(release, directory, platform.files)));
     const stopSignal = new Int32Array(new SharedArrayBuffer(4));
     const place = {
       addresses,
@@ -280,10 +285,10 @@ export async function launchMember(given: Service | string | URL, options: Serve
     };
     const relaunch = async (signal: AbortSignal): Promise<MemberNode | undefined> => {
       hold = await start?.next(signal);
-      return signal.aborted ? undefined : launchNode();
+      return signal.aborted ? undefined : fullDisk.retry(launchNode, signal);
     };
     const monitor = await monitorMember(options.monitor, [clusterDir, archiveDir], platform, credentials);
-    const first = await launchNode().catch((error) => {
+    const first = await fullDisk.retry(launchNode).catch((error) => {
       monitor?.close();
       throw error;
     });
@@ -292,7 +297,7 @@ export async function launchMember(given: Service | string | URL, options: Serve
       await closeWorker?.();
       return options.snapshotOnStop === false || hold ? undefined : awaitStopSnapshot(stopSignal, ended, platform);
     };
-    return endedBySignals(first, relaunch, beforeStop, () => {
+    return endedBySignals(first, fullDisk, relaunch, beforeStop, () => {
       monitor?.close();
       endWatch();
       void closeWorker?.();

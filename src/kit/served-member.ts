@@ -1,5 +1,6 @@
 import { AeronError } from '../agrona/internal.ts';
 import { type ClusterNode, ShutdownSignalBarrier } from '../launch/internal.ts';
+import type { FullDisk } from './full-disk.ts';
 import type { Hold } from './interrupted-start.ts';
 
 /** A running member of the cluster, with its service. */
@@ -19,10 +20,11 @@ export interface MemberNode {
 
 /**
  * Shuts the node down gracefully when the process receives SIGINT or SIGTERM.
- * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot, or whose hold has ended
+ * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot, whose disk was full, or whose hold has ended
  */
 export function endedBySignals(
   first: MemberNode,
+  fullDisk: FullDisk,
   relaunch: (signal: AbortSignal) => Promise<MemberNode | undefined>,
   beforeStop: (node: ClusterNode) => Promise<void> | undefined,
   leaveDirectory: () => void,
@@ -34,7 +36,9 @@ export function endedBySignals(
       const stopped = barrier.await(node).then(() => false);
       isRelaunched = await Promise.race([stopped, hold?.ended.then(() => true) ?? stopped]);
     } catch (error) {
-      if (!hasFallenBehind(error)) {
+      if (fullDisk.hasCaused(error)) {
+        await fullDisk.awaitSpace(error, barrier.abortSignal);
+      } else if (!hasFallenBehind(error)) {
         throw error;
       }
     }

@@ -36,6 +36,7 @@ export {
   identityIn,
   identityMismatch,
   type LogIdentity,
+  mirrorIdentity,
   parseIdentity,
   readIdentity,
   readIdentityRecord,
@@ -55,4 +56,5 @@ export {
   timestampMs,
 } from './recording-log-entry.ts';
 export type { RecordingExtent, RecordingLookUp, RecoveryLog, RecoveryPlan, Snapshot } from './recovery-plan.ts';
+export { REPLACEMENT_ADVICE } from './replacement-advice.ts';
 export { addSkippedCalls } from './skipped-calls.ts';
