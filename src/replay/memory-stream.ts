@@ -1,10 +1,15 @@
-import { AtomicBuffer } from '../agrona/internal.ts';
+import { AtomicBuffer, MIB } from '../agrona/internal.ts';
 import { ExclusivePublication, Image } from '../client/internal.ts';
 import { DataHeaderFlyweight, LogBufferDescriptor, LogBuffers } from '../protocol/internal.ts';
 
 const PAGE_SIZE = 4096;
 const LIMIT_OFFSET = 0;
 const POSITION_OFFSET = 128;
+/**
+ * glibc maps a block of this length afresh, so only its used pages are resident, and unmaps it when it is freed. A shorter one is
+ * cleared in full and then stays in the arena of its thread, which would cost a member 24 MiB for each arena that a copy has used.
+ */
+const ALWAYS_MAPPED_LENGTH = 32 * MIB;
 
 export interface MemoryStreamOptions {
   /** The length of a term, in bytes. A message can be at most an eighth of it long. */
@@ -80,7 +85,7 @@ export class MemoryStream {
 
 function createLog({ termLength, initialTermId, streamId, position }: MemoryStreamOptions): LogBuffers {
   const length = LogBufferDescriptor.computeLogLength(termLength, PAGE_SIZE);
-  const arrayBuffer = new ArrayBuffer(length);
+  const arrayBuffer = new ArrayBuffer(length < MIB ? length : Math.max(length, ALWAYS_MAPPED_LENGTH));
   const memory = {
     arrayBuffer,
     byteOffset: 0,
