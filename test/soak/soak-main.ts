@@ -61,6 +61,7 @@ const clients = clientMachine.node('test/soak/clients-main.js', [dir]);
 const processes = [...members, clients];
 const samples = processes.map((): Footprint[] => []);
 const durations = new Map<string, number[]>(steps.map((step) => [step, []]));
+let currentStep = '';
 
 try {
   await request(clients, 'health');
@@ -93,6 +94,7 @@ async function repeatSteps(elapsedMinutes: () => number): Promise<void> {
     const step = steps[count % steps.length]!;
     const earlier = durations.get(step)!;
     const startMs = performance.now();
+    currentStep = `${step} ${earlier.length + 1}`;
     await (step === 'partition' ? isolate(machines[earlier.length % machines.length]!) : request(clients, step));
     earlier.push((performance.now() - startMs) / 1000);
     await setTimeout(pauseMs);
@@ -101,7 +103,7 @@ async function repeatSteps(elapsedMinutes: () => number): Promise<void> {
 
 async function keepSampling(elapsedMinutes: () => number): Promise<void> {
   console.log('Medians of each interval. Sizes are in MiB.');
-  printRow(['minute', 'process', ...RESOURCES, 'peak rss']);
+  printRow(['minute', 'process', ...RESOURCES, 'peak rss', 'step']);
   for (let report = 1; report <= REPORTS; report++) {
     const first = samples[0]!.length;
     do {
@@ -126,7 +128,7 @@ function printInterval(minute: number, firstSample: number): void {
   for (const [i, name] of NAMES.entries()) {
     const recent = samples[i]!.slice(firstSample);
     const figures = [...RESOURCES.map((resource) => quantile(recent, resource, 0.5)), quantile(recent, 'rss', 1)];
-    printRow([minute.toFixed(1), name, ...figures.map((figure) => figure.toFixed(0))]);
+    printRow([minute.toFixed(1), name, ...figures.map((figure) => figure.toFixed(0)), ` ${currentStep}`]);
   }
 }
 
