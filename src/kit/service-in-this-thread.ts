@@ -1,4 +1,4 @@
-import { heap } from '../launch/internal.ts';
+import { heap, watchdog } from '../launch/internal.ts';
 import type { AnyService } from './definition/mod.ts';
 import { KitService } from './host/mod.ts';
 import { releaseStoreOf } from './member-releases.ts';
@@ -14,6 +14,7 @@ export function serviceInThisThread(
   return new KitService(service, ingressEndpoints, undefined, {
     ...options,
     heap,
+    watchdog,
     observers: [new RunningCall(options.directory!)],
     releases: releaseStoreOf({ ...policy }),
   });

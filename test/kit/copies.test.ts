@@ -29,6 +29,13 @@ describe('the queries of a standby', () => {
     return { queries, wait, time, thread, closed, run: () => queries.run('balance', 'ada', 640, wait) };
   }
 
+  it('move to a new copy when theirs is closed while it hangs in the log', async () => {
+    const { queries, closed, run } = queriesWith({ 20: answer(resultOf(5)) });
+    const result = run();
+    queries.close();
+    assert.deepEqual([await result, closed()], [5, [true, false]]);
+  });
+
   it('run in one copy, which follows the log until it is closed', async () => {
     const { queries, thread, closed, run } = queriesWith({ 1: answer(resultOf(5)), 2: answer(rejectionOf('NO', 1)) });
     assert.equal(await run(), 5);
@@ -54,6 +61,15 @@ describe('the queries of a standby', () => {
     assert.equal(await run(), 5);
     await assert.rejects(run(), { message: 'c' });
     assert.deepEqual(closed(), [true, true, true]);
+  });
+
+  it('are refused after two timeouts with the same input, while other inputs run', async () => {
+    const begins: CopyMessage = { kind: 'begins' };
+    const { queries, wait, run } = queriesWith({ 1: begins, 10: begins, 20: answer(resultOf(5)) });
+    await assert.rejects(run(), { message: /had no result/ });
+    await assert.rejects(run(), { message: /had no result/ });
+    await assert.rejects(run(), { code: 'QUERY_TIMEOUT', message: /repeatedly/ });
+    assert.equal(await queries.run('balance', 'bob', 640, wait), 5);
   });
 
   it('have a timeout that starts with their handler, unlike pages of topics', async () => {

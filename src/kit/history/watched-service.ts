@@ -4,6 +4,7 @@ import { timestampMs } from '../../cluster/files/mod.ts';
 import type { ClientSession, Cluster } from '../../cluster/service/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { sbeBuffer } from '../../sbe/mod.ts';
+import { watchdog } from '../../threads/mod.ts';
 import type { Caller } from '../definition/mod.ts';
 import { type CallBatch, decode, type LogFormat } from '../encoding/mod.ts';
 import {
@@ -65,6 +66,7 @@ export class WatchedService implements CallObserver {
     this.kit = new KitService(code.service, [], undefined, {
       observers: [this],
       viewer: this,
+      watchdog,
       releases: code.releases,
     });
     this.#code = code;
