@@ -203,7 +203,7 @@ export class ConsensusCore {
    * election may need that member to end.
    */
   get offersCopies(): boolean {
-    return (this.#election === undefined || this.#leadership.hasReferred) && !this.membership.needsList;
+    return this.#election === undefined ? !this.membership.needsList : this.#leadership.hasReferred;
   }
 
   /** See `Leadership.keepsLog`. */
