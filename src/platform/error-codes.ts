@@ -229,7 +229,7 @@ export const ERROR_CODES = {
   ],
   DAMAGED_LOG: [
     'A member cannot read the log that came after its latest snapshot.',
-    'Restore the files of the archive from a backup, or begin with the snapshot: `cluster-tool <dir> seed-recording-log-from-snapshot`.',
+    'If the other members can elect a leader, start this one with an empty directory. Otherwise restore all members from one backup.',
   ],
   DAMAGED_RECORDING: [
     'The data of a recording is damaged, or its entry in the catalog is invalid.',
@@ -463,7 +463,7 @@ export const ERROR_CODES = {
   INVALID_MESSAGE_TYPE: ['A message type of a ring buffer is below 1.', 'Use a number from 1.'],
   INVALID_NODE_STATE: [
     'The file in which a member stores its votes is damaged. Without it the member might vote twice in a term.',
-    'Restore `node-state.dat`, or empty the cluster directory: the member then recreates it from its archive.',
+    'Start the member with an empty directory while the others have a leader. On the only member, delete the file instead.',
   ],
   INVALID_PAGE_SIZE: [
     'The page size of log buffers is not a power of two, or beyond its limits.',
@@ -476,7 +476,7 @@ export const ERROR_CODES = {
   ],
   INVALID_RECORDING_LOG: [
     'The file `recording.log` of a member is damaged, or does not have a snapshot of each service.',
-    'Check `serviceCount`. If it is right, restore the file, or empty the cluster directory: the member then recreates it from its archive.',
+    'Check `serviceCount`. If it is right, delete the file: the member then rebuilds it from its archive.',
   ],
   INVALID_RECOVERY_STATE: [
     'The counter that tells services how to recover is damaged, or there are more services than it can describe.',
@@ -556,7 +556,7 @@ export const ERROR_CODES = {
   ],
   LOST_RECORDING_LOG: [
     'The file `recording.log` of a member is missing or empty, and its archive does not have all the data needed to recreate it.',
-    'Restore the file from a backup, or empty the directories of cluster and archive: the member then copies its data from the others.',
+    'If the other members can elect a leader, start this one with an empty directory. Otherwise restore all members from one backup.',
   ],
   LOW_STORAGE: [
     'The file system of the driver has little free space left.',
