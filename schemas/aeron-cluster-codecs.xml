@@ -93,6 +93,7 @@
       <validValue name="RESUME" description="The log is to be resumed">5</validValue>
       <validValue name="SHUTDOWN" description="The cluster is to stop after a snapshot">6</validValue>
       <validValue name="ABORT" description="The cluster is to stop without a snapshot">7</validValue>
+      <validValue name="CONFIRM_TIME" description="The cluster time is to follow a jump of the clocks">8</validValue>
     </enum>
     <enum name="HelloKind" encodingType="int32" description="Why a member introduces itself">
       <validValue name="NEWS" description="It passes on its list of members">0</validValue>
@@ -641,6 +642,7 @@
   <sbe:message name="MemberClock" id="30001" description="Tells another member what the clock of this one says">
     <field name="memberId" id="1" type="int32" description="Member id of the sender"/>
     <field name="epochMs" id="2" type="epochMs_t"/>
+    <field name="trustedMs" id="3" type="epochMs_t" description="The time against which the sender measures jumps; 0 for none. Earlier releases send a shorter block without it"/>
   </sbe:message>
 
   <sbe:message name="LogPurged" id="30002" description="The leader no longer has the log that a member needs: it has to copy a snapshot">

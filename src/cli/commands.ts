@@ -297,7 +297,7 @@ export const COMMANDS: readonly Command[] = [
     flags: { ...DESCRIBE_FLAGS, credentials },
     details:
       'Given member addresses instead of a directory, it finds the leader for snapshot, suspend, resume, shutdown, abort, ' +
-      'transfer-leadership and list-members. By default, the leader accepts changes only from the host of a member.',
+      'transfer-leadership, confirm-time and list-members. By default, the leader accepts changes only from the host of a member.',
     interrupted: 'Stopped. A request that the leader has accepted is still carried out.',
     summary: 'inspects a member, or snapshots, suspends and shuts down its cluster',
     example: 'cluster-tool node0/cluster list-members',

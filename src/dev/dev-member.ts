@@ -26,7 +26,9 @@ if (!process.connected) {
   onOrphaned();
 }
 try {
-  member = await serve(release, { ...options, logger: { info() {}, warn: log, error: log } });
+  // To a member, a laptop's sleep is a jump of the clock.
+  const node = { consensusModule: { maxClockJumpSeconds: 0 } };
+  member = await serve(release, { ...options, node, logger: { info() {}, warn: log, error: log } });
   await send({ kind: 'started', aeronDirectoryName: member.aeronDirectoryName });
   await member.closed;
   process.exit(0);

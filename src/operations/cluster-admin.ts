@@ -98,6 +98,11 @@ export class ClusterAdmin {
     return this.#change({ kind: 'ABORT' }, options);
   }
 
+  /** Lets the cluster time follow a jump of the clocks that the members have reported. This cannot be undone. */
+  confirmTime(options?: ChangeOptions): Promise<string> {
+    return this.#change({ kind: 'CONFIRM_TIME' }, options);
+  }
+
   /** Adds a backup to a folder, and then deletes expired ones. @throws AeronError BACKUP_FAILED, IDENTITY_MISMATCH */
   backup(options: BackupOptions): Promise<BackupResult> {
     return backUp(this.#options, options);

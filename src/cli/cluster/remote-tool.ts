@@ -13,11 +13,14 @@ export async function remoteTool(line: AdminLine): Promise<number> {
     printMembers(await admin.status());
     return 0;
   }
+  if (request === 'confirm-time') {
+    return printChange((options) => admin.confirmTime(options));
+  }
   const action = ACTIONS.find((name) => name === request);
   const [transfer, id] = /^transfer-leadership(?: (\d{1,9}))?$/.exec(request) ?? [];
   if (action === undefined && transfer === undefined) {
     throw new UsageError(
-      `with member addresses, the command must be ${ACTIONS.join(', ')}, transfer-leadership [id] or list-members, not ` +
+      `with member addresses, the command must be ${ACTIONS.join(', ')}, transfer-leadership [id], confirm-time or list-members, not ` +
         `'${request}'; the others need the cluster directory of a member`,
     );
   }

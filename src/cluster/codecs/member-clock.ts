@@ -4,7 +4,7 @@ import * as T from './types.ts';
 
 /** Tells another member what the clock of this one says */
 export class MemberClockEncoder {
-  static readonly BLOCK_LENGTH = 12;
+  static readonly BLOCK_LENGTH = 20;
   static readonly TEMPLATE_ID = 30001;
   static readonly SCHEMA_ID = 111;
   static readonly SCHEMA_VERSION = 17;
@@ -15,13 +15,13 @@ export class MemberClockEncoder {
   wrap(buffer: SbeBuffer, offset: number): MemberClockEncoder {
     this.buffer = buffer;
     this.offset = offset;
-    this.limit = offset + 12;
+    this.limit = offset + 20;
     return this;
   }
 
   /** Writes the message header at `offset`, and wraps the message after it. */
   wrapAndApplyHeader(buffer: SbeBuffer, offset: number, header: T.MessageHeaderEncoder): MemberClockEncoder {
-    header.wrap(buffer, offset).blockLength(12).templateId(30001).schemaId(111).version(17);
+    header.wrap(buffer, offset).blockLength(20).templateId(30001).schemaId(111).version(17);
     return this.wrap(buffer, offset + T.MessageHeaderEncoder.ENCODED_LENGTH);
   }
 
@@ -41,11 +41,17 @@ export class MemberClockEncoder {
     putSafeInteger(this.buffer.view, this.offset + 4, value, true);
     return this;
   }
+
+  /** The time against which the sender measures jumps; 0 for none. Earlier releases send a shorter block without it */
+  trustedMs(value: number): MemberClockEncoder {
+    putSafeInteger(this.buffer.view, this.offset + 12, value, true);
+    return this;
+  }
 }
 
 /** Tells another member what the clock of this one says */
 export class MemberClockDecoder {
-  static readonly BLOCK_LENGTH = 12;
+  static readonly BLOCK_LENGTH = 20;
   static readonly TEMPLATE_ID = 30001;
   static readonly SCHEMA_ID = 111;
   static readonly SCHEMA_VERSION = 17;
@@ -84,5 +90,10 @@ export class MemberClockDecoder {
   /** Milliseconds since 1970 */
   epochMs(): number {
     return getSafeInteger(this.buffer.view, this.offset + 4, true);
+  }
+
+  /** The time against which the sender measures jumps; 0 for none. Earlier releases send a shorter block without it */
+  trustedMs(): number {
+    return getSafeInteger(this.buffer.view, this.offset + 12, true);
   }
 }

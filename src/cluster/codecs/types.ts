@@ -123,6 +123,8 @@ export const ChangeKind = {
   SHUTDOWN: 6,
   /** The cluster is to stop without a snapshot */
   ABORT: 7,
+  /** The cluster time is to follow a jump of the clocks */
+  CONFIRM_TIME: 8,
   /** The null value. */
   NULL_VAL: -2147483648,
 } as const;

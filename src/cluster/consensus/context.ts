@@ -105,7 +105,12 @@ export function createContext(given: ConsensusModuleOptions, givenSources?: Opti
   const members = parseClusterMembers(required(options, 'clusterMembers'));
   const ownClock = clusterClockOf(options, platform);
   const agreedClock = options.agreedClusterTime
-    ? new AgreedClock(ownClock, machineClock(platform.clock), members.length)
+    ? new AgreedClock(
+        ownClock,
+        machineClock(platform.clock),
+        members.length,
+        options.maxClockJumpSeconds * 1000 || Infinity,
+      )
     : undefined;
   return {
     ...options,

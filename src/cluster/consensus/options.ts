@@ -507,6 +507,14 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
       'Keep the cluster time to what the clocks of most members say, and never set it back. Without it, cluster time is what the ' +
       "clock of the leader says, as in upstream. Give the same to all members; Java's have only the latter.",
   }),
+  maxClockJumpSeconds: Option.int({
+    property: 'aeron.cluster.max.clock.jump.seconds',
+    default: 3 * 3600,
+    min: 0,
+    description:
+      'With `agreedClusterTime`, a running cluster follows a longer forward jump of the clocks only after `cluster-tool confirm-time`. ' +
+      '0 follows every jump, which suits machines that sleep. Give the same to all members.',
+  }),
   snapshotsInBackground: Option.boolean({
     property: 'aeron.cluster.snapshots.in.background',
     default: false,

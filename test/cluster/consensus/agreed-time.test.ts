@@ -14,6 +14,7 @@ import {
 const SECOND_NS = 1_000_000_000;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
+const YEAR_MS = 365 * DAY_MS;
 const CONSENSUS_STREAM_ID = 108;
 const TICK_MS = 1000;
 
@@ -90,6 +91,25 @@ class Clocks {
   stop(member: SimulatedMember): void {
     member.kill();
     member.removeMarkFiles();
+  }
+
+  restart(members: readonly SimulatedMember[], whileDown: () => void = () => {}): void {
+    for (const member of members) {
+      this.stop(member);
+    }
+    whileDown();
+    for (const { id } of members) {
+      this.cluster.start(id);
+    }
+    this.run(4);
+    this.leader();
+    this.run(2);
+  }
+
+  setAll(errorMs: number): void {
+    for (const { host } of this.cluster.members) {
+      host.setClockOffset(errorMs);
+    }
   }
 
   /** All entries that a member has applied since it was started. */
@@ -221,5 +241,49 @@ describe('the cluster time with agreedClusterTime', () => {
     const leader = clocks.leader();
     clocks.run(1);
     clocks.checkError(errorsMs[leader.id]);
+  });
+});
+
+describe('the cluster time when all clocks jump a year ahead', () => {
+  function jumped(memberCount: number): Clocks {
+    const clocks = new Clocks(new Array(memberCount).fill(0));
+    clocks.leader();
+    clocks.run(2);
+    clocks.setAll(YEAR_MS);
+    clocks.run(3);
+    return clocks;
+  }
+
+  for (const memberCount of [1, 3]) {
+    it(`continues with ${memberCount} members, also after a restart of the leader and of all`, () => {
+      const clocks = jumped(memberCount);
+      clocks.checkError();
+      assert.equal(clocks.reports.filter((text) => /have jumped .* confirm-time/.test(text)).length, memberCount);
+      clocks.restart([clocks.leader()]);
+      clocks.checkError();
+      clocks.restart(clocks.cluster.members, () => clocks.run(DAY_MS / 1000));
+      clocks.checkError();
+    });
+  }
+
+  it('continues when one member after the other starts with such a clock', () => {
+    const clocks = new Clocks([0, 0, 0]);
+    clocks.leader();
+    for (const member of [...clocks.cluster.members]) {
+      clocks.restart([member], () => member.host.setClockOffset(YEAR_MS));
+      clocks.checkError();
+    }
+  });
+
+  it('needs no confirmation for a long shutdown once the clock is corrected', () => {
+    const running = jumped(1);
+    running.setAll(0);
+    running.run(2);
+    running.checkSteps();
+    running.restart(running.cluster.members, () => running.setAll(2 * YEAR_MS));
+    running.checkError(2 * YEAR_MS);
+    const stopped = jumped(1);
+    stopped.restart(stopped.cluster.members, () => stopped.setAll(7 * DAY_MS));
+    stopped.checkError(7 * DAY_MS);
   });
 });

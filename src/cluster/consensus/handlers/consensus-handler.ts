@@ -159,11 +159,11 @@ export class ConsensusHandler implements ConsensusListener {
     }
   }
 
-  onMemberClock(memberId: number, epochMs: number, { image }: Header): void {
+  onMemberClock(memberId: number, epochMs: number, { image }: Header, trustedMs?: number): void {
     const { addresses, context, roster } = this.#p;
     const isVoter = roster.voters.some(({ id }) => id === memberId);
     if (image !== undefined && isVoter && addresses.isHeard(memberId, image)) {
-      context.agreedClock?.hear(memberId, epochMs);
+      context.agreedClock?.hear(memberId, epochMs, trustedMs);
     }
   }
 

@@ -1,6 +1,7 @@
 import { MILLISECOND_NS, type NanoClock } from '../../../agrona/internal.ts';
 import type { ClusterTimeUnit } from '../../codecs/mod.ts';
 import { type ClusterClock, unitNs } from './cluster-clock.ts';
+import { type ClockJump, JumpGuard } from './jump-guard.ts';
 
 /** The factor by which the cluster time slows down while it is ahead of the clocks. */
 const SLOWDOWN = 0.1;
@@ -9,7 +10,7 @@ const SLOWDOWN = 0.1;
  * A cluster time that does not depend on a single clock. A leader continues from the last time in the log, at the speed
  * of its monotonic clock, and adjusts it to the clocks of a majority:
  *
- *     a majority is later     the time jumps ahead at once, for example after a night without power
+ *     a majority is later     the time jumps ahead at once, for example after a night without power, if `JumpGuard` admits it
  *     a majority is earlier   the time never goes back: it runs a tenth slower until they have caught up
  *     neither, or unknown     the time continues
  *
@@ -19,6 +20,7 @@ export class AgreedClock implements ClusterClock {
   readonly timeUnit: ClusterTimeUnit;
   readonly #own: ClusterClock;
   readonly #monotonic: NanoClock;
+  readonly #guard: JumpGuard;
   #quorum: number;
   readonly #unitsPerMs: number;
   /**
@@ -32,6 +34,8 @@ export class AgreedClock implements ClusterClock {
    */
   #atLeastMs = Number.NEGATIVE_INFINITY;
   #atMostMs = Number.POSITIVE_INFINITY;
+  /** `#atLeastMs`, or less during a jump that is not confirmed. */
+  #admittedMs = Number.NEGATIVE_INFINITY;
   /** The cluster time in milliseconds when the monotonic clock was at `#sinceMs`; -Infinity while it is unknown. */
   #timeMs = Number.NEGATIVE_INFINITY;
   #sinceMs = 0;
@@ -42,8 +46,10 @@ export class AgreedClock implements ClusterClock {
   /**
    * @param own the clock of the machine, in the unit of the cluster
    * @param monotonic a clock that also advances while the thread is paused
+   * @param maxJumpMs the longest jump of the clocks that needs no confirmation
    */
-  constructor(own: ClusterClock, monotonic: NanoClock, memberCount: number) {
+  constructor(own: ClusterClock, monotonic: NanoClock, memberCount: number, maxJumpMs: number = Infinity) {
+    this.#guard = new JumpGuard(maxJumpMs);
     this.timeUnit = own.timeUnit;
     this.#own = own;
     this.#monotonic = monotonic;
@@ -60,6 +66,33 @@ export class AgreedClock implements ClusterClock {
   get aheadMs(): number {
     this.#advance();
     return this.#aheadMs;
+  }
+
+  get knowsMajority(): boolean {
+    return this.#atLeastMs !== Number.NEGATIVE_INFINITY;
+  }
+
+  /** The time against which jumps are measured, in milliseconds since 1970; undefined just after a start. */
+  get trustedMs(): number | undefined {
+    const timeMs = Math.floor(this.#nowMs + this.#guard.trustedOffsetMs);
+    return Number.isFinite(timeMs) ? timeMs : undefined;
+  }
+
+  /** The jump that waits for confirmation. */
+  get jump(): ClockJump | undefined {
+    return this.#admittedMs < this.#atLeastMs
+      ? { clocksMs: Math.floor(this.#nowMs + this.#atLeastMs), lengthMs: Math.ceil(this.#atLeastMs - this.#admittedMs) }
+      : undefined;
+  }
+
+  confirmJump(): void {
+    this.#guard.trust(this.#atLeastMs);
+    this.#admittedMs = this.#atLeastMs;
+  }
+
+  /** Takes the `jump` from before a restart. Call it before `hear`. */
+  restoreJump(jump: ClockJump): void {
+    this.#guard.restore(jump);
   }
 
   time(): bigint {
@@ -98,11 +131,19 @@ export class AgreedClock implements ClusterClock {
     }
   }
 
-  /** Updates the clock of a member. @param epochMs its current value, in milliseconds since 1970 */
-  hear(memberId: number, epochMs: number): void {
+  /**
+   * Updates the clock of a member.
+   * @param epochMs its current value, in milliseconds since 1970
+   * @param trustedMs the `trustedMs` of that member
+   */
+  hear(memberId: number, epochMs: number, trustedMs?: number): void {
     this.#advance();
     this.#clocks.set(memberId, epochMs - this.#nowMs);
     [this.#atLeastMs, this.#atMostMs] = agreement([...this.#clocks.values()], this.#quorum);
+    if (trustedMs !== undefined) {
+      this.#guard.trust(trustedMs - this.#sinceMs);
+    }
+    this.#admittedMs = this.#guard.admit(this.#atLeastMs, this.#atMostMs, this.#timeMs - this.#sinceMs, this.#sinceMs);
   }
 
   /**
@@ -123,7 +164,7 @@ export class AgreedClock implements ClusterClock {
     const nowMs = this.#nowMs;
     const elapsedMs = nowMs - this.#sinceMs;
     const slowedMs = this.#timeMs + elapsedMs - Math.min(SLOWDOWN * elapsedMs, this.#aheadMs);
-    this.#timeMs = Math.max(slowedMs, nowMs + this.#atLeastMs);
+    this.#timeMs = Math.max(slowedMs, nowMs + this.#admittedMs);
     this.#sinceMs = nowMs;
   }
 

@@ -9,12 +9,13 @@ const SEND_NS = 300 * MILLISECOND_NS;
 /** The number of requests that are remembered, so that a repetition is not carried out again. */
 const KEPT_REQUESTS = 64;
 
-export const CONTROL_ACTIONS = ['SNAPSHOT', 'SUSPEND', 'RESUME', 'SHUTDOWN', 'ABORT'] as const;
-type Action = (typeof CONTROL_ACTIONS)[number];
+export const CONTROL_ACTIONS = ['SNAPSHOT', 'SUSPEND', 'RESUME', 'SHUTDOWN', 'ABORT', 'CONFIRM_TIME'] as const;
+/** The actions that have a toggle. */
+type Action = Exclude<Control['action'], 'CONFIRM_TIME'>;
 
 export interface Control {
   readonly type: 'control';
-  readonly action: Action;
+  readonly action: (typeof CONTROL_ACTIONS)[number];
 }
 
 type Counters = Readonly<Record<'controlToggle' | 'snapshotCount', AtomicCounter>>;

@@ -80,7 +80,7 @@ export interface ConsensusListener {
   /** Called when a backup has answered a challenge. Clients answer theirs on the ingress. */
   onConsensusChallengeResponse(correlationId: bigint, encodedCredentials: Uint8Array, header: Header): void;
   /** Called with the clock of a member, in milliseconds since 1970. */
-  onMemberClock(memberId: number, epochMs: number, header: Header): void;
+  onMemberClock(memberId: number, epochMs: number, header: Header, trustedMs?: number): void;
   onHealthReport?(report: HealthReport, header: Header): void;
   onLeaderCheck?(check: LeaderCheck, header: Header): void;
   /** Called with the trailer of a message, before the message itself. */
@@ -305,7 +305,8 @@ export class ConsensusAdapter {
         const message = new MemberClockDecoder().wrap(buffer, offset, blockLength, version);
         const memberId = message.memberId();
         const epochMs = message.epochMs();
-        return () => listener.onMemberClock(memberId, epochMs, header);
+        const trustedMs = blockLength < MemberClockDecoder.BLOCK_LENGTH ? 0 : message.trustedMs();
+        return () => listener.onMemberClock(memberId, epochMs, header, trustedMs || undefined);
       }
       default:
         return this.#decodeBackupRequest(buffer, offset, header);

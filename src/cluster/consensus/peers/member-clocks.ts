@@ -43,7 +43,8 @@ export class MemberClocks {
 
   /** Sends the time to one member at once: a candidate must know the clocks of a majority before it leads. */
   tell(memberId: number): void {
-    this.#encoder.epochMs(Math.floor(this.#p.clock.ownMs));
+    const { ownMs, trustedMs = 0 } = this.#p.clock;
+    this.#encoder.epochMs(Math.floor(ownMs)).trustedMs(trustedMs);
     this.#p.links.offer(memberId, this.#buffer, LENGTH);
   }
 

@@ -1,11 +1,14 @@
+import { MILLISECOND_NS } from '../../../agrona/internal.ts';
 import { NodeControlToggle } from '../../protocol/mod.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
 import { ConsensusHandler } from '../handlers/consensus-handler.ts';
+import { unitNs } from '../member/cluster-clock.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { MemberBase } from '../member/member-base.ts';
 import { Admission } from '../peers/admission.ts';
 import { BackupRequests } from '../peers/backup-requests.ts';
 import { CatchupReplays } from '../peers/catchup-replays.ts';
+import { ClockJumps } from '../peers/clock-jumps.ts';
 import { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import { ConsensusEvents } from '../peers/consensus-events.ts';
 import { ConsensusPublisher } from '../peers/consensus-publisher.ts';
@@ -30,6 +33,7 @@ export class PeerSide {
   readonly #resources: Resources;
   readonly #addresses: MemberAddresses;
   readonly #stamping: StampingPublisher;
+  readonly #jumps: ClockJumps;
   readonly #backups: BackupRequests;
 
   constructor(
@@ -54,6 +58,7 @@ export class PeerSide {
           ...admission.identity.record,
           proposal: undefined,
           generations: undefined,
+          timeMs: Math.floor(Number(clock.time()) / (MILLISECOND_NS / unitNs(clock.timeUnit))),
           skippedCalls: context.directory.read('skipped-calls'),
         }),
     });
@@ -73,6 +78,7 @@ export class PeerSide {
             difference: counters.clockDifference,
             report,
           });
+    this.#jumps = new ClockJumps(base, this.clocks);
     this.catchups = new CatchupReplays(connections.archive, context, report, (followerId) =>
       step({ type: 'catchupReplayFailed', memberId: followerId }),
     );
@@ -81,8 +87,12 @@ export class PeerSide {
       ...requests,
       serviceCount: context.serviceCount,
       clusterMembers: () => encodeClusterMembers(roster.voters),
-      askForChange: (id, change) =>
-        change.type === 'control' ? base.controls.ask(id, change.action) : changes.ask(id, change),
+      askForChange: (id, change) => {
+        if (change.type !== 'control') {
+          return changes.ask(id, change);
+        }
+        return change.action === 'CONFIRM_TIME' ? this.#jumps.confirm() : base.controls.ask(id, change.action);
+      },
       commitPositionCounterId: counters.commitPosition.id,
       acceptStandbySnapshots: context.acceptStandbySnapshots,
       standbySnapshotNotificationProcessingDelayNs: context.standbySnapshotNotificationProcessingDelayNs,
@@ -121,6 +131,7 @@ export class PeerSide {
     const { view } = this.#base;
     const { commitPosition } = this.#resources.counters;
     this.clocks?.poll(nowNs);
+    this.#jumps.poll(nowNs);
     this.#addresses.poll(nowNs);
     this.admission.poll(nowNs);
     for (const { id } of this.#base.roster.peers) {

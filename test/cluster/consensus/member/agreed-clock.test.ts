@@ -70,7 +70,7 @@ class Members {
   exchange(): void {
     for (const sender of this.running) {
       for (const { clock } of this.running) {
-        clock.hear(this.machines.indexOf(sender), sender.clock.ownMs);
+        clock.hear(this.machines.indexOf(sender), sender.clock.ownMs, sender.clock.trustedMs);
       }
     }
   }
@@ -111,7 +111,7 @@ class Members {
       time: () => BigInt(Math.floor(this.nowMs + this.machines[id]!.errorMs)),
     };
     const monotonic = { nanoTime: () => this.machines[id]!.monotonicMs * 1e6 };
-    return new AgreedClock(own, monotonic, 3);
+    return new AgreedClock(own, monotonic, 3, 3 * HOUR_MS);
   }
 }
 
@@ -196,6 +196,40 @@ describe('the time on which members agree', () => {
     members.work(2);
     members.checkError();
     members.checkSteps(HOUR_MS + 3 * SECOND_MS);
+  });
+
+  it('needs no confirmation when the machine that leads was suspended for a week', () => {
+    const members = new Members([0, 0, 0]);
+    members.work(5);
+    members.pass(7 * DAY_MS);
+    members.machines[0]!.monotonicMs -= 7 * DAY_MS;
+    members.work(1);
+    members.checkError();
+  });
+
+  it('follows no huge jump of any clocks, whichever member leads or restarts', () => {
+    const event = fc.record({
+      leader: fc.nat(2),
+      restarted: fc.option(fc.nat(2)),
+      days: fc.array(fc.constantFrom(0, 1, 365), { minLength: 3, maxLength: 3 }),
+    });
+    fc.assert(
+      fc.property(fc.array(event, { maxLength: 20 }), (events) => {
+        const members = new Members([0, 0, 0]);
+        members.work(1);
+        for (const { leader, restarted, days } of events) {
+          members.machines.forEach((machine, id) => {
+            machine.errorMs = days[id]! * DAY_MS;
+          });
+          if (restarted !== null) {
+            members.start(restarted);
+          }
+          members.leader = leader;
+          members.work(2);
+          members.checkError();
+        }
+      }),
+    );
   });
 
   it('continues from the log while too few clocks are known, whatever the clock of the leader shows', () => {

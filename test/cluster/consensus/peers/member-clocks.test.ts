@@ -79,7 +79,7 @@ describe('the check of the clocks', () => {
     checkAt(0, 0.999);
     assert.deepEqual(seen, {
       heard: [[3, 500.7]],
-      sent: [1, 2].map((to) => [to, 3, 500, 20]),
+      sent: [1, 2].map((to) => [to, 3, 500, 28]),
       shown: [13],
       reports: [],
     });
