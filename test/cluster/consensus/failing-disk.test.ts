@@ -62,13 +62,15 @@ describe('a cluster member whose disk returns errors', () => {
   });
 });
 
-it('a leader whose disk takes 6 s for a sync stays leader, and answers when the message is synced', async () => {
+it('a leader whose disk takes 6 s for a sync is replaced, and its successor keeps the message that waited', async () => {
   const three = new ThreeMembers({ fileSyncLevel: 1 });
   await three.connect();
   const leader = await three.leader();
   leader.disk.set({ syncLatencyNs: 6 * SECOND_NS });
   three.send('add 1');
-  await three.until(() => three.messages.includes('sum 1'));
-  await three.settle(HEARTBEAT_TIMEOUT_NS);
-  assert.deepEqual([three.cluster.leader, leader.leadershipTermId], [leader, 0]);
+  await three.settle(3 * HEARTBEAT_TIMEOUT_NS);
+  leader.disk.set({ syncLatencyNs: 0 });
+  assert.notEqual(await three.leader(), leader);
+  three.send('add 2');
+  await three.until(() => three.messages.includes('sum 3'));
 });
