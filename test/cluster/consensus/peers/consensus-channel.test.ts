@@ -177,8 +177,10 @@ describe('a message to another member', () => {
   });
 
   it('may carry the clock of its sender', () => {
-    const bytes = encoded(new Codecs.MemberClockEncoder(), (clock) => clock.memberId(2).epochMs(1234));
-    assert.deepEqual(heard(bytes), ['onMemberClock', 2, 1234, HEADER]);
+    const bytes = encoded(new Codecs.MemberClockEncoder(), (clock) => clock.memberId(2).epochMs(1234).trustedMs(56));
+    assert.deepEqual(heard(bytes), ['onMemberClock', 2, 1234, HEADER, 56]);
+    const ofEarlierRelease = Uint8Array.of(12, ...bytes.subarray(1, 20));
+    assert.deepEqual(heard(ofEarlierRelease), ['onMemberClock', 2, 1234, HEADER, undefined]);
   });
 
   it('is read with at most nine others in a duty cycle, until the channel is closed', (t) => {
