@@ -1,21 +1,30 @@
 import type { Procedure } from '../../agrona/internal.ts';
-import type { BlockHandler } from '../../client/internal.ts';
+import { ArchiveError, ArchiveErrorCode } from '../../archive/client/mod.ts';
 import {
   type Asking,
   type BackupOffer,
-  describeRecording,
   findSource,
   MemberArchive,
   positionOf,
   storeOffer,
 } from '../../cluster/admin/mod.ts';
-import { CONSENSUS_MODULE_SERVICE_ID, type EntryFields, EntryType, MemberDirectory } from '../../cluster/files/mod.ts';
+import {
+  CONSENSUS_MODULE_SERVICE_ID,
+  type EntryFields,
+  EntryType,
+  MemberDirectory,
+  type Snapshot,
+} from '../../cluster/files/mod.ts';
+import { AeronError, type Platform } from '../../platform/mod.ts';
 import { ArchiveCopy } from './archive-copy.ts';
 import { checkSnapshots } from './check-snapshots.ts';
+import { copyRecordings, type RecordingRange } from './copy-recordings.ts';
 import { type LogContent, readLog } from './read-log.ts';
 import { writeRecordingLog } from './saved-state.ts';
 
-const BLOCK_LENGTH = 1024 * 1024;
+/** The last attempts leave out the log since the previous backup, which is what a member purges first. */
+const MAX_ATTEMPTS = 6;
+const ATTEMPTS_WITH_OLD_LOG = 3;
 
 /** What was copied from a cluster. */
 export interface ClusterCopy {
@@ -38,38 +47,58 @@ export interface ClusterCopy {
  */
 export function* copyFromCluster(asking: Asking, directory: string, since?: number): Procedure<ClusterCopy> {
   const { platform } = asking.context;
-  using member = yield* MemberArchive.connect(asking, yield* findSource(asking));
+  const answer = yield* findSource(asking);
+  for (let attempt = 1; ; attempt++) {
+    using member = yield* MemberArchive.connect(asking, answer);
+    try {
+      return yield* copyOffer(platform, member, directory, attempt <= ATTEMPTS_WITH_OLD_LOG ? since : undefined);
+    } catch (error) {
+      if (attempt === MAX_ATTEMPTS || !isPurged(error)) {
+        throw error;
+      }
+    }
+    platform.files.removeTree(`${directory}/archive`);
+  }
+}
+
+/** Whether the member has deleted a recording, or the start of one, between its offer and the replay. */
+function isPurged(error: unknown): boolean {
+  return error instanceof ArchiveError
+    ? error.errorCode === ArchiveErrorCode.UNKNOWN_RECORDING || error.message.includes('recording start position')
+    : AeronError.hasCode(error, 'UNKNOWN_RECORDING');
+}
+
+function* copyOffer(
+  platform: Platform,
+  member: MemberArchive,
+  directory: string,
+  since?: number,
+): Procedure<ClusterCopy> {
   const { archive, offer } = member;
+  const { commitPositionCounterId: limitCounterId, logRecordingId } = offer;
+  const { snapshots, startPosition } = yield* chooseStart(member, since);
+  const to = Math.max(positionOf(offer.snapshots), yield* archive.getMaxRecordedPosition(logRecordingId));
+  const ranges: RecordingRange[] = [{ recordingId: logRecordingId, from: startPosition, to, limitCounterId }];
+  for (const { recordingId } of snapshots) {
+    ranges.push({ recordingId, from: 0, to: yield* archive.getStopPosition(recordingId) });
+  }
   const copy = new ArchiveCopy(platform, `${directory}/archive`);
   try {
-    const { commitPositionCounterId, logRecordingId } = offer;
-    const sets = [offer.snapshots];
-    let startPosition = positionOf(offer.snapshots);
-    if (since !== undefined && startPosition > since) {
-      yield* member.query(since);
-      const { snapshots } = member.offer;
-      if (positionOf(snapshots) > since && (yield* archive.getStartPosition(logRecordingId)) === 0) {
-        startPosition = 0;
-      } else if (positionOf(snapshots) < startPosition) {
-        startPosition = positionOf(snapshots);
-        sets.unshift(snapshots);
-      }
+    const [logId, ...ids] = yield* copyRecordings(member, copy, ranges);
+    const copies = snapshots.map(
+      (snapshot, index): EntryFields => ({
+        ...snapshot,
+        recordingId: ids[index]!,
+        type: EntryType.SNAPSHOT,
+        archiveEndpoint: undefined,
+      }),
+    );
+    const copiesAt = (position: number): EntryFields[] => copies.filter(({ logPosition }) => logPosition === position);
+    for (const position of new Set(copies.map(({ logPosition }) => logPosition))) {
+      checkSnapshots(copy, copiesAt(position));
     }
-    const to = Math.max(positionOf(offer.snapshots), yield* archive.getMaxRecordedPosition(logRecordingId));
-    const logId = yield* copyRecording(member, copy, logRecordingId, [startPosition, to], commitPositionCounterId);
-    const copies: EntryFields[] = [];
-    for (const set of sets) {
-      const first = copies.length;
-      for (const snapshot of set) {
-        const end = yield* archive.getStopPosition(snapshot.recordingId);
-        const recordingId = yield* copyRecording(member, copy, snapshot.recordingId, [0, end]);
-        copies.push({ ...snapshot, recordingId, type: EntryType.SNAPSHOT, archiveEndpoint: undefined });
-      }
-      checkSnapshots(copy, copies.slice(first));
-    }
-    const isFirst = (copied: EntryFields) =>
-      copied.serviceId === CONSENSUS_MODULE_SERVICE_ID && copied.logPosition === startPosition;
-    const log = readLog(copy, logId, copies.find(isFirst), () => true);
+    const first = copiesAt(startPosition).find(({ serviceId }) => serviceId === CONSENSUS_MODULE_SERVICE_ID);
+    const log = readLog(copy, logId!, first, () => true);
     writeRecordingLog(platform, `${directory}/cluster`, log.terms, copies);
     storeOffer(new MemberDirectory(platform.files, directory), offer);
     return { offer, startPosition, log };
@@ -78,30 +107,21 @@ export function* copyFromCluster(asking: Asking, directory: string, since?: numb
   }
 }
 
-/**
- * Copies a part of a recording by a replay. Returns the id of the copy.
- * @param limitCounterId the counter of the member's driver beyond whose value the replay does not go
- */
-function* copyRecording(
+/** Returns where the copy of the log begins, and the snapshots that it gets, the earliest first. */
+function* chooseStart(
   member: MemberArchive,
-  copy: ArchiveCopy,
-  recordingId: number,
-  [from, to]: readonly [number, number],
-  limitCounterId?: number,
-): Procedure<number> {
-  const recording = yield* describeRecording(member.archive, recordingId);
-  const writer = copy.begin({ ...recording, startPosition: from });
-  try {
-    if (from < to) {
-      const limit = limitCounterId === undefined ? {} : { boundingLimitCounterId: limitCounterId };
-      const onBlock: BlockHandler = (buffer, offset, length) => writer.onBlock(buffer, offset, length);
-      yield* member.replay(recording, { position: from, length: to - from, ...limit }, (image) =>
-        member.read(image, to, () => image.blockPoll(onBlock, BLOCK_LENGTH)),
-      );
+  since?: number,
+): Procedure<{ snapshots: readonly Snapshot[]; startPosition: number }> {
+  const { logRecordingId, snapshots: latest } = member.offer;
+  if (since !== undefined && positionOf(latest) > since) {
+    yield* member.query(since);
+    const { snapshots: earlier } = member.offer;
+    if (positionOf(earlier) > since && (yield* member.archive.getStartPosition(logRecordingId)) === 0) {
+      return { snapshots: latest, startPosition: 0 };
     }
-    copy.end(writer);
-    return writer.recordingId;
-  } finally {
-    writer.close();
+    if (positionOf(earlier) < positionOf(latest)) {
+      return { snapshots: [...earlier, ...latest], startPosition: positionOf(earlier) };
+    }
   }
+  return { snapshots: latest, startPosition: positionOf(latest) };
 }
