@@ -11,8 +11,10 @@ export const INCOMPLETE = 'incomplete';
 
 /** The content of the file `backup.json`. */
 export interface BackupInfo {
-  /** When the backup was taken, as an ISO 8601 text. */
+  /** When the backup was taken, by the clock of the machine that took it, as an ISO 8601 text. */
   readonly taken: string;
+  /** The same moment in cluster time. Members of Java or of an earlier release do not provide it. */
+  readonly clusterTime?: string;
   /** The endpoints of the members, in the format of the option `clusterMembers`. */
   readonly members: string;
   readonly leadershipTermId: number;
@@ -46,12 +48,17 @@ export function backupAt(directory: string): Backup | undefined {
   }
 }
 
-/** Returns the backups in a folder, the oldest first. */
+/** When a backup was taken, in cluster time if that is known, and never before its last entry. */
+export function takenMsOf({ clusterTime, taken, time }: BackupInfo): number {
+  return Math.max(Date.parse(clusterTime ?? taken), Date.parse(time));
+}
+
+/** Returns the backups in a folder in the order of the log, which no clock can change. */
 export function backupsIn(folder: string): Backup[] {
   return readdirSync(folder)
     .map((name) => (name === INCOMPLETE ? undefined : backupAt(join(folder, name))))
     .filter((backup) => backup !== undefined)
-    .sort((a, b) => Date.parse(a.taken) - Date.parse(b.taken));
+    .sort((a, b) => a.position - b.position || takenMsOf(a) - takenMsOf(b));
 }
 
 /**

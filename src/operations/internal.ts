@@ -10,3 +10,4 @@ export { RestartSteps } from './restart-steps.ts';
 export { runEsbuild } from './run-esbuild.ts';
 export { definitionIn, kitServiceIn, serviceOf } from './service-module.ts';
 export { skipCall } from './skip-call.ts';
+export { hasWrongClock } from './take-backup.ts';

@@ -9,7 +9,7 @@ import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { copyState, readState, type SavedState, serviceIn, withWholeLog, writeMember } from './backup/mod.ts';
 import { unpack } from './backup-file.ts';
-import { backupAt, backupsIn, fillFolder, sideFiles, withTemporaryDirectory } from './backup-folder.ts';
+import { backupAt, backupsIn, fillFolder, sideFiles, takenMsOf, withTemporaryDirectory } from './backup-folder.ts';
 import { extractReleases, type MissingReleases, missingIn } from './backup-releases.ts';
 import { checkOneTimeline, identityAt } from './log-identity.ts';
 import { verifyingServiceOf } from './service-module.ts';
@@ -196,14 +196,18 @@ export function chooseBackup(from: string, until: Until, name = from): string {
   const single = backupAt(from);
   const backups = single === undefined ? backupsIn(from) : [single];
   checkOneTimeline(
-    backups.map(({ directory }) => [directory, identityAt(directory)]),
+    backups
+      .toSorted((a, b) => a.directory.localeCompare(b.directory))
+      .map(({ directory }) => [directory, identityAt(directory)]),
     `name one backup in ${name}`,
   );
   const { position, timeMs = Infinity } = until;
+  // Whatever its date, a backup is too early if another has a later entry from before that time.
+  const needed = backups.findLast(({ time }) => Date.parse(time) <= timeMs)?.time ?? '';
   const found = backups.find((backup) =>
-    position === undefined ? Date.parse(backup.taken) >= timeMs : backup.position >= position,
+    position === undefined ? takenMsOf(backup) >= timeMs && backup.time >= needed : backup.position >= position,
   );
-  const last = backups.toSorted((a, b) => a.position - b.position).at(-1);
+  const last = backups.at(-1);
   if (last === undefined && !existsSync(join(from, 'archive'))) {
     throw new AeronError('RESTORE_REFUSED', `there is no backup in ${name}`);
   }

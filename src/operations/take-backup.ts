@@ -16,6 +16,7 @@ import {
   fillFolder,
   INCOMPLETE,
   sideFiles,
+  takenMsOf,
   withTemporaryDirectory,
 } from './backup-folder.ts';
 import { copyReleases, type MissingReleases, missingIn, releaseFilesAt } from './backup-releases.ts';
@@ -23,12 +24,15 @@ import { type AdminOptions, openConnection } from './connection.ts';
 import { lockDirectory } from './lock-directory.ts';
 import { checkOneTimeline, entryUpTo, identityAt } from './log-identity.ts';
 
+/** Allows for the time to find a member and connect to it. */
+const MAX_SKEW_MS = 300_000;
+
 export interface BackupOptions {
   /** The folder that gets a subdirectory for each backup. */
   readonly to: string;
   /** For an unsecured cluster: a release file, a folder of them, or the directory of a member, whose releases the backup gets. */
   readonly releases?: string | undefined;
-  /** Deletes backups beyond this number, or older than this. By default, all are kept. */
+  /** Deletes backups beyond this number, or older than this by both this machine's clock and the cluster time. By default, all are kept. */
   readonly keep?: { readonly count?: number | undefined; readonly age?: Duration | undefined } | undefined;
 }
 
@@ -56,7 +60,8 @@ export async function backUp(admin: AdminOptions, options: BackupOptions): Promi
   const leaveFolder = lockDirectory(folder);
   try {
     const since = backupsIn(folder).at(-1)?.position;
-    const directoryOf = ({ taken }: BackupInfo) => join(folder, taken.replaceAll(':', '-'));
+    const directoryOf = (info: BackupInfo) =>
+      join(folder, (hasWrongClock(info) ? info.clusterTime! : info.taken).replaceAll(':', '-'));
     const backup = await fillFolder(
       folder,
       (directory) => copyInto(directory, admin, options.releases, since),
@@ -69,7 +74,7 @@ export async function backUp(admin: AdminOptions, options: BackupOptions): Promi
     const expired = backupsIn(folder)
       .filter(({ directory }) => directory !== directoryOf(backup))
       .reverse()
-      .filter((each, index) => each.position <= backup.position && !isKept(each, index + 1));
+      .filter((each, index) => each.position <= backup.position && !isKept(each, index + 1, backup));
     for (const each of expired) {
       deleteBackup(folder, each);
     }
@@ -121,6 +126,7 @@ async function copyInto(
   const { log, offer, startPosition } = await connection.run(copyFromCluster(connection, directory, since));
   const info: BackupInfo = {
     taken,
+    ...(offer.timeMs !== undefined && { clusterTime: new Date(offer.timeMs).toISOString() }),
     members: offer.clusterMembers,
     leadershipTermId: log.terms.at(-1)!.leadershipTermId,
     position: log.position,
@@ -137,7 +143,22 @@ async function copyInto(
   };
 }
 
-function retentionOf(keep: NonNullable<BackupOptions['keep']>): (backup: BackupInfo, newer: number) => boolean {
+/** Whether the clock of the machine that took a backup was far from the cluster time. */
+export function hasWrongClock({ taken, clusterTime = taken }: BackupInfo): boolean {
+  return Math.abs(Date.parse(taken) - Date.parse(clusterTime)) > MAX_SKEW_MS;
+}
+
+/** The lower of two ages: by the clock of this machine, and by the cluster time. One wrong clock cannot make a backup old. */
+function ageMsOf(backup: BackupInfo, latest: BackupInfo): number {
+  const takenMs = Date.parse(backup.taken);
+  // A date in the future is wrong, and would keep the backup beyond its retention.
+  const hereMs = Date.now() - (takenMs > Date.now() ? takenMsOf(backup) : takenMs);
+  return Math.min(hereMs, Date.parse(latest.clusterTime ?? latest.time) - takenMsOf(backup));
+}
+
+function retentionOf(
+  keep: NonNullable<BackupOptions['keep']>,
+): (backup: BackupInfo, newer: number, latest: BackupInfo) => boolean {
   const { count = Infinity, age } = keep;
   if (typeof keep !== 'object' || !(count >= 1)) {
     throw new AeronError(
@@ -147,7 +168,7 @@ function retentionOf(keep: NonNullable<BackupOptions['keep']>): (backup: BackupI
   }
   checkNames('keep', keep, { count: true, age: true });
   const maxAgeMs = age === undefined ? Infinity : durationMs(age);
-  return ({ taken }, newer) => newer < count && Date.now() - Date.parse(taken) <= maxAgeMs;
+  return (backup, newer, latest) => newer < count && ageMsOf(backup, latest) <= maxAgeMs;
 }
 
 /** @throws AeronError CONFIGURATION when the folder has data that could be confused with backups */

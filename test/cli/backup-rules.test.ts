@@ -79,6 +79,7 @@ describe('aeron backup', () => {
   ] as const) {
     it(`keeps the new backup and ${kept.length} earlier ones with '${flags}'`, async (context) => {
       const { shell, members, list, earlier } = setUp(context);
+      members.timeMs = () => Date.now();
       members.leaderOf = () => {
         context.mock.timers.tick(1_000);
         earlier('b', 1);
@@ -93,6 +94,51 @@ describe('aeron backup', () => {
       assert.deepEqual(list(), [NAME, ...kept]);
     });
   }
+
+  for (const [wrong, days] of [
+    ['host', 365],
+    ['host', -365],
+    ['cluster', 365],
+    ['cluster', -365],
+  ] as const) {
+    it(`deletes nothing early when the clock of the ${wrong} is once off by ${days} days`, async (context) => {
+      const { shell, members, list } = setUp(context);
+      const backUpAt = async (hour: number, errorMs: number = 0): Promise<string> => {
+        const nowMs = FIRST_MS + hour * HOUR_MS;
+        context.mock.timers.setTime(nowMs + (wrong === 'host' ? errorMs : 0));
+        members.timeMs = () => nowMs + (wrong === 'cluster' ? errorMs : 0);
+        return (await shell.run('backup h0:1 --to ~ --keep 3h'))[2];
+      };
+      await backUpAt(12);
+      assert.match(await backUpAt(13, days * 24 * HOUR_MS), /WARNING: the clock of this machine/);
+      assert.equal(await backUpAt(14), '');
+      assert.equal(list().length, 3);
+      if (wrong === 'host') {
+        const namesAt = (...hours: number[]): string[] => hours.map((hour) => NAME.replace('T12', `T${hour}`));
+        assert.deepEqual(list(), namesAt(12, 13, 14));
+        await backUpAt(17);
+        assert.deepEqual(list(), namesAt(14, 17));
+      }
+    });
+  }
+
+  it('goes by the last log entry when the members do not tell their time', async (context) => {
+    const { shell, list, earlier } = setUp(context);
+    earlier('recent', 1);
+    earlier('old', 72, { position: 0, time: new Date(FIRST_MS - 72 * HOUR_MS) });
+    context.mock.timers.tick(365 * 24 * HOUR_MS);
+    await shell.lines('backup h0:1 --to ~ --keep 1d');
+    assert.deepEqual(list().slice(1), ['recent']);
+  });
+
+  it('does not take a backup with a date in the future for the newest', async (context) => {
+    const { shell, list, earlier } = setUp(context);
+    earlier('future', -365 * 24);
+    earlier('later', 1, { position: 192, time: timeOf(1) });
+    assert.equal(chooseBackup(shell.home, { timeMs: Date.now() }), `${shell.home}/later`);
+    await shell.lines('backup h0:1 --to ~ --keep 2');
+    assert.deepEqual(list(), [NAME, 'later']);
+  });
 
   for (const [what, last, complaint] of [
     ['a follower that lags', { position: 384, time: timeOf(2) }, /^$/],

@@ -47,6 +47,8 @@ export class MadeUpMembers {
   identity: IdentityRecord | undefined;
   skippedCalls: string | undefined;
   firstMs = FIRST_MS;
+  /** Returns the cluster time; undefined as from members of an earlier release. */
+  timeMs = (): number | undefined => undefined;
   leaderOf = (_memberId: number) => 0;
   /** Returns how far a member has recorded the log; undefined if it does not answer. */
   positionOf = (_memberId: number): number | undefined => 0;
@@ -90,6 +92,7 @@ export class MadeUpMembers {
       members: Members.parse(this.clusterMembers),
       lineage: this.identity,
       skippedCalls: this.skippedCalls,
+      timeMs: this.timeMs(),
       logRecordingId: 0,
       snapshots: [],
     });

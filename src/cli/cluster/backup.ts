@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { AeronError, messageOf } from '../../agrona/internal.ts';
-import { type BackupOptions, ClusterAdmin, type TakenBackup } from '../../operations/internal.ts';
+import { type BackupOptions, ClusterAdmin, hasWrongClock, type TakenBackup } from '../../operations/internal.ts';
 import { MAX_TIMER_MS } from '../../platform/native/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
@@ -41,6 +41,12 @@ export async function backup(line: AdminLine<BackupOptions & { file: string; eve
 async function addBackup(admin: ClusterAdmin, options: BackupOptions): Promise<void> {
   const result = await admin.backup(options);
   warnOfMissingReleases(result);
+  if (hasWrongClock(result)) {
+    console.error(
+      `WARNING: the clock of this machine shows ${result.taken}, and the cluster time is ${result.clusterTime}. The backup is ` +
+        'named after the cluster time, and --keep deletes only what is old by both. Synchronize the clocks',
+    );
+  }
   if (result.gapPosition !== undefined) {
     console.error(
       `WARNING: the members no longer have the log from position ${result.gapPosition} to ${result.startPosition}, so ` +
@@ -74,7 +80,8 @@ async function repeat(run: () => Promise<void>, everyMs: number, signal: AbortSi
         console.error(`${new Date().toISOString()} no backup: ${messageOf(error)}`);
       }
     });
-    let leftMs = Math.max(0, nextMs - Date.now());
+    // The clock may have been set back during the backup.
+    let leftMs = Math.min(everyMs, Math.max(0, nextMs - Date.now()));
     do {
       await setTimeout(Math.min(leftMs, MAX_TIMER_MS), undefined, { signal }).catch(() => {});
       leftMs -= MAX_TIMER_MS;
