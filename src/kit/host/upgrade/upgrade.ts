@@ -1,8 +1,8 @@
 import { type AeronError, AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
 import type { Cluster } from '../../../cluster/service/mod.ts';
-import { type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
+import { inTimeZone, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
-import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { hashOf, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { initialStateOf } from '../machine/handlers.ts';
 import { INTERRUPTED, type ReleaseStep } from '../machine/releases.ts';
@@ -245,9 +245,13 @@ export class Upgrade {
     this.core.useFormat(format as LogFormat, timeZone);
     useTimeZone(this.core.timeZone);
     if (timeZone !== undefined && this.phase === 'new') {
-      // The first initial state was created in the zone of this machine.
+      // The first initial state was created in the zone of this machine. If that made no difference, it stays: `aeron what-if`
+      // may have migrated it.
       const { service } = this.core;
-      this.use(continueIn(new ServiceCore(service, initialStateOf(service), this.#report), this.core));
+      const [local, zoned] = [undefined, timeZone].map((zone) => inTimeZone(zone, () => initialStateOf(service)));
+      if (hashOf(local, 0) !== hashOf(zoned, 0)) {
+        this.use(continueIn(new ServiceCore(service, zoned, this.#report), this.core));
+      }
     }
   }
 }
