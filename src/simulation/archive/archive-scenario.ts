@@ -144,8 +144,7 @@ function drawRound(draw: Draw, fileSyncLevel: number): Omit<ArchiveRound, 'flips
     extends: draw.chance(0.5),
     messages: hasSegments ? draw.between(60, 160) : draw.magnitude(5, 400),
     maxLength: hasSegments || isZeros ? LONGEST : draw.magnitude(1, LONGEST),
-    // If the disk has not stored the end of a recording with zeros, a restarted archive cannot determine it.
-    zeros: isZeros ? 1 : fault.kind === 'errors' ? 0 : zeros,
+    zeros: isZeros ? 1 : zeros,
     fault,
     faultNs: draw.magnitude(MILLISECOND_NS / 10, 100 * MILLISECOND_NS),
     borderLength: draw.chance(0.3) ? FrameDescriptor.FRAME_ALIGNMENT * draw.between(1, 8) : undefined,

@@ -279,6 +279,30 @@ describe('the recovery of recordings after an archive was killed', () => {
     assert.deepEqual(codes, []);
   });
 
+  for (const fileSyncLevel of [0, 1]) {
+    for (const failed of ['the next message', 'the stop position', 'both']) {
+      it(`keeps a last message of zeros when the disk has refused ${failed} (fileSyncLevel ${fileSyncLevel})`, () => {
+        const { host, platform, files } = place();
+        const recordingId = openIn(platform).catalog.addNewRecording(newRecording());
+        const stream = new Stream();
+        const writer = writerOf(platform, DIR, recordingId, { fileSyncLevel });
+        record(stream, writer, [6000], true);
+        host.disk(DIR).set({ writeError: 1 });
+        if (failed !== 'the stop position') {
+          assert.throws(() => record(stream, writer, [6000], true), /failed to write/);
+        }
+        if (failed !== 'the next message') {
+          writer.abandon();
+        }
+        host.disk(DIR).set({ writeError: 0 });
+        const { catalog, codes } = openIn(platform);
+        assert.deepEqual(codes, []);
+        assert.deepEqual(readAll(platform, catalog, recordingId), [new Uint8Array(6000)]);
+        assert.equal(files.stat(`${DIR}/0-0.rec`)!.length, SEGMENT_LENGTH);
+      });
+    }
+  }
+
   it('can be repeated when the archive is killed, or the power fails, during it', () => {
     for (const [level, failure] of [
       [0, 'process'],

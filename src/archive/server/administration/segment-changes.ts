@@ -3,7 +3,7 @@ import type { FileSystem } from '../../../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor } from '../../../protocol/internal.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
 import { segmentBaseOf, segmentFilePath } from '../segments/segment-files.ts';
-import { NOTE_LENGTH } from '../segments/segment-note.ts';
+import { CUT_MARK_LENGTH, NOTE_LENGTH } from '../segments/segment-note.ts';
 import { isHeaderOf, SegmentReader } from '../segments/segment-reader.ts';
 
 const { HEADER_LENGTH } = DataHeaderFlyweight;
@@ -75,7 +75,7 @@ export function findAttachableSegments(
       break;
     }
     // An archive that was killed just after it had stored the stop position has left its note at the end of the file.
-    if (stat.length !== segmentFileLength && stat.length !== segmentFileLength + NOTE_LENGTH) {
+    if (![0, CUT_MARK_LENGTH, NOTE_LENGTH].includes(stat.length - segmentFileLength)) {
       const refusal = `fileLength=${stat.length} not equal to segmentLength=${segmentFileLength}`;
       return { ...found, refusal };
     }

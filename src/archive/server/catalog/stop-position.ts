@@ -5,7 +5,7 @@ import type { RecordingSummary } from '../recording-summary.ts';
 import { hashBlock } from '../segments/block-hash.ts';
 import { hasEmptyPage, PAGE_LENGTH } from '../segments/frame-pages.ts';
 import { findCutSegment, firstOffsetIn, segmentFileName, segmentFilePath } from '../segments/segment-files.ts';
-import { hashOf, readSegmentNotes, type SegmentNote } from '../segments/segment-note.ts';
+import { CUT_MARK_LENGTH, hashOf, readSegmentNotes, type SegmentNote } from '../segments/segment-note.ts';
 import { hasValidChecksum } from '../segments/segment-reader.ts';
 import { SegmentScanner } from '../segments/segment-scanner.ts';
 
@@ -301,7 +301,8 @@ class EndSearch {
     // A note about the frame after this one was written when this one was complete; a note about this frame has its
     // hash.
     const isKnown = notes.some((each) => each.from >= end || (each.from === lastOffset && this.isWhole(each)));
-    if (isKnown || (note === undefined && !this.options.isTornStraddle(this.file.path))) {
+    const isCutByWriter = this.file.length() === this.recording.segmentFileLength + CUT_MARK_LENGTH;
+    if (isKnown || isCutByWriter || (note === undefined && !this.options.isTornStraddle(this.file.path))) {
       return end;
     }
     if (this.isAllWritten) {

@@ -1,4 +1,4 @@
-import { AeronError, AtomicBuffer, type Checksum, type ErrorHandler } from '../../../agrona/internal.ts';
+import { AeronError, AtomicBuffer, type Checksum, type ErrorHandler, withFile } from '../../../agrona/internal.ts';
 import { type OpenFile, type Platform, PlatformError } from '../../../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor } from '../../../protocol/internal.ts';
 import { hashBlock } from '../segments/block-hash.ts';
@@ -11,7 +11,7 @@ import {
   segmentFileName,
   segmentFilePath,
 } from '../segments/segment-files.ts';
-import { NOTE_LENGTH, SegmentNoteWriter } from '../segments/segment-note.ts';
+import { CUT_MARK_LENGTH, NOTE_LENGTH, SegmentNoteWriter } from '../segments/segment-note.ts';
 import { SegmentSumsWriter } from '../segments/segment-sums.ts';
 import { GroupSync } from './group-sync.ts';
 
@@ -80,6 +80,8 @@ export class RecordingWriter {
   /** Whether the device may not have the file and its name yet. */
   private isOpening = false;
   private closed = false;
+  /** The path of the file that has the mark of a failed writer. */
+  private markedPath: string | undefined;
 
   constructor(options: RecordingWriterOptions) {
     const { startPosition, joinPosition, termBufferLength, segmentFileLength, fileSyncLevel, checksum } = options;
@@ -234,6 +236,7 @@ export class RecordingWriter {
 
   /** Removes the note and closes the file. The recorded data stays. */
   close(): void {
+    this.removeMark();
     if (!this.closed) {
       this.closed = true;
       this.closeFile(this.previousFile, this.segmentLength);
@@ -244,6 +247,26 @@ export class RecordingWriter {
       } catch (error) {
         this.options.errorHandler(error);
       }
+    }
+  }
+
+  /** Closes the file, but leaves its note or mark for recovery. Called when the stop position could not be stored. */
+  abandon(): void {
+    this.file?.close();
+    this.file = undefined;
+    this.markedPath = undefined;
+    this.close();
+  }
+
+  private removeMark(): void {
+    const { markedPath, platform, segmentLength } = this;
+    this.markedPath = undefined;
+    try {
+      if (markedPath !== undefined && platform.files.stat(markedPath)?.length === segmentLength + CUT_MARK_LENGTH) {
+        withFile(platform.files, markedPath, 'r+', (file) => file.truncate(segmentLength));
+      }
+    } catch (error) {
+      this.options.errorHandler(error);
     }
   }
 
@@ -351,6 +374,7 @@ export class RecordingWriter {
     const { file } = this;
     this.closed = true;
     this.file = undefined;
+    this.markedPath = (file ?? this.previousFile)?.path;
     this.closeFile(this.previousFile, this.segmentLength);
     this.closeFile(file, this.safeOffset);
     this.sums?.abandon();
@@ -366,7 +390,7 @@ export class RecordingWriter {
       if (end < this.segmentLength) {
         file.truncate(end);
       }
-      file.truncate(this.segmentLength);
+      file.truncate(this.segmentLength + (file.path === this.markedPath ? CUT_MARK_LENGTH : 0));
     } catch (error) {
       this.options.errorHandler(error);
     } finally {

@@ -436,6 +436,7 @@ export class Recordings {
     } catch (error) {
       // The catalog in memory is correct; the client still learns that the disk has failed.
       context.errorHandler(error);
+      session.writer.abandon();
     }
     if (!context.isAborted) {
       try {

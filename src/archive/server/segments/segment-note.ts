@@ -58,6 +58,11 @@ import type { OpenFile } from '../../../platform/mod.ts';
  * a process wrote is in the file, even without a sync; invalid data then means damage, not an interrupted write.
  */
 export const NOTE_LENGTH = 128;
+/**
+ * A writer that fails cuts its file after the last acknowledged frame, which also removes the note. The disk may accept no
+ * new one, so the file instead stays this much longer than a segment, until the catalog has the stop position.
+ */
+export const CUT_MARK_LENGTH = 32;
 const SLOT_LENGTH = 64;
 /** Notes of earlier versions have another magic, and are ignored, since their hashes are different. */
 const MAGIC = 0x3374_6f6e;
