@@ -302,10 +302,32 @@ describe('the cluster id and the timeline', () => {
     }
   });
 
-  it('are not guessed when their file is damaged', async () => {
+  it('are repaired from their copy, on all members at once and again after that', async () => {
+    const three = new Operated();
+    const members = await three.begin();
+    await three.until(() => members.every(identityOf));
+    const texts = () => members.map((member) => directoryOf(member).read('identity.json'));
+    const before = texts();
+    let sum = 1;
+    for (const [file, text] of [
+      ['identity.json', '{"cluster":'],
+      ['identity.copy', '{'],
+      ['identity.json', ''],
+    ] as const) {
+      for (const member of members) {
+        directoryOf(member).replace(file, text);
+      }
+      three.start(...members);
+      assert.equal(await three.add(1), ++sum);
+      assert.deepEqual(texts(), before);
+    }
+  });
+
+  it('are not guessed when their file and its copy are damaged', async () => {
     const three = new Operated();
     const [, b] = await three.begin();
     directoryOf(b).replace('identity.json', '{"cluster":');
+    directoryOf(b).replace('identity.copy', '');
     three.start(b);
     await three.reported(/identity.json is damaged and has no intact copy/);
   });

@@ -1,6 +1,12 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import type { RandomSource } from '../../../platform/mod.ts';
-import { type IdentityRecord, type MemberDirectory, readIdentityRecord, writeIdentity } from '../../files/mod.ts';
+import {
+  type IdentityRecord,
+  type MemberDirectory,
+  mirrorIdentity,
+  readIdentityRecord,
+  writeIdentity,
+} from '../../files/mod.ts';
 import type { MemberStamp } from './member-stamp.ts';
 
 /**
@@ -21,10 +27,12 @@ export class MemberIdentity {
     this.#directory = directory;
     this.#random = random;
     this.record = readIdentityRecord(directory);
+    mirrorIdentity(directory);
   }
 
   /** Called when there is no log that the identity could describe. */
   forget(): void {
+    this.#directory.replace('identity.copy', undefined);
     this.#directory.replace('identity.json', undefined);
     this.record = { ancestors: [] };
   }
@@ -91,6 +99,9 @@ export class MemberIdentity {
     if (JSON.stringify(record) !== JSON.stringify(this.record)) {
       writeIdentity(this.#directory, record);
       this.record = record;
+      if (record.timeline !== undefined) {
+        mirrorIdentity(this.#directory);
+      }
     }
   }
 
