@@ -19,7 +19,7 @@ import type { ServedMember, ServeOptions } from './launch-member.ts';
  * gracefully. After a crash, start it again, and it recovers from its files.
  *
  * Resolves when this member has started, even if there is no quorum yet to elect a leader. The cluster is available
- * when a client emits `connected`.
+ * when a client emits `connected`. If the disk has no space for a file that the start needs, it logs that and waits.
  *
  * @throws AeronError CONFIGURATION, EADDRINUSE when another program uses its ports, EADDRNOTAVAIL when its address is not one of
  *   this machine, ACTIVE_MARK_FILE when another process runs the same member, STORAGE_SPACE; and as `ClusterNode.launch`

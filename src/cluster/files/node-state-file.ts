@@ -11,6 +11,9 @@ import {
   NodeStateHeaderEncoder,
 } from '../node-state-codecs/mod.ts';
 import { SEMANTIC_VERSION } from './cluster-mark-file.ts';
+import { REPLACEMENT_ADVICE } from './replacement-advice.ts';
+
+const DAMAGE_ADVICE = `If this is the only member, delete the file. ${REPLACEMENT_ADVICE}`;
 
 const FILE_LENGTH = 1 << 20;
 const ALIGNMENT = 8;
@@ -172,7 +175,10 @@ function findCandidateTerm(path: string, buffer: AtomicBuffer): number {
   checkLength(path, buffer.capacity);
   const major = SemanticVersion.major(buffer.getInt32(0));
   if (major !== SemanticVersion.major(SEMANTIC_VERSION)) {
-    throw new AeronError('NODE_STATE_VERSION', `node state major version ${major} does not match software: 0: ${path}`);
+    throw new AeronError(
+      'NODE_STATE_VERSION',
+      `node state major version ${major} does not match software: 0: ${path}. Use the release that wrote it; if none did, it is damaged. ${DAMAGE_ADVICE}`,
+    );
   }
   const header = new MessageHeaderDecoder();
   let candidateTermOffset: number | undefined;
@@ -207,7 +213,6 @@ function checkLength(path: string, length: number): void {
 function invalid(path: string, why: string): AeronError {
   return new AeronError(
     'INVALID_NODE_STATE',
-    `${path} is damaged: ${why}; a member that does not know how it has voted cannot start: restore the file, ` +
-      'or empty the cluster directory, which the member then restores from its archive',
+    `${path} is damaged: ${why}; a member that does not know how it has voted cannot start. ${DAMAGE_ADVICE}`,
   );
 }

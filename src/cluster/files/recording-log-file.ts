@@ -124,7 +124,7 @@ export class RecordingLogFile {
       throw new AeronError(
         'INVALID_RECORDING_LOG',
         `entry ${this.nextEntryIndex} at ${this.endPosition} of ${this.path} is damaged: ${why}; ` +
-          'restore the file, or empty the cluster directory, which the member then restores from its archive',
+          'delete the file, which the member then rebuilds from its archive',
       );
     }
   }

@@ -8,6 +8,7 @@ import {
   isValidSnapshot,
   isValidTerm,
 } from './recording-log-entry.ts';
+import { REPLACEMENT_ADVICE } from './replacement-advice.ts';
 
 /** A snapshot of the consensus module (service id -1) or of one service. */
 export type Snapshot = Pick<
@@ -148,8 +149,7 @@ function extentOf(lookUp: RecordingLookUp, recordingId: number): RecordingExtent
     throw new AeronError(
       'UNKNOWN_RECORDING',
       `unknown recording id: ${recordingId}; the archive has lost the log of this member, and may say why, or does not belong to this ` +
-        'cluster directory: restore the archive from a backup, or empty both directories, so that the member copies all data from the ' +
-        'others, or begins without any if it is the only one',
+        `cluster directory. ${REPLACEMENT_ADVICE}`,
     );
   }
   const { startPosition, stopPosition, initialTermId, termBufferLength, mtuLength, sessionId } = extent;

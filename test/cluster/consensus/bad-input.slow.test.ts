@@ -268,17 +268,17 @@ describe('a consensus module with damaged files', () => {
     [
       'the log after its snapshot is cut short',
       (files) => change(files, 0, (bytes) => bytes.subarray(0, Buffer.from(bytes).indexOf('add 2') - 64)),
-      /the log after logPosition=448 \(recordingId=0\) cannot be read: .*restore its files/,
+      /the log after logPosition=448 \(recordingId=0\) cannot be read: .*aeron restore/,
     ],
     [
       'a frame of the log after its snapshot is garbage',
       (files) => change(files, 0, (bytes) => bytes.fill(0xee, 544, 576)),
-      /the log after logPosition=448 \(recordingId=0\) cannot be read: .*restore its files/,
+      /the log after logPosition=448 \(recordingId=0\) cannot be read: .*aeron restore/,
     ],
     [
       'its log is missing',
       (files) => files.remove('/archive/0-0.rec'),
-      /the log after logPosition=448 \(recordingId=0\) cannot be read: .*segment file is missing.*restore its files/,
+      /the log after logPosition=448 \(recordingId=0\) cannot be read: .*segment file is missing.*aeron restore/,
     ],
   ];
   for (const [name, damage, error] of refusals) {
@@ -302,7 +302,7 @@ describe('a consensus module with damaged files', () => {
       change(files, 0, (bytes) => bytes.fill(0, Buffer.from(bytes.buffer).indexOf('add 2') - 64));
     });
     node.untilError(/unexpected end of recording/);
-    node.untilError(/cannot be read: .*restore its files in the archive from a backup/);
+    node.untilError(/cannot be read: .*stop all members, .*aeron restore/);
     node.until(() => !node.isRunning('module'));
     node.stopAll();
     change(node.host.process('healer').platform.files, 0, () => sound);

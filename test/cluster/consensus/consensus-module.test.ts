@@ -30,6 +30,16 @@ const SECOND_NS = 1_000_000_000;
 /** How long the mark file of a killed component keeps another one from starting. */
 const FORGOTTEN_NS = 11 * SECOND_NS;
 
+/** Restarts all components with the default options, and waits for an answer. */
+function servesAfterRestart(node: NodeWorld): void {
+  node.stopAll();
+  // Until then, the mark file of a killed component looks active.
+  node.pass(11 * SECOND_NS);
+  const client = node.start().client();
+  client.send('add 1');
+  node.until(() => client.messages.includes('sum 1'));
+}
+
 describe('a consensus module in a simulation', () => {
   const last = <T>(items: readonly T[]): T | undefined => items.at(-1);
 
@@ -590,6 +600,7 @@ describe('a consensus module in a simulation', () => {
     node.start({ clusterClock: 'io.aeron.cluster.NanosecondClusterClock' });
     node.untilError(/TIME_UNIT .*NANOSECONDS \(clusterClock\) log=MILLISECONDS/);
     node.until(() => !node.isRunning('module'));
+    servesAfterRestart(node);
   });
 
   it('refuses a snapshot of another application version or time unit, and does not call it invalid', () => {
@@ -609,6 +620,7 @@ describe('a consensus module in a simulation', () => {
     node.start({ clusterClock: 'io.aeron.cluster.NanosecondClusterClock' });
     node.untilError(/: incompatible time unit: NANOSECONDS \(clusterClock\) snapshot=MILLISECONDS$/);
     node.until(() => !node.isRunning('module'));
+    servesAfterRestart(node);
   });
 
   it('refuses a recording log that belongs to another archive', () => {
@@ -678,6 +690,7 @@ describe('a consensus module in a simulation', () => {
       node.untilError(pattern);
       node.until(() => !node.isRunning('module'));
       assert.equal(node.hasTerminated, true);
+      servesAfterRestart(node);
     }
   });
 

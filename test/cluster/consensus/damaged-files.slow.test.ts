@@ -160,12 +160,12 @@ const TABLE: readonly (readonly [string, Damage, Outcome])[] = [
   [
     'a bit in the type of an entry of the recording log',
     flip(RECORDING_LOG, ENTRY + ENTRY_TYPE, 4),
-    /is damaged.*empty the cluster directory/,
+    /is damaged.*delete the file/,
   ],
   ['a bit in the beginning of a term in the recording log', flip(RECORDING_LOG, TERM_BASE, 5), 'sound'],
   ['an old copy of the recording log', cut(RECORDING_LOG, 3 * ENTRY), 'sound'],
   ['a recording log that is missing', remove(RECORDING_LOG), 'sound'],
-  ['a file of votes that is zeros', zero(NODE_STATE, 0), /is damaged.*empty the cluster directory/],
+  ['a file of votes that is zeros', zero(NODE_STATE, 0), /is damaged.*move the data of this one aside/],
 ];
 
 describe('a cluster member with damaged files', () => {

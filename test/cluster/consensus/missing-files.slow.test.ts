@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { runClusterTool } from '../../../src/cluster/tool/mod.ts';
-import type { FileSystem, Platform } from '../../../src/platform/mod.ts';
-import { CLUSTER_DIRECTORY } from '../../../src/simulation/member-components.ts';
+import type { FileSystem } from '../../../src/platform/mod.ts';
 import { StoredMembers } from './stored-members.ts';
+import { WAYS_OUT, type WayOut } from './ways-out.ts';
 
 type Harm = (files: FileSystem, path: string) => void;
 
@@ -24,21 +23,11 @@ const NEEDED = [
   '/cluster/recording.log',
 ];
 
-const toolOf = (platform: Platform, command: string): void => {
-  assert.equal(runClusterTool(platform, [CLUSTER_DIRECTORY, command], { out: () => {} }), 0, command);
-};
-
-/** The advice that a refusal may give, and how to follow it. */
-const ADVICE: readonly (readonly [RegExp, (platform: Platform, original: Uint8Array, path: string) => void])[] = [
-  [/restore .*from a backup|restore the file/, ({ files }, original, path) => files.writeWhole(path, original)],
-  [
-    /run `aeron cluster-tool <cluster-dir> invalidate-latest-snapshot`/,
-    (at) => toolOf(at, 'invalidate-latest-snapshot'),
-  ],
-  [
-    /empty the cluster directory, which the member then restores from its archive/,
-    ({ files }) => files.removeTree(CLUSTER_DIRECTORY),
-  ],
+/** The advice that keeps all data when every member has the same damage. */
+const ADVICE: readonly WayOut[] = [
+  WAYS_OUT['a restore'],
+  WAYS_OUT['an earlier snapshot'],
+  WAYS_OUT['deleting the file'],
 ];
 
 for (const memberCount of [1, 3]) {
@@ -70,13 +59,13 @@ for (const memberCount of [1, 3]) {
           if (refusal === stored.whole) {
             continue;
           }
-          const advice = ADVICE.filter(([pattern]) => pattern.test(refusal));
+          const advice = ADVICE.filter(({ pattern }) => pattern.test(refusal));
           assert(advice.length > 0, `${path} ${what}, and the member gives no advice: ${refusal}`);
-          for (const [pattern, follow] of advice) {
+          for (const { pattern, follow } of advice) {
             await startWith(harm, path);
             stored.kill();
-            for (const [id, platform] of stored.platforms.entries()) {
-              follow(platform, stored.original(id, path), path);
+            for (const id of stored.platforms.keys()) {
+              follow(stored, id, pattern.exec(refusal)![1]!);
             }
             assert.equal(await stored.stateAfterStart(), stored.whole, `${path} ${what}, after ${pattern}`);
           }

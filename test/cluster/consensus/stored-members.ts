@@ -110,6 +110,19 @@ export class StoredMembers {
     }
   }
 
+  /** Starts one member. Returns what it throws, or else the first matching error that it reports. */
+  async errorOfStart(id: number, pattern: RegExp): Promise<string> {
+    this.reports.length = 0;
+    try {
+      this.#members.cluster.start(id);
+    } catch (error) {
+      return (error as Error).message;
+    }
+    const find = () => this.reports.find((report) => pattern.test(report));
+    await this.#members.world.settleUntil(() => find() !== undefined, 10 * SECOND_NS);
+    return find() ?? this.reports.join('\n');
+  }
+
   /** Starts all members. Returns what `state` does, or why one of them cannot start. */
   async stateAfterStart(): Promise<string> {
     try {

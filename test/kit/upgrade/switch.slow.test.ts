@@ -292,14 +292,20 @@ describe('A member that is away in a switch', () => {
       /service 'journal' has switched to version 2 at position \d+ of the log, and this member has applied the log with version 1\. Install/,
     );
     assert.deepEqual(await add(cluster, client), [2, 2]);
+    await cluster.replace(second, [old]);
+    await cluster.untilVersion(2);
   });
 
   it('ends in words without the old version', async () => {
     const { cluster } = await started();
-    cluster.kill(cluster.followers[0]!)(version(2));
+    const [early] = cluster.followers as [number];
+    cluster.kill(early)(version(2));
     await cluster.untilError(
       /calls that were answered by version 1 .* this is version 2.*with 'previous' in the definition/,
     );
+    await cluster.replace(second, [early]);
+    await cluster.replace(second);
+    await cluster.untilVersion(2);
   });
 
   it('runs a timer that has expired in the pause, after a start from a snapshot of that time', async () => {

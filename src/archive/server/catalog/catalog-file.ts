@@ -15,7 +15,7 @@ const SUM_LENGTH = 4;
 
 /** Advice for a catalog that cannot be read. */
 export const CATALOG_ADVICE =
-  'restore the file from a backup; if this archive belongs to a member of a cluster, you can delete the file instead, and the ' +
+  'for a standalone archive, restore the file from a backup; on a member of a cluster, you can delete the file, and the ' +
   'member copies its log from the others';
 
 /** Options for opening or creating the file of a catalog. */

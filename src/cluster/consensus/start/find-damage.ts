@@ -1,6 +1,6 @@
 import { AeronError, messageOf, type Procedure } from '../../../agrona/internal.ts';
 import { ArchiveError, ArchiveErrorCode } from '../../../archive/client/mod.ts';
-import type { RecoveryLog, Snapshot } from '../../files/mod.ts';
+import { REPLACEMENT_ADVICE, type RecoveryLog, type RecoveryPlan, type Snapshot } from '../../files/mod.ts';
 import { ClusterError } from '../../protocol/mod.ts';
 import type { ReadingParts } from '../log/log-replay.ts';
 import type { MemberListSearch } from '../log/member-list-search.ts';
@@ -57,8 +57,8 @@ export function* terminateIfDamaged(parts: DamageParts, failures: Failures): Pro
 
 function* readFiles(parts: DamageParts, skipsReplay: boolean): Procedure<Error | undefined> {
   try {
-    const { log, snapshots } = yield* parts.planner.refresh();
-    yield* verifySnapshots(parts.snapshotRecording, snapshots);
+    const { log, snapshots } = yield* readPlan(parts);
+    yield* verifySnapshots(parts, snapshots);
     if (log !== undefined) {
       yield* checkStart(parts, log, snapshots[0]);
       if (!skipsReplay || log.startPosition === log.stopPosition) {
@@ -72,6 +72,20 @@ function* readFiles(parts: DamageParts, skipsReplay: boolean): Procedure<Error |
   }
 }
 
+/** @throws ClusterError DAMAGED_LOG when the archive refuses the recording of the log; as `RecoveryPlanner.refresh` */
+export function* readPlan({ planner, roster }: Pick<DamageParts, 'planner' | 'roster'>): Procedure<RecoveryPlan> {
+  try {
+    return yield* planner.refresh();
+  } catch (cause) {
+    if (!(cause instanceof ArchiveError) || withoutAdvice(cause) === cause.message) {
+      throw cause;
+    }
+    const verify = roster.isAlone ? /run '(.*)' to continue/.exec(cause.message)?.[1] : undefined;
+    const lastResort = verify === undefined ? '' : `. Without a backup, \`${verify}\` keeps what is left of the log`;
+    throw new ClusterError('DAMAGED_LOG', `${withoutAdvice(cause)}. ${REPLACEMENT_ADVICE}${lastResort}`, { cause });
+  }
+}
+
 /** Returns whether an error means that files are damaged, and not that the archive is temporarily unavailable. */
 export function isDamage(error: unknown): error is Error {
   return error instanceof ArchiveError
@@ -80,13 +94,13 @@ export function isDamage(error: unknown): error is Error {
         ['INVALID_SNAPSHOT', 'DAMAGED_LOG', 'REPLAY_FAILED', 'UNKNOWN_RECORDING'].includes(error.code);
 }
 
-function* verifySnapshots(recording: SnapshotRecording, [snapshot, ...ofServices]: readonly Snapshot[]) {
+function* verifySnapshots(parts: DamageParts, [snapshot, ...ofServices]: readonly Snapshot[]) {
   if (snapshot === undefined) {
     return;
   }
   let checksums: readonly ServiceChecksum[] | undefined;
   try {
-    checksums = yield* recording.load(snapshot.recordingId, {
+    checksums = yield* parts.snapshotRecording.load(snapshot.recordingId, {
       ...IGNORING_SNAPSHOT,
       onLoadBegin(_appVersion, _timeUnit, logPosition) {
         // `seed-recording-log-from-snapshot` makes the snapshot the beginning of a new log, at position 0.
@@ -96,10 +110,10 @@ function* verifySnapshots(recording: SnapshotRecording, [snapshot, ...ofServices
       },
     });
   } catch (cause) {
-    throw unloadable("the consensus module's snapshot", snapshot, cause);
+    throw unloadable("the consensus module's snapshot", snapshot, parts.context.clusterDir, cause);
   }
   for (const expected of checksums ?? []) {
-    yield* verifyServiceSnapshot(recording, ofServices, expected);
+    yield* verifyServiceSnapshot(parts, ofServices, expected);
   }
 }
 
@@ -109,8 +123,7 @@ function* checkStart({ archive }: DamageParts, log: RecoveryLog, snapshot: Snaps
   if (startPosition > (snapshot?.logPosition ?? 0)) {
     throw new ClusterError(
       'INVALID_SNAPSHOT',
-      `the log is purged up to position ${startPosition}, and there is no valid snapshot at or after it; start this member while the ` +
-        'others have a leader, or restore it from a backup',
+      `the log is purged up to position ${startPosition}, and there is no valid snapshot at or after it. ${REPLACEMENT_ADVICE}`,
     );
   }
 }
@@ -129,18 +142,22 @@ function* readLog(parts: DamageParts, log: RecoveryLog): Procedure<void> {
     if (!isDamage(cause)) {
       throw cause;
     }
+    const lastResort =
+      parts.roster.isAlone && startPosition > 0
+        ? `. Without a backup, \`aeron cluster-tool ${parts.context.clusterDir} seed-recording-log-from-snapshot\` keeps the latest ` +
+          'snapshot and loses everything after it'
+        : '';
     throw new ClusterError(
       'DAMAGED_LOG',
-      `the log after logPosition=${startPosition} (recordingId=${recordingId}) cannot be read: ${cause.message}; restore its files in ` +
-        'the archive from a backup, or run `aeron cluster-tool <cluster-dir> seed-recording-log-from-snapshot` to begin with the ' +
-        'latest snapshot, without what came after it',
+      `the log after logPosition=${startPosition} (recordingId=${recordingId}) cannot be read: ${withoutAdvice(cause)}. ` +
+        `${REPLACEMENT_ADVICE}${lastResort}`,
       { cause },
     );
   }
 }
 
 function* verifyServiceSnapshot(
-  recording: SnapshotRecording,
+  { context, snapshotRecording: recording }: DamageParts,
   snapshots: readonly Snapshot[],
   expected: ServiceChecksum,
 ): Procedure<void> {
@@ -158,19 +175,29 @@ function* verifyServiceSnapshot(
       );
     }
   } catch (cause) {
-    throw unloadable(`the snapshot of service=${snapshot.serviceId}`, snapshot, cause);
+    throw unloadable(`the snapshot of service=${snapshot.serviceId}`, snapshot, context.clusterDir, cause);
   }
 }
 
-export function unloadable(what: string, { logPosition, recordingId }: Snapshot, cause: unknown): Error {
+/** The archive advises to restore or to cut single files. In a cluster, that would silently drop acknowledged entries. */
+export function withoutAdvice(cause: unknown): string {
+  return messageOf(cause).replace(/; (restore|run) .*/s, '');
+}
+
+export function unloadable(
+  what: string,
+  { logPosition, recordingId }: Snapshot,
+  clusterDir: string,
+  cause: unknown,
+): Error {
   if (cause instanceof ArchiveError && !CODES_OF_DAMAGE.includes(cause.errorCode)) {
     return cause; // The archive is busy, and the snapshot may be intact.
   }
-  const why = messageOf(cause);
+  const why = withoutAdvice(cause);
   return new ClusterError(
     'INVALID_SNAPSHOT',
     `${what} at logPosition=${logPosition} (recordingId=${recordingId}) cannot be loaded: ${why}; ` +
-      'run `aeron cluster-tool <cluster-dir> invalidate-latest-snapshot` to start from an earlier one',
+      `run \`aeron cluster-tool ${clusterDir} invalidate-latest-snapshot\` to start from an earlier one`,
     { cause },
   );
 }

@@ -9,6 +9,7 @@ import type { ExtensionHost } from '../extension/extension-host.ts';
 import type { LogRecording } from '../log/log-recording.ts';
 import type { MemberListSearch } from '../log/member-list-search.ts';
 import type { RecoveryPlanner } from '../log/recovery-planner.ts';
+import { voidIfRestored } from '../log/void-list.ts';
 import { unitNs } from '../member/cluster-clock.ts';
 import type { Roster } from '../member/roster.ts';
 import type { ModuleCounters } from '../module-counters.ts';
@@ -17,7 +18,7 @@ import type { Services } from '../services/services.ts';
 import { EXTENSION_CHECKSUM_ID } from '../snapshots/snapshot-encoder.ts';
 import type { SnapshotListener } from '../snapshots/snapshot-loader.ts';
 import type { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
-import { unloadable } from './find-damage.ts';
+import { readPlan, unloadable } from './find-damage.ts';
 
 export interface RecoveryParts {
   readonly context: ConsensusModuleContext;
@@ -45,8 +46,8 @@ export interface RecoveryParts {
  *   INVALID_RECORDING_LOG; ArchiveError
  */
 export function* recover(parts: RecoveryParts): Procedure<ConsensusCore> {
-  const { aeron, context, counters, planner, recording, services } = parts;
-  const plan = yield* planner.refresh();
+  const { aeron, context, counters, recording, services } = parts;
+  const plan = yield* readPlan(parts);
   recording.recordingId = plan.log?.recordingId ?? NULL_VALUE;
   recording.stopPosition = plan.appendedLogPosition;
   const logPosition = yield* loadSnapshot(parts, plan);
@@ -89,7 +90,7 @@ function* loadSnapshot(parts: RecoveryParts, plan: RecoveryPlan): Procedure<numb
     if (cause instanceof ClusterError && ['APP_VERSION', 'TIME_UNIT', 'CONFIGURATION'].includes(cause.code)) {
       throw cause;
     }
-    throw unloadable("the consensus module's snapshot", snapshot, cause);
+    throw unloadable("the consensus module's snapshot", snapshot, context.clusterDir, cause);
   }
   context.agreedClock?.follow(snapshot.timestamp);
   counters.commitPosition.setRelease(snapshot.logPosition);
@@ -163,6 +164,7 @@ function createCore(
       knownCommitPosition: nodeState.commitPosition(),
       terms: recordingLog.entries.filter(({ type, isValid }) => isValid && type === EntryType.TERM),
       ...recoveredMembers,
+      memberLists: (recoveredMembers.memberLists ?? []).map((list) => voidIfRestored(list, context.directory)),
     },
   );
 }

@@ -6,6 +6,7 @@ import {
   type EntryFields,
   EntryType,
   type NodeStateFile,
+  REPLACEMENT_ADVICE,
   RecordingLog,
 } from '../../files/mod.ts';
 import { ClusterError, ClusterEvent, SnapshotType } from '../../protocol/mod.ts';
@@ -14,7 +15,7 @@ import { stopLeftRecording } from '../log/log-recording.ts';
 import { type ReadingParts, readRecording } from '../log/log-replay.ts';
 import { messageReader } from '../log/message-reader.ts';
 import type { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
-import { IGNORING_SNAPSHOT, isDamage } from './find-damage.ts';
+import { IGNORING_SNAPSHOT, isDamage, withoutAdvice } from './find-damage.ts';
 import { readTerms } from './read-terms.ts';
 
 /** Services record their snapshots on this stream, unless the property of the consensus module's stream is set. */
@@ -91,9 +92,8 @@ function* findEntries(parts: RestoreParts): Procedure<readonly EntryFields[]> {
     }
     throw new ClusterError(
       'LOST_RECORDING_LOG',
-      `${clusterDir}/${RecordingLog.FILE_NAME} is missing or empty, and cannot be restored from the archive: ${cause.message}; ` +
-        'restore it from a backup, or empty the directories of cluster and archive: the member then copies all data from the ' +
-        'others, or begins without any if it is the only one',
+      `${clusterDir}/${RecordingLog.FILE_NAME} is missing or empty, and cannot be restored from the archive: ${withoutAdvice(cause)}. ` +
+        REPLACEMENT_ADVICE,
       { cause },
     );
   }
