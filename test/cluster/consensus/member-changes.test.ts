@@ -2,10 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Change, ChangeAnswer, ConsensusModuleOptions } from '../../../src/cluster/consensus/mod.ts';
 import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
+import { ElectionState } from '../../../src/cluster/protocol/mod.ts';
+import { copyMember } from '../../../src/simulation/cluster/copy-member.ts';
 import { endpointsOf } from '../../../src/simulation/member-components.ts';
 import { SimulatedMember } from '../../../src/simulation/simulated-member.ts';
 import { TextService } from '../text-service.ts';
 import { ThreeMembers } from './three-members.ts';
+import { restoreInPlace } from './ways-out.ts';
 
 const SECOND_NS = 1_000_000_000;
 const variables = { AERON_TIMEOUTS: 'local-network' };
@@ -92,6 +95,19 @@ class Site {
     this.three.send('add 1');
     const answer = `sum ${++this.#sum}`;
     await this.three.until(() => this.three.messages.includes(answer), `${answer}; ${this.errors.join('; ')}`);
+  }
+
+  /** Stops all members. The first `count` are restored from the data of the last one, and the others are left empty. */
+  restore(count: number): void {
+    const source = this.members.at(-1)!;
+    source.kill();
+    restoreInPlace(source.host.process('restore').platform);
+    for (const member of this.members.slice(0, -1)) {
+      member.wipe();
+      if (member.id < count) {
+        copyMember(source.host, member.host);
+      }
+    }
   }
 
   async snapshot(): Promise<void> {
@@ -218,4 +234,40 @@ describe('the members of a simulated cluster', () => {
     assert.equal(await site.add(1, 2), 'DONE: member 1 is added');
     await site.count();
   });
+
+  for (const [hasSnapshot, restoredCount] of [
+    [false, 1],
+    [true, 1],
+    [true, 2],
+  ] as const) {
+    it(`are the new ones for an empty member, when ${restoredCount} of 3 were restored from ${hasSnapshot ? 'a snapshot' : 'a log'} with other members`, async () => {
+      const site = new Site(3);
+      await site.three.connect();
+      await site.count();
+      assert.match(await site.remove(0), /^DONE/);
+      site.start(3, { id: 0, addresses: [0, 1, 2].map(addressOf) });
+      assert.match(await site.add(0, 3), /^DONE/);
+      if (hasSnapshot) {
+        await site.snapshot();
+      }
+      await site.count();
+      await site.three.settle();
+      site.restore(restoredCount);
+      const { three } = site;
+      const members = site.members.slice(0, 3);
+      const follows = (member: SimulatedMember) =>
+        member.electionState === ElectionState.CLOSED && member.commitPosition === site.leader?.commitPosition;
+      await three.until(() => {
+        // A member that is told to copy a snapshot exits first.
+        for (const { id } of members.filter(({ isRunning }) => !isRunning)) {
+          site.restart(id);
+        }
+        return members.every(follows);
+      });
+      await three.connect();
+      await site.count();
+      members[1]!.kill();
+      await site.count();
+    });
+  }
 });

@@ -8,6 +8,7 @@ import type { ConsensusEvent } from '../core/events.ts';
 import type { MemberList } from '../core/member-list.ts';
 import type { ExtensionHost } from '../extension/extension-host.ts';
 import type { LogListener } from '../log/log-adapter.ts';
+import { voidIfRestored } from '../log/void-list.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { Failures } from '../member/failures.ts';
 import type { MemberView } from '../member/member-view.ts';
@@ -18,7 +19,7 @@ import type { SnapshotTaker } from '../snapshots/snapshot-taker.ts';
 
 export interface LogHandlerParts {
   readonly view: MemberView;
-  readonly context: Pick<ConsensusModuleContext, 'snapshotsInBackground'>;
+  readonly context: Pick<ConsensusModuleContext, 'snapshotsInBackground' | 'directory'>;
   readonly state: ModuleState;
   readonly replicated: ReplicatedState;
   readonly sessions: ClientSessions;
@@ -131,7 +132,7 @@ export class LogHandler implements LogListener, SnapshotListener {
 
   onMemberList(list: MemberList): void {
     this.#p.replicated.memberList = list;
-    this.#p.step({ type: 'memberList', list });
+    this.#p.step({ type: 'memberList', list: voidIfRestored(list, this.#p.context.directory) });
   }
 
   onLoadTimer(correlationId: bigint, deadline: bigint): void {

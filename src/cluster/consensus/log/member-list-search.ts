@@ -6,6 +6,7 @@ import type { MemberList } from '../core/member-list.ts';
 import { type ReadingParts, readRecording } from './log-replay.ts';
 import { readMemberList } from './member-list-entry.ts';
 import { messageReader } from './message-reader.ts';
+import { voidIfRestored } from './void-list.ts';
 
 /**
  * Finds the lists of members in the part of the log that is recorded, but not applied. They count in the next election,
@@ -62,7 +63,7 @@ export class MemberListSearch {
 
   #found(lists: readonly MemberList[], end: number): void {
     for (const list of lists) {
-      this.#p.step({ type: 'memberList', list });
+      this.#p.step({ type: 'memberList', list: voidIfRestored(list, this.#p.context.directory) });
     }
     this.position = Math.max(this.position, end);
   }

@@ -156,7 +156,7 @@ function* tryToCopy(parts: StartFromLeaderParts, leader: FoundLeader | undefined
 function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Procedure<void> {
   const { admission, archive, background, context, copier, nodeState, recordingLog } = parts;
   const offer = yield* askLeader(parts, leader.leaderMemberId);
-  const { identity, snapshots, logRecordingId } = offer;
+  const { identity, lineage, snapshots, logRecordingId } = offer;
   admission.checkSource(leader.leaderMemberId, identity);
   if (snapshots.length > 0 && snapshots.length !== context.serviceCount + 1) {
     throw new ClusterError(
@@ -189,8 +189,8 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Proc
     const terms = yield* readTerms(parts, recordingId, snapshots[0], stopPosition);
     const copies = yield* copier.copySnapshots(endpoint, snapshots, 'LEADER_SNAPSHOT');
     const entries = copies.map((copy) => ({ ...copy, type: EntryType.SNAPSHOT, archiveEndpoint: undefined }));
-    if (identity !== undefined && replaced.length === 0) {
-      admission.identity.adopt(identity);
+    if (lineage !== undefined && replaced.length === 0) {
+      admission.identity.adopt(lineage);
     }
     storeOffer(context.directory, { ...offer, lineage: undefined });
     recordingLog.replaceAll([...terms, ...entries]);
