@@ -26,7 +26,10 @@ export async function openWorker<Defined>(options: EffectWorkerOptions<Defined>)
   const platform = options.platform ?? defaultPlatform();
   const warn = warnTo(newLog(logTargetOf({ logger, logFormat }, platform.environment), platform.clock));
   const client = (await openClient(connection)) as ClientMembers<unknown>;
-  const runner = new EffectRunner(callerOf(client), effects, platform, warn);
+  // Neither the runner nor the service knows the addresses for the commands that they suggest.
+  const withMembers = (text: string): string =>
+    text.replace(/(?<=`aeron\seffects)( <members>)?/g, ` ${options.members}`);
+  const runner = new EffectRunner(callerOf(client), effects, platform, (text) => warn(withMembers(text)));
   let closing: Promise<void> | undefined;
   const close = () => {
     closing ??= runner.stop().then(() => client.close());

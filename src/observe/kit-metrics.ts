@@ -101,7 +101,12 @@ export const KIT_METRICS: readonly MetricGroup[] = [
         ({ oldestMs }) => oldestMs / 1000,
         'The age of the oldest effect without an outcome.',
       ],
-      ['gauge', 'effects_paused', ({ isPaused }) => Number(isPaused), '1 after a restore or `aeron effects pause`.'],
+      [
+        'gauge',
+        'effects_paused',
+        ({ isPaused }) => Number(isPaused),
+        '1 after a restore, or if an operator has paused them.',
+      ],
       [
         'gauge',
         'effects_without_worker',

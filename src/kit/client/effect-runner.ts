@@ -104,7 +104,7 @@ export class EffectRunner {
       }
       if (claims.pausedBy !== undefined) {
         const why = claims.pausedBy === 'restore' ? 'because the cluster was restored' : 'by an operator';
-        this.#note('paused', `effects are paused ${why}; \`aeron effects resume\` continues them`);
+        this.#note('paused', `effects are paused ${why}; \`aeron effects <members> resume\` continues them`);
       }
       if (claims.undeclared.length > 0) {
         this.#note(
