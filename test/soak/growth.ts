@@ -11,7 +11,8 @@ const TOLERANCE: Footprint = {
   files: 5,
   threads: 2,
   mappings: 25,
-  descriptors: 4,
+  // A leader has about this many more than a follower.
+  descriptors: 10,
 };
 
 export const RESOURCES = Object.keys(TOLERANCE) as (keyof Footprint)[];

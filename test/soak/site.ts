@@ -8,7 +8,7 @@ import { CredentialFolder } from '../../src/operations/credential-folder.ts';
 export const PATIENCE_MS = 180_000;
 
 /** What the processes of a run share. */
-export interface Site {
+interface Site {
   readonly members: readonly string[];
   readonly keys: CredentialFolder;
   readonly firstRelease: string;
