@@ -127,26 +127,32 @@ describe('three members of a cluster', () => {
     await three.until(() => full!.recordedLogPosition === three.cluster.leader?.recordedLogPosition, 'it has the log');
   });
 
-  it('start on disks without a free byte, and continue when there is space', async () => {
-    const { three, haveAll } = await threeMembers();
-    const { members } = three.cluster;
-    for (const member of members) {
-      member.kill();
-    }
-    await three.settle(11 * SECOND_NS);
-    const makeRoom = members.map((member) => fill(member, 0));
-    for (const { id } of members) {
-      three.cluster.start(id);
-    }
-    await three.settle(10 * SECOND_NS);
-    assert(haveAll());
-    for (const make of makeRoom) {
-      make();
-    }
-    await three.settle();
-    await three.until(() => three.cluster.leader !== undefined);
-    await three.connect();
-    three.send('add 2');
-    await three.until(() => three.messages.includes('sum 3'));
-  });
+  for (const [end, rest] of [
+    ['kill', 0],
+    ['stop', 0],
+    ['stop', 96 * KIB],
+  ] as const) {
+    it(`start on disks with ${rest} free bytes after a ${end}, and continue when there is space`, async () => {
+      const { three, haveAll } = await threeMembers();
+      const { members } = three.cluster;
+      for (const member of members) {
+        member[end]();
+      }
+      await three.settle(11 * SECOND_NS);
+      const makeRoom = members.map((member) => fill(member, rest));
+      for (const { id } of members) {
+        three.cluster.start(id);
+      }
+      await three.settle(10 * SECOND_NS);
+      assert(haveAll());
+      for (const make of makeRoom) {
+        make();
+      }
+      await three.settle();
+      await three.until(() => three.cluster.leader !== undefined);
+      await three.connect();
+      three.send('add 2');
+      await three.until(() => three.messages.includes('sum 3'));
+    });
+  }
 });

@@ -1,5 +1,5 @@
 import { AtomicBuffer, crc32c } from '../../../agrona/internal.ts';
-import type { FileSystem, OpenFile } from '../../../platform/mod.ts';
+import { type FileSystem, type OpenFile, PlatformError } from '../../../platform/mod.ts';
 
 /*
  * The changes to the catalog that may be in progress. They are written to this file before the catalog itself is
@@ -51,6 +51,7 @@ export class CatalogJournal {
   private readonly isSynced: boolean;
   /** The valid record. */
   private last: JournalRecord;
+  private deferredReserve: (() => void) | undefined;
 
   private constructor(file: OpenFile, isSynced: boolean) {
     this.file = file;
@@ -58,20 +59,34 @@ export class CatalogJournal {
     this.last = findLastRecord(file);
   }
 
-  /** Opens or creates the file and allocates its space. @throws PlatformError ENOSPC */
+  /** Opens or creates the file and allocates its space. On a full disk, that is left to the first write. @throws PlatformError */
   static open(files: FileSystem, archiveDir: string, isSynced: boolean): CatalogJournal {
     const path = `${archiveDir}/${CATALOG_JOURNAL_NAME}`;
     const file = files.open(path, files.exists(path) ? 'r+' : 'wx+');
     try {
+      const journal = new CatalogJournal(file, isSynced);
       if (file.length() < RESERVED_LENGTH) {
-        file.allocate(0, RESERVED_LENGTH);
-        file.sync(true);
-        files.syncDirectory(archiveDir);
+        journal.reserveOrDefer(() => {
+          file.allocate(0, RESERVED_LENGTH);
+          file.sync(true);
+          files.syncDirectory(archiveDir);
+        });
       }
-      return new CatalogJournal(file, isSynced);
+      return journal;
     } catch (error) {
       file.close();
       throw error;
+    }
+  }
+
+  private reserveOrDefer(reserve: () => void): void {
+    try {
+      reserve();
+    } catch (error) {
+      if (!(error instanceof PlatformError && error.isDiskFull)) {
+        throw error;
+      }
+      this.deferredReserve = reserve;
     }
   }
 
@@ -86,6 +101,8 @@ export class CatalogJournal {
    * @throws PlatformError
    */
   write(changes: readonly CatalogChange[]): void {
+    this.deferredReserve?.();
+    this.deferredReserve = undefined;
     const rangesLength = changes.reduce((length, change) => length + rangeLength(change), 0);
     const record = AtomicBuffer.allocate(HEADER_LENGTH + rangesLength);
     let offset = HEADER_LENGTH;

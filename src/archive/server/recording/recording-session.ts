@@ -1,6 +1,7 @@
 import { AeronError, type AtomicBuffer, type ErrorHandler } from '../../../agrona/internal.ts';
 import type { Aeron, BlockHandler, Counter, Image } from '../../../client/internal.ts';
 import type { ArchiveEventLog } from '../../../events/mod.ts';
+import { PlatformError } from '../../../platform/mod.ts';
 import { ArchiveErrorCode } from '../../client/mod.ts';
 import type { ControlSession } from '../sessions/control-session.ts';
 import type { Session } from '../sessions/session.ts';
@@ -292,6 +293,9 @@ export class RecordingSession implements Session, LimitPosition {
 
 /** The archive error code that the client gets for an error. */
 function errorCodeOf(error: unknown): number {
+  if (error instanceof PlatformError && error.isDiskFull) {
+    return ArchiveErrorCode.STORAGE_SPACE;
+  }
   const codes: Readonly<Record<string, number | undefined>> = ArchiveErrorCode;
   return (AeronError.is(error) ? codes[error.code] : undefined) ?? ArchiveErrorCode.GENERIC;
 }
