@@ -22,11 +22,16 @@ describe('Effects of a secured member', () => {
     const members = [address];
     const attempts: (EffectAttempt & { order: number })[] = [];
     let hangs = true;
+    let printed: string | undefined;
+    const log = (_: object, message: string) => {
+      printed ??= /was restored; `aeron (.*)`/.exec(message)?.[1];
+    };
     const start = (dir: string) =>
       serve(till, {
         member: 0,
         members,
         monitor,
+        logger: { info: log, warn: log, error: log },
         dir: join(root, dir),
         credentials: keys.pathOf('member'),
         module: new URL('./till.js', import.meta.url),
@@ -99,7 +104,8 @@ describe('Effects of a secured member', () => {
     await untilMetric('paused');
     assert.match(await aeron('effects', address, 'retry'), /paused because the cluster was restored/);
     assert.equal(attempts.length, before);
-    await aeron('effects', address, 'resume');
+    await until('the worker says how to resume', () => printed !== undefined);
+    await aeron(...printed!.split(' '));
     await untilEnded(again, 2);
     const keyCountOf = (id: number) => new Set(attempts.filter(({ order }) => order === id).map(({ key }) => key)).size;
     assert.deepEqual([keyCountOf(1), keyCountOf(2)], [1, 2]);
