@@ -1,4 +1,3 @@
-import { dirname } from 'node:path';
 import { MIB, messageOf } from '../agrona/internal.ts';
 import type { Platform } from '../platform/mod.ts';
 
@@ -61,6 +60,6 @@ export class FullDisk {
 
   #freeSpace(path: string): number {
     const { files } = this.#platform;
-    return files.exists(path) ? files.usableSpace(path) : this.#freeSpace(dirname(path));
+    return files.exists(path) ? files.usableSpace(path) : this.#freeSpace(path.slice(0, path.lastIndexOf('/')) || '/');
   }
 }
