@@ -54,7 +54,7 @@ export const ERROR_CODES = {
   ],
   ANSWERS_CHANGED: [
     'A member has applied calls of the log with other results or changes than clients were told, and refuses to serve.',
-    'Start the code that answered them. To rewrite the past instead, start once with the `AERON_ACCEPT_CHANGED_REPLAY` in the message.',
+    'Start the code that answered them. To rewrite the past instead, start once with the `AERON_ACCEPT_CHANGED_REPLAY` in the message. See [Divergence](../operate/divergence.md).',
   ],
   APP_VERSION: [
     'The log, the snapshot or another member has an application version with which this one is not compatible.',
@@ -726,8 +726,8 @@ export const ERROR_CODES = {
     'Read the reason in the message, and ask again.',
   ],
   QUERY_TIMEOUT: [
-    'A query was ended, because it had no result within `limits.queryTimeoutMs`.',
-    'Request less data, or raise the limit in the definition of the service.',
+    'A query was ended, because it had no result within `limits.queryTimeoutMs`, or blocked the leader for too long.',
+    'Check it for an endless loop, or request less data. See [the limits](../build/slow-handlers.md#queries-that-never-return).',
   ],
   READ_ONLY_STATE: [
     'A query of a service has tried to change the state. Queries run on one member only, so nothing was changed.',
