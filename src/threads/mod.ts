@@ -7,7 +7,7 @@
 export { type Callback, type CrossingError, describeError, errorOf, received, sendable } from './crossing.ts';
 export { DirectOutput } from './direct-output.ts';
 export { heap } from './heap.ts';
-export { runWithin } from './interruptible.ts';
+export { keepLoopsInterruptible, runWithin } from './interruptible.ts';
 export { moduleUrl } from './module-url.ts';
 export { type Properties, type Property, withProperties } from './properties.ts';
 export { monitorGrowth } from './runaway-memory.ts';

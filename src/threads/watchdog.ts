@@ -2,7 +2,7 @@ import { Script } from 'node:vm';
 import { Worker } from 'node:worker_threads';
 import { installInterruptSignal } from '../platform/native/internal.ts';
 import { heap } from './heap.ts';
-import { runWithin } from './interruptible.ts';
+import { keepLoopsInterruptible, runWithin } from './interruptible.ts';
 import { BASE_GROWTH, maxGrowth } from './runaway-memory.ts';
 
 /*
@@ -78,6 +78,7 @@ export function watchdog(): typeof runWithin {
 }
 
 function start(): typeof runWithin {
+  keepLoopsInterruptible();
   const words = new Int32Array(new SharedArrayBuffer(4 * (STATE + 1)));
   try {
     // Repeated, because a script of another thread may take the signal.

@@ -50,11 +50,9 @@ await Promise.all(others);
 
 if (isMainThread) {
   if (!isFallback) {
-    // Not in the loop: Node.js 26 optimizes a loop of nothing but `fill` into code that cannot be interrupted.
-    const row = new Array<number>(1000).fill(0);
     const fill = (): void => {
       for (const numbers: number[][] = []; ; ) {
-        numbers.push(row.slice());
+        numbers.push(new Array<number>(1000).fill(0));
       }
     };
     assert.deepEqual([run(600_000, fill), run(600_000, fill)], [false, false]);

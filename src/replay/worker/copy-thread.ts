@@ -2,7 +2,13 @@ import { Console } from 'node:console';
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { derivedPlatform } from '../../platform/mod.ts';
 import { lowerThreadPriority, nativePlatform } from '../../platform/native/internal.ts';
-import { type CrossingError, DirectOutput, describeError, loadService } from '../../threads/mod.ts';
+import {
+  type CrossingError,
+  DirectOutput,
+  describeError,
+  keepLoopsInterruptible,
+  loadService,
+} from '../../threads/mod.ts';
 import { LogCopy, reasonOf } from '../mod.ts';
 import { buffersIn, CopyWord, type FromCopy, POSITION_INDEX, type Question, type ToCopy } from './copy-messages.ts';
 import type { AnsweringService } from './service-copy.ts';
@@ -56,7 +62,11 @@ async function answerQuestions(): Promise<void> {
       received = (received + 1) | 0;
       errors = [];
       const answering = service.clusteredService as AnsweringService;
-      say({ kind: 'begins', isQuery: answering.isQuery?.(asked.question) === true });
+      const isQuery = answering.isQuery?.(asked.question) === true;
+      if (isQuery) {
+        keepLoopsInterruptible();
+      }
+      say({ kind: 'begins', isQuery });
       const startMs = now();
       const answer = answering.answer(asked.question);
       say({ kind: 'answer', answer, elapsedMs: now() - startMs, errors });
