@@ -3,10 +3,7 @@ import type { Footprint } from './footprint.ts';
 /** How much a resource may grow from the middle third of a run to the last. The first third is warm-up. */
 const TOLERANCE: Footprint = {
   rss: 40,
-  // V8 doubles and shrinks the young generation at any time, within a fixed limit.
-  youngHeap: Infinity,
-  oldHeap: 10,
-  native: 10,
+  anonymous: 20,
   shared: 10,
   files: 5,
   threads: 2,

@@ -20,9 +20,6 @@ import { buildTill, siteIn } from './site.ts';
 const STEPS = 'deploy churn rotation snapshot gateway partition backup rollback standby transfer metrics'.split(' ');
 const PARTITION_MS = 4000;
 const SAMPLE_INTERVAL_MS = 5000;
-const PROBED = {
-  NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${new URL('./heap-probe.js', import.meta.url)}`,
-};
 const REPORTS = 15;
 const NAMES = ['member 0', 'member 1', 'member 2', 'clients'];
 
@@ -52,8 +49,8 @@ const site = siteIn(dir);
 site.keys.init();
 writeFileSync(site.firstRelease, await buildTill(dir, 1));
 const hosts = Hosts.create(place);
-const machines = site.members.map((_, id) => hosts.add(`member-${id}`, 10 + id, PROBED));
-const clientMachine = hosts.add('clients', 1, PROBED);
+const machines = site.members.map((_, id) => hosts.add(`member-${id}`, 10 + id));
+const clientMachine = hosts.add('clients', 1);
 const members = machines.map((machine, id) =>
   machine.node('test/soak/member-main.js', [dir, `${id}`, place.directory()]),
 );
