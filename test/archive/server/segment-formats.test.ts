@@ -178,10 +178,10 @@ describe('the files of a recording writer', () => {
       const writer = writerOf(disk.platform, DIR, 0, { joinPosition: SEGMENT_LENGTH - 64, recordHashes: true });
       refuses === undefined ? disk.create('0-131072.rec') : Object.assign(disk, { refuses });
       assert.throws(() => record(new Stream(writer.position), writer, [32]), /already exists|refuses/);
-      assert.deepEqual(
-        [disk.opened.size, writer.isClosed, writer.poll(), disk.bytesOf(NAME).capacity],
-        [0, true, true, SEGMENT_LENGTH],
-      );
+      assert.deepEqual([disk.opened.size, writer.isClosed, writer.poll()], [0, true, true]);
+      // The archive does this once it has stored the stop position. Until then, the length of the file marks the failure.
+      writer.close();
+      assert.deepEqual([disk.opened.size, disk.bytesOf(NAME).capacity], [0, SEGMENT_LENGTH]);
     }
   });
 
