@@ -162,10 +162,6 @@ export const ERROR_CODES = {
     'No member of the cluster has opened a session in time.',
     'Check `ingressEndpoints`, that a leader is elected, and that members can reach `egressChannel`. The cause has more.',
   ],
-  CLUSTER_UNAVAILABLE: [
-    'The leader has reported that it cannot serve for longer than `giveUpAfter`, and no healthy member has taken over.',
-    'Follow the advice in the message, which comes from the cluster. The network and the credentials are fine.',
-  ],
   CLUSTER_EVENT: [
     'A member reports a condition that it has handled itself: an election, a stream that ended, a message that it refused.',
     'Nothing, unless it occurs often; then check the member, client or network that the message names.',
@@ -175,6 +171,10 @@ export const ERROR_CODES = {
     'Restart the node: it loads the latest snapshot and replays the log from there.',
   ],
   CLUSTER_TOOL: ['`aeron cluster-tool` cannot execute the command.', 'The message says what it needs.'],
+  CLUSTER_UNAVAILABLE: [
+    'The leader has reported that it cannot serve for longer than `giveUpAfter`, and no healthy member has taken over.',
+    'Follow the advice in the message, which comes from the cluster. The network and the credentials are fine.',
+  ],
   CNC_NOT_READY: [
     'No media driver runs in the directory, or it is not ready yet.',
     'Start the driver, or name its directory: `-Daeron.dir=<directory>`.',
