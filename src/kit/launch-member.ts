@@ -76,8 +76,6 @@ const SNAPSHOT_INTERVAL_NS = 24 * 3600 * SECOND_NS;
  */
 const MIN_MEMORY = 40 * MIB;
 
-export type { ServedMember };
-
 export interface ServeOptions extends LogOptions {
   /** The index of this member in `members`, starting with 0. */
   readonly member: number;

@@ -61,7 +61,7 @@ export {
   watch,
 } from './definition/mod.ts';
 export type { EffectWorker, EffectWorkerOptions } from './effect-worker.ts';
-export type { ServedMember, ServeOptions } from './launch-member.ts';
+export type { ServeOptions } from './launch-member.ts';
 export type { ConnectOptions } from './open-client.ts';
 export type { ServiceStandby, StandbyOptions } from './open-standby.ts';
 export {
@@ -74,5 +74,6 @@ export {
 } from './projection/mod.ts';
 export { runEffects } from './run-effects.ts';
 export { serve } from './serve.ts';
+export type { ServedMember } from './served-member.ts';
 export { serviceModuleOf } from './service-module.ts';
 export { standby } from './standby.ts';

@@ -1,5 +1,6 @@
 import type { EffectsOf, Service } from './definition/mod.ts';
-import type { ServedMember, ServeOptions } from './launch-member.ts';
+import type { ServeOptions } from './launch-member.ts';
+import type { ServedMember } from './served-member.ts';
 
 /**
  * Starts a member of a cluster with a service: media driver, archive, consensus module and the service itself.

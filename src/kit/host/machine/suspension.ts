@@ -1,7 +1,9 @@
 import { AeronError } from '../../../platform/mod.ts';
-import type { Machine } from './handler-runner.ts';
-import { nameOfRelease } from './releases.ts';
+import type { AnyService } from '../../definition/mod.ts';
+import type { LogFormat } from '../../encoding/mod.ts';
+import { nameOfRelease, type Releases } from './releases.ts';
 import { SKIPPED_CALLS_FILE } from './skipped-calls.ts';
+import type { Timers } from './timers.ts';
 
 /*
  * A release can only be replaced through the log, so the next run of a handler that hangs would block its own fix. A skip
@@ -14,7 +16,12 @@ import { SKIPPED_CALLS_FILE } from './skipped-calls.ts';
 
 const SUSPENSION_FORMAT = 6;
 
-type Parts = Pick<Machine, 'format' | 'releases' | 'service' | 'timers'>;
+interface Parts {
+  readonly format: LogFormat;
+  readonly releases: Releases;
+  readonly service: AnyService;
+  readonly timers: Timers;
+}
 
 /** Suspends the handler of a run that is not applied, if it belongs to a release. Returns the error for its caller. */
 export function skipRun({ format, releases }: Parts, title: string): AeronError {
