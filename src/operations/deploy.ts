@@ -89,6 +89,13 @@ export async function rollBackWith(
   if (matches.some(({ hash }) => hash !== target.hash)) {
     throw new AeronError('CONFIGURATION', `several releases begin with '${to}'; give more digits`);
   }
+  if (to === undefined && target.suspended !== undefined) {
+    throw new AeronError(
+      'CONFIGURATION',
+      `the previous one is ${nameOfRelease(target.hash)}, whose ${printable(target.suspended.join(', '))} hung or crashed; ` +
+        `nothing was changed. To return to it anyway, add --to ${target.hash}`,
+    );
+  }
   if (!target.stored) {
     throw new AeronError(
       'MISSING_RELEASE',

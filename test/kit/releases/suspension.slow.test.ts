@@ -86,6 +86,16 @@ describe('A skip in a release', () => {
       assert.doesNotMatch(site.reports.join(), /UNKNOWN_TIMER|not defined any more/);
     }));
 
+  it('refuses a second rollback, which would return to that release, unless it names it', () =>
+    skipping("command 'pay'", 1, async ({ client, rollback }) => {
+      await assert.rejects(client.pay(), { code: 'CALL_SKIPPED' });
+      await rollback();
+      const refusal = await rollback().then(() => 'done', String);
+      assert.match(refusal, /command 'pay' hung or crashed/);
+      await rollback(/--to (\w+)/.exec(refusal)![1]);
+      assert.deepEqual(await client.pay(), { number: 1, fee: 1000 });
+    }));
+
   it('refuses further calls of that command alone, until a deploy', () =>
     skipping("command 'pay'", 1, async ({ client, call, deploy }) => {
       const refusal = { code: 'CALL_SKIPPED', outcome: 'not applied', message: /deploy release \w+ again/ };

@@ -176,7 +176,10 @@ export class Releases {
     if (this.active?.suspended !== undefined) {
       const { suspended: _, ...active } = this.active;
       this.onResume?.(isNewCode);
-      this.#replaceActive(active);
+      // A replaced release keeps the list, which warns against a rollback to it.
+      if (!isNewCode) {
+        this.#replaceActive(active);
+      }
     }
   }
 
