@@ -62,7 +62,7 @@ export async function monitorMember(
       return probe(readinessOf(member), {
         role: member?.role,
         electionState: member?.electionState,
-        reason: member?.unhealthyReason,
+        reason: member && reasonOf(member),
       });
     },
     '/metrics': (accept: string | undefined, authorization = '') =>
@@ -96,6 +96,11 @@ function tokenCheck(credentials: string, platform: Platform): (authorization: st
 function probe(status: string, details = {}) {
   const text = JSON.stringify({ status, ...details });
   return { status: status === 'ok' ? 200 : 503, contentType: 'application/json', text };
+}
+
+function reasonOf({ services, unhealthyReason }: MemberView): string | undefined {
+  const handler = services.find(({ busyWith }) => (busyWith?.forMs ?? 0) >= STALL_MS)?.busyWith?.handler;
+  return unhealthyReason ?? (handler && `${handler} has not returned`);
 }
 
 /** A healthy member is ready while it leads, or follows a leader with which it has caught up. */

@@ -129,8 +129,9 @@ function timedOut(missing: string, call: string, isDecided: boolean): AeronError
     'SKIP_REFUSED',
     isDecided
       ? `${missing} did not confirm the skip; if it crashes again, run: aeron skip ${missing} ${call} --force`
-      : `nothing was skipped, because ${missing} did not report a crash in call ${call}. If that member has applied the call, a client may ` +
-          'have its result: give the others as much memory. If it is lost or has never reached the call, list only the others and add --force',
+      : `nothing was skipped, because ${missing} did not report a crash in call ${call}. Check the call id and the credentials, and ` +
+          'restart members that hang while this command waits. Members that have skipped the call already do not answer. If that ' +
+          'member has applied the call, a client may have its result: give the others as much memory. If it is lost or has never reached the call, list only the others and add --force',
   );
 }
 

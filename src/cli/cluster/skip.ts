@@ -25,5 +25,6 @@ export async function skip(line: AdminLine<{ force: boolean; timeout: number }>)
     onProgress: (text) => console.error(text),
   });
   console.log(`Call ${call} is skipped on ${members}. Standbys and later backups get the skip from the members.`);
+  console.error('If the service runs from a release, the handler stays suspended until you roll back or deploy a fix.');
   return 0;
 }

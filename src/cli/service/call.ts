@@ -35,6 +35,10 @@ export async function call(line: Line): Promise<number> {
     throw new UsageError(printable(`the service has no command or query '${name}'${advice}`));
   }
   const show = flags.json ? toJson : readable;
+  let waitsFor = '';
+  client.on('waiting', ({ reason }) => {
+    waitsFor = `: ${reason}`;
+  });
   const deadline = new AbortController();
   setTimeout(() => deadline.abort(), Math.min(timeoutMs, 2 ** 31 - 1)).unref();
   try {
@@ -50,7 +54,9 @@ export async function call(line: Line): Promise<number> {
       return REJECTED;
     }
     if (error instanceof CallError && error.outcome === 'unknown') {
-      const reason = deadline.signal.aborted ? `no answer within ${timeoutMs} ms (--timeout)` : error.message;
+      const reason = deadline.signal.aborted
+        ? `no answer within ${timeoutMs} ms (--timeout)${waitsFor}`
+        : error.message;
       console.error(`aeron call: ${reason}. The call may have been applied; only one with --key is safe to repeat`);
       return OUTCOME_UNKNOWN;
     }

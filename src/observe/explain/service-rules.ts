@@ -1,12 +1,13 @@
 import { secondsText } from '../../cluster/protocol/mod.ts';
 import type { ServiceView } from '../observation.ts';
 import type { Facts, MemberFacts } from './facts.ts';
-import { type Finding, nameMembers, type Rule, serviceName } from './rule.ts';
+import { capitalize, type Finding, nameMembers, type Rule, serviceName } from './rule.ts';
 
 export const SLOW_HANDLER_ADVICE = 'Make it smaller, or do its work in parts, by timers.';
 
 /** Reasons why members pause although nothing is wrong with their machines. */
 export const SERVICE_RULES: readonly Rule[] = [
+  { cause: 'unhealthy member', find: findUnhealthyMembers },
   { cause: 'busy service', find: findBusyServices },
   { cause: 'slow service', find: findSlowServices },
 ];
@@ -17,6 +18,21 @@ interface Place<T> {
   /** The quoted name of the service, or else its id. */
   readonly name: string;
   readonly what: T;
+}
+
+function findUnhealthyMembers({ members }: Facts): Finding[] {
+  const reasons = new Set(members.flatMap(({ view }) => view?.unhealthyReason ?? []));
+  return [...reasons].map((reason) => {
+    const unhealthy = members.filter(({ view }) => view?.unhealthyReason === reason);
+    return {
+      sentence: `${capitalize(nameMembers(unhealthy))} ${unhealthy.length === 1 ? 'is' : 'are'} unhealthy.`,
+      advice: capitalize(reason),
+      evidence: unhealthy.map(({ id, view }) => ({
+        source: `${view!.driverDirectory}/cnc.dat`,
+        text: `member ${id}: unhealthy`,
+      })),
+    };
+  });
 }
 
 function findBusyServices(facts: Facts): Finding[] {

@@ -107,6 +107,15 @@ describe('aeron explain, from event logs alone,', () => {
     assert.deepEqual(causes(400e6, 500e6), []);
   });
 
+  it('finds: unhealthy member', () => {
+    const members = ['free space', undefined, 'free space'].map((unhealthyReason, memberId) => ({
+      ...{ memberId, unhealthyReason, isAlive: true, electionState: 'CLOSED', services: [], errors: [] },
+    }));
+    const observation = { archives: [], drivers: [], members } as unknown as Observation;
+    const [finding] = explain([{ lines: [], observation }]).findings;
+    assert.deepEqual([finding?.sentence, finding?.advice], ['Members 0 and 2 are unhealthy.', 'Free space']);
+  });
+
   it('finds: busy service', () => {
     const service = (handlers: object) => ({ serviceId: 0, errors: [], ...handlers });
     const busy = (forMs: number) => service({ busyWith: { handler: "command 'rebuild'", forMs } });
@@ -225,7 +234,13 @@ describe('aeron explain, from event logs alone,', () => {
   });
 
   it('has a test for each of its rules', () => {
-    const tested = new Set([...Object.keys(SAMPLES), ...Object.keys(SITUATIONS), 'lagging member', 'busy service']);
+    const tested = new Set([
+      ...Object.keys(SAMPLES),
+      ...Object.keys(SITUATIONS),
+      'lagging member',
+      'busy service',
+      'unhealthy member',
+    ]);
     assert.deepEqual(
       RULES.map(({ cause }) => cause).filter((cause) => !tested.has(cause)),
       [],
