@@ -134,5 +134,11 @@ describe('serve()', () => {
     await fails({}, 'EADDRINUSE', /member 0, 'localhost:\d+', needs the UDP port \d+, which is in use/);
     const others = [`localhost:${ownPorts() + 20}`];
     await fails({ members: others }, 'ACTIVE_MARK_FILE', /process \d+ uses the directory .*ledger-0; stop it first/);
+
+    await using client = await connect<typeof ledger>(bank);
+    await client.deposit({ account: 'ada', amount: 5n });
+    await bank.processes[0]!.kill('SIGTERM');
+    await using _member = await serve(ledger, { member: 0, members, dir });
+    assert.equal(await client.balance('ada'), 5n);
   });
 });

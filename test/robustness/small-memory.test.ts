@@ -39,11 +39,19 @@ describe('A container with 64 MB of shared memory', () => {
     return mountPoint;
   }
 
+  const newMember = () => ({
+    home: place.makeDirectory(join(place.directory(), 'home')),
+    endpoints: Array.from({ length: 5 }, () => `localhost:${freePort()}`),
+  });
+
   /** Launches a cluster of one member, with default options except for the given ones. */
-  async function launch(mountPoint: string, driver: GivenDriverOptions = {}, logChannel?: string) {
-    const home = place.makeDirectory(join(place.directory(), 'home'));
+  async function launch(
+    mountPoint: string,
+    driver: GivenDriverOptions = {},
+    logChannel?: string,
+    { home, endpoints } = newMember(),
+  ) {
     const printed: string[] = [];
-    const endpoints = Array.from({ length: 5 }, () => `localhost:${freePort()}`);
     const node = await ClusterNode.launch(
       {
         driver: { aeronDirectoryName: join(mountPoint, 'aeron'), ...driver },
@@ -129,10 +137,15 @@ describe('A container with 64 MB of shared memory', () => {
     if (mountPoint === undefined) {
       return;
     }
-    const { node, printed } = await launch(mountPoint, { termBufferSparseFile: false });
+    const member = newMember();
+    const { node, printed } = await launch(mountPoint, { termBufferSparseFile: false }, undefined, member);
     const { message } = await rejection(node.ended);
     assert.match(message, /no space for the log .*length=201330688 .*aeron\.term\.buffer\.sparse\.file.*--shm-size/s);
     assert.equal(printed.filter((text) => text.includes('no space for the log')).length, 1);
+
+    await node.close().catch(() => {});
+    const sparse = await launch(mountPoint, { termBufferSparseFile: true }, undefined, member);
+    await answers(sparse.node.aeronDirectoryName!, sparse.ingressEndpoints);
   });
 
   it('makes publishers wait when it is full, with one warning, and lets them continue when there is space', async (t) => {

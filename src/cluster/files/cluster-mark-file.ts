@@ -302,7 +302,8 @@ function checkPredecessor(
   if (componentType !== ClusterComponentType.UNKNOWN && componentType !== type && !takesOverBackup) {
     throw new AeronError(
       'MARK_FILE_TYPE',
-      `existing Mark file type ${enumName(ClusterComponentType, componentType)} not same as required type ${enumName(ClusterComponentType, type)}: ${path}`,
+      `existing Mark file type ${enumName(ClusterComponentType, componentType)} not same as required type ${enumName(ClusterComponentType, type)}: ${path}; ` +
+        'give each component its own directory, or delete the file if no other component has used this one',
     );
   }
   // A component that failed to start may not have written the cluster id. If the text after it is missing, the power

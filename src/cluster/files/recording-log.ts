@@ -19,6 +19,7 @@ import {
   type Snapshot,
   toSnapshot,
 } from './recovery-plan.ts';
+import { REPLACEMENT_ADVICE } from './replacement-advice.ts';
 
 /**
  * The history of a member's log: its leadership terms, with the positions at which they began and ended, and its
@@ -394,7 +395,7 @@ export class RecordingLog {
       throw new AeronError(
         'RECORDING_MISMATCH',
         `${this.clusterDir}/${RecordingLog.FILE_NAME}: invalid TERM recordingId=${recordingId}, ` +
-          `expected recordingId=${this.termRecordingId}; restore the file, or use the archive that belongs to it`,
+          `expected recordingId=${this.termRecordingId}; the file is damaged, or belongs to another archive. ${REPLACEMENT_ADVICE}`,
       );
     }
   }

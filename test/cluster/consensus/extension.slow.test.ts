@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { AgentTerminationError, AtomicBuffer, SECOND_NS } from '../../../src/agrona/internal.ts';
 import { ControlledFragmentAction } from '../../../src/client/mod.ts';
 import { createAdminContext } from '../../../src/cluster/admin/mod.ts';
+import { ExtensionLog } from '../../../src/cluster/consensus/extension/extension-log.ts';
 import type { Change } from '../../../src/cluster/consensus/mod.ts';
 import {
   CloseReason,
@@ -380,12 +381,41 @@ describe('a consensus module extension', () => {
   }
 
   it('cannot be replaced by a service', () => {
-    const { site, snapshot, startOn, awaitError } = launch({ memberCount: 1 });
+    const { site, snapshot, startOn, awaitError, journalOf } = launch({ memberCount: 1 });
+    send(site.client(), 'one');
     snapshot();
     const { leader } = site;
     leader.stop();
-    startOn(leader.host, ['10.0.0.1'], [new TextService(() => {})]);
-    awaitError(/failed to start: .*has the state of an extension/);
+    const wrong = startOn(leader.host, ['10.0.0.1'], [new TextService(() => {})]);
+    awaitError(
+      /failed to start: .*has the state of an extension; start this member with that consensusModuleExtension/,
+    );
+    wrong.kill();
+    const right = startOn(leader.host, ['10.0.0.1']);
+    site.until(() => right.isLeader);
+    send(site.client(), 'two');
+    site.pass(SECOND_NS);
+    assert.deepEqual(journalOf(0).notes, ['one', 'two']);
+  });
+
+  it('continues after a restart when it was at the wrong position', (t) => {
+    const { site, agreed, awaitError } = launch();
+    const client = site.client();
+    send(client, 'one');
+    site.settle();
+    const { leader } = site;
+    const { leave } = ExtensionLog.prototype;
+    const fault = t.mock.method(ExtensionLog.prototype, 'leave', function (this: ExtensionLog, position: number) {
+      leave.call(this, position - 32);
+    });
+    leader.askForChange(1n, { type: 'handOver', memberId: (leader.id + 1) % 3 });
+    awaitError(/the extension has applied the log up to position \d+ instead of \d+; restart this member/);
+    fault.mock.restore();
+    site.until(() => !leader.isRunning);
+    site.restart(leader);
+    site.settle();
+    send(client, 'two');
+    assert.deepEqual(agreed().notes, ['one', 'two']);
   });
 
   it('cannot be replaced by a service before its first snapshot', () => {

@@ -38,6 +38,8 @@ export class ThreeMembers {
   /** The lines that the services of each member have printed. */
   readonly logs: readonly string[][] = [[], [], []];
   readonly messages: string[] = [];
+  /** What the components of all members have reported. */
+  readonly componentErrors: string[] = [];
   client!: ClusterClient;
   #clients = 0;
 
@@ -54,6 +56,7 @@ export class ThreeMembers {
       fileSyncLevel,
       variables,
       onError: (id, component, error) => {
+        this.componentErrors.push(String(error));
         if (component === 'consensus module') {
           onError?.(id, error as Error);
         }

@@ -1,9 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { EntryType, RecordingLog } from '../../../src/cluster/files/mod.ts';
+import { ClusterComponentType } from '../../../src/cluster/mark-codecs/mod.ts';
 import { runClusterTool } from '../../../src/cluster/tool/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
 import { StoredMembers } from './stored-members.ts';
 import { restoreInPlace, WAYS_OUT } from './ways-out.ts';
+
+/** In a mark file, after the SBE header and the version. */
+const COMPONENT_TYPE_OFFSET = 12;
 
 type Way = keyof typeof WAYS_OUT;
 
@@ -79,6 +84,27 @@ const STOPS: Readonly<Record<string, Stop>> = {
     error: /recording.log is damaged/,
     alone: ['deleting the file'],
     ofThree: ['deleting the file'],
+  },
+  'a recording.log with terms of two recordings': {
+    damage(platform) {
+      const log = new RecordingLog(platform, '/cluster', false);
+      const term = log.entries.find(({ type }) => type === EntryType.TERM)!;
+      log.close();
+      RecordingLog.rewrite(platform, '/cluster', [term, { ...term, recordingId: 9, leadershipTermId: 9 }]);
+    },
+    error: /invalid TERM recordingId=9/,
+    alone: ['a restore'],
+    ofThree: ['an empty directory'],
+  },
+  'a mark file of another type': {
+    damage({ files }) {
+      const bytes = Buffer.from(files.readWhole('/cluster/cluster-mark.dat'));
+      bytes.writeInt32LE(ClusterComponentType.CONTAINER, COMPONENT_TYPE_OFFSET);
+      files.writeWhole('/cluster/cluster-mark.dat', bytes);
+    },
+    error: /existing Mark file type CONTAINER/,
+    alone: ['deleting the file'],
+    ofThree: [],
   },
   'a damaged identity and a damaged copy': {
     damage: garble('/cluster/identity.json', '/cluster/identity.copy'),

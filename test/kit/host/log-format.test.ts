@@ -4,6 +4,7 @@ import type { Image } from '../../../src/client/mod.ts';
 import type { Cluster } from '../../../src/cluster/mod.ts';
 import { decode, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
+import { Upgrade } from '../../../src/kit/host/upgrade/upgrade.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
 import { IDLE_NS } from '../../idle-time.ts';
@@ -107,6 +108,31 @@ describe('the log format of the kit', () => {
     const client = await service.connect<typeof anything>();
     await service.settled(client.logout());
     assert.equal(await service.settled(client.session()), 'none');
+  });
+
+  it('stops a member that does not support it, until the member is updated', async (t) => {
+    const { world, cluster, errors } = launch(() => new KitService(anything));
+    const client = new RawClient(world, cluster);
+    await client.open();
+    await client.call(1, [['take']]);
+    const restart = () => {
+      cluster.members[0]!.kill();
+      world.run(11 * SECOND_NS);
+      cluster.start(0);
+    };
+    // To an earlier release, the format of this log is beyond the newest one.
+    const { useFormat } = Upgrade.prototype;
+    const earlier = t.mock.method(Upgrade.prototype, 'useFormat', function (this: Upgrade, format: number) {
+      useFormat.call(this, format + 1);
+    });
+    restart();
+    assert(await world.settleUntil(() => !cluster.members[0]!.isRunning, 10 * SECOND_NS));
+    assert.match(errors.join(), /the log has format \d+ .*; update aeron-ts on this member/);
+    earlier.mock.restore();
+    restart();
+    const other = new RawClient(world, cluster, '10.0.1.2');
+    await other.open();
+    assert.equal(await other.call(1, [['take']]), 'results 1: [[0,2]]');
   });
 
   it('changes to the newest one an hour after an update, and both releases replay the log', async () => {

@@ -384,19 +384,32 @@ describe('An upgrade that cannot succeed', () => {
     [
       'fails',
       () => assert.fail('only here'),
-      /has switched to version 2 .*, but on this member migrate\[1\] has failed: only here/,
+      /has switched to version 2 .*, but on this member migrate\[1\] has failed: only here.*Install the program that the other members have/s,
     ],
     ['has another result', (state: State) => void state.rings++, /this member, \d, is wrong/],
   ] as const) {
     it(`names a follower on which the migration ${what}`, async () => {
       const { cluster, client } = await started();
+      let odd = -1;
       const programOf = (id: number) =>
-        version(2, first, (state) => (id === cluster.followers[0] ? step(state) : undefined));
+        version(2, first, (state) => {
+          if (id === cluster.followers[0]) {
+            odd = id;
+            step(state);
+          }
+        });
       for (const id of [...cluster.followers, cluster.leader]) {
         await cluster.replace(programOf(id), [id]);
       }
       await cluster.untilError(error);
       assert.deepEqual(await add(cluster, client), [2, 2]);
+      if (what === 'fails') {
+        const working = version(2, first, () => undefined);
+        await cluster.replace(working, [odd]);
+        assert.deepEqual(await add(cluster, client), [2, 3]);
+        await cluster.assertAlike();
+        assert.deepEqual((cluster.stateOf(odd) as State).calls, [1, 2, 2]);
+      }
     });
   }
 });
