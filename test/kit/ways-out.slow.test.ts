@@ -4,6 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { connect, type ServeOptions, serve } from '../../src/kit/mod.ts';
+import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { ownPorts } from '../ports.ts';
 import { Place, rejection } from '../robustness/place.ts';
 import { ledger } from './ledger.ts';
@@ -21,7 +22,7 @@ describe('A member of a service that refuses to start', () => {
   const place = new Place();
   afterEach(() => place.clear());
 
-  it('serves with all its data when its advice is followed', async () => {
+  it('serves with all its data when its advice is followed', async (t) => {
     const members = [`localhost:${ownPorts()}`];
     const options = { member: 0, members, dir: place.directory(), snapshotOnStop: false };
     const stops: readonly Stop[] = [
@@ -30,6 +31,11 @@ describe('A member of a service that refuses to start', () => {
         damage: (at) => writeFileSync(join(at, 'cluster/replay-digests'), '{'),
         advice: /(\S+replay-digests) is damaged.*delete the file/,
         follow: rmSync,
+      },
+      {
+        damage: () => t.mock.method(nativePlatform().files, 'usableSpace', () => 1024 * 1024),
+        advice: /a member needs at least 40: give a container more with --shm-size/,
+        follow: () => t.mock.restoreAll(),
       },
       { mistake: { members: [...members, `localhost:${ownPorts() + 5}`] }, advice: /list the same members as before/ },
       {

@@ -311,7 +311,7 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
       join.cancel();
       // The consensus module would wait for this service forever.
       const why = messageOf(cause);
-      throw new AgentTerminationError(`service cannot join the log: ${why}`, { cause });
+      throw new AgentTerminationError(`service cannot join the log: ${why}; restart this member`, { cause });
     }
     if (image === undefined) {
       return 0;

@@ -60,7 +60,7 @@ describe('A stopped member serves again with all its data', () => {
     const { restart, stopsWith, servesAfterRestart } = await launch();
     t.mock.method(LogJoin.prototype, 'poll', () => assert.fail('no image'), { times: 1 });
     restart();
-    await stopsWith(/service cannot join the log: no image/);
+    await stopsWith(/service cannot join the log: no image; restart this member/);
     await servesAfterRestart();
   });
 

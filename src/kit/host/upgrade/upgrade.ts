@@ -165,7 +165,8 @@ export class Upgrade {
       this.use(continueIn(migratedCore(core, named, this.#report), core));
     } catch (error) {
       throw new AgentTerminationError(
-        `the log of service '${named.name}' continues with version ${named.version}, but on this member ${messageOf(error)}`,
+        `the log of service '${named.name}' continues with version ${named.version}, but on this member ${messageOf(error)}. ` +
+          'Install the program that wrote that part of the log',
       );
     }
     this.isHashUnknown = true;
