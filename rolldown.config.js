@@ -93,7 +93,7 @@ const consolePage = {
 
 /** The client of a gateway, in one file that shares nothing with the others: a page loads only what it needs. */
 const browserClient = {
-  input: { 'kit-browser': 'src/kit/http/browser.ts' },
+  input: { 'kit-browser': 'src/kit/remote/mod.ts' },
   external: ['ws'],
   platform: 'browser',
   transform: { target: 'es2022' },
@@ -102,6 +102,6 @@ const browserClient = {
   logLevel: 'warn',
 };
 
-const reactHooks = { ...browserClient, input: { 'kit-react': 'src/kit/http/react.ts' }, external: ['react'] };
+const reactHooks = { ...browserClient, input: { 'kit-react': 'src/kit/react/mod.ts' }, external: ['react'] };
 
 export default [code, consolePage, browserClient, reactHooks];

@@ -118,10 +118,17 @@ const MODULES: Readonly<Record<string, Module>> = {
       'kit/release',
     ],
   },
-  'kit/http': {
-    imports: ['platform', 'kit/definition', 'kit/encoding'],
+  'kit/wire': { imports: ['platform', 'kit/definition'] },
+  'kit/remote': {
+    imports: ['platform', 'kit/definition', 'kit/encoding', 'kit/wire'],
     access: 'globals',
-    libraries: ['jose', 'react', 'ws'],
+    libraries: ['ws'],
+  },
+  'kit/react': { imports: ['kit/definition', 'kit/wire'], access: 'globals', libraries: ['react'] },
+  'kit/http': {
+    imports: ['platform', 'kit/definition', 'kit/encoding', 'kit/wire'],
+    access: 'globals',
+    libraries: ['jose', 'ws'],
   },
   'kit/projection': { imports: ['platform', 'kit/definition'], access: 'globals' },
   'kit/testing': { imports: [...KIT, 'platform/guard', 'simulation', 'replay', 'kit/host', 'kit/client'] },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { chromium, type Page } from 'playwright-core';
 import type { bank } from '../../samples/http/bank.ts';
-import { httpClient } from '../../src/kit/http/browser.ts';
+import { httpClient } from '../../src/kit/remote/mod.ts';
 import { BankProcesses } from '../kit/http/bank-processes.ts';
 import { Place } from '../robustness/place.ts';
 import { findChromium } from './chromium.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
 import type { Service } from '../../src/kit/definition/mod.ts';
-import { type SocketClient, socketClient } from '../../src/kit/http/browser.ts';
+import { type SocketClient, socketClient } from '../../src/kit/remote/mod.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { Child } from '../interop/child.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { httpClient } from '../../src/kit/http/http-client.ts';
 import { handler } from '../../src/kit/http/mod.ts';
 import { type CallError, connect, Rejection, type ServiceClient, type ServiceLimits } from '../../src/kit/mod.ts';
+import { httpClient } from '../../src/kit/remote/mod.ts';
 import { Place } from '../robustness/place.ts';
 import type { greedy } from './greedy.ts';
 import { MemberProcesses } from './member-processes.ts';

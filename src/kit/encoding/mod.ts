@@ -52,6 +52,7 @@ export {
   encodeState,
 } from './encode.ts';
 export { hashOf, hashOfBytes } from './hash.ts';
+export { keyDigest } from './key-digest.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
 export { KIND, kindOf, PROPERTIES } from './kinds.ts';
 export { type LogFormat, NEWEST_FORMAT } from './log-format.ts';

@@ -1,7 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import type { AnyUser, CallError } from '../definition/mod.ts';
 import { areEqual, checkUser, encode } from '../encoding/mod.ts';
-import { notApplied } from './not-applied.ts';
+import { notApplied } from '../wire/mod.ts';
 
 /**
  * Returns the user of a request, or nothing for an anonymous visitor. To refuse the request with 401, throw an error whose `code` is

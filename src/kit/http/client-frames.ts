@@ -1,6 +1,6 @@
-import type { ClientFrame, Subscribe } from './frames.ts';
+import type { ClientFrame, Subscribe } from '../wire/mod.ts';
+import { notApplied } from '../wire/mod.ts';
 import { MAX_NAME_LENGTH } from './guarded-service.ts';
-import { notApplied } from './not-applied.ts';
 
 /**
  * Checks the shape of a parsed frame. Its input, key and cursor are checked later, so that they fail only their own request.

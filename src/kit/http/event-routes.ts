@@ -1,11 +1,10 @@
 import type { CallError, Rejection } from '../definition/mod.ts';
+import { type GatewayFrame, isTransient, notApplied, type Subscribe } from '../wire/mod.ts';
 import type { Login } from './authentication.ts';
 import { subscriptionsOf } from './client-frames.ts';
 import { EVENT_HEADERS, eventStream, topicEvent } from './event-stream.ts';
 import type { Incoming, Reply } from './exchange.ts';
-import { type GatewayFrame, isTransient, type Subscribe } from './frames.ts';
 import type { GuardedService, Pending } from './guarded-service.ts';
-import { notApplied } from './not-applied.ts';
 import type { JsonForm } from './plain-json.ts';
 import { errorValue, frameText, isAnswer, relay } from './relay.ts';
 import { bodyOf, inputOf } from './request-input.ts';

@@ -1,5 +1,5 @@
 import { parseCursor } from '../definition/mod.ts';
-import { type GatewayFrame, HEARTBEAT_MS } from './frames.ts';
+import { type GatewayFrame, HEARTBEAT_MS } from '../wire/mod.ts';
 import { JSON_WRITERS, type JsonForm } from './plain-json.ts';
 import { COMMON_HEADERS } from './responses.ts';
 

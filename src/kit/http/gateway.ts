@@ -1,8 +1,8 @@
+import { notApplied } from '../wire/mod.ts';
 import { EventRoutes } from './event-routes.ts';
 import type { Incoming, Reply } from './exchange.ts';
 import type { GatewayOptions } from './gateway-options.ts';
 import { type Client, callFor, GuardedService, MAX_NAME_LENGTH, type Method, type Pending } from './guarded-service.ts';
-import { notApplied } from './not-applied.ts';
 import { openApi } from './open-api.ts';
 import type { JsonForm } from './plain-json.ts';
 import { bodyOf, inputOf } from './request-input.ts';

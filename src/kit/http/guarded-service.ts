@@ -7,11 +7,11 @@ import {
   isNameOfClient,
   type Watchable,
 } from '../definition/mod.ts';
+import type { Subscribe } from '../wire/mod.ts';
+import { notApplied } from '../wire/mod.ts';
 import { type Login, logIn } from './authentication.ts';
 import type { Incoming } from './exchange.ts';
-import type { Subscribe } from './frames.ts';
 import { type GatewayOptions, type RequestedCall, settingsOf } from './gateway-options.ts';
-import { notApplied } from './not-applied.ts';
 import { Origins } from './origins.ts';
 import { startOf } from './request-input.ts';
 import { RequestSignal } from './request-signal.ts';

@@ -1,5 +1,5 @@
 import type { Validator } from '../definition/mod.ts';
-import { escapedKey } from './json.ts';
+import { escapedKey } from '../wire/mod.ts';
 import type { JsonForm } from './plain-json.ts';
 
 export type Schema = Record<string, unknown>;

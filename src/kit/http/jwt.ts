@@ -1,7 +1,7 @@
 import type { JWTVerifyGetKey } from 'jose';
 import { AeronError } from '../../platform/mod.ts';
 import { type AnyUser, checkNames } from '../definition/mod.ts';
-import { notApplied } from './not-applied.ts';
+import { notApplied } from '../wire/mod.ts';
 
 export interface JwtOptions {
   /** The issuer's public keys: the HTTPS URL of a JSON Web Key Set, such a set itself, or one `CryptoKey` or `KeyObject`. */

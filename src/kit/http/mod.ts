@@ -17,11 +17,12 @@
  *
  * @module aeron-ts/kit/http
  */
+
+export { fromJson, toJson } from '../wire/mod.ts';
 export { acceptSockets, type NodeServer } from './accept-sockets.ts';
 export type { Authenticate } from './authentication.ts';
 export type { GatewayOptions, RequestedCall } from './gateway-options.ts';
 export { type GatewayHandler, handler } from './handler.ts';
-export { fromJson, toJson } from './json.ts';
 export { type JwtOptions, jwt } from './jwt.ts';
 export type { NodeRequest, NodeResponse } from './node-incoming.ts';
 export { nodeListener } from './node-listener.ts';

@@ -1,8 +1,8 @@
 import { AeronError } from '../../platform/mod.ts';
+import { gatewayFailed, notApplied } from '../wire/mod.ts';
 import type { Reply } from './exchange.ts';
 import { gatewayOf } from './handler.ts';
 import { NodeIncoming, type NodeRequest, type NodeResponse } from './node-incoming.ts';
-import { gatewayFailed, notApplied } from './not-applied.ts';
 import { errorReply } from './responses.ts';
 
 /** A reply that may have several cookies. */

@@ -1,6 +1,6 @@
 import { AeronError, parseIp } from '../../platform/mod.ts';
+import { notApplied } from '../wire/mod.ts';
 import type { Incoming, Reply } from './exchange.ts';
-import { notApplied } from './not-applied.ts';
 
 /**
  * Decides which pages may use a gateway. Any page that is open in a browser can send requests to it, with the cookies of

@@ -1,4 +1,4 @@
-import { base64Of, toJson } from './json.ts';
+import { base64Of, toJson } from '../wire/mod.ts';
 
 /** The form of JSON in responses: 'tagged' keeps the type of every value, and 'plain' uses only the types of JSON. */
 export type JsonForm = 'tagged' | 'plain';

@@ -1,8 +1,8 @@
 import { CallError, type Following, Rejection, WATCH } from '../definition/mod.ts';
+import type { EventType, GatewayFrame, Subscribe } from '../wire/mod.ts';
+import { toJson } from '../wire/mod.ts';
 import type { Login } from './authentication.ts';
-import type { EventType, GatewayFrame, Subscribe } from './frames.ts';
 import type { Client } from './guarded-service.ts';
-import { toJson } from './json.ts';
 
 /** What waits in the gateway for a slow reader of a topic. The rest waits in the topic's history. */
 const MAX_QUEUED = 64;

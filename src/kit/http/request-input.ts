@@ -1,9 +1,8 @@
 import { AeronError } from '../../platform/mod.ts';
 import { type CallSignal, parseCursor } from '../definition/mod.ts';
 import { Collisions } from '../encoding/mod.ts';
+import { isOrdinary, notApplied, untagged } from '../wire/mod.ts';
 import type { Incoming } from './exchange.ts';
-import { isOrdinary, untagged } from './json.ts';
-import { notApplied } from './not-applied.ts';
 import type { Slot } from './waiting-calls.ts';
 
 /** The maximum depth of arrays and objects in a request. With the call around it, an input stays within that of the encoding. */

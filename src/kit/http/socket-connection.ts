@@ -1,18 +1,19 @@
 import type { WebSocket } from 'ws';
 import { AeronError } from '../../platform/mod.ts';
 import type { CallError, Rejection } from '../definition/mod.ts';
-import type { Login } from './authentication.ts';
-import { frameOf } from './client-frames.ts';
 import {
   type CallFrame,
   type ClientFrame,
   type GatewayFrame,
+  gatewayFailed,
   isTransient,
+  notApplied,
   SOCKET_WINDOW,
   type Subscribe,
-} from './frames.ts';
+} from '../wire/mod.ts';
+import type { Login } from './authentication.ts';
+import { frameOf } from './client-frames.ts';
 import { callFor, type GuardedService, type Pending, type Requester } from './guarded-service.ts';
-import { gatewayFailed, notApplied } from './not-applied.ts';
 import { errorValue, frameText, isAnswer, relay } from './relay.ts';
 import { checkedInput } from './request-input.ts';
 

@@ -1,8 +1,7 @@
 import type { WebSocketServer } from 'ws';
-import { HEARTBEAT_MS, SOCKET_PROTOCOL } from './frames.ts';
+import { HEARTBEAT_MS, notApplied, SOCKET_PROTOCOL } from '../wire/mod.ts';
 import type { GuardedService } from './guarded-service.ts';
 import type { NodeIncoming } from './node-incoming.ts';
-import { notApplied } from './not-applied.ts';
 import { type ConnectionOwner, HIGH_WATER_LENGTH, SocketConnection } from './socket-connection.ts';
 
 type Handshake = Parameters<WebSocketServer['handleUpgrade']>;

@@ -1,4 +1,4 @@
-import { notApplied } from './not-applied.ts';
+import { notApplied } from '../wire/mod.ts';
 
 /** The bytes that each call may hold outside of the shared limit, so that large calls cannot lock out small ones. */
 const OWN_LENGTH = 8 * 1024;

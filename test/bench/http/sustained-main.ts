@@ -8,7 +8,7 @@
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { httpClient } from '../../../src/kit/http/browser.ts';
+import { httpClient } from '../../../src/kit/remote/mod.ts';
 import { Place } from '../../robustness/place.ts';
 import { cpuTimeNs } from '../cpu-time.ts';
 import { options } from '../program.ts';

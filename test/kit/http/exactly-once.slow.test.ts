@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { bank } from '../../../samples/http/bank.ts';
-import { httpClient } from '../../../src/kit/http/browser.ts';
+import { httpClient } from '../../../src/kit/remote/mod.ts';
 import { Place, until } from '../../robustness/place.ts';
 import { BankProcesses, type GatewayProcess } from './bank-processes.ts';
 

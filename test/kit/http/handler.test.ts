@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { before, beforeEach, describe, it } from 'node:test';
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import { httpClient } from '../../../src/kit/http/browser.ts';
 import { type GatewayOptions, handler, type RequestedCall, toJson } from '../../../src/kit/http/mod.ts';
+import { httpClient } from '../../../src/kit/remote/mod.ts';
 import type { notes } from './notes.ts';
 import { SimulatedGateway, shown } from './simulated-gateway.ts';
 

@@ -4,8 +4,8 @@ import { before, describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { rolldown } from 'rolldown';
 import { ROOT } from '../../../scripts/run.ts';
-import { CallError, type HttpClientOptions, httpClient, Rejection } from '../../../src/kit/http/browser.ts';
 import type { FollowOptions } from '../../../src/kit/mod.ts';
+import { CallError, type HttpClientOptions, httpClient, Rejection } from '../../../src/kit/remote/mod.ts';
 import type { notes } from './notes.ts';
 import { SimulatedGateway } from './simulated-gateway.ts';
 

@@ -14,9 +14,9 @@ import {
 } from '../../../src/kit/definition/mod.ts';
 import type { GatewayOptions } from '../../../src/kit/http/gateway-options.ts';
 import { handler } from '../../../src/kit/http/handler.ts';
-import { type HttpClientOptions, httpClient } from '../../../src/kit/http/http-client.ts';
 import { nodeListener } from '../../../src/kit/http/node-listener.ts';
 import { openApi } from '../../../src/kit/http/open-api.ts';
+import { type HttpClientOptions, httpClient } from '../../../src/kit/remote/mod.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 const shop = defineService({

@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { WebSocket } from 'ws';
-import { type SocketClientOptions, socketClient } from '../../../src/kit/http/browser.ts';
 import { acceptSockets, type GatewayOptions, handler, nodeListener } from '../../../src/kit/http/mod.ts';
+import { type SocketClientOptions, socketClient } from '../../../src/kit/remote/mod.ts';
 import type { SimulatedService } from '../simulated-service.ts';
 import { board } from './board.ts';
 

@@ -1,4 +1,4 @@
-import { keyDigest } from './key-digest.ts';
+import { keyDigest } from '../../encoding/mod.ts';
 import { UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 
 /*

@@ -11,9 +11,9 @@
  * @module aeron-ts/kit/browser
  */
 export { CallError, Rejection, watch } from '../definition/mod.ts';
+export { fromJson, toJson } from '../wire/mod.ts';
 export type { GatewayClientOptions } from './client-parts.ts';
 export { type HttpClient, type HttpClientOptions, httpClient } from './http-client.ts';
-export { fromJson, toJson } from './json.ts';
 export {
   type SocketClient,
   type SocketClientOptions,

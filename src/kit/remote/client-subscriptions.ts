@@ -8,9 +8,9 @@ import {
   type TopicReset,
   type WatchOptions,
 } from '../definition/mod.ts';
+import type { GatewayFrame, Subscribe } from '../wire/mod.ts';
+import { toJson } from '../wire/mod.ts';
 import { errorOf } from './client-parts.ts';
-import type { GatewayFrame, Subscribe } from './frames.ts';
-import { toJson } from './json.ts';
 
 /** The connection that carries the subscriptions of a client. */
 export interface Carrier {

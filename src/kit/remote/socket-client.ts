@@ -9,6 +9,7 @@ import {
   WATCH,
   type WatchOptions,
 } from '../definition/mod.ts';
+import { type GatewayFrame, isTransient, notApplied, SOCKET_PROTOCOL, SOCKET_WINDOW, toJson } from '../wire/mod.ts';
 import {
   type CallKey,
   callKeys,
@@ -23,10 +24,7 @@ import {
   withCalls,
 } from './client-parts.ts';
 import { type Carrier, following, nextId, Subscription, watching, withInput } from './client-subscriptions.ts';
-import { type GatewayFrame, isTransient, SOCKET_PROTOCOL, SOCKET_WINDOW } from './frames.ts';
 import type { HttpClient } from './http-client.ts';
-import { toJson } from './json.ts';
-import { notApplied } from './not-applied.ts';
 
 /** A client of a gateway with one WebSocket for its calls, topics and watches. */
 export type SocketClient<Defined> = HttpClient<Defined> &

@@ -8,6 +8,7 @@ import {
   WATCH,
   type WatchOptions,
 } from '../definition/mod.ts';
+import { toJson } from '../wire/mod.ts';
 import {
   callKeys,
   cancelled,
@@ -23,7 +24,6 @@ import {
 } from './client-parts.ts';
 import { type Carrier, following, Subscription, watching } from './client-subscriptions.ts';
 import { EventStreamClient, type Send } from './event-stream-client.ts';
-import { toJson } from './json.ts';
 
 /** A client of a gateway: a method for each command and query, and `follow`. It has no connection that needs closing. */
 export type HttpClient<Defined> = Omit<ServiceClient<Defined>, Exclude<keyof ClientMembers<unknown>, 'follow'>>;

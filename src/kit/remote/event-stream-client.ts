@@ -1,6 +1,6 @@
+import type { GatewayFrame } from '../wire/mod.ts';
 import { errorOf, isTemporary, pause, read, SILENCE_MS, watchdog } from './client-parts.ts';
 import type { Carrier, Subscription } from './client-subscriptions.ts';
-import type { GatewayFrame } from './frames.ts';
 
 export type Send = (path: string, init: RequestInit) => Promise<Response>;
 

@@ -11,7 +11,7 @@
  */
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import { type ClientMembers, type QueryName, type WatchOptions, watch } from '../definition/mod.ts';
-import { fromJson, toJson } from './json.ts';
+import { fromJson, toJson } from '../wire/mod.ts';
 
 type ParametersOf<Method> = Method extends (...parameters: infer Given) => unknown ? Given : never;
 type ResultOf<Method> = Method extends (...parameters: never) => infer Result ? Awaited<Result> : never;

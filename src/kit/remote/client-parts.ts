@@ -1,7 +1,6 @@
 import { CallError, type CallOptions, type Duration, Rejection } from '../definition/mod.ts';
 import { slotKey } from '../encoding/mod.ts';
-import { fromJson } from './json.ts';
-import { notApplied } from './not-applied.ts';
+import { fromJson, notApplied } from '../wire/mod.ts';
 
 /* What `httpClient` and `socketClient` have in common. */
 
