@@ -1,7 +1,13 @@
 import { AtomicBuffer, CountersDescriptor, machineClock, NULL_VALUE, SECOND_NS } from '../../agrona/internal.ts';
 import type { Aeron } from '../../client/internal.ts';
 import type { Clock } from '../../platform/mod.ts';
-import { asyncAddClusterCounter, ClusterEvent, REASON_LABEL, UNHEALTHY_TYPE_ID } from '../protocol/mod.ts';
+import {
+  asyncAddClusterCounter,
+  ClusterEvent,
+  HEALTH_REASONS,
+  REASON_LABEL,
+  UNHEALTHY_TYPE_ID,
+} from '../protocol/mod.ts';
 import type { Ailment, HealthCheck } from './core/health.ts';
 import { REPORTS_PER_UNIT } from './core/health-reports.ts';
 import type { MemberBase } from './member/member-base.ts';
@@ -12,13 +18,6 @@ import type { ClientSide } from './sides/client-side.ts';
 import type { LogSide } from './sides/log-side.ts';
 import type { PeerSide } from './sides/peer-side.ts';
 
-const REASONS: Readonly<Record<Exclude<Ailment, 'unavailable service'>, string>> = {
-  'slow disk':
-    'it records the log too slowly, or not at all; check its disk, and on a follower the link from the leader',
-  'stuck service': 'its service has stalled while those of the other members continue; restart it if this lasts',
-  unresponsive: 'its followers did not hear from it in time; check its disk, CPU and network, and for slow handlers',
-  'full disk': 'its disk is full; free space there',
-};
 /** In bytes. The rest of the label is for the name of the counter. */
 const MAX_LABEL_REASON_LENGTH = CountersDescriptor.MAX_LABEL_LENGTH - 64;
 
@@ -70,7 +69,7 @@ export class HealthMonitor {
     core.step(this.#check);
 
     const { ailment } = health;
-    const reason = ailment === 'unavailable service' ? serviceReason : ailment && REASONS[ailment];
+    const reason = ailment === 'unavailable service' ? serviceReason : ailment && HEALTH_REASONS[ailment];
     if (reason !== this.#reason || nowNs >= this.#nextReportNs) {
       this.#nextReportNs = nowNs + health.reports.unitNs / REPORTS_PER_UNIT;
       this.#tellPeers();

@@ -3,3 +3,12 @@ export const UNHEALTHY_TYPE_ID = 1220;
 
 /** Precedes the reason in that label. */
 export const REASON_LABEL = ' reason=';
+
+/** The reason for each ailment that the consensus module detects. Services give their own. */
+export const HEALTH_REASONS = {
+  'slow disk':
+    'it records the log too slowly, or not at all; check its disk, and on a follower the link from the leader',
+  'stuck service': 'its service has stalled while those of the other members continue; restart it if this lasts',
+  unresponsive: 'its followers did not hear from it in time; check its disk, CPU and network, and for slow handlers',
+  'full disk': 'its disk is full; free space there',
+} as const;

@@ -2,6 +2,7 @@ import { printable } from '../../agrona/internal.ts';
 import { CLIENT_RULES } from './client-rules.ts';
 import { ELECTION_RULES } from './election-rules.ts';
 import { Facts } from './facts.ts';
+import { HEALTH_RULE } from './health-rule.ts';
 import type { Material } from './material.ts';
 import { MEMBER_RULES } from './member-rules.ts';
 import { NETWORK_RULES } from './network-rules.ts';
@@ -13,6 +14,7 @@ import { SERVICE_RULES } from './service-rules.ts';
 export const RULES: readonly Rule[] = [
   ...REPORT_RULES,
   ...NETWORK_RULES,
+  HEALTH_RULE,
   ...SERVICE_RULES,
   ...MEMBER_RULES,
   ...ELECTION_RULES,
@@ -23,7 +25,7 @@ export const RULES: readonly Rule[] = [
 const FIRST_DATE_MS = Date.UTC(2001);
 
 /** A finding with the cause that its rule detects. */
-export interface NamedFinding extends Finding {
+export interface NamedFinding extends Omit<Finding, 'memberIds'> {
   readonly cause: string;
 }
 

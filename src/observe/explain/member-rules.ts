@@ -134,6 +134,7 @@ function findSlowDisk({ id, driver }: MemberFacts): Finding[] {
   return [
     {
       sentence: `The disk of member ${id} is slow: a single write of its archive took ${waited}.`,
+      memberIds: [id],
       advice:
         'Responses wait until the log is on a majority of the disks. Give the archive its own disk, or find out what else ' +
         'uses it; leaderHeartbeatTimeoutNs must be longer than the slowest write.',

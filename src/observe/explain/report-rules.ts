@@ -149,6 +149,7 @@ function findReports(reports: readonly Report[], kind: Kind): Finding[] {
   return [...found].map(([member, { match, evidence }]) => ({
     sentence: `${capitalize(kind.explain(match, member === undefined ? 'a member' : `member ${member.id}`))}.`,
     advice: kind.advice,
+    memberIds: member === undefined ? [] : [member.id],
     evidence,
   }));
 }

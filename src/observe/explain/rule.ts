@@ -8,6 +8,8 @@ export interface Finding {
   /** What the operator should do. */
   readonly advice: string;
   readonly evidence: readonly Evidence[];
+  /** The members that have the problem, if it can make them unhealthy. */
+  readonly memberIds?: readonly number[];
 }
 
 /** A rule that detects one kind of problem. */

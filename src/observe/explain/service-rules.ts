@@ -1,13 +1,12 @@
 import { secondsText } from '../../cluster/protocol/mod.ts';
 import type { ServiceView } from '../observation.ts';
 import type { Facts, MemberFacts } from './facts.ts';
-import { capitalize, type Finding, nameMembers, type Rule, serviceName } from './rule.ts';
+import { type Finding, nameMembers, type Rule, serviceName } from './rule.ts';
 
 export const SLOW_HANDLER_ADVICE = 'Make it smaller, or do its work in parts, by timers.';
 
 /** Reasons why members pause although nothing is wrong with their machines. */
 export const SERVICE_RULES: readonly Rule[] = [
-  { cause: 'unhealthy member', find: findUnhealthyMembers },
   { cause: 'busy service', find: findBusyServices },
   { cause: 'slow service', find: findSlowServices },
 ];
@@ -20,21 +19,6 @@ interface Place<T> {
   readonly what: T;
 }
 
-function findUnhealthyMembers({ members }: Facts): Finding[] {
-  const reasons = new Set(members.flatMap(({ view }) => view?.unhealthyReason ?? []));
-  return [...reasons].map((reason) => {
-    const unhealthy = members.filter(({ view }) => view?.unhealthyReason === reason);
-    return {
-      sentence: `${capitalize(nameMembers(unhealthy))} ${unhealthy.length === 1 ? 'is' : 'are'} unhealthy.`,
-      advice: capitalize(reason),
-      evidence: unhealthy.map(({ id, view }) => ({
-        source: `${view!.driverDirectory}/cnc.dat`,
-        text: `member ${id}: unhealthy`,
-      })),
-    };
-  });
-}
-
 function findBusyServices(facts: Facts): Finding[] {
   return byHandler(facts, ({ busyWith }) => (busyWith === undefined ? [] : [busyWith])).map((places) => {
     const { name, what } = places[0]!;
@@ -44,6 +28,7 @@ function findBusyServices(facts: Facts): Finding[] {
         `Service ${name} has been busy with ${what.handler} for ${secondsText(forMs)} on ${nameMembers(places.map(({ member }) => member))}: ` +
         'everything else in its thread waits.',
       advice: `${SLOW_HANDLER_ADVICE} If it never returns, stop the members, correct it, and start them again.`,
+      memberIds: places.map(({ member }) => member.id),
       evidence: places.map(({ member, what: { handler } }) => ({
         source: `${member.view!.driverDirectory}/cnc.dat`,
         text: `member ${member.id}, service ${name}: runs ${handler}`,

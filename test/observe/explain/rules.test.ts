@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
+import { HEALTH_REASONS } from '../../../src/cluster/protocol/mod.ts';
 import { parseEventLog } from '../../../src/observe/explain/event-log.ts';
 import { RULES } from '../../../src/observe/explain/explain.ts';
 import { explain, type MemberView, type Observation } from '../../../src/observe/mod.ts';
@@ -105,6 +106,21 @@ describe('aeron explain, from event logs alone,', () => {
     };
     assert.deepEqual(causes(400e6, 5e6), ['slow disk']);
     assert.deepEqual(causes(400e6, 500e6), []);
+  });
+
+  it('calls a member unhealthy only if no other finding names that problem of that member', () => {
+    const busy = { serviceId: 0, errors: [], busyWith: { handler: 'onTimerEvent', forMs: 9000 } };
+    const members = [
+      { unhealthyReason: HEALTH_REASONS['stuck service'], services: [busy] },
+      { unhealthyReason: HEALTH_REASONS['stuck service'], services: [] },
+      { unhealthyReason: HEALTH_REASONS['full disk'], services: [busy] },
+    ].map((member, memberId) => ({ ...member, memberId, isAlive: true, electionState: 'CLOSED', errors: [] }));
+    const observation = { archives: [], drivers: [], members } as unknown as Observation;
+    const { findings } = explain([{ lines: [], observation }]);
+    assert.deepEqual(
+      findings.filter(({ cause }) => cause === 'unhealthy member').map(({ sentence }) => sentence),
+      ['Member 1 is unhealthy.', 'Member 2 is unhealthy.'],
+    );
   });
 
   it('finds: unhealthy member', () => {
