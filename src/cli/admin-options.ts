@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { type CredentialsSupplier, messageOf } from '../agrona/internal.ts';
 import { moduleUrl } from '../launch/internal.ts';
-import { describeCredentials } from '../protocol/internal.ts';
+import { containsKey, describeCredentials } from '../protocol/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 
 /** The command line of a command whose first argument is the members of a running cluster. */
@@ -24,7 +24,7 @@ async function readCredentials(
     if (!/\.[cm]?[jt]s$/.test(path)) {
       const bytes = Buffer.from(readFileSync(path, 'latin1').replace(/\r?\n$/, ''), 'latin1');
       // Even damaged keys must not be sent to an authenticator as plain text.
-      return /aeron-credentials-|"(?:psk|secrets)"/.test(bytes.toString())
+      return containsKey(bytes)
         ? { credentials: path }
         : { credentialsSupplier: { encodedCredentials: () => bytes, onChallenge: () => bytes } };
     }

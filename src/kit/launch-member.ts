@@ -41,7 +41,7 @@ import {
 import { type Hold, InterruptedStart } from './interrupted-start.ts';
 import { addressOf, holdPorts } from './member-ports.ts';
 import type { ReleasePolicy } from './member-releases.ts';
-import { checkSecurity } from './member-security.ts';
+import { checkSecurity, checkUnsecuredStart } from './member-security.ts';
 import { endpointsOf, type MemberAddress, parseMembers } from './members.ts';
 import { keepRelease, loadRelease, readRelease } from './release/mod.ts';
 import { chooseClusterMembers } from './restored-members.ts';
@@ -223,6 +223,9 @@ export async function launchMember(given: Service | string | URL, options: Serve
       options.node?.consensusModule?.clusterDir,
       options.node?.archive?.archiveDir,
     );
+    if (credentials === undefined) {
+      checkUnsecuredStart(files, platform, options.node?.archive?.allowUnsecured);
+    }
     const { clusterDir, archiveDir } = files;
     const clusterMembers = await fullDisk.retry(() => chooseClusterMembers(files, addresses, member));
     await fullDisk.retry(() => checkMemberCount(files, addresses.length, platform));

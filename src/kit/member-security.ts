@@ -1,7 +1,16 @@
-import { AeronError } from '../agrona/internal.ts';
+import { AeronError, findOption } from '../agrona/internal.ts';
+import type { MemberDirectory } from '../cluster/files/mod.ts';
 import type { ClusterNodeOptions } from '../launch/internal.ts';
 import type { Platform } from '../platform/mod.ts';
-import { findCredentials, loadKeyring, peerOf } from '../protocol/internal.ts';
+import {
+  findCredentials,
+  isMarkedSecured,
+  loadKeyring,
+  missingCredentials,
+  peerOf,
+  UNSECURED_OPTIONS,
+} from '../protocol/internal.ts';
+import { readServiceNote } from './host/mod.ts';
 
 interface SecurityOptions {
   readonly credentials?: string | undefined;
@@ -36,4 +45,26 @@ export function checkSecurity(
     );
   }
   return source;
+}
+
+/**
+ * Checks that a member or standby may start without credentials. The archive checks its marker too, but only after other ports
+ * have opened, and directories of earlier releases have only the service note.
+ * @throws AeronError INVALID_CREDENTIALS
+ */
+export function checkUnsecuredStart(directory: MemberDirectory, platform: Platform, allowUnsecured?: boolean): void {
+  if (findOption(UNSECURED_OPTIONS, 'allowUnsecured', { allowUnsecured }, platform)) {
+    return;
+  }
+  const note = readServiceNote(directory.root, platform);
+  if (note?.isUnsecured === false || isMarkedSecured(platform.files, directory.archiveDir)) {
+    throw missingCredentials(directory.root);
+  }
+  if (platform.environment.get('AERON_CREDENTIALS') === undefined) {
+    return;
+  }
+  if (note === undefined && directory.has('restored-term')) {
+    throw missingCredentials(directory.root, 'may have been restored from a secured cluster');
+  }
+  platform.environment.warn('AERON_CREDENTIALS is empty, so nothing is encrypted. Set it to a key file, or unset it');
 }

@@ -1,10 +1,4 @@
-import {
-  AeronError,
-  absolutePath,
-  type CredentialsSupplier,
-  encodePrincipal,
-  MILLISECOND_NS,
-} from '../agrona/internal.ts';
+import { AeronError, absolutePath, type CredentialsSupplier, MILLISECOND_NS } from '../agrona/internal.ts';
 import { Wait } from '../client/internal.ts';
 import { MemberDirectory } from '../cluster/files/mod.ts';
 import { type LogOptions, launchStandbyIn, moduleUrl, ServiceCopy, watchStandby } from '../launch/internal.ts';
@@ -20,7 +14,6 @@ import {
   checkNames,
   type Duration,
   durationMs,
-  hasAccessRules,
   type QueriesOf,
   Rejection,
   type Service,
@@ -28,7 +21,8 @@ import {
   WATCH,
 } from './definition/mod.ts';
 import { checkUser, decode, encode, timelineOf } from './encoding/mod.ts';
-import { appVersionOf, identityIn, outlineOf, writeServiceNote } from './host/mod.ts';
+import { appVersionOf, identityIn, outlineOf, STANDBY_PRINCIPAL, writeServiceNote } from './host/mod.ts';
+import { checkUnsecuredStart } from './member-security.ts';
 import { endpointsOf, parseMembers } from './members.ts';
 import { serviceModuleOf } from './service-module.ts';
 
@@ -129,12 +123,16 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     clusterConsensusEndpoints,
     ...(credentialsSupplier && { credentialsSupplier, clusterArchiveContext: { credentialsSupplier } }),
   };
+  const member = new MemberDirectory(platform.files, directory);
+  const isUnsecured = findCredentials(credentials, platform) === undefined;
+  if (isUnsecured) {
+    checkUnsecuredStart(member, platform);
+  }
   const node = await launchStandbyIn(
     directory,
     { driver: { credentials }, standby },
     { log, inThisThread: credentialsSupplier !== undefined },
   );
-  const isUnsecured = findCredentials(credentials, platform) === undefined;
   writeServiceNote(directory, { name, module: moduleUrl(module), determinismGuard: true, isUnsecured }, platform);
   const watch = await watchStandby({ ...standby, aeronDirectoryName: node.aeronDirectoryName });
   let copyNumber = 0;
@@ -191,7 +189,6 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     }
     return proven(question, deadlineNs);
   };
-  const member = new MemberDirectory(platform.files, directory);
   let skipped = member.read('skipped-calls');
   /** Replaces the copy when the members have skipped a call: it reads the list only at its start, and may have run the call. */
   const noteSkips = () => {
@@ -212,12 +209,14 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
     await result.catch(() => {});
     return ending.signal.aborted || known === member.read('skipped-calls') ? result : answer(ask);
   };
-  // A standby holds all data, so access rules treat it as an operator.
-  const principal = hasAccessRules(service as AnyService) ? encodePrincipal('operator:standby') : new Uint8Array();
   const query = async (query: string, given: unknown, call?: CallOptions): Promise<unknown> => {
     const user = call?.user;
     checkUser(user);
-    const caller = { clientId: 0, principal, ...(user !== undefined && { user: structuredClone(user) }) };
+    const caller = {
+      clientId: 0,
+      principal: STANDBY_PRINCIPAL,
+      ...(user !== undefined && { user: structuredClone(user) }),
+    };
     const nowNs = clock.nanoTime();
     const input = decode(encode(given, 'input'));
     return answer(async () => queries.run(query, input, await recentAt(nowNs), wait, caller));
@@ -228,7 +227,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   const topics = new CopyTopics((asked) =>
     answer(async () =>
       queries.page(
-        { ...asked, principal },
+        { ...asked, principal: STANDBY_PRINCIPAL },
         asked.number < 0 || position === 0 ? await recentAt(clock.nanoTime()) : position,
         wait,
       ),

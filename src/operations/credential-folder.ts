@@ -79,21 +79,23 @@ export class CredentialFolder {
         `the role '${printable(role)}' must be one of ${ISSUED_ROLES.join(', ')}. All members share member.key`,
       );
     }
-    this.#change(({ issued }) => {
+    this.#change((before) => {
+      const { issued } = before;
       if (name === MEMBER || issued.some((id) => nameOf(id) === name)) {
         throw refusal(
           `the credential '${name}' exists already. To replace its key, run: aeron credentials rotate ${name}`,
         );
       }
-      return { issued: [...issued, newId(`${role}:${name}`)] };
+      return { issued: [...issued, newId(`${role}:${name}`, before)] };
     });
   }
 
   /** Issues a new key; for 'member', new keys for everyone. The old ones stay valid until `retire`. */
   rotate(name: string): void {
-    this.#change(({ secrets, issued }) => {
+    this.#change((before) => {
+      const { secrets, issued } = before;
       if (name !== MEMBER) {
-        return { issued: [...issued, newId(peerOf(idsOf(name, issued)[0]!))] };
+        return { issued: [...issued, newId(peerOf(idsOf(name, issued)[0]!), before)] };
       }
       if (secrets.length > 1) {
         throw refusal('the last rotation is not finished. Deploy its files, then run: aeron credentials retire member');
@@ -107,7 +109,7 @@ export class CredentialFolder {
     this.#change((before) =>
       name === MEMBER
         ? { secrets: before.secrets.slice(0, 1) }
-        : revoking(idsOf(name, before.issued).slice(0, -1), before),
+        : revoking(name, idsOf(name, before.issued).slice(0, -1), before),
     );
   }
 
@@ -117,7 +119,7 @@ export class CredentialFolder {
         'all members share one credential, so it cannot be revoked. Replace it: aeron credentials rotate member',
       );
     }
-    this.#change((before) => revoking(idsOf(name, before.issued), before));
+    this.#change((before) => revoking(name, idsOf(name, before.issued), before));
     rmSync(this.pathOf(name), { force: true });
   }
 
@@ -185,14 +187,25 @@ function replace(path: string, line: string): void {
   renameSync(temporary, path);
 }
 
-function revoking(ids: readonly string[], { issued, revoked }: MemberCredentials) {
-  return { issued: issued.filter((id) => !ids.includes(id)), revoked: [...revoked, ...ids] };
+/** Also starts a new series, because this copy of member.key may not list all keys of the name. */
+function revoking(
+  name: string,
+  ids: readonly string[],
+  { issued, revoked, series = [] }: MemberCredentials,
+): Partial<MemberCredentials> {
+  return {
+    issued: issued.filter((id) => !ids.includes(id)),
+    revoked: [...revoked, ...ids],
+    series: [...series.filter((each) => !each.startsWith(`${name}:`)), `${name}:${newSecret().slice(0, 7)}`],
+  };
 }
 
 function idsOf(name: string, issued: readonly string[]): string[] {
   const ids = issued.filter((id) => nameOf(id) === name);
   if (ids.length === 0) {
-    throw refusal(`there is no valid credential '${printable(name)}'. See: aeron credentials list`);
+    throw refusal(
+      `there is no valid credential '${printable(name)}'. See: aeron credentials list. To revoke one from another copy of this folder, create it here first`,
+    );
   }
   return ids;
 }
@@ -201,8 +214,10 @@ function nameOf(id: string): string {
   return id.split(':')[1]!;
 }
 
-function newId(peer: string): string {
-  return `${peer}:${randomBytes(6).toString('hex')}`;
+function newId(peer: string, { issued = [], series = [] }: Partial<MemberCredentials> = {}): string {
+  const prefix = series.find((each) => each.startsWith(`${nameOf(peer)}:`))?.split(':')[1] ?? '';
+  const id = `${peer}:${(prefix + newSecret()).slice(0, 12)}`;
+  return issued.includes(id) ? newId(peer, { issued, series }) : id;
 }
 
 function newSecret(): string {

@@ -100,9 +100,17 @@ export {
   peerOf,
   readCredentials,
 } from './security/credentials.ts';
+export { asciiOf, containsKey } from './security/key-text.ts';
 export { Keyring, toHex } from './security/keyring.ts';
 export { isSealed, PacketCipher } from './security/packets.ts';
 export { NO_DATAGRAM, SealedSocket } from './security/sealed-socket.ts';
+export {
+  isDriverSecured,
+  isMarkedSecured,
+  missingCredentials,
+  recordSecurity,
+  UNSECURED_OPTIONS,
+} from './security/secured-directory.ts';
 export { REFUSAL_MESSAGES, type Refusal, type SecurityContext } from './security/security-context.ts';
 export { findCredentials, loadKeyring, sealSocket } from './security/standalone.ts';
 export { StandIn } from './stand-in.ts';

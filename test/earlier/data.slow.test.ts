@@ -209,6 +209,11 @@ for (const commit of commitsWith('releases')) {
         const data = isRestored ? join(dir, 'restored') : dir;
         if (isRestored) {
           await restore({ from: join(dir, 'backup.tar.gz'), to: join(data, 'shop-0') });
+        } else {
+          await assert.rejects(
+            serve(join(dir, 'shop.release'), { members, member: 0, dir }),
+            /last ran with credentials/,
+          );
         }
         const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
         await using _member = await serve(join(dir, 'shop.release'), { ...as('member'), member: 0, dir: data, node });

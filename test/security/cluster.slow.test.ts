@@ -115,11 +115,21 @@ describe('A secured cluster', () => {
     assert.match(site.warnings.join('\n'), /10\.0\.1\.2 .*client:ada, which was revoked/);
   });
 
+  it('does not restart a member that has lost its credentials', async () => {
+    const site = new SecuredCluster(MEMBER, 1);
+    const member = site.cluster.leader!;
+    member.kill();
+    await site.pass(11);
+    site.deploy(member.host.name, undefined);
+    assert.throws(() => site.cluster.start(member.id), /last ran with credentials/);
+  });
+
   it('goes on without a member that has no credentials, and tells both sides', async () => {
     const site = new SecuredCluster(MEMBER);
     const member = site.cluster.members.find(({ isLeader }) => !isLeader)!;
     member.stop();
     site.deploy(member.host.name, undefined);
+    site.allowsUnsecured = true;
     site.cluster.start(member.id);
     await site.pass(3);
     assert.equal(await site.settled((await site.host(ADA).connect()).note(MARKER)), `1 ${MARKER}`);

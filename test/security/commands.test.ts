@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
@@ -10,6 +10,7 @@ import { CredentialFolder, skipCall } from '../../src/operations/internal.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { parseCredentials } from '../../src/protocol/internal.ts';
+import type { Credentials } from '../../src/protocol/security/credentials.ts';
 import { freePort } from '../ports.ts';
 import { sealedPair } from './sealed-pair.ts';
 
@@ -19,6 +20,12 @@ function newFolder(t: TestContext) {
   const folder = new CredentialFolder(dir);
   folder.init();
   return { dir, folder, read: (name: string) => parseCredentials(readFileSync(folder.pathOf(name), 'utf8')) };
+}
+
+function isAccepted(key: Credentials, member: Credentials): boolean {
+  const { a, b } = sealedPair(key, member, 'any');
+  a.send('hello');
+  return b.received.length > 0;
 }
 
 describe('aeron credentials', () => {
@@ -49,6 +56,37 @@ describe('aeron credentials', () => {
       assert.deepEqual([accepted(), folder.list().find((each) => each.name === name)!.state], [expected, state]);
     }
     assert.equal(statSync(folder.pathOf('web')).mode & 0o777, 0o600);
+  });
+
+  for (const action of ['revoke', 'retire'] as const) {
+    it(`can ${action} keys from another copy of the folder, and later keys work at once`, (t) => {
+      const [laptop, server] = [newFolder(t), newFolder(t)];
+      copyFileSync(laptop.folder.pathOf('member'), server.folder.pathOf('member'));
+      laptop.folder.rotate('operator');
+      server.folder[action]('operator');
+      const deployed = server.read('member');
+      server.folder[action === 'revoke' ? 'create' : 'rotate']('operator', 'operator');
+      for (const member of [deployed, server.read('member')]) {
+        const keys = [laptop.read('operator'), server.read('operator'), laptop.read('client')];
+        assert.deepEqual(
+          keys.map((key) => isAccepted(key, member)),
+          [false, true, true],
+        );
+      }
+    });
+  }
+
+  it('locks out everything from a lost folder by rotating the secret', (t) => {
+    const [lost, next] = [newFolder(t), newFolder(t)];
+    copyFileSync(lost.folder.pathOf('member'), next.folder.pathOf('member'));
+    lost.folder.create('web');
+    next.folder.create('web');
+    const accepted = () =>
+      [lost.read('member'), lost.read('web'), next.read('web')].map((key) => isAccepted(key, next.read('member')));
+    next.folder.rotate('member');
+    assert.deepEqual(accepted(), [true, true, true]);
+    next.folder.retire('member');
+    assert.deepEqual(accepted(), [false, false, true]);
   });
 
   it('refuses mistakes, and changes nothing', (t) => {

@@ -35,6 +35,7 @@ export class SecuredCluster {
   readonly errors: string[] = [];
   readonly world: SimulatedWorld;
   readonly cluster: SimulatedCluster;
+  allowsUnsecured = false;
   readonly #members: string[];
   readonly #sources = new Map<string, string>();
   #hostCount = 0;
@@ -58,6 +59,7 @@ export class SecuredCluster {
           : this.capture.worldOptions.onTrace(event),
       variablesOf: (host) => ({
         AERON_TIMEOUTS: 'local-network',
+        AERON_ALLOW_UNSECURED: String(this.allowsUnsecured),
         AERON_CREDENTIALS:
           this.#sources.get(host) ?? (credentials && host.startsWith('member') ? JSON.stringify(credentials) : ''),
       }),

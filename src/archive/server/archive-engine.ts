@@ -20,7 +20,7 @@ import {
 import { Adding, Aeron, RegistrationError } from '../../client/internal.ts';
 import { type ArchiveEventLog, openArchiveEventLog } from '../../events/mod.ts';
 import { defaultPlatform, type Platform } from '../../platform/mod.ts';
-import { AeronCounters, ChannelUri } from '../../protocol/internal.ts';
+import { AeronCounters, ChannelUri, isDriverSecured, recordSecurity } from '../../protocol/internal.ts';
 import { ArchiveConductor } from './archive-conductor.ts';
 import type { ArchiveContext } from './archive-context.ts';
 import { addArchiveCounters, addErrorCounter, findArchiveCounter, type Wait } from './archive-counters.ts';
@@ -69,7 +69,7 @@ export class ArchiveEngine {
    * Creates an archive, and starts its agent. Blocks until the driver has responded.
    *
    * @throws AeronError CONFIGURATION, ACTIVE_MARK_FILE when another archive uses the directory, CATALOG_VERSION,
-   * INVALID_CATALOG, ACTIVE_ARCHIVE when another archive of the driver has the same id; DriverTimeoutError;
+   * INVALID_CATALOG, INVALID_CREDENTIALS, ACTIVE_ARCHIVE when another archive of the driver has the same id; DriverTimeoutError;
    * RegistrationError; PlatformError
    */
   static launch(given: GivenArchiveOptions = {}, sources?: OptionSources): ArchiveEngine {
@@ -154,7 +154,8 @@ class Launch {
     const errorHandler = markFile.newErrorHandler(platform.clock, options.logger, options.errorHandler);
 
     const aeron = this.connect(errorHandler);
-    const { mediaDriverAgentInvoker } = options;
+    const { allowUnsecured, mediaDriverAgentInvoker } = options;
+    recordSecurity(files, archiveDir, { isSecured: isDriverSecured(aeron.countersReader), allowUnsecured });
     const runOthers = () => (mediaDriverAgentInvoker?.invoke() ?? 0) + (aeron.conductorAgentInvoker?.invoke() ?? 0);
     const wait: Wait = (procedure) => block(procedure, idleStrategy, runOthers);
     const archiveId = options.archiveId === -1n ? BigInt(aeron.clientId) : options.archiveId;

@@ -19,7 +19,7 @@ import {
 } from '../../agrona/internal.ts';
 import type { Aeron } from '../../client/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
-import { ChannelUri, LogBufferDescriptor } from '../../protocol/internal.ts';
+import { ChannelUri, LogBufferDescriptor, UNSECURED_OPTIONS } from '../../protocol/internal.ts';
 import {
   type AeronArchiveOptions,
   CONTROL_STREAM_ID_DEFAULT,
@@ -94,6 +94,7 @@ export const ARCHIVE_OPTIONS = defineOptions({
     default: false,
     description: 'Delete everything in `archiveDir`, including all recordings, when the archive starts.',
   }),
+  ...UNSECURED_OPTIONS,
   archiveId: Option.bigint({
     property: 'aeron.archive.id',
     default: -1n,

@@ -16,7 +16,12 @@ function run({ words, flags }: Line): string {
     throw new UsageError('--role is only for create, and --allow-plaintext only for init');
   }
   const folder = new CredentialFolder(dir);
-  const deploy = `This takes effect when every member has the new ${folder.pathOf('member')}. Members reload that file while they run.`;
+  const deploy = `This takes effect when every member has the new ${folder.pathOf('member')}. Members reload that file while they run; restart those that were given its contents.`;
+  const caveats = () =>
+    (folder.list().some(({ state }) => state === 'not enforced')
+      ? '\nPrograms can still connect without a key until you run: aeron credentials enforce'
+      : '') +
+    '\nAnyone with a copy of member.key can issue new keys. If one was lost, see "Lost credentials" in docs/operate/security.md.';
   switch (action + ' <name>'.repeat(Math.max(0, words.length - 1))) {
     case 'init':
       folder.init(allowPlaintext);
@@ -31,18 +36,20 @@ function run({ words, flags }: Line): string {
       const width = Math.max(...rows.map((row) => row.name.length));
       return rows.map((row) => `${row.name.padEnd(width)}  ${row.role.padEnd(8)}  ${row.state}`).join('\n');
     }
-    case 'create <name>':
+    case 'create <name>': {
+      const wasRevoked = folder.list().some((each) => each.name === name);
       folder.create(name, role);
-      return `Created ${folder.pathOf(name)}. The members accept it without any change.`;
+      return `Created ${folder.pathOf(name)}. The members accept it without any change${wasRevoked ? ', if they have the member.key from its revocation' : ''}.`;
+    }
     case 'rotate <name>':
       folder.rotate(name);
       return `Deploy ${name === 'member' ? `all files of ${dir}` : folder.pathOf(name)}. The old key stays valid until you run: aeron credentials retire ${name}`;
     case 'retire <name>':
       folder.retire(name);
-      return `Only the newest key of '${name}' is valid. ${deploy}`;
+      return `Only the newest key of '${name}' is valid. ${deploy}${name === 'member' ? '' : caveats()}`;
     case 'revoke <name>':
       folder.revoke(name);
-      return `Revoked '${name}'. ${deploy}`;
+      return `Revoked '${name}'. ${deploy}${caveats()}`;
     case 'enforce':
       folder.enforce();
       return `Plain text is no longer allowed. ${deploy}`;

@@ -18,7 +18,7 @@ export async function webConsole(
     );
   }
   // Scrapers and joined consoles of earlier releases have no token, and none of these settings.
-  const allowsScrapers = !(monitorToken || process.env['AERON_CREDENTIALS'] || flags['tls-cert']);
+  const allowsScrapers = !(monitorToken || 'AERON_CREDENTIALS' in process.env || flags['tls-cert']);
   if (flags.service === undefined) {
     directories.forEach(announceStoredCode);
   }

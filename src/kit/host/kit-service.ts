@@ -22,6 +22,7 @@ import { Expiry } from './leader/expiry.ts';
 import { Leader } from './leader/leader.ts';
 import type { RunWithin } from './leader/query-limit.ts';
 import type { ServiceThread } from './leader/slow-queries.ts';
+import { callerInCopy } from './machine/access.ts';
 import type { CallObserver } from './machine/call-observer.ts';
 import { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
 import type { LogEntry } from './machine/handler-context.ts';
@@ -270,7 +271,8 @@ export class KitService implements ClusteredService {
     }
     // The copy may have applied later entries than that of the query.
     const nowMs = Math.max(asked.entry.nowMs, this.#entry(this.#cluster.time).nowMs);
-    return this.#checks.ask(asked.question, { ...asked.entry, nowMs });
+    const caller = callerInCopy(this.core.service, asked.question);
+    return this.#checks.ask({ ...asked.question, caller }, { ...asked.entry, nowMs });
   }
 
   #assemble(cluster: Cluster): void {

@@ -29,7 +29,7 @@ export { inputKey, RepeatedTimeouts } from './leader/overruns.ts';
 export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './leader/slow-queries.ts';
 export { Watches } from './leader/watches.ts';
 export { loadDefinition, thisThread } from './load-definition.ts';
-export { mayActAs } from './machine/access.ts';
+export { mayActAs, STANDBY_PRINCIPAL } from './machine/access.ts';
 export type { Answers, Sender } from './machine/answers.ts';
 export type { CallObserver } from './machine/call-observer.ts';
 export { type ClientMessage, decodeMessage } from './machine/client-messages.ts';

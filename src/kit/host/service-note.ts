@@ -8,7 +8,7 @@ export interface ServiceNote {
   /** The file URL of the module that exports the definition; undefined if `serve` was given none. */
   readonly module: string | undefined;
   readonly determinismGuard: boolean;
-  /** Whether it runs without credentials, so that tools must not run code from its log. */
+  /** Whether it runs without credentials, so that tools must not run code from its log. Undefined in the notes of old releases. */
   readonly isUnsecured?: boolean;
   /** By default, that of the module as it is now. */
   readonly moduleHash?: unknown;
@@ -42,7 +42,7 @@ export function readServiceNote(directory: string, { files }: Platform): Service
           module: isFile ? module : undefined,
           determinismGuard: determinismGuard !== false,
           moduleHash,
-          ...(isUnsecured === true && { isUnsecured }),
+          ...(typeof isUnsecured === 'boolean' && { isUnsecured }),
         }
       : undefined;
   } catch {

@@ -1,5 +1,6 @@
 import { AeronError, printable } from '../../agrona/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
+import { unwrapKey } from './key-text.ts';
 
 /** Identifies one issued credential: 'role:name:serial'. */
 export const CREDENTIAL_ID = /^(?:member|operator|client|gateway|worker):[\w.-]{1,40}:[\da-f]{12}$/;
@@ -16,6 +17,11 @@ export interface MemberCredentials {
   /** The ids of the valid credentials, the oldest first. Members accept an unlisted one, so a new one works at once. */
   readonly issued: readonly string[];
   readonly revoked: readonly string[];
+  /**
+   * 'name:prefix' for each name that was revoked or retired. An unlisted key of that name is valid only if its serial has the
+   * prefix, as later keys do. This also revokes the keys that were issued from another copy of the file.
+   */
+  readonly series?: readonly string[];
   /** Set while a running cluster turns security on. */
   readonly allowPlaintext: boolean;
 }
@@ -41,7 +47,7 @@ export function describeCredentials(source: string): string {
 }
 
 /**
- * Returns the text of credentials.
+ * Returns the JSON of credentials; empty if the file has none.
  * @param source the path of a file, or its contents
  * @throws AeronError INVALID_CREDENTIALS
  */
@@ -50,7 +56,7 @@ export function readCredentials(source: string, { files }: Pick<Platform, 'files
     throw invalidCredentials(`of type ${typeof source}`, 'are not a string');
   }
   try {
-    return source.trimStart().startsWith('{') ? source : new TextDecoder().decode(files.readWhole(source));
+    return unwrapKey(source.trimStart().startsWith('{') ? source : files.readWhole(source)) ?? '';
   } catch (error) {
     throw invalidCredentials(source, `cannot be read (${(error as AeronError).code})`);
   }
@@ -64,10 +70,10 @@ export function parseCredentials(text: string, source = text): Credentials {
   } catch {
     parsed = null;
   }
-  const { format, secrets, issued, revoked, allowPlaintext, id, keys } = parsed ?? {};
-  if (format === CREDENTIALS_FORMAT) {
+  const { format, secrets, issued, revoked, series, allowPlaintext, id, keys } = parsed ?? {};
+  if (format === CREDENTIALS_FORMAT && (series === undefined || areSeries(series))) {
     if (areKeys(secrets, isKey) && areIds(issued) && areIds(revoked) && typeof allowPlaintext === 'boolean') {
-      return { format, secrets, issued, revoked, allowPlaintext };
+      return { format, secrets, issued, revoked, allowPlaintext, ...(series && { series }) };
     }
     if (isId(id) && areKeys(keys, (key) => isKey(key?.members) && isKey(key.psk))) {
       return { format, id, keys };
@@ -94,6 +100,12 @@ function areKeys<T>(list: readonly T[] | undefined, isValid: (item: T) => boolea
 
 function isId(value: unknown): value is string {
   return typeof value === 'string' && CREDENTIAL_ID.test(value);
+}
+
+function areSeries(list: unknown): boolean {
+  return (
+    Array.isArray(list) && list.every((each) => typeof each === 'string' && /^[\w.-]{1,40}:[\da-f]{7}$/.test(each))
+  );
 }
 
 function areIds(list: unknown): list is readonly string[] {

@@ -112,10 +112,11 @@ export class Handshakes {
   /** Forgets what has expired, or what the current credentials do not allow. */
   sweep(): void {
     const nowNs = this.#nowNs;
-    const { keys, revoked } = this.#context.keyring;
+    const { keyring } = this.#context;
+    const { keys } = keyring;
     const isKnown = ({ name }: ClusterKey) => keys.some((key) => key.name === name);
     const isValid = ({ key, peerId, startNs, isConfirmed }: Session) =>
-      isKnown(key) && !revoked.has(peerId) && nowNs - startNs < (isConfirmed ? EXPIRY_NS : ATTEMPT_NS);
+      isKnown(key) && !keyring.isRevoked(peerId) && nowNs - startNs < (isConfirmed ? EXPIRY_NS : ATTEMPT_NS);
     for (const [address, link] of this.links) {
       link.retain(isValid);
       link.attempts = link.attempts.filter(({ key, startNs }) => isKnown(key) && nowNs - startNs < ATTEMPT_NS);
@@ -216,7 +217,7 @@ export class Handshakes {
 
   #judge(id: string, source: SocketAddress): number {
     const peer = peerOf(id);
-    if (this.#context.keyring.revoked.has(id)) {
+    if (this.#context.keyring.isRevoked(id)) {
       this.#context.onRefusal('revoked', source, peer);
       return Verdict.REVOKED;
     }

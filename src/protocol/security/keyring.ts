@@ -6,6 +6,7 @@ import {
   invalidCredentials,
   MEMBER_ID,
 } from './credentials.ts';
+import { fromHex } from './key-text.ts';
 
 /** What a credential knows of one secret of the cluster. */
 export interface ClusterKey {
@@ -25,15 +26,20 @@ export class Keyring {
   readonly id: string;
   /** The newest first. */
   readonly keys: readonly ClusterKey[];
-  readonly revoked: ReadonlySet<string>;
   readonly allowsPlaintext: boolean;
   readonly canRespond: boolean;
+  readonly #issued: ReadonlySet<string>;
+  readonly #revoked: ReadonlySet<string>;
+  /** The prefix of valid serials, by name. */
+  readonly #series: ReadonlyMap<string, string>;
 
   /** @throws AeronError INVALID_CREDENTIALS */
   constructor(credentials: Credentials, cryptography: Cryptography) {
     const isMember = 'secrets' in credentials;
     this.id = isMember ? MEMBER_ID : credentials.id;
-    this.revoked = new Set(isMember ? credentials.revoked : []);
+    this.#issued = new Set(isMember ? credentials.issued : []);
+    this.#series = new Map(isMember ? credentials.series?.map((each) => each.split(':') as [string, string]) : []);
+    this.#revoked = new Set(isMember ? credentials.revoked : []);
     this.allowsPlaintext = isMember && credentials.allowPlaintext;
     this.canRespond = isMember;
     const derive = (key: Uint8Array, purpose: string) => cryptography.hmac(key, new TextEncoder().encode(purpose));
@@ -57,6 +63,11 @@ export class Keyring {
     return this.keys.flatMap(({ responder }) => (responder === undefined ? [] : toHex(responder.pskOf('metrics'))));
   }
 
+  isRevoked(id: string): boolean {
+    const [, name = '', serial = ''] = id.split(':');
+    return this.#revoked.has(id) || !(this.#issued.has(id) || serial.startsWith(this.#series.get(name) ?? ''));
+  }
+
   /** Derives a credential. Only for the keyring of a member. */
   issue(id: string): IssuedCredentials {
     const keys = this.keys.map(({ members, responder }) => ({
@@ -69,8 +80,4 @@ export class Keyring {
 
 export function toHex(bytes: Uint8Array): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
-}
-
-function fromHex(text: string): Uint8Array {
-  return Uint8Array.from(text.match(/../g)!, (pair) => Number.parseInt(pair, 16));
 }

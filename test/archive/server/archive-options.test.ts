@@ -26,6 +26,7 @@ describe('the options of an archive and its clients', () => {
     archiveDir: ['dir', 'aeron-archive'],
     markFileDir: ['mark.file.dir'],
     deleteArchiveOnStart: ['dir.delete.on.start', false],
+    allowUnsecured: ['aeron.allow.unsecured', false], // Not in upstream.
     archiveId: ['id', -1n],
     controlChannelEnabled: ['control.channel.enabled', true],
     controlChannel: ['control.channel'],

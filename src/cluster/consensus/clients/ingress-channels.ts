@@ -1,6 +1,6 @@
 import { messageOf, SECOND_NS } from '../../../agrona/internal.ts';
 import type { Aeron, Image, Subscription } from '../../../client/internal.ts';
-import { AeronCounters, ChannelUri, isMulticastEndpoint } from '../../../protocol/internal.ts';
+import { ChannelUri, isDriverSecured, isMulticastEndpoint } from '../../../protocol/internal.ts';
 import { ClusterError } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { IngressAdapter } from './ingress-adapter.ts';
@@ -98,14 +98,6 @@ export class IngressChannels {
     this.#adapter.close();
   }
 
-  /** Whether the driver has credentials. It then admits clients only to channels that ask for it. */
-  #isSecured(): boolean {
-    const counters = this.#aeron.countersReader;
-    return (
-      counters.findAllocated((id) => counters.getCounterTypeId(id) === AeronCounters.TRANSPORT_SECURITY_TYPE_ID) >= 0
-    );
-  }
-
   /** The channels to subscribe to; none for a follower with multicast ingress. */
   #channels(isLeader: boolean): string[] {
     const { ingressChannel, isIpcIngressAllowed, thisMember } = this.#context;
@@ -118,7 +110,8 @@ export class IngressChannels {
       uri.put('endpoint', endpoint);
       uri.put('rejoin', 'false');
       uri.put('reliable', 'true');
-      if (this.#isSecured()) {
+      // A driver with credentials admits clients only to channels that ask for it.
+      if (isDriverSecured(this.#aeron.countersReader)) {
         uri.put('admit', uri.get('admit') ?? 'any');
       }
     }

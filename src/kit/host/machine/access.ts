@@ -1,4 +1,4 @@
-import { type CredentialRole, type Identity, identityOf } from '../../../agrona/internal.ts';
+import { type CredentialRole, encodePrincipal, type Identity, identityOf } from '../../../agrona/internal.ts';
 import { ignoringRejections } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import {
@@ -12,7 +12,7 @@ import {
   type Topic,
   type User,
 } from '../../definition/mod.ts';
-import { NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { areEqual, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import { validated } from './validation.ts';
 
 /** A refusal by an access rule. It is not a bug, so members do not log it. */
@@ -35,6 +35,16 @@ export function isOperator(role: CredentialRole | undefined): boolean {
 export function mayActAs(role: CredentialRole, principal: Uint8Array): boolean {
   const own = identityIn(principal)?.role;
   return principal.length === 0 || own === role || isOperator(own);
+}
+
+/** A standby holds all data, so access rules treat it as an operator. */
+export const STANDBY_PRINCIPAL = encodePrincipal('operator:standby');
+
+/** A standby has a principal only while the active code has access rules, which a deploy can change. */
+export function callerInCopy(service: AnyService, { sequence, caller }: { sequence: number; caller: Caller }): Caller {
+  // Its queries do not come through the cluster, so they are not numbered.
+  const isStandby = sequence === 0 && caller.clientId === 0 && areEqual(caller.principal, STANDBY_PRINCIPAL);
+  return isStandby && !hasAccessRules(service) ? { ...caller, principal: new Uint8Array() } : caller;
 }
 
 /** The rule that applies to a handler or topic; undefined if nobody may use it. */
