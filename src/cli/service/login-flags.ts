@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../agrona/internal.ts';
 import { type Authenticate, jwt } from '../../kit/http/mod.ts';
+import { asciiOf } from '../../protocol/internal.ts';
 import { UsageError } from '../arguments.ts';
 
 export type LoginFlags = {
@@ -50,8 +51,15 @@ function keysAt(place: string): string | object {
     return place;
   }
   try {
-    const text = readFileSync(place, 'utf8');
-    return text.includes('-----BEGIN') ? createPublicKey(text) : { keys: [...JSON.parse(text).keys] };
+    const text = asciiOf(readFileSync(place));
+    const blocks = text
+      .replace(/\\[rn]/g, '\n')
+      .match(/-----BEGIN (?!EC PARAMETERS)[^-]+-----[^-]*(?:-----END [^-]+-----)?/g);
+    if (blocks !== null) {
+      return blocks.map((block) => createPublicKey(block));
+    }
+    const parsed = JSON.parse(text);
+    return 'kty' in parsed ? parsed : { keys: [...parsed.keys] };
   } catch (error) {
     // The message of a parser may quote the file, which may be a secret.
     const { code = 'it has another format' } = error as NodeJS.ErrnoException;

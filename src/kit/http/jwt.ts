@@ -1,16 +1,24 @@
-import type { JWTVerifyGetKey } from 'jose';
+import type { JWTPayload, JWTVerifyOptions } from 'jose';
 import { AeronError } from '../../platform/mod.ts';
 import { type AnyUser, checkNames } from '../definition/mod.ts';
 import { notApplied } from '../wire/mod.ts';
+import { IssuerKeys } from './issuer-keys.ts';
+import { check, type FindKeys, readKeys, readSecret } from './jwt-keys.ts';
 
 export interface JwtOptions {
-  /** The issuer's public keys: the HTTPS URL of a JSON Web Key Set, such a set itself, or one `CryptoKey` or `KeyObject`. */
+  /**
+   * The issuer's public keys: the HTTPS URL of a JSON Web Key Set, such a set itself, the contents of a JSON or PEM file, or one or
+   * several `CryptoKey` or `KeyObject`.
+   */
   readonly keys?: string | URL | object | undefined;
   /** Instead of `keys`: the shared secret for HMAC signatures, of at least 32 bytes. */
   readonly secret?: string | undefined;
   /** The required `iss` claim. Mandatory with `keys`. */
   readonly issuer?: string | undefined;
-  /** The required `aud` claim. Mandatory with `keys`, because an issuer signs tokens for other applications too. */
+  /**
+   * The application that tokens must name in `aud`, or else in `client_id` or `azp`. Mandatory with `keys`, because an issuer signs
+   * tokens for other applications too.
+   */
   readonly audience?: string | undefined;
   /** The claims that become fields of the user, whose `id` is `sub`. None by default, because each call logs its user. */
   readonly claims?: readonly string[] | undefined;
@@ -26,20 +34,19 @@ const OPTIONS: Readonly<Record<keyof JwtOptions, true>> = {
   claims: true,
   allowAnonymous: true,
 };
-const MIN_SECRET_LENGTH = 32;
 /** Allows for an issuer whose clock is ahead. The gateway still ends a login exactly at `exp`. */
 const CLOCK_TOLERANCE_S = 30;
-/** The errors of a key set for which the token is to blame. */
-const TOKEN_ERRORS = ['ERR_JWKS_NO_MATCHING_KEY', 'ERR_JWKS_MULTIPLE_MATCHING_KEYS', 'ERR_JOSE_NOT_SUPPORTED'];
+
+type Claims = JWTPayload & { readonly sub: string; readonly exp: number };
 
 /**
  * Creates an `authenticate` function that verifies the JSON Web Token in `Authorization: Bearer`. Tokens need `sub` and `exp`.
  * @throws AeronError CONFIGURATION
  */
 export function jwt(options: JwtOptions): (request: Request) => Promise<(AnyUser & { expiresAt: number }) | undefined> {
-  const key = keyOf(options);
-  const { claims = [], allowAnonymous } = options;
-  let verifier: ReturnType<typeof verifierOf> | undefined;
+  const keys = keysOf(options);
+  const { issuer, audience, claims = [], allowAnonymous } = options;
+  const checks = { issuer, requiredClaims: ['sub', 'exp'], clockTolerance: CLOCK_TOLERANCE_S };
   return async (request) => {
     const header = request.headers.get('authorization');
     if (header === null && allowAnonymous) {
@@ -49,68 +56,106 @@ export function jwt(options: JwtOptions): (request: Request) => Promise<(AnyUser
     if (token === undefined) {
       throw notApplied('UNAUTHENTICATED', 'the request has no token; send Authorization: Bearer <token>');
     }
-    verifier ??= verifierOf(key, options);
-    const { payload } = await (await verifier)(token).catch((error: Error) => {
-      throw AeronError.is(error) ? error : notApplied('UNAUTHENTICATED', `the token is invalid: ${error.message}`);
-    });
+    const payload = await verify(token, keys, checks, audience).catch(refuse);
     const fields = Object.entries(payload).filter(([name]) => claims.includes(name));
     return { ...Object.fromEntries(fields), id: payload.sub, expiresAt: payload.exp * 1000 };
   };
 }
 
-function keyOf(options: JwtOptions): object {
+function keysOf(options: JwtOptions): FindKeys | IssuerKeys {
   checkNames('jwt()', options, OPTIONS);
   const { keys, secret, issuer, audience } = options;
   check((keys === undefined) !== (secret === undefined), 'needs either keys or a secret');
   if (keys === undefined) {
-    const bytes = new TextEncoder().encode(secret);
-    check(
-      bytes.length >= MIN_SECRET_LENGTH,
-      `needs a secret of at least ${MIN_SECRET_LENGTH} bytes, not ${bytes.length}; create one with: openssl rand -hex 32`,
-    );
-    return bytes;
+    return readSecret(String(secret));
   }
   check(
     Boolean(issuer && audience),
     'with keys needs an issuer and an audience, or it would accept tokens for other applications',
   );
-  if (typeof keys !== 'string' && !(keys instanceof URL)) {
-    return keys;
+  const read = readKeys(keys);
+  return read instanceof URL ? new IssuerKeys(read) : read;
+}
+
+async function verify(
+  token: string,
+  keys: FindKeys | IssuerKeys,
+  checks: JWTVerifyOptions,
+  audience: string | undefined,
+): Promise<Claims> {
+  const { decodeJwt, decodeProtectedHeader } = await import('jose');
+  const header = decodeProtectedHeader(token);
+  // These claims can only refuse the token, so they need no signature yet.
+  const unverified = decodeJwt(token);
+  checkPurpose(unverified, checks.issuer, audience);
+  const find = () => (keys instanceof IssuerKeys ? keys.find(header) : keys(header));
+  let claims = await verifyWith(await find(), token, checks);
+  if (claims === undefined && keys instanceof IssuerKeys) {
+    const isReloaded = await keys.reload();
+    const candidates = await find();
+    claims = await verifyWith(candidates, token, checks);
+    if (claims === undefined && (candidates.length === 0 || header.kid === undefined)) {
+      keys.confirmUnknown(unverified.iat, isReloaded);
+    }
   }
-  const url = URL.canParse(String(keys)) ? new URL(keys) : undefined;
-  const isLocal = url?.protocol === 'http:' && ['localhost', '127.0.0.1', '[::1]'].includes(url.hostname);
-  check(
-    url?.protocol === 'https:' || isLocal,
-    'needs an https:// URL for the keys, so that nobody can replace them in transit',
-  );
-  return new URL(keys);
-}
-
-async function verifierOf(key: object, { issuer, audience }: JwtOptions) {
-  const { createLocalJWKSet, createRemoteJWKSet, jwtVerify } = await import('jose');
-  const find =
-    key instanceof URL
-      ? createRemoteJWKSet(key)
-      : 'keys' in key && Array.isArray(key.keys)
-        ? createLocalJWKSet({ keys: key.keys })
-        : async () => key;
-  const checks = { issuer, audience, requiredClaims: ['sub', 'exp'], clockTolerance: CLOCK_TOLERANCE_S };
-  const getKey: JWTVerifyGetKey = (header, parts) => find(header, parts).catch(blameIssuer);
-  return (token: string) => jwtVerify<{ sub: string; exp: number }>(token, getKey, checks);
-}
-
-/** An outage of the issuer must not log users out, so it is not a 401. */
-function blameIssuer(error: Error & { code?: string }): never {
-  throw TOKEN_ERRORS.includes(error.code ?? '')
-    ? error
-    : notApplied(
-        'GATEWAY_BUSY',
-        `the gateway cannot load the keys of the token issuer (${error.message}); try again later`,
-      );
-}
-
-function check(isValid: boolean, problem: string): void {
-  if (!isValid) {
-    throw new AeronError('CONFIGURATION', `JWT verification ${problem}`);
+  if (claims === undefined) {
+    throw new Error('signature verification failed');
   }
+  return claims;
+}
+
+/** Returns undefined if none of the keys has signed the token. */
+async function verifyWith(
+  keys: readonly object[],
+  token: string,
+  checks: JWTVerifyOptions,
+): Promise<Claims | undefined> {
+  const { errors, jwtVerify } = await import('jose');
+  for (const key of keys) {
+    try {
+      return (await jwtVerify<Claims>(token, key, checks)).payload;
+    } catch (error) {
+      const isAboutClaims = error instanceof errors.JWTExpired || error instanceof errors.JWTClaimValidationFailed;
+      // One of several keys may be of another type. For the only key, the error explains why it is unusable.
+      if (isAboutClaims || (keys.length === 1 && !(error instanceof errors.JWSSignatureVerificationFailed))) {
+        throw error;
+      }
+    }
+  }
+  return undefined;
+}
+
+function checkPurpose(claims: JWTPayload, issuer: JWTVerifyOptions['issuer'], audience: string | undefined): void {
+  if (issuer !== undefined && ![issuer].flat().includes(claims.iss!)) {
+    throw new Error(`its "iss" claim is not '${issuer}' (issuer)`);
+  }
+  if (audience !== undefined && ![audience].flat().some((each) => applicationsOf(claims).includes(each))) {
+    throw new Error(`its "aud" claim, or else "client_id" or "azp", does not name '${audience}' (audience)`);
+  }
+  // Clerk issues tokens before the user has completed all required steps of the login.
+  if (claims['sts'] === 'pending') {
+    throw new Error('its session is pending; complete the login');
+  }
+}
+
+/**
+ * The applications that a token is for. The client that requested it counts only if the token is not addressed to another API:
+ * Cognito and Clerk set no `aud` by default, and Keycloak sets its own 'account' service.
+ */
+function applicationsOf({ aud = [], azp, client_id: clientId, typ }: JWTPayload): unknown[] {
+  const named = [aud].flat();
+  if (named.length === 0) {
+    return [clientId ?? azp];
+  }
+  return typ === 'Bearer' && named.includes('account') ? [...named, azp] : named;
+}
+
+/** `expiresAt` tells clients that a renewed token will pass. */
+function refuse(error: Error & { code?: string; payload?: Claims }): never {
+  const { code, message, payload } = error;
+  if (AeronError.is(error)) {
+    throw error;
+  }
+  const refusal = notApplied('UNAUTHENTICATED', `the token is invalid: ${message}`);
+  throw code === 'ERR_JWT_EXPIRED' ? Object.assign(refusal, { expiresAt: payload!.exp * 1000 }) : refusal;
 }
