@@ -12,12 +12,12 @@ export interface NodeServer {
   listenerCount(event: 'upgrade'): number;
 }
 
-/** The gateways of each server by their paths. They share a listener, so that it can tell whether the server has others. */
+/** The gateways of each server by their paths. */
 const routes = new WeakMap<NodeServer, Map<string, SocketServer>>();
 
 /**
  * Serves `socketClient` at `<basePath>/socket`, with the options of the handler. Middleware does not see these connections, so
- * check users in `authenticate` and `authorize`. `handle.drain()` closes them.
+ * check users in `authenticate` and `authorize`. `handle.drain()` closes them. Other WebSocket servers keep all other paths.
  *
  *     const server = createServer(nodeListener(handle));
  *     acceptSockets(server, handle);
@@ -40,7 +40,7 @@ export function acceptSockets(
   }
   if (!routes.has(server)) {
     routes.set(server, new Map());
-    server.on('upgrade', (...upgrade: Upgrade) => route(server, upgrade));
+    intercept(server);
     declineEarly(server);
   }
   routes.get(server)!.set(`${service.settings.basePath}/socket`, new SocketServer(service, onError));
@@ -50,16 +50,37 @@ function isWebSocket({ headers }: Upgrade[0]): boolean {
   return /^websocket$/i.test(headers.upgrade ?? '');
 }
 
+/**
+ * Takes the gateways' requests before any listener gets them. A listener cannot stop the others, and those of `ws` and
+ * `@fastify/websocket` answer or close every request, even for a path that is not theirs.
+ */
+function intercept(server: NodeServer): void {
+  const emit = server.emit.bind(server) as (event: string, ...args: unknown[]) => unknown;
+  server.emit = (event: string, ...args: unknown[]) =>
+    (event === 'upgrade' && route(server, args as Upgrade)) || emit(event, ...args);
+  // Node.js emits the event only if it has a listener.
+  server.on('upgrade', () => {});
+}
+
+/** Whether another listener may want this request. An offer of HTTP/2 in a call to a gateway is not meant for it. */
+function isForOthers(server: NodeServer, { headers, url = '' }: Upgrade[0]): boolean {
+  const isCall =
+    headers.upgrade === 'h2c' &&
+    [...routes.get(server)!.keys()].some((path) => url.startsWith(path.replace(/socket$/, '')));
+  return server.listenerCount('upgrade') > 1 && !isCall;
+}
+
 /** On Node.js 26, `decline` cannot hand back a request with a body. It has a hook that keeps such requests from being diverted. */
 function declineEarly(server: NodeServer & { shouldUpgradeCallback?: (request: Upgrade[0]) => boolean }): void {
   const shouldUpgrade = server.shouldUpgradeCallback?.bind(server);
   if (shouldUpgrade !== undefined) {
     server.shouldUpgradeCallback = (request) =>
-      (isWebSocket(request) || server.listenerCount('upgrade') > 1) && shouldUpgrade(request);
+      (isWebSocket(request) || isForOthers(server, request)) && shouldUpgrade(request);
   }
 }
 
-function route(server: NodeServer, upgrade: Upgrade): void {
+/** Returns false if the request is left to other listeners. */
+function route(server: NodeServer, upgrade: Upgrade): boolean {
   const [request, stream] = upgrade;
   const incoming = isWebSocket(request) ? ifValid(() => new NodeIncoming(request)) : undefined;
   const sockets = incoming && routes.get(server)!.get(incoming.url.pathname);
@@ -69,9 +90,12 @@ function route(server: NodeServer, upgrade: Upgrade): void {
       stream.destroy();
       sockets.onError(error);
     });
-  } else if (server.listenerCount('upgrade') === 1) {
+  } else if (isForOthers(server, request)) {
+    return false;
+  } else {
     decline(server, upgrade);
   }
+  return true;
 }
 
 /**
