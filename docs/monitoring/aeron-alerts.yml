@@ -150,8 +150,9 @@ groups:
       - alert: AeronEffectsStuck
         expr: >-
           max by (cluster, service_name, effect) (aeron_kit_effects_gave_up + aeron_kit_effects_paused + aeron_kit_effects_without_worker) > 0
+          or max by (cluster, service_name, effect) (aeron_kit_effects_kept) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Effects '{{ $labels.effect }}' of {{ $labels.service_name }} gave up, are paused, or have no worker
+          summary: Effects '{{ $labels.effect }}' of {{ $labels.service_name }} gave up, are paused, have no worker, or have a failing outcome handler
           description: "`aeron effects <members>` lists them and says what to do."

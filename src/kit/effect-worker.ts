@@ -8,8 +8,8 @@ import { type ConnectOptions, openClient } from './open-client.ts';
 export interface EffectWorkerOptions<Defined = unknown>
   extends Omit<ConnectOptions, 'maxInFlight' | 'maxMessageLength' | 'version'>,
     LogOptions {
-  /** The functions that perform effects, by name. The worker claims only these. */
-  readonly effects: unknown extends Defined ? AnyEffects : Partial<EffectsOf<Defined>>;
+  /** The functions that perform effects, by name, in an object or a class instance. The worker claims only these. */
+  readonly effects: unknown extends Defined ? AnyEffects | object : Partial<EffectsOf<Defined>>;
 }
 
 export interface EffectWorker extends AsyncDisposable {

@@ -97,6 +97,12 @@ export const KIT_METRICS: readonly MetricGroup[] = [
       ['gauge', 'effects_limit', ({ maxPending }) => maxPending, 'The limit for the sum of these three, `maxPending`.'],
       [
         'gauge',
+        'effects_kept',
+        ({ kept = 0 }) => kept,
+        'Effects that have run, and whose outcome handler has failed. They also count as waiting or given up.',
+      ],
+      [
+        'gauge',
         'effects_oldest_seconds',
         ({ oldestMs }) => oldestMs / 1000,
         'The age of the oldest effect without an outcome.',

@@ -20,11 +20,11 @@ const SHAPE: ServiceReport = {
   clients: [{ name: '', connections: 0, ...COUNTED }],
   effects: {
     pausedBy: '',
-    kinds: [{ name: '', waiting: 0, running: 0, gaveUp: 0, maxPending: 0, oldestMs: 0, lacksWorker: false }],
-    listed: [{ key: '', name: '', status: '', attempts: 0, position: 0, error: '' }],
+    kinds: [{ name: '', waiting: 0, running: 0, gaveUp: 0, maxPending: 0, oldestMs: 0, lacksWorker: false, kept: 0 }],
+    listed: [{ key: '', name: '', status: '', attempts: 0, position: 0, error: '', isKept: false }],
   },
 };
-const OPTIONAL = new Set(['effects', 'pausedBy']);
+const OPTIONAL = new Set(['effects', 'pausedBy', 'kept', 'isKept']);
 
 /** Reads the report of the service in a process. Returns undefined if there is none, or if the file is damaged. */
 export function readServiceReport({ files }: Platform, path: string, pid: number): ServiceReport | undefined {

@@ -115,11 +115,14 @@ describe('The summary of the console', () => {
 
   it('reports effects that are paused, gave up or have no worker', () => {
     const service = { directory: '/', pid: 1, startMs: 0, isAlive: true, serviceId: 0, position: 0, errors: [] };
-    const kinds = [{ name: 'mail', waiting: 1, running: 0, gaveUp: 2, maxPending: 9, oldestMs: 1, lacksWorker: true }];
+    const kinds = [
+      { name: 'mail', waiting: 1, running: 0, gaveUp: 2, kept: 1, maxPending: 9, oldestMs: 1, lacksWorker: true },
+    ];
     const services = [{ ...service, report: { ...report(), effects: { pausedBy: 'restore', kinds, listed: [] } } }];
     assert.deepEqual(textsOf(ofMembers({ ...leader, services })), [
       'The effects of shop are paused',
       "2 'mail' effects of shop gave up",
+      "shop cannot apply the outcome of 1 'mail' effect",
       "No worker runs the 'mail' effects of shop",
     ]);
   });

@@ -19,7 +19,9 @@ import { counter, driver as madeUpDriver, service as madeUpService, stream } fro
 
 const OPEN_METRICS = 'application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.3';
 const EMPTY: Observation = { host: 'a', timeMs: 1, drivers: [], archives: [], members: [], problems: [] };
-const KINDS = [{ name: 'charge', waiting: 3, running: 2, gaveUp: 1, maxPending: 9, oldestMs: 1500, lacksWorker: true }];
+const KINDS = [
+  { name: 'charge', waiting: 3, running: 2, gaveUp: 1, kept: 4, maxPending: 9, oldestMs: 1500, lacksWorker: true },
+];
 const REPORT = { ...report(), effects: { kinds: KINDS, listed: [] } };
 const STANDBY = madeUpMember(-1, { directory: '/standby/cluster', standby: { isFollowing: true, sourceMemberId: 2 } });
 
@@ -71,10 +73,10 @@ describe('the metrics of a member', () => {
   });
 
   it('include the pending effects', () => {
-    const names = ['waiting', 'running', 'gave_up', 'limit', 'oldest_seconds', 'paused', 'without_worker'];
+    const names = ['waiting', 'running', 'gave_up', 'limit', 'oldest_seconds', 'paused', 'without_worker', 'kept'];
     assert.deepEqual(
       names.map((name) => value(`aeron_kit_effects_${name}`)),
-      [3, 2, 1, 9, 1.5, 0, 1],
+      [3, 2, 1, 9, 1.5, 0, 1, 4],
     );
   });
 

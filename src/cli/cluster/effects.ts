@@ -45,7 +45,14 @@ function describe({ pausedBy, kinds, listed }: EffectsReport, command: string): 
   ]);
   if (listed.length > 0) {
     const more = kinds.reduce((sum, it) => sum + it.waiting + it.running + it.gaveUp, -listed.length);
-    const rows = listed.map((it) => [it.key, it.name, it.status, it.attempts, it.position, it.error]);
+    const rows = listed.map((it) => [
+      it.key,
+      it.name,
+      it.isKept ? `${it.status}, outcome kept` : it.status,
+      it.attempts,
+      it.position,
+      it.error,
+    ]);
     lines.push('', ...table([['KEY', 'EFFECT', 'STATUS', 'ATTEMPTS', 'POSITION', 'LAST ERROR'], ...rows]));
     lines.push(...(more > 0 ? [`and ${more} more`] : []));
   }
@@ -55,8 +62,19 @@ function describe({ pausedBy, kinds, listed }: EffectsReport, command: string): 
       `No worker runs '${printable(name)}'. Pass its function to serve or runEffects, in the option effects.`,
     );
   }
-  if (kinds.some(({ gaveUp }) => gaveUp > 0)) {
-    lines.push('', `Effects that gave up may or may not have happened. To run them again: ${command} retry`);
+  for (const { name, kept } of kinds.filter((it) => it.kept !== undefined)) {
+    lines.push(
+      '',
+      `Outcomes of '${printable(name)}' that are kept until their handler succeeds: ${kept}. To run only the handler now: ${command} retry`,
+    );
+  }
+  if (
+    kinds.reduce((sum, it) => sum + it.gaveUp, 0) > listed.filter((it) => it.isKept && it.status === 'gave up').length
+  ) {
+    lines.push(
+      '',
+      `Effects that gave up without an outcome may or may not have happened. To run them again: ${command} retry`,
+    );
   }
   if (pausedBy !== undefined) {
     const why =

@@ -36,6 +36,8 @@ export interface EffectsReport {
     readonly oldestMs: number;
     /** Whether one has been ready to start for ten seconds. */
     readonly lacksWorker: boolean;
+    /** How many of those that wait or gave up have a kept outcome, whose handler has failed; missing if none has. */
+    readonly kept?: number;
   }>;
   /** Up to fifty effects. The report of a member lists only those that gave up. */
   readonly listed: readonly PendingEffectReport[];
@@ -51,6 +53,8 @@ export interface PendingEffectReport {
   readonly position: number;
   /** Why the last attempt has failed; empty if none has. */
   readonly error: string;
+  /** Set if its outcome is kept, so that a retry runs only the handler. */
+  readonly isKept?: boolean;
 }
 
 /** A number of events, and their rate over the last five seconds. */

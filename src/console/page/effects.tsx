@@ -17,8 +17,8 @@ export function Effects({ report: { effects } }: Pick<ServiceState, 'report'>) {
       )}
       <Table
         caption="Effects"
-        heads={['Name', '#Waiting', '#Running', '#Gave up', '#Oldest']}
-        rows={kinds.map(({ name, waiting, running, gaveUp, oldestMs, lacksWorker }) => ({
+        heads={['Name', '#Waiting', '#Running', '#Gave up', '#Outcome kept', '#Oldest']}
+        rows={kinds.map(({ name, waiting, running, gaveUp, kept = 0, oldestMs, lacksWorker }) => ({
           key: name,
           cells: [
             <>
@@ -27,6 +27,7 @@ export function Effects({ report: { effects } }: Pick<ServiceState, 'report'>) {
             countText(waiting),
             countText(running),
             countText(gaveUp),
+            countText(kept),
             oldestMs > 0 ? ageText(oldestMs) : '–',
           ],
         }))}
@@ -35,14 +36,15 @@ export function Effects({ report: { effects } }: Pick<ServiceState, 'report'>) {
         <>
           <Table
             caption="Effects that gave up"
-            heads={['Key', 'Name', '#Attempts', 'Last error']}
-            rows={listed.map(({ key, name, attempts, error }) => ({
+            heads={['Key', 'Name', '#Attempts', 'Outcome', 'Last error']}
+            rows={listed.map(({ key, name, attempts, error, isKept }) => ({
               key,
-              cells: [key, name, countText(attempts), error],
+              cells: [key, name, countText(attempts), isKept ? 'kept' : 'unknown', error],
             }))}
           />
           <p class="nothing">
-            They may or may not have happened. Run them again with <code>{'aeron effects <members> retry'}</code>.
+            Those with an unknown outcome may have happened. <code>{'aeron effects <members> retry'}</code> runs them
+            again. For a kept outcome, it runs only the handler.
           </p>
         </>
       )}

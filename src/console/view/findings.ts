@@ -62,9 +62,12 @@ export function findingsOf(view: ConsoleView, history: History): Finding[] {
 
 function effectFindings({ report: { name: service, effects } }: ServiceState): Finding[] {
   const texts = effects?.pausedBy === undefined ? [] : [`The effects of ${service} are paused`];
-  for (const { name, gaveUp, lacksWorker } of effects?.kinds ?? []) {
+  for (const { name, gaveUp, lacksWorker, kept } of effects?.kinds ?? []) {
     if (gaveUp > 0) {
       texts.push(`${gaveUp} '${name}' effect${gaveUp === 1 ? '' : 's'} of ${service} gave up`);
+    }
+    if (kept !== undefined) {
+      texts.push(`${service} cannot apply the outcome of ${kept} '${name}' effect${kept === 1 ? '' : 's'}`);
     }
     if (lacksWorker) {
       texts.push(`No worker runs the '${name}' effects of ${service}`);

@@ -1,18 +1,34 @@
-import { AeronError, messageOf } from '../../agrona/internal.ts';
+import { AeronError } from '../../agrona/internal.ts';
 import { type AnyEffects, Rejection } from '../definition/mod.ts';
-import {
-  type AttemptEnd,
-  type ClaimedEffect,
-  decode,
-  encode,
-  MAX_EFFECT_ERROR_LENGTH,
-  MAX_EFFECT_LENGTH,
-} from '../encoding/mod.ts';
+import { type AttemptEnd, type ClaimedEffect, decode, encode, MAX_EFFECT_LENGTH } from '../encoding/mod.ts';
+import { describeFailure } from './effect-failure.ts';
+
+/** The prototypes of an object, without the `Object.prototype` of any realm. */
+function prototypesOf(object: object): object[] {
+  const parent = Object.getPrototypeOf(object);
+  return parent === null || Object.hasOwn(parent, 'isPrototypeOf') ? [] : [parent, ...prototypesOf(parent)];
+}
+
+/** An instance of a class also has fields and methods that are not effects. */
+export function isInstance(effects: object): boolean {
+  return prototypesOf(effects).length > 0;
+}
+
+/** The names of the functions of an object, including inherited methods. */
+export function effectNames(effects: AnyEffects): string[] {
+  const inherited = prototypesOf(effects)
+    .flatMap((prototype) => Object.entries(Object.getOwnPropertyDescriptors(prototype)))
+    .flatMap(([name, { get }]) => (name === 'constructor' || get !== undefined ? [] : name));
+  return [...new Set([...Object.keys(effects), ...inherited])].filter((name) => typeof effects[name] === 'function');
+}
 
 /** @throws AeronError CONFIGURATION */
 export function checkEffects(effects: unknown): asserts effects is AnyEffects {
   const isObject = typeof effects === 'object' && effects !== null;
-  const wrong = isObject ? Object.entries(effects).find(([, each]) => typeof each !== 'function') : undefined;
+  const wrong =
+    isObject && !isInstance(effects)
+      ? Object.entries(effects).find(([, each]) => typeof each !== 'function')
+      : undefined;
   if (!isObject || wrong !== undefined) {
     throw new AeronError(
       'CONFIGURATION',
@@ -34,7 +50,7 @@ export async function attemptEffect(
     // A function that turns every error into a Rejection must not make a failure of a timeout.
     return Rejection.is(error) && !signal.aborted
       ? ended([false, String(error.code), error.details])
-      : { error: describe(error), next: 'retry' };
+      : { ...describeFailure(error), next: 'retry' };
   }
 }
 
@@ -48,16 +64,6 @@ function ended(ending: readonly unknown[]): AttemptEnd {
     const error = `the result has ${outcome.length} bytes, and the limit is ${MAX_EFFECT_LENGTH}; store it elsewhere, and return a reference`;
     return { error, next: 'give up' };
   } catch (error) {
-    return { error: describe(error), next: 'give up' };
-  }
-}
-
-/** Includes the cause, because that of `fetch` says only 'fetch failed'. */
-function describe(error: unknown): string {
-  try {
-    const cause = error instanceof Error && error.cause !== undefined ? `: ${messageOf(error.cause)}` : '';
-    return `${messageOf(error)}${cause}`.slice(0, MAX_EFFECT_ERROR_LENGTH);
-  } catch {
-    return 'the function threw a value that cannot be converted to text';
+    return { ...describeFailure(error), next: 'give up' };
   }
 }

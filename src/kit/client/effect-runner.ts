@@ -10,7 +10,7 @@ import {
   NO_EFFECTS_YET,
   type OperatorRequest,
 } from '../encoding/mod.ts';
-import { attemptEffect } from './effect-attempt.ts';
+import { attemptEffect, effectNames, isInstance } from './effect-attempt.ts';
 import type { ServiceCaller } from './service-caller.ts';
 
 const CLAIM_AGAIN_MS = 1000;
@@ -82,7 +82,7 @@ export class EffectRunner {
   }
 
   async #claimAll(): Promise<void> {
-    const names = Object.keys(this.#effects);
+    const names = effectNames(this.#effects);
     await this.#caller.facts;
     while (!this.#isStopping) {
       const woken = new Promise<void>((resolve) => {
@@ -106,7 +106,8 @@ export class EffectRunner {
         const why = claims.pausedBy === 'restore' ? 'because the cluster was restored' : 'by an operator';
         this.#note('paused', `effects are paused ${why}; \`aeron effects <members> resume\` continues them`);
       }
-      if (claims.undeclared.length > 0) {
+      const areHelpers = isInstance(this.#effects) && claims.undeclared.length < names.length;
+      if (claims.undeclared.length > 0 && !areHelpers) {
         this.#note(
           'undeclared',
           `the active version of the service declares no effect ${claims.undeclared.join(', ')}`,

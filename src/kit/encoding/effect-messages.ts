@@ -20,11 +20,17 @@ export interface SeenLog {
 /** The end of an attempt. `outcome` is an encoded `[true, result]` or `[false, code, details]`. */
 export type AttemptEnd =
   | { readonly outcome: Uint8Array }
-  | { readonly error: string; readonly next: 'retry' | 'give up' | 'hand over' };
+  | {
+      readonly error: string;
+      readonly next: 'retry' | 'give up' | 'hand over';
+      /** The provider's `Retry-After`, as a delay or a time. Ignored before format 6. */
+      readonly retryAfterMs?: number;
+      readonly retryAtMs?: number;
+    };
 
 export type OperatorRequest =
   | { readonly action: 'status' | 'pause' | 'resume' }
-  /** Without a key, it retries all effects that gave up. */
+  /** Without a key, it retries all effects that gave up or have a kept outcome. */
   | { readonly action: 'retry'; readonly key: string | undefined }
   | { readonly action: 'abandon'; readonly key: string };
 

@@ -41,6 +41,8 @@
  *
  * - `UseFormat` and snapshots name the time zone in which handlers read date-times that have none.
  * - Skipping a run of a release suspends its handler until the next deploy.
+ * - The outcome of an effect is kept if its handler fails. A switch to other code retries these handlers, and wakes the workers.
+ * - A failed attempt of an effect can delay the next one.
  */
 export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6;
 

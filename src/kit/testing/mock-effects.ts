@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import { attemptEffect, checkEffects } from '../client/mod.ts';
+import { attemptEffect, checkEffects, effectNames } from '../client/mod.ts';
 import type { AnyEffects } from '../definition/mod.ts';
 import { type Claims, decode, type EffectRequest } from '../encoding/mod.ts';
 import { keyOf, type ServiceCore } from '../host/mod.ts';
@@ -16,6 +16,8 @@ export interface MockEffect {
   readonly attempts: number;
   /** Why the last attempt has failed. */
   readonly error: string | undefined;
+  /** Set if it has run, and its outcome is kept because the handler has failed. */
+  readonly isKept?: true;
 }
 
 /** The members of a mock cluster for effects. A command or query of the same name takes precedence. */
@@ -31,8 +33,16 @@ export interface MockEffects {
 
 export function pendingEffects({ outbox }: ServiceCore): MockEffect[] {
   return Array.from(outbox, (pending) => {
-    const { name, input, status, attempts, error } = pending;
-    return { effect: name, input: decode(input), key: keyOf(pending), status, attempts, error };
+    const { name, input, status, attempts, error, kept } = pending;
+    return {
+      effect: name,
+      input: decode(input),
+      key: keyOf(pending),
+      status,
+      attempts,
+      error,
+      ...(kept && { isKept: true }),
+    };
   });
 }
 
@@ -42,14 +52,14 @@ export async function runFakes(
   call: (request: (clientId: number) => EffectRequest) => unknown,
 ): Promise<void> {
   checkEffects(fakes);
-  const names = Object.keys(fakes);
+  const names = effectNames(fakes);
   for (let runs = 0; runs < MAX_RUNS; ) {
-    const { claimed } = call((clientId) => ({
+    const { claimed, waitMs } = call((clientId) => ({
       action: 'claim',
       names,
       seen: { clientId, identity: undefined },
     })) as Claims;
-    if (claimed.length === 0) {
+    if (claimed.length === 0 && waitMs !== 0) {
       return;
     }
     for (const effect of claimed) {

@@ -134,10 +134,10 @@ export class Reference {
     this.#throwFailure();
   }
 
-  /** The ids of the effects of these names that are waiting or running. */
+  /** The ids of the effects of these names that wait for an attempt or are running. */
   activeEffects(names: readonly string[]): string[] {
     return [...this.#core.outbox]
-      .filter(({ name, status }) => status !== 'gave up' && names.includes(name))
+      .filter(({ name, status, kept }) => kept === undefined && status !== 'gave up' && names.includes(name))
       .map(({ id }) => id);
   }
 

@@ -1,6 +1,7 @@
 import { MILLISECOND_NS } from '../../agrona/internal.ts';
 import type { Draw } from '../../simulation/internal.ts';
-import type { AnyEffects, AnyService, EffectAttempt } from '../definition/mod.ts';
+import { effectNames } from '../client/mod.ts';
+import { type AnyEffects, type AnyService, type EffectAttempt, Rejection } from '../definition/mod.ts';
 import { show } from '../encoding/mod.ts';
 
 const TIMEOUT_MS = 300;
@@ -38,9 +39,10 @@ export function unreliable(fakes: AnyEffects, { draw, sleep, tell, fail }: Effec
     if (fault === 'lost') {
       throw new Error('the simulation has lost the answer');
     }
-    return answer;
+    // A Retry-After is shortened like the other delays.
+    return answer.catch((cause) => Promise.reject(Rejection.is(cause) ? cause : { cause, retryAfter: BACKOFF_MS }));
   };
-  return Object.fromEntries(Object.keys(fakes).map((name) => [name, wrap(name)]));
+  return Object.fromEntries(effectNames(fakes).map((name) => [name, wrap(name)]));
 }
 
 /** A failed assertion in a fake must fail the test, instead of being retried. Jest's errors have a `matcherResult`. */

@@ -52,6 +52,78 @@ describe('Effects in a mock cluster', () => {
     );
   });
 
+  it('can be methods of a class, beside its fields and getters', async () => {
+    class Payments {
+      readonly provider = { answer: 'paid' };
+      get connection(): never {
+        throw new Error('not connected');
+      }
+      charge(): string {
+        return this.provider.answer;
+      }
+    }
+    class Effects extends Payments {
+      readonly mail = (): void => {};
+    }
+    const shop = mockCluster(till, { effects: new Effects() });
+    shop.buy('receipt');
+    await shop.runEffects();
+    assert.deepEqual([shop.ended(), shop.effects], [[[1, 'paid']], []]);
+  });
+
+  it('keep the message of whatever they throw, and no other values', async () => {
+    const cyclic = new Error('again');
+    cyclic.cause = cyclic;
+    for (const [thrown, text] of [
+      [{ statusCode: 403, message: 'not verified', apiKey: 'secret' }, '403 not verified'],
+      [{ error: { message: 'no quota' } }, 'no quota'],
+      [{ errors: [{ detail: 'a' }, 'b'] }, 'a: b'],
+      [
+        new Error('fetch failed', { cause: new AggregateError([new Error('v4'), new Error('v6')]) }),
+        'fetch failed: AggregateError: v4: v6',
+      ],
+      [new Error('failed', { cause: new Response(null, { status: 503 }) }), 'failed: 503'],
+      [{ apiKey: 'secret' }, 'an error without a message, with the fields [apiKey]'],
+      [{ toString: () => 'custom' }, 'custom'],
+      [cyclic, 'again'],
+      [undefined, 'undefined'],
+      [`${'x'.repeat(299)}😀`, `${'x'.repeat(299)}\ufffd`],
+    ] as [unknown, string][]) {
+      const shop = mockCluster(till, { effects: { charge: () => Promise.reject(thrown) } });
+      shop.buy();
+      await shop.runEffects();
+      assert.equal(shop.effects[0]!.error, text);
+    }
+  });
+
+  it('wait as long as the provider asks, up to a day', async () => {
+    const now = Number(mockCluster(till).now);
+    const headers = { 'retry-after': '600' };
+    for (const [fields, delayMs] of [
+      [{ cause: new Response(null, { status: 429, headers }) }, 600_000],
+      [{ response: { headers } }, 600_000],
+      [{ headers: { 'retry-after': new Date(now + 5000).toUTCString() } }, 5000],
+      [{ retryAfter: new Date(now + 5000) }, 5000],
+      [{ retryAfter: '90s' }, 90_000],
+      [{ retryAfter: 1e12 }, 86_400_000],
+      [{ retryAfter: 'soon' }, 1],
+      [{ retryAfter: 0 }, 1],
+    ] as const) {
+      const charge = () => Promise.reject(Object.assign(new Error('busy'), fields));
+      const shop = mockCluster(tillWith({ backoff: 1 }), { effects: { charge } });
+      shop.buy();
+      for (const [ms, attempts] of [
+        [0, 1],
+        [delayMs - 1, 1],
+        [1, 2],
+      ] as const) {
+        shop.advance(ms);
+        await shop.runEffects();
+        assert.equal(shop.effects[0]!.attempts, attempts);
+      }
+    }
+  });
+
   it('give up on a result of 100 MB, and the others continue', async () => {
     const shop = mockCluster(till, { effects: { charge: ({ order }) => 'x'.repeat(order === 1 ? 1e8 : 1) } });
     shop.buy();

@@ -1,86 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { encodePrincipal } from '../../../src/agrona/internal.ts';
-import type { EffectsReport } from '../../../src/cluster/protocol/mod.ts';
-import { type Outcome, settle } from '../../../src/kit/client/mod.ts';
-import type { AnyService, Service } from '../../../src/kit/definition/mod.ts';
-import {
-  type AttemptEnd,
-  type ClaimedEffect,
-  type Claims,
-  decode,
-  EFFECTS,
-  encode,
-  type LogFormat,
-  type SeenLog,
-} from '../../../src/kit/encoding/mod.ts';
-import { decodeSnapshot, encodeSnapshot, ServiceCore } from '../../../src/kit/host/mod.ts';
+import { type AttemptEnd, EFFECTS, encode } from '../../../src/kit/encoding/mod.ts';
+import { encodeSnapshot } from '../../../src/kit/host/mod.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
+import { FAILED, Log, PAID, withOrder } from './log.ts';
 import { till, tillWith } from './till.ts';
-
-const PAID = { outcome: encode([true, 'paid']) };
-const FAILED = { error: '503', next: 'retry' } as const;
-const named = (digit: string) => ({ clusterId: 'c'.repeat(16), timeline: digit.repeat(16) });
-
-/** A log to which the test appends the calls of clients, workers and operators. */
-class Log {
-  core: ServiceCore;
-  position = 0;
-  nowMs = 1_000_000;
-  identity: SeenLog['identity'] = named('1');
-
-  constructor(service: Service = till, format: LogFormat = 5) {
-    this.core = new ServiceCore(service as AnyService, service.state(), () => {}, format);
-  }
-
-  /** Returns a log that continues from a snapshot of this one; with `timeline`, as after a restore. */
-  copy(timeline?: string): Log {
-    const { service } = this.core;
-    const core = decodeSnapshot(
-      service,
-      { format: 5, service: 'till', serviceVersion: 1 },
-      encodeSnapshot(this.core),
-      () => {},
-    );
-    const ancestors = [{ timeline: this.identity!.timeline, forkPosition: this.position }];
-    return Object.assign(new Log(), this, { core }, timeline && { identity: { ...named(timeline), ancestors } });
-  }
-
-  call(name: string, input?: unknown, peer = 'operator:ops'): Promise<unknown> {
-    const sender = { id: 1, encodedPrincipal: encodePrincipal(peer) };
-    const entry = { position: ++this.position, nowMs: this.nowMs, isLeader: true };
-    const clientId = this.core.openClient(sender, entry);
-    const calls = [
-      [name, name === EFFECTS ? { seen: { clientId, identity: this.identity }, ...Object(input) } : input],
-    ];
-    return new Promise((resolve, reject) =>
-      this.core.call({ clientId, firstSequence: 1, acknowledged: 0, calls }, sender, entry, {
-        sendResults: (_id, _sequence, [outcome]) => settle({ resolve, reject }, decode(outcome!) as Outcome),
-        sendResumeFrom: reject,
-        sendClientUnknown: reject,
-      }),
-    );
-  }
-
-  async claim(afterMs = 0, peer = 'worker:a'): Promise<readonly ClaimedEffect[]> {
-    this.nowMs += afterMs;
-    return ((await this.call(EFFECTS, { action: 'claim', names: ['charge', 'mail'] }, peer)) as Claims).claimed;
-  }
-
-  report([effect]: readonly ClaimedEffect[], end: AttemptEnd, peer = 'worker:a'): Promise<unknown> {
-    return this.call(EFFECTS, { action: 'report', key: effect!.key, lease: effect!.lease, end }, peer);
-  }
-
-  async operate(action: string, key?: string): Promise<EffectsReport> {
-    return (await this.call(EFFECTS, { action, key })) as EffectsReport;
-  }
-}
-
-async function withOrder(service?: Service): Promise<Log> {
-  const log = new Log(service);
-  await log.call('buy');
-  return log;
-}
 
 describe('The outbox', () => {
   it('hands the effect of a silent worker to another one, and applies only the first outcome', async () => {
@@ -107,8 +31,8 @@ describe('The outbox', () => {
     assert.equal((await log.claim(0, 'worker:b')).length, 1);
   });
 
-  it('keeps an effect whose outcome handler throws, until it is retried or abandoned', async () => {
-    const log = await withOrder();
+  it('of format 5 keeps an effect whose outcome handler throws, until it is retried or abandoned', async () => {
+    const log = await withOrder(till, 5);
     await log.call('breakOutcomes', true);
     const claimed = await log.claim();
     const { key } = claimed[0]!;
@@ -122,6 +46,18 @@ describe('The outbox', () => {
     await other.operate('abandon', key);
     assert.deepEqual([await log.call('ended'), await other.call('ended')], [[[1, 'paid']], [[1, 'ABANDONED']]]);
     await assert.rejects(log.operate('retry', key), { code: 'UNKNOWN_EFFECT' });
+  });
+
+  it('ignores Retry-After in format 5, and a malformed one always', async () => {
+    for (const [format, retryAfterMs, count] of [
+      [6, 60_000, 0],
+      [5, 60_000, 1],
+      [6, Number.NaN, 1],
+    ] as const) {
+      const log = await withOrder(till, format);
+      await log.report(await log.claim(), { ...FAILED, retryAfterMs });
+      assert.equal((await log.claim(10)).length, count);
+    }
   });
 
   it('reports a missing worker, and uses up no attempts without one', async () => {

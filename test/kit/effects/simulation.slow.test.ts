@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { EffectAttempt } from '../../../src/kit/mod.ts';
 import { simulate } from '../../../src/kit/testing/mod.ts';
 import { till, tillWith } from './till.ts';
 
@@ -34,6 +35,32 @@ describe('Effects in a simulation', () => {
     assert.notDeepEqual(last.orders, all);
     assert.equal(new Set(runs.map(({ key }) => key)).size, last.placed);
     assert.ok(runs.length > last.placed && runs.some(({ isLate }) => isLate));
+  });
+
+  it('can be methods of a class, do not wait for a Retry-After, and get through a full outbox', async () => {
+    class Effects {
+      readonly mailed = new Set<string>();
+      charge(_input: unknown, { attempt }: EffectAttempt): string {
+        if (attempt === 1) {
+          throw Object.assign(new Error('busy'), { retryAfter: '1d' });
+        }
+        return 'paid';
+      }
+      mail(_to: string, { key }: EffectAttempt): void {
+        this.mailed.add(key);
+      }
+    }
+    const effects = new Effects();
+    await simulate(tillWith({}, { maxPending: 1 }), {
+      seeds: 1,
+      members: 1,
+      clients: 1,
+      steps: 4,
+      faults: [],
+      workload: (shop) => shop.buy('receipt'),
+      effects,
+    });
+    assert.equal(effects.mailed.size, 4);
   });
 
   it('expose a provider that ignores the key', async () => {

@@ -1,9 +1,9 @@
 import { AeronError } from '../../../platform/mod.ts';
-import type { AnyService, Caller, EffectOutcome } from '../../definition/mod.ts';
+import type { Caller } from '../../definition/mod.ts';
 import {
+  type AttemptEnd,
   type ClaimedEffect,
   type Claims,
-  decode,
   type EffectRequest,
   MAX_EFFECT_ERROR_LENGTH,
   MAX_EFFECT_LENGTH,
@@ -11,22 +11,18 @@ import {
   type SeenLog,
 } from '../../encoding/mod.ts';
 import { mayActAs } from './access.ts';
-import type { Outbox, PendingEffect } from './outbox.ts';
+import { applyOutcome, type EffectHost, retryKeptOutcomes, settle } from './effect-outcomes.ts';
+import { KEPT_OUTCOME_FORMAT, type Outbox, type PendingEffect } from './outbox.ts';
 import { reportOutbox } from './outbox-report.ts';
-import { failureOf, isFailure, isResult, resultOf } from './outcome-encoding.ts';
+import { failureOf, resultOf } from './outcome-encoding.ts';
 
 /** A claim takes no further effect once it has this many bytes, which also spreads a backlog over the workers. */
 const CLAIM_LENGTH = 4096;
 const CLAIMED_OVERHEAD = 128;
 const MAX_NAMES = 1000;
-
-export interface EffectHost {
-  readonly service: AnyService;
-  readonly outbox: Outbox;
-  readonly nowMs: number;
-  /** Runs the outcome handler, if there is one, and returns how that has ended. `outcome` creates a new copy each time. */
-  runHandler(effect: PendingEffect, outcome: () => EffectOutcome): Uint8Array | undefined;
-}
+const MAX_RETRY_AFTER_MS = 86_400_000;
+/** Workers wait at least this long for a handler that is not due yet, so that one claim serves many. */
+const MIN_HANDLER_WAIT_MS = 250;
 
 /** Applies the built-in call of a worker or an operator, and returns its encoded outcome. */
 export function applyEffectRequest(host: EffectHost, request: unknown, caller: Caller): Uint8Array {
@@ -76,7 +72,9 @@ function identify(outbox: Outbox, { action, seen }: { action: string; seen: Seen
   }
 }
 
-function claim({ service, outbox, nowMs }: EffectHost, names: readonly string[]): Claims {
+function claim(host: EffectHost, names: readonly string[]): Claims {
+  const { service, outbox, nowMs } = host;
+  retryKeptOutcomes(host);
   const claimed: ClaimedEffect[] = [];
   let length = 0;
   for (const name of names) {
@@ -89,7 +87,8 @@ function claim({ service, outbox, nowMs }: EffectHost, names: readonly string[])
       length += effect.input.length + CLAIMED_OVERHEAD;
     }
   }
-  const dueMs = Math.min(...names.map((name) => outbox.nextDueMs(name)));
+  const handlerMs = outbox.nextHandlerMs <= nowMs ? nowMs : Math.max(outbox.nextHandlerMs, nowMs + MIN_HANDLER_WAIT_MS);
+  const dueMs = Math.min(handlerMs, ...names.map((name) => outbox.nextDueMs(name)));
   return {
     claimed,
     waitMs: dueMs === Infinity ? undefined : Math.max(0, dueMs - nowMs),
@@ -102,11 +101,12 @@ function claim({ service, outbox, nowMs }: EffectHost, names: readonly string[])
 function report(host: EffectHost, { key, lease, end }: EffectRequest & { action: 'report' }): string | undefined {
   const { outbox, nowMs } = host;
   const effect = outbox.find(key);
-  if (effect === undefined) {
+  if (effect === undefined || effect.kept !== undefined) {
     return undefined;
   }
   if ('outcome' in end) {
-    settle(host, effect, () => endingIn(end.outcome));
+    applyOutcome(host, effect, end.outcome);
+    retryKeptOutcomes(host);
   } else if (effect.status !== 'running' || effect.lease !== lease) {
     return undefined;
   } else if (end.next === 'hand over') {
@@ -114,61 +114,62 @@ function report(host: EffectHost, { key, lease, end }: EffectRequest & { action:
   } else if (end.next === 'give up') {
     outbox.giveUp(effect, end.error);
   } else {
-    outbox.fail(effect, end.error, nowMs);
+    outbox.fail(effect, end.error, nowMs, host.format >= KEPT_OUTCOME_FORMAT ? requestedDelayMs(end, nowMs) : 0);
   }
   outbox.unblockedMs.set(effect.name, nowMs);
   outbox.wake(effect.name);
   return outbox.find(key)?.status === 'gave up' ? effect.error : undefined;
 }
 
-type Ending = { ok: true; result: unknown } | { ok: false; code: string; details: unknown };
-
-/** @throws AeronError MALFORMED_MESSAGE */
-function endingIn(bytes: Uint8Array): Ending {
-  try {
-    const [ok, value, details] = decode(bytes, true) as unknown[];
-    return ok === true ? { ok, result: value } : { ok: false, code: String(value), details };
-  } catch {
-    throw new AeronError('MALFORMED_MESSAGE', 'the outcome of the effect cannot be decoded; use runEffects');
-  }
-}
-
-/** Removes an effect atomically with the changes of its outcome handler. If that throws, the effect stays, and gives up. */
-function settle({ outbox, runHandler }: EffectHost, effect: PendingEffect, ending: () => Ending): boolean {
-  const handled = runHandler(effect, () => ({ ...ending(), input: decode(effect.input) }));
-  if (handled === undefined || isResult(handled)) {
-    outbox.remove(effect);
-    return true;
-  }
-  // Only the code: the text of a failure may differ between members.
-  const [, [code]] = decode(handled) as [number, [string]];
-  const advice = isFailure(handled) ? 'see the error log of the members' : 'it must not throw a Rejection';
-  outbox.giveUp(effect, `its outcome handler failed with ${code.slice(0, 100)}; ${advice}`);
-  return false;
+function requestedDelayMs({ retryAfterMs, retryAtMs }: Extract<AttemptEnd, { error: string }>, nowMs: number): number {
+  const delayMs = Number.isSafeInteger(retryAtMs) ? retryAtMs! - nowMs : retryAfterMs;
+  return Number.isSafeInteger(delayMs) ? Math.min(delayMs!, MAX_RETRY_AFTER_MS) : 0;
 }
 
 function operate(host: EffectHost, request: OperatorRequest): unknown {
   const { service, outbox, nowMs } = host;
-  const withStatus = (gaveUp: boolean) => [...outbox].filter(({ status }) => (status === 'gave up') === gaveUp);
   if (request.action === 'pause') {
     outbox.pausedBy ??= 'operator';
   } else if (request.action === 'resume') {
     outbox.pausedBy = undefined;
     outbox.unblockedMs = new Map(outbox.names().map((name) => [name, nowMs]));
   } else if (request.action === 'retry') {
-    for (const effect of request.key === undefined ? withStatus(true) : [idleEffect(outbox, request.key)]) {
+    for (const effect of request.key === undefined ? [...outbox].filter(isStuck) : [idleEffect(outbox, request.key)]) {
       outbox.retry(effect, 0, nowMs);
     }
+    retryKeptOutcomes(host);
   } else if (request.action === 'abandon') {
-    const effect = idleEffect(outbox, request.key);
-    if (!settle(host, effect, () => ({ ok: false, code: 'ABANDONED', details: undefined }))) {
-      throw new AeronError('HANDLER_FAILED', `effect ${request.key} is still pending: ${effect.error}`);
-    }
+    abandon(host, request.key);
   }
   for (const name of outbox.names()) {
     outbox.wake(name);
   }
-  return reportOutbox(outbox, service, nowMs, [withStatus(true), withStatus(false)]);
+  const all = [...outbox];
+  return reportOutbox(outbox, service, nowMs, [
+    all.filter(({ status }) => status === 'gave up'),
+    all.filter(isStuck),
+    all,
+  ]);
+}
+
+function isStuck({ status, kept }: PendingEffect): boolean {
+  return status === 'gave up' || kept !== undefined;
+}
+
+function abandon(host: EffectHost, key: string): void {
+  const effect = idleEffect(host.outbox, key);
+  if (effect.kept !== undefined) {
+    throw new AeronError(
+      'HANDLER_FAILED',
+      `effect ${key} has run, and abandoning it would lose its outcome: ${effect.error}. Deploy a fix, or remove the cause and retry it`,
+    );
+  }
+  const failure = settle(host, effect, () => ({ ok: false, code: 'ABANDONED', details: undefined }));
+  if (failure !== undefined) {
+    host.outbox.giveUp(effect, failure.error);
+    throw new AeronError('HANDLER_FAILED', `effect ${key} is still pending: ${failure.error}`);
+  }
+  retryKeptOutcomes(host);
 }
 
 function idleEffect(outbox: Outbox, key: string): PendingEffect {

@@ -167,6 +167,7 @@ export class HandlerContext implements Context {
     const { maxPending } = service.effects[name]!;
     const requested = this.#requested?.get(name) ?? 0;
     if (outbox.countOf(name) + requested >= maxPending) {
+      outbox.refused = name;
       throw new AeronError(
         'OUTBOX_FULL',
         `effect '${name}' has reached its maxPending, ${maxPending}; check its workers with \`aeron effects\`, or raise the limit`,

@@ -11,6 +11,7 @@ import { type Effects, HandlerContext, type LogEntry } from './handler-context.t
 import { addOutcomeOf, outcomeOfError, type Run } from './handlers.ts';
 import { type IdempotencyKeys, KEY_OVERHEAD, scopedKey } from './idempotency-keys.ts';
 import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './inherited-keys.ts';
+import { KEPT_OUTCOME_FORMAT } from './outbox.ts';
 import { bounded, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import { PACKED_KEY_LENGTH } from './packed-keys.ts';
@@ -292,7 +293,8 @@ export class HandlerRunner {
       machine.clients.length +
       machine.timers.length +
       machine.topics.length +
-      machine.outbox.length;
+      // Kept outcomes must not take the room that their handlers wait for.
+      (machine.outbox.length - machine.outbox.keptLength);
     return machine.service.limits.maxStateLength - length;
   }
 
@@ -308,6 +310,10 @@ export class HandlerRunner {
   }
 
   #outcomeOf({ title }: Run, error: unknown): Uint8Array {
-    return outcomeOfError(`${title} of service '${this.#machine.service.name}'`, error, this.#report);
+    const { service, outbox, format } = this.#machine;
+    // An outcome that waits for room is back pressure, not a bug.
+    const waits =
+      format >= KEPT_OUTCOME_FORMAT && outbox.settling !== undefined && AeronError.hasCode(error, 'OUTBOX_FULL');
+    return outcomeOfError(`${title} of service '${service.name}'`, error, waits ? () => {} : this.#report);
   }
 }

@@ -17,30 +17,41 @@ export function reportOutbox(
   lists: readonly Iterable<PendingEffect>[],
 ): EffectsReport {
   const kinds = [...new Set([...Object.keys(effects), ...outbox.names()])].map((name) => {
-    const { all, waiting, running, gaveUp } = outbox.queues.get(name) ?? new EffectQueue();
+    const queue = outbox.queues.get(name) ?? new EffectQueue();
+    const { all, waiting, running, gaveUp, kept } = queue;
     const [oldest] = all.keys();
-    const hasRoom = running.size < (effects[name]?.concurrency ?? Infinity);
+    const hasRoom = queue.canStart(effects[name]?.concurrency ?? Infinity);
     const dueMs = Math.min(running.nextDeadlineMs ?? nowMs, hasRoom ? (waiting.nextDeadlineMs ?? nowMs) : nowMs);
     return {
       name,
-      waiting: waiting.size,
+      waiting: all.size - running.size - gaveUp.size,
       running: running.size,
       gaveUp: gaveUp.size,
       maxPending: effects[name]?.maxPending ?? 0,
       oldestMs: Math.max(0, nowMs - (oldest?.createdMs ?? nowMs)),
       lacksWorker:
         outbox.pausedBy === undefined && nowMs - Math.max(dueMs, outbox.unblockedMs.get(name) ?? 0) >= UNCLAIMED_MS,
+      // Members hash this report, so it has no new fields in earlier formats.
+      ...(kept.size > 0 && { kept: kept.size }),
     };
   });
-  const listed: PendingEffectReport[] = [];
+  const listed = new Map<PendingEffect, PendingEffectReport>();
   for (const list of lists) {
     for (const effect of list) {
-      if (listed.length === MAX_LISTED) {
+      if (listed.size === MAX_LISTED) {
         break;
       }
-      const { name, status, attempts, position, error = '' } = effect;
-      listed.push({ key: keyOf(effect), name, status, attempts, position, error });
+      const { name, status, attempts, position, error = '', kept } = effect;
+      listed.set(effect, {
+        key: keyOf(effect),
+        name,
+        status,
+        attempts,
+        position,
+        error,
+        ...(kept && { isKept: true }),
+      });
     }
   }
-  return { ...(outbox.pausedBy !== undefined && { pausedBy: outbox.pausedBy }), kinds, listed };
+  return { ...(outbox.pausedBy !== undefined && { pausedBy: outbox.pausedBy }), kinds, listed: [...listed.values()] };
 }

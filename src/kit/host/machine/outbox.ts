@@ -9,8 +9,23 @@ const UNNAMED = '0'.repeat(16);
 /** The approximate memory of an effect besides its input, in bytes. */
 export const EFFECT_OVERHEAD = 800;
 const NOTHING = new Uint8Array(0);
+/** The log format from which outcomes are kept, providers can delay a retry, and new code wakes the workers. */
+export const KEPT_OUTCOME_FORMAT = 6;
+/** No attempt starts while the kept outcomes of its name have this many bytes, because its result could not be refused. */
+const MAX_KEPT_LENGTH = 8 * 1024 * 1024;
 
-/** An effect without an outcome. */
+/** An outcome whose handler has failed. */
+interface KeptOutcome {
+  readonly outcome: Uint8Array;
+  /** The failed runs of the handler, which determine the backoff. */
+  readonly runs: number;
+  /** Those of them that a limit did not cause. */
+  readonly failures: number;
+  /** The effect whose `maxPending` the last run has met. */
+  readonly blockedBy: string | undefined;
+}
+
+/** An effect whose outcome has not been applied. */
 export interface PendingEffect {
   /** Unique within a timeline. */
   readonly id: string;
@@ -27,6 +42,8 @@ export interface PendingEffect {
   /** Counts all claims, so that the report of an earlier attempt does not end the current one. */
   lease: number;
   error: string | undefined;
+  /** Once this is set, no worker gets the effect again, and `status` and `dueMs` describe its handler. */
+  kept?: KeptOutcome;
 }
 
 export type NewEffect = Pick<PendingEffect, 'id' | 'name' | 'input' | 'position' | 'createdMs'>;
@@ -45,6 +62,14 @@ export class EffectQueue {
   readonly waiting = new Timers();
   readonly running = new Timers();
   readonly gaveUp = new Set<PendingEffect>();
+  /** The kept outcomes, of any name, that wait for room in this queue. */
+  readonly blocked = new Timers();
+  readonly kept = new Set<PendingEffect>();
+  keptLength = 0;
+
+  canStart(concurrency: number): boolean {
+    return this.running.size < concurrency && this.keptLength < MAX_KEPT_LENGTH;
+  }
 }
 
 export function keyOf({ timeline, id }: PendingEffect): string {
@@ -57,11 +82,18 @@ export function keyOf({ timeline, id }: PendingEffect): string {
  *     add ─▶ waiting ── claim ─▶ running ── last attempt fails ─▶ gave up        an outcome removes it in any status
  *               ▲──── attempt fails ──┘                              │
  *               └─────────────────────────── retry ──────────────────┘
+ *
+ * If the handler of an outcome fails, the outcome is kept, and only the handler runs again:
+ *
+ *     keep ─▶ waiting ── last run fails ─▶ gave up                                a successful run removes it
+ *                ▲──── retry, or new code ────┘
  */
 export class Outbox {
   readonly queues = new Map<string, EffectQueue>();
   /** The approximate memory of all effects, in bytes. */
   length = 0;
+  /** The part of `length` that kept outcomes take. */
+  keptLength = 0;
   /** The timeline of the last request. */
   timeline: string | undefined;
   pausedBy: PausedBy | undefined;
@@ -69,9 +101,13 @@ export class Outbox {
   unblockedMs = new Map<string, number>();
   /** The effect whose outcome handler is running. That handler can use its place in a full outbox. */
   settling: PendingEffect | undefined;
+  /** The name for which that handler got OUTBOX_FULL. */
+  refused: string | undefined;
   readonly #declared: ReadonlyMap<string, Effect>;
   readonly #wakeWorkers: () => void;
   readonly #byId = new Map<string, PendingEffect>();
+  /** The next runs of the handlers of kept outcomes. */
+  readonly #handlers = new Timers();
   #lastNumber = 0;
 
   constructor(declared: Readonly<Record<string, Effect>>, wakeWorkers: () => void) {
@@ -106,15 +142,59 @@ export class Outbox {
     this.wake(effect.name);
   }
 
-  remove(effect: PendingEffect): void {
-    this.#unlist(effect).all.delete(effect);
+  /** Removes an effect, and offers its place to a kept outcome that waits for one. */
+  remove(effect: PendingEffect, nowMs: number): void {
+    const queue = this.#unlist(effect);
+    if (queue.keptLength >= MAX_KEPT_LENGTH) {
+      this.unblockedMs.set(effect.name, nowMs);
+    }
+    queue.all.delete(effect);
     this.#byId.delete(effect.id);
     this.length -= effect.input.length + EFFECT_OVERHEAD;
+    if (queue.kept.delete(effect)) {
+      this.#addKeptLength(queue, -effect.kept!.outcome.length);
+    }
+    const blocked = queue.blocked.takeDue(Infinity);
+    if (blocked !== undefined) {
+      const next = this.#byId.get(blocked.key!)!;
+      next.kept = { ...next.kept!, blockedBy: undefined };
+      this.#move(next, 'waiting', Math.min(nowMs, next.dueMs));
+    }
   }
 
-  /** Wakes the workers if they have something of this name to claim, now or later. */
+  /** Stores an outcome whose handler has failed, and schedules the next run. */
+  keep(effect: PendingEffect, kept: KeptOutcome, error: string, nowMs: number): void {
+    this.#unlist(effect);
+    effect.kept = kept;
+    effect.error = error;
+    this.#move(effect, 'waiting', nowMs + this.#backoffMs(effect, kept.runs));
+  }
+
+  /** When the handler of a kept outcome is due; Infinity if never. */
+  get nextHandlerMs(): number {
+    return this.#handlers.nextDeadlineMs ?? Infinity;
+  }
+
+  /** Returns the effect that is due at `nextHandlerMs`. The caller removes it, or keeps it again. */
+  takeKept(): PendingEffect {
+    return this.#byId.get(this.#handlers.takeDue(Infinity)!.key!)!;
+  }
+
+  /** Called after a switch to other code, which may have fixed a handler or raised a limit. */
+  onNewCode(): void {
+    for (const effect of this) {
+      if (effect.kept !== undefined) {
+        this.retry(effect, 0, effect.createdMs);
+      }
+    }
+    if (this.#byId.size > 0) {
+      this.#wakeWorkers();
+    }
+  }
+
+  /** Wakes the workers if they have something of this name to claim or a handler to trigger, now or later. */
   wake(name: string): void {
-    if (this.#nextStartMs(name) < Infinity) {
+    if (Math.min(this.#nextStartMs(name), this.nextHandlerMs) < Infinity) {
       this.#wakeWorkers();
     }
   }
@@ -168,16 +248,14 @@ export class Outbox {
   }
 
   /** Ends an attempt whose outcome is unknown. */
-  fail(effect: PendingEffect, error: string, nowMs: number): void {
+  fail(effect: PendingEffect, error: string, nowMs: number, minDelayMs = 0): void {
     const policy = this.#declared.get(effect.name);
     if (policy === undefined || effect.attempts >= policy.attempts) {
       this.giveUp(effect, error);
       return;
     }
-    const delayMs = Math.min(policy.maxBackoffMs, policy.backoffMs * (1 << Math.min(30, effect.attempts - 1)));
-    const jitter = (hashOf(effect.id, effect.lease) & 0xff) / 1024;
     effect.error = error;
-    this.#move(effect, 'waiting', nowMs + Math.ceil(delayMs * (1 - jitter)));
+    this.#move(effect, 'waiting', nowMs + Math.max(minDelayMs, this.#backoffMs(effect, effect.attempts)));
   }
 
   giveUp(effect: PendingEffect, error: string): void {
@@ -185,9 +263,13 @@ export class Outbox {
     this.#move(effect, 'gave up', effect.dueMs);
   }
 
-  /** Makes an effect due now, with this number of attempts used. */
+  /** Makes an effect, or the handler of its kept outcome, due now, with this number of attempts used. */
   retry(effect: PendingEffect, attempts: number, nowMs: number): void {
-    effect.attempts = attempts;
+    if (effect.kept === undefined) {
+      effect.attempts = attempts;
+    } else {
+      effect.kept = { ...effect.kept, runs: attempts, failures: attempts };
+    }
     this.#move(effect, 'waiting', nowMs);
   }
 
@@ -213,16 +295,34 @@ export class Outbox {
     return this.#byId.values();
   }
 
+  #backoffMs({ id, name, lease }: PendingEffect, failures: number): number {
+    const { backoffMs = 0, maxBackoffMs = 0 } = this.#declared.get(name) ?? {};
+    const delayMs = Math.min(maxBackoffMs, backoffMs * (1 << Math.min(30, failures - 1)));
+    const jitter = (hashOf(id, lease) & 0xff) / 1024;
+    return Math.ceil(delayMs * (1 - jitter));
+  }
+
   #nextStartMs(name: string): number {
     const queue = this.queues.get(name);
-    const hasRoom = queue !== undefined && queue.running.size < (this.#declared.get(name)?.concurrency ?? 0);
-    return hasRoom && this.pausedBy === undefined ? (queue.waiting.nextDeadlineMs ?? Infinity) : Infinity;
+    return queue?.canStart(this.#declared.get(name)?.concurrency ?? 0) && this.pausedBy === undefined
+      ? (queue.waiting.nextDeadlineMs ?? Infinity)
+      : Infinity;
+  }
+
+  #queueOf(name: string): EffectQueue {
+    const queue = this.queues.get(name) ?? new EffectQueue();
+    this.queues.set(name, queue);
+    return queue;
+  }
+
+  #addKeptLength(queue: EffectQueue, length: number): void {
+    queue.keptLength += length;
+    this.keptLength += length;
+    this.length += length;
   }
 
   #insert(effect: PendingEffect): void {
-    const queue = this.queues.get(effect.name) ?? new EffectQueue();
-    this.queues.set(effect.name, queue);
-    queue.all.set(effect, ++this.#lastNumber);
+    this.#queueOf(effect.name).all.set(effect, ++this.#lastNumber);
     this.#byId.set(effect.id, effect);
     this.length += effect.input.length + EFFECT_OVERHEAD;
     this.#move(effect, effect.status, effect.dueMs);
@@ -232,11 +332,19 @@ export class Outbox {
     const queue = this.#unlist(effect);
     effect.status = status;
     effect.dueMs = deadlineMs;
+    const { id: key, name, kept } = effect;
+    const timer = { id: queue.all.get(effect)!, name, payload: NOTHING, key, deadlineMs, intervalMs: undefined };
+    if (kept !== undefined && !queue.kept.has(effect)) {
+      queue.kept.add(effect);
+      this.#addKeptLength(queue, kept.outcome.length);
+    }
     if (status === 'gave up') {
       queue.gaveUp.add(effect);
-    } else {
-      const { id: key, name } = effect;
-      queue[status].add({ id: queue.all.get(effect)!, name, payload: NOTHING, key, deadlineMs, intervalMs: undefined });
+      return;
+    }
+    (kept === undefined ? queue[status] : this.#handlers).add(timer);
+    if (kept?.blockedBy !== undefined) {
+      this.#queueOf(kept.blockedBy).blocked.add(timer);
     }
   }
 
@@ -245,6 +353,10 @@ export class Outbox {
     queue.waiting.cancel(effect.id);
     queue.running.cancel(effect.id);
     queue.gaveUp.delete(effect);
+    this.#handlers.cancel(effect.id);
+    if (effect.kept?.blockedBy !== undefined) {
+      this.#queueOf(effect.kept.blockedBy).blocked.cancel(effect.id);
+    }
     return queue;
   }
 }

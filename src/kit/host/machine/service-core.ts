@@ -20,7 +20,8 @@ import type { Answers, Question, Sender } from './answers.ts';
 import { CLIENT_IN_USE, notAQuery, unknownCall } from './call-failures.ts';
 import type { CallObserver } from './call-observer.ts';
 import { type Client, Clients, clientIdAt } from './clients.ts';
-import { applyEffectRequest, type EffectHost } from './effect-requests.ts';
+import type { EffectHost } from './effect-outcomes.ts';
+import { applyEffectRequest } from './effect-requests.ts';
 import type { LogEntry } from './handler-context.ts';
 import { HandlerRunner, type Machine } from './handler-runner.ts';
 import { type Run, runsOf } from './handlers.ts';
@@ -370,7 +371,7 @@ export class ServiceCore implements Machine {
       }
       return outcomes.at(0);
     };
-    return { service, outbox, nowMs: entry.nowMs, runHandler };
+    return { service, outbox, format: this.format, nowMs: entry.nowMs, runHandler };
   }
 
   /** Whether the maximum number or length of outcomes is stored for a client, because it does not acknowledge them. */

@@ -3,6 +3,7 @@ import { guardedPart } from '../../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
 import { hashOf } from '../../encoding/mod.ts';
 import { fatal } from '../divergence/verifier.ts';
+import { KEPT_OUTCOME_FORMAT } from '../machine/outbox.ts';
 import { type DeployFailure, INTERRUPTED, nameOfRelease } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
 import { continueIn, migratedCore } from '../machine/snapshot.ts';
@@ -122,7 +123,11 @@ export class VersionSwitch {
       : this.#versionToUse(core, prepared, version, position);
     // The members compare this, and so notice a migration that has had different results.
     core.state.hash = hashOf(next.state.hash, core.state.hash);
-    return continueIn(next, core);
+    continueIn(next, core);
+    if (next.format >= KEPT_OUTCOME_FORMAT) {
+      next.outbox.onNewCode();
+    }
+    return next;
   }
 
   #releaseToUse(core: ServiceCore, prepared: unknown, position: number): ServiceCore {
