@@ -52,7 +52,7 @@ export interface ConnectOptions {
   readonly aeronDirectoryName?: string;
   /**
    * How long to keep trying when the cluster cannot be reached, such as '1m'. After that, the client
-   * closes. Unlimited by default.
+   * closes; while it has live queries, it stays open and its calls fail. Unlimited by default.
    */
   readonly giveUpAfter?: Duration;
   /** The maximum number of calls in flight, up to 4096; 1024 by default. Further calls are queued. */

@@ -1,22 +1,23 @@
 import { CallError, Rejection } from '../definition/mod.ts';
 import { type CallBatch, encodeCall, OutcomeCode } from '../encoding/mod.ts';
+import { type OrderedCall, QueryOrder } from './query-order.ts';
 
 /** The outcome of one call, as sent by the service: see `Results` in schemas/aeron-kit-codecs.xml. */
-export type Outcome = readonly [outcome: number, value?: unknown, refreshMs?: number];
+export type Outcome = readonly [outcome: number, value?: unknown, refreshMsOrStamp?: number];
 
 /** The first element of an outcome that the client could not decode. */
 export const UNREADABLE_OUTCOME = -1;
 
 /** A call made by the program. Only the first `resolve` or `reject` has an effect. */
-export interface Call {
+export interface Call extends OrderedCall {
   /** The encoded `[name, input]`. */
   readonly bytes: Uint8Array;
   /** Whether the call only reads, so that it is safe to repeat. */
   readonly isQuery?: boolean;
   /** Whether `resolve` gets every outcome as it is. */
   readonly isRaw?: boolean;
-  resolve(result: unknown): void;
-  reject(error: unknown): void;
+  /** For an ordered query, set by `Calls`: the sequence number of the first ordered command that was sent after it. */
+  nextCommand?: number | undefined;
 }
 
 /**
@@ -30,6 +31,15 @@ const REFUSED: Call = { bytes: encodeCall('', null), resolve: () => {}, reject: 
  * service has lost its state.
  */
 const MISFITS = 3;
+
+const TOO_LATE: Outcome = [
+  OutcomeCode.FAILURE,
+  [
+    'QUERY_FAILED',
+    'the reply to the query was lost, as in a failover, and later commands of this client may have changed the state since; ask ' +
+      'again for the current state, or await the query before calling a command',
+  ],
+];
 
 /**
  * The calls of one client. It assigns sequence numbers, resends calls until they are answered, and settles each exactly
@@ -49,6 +59,7 @@ const MISFITS = 3;
 export class Calls {
   /** Whether the service accepts reads. */
   usesReads = false;
+  readonly order: QueryOrder<Call> = new QueryOrder((call) => this.#waiting.push(call));
   readonly #maxInFlight: number;
   /** Calls that have no sequence number yet, in the order in which they were made. */
   #waiting: Call[] = [];
@@ -86,6 +97,8 @@ export class Calls {
   /** The last `ResumeFrom` that was handled, so that the same gap is filled only once. */
   #resumedFrom = 0;
   #misfits = 0;
+  /** The first ordered query since the last ordered command. */
+  #queriesFrom: number | undefined;
 
   /** @param maxInFlight the maximum number of calls in flight */
   constructor(maxInFlight: number) {
@@ -110,11 +123,14 @@ export class Calls {
   }
 
   add(call: Call): void {
-    this.#waiting.push(call);
+    this.order.add(call);
   }
 
   /** Removes a call that has not been sent. Returns false if it has been sent: such a call is resent until it is answered. */
   remove(call: Call): boolean {
+    if (this.order.cancel(call)) {
+      return true;
+    }
     const index = this.#waiting.indexOf(call);
     if (index >= 0) {
       this.#waiting.splice(index, 1);
@@ -131,6 +147,7 @@ export class Calls {
     if (clientId === undefined) {
       return undefined;
     }
+    this.order.release();
     for (const sequence of this.#repeated) {
       this.#repeated.delete(sequence);
       const query = this.#overtaken.get(sequence);
@@ -159,6 +176,7 @@ export class Calls {
           break;
         }
         isRead &&= call.isQuery === true;
+        this.#noteOrder(call);
         this.#open[this.#next++ % this.#maxInFlight] = call;
         numbered++;
       } else if (this.#isRead(this.#cursor) !== isRead) {
@@ -216,7 +234,7 @@ export class Calls {
       if (call?.isRaw === true) {
         call.resolve(outcome);
       } else if (call !== undefined) {
-        settle(call, outcome);
+        settle(call, isTooLate(call, outcome) ? TOO_LATE : outcome);
       }
     });
     this.#acknowledge();
@@ -271,7 +289,7 @@ export class Calls {
       this.#refuseCommands(refusedFrom, error);
       return;
     }
-    const refused = this.#waiting;
+    const refused = [...this.#waiting, ...this.order.takeHeld()];
     this.#waiting = [];
     // A refusal of a message from before the last rewind does not apply to what was sent since.
     const first = refusedFrom >= this.#doubtfulBefore ? refusedFrom : Infinity;
@@ -292,7 +310,7 @@ export class Calls {
    */
   rejectAll(errorOf: (wasSent: boolean) => unknown): void {
     const open = this.#allOpen();
-    const waiting = this.#waiting;
+    const waiting = [...this.#waiting, ...this.order.takeHeld()];
     this.#open.fill(undefined);
     this.#overtaken.clear();
     this.#acknowledged = this.#next - 1;
@@ -305,6 +323,15 @@ export class Calls {
     }
   }
 
+  /** Like `rejectAll`, for a client that continues. It needs a new id, because the rejected calls may leave a gap. */
+  abandon(errorOf: (wasSent: boolean) => unknown): void {
+    const hasGap = this.#acknowledged + 1 < this.#next;
+    this.rejectAll(errorOf);
+    if (hasGap) {
+      this.#forget(Infinity);
+    }
+  }
+
   /** The number of answered calls up to `#acknowledged`. All others that were sent count as in flight. */
   get #answeredCount(): number {
     return this.#acknowledged - this.#overtaken.size;
@@ -313,6 +340,28 @@ export class Calls {
   /** @param sequence a call in flight, or the next one */
   #loggedBefore(sequence: number): number {
     return sequence < this.#next ? this.#after[sequence % this.#maxInFlight]! : this.#lastLogged;
+  }
+
+  /** Called before a call gets the next sequence number. */
+  #noteOrder(call: Call): void {
+    if (call.orderAs === undefined) {
+      return;
+    }
+    if (call.orderAs !== 'query' && this.#queriesFrom !== undefined) {
+      for (let sequence = Math.max(this.#queriesFrom, this.#acknowledged + 1); sequence < this.#next; sequence++) {
+        noteNextCommand(this.#openAt(sequence), this.#next);
+      }
+      if (this.#queriesFrom <= this.#acknowledged) {
+        for (const query of this.#overtaken.values()) {
+          noteNextCommand(query, this.#next);
+        }
+      }
+      this.#queriesFrom = undefined;
+    }
+    if (call.orderAs !== 'command') {
+      call.nextCommand = undefined;
+      this.#queriesFrom ??= this.#next;
+    }
   }
 
   #isRead(sequence: number): boolean {
@@ -337,7 +386,7 @@ export class Calls {
       }
     }
     this.#acknowledge();
-    const unsent = [...calls, ...this.#waiting];
+    const unsent = [...calls, ...this.#waiting, ...this.order.takeHeld((call) => !call.isQuery)];
     this.#waiting = unsent.filter((call) => call.isQuery);
     this.#hasRefusedQueries = true;
     for (const call of unsent.filter((each) => !each.isQuery)) {
@@ -419,9 +468,12 @@ export class Calls {
   #forget(refusedFrom: number, error?: CallError): void {
     const again: Call[] = [];
     const lost: Call[] = [];
+    const unappliedFrom = Math.max(refusedFrom, this.#doubtfulBefore);
     for (const [sequence, call] of this.#allOpen()) {
-      if (sequence >= Math.max(refusedFrom, this.#doubtfulBefore)) {
+      if (sequence >= unappliedFrom) {
         again.push(call);
+      } else if ((call.nextCommand ?? Infinity) < unappliedFrom) {
+        lost.push(call);
       } else if (call.isQuery === true && error === undefined && !this.#restarted.has(call)) {
         this.#restarted.add(call);
         again.push(call);
@@ -438,6 +490,7 @@ export class Calls {
     this.#cursor = 1;
     this.#doubtfulBefore = 1;
     this.#lastLogged = 0;
+    this.#queriesFrom = undefined;
     this.#lastAnswered = 0;
     this.#resumedFrom = 0;
     this.#misfits = 0;
@@ -453,6 +506,23 @@ export class Calls {
       );
     }
   }
+}
+
+function noteNextCommand(call: Call | undefined, sequence: number): void {
+  if (call?.orderAs !== undefined) {
+    call.nextCommand ??= sequence;
+  }
+}
+
+/** Whether a query may have seen a later command. A result without a stamp comes from a leader of an earlier release. */
+function isTooLate({ isQuery, nextCommand }: Call, outcome: Outcome): boolean {
+  if (nextCommand === undefined) {
+    return false;
+  }
+  const [code, , stamp] = outcome;
+  return stamp === undefined
+    ? isQuery === true && (code === OutcomeCode.RESULT || code === OutcomeCode.REJECTION)
+    : stamp >= nextCommand;
 }
 
 /** Settles a call with an outcome from the service. */

@@ -1,5 +1,12 @@
 import type { Platform, ScheduledCall } from '../../platform/mod.ts';
-import { MAX_WATCH_IDS, WATCH_HEARTBEAT_MS, WATCH_LATER, WATCH_REFRESH_MS, withElement } from '../encoding/mod.ts';
+import {
+  MAX_WATCH_IDS,
+  OutcomeCode,
+  WATCH_HEARTBEAT_MS,
+  WATCH_LATER,
+  WATCH_REFRESH_MS,
+  withElement,
+} from '../encoding/mod.ts';
 import type { Call, Outcome } from './calls.ts';
 import { LiveQueries, notAQuery, type QuerySource, type WatchedQuery } from './live-queries.ts';
 
@@ -7,7 +14,11 @@ import { LiveQueries, notAQuery, type QuerySource, type WatchedQuery } from './l
 const SILENCE_NS = 3 * WATCH_HEARTBEAT_MS * 1e6;
 
 interface Connection {
-  facts(): { readonly commands: readonly string[]; readonly queries: readonly string[] };
+  facts(): {
+    readonly commands: readonly string[];
+    readonly queries: readonly string[];
+    readonly awaitedVersion?: number | undefined;
+  };
   /** Queues a call, if there is one, and sends what is due. */
   send(call?: Call): void;
 }
@@ -29,7 +40,7 @@ export class ClusterWatches implements QuerySource {
   }
 
   run({ id, name, call }: WatchedQuery, answer: (outcome: Outcome) => void, fail: (error: unknown) => void): void {
-    const { commands, queries } = this.#connection.facts();
+    const { commands, queries, awaitedVersion } = this.#connection.facts();
     if (commands.includes(name)) {
       fail(notAQuery(name, queries));
       return;
@@ -40,7 +51,9 @@ export class ClusterWatches implements QuerySource {
       isRaw: true,
       resolve: (outcome: Outcome) => {
         this.#isTracking ||= outcome.length > 2 || outcome[0] === WATCH_LATER;
-        answer(outcome);
+        // The query may belong to the next version.
+        const isEarly = awaitedVersion !== undefined && outcome[0] === OutcomeCode.FAILURE && !queries.includes(name);
+        answer(isEarly ? [WATCH_LATER, WATCH_REFRESH_MS] : outcome);
       },
       // The query got no answer, as after a restore or with a full disk.
       reject: () => answer([WATCH_LATER, WATCH_REFRESH_MS]),

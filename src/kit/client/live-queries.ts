@@ -1,4 +1,4 @@
-import { CallError, type WatchOptions } from '../definition/mod.ts';
+import { CallError, Rejection, type WatchOptions } from '../definition/mod.ts';
 import { bytesKey, decode, encode, MAX_WATCHES, OutcomeCode, WATCH_LATER, WATCH_REFRESH_MS } from '../encoding/mod.ts';
 import { type Outcome, settle } from './calls.ts';
 import { WatchReader } from './watch-reader.ts';
@@ -8,6 +8,13 @@ const MAX_IN_FLIGHT = 32;
 const MAX_IN_FLIGHT_LENGTH = 64 * 1024;
 /** The maximum number of iterators, including those that share a watch. */
 const MAX_READERS = 4 * MAX_WATCHES;
+/** The delay before a failed run is repeated. It doubles each time, because such a run may be expensive. */
+const FIRST_RETRY_MS = 500;
+const LAST_RETRY_MS = 30_000;
+/** Failures of the member or the standby, which say nothing about the query. */
+const TEMPORARY: ReadonlySet<unknown> = new Set(['MEMORY_FULL', 'QUERY_FAILED', 'STANDBY_LATE', 'THREAD_ENDED']);
+/** Limits that refuse a new watch. One that has had a result may meet them under load, or after a failover. */
+const LIMITS: ReadonlySet<unknown> = new Set(['QUERY_TIMEOUT', 'TOO_MANY_WATCHES']);
 
 export interface WatchedQuery {
   readonly id: number;
@@ -33,6 +40,9 @@ interface Watch extends WatchedQuery {
   result: Uint8Array | undefined;
   isStale: boolean;
   isRunning: boolean;
+  /** Whether the last run has failed, and the next one waits for `invalidate`. */
+  isBackingOff: boolean;
+  retryMs: number;
   refresh: { cancel(): void } | undefined;
 }
 
@@ -61,6 +71,10 @@ export class LiveQueries {
 
   constructor(source: QuerySource) {
     this.#source = source;
+  }
+
+  get isEmpty(): boolean {
+    return this.#readerCount === 0;
   }
 
   /** @param encodeCall called when the iteration starts, which throws what this function throws */
@@ -94,6 +108,7 @@ export class LiveQueries {
       const watch = this.#byId.get(id);
       if (watch !== undefined) {
         watch.isStale = true;
+        watch.isBackingOff = false;
         this.#review(watch);
       }
     }
@@ -135,6 +150,8 @@ export class LiveQueries {
         result: undefined,
         isStale: true,
         isRunning: false,
+        isBackingOff: false,
+        retryMs: FIRST_RETRY_MS,
         refresh: undefined,
       };
       this.#byKey.set(key, watch);
@@ -165,7 +182,7 @@ export class LiveQueries {
   }
 
   #schedule(watch: Watch): void {
-    if (watch.isRunning) {
+    if (watch.isRunning || watch.isBackingOff) {
       return;
     }
     const lane = this.#lanes.get(watch.name) ?? {
@@ -216,14 +233,21 @@ export class LiveQueries {
     };
     const fail = (error: unknown) => {
       watch.isStale = true;
-      for (const reader of readers) {
-        reader.finish(error);
+      if (isTemporary(error, watch)) {
+        watch.isBackingOff = true;
+        watch.refresh = this.#source.after(watch.retryMs, () => this.invalidate([watch.id]));
+        watch.retryMs = Math.min(2 * watch.retryMs, LAST_RETRY_MS);
+      } else {
+        for (const reader of readers) {
+          reader.finish(error);
+        }
       }
       end();
     };
     const answer = (outcome: Outcome) => {
       const [code, value, refreshMs = WATCH_REFRESH_MS] = outcome;
       if (code === OutcomeCode.RESULT) {
+        watch.retryMs = FIRST_RETRY_MS;
         lane.usualLength = deliver(watch, value, readers);
         watch.refresh = refreshMs > 0 ? this.#source.after(refreshMs, () => this.invalidate([watch.id])) : undefined;
         end();
@@ -240,6 +264,11 @@ export class LiveQueries {
     };
     this.#source.run(watch, answer, fail);
   }
+}
+
+function isTemporary(error: unknown, { result }: Watch): boolean {
+  const code = Rejection.is(error) ? undefined : (error as Partial<CallError> | undefined)?.code;
+  return TEMPORARY.has(code) || (result !== undefined && LIMITS.has(code));
 }
 
 /** Gives each reader its own copy of a result, unless it equals the last one that it got. Returns the encoded length. */

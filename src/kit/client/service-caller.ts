@@ -11,16 +11,25 @@ import {
   Rejection,
   type WatchOptions,
 } from '../definition/mod.ts';
-import { encodeCallFor, isIdempotencyKey, MAX_KEY_LENGTH, type ServiceFacts } from '../encoding/mod.ts';
+import {
+  encodeCallFor,
+  isIdempotencyKey,
+  MAX_KEY_LENGTH,
+  type ServiceFacts,
+  withStampRequest,
+} from '../encoding/mod.ts';
 import { type Call, Calls, type Outcome } from './calls.ts';
 import { ClusterWatches } from './cluster-watches.ts';
 import { FollowedTopics, type TopicMessages } from './followed-topics.ts';
 import * as Messages from './messages.ts';
 import { PeerCheck } from './peer-check.ts';
+import type { CallKind } from './query-order.ts';
 import { type SessionOwner, Sessions, type SessionsOptions } from './sessions.ts';
 import { TopicReader } from './topic-reader.ts';
 
 const TICK_MS = 100;
+/** The prefix of the calls for effects and releases, which need no order among queries. */
+const BUILT_IN = 'aeron:';
 /** The initial timeout for a response of the service, after which the client resends. It doubles each time. */
 const FIRST_PATIENCE_NS = SECOND_NS;
 const LAST_PATIENCE_NS = 8 * SECOND_NS;
@@ -101,7 +110,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     this.#platform = options.platform;
     this.#calls = new Calls(options.maxInFlight);
     this.#watches = new ClusterWatches(options.platform, {
-      facts: () => ({ commands: this.#commands, queries: this.#queries }),
+      facts: () => ({ commands: this.#commands, queries: this.#queries, awaitedVersion: this.#awaitedVersion }),
       send: (call) => {
         if (call !== undefined) {
           this.#calls.add(call);
@@ -166,9 +175,11 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       const bytes = this.#encoded(name, input, key, user);
       const traced = tracing(resolve, reject);
       const fail = this.#awaitedVersion === undefined ? traced : this.#explainingVersion(name, traced);
+      const orderAs = options?.isUnordered ? undefined : this.#kindOf(name, isQuery);
       const call = {
-        bytes,
+        bytes: orderAs === 'query' || orderAs === 'unknown' ? withStampRequest(bytes) : bytes,
         isQuery,
+        orderAs,
         resolve,
         reject: key === undefined && !user ? fail : explainingFormat(fail, Boolean(user)),
       };
@@ -229,9 +240,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     this.#onTick();
   }
 
-  onMessage(data: Uint8Array): void {
-    Messages.receive(data, this);
+  onMessage(data: Uint8Array): boolean {
+    const isOfKit = Messages.receive(data, this);
     this.#pumpSoon();
+    return isOfKit;
   }
 
   onRefused(code: string, reason: string, refusedFrom = Infinity): void {
@@ -243,6 +255,17 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   onSessionEnd(): void {
     this.#tick?.cancel();
     this.#session = undefined;
+  }
+
+  onOverdue(reason: unknown): 'close' | 'keep trying' {
+    if (this.#watches.queries.isEmpty) {
+      return 'close';
+    }
+    this.#calls.abandon((wasSent) => overdueError(wasSent, this.#options.giveUpAfterMs, reason));
+    for (const reader of this.#readers) {
+      reader.finish(reason);
+    }
+    return 'keep trying';
   }
 
   onEnd(reason: unknown): void {
@@ -304,6 +327,16 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     return this.#platform.clock.nanoTime();
   }
 
+  #kindOf(name: string, isQuery: boolean): CallKind | undefined {
+    if (isQuery) {
+      return 'query';
+    }
+    if (this.#commands.includes(name)) {
+      return 'command';
+    }
+    return name.startsWith(BUILT_IN) ? undefined : 'unknown';
+  }
+
   #encoded(name: string, input: unknown, key: string | undefined, user: CallOptions['user']): Uint8Array {
     const bytes = encodedCall(name, input, key, user);
     const maxMessageLength = this.#maxMessageLength;
@@ -320,7 +353,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   /** Makes a call reject when the signal is aborted. If it has been sent, the service still has to answer it. */
   #cancellable(call: Call, signal: CallSignal): Call {
     const { resolve, reject } = call;
-    const abort = () => reject(cancelled(!this.#calls.remove(call), signal));
+    const abort = () => {
+      reject(cancelled(!this.#calls.remove(call), signal));
+      this.#pumpSoon();
+    };
     const settled =
       <T>(settle: (value: T) => void) =>
       (value: T) => {
@@ -363,6 +399,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     }
     this.#maxMessageLength = Math.min(this.#options.maxMessageLength, facts.maxMessageLength ?? Infinity);
     this.#calls.usesReads = facts.acceptsReads === true;
+    this.#calls.order.mayOvertake = facts.stampsQueries === true;
     this.#commands = facts.commands;
     this.#queries = facts.queries;
     this.#areNamesComplete = true;
@@ -483,7 +520,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#isHeartbeatDue ||= this.#awaitedVersion !== undefined;
       this.#pumpSoon();
     }
-    if (this.#isPaused) {
+    if (this.#calls.order.onTick() || this.#isPaused) {
       this.#pumpSoon();
     }
     if (nowNs - this.#lastSentNs >= HEARTBEAT_NS) {
@@ -557,6 +594,16 @@ function closedError(wasSent: boolean, cause?: unknown): CallError {
     outcome,
     cause,
   });
+}
+
+function overdueError(wasSent: boolean, limitMs: number, cause: unknown): CallError {
+  const outcome = wasSent ? 'unknown' : 'not applied';
+  return new CallError(
+    'CLUSTER_UNAVAILABLE',
+    `the cluster has not served for giveUpAfter = ${limitMs} ms: ${(cause as Error).message}; the client stays open for its ` +
+      `live queries, and the outcome of the call is: ${outcome}`,
+    { outcome, cause },
+  );
 }
 
 function cancelled(wasSent: boolean, { reason }: CallSignal): CallError {

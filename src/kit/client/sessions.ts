@@ -2,6 +2,7 @@ import { AeronError, MILLISECOND_NS, printable } from '../../agrona/internal.ts'
 import { type ClusterClient, type ClusterClientOptions, SessionState } from '../../cluster/client/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import type { ClientEvents } from '../definition/mod.ts';
+import { OutageTimer } from './outage-timer.ts';
 
 /** The delay between two attempts to open a session, in milliseconds. */
 const RETRY_MS = 100;
@@ -39,13 +40,16 @@ type OnMessage = NonNullable<ClusterClientOptions['onMessage']>;
 export interface SessionOwner {
   onSession(session: ClusterClient): void;
   /**
+   * Returns whether it is a message of the kit.
    * @param data only valid during the call
    * @throws an error that ends the session
    */
-  onMessage(data: Uint8Array): void;
+  onMessage(data: Uint8Array): boolean;
   /** No calls can be made for now: the disks of the cluster are full, or it is the wrong one. */
   onRefused(code: string, reason: string): void;
   onSessionEnd(): void;
+  /** Called repeatedly while an outage exceeds `giveUpAfterMs`. */
+  onOverdue(reason: unknown): 'close' | 'keep trying';
   /**
    * No further session will be opened.
    * @param reason undefined after `close`
@@ -81,12 +85,21 @@ export class Sessions {
   #unavailable: AeronError | undefined;
   /** The session to use next, if it is already open. */
   #next: Opened | undefined;
+  readonly #outage: OutageTimer;
+  /** Whether the service has answered in the current session. A session alone does not end an outage. */
+  #hasAnswered = false;
+  /** Why the last session or attempt of this outage has failed. */
+  #lastFailure: unknown;
+  /** Set if `#outage` has closed the client. */
+  #closeReason: unknown;
 
   constructor(options: SessionsOptions, owner: SessionOwner) {
     this.#options = options;
     this.#owner = owner;
     this.#lostNs = options.platform.clock.nanoTime();
-    this.ended = this.#run();
+    this.#outage = new OutageTimer(options.platform, options.giveUpAfterMs, () => this.#onOverdue());
+    this.#outage.start();
+    this.ended = this.#run().finally(() => this.#outage.stop());
   }
 
   on<Name extends keyof ClientEvents>(name: Name, handler: (event: ClientEvents[Name]) => void): () => void {
@@ -124,7 +137,6 @@ export class Sessions {
   /** Resolves with the reason if the client closes by itself. */
   async #run(): Promise<unknown> {
     const { signal } = this.#closing;
-    const { giveUpAfterMs } = this.#options;
     // Let the owner's constructor finish first.
     await Promise.resolve();
     while (!signal.aborted) {
@@ -142,7 +154,8 @@ export class Sessions {
       if (this.#next !== undefined) {
         continue;
       }
-      if (FATAL.has(code) || this.#lostForMs >= giveUpAfterMs) {
+      this.#lastFailure = reason;
+      if (FATAL.has(code) || this.#givesUp(reason)) {
         this.#owner.onEnd(reason);
         return reason;
       }
@@ -157,8 +170,34 @@ export class Sessions {
       await this.#pause(isWrongPeer ? WRONG_PEER_RETRY_MS : RETRY_MS);
     }
     await this.#next?.session.close();
-    this.#owner.onEnd(undefined);
-    return undefined;
+    this.#owner.onEnd(this.#closeReason);
+    return this.#closeReason;
+  }
+
+  #givesUp(reason: unknown): boolean {
+    return this.#lostForMs >= this.#options.giveUpAfterMs && this.#owner.onOverdue(reason) === 'close';
+  }
+
+  #onOverdue(): void {
+    const reason = this.#outageReason();
+    if (!this.#closing.signal.aborted && this.#owner.onOverdue(reason) === 'close') {
+      this.#closeReason = reason;
+      this.#closing.abort();
+    }
+  }
+
+  #outageReason(): unknown {
+    const timeout = (who: string, advice: string) =>
+      new AeronError(
+        'CLUSTER_CONNECT_TIMEOUT',
+        `${who} within giveUpAfter = ${this.#options.giveUpAfterMs} ms; check that ${advice}`,
+      );
+    if (this.#leaderMemberId !== undefined) {
+      const advice = 'it is a service of aeron-ts/kit, and that no handler blocks it';
+      return this.#unavailable ?? timeout('there is a leader, but its service has not answered', advice);
+    }
+    const advice = 'a majority of the members is running, and that this machine can resolve their names and reach them';
+    return this.#lastFailure ?? this.#withClusterReason(timeout('no leader has answered', advice));
   }
 
   /**
@@ -169,6 +208,7 @@ export class Sessions {
     const { signal } = this.#closing;
     const { session, failed } = this.#next ?? (await this.#open(signal));
     this.#next = undefined;
+    this.#hasAnswered = false;
     const end = () => void session.close();
     signal.addEventListener('abort', end);
     if (signal.aborted) {
@@ -199,7 +239,12 @@ export class Sessions {
     const onMessage: OnMessage = (_sessionId, _timestamp, buffer, offset, length) => {
       this.#unavailable = undefined;
       try {
-        this.#owner.onMessage(buffer.u8.subarray(offset, offset + length));
+        const isAnswer = this.#owner.onMessage(buffer.u8.subarray(offset, offset + length));
+        if (isAnswer && this.#leaderMemberId !== undefined) {
+          this.#hasAnswered = true;
+          this.#lastFailure = undefined;
+          this.#outage.stop();
+        }
       } catch (error) {
         fail(error);
       }
@@ -214,7 +259,7 @@ export class Sessions {
       this.#lostNs = this.#options.platform.clock.nanoTime();
     }
     this.#unavailable = new AeronError('CLUSTER_UNAVAILABLE', printable(reason));
-    if (this.#lostForMs >= this.#options.giveUpAfterMs) {
+    if (this.#givesUp(this.#unavailable)) {
       endSession(this.#unavailable);
     } else {
       this.report(this.#unavailable.message);
@@ -279,11 +324,15 @@ export class Sessions {
     }
     if (lost === undefined) {
       this.#hasWarned = false;
+      if (this.#hasAnswered) {
+        this.#outage.stop();
+      }
       this.#emit('connected', { leaderMemberId: session.leaderMemberId });
     } else {
       if (this.#unavailable === undefined) {
         this.#lostNs = this.#options.platform.clock.nanoTime();
       }
+      this.#outage.start();
       // `session.leaderMemberId` may already be the next leader.
       this.#emit('disconnected', { leaderMemberId: lost });
     }

@@ -9,7 +9,14 @@ export interface CallSignal {
   removeEventListener(type: 'abort', listener: () => void): void;
 }
 
-export type LightCallOptions = Omit<CallOptions, 'signal'> & { readonly signal?: CallSignal };
+export type LightCallOptions = Omit<CallOptions, 'signal'> & {
+  readonly signal?: CallSignal;
+  /**
+   * For a client that is shared by independent callers: this command waits for no earlier query, and this query may see later
+   * commands instead of delaying them or failing. Among themselves, such calls are sent in the order in which they were made.
+   */
+  readonly isUnordered?: boolean;
+};
 type LightMethod = (input: unknown, options?: LightCallOptions) => Promise<unknown>;
 
 const lightMethods = new WeakSet<object>();

@@ -57,6 +57,7 @@ export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
 export { KIND, kindOf, PROPERTIES } from './kinds.ts';
 export { type LogFormat, NEWEST_FORMAT } from './log-format.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
+export { requestsStamp, withStampRequest } from './query-stamp.ts';
 export { roughLength } from './rough-length.ts';
 export { type ServiceFacts, timelineOf, type UpgradeFacts } from './service-facts.ts';
 export { areEqual, difference, show } from './show.ts';

@@ -9,6 +9,8 @@ export interface ServiceFacts {
   readonly maxMessageLength?: number;
   /** Set if clients may send `Queries`. */
   readonly acceptsReads?: boolean;
+  /** Set if the leader stamps the outcomes of queries: see `query-stamp.ts`. */
+  readonly stampsQueries?: boolean;
   /** Missing unless the leader has a later version. */
   readonly upgrade?: UpgradeFacts;
   /** Describes how the members differ; missing while they agree. */

@@ -49,6 +49,10 @@ export class SimulatedThread implements ServiceThread {
     this.#service = service;
   }
 
+  get answersFromLaterState(): boolean {
+    return this.#onDisk === undefined;
+  }
+
   runWithin(_limitMs: number, task: () => void): boolean {
     task();
     return !this.#draw.chance(SLOW);

@@ -166,7 +166,7 @@ describe('A query that is answered after later calls', () => {
       async send(bytes: Uint8Array) {
         const message = decodeMessage(sbeBuffer(bytes), 0, bytes.length);
         if (message?.kind === 'openClient') {
-          const facts = { service: 'counter', version: 1, commands: ['add'], queries: ['report'] };
+          const facts = { service: 'counter', version: 1, commands: ['add'], queries: ['report'], stampsQueries: true };
           caller.onOpened(message.correlationId, 7, facts);
         } else if (message?.kind === 'calls' && message.firstSequence === 1) {
           askedAtS.push(Math.floor(world.now / 1e9));
@@ -198,7 +198,7 @@ describe('A query that is answered after later calls', () => {
       await world.settleUntil(() => false, 1e8);
     }
     assert.deepEqual(askedAtS, [0, 0, 5, 10]);
-    caller.onResults(7, 1, [[0, 'done']]);
+    caller.onResults(7, 1, [[0, 'done', 1]]);
     assert.equal(await report, 'done');
   });
 

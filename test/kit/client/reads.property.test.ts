@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { Calls, type Outcome } from '../../../src/kit/client/calls.ts';
 import * as Messages from '../../../src/kit/client/messages.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
-import { decode, encodeCall } from '../../../src/kit/encoding/mod.ts';
+import { decode, encodeCall, withStampRequest } from '../../../src/kit/encoding/mod.ts';
 import { decodeMessage, ServiceCore } from '../../../src/kit/host/mod.ts';
 import { CallError, defineService } from '../../../src/kit/mod.ts';
 import { sbeBuffer } from '../../../src/sbe/mod.ts';
@@ -18,12 +18,14 @@ const list = defineService({
 const FULL = new CallError('STORAGE_SPACE', 'the disks are full', { outcome: 'not applied' });
 const SENDER = { id: 1, encodedPrincipal: new Uint8Array() };
 const ENTRY = { position: 32, nowMs: 0, isLeader: true };
-const STEPS = ['add', 'all', 'send', 'deliver', 'answer'] as const;
+const STEPS = ['add', 'all', 'send', 'deliver', 'answer', 'tick'] as const;
 const FAULTS = ['refuse', 'refusal', 'loseCall', 'loseAnswer', 'rewind', 'heartbeat'] as const;
 type Step = (typeof STEPS | typeof FAULTS)[number];
+/** The release of the leader, for ordered calls. 'replaced' is an earlier one that the client takes for a current one. */
+type Leader = 'current' | 'earlier' | 'replaced';
 
 /** Runs the steps on a client and a service, and then lets all calls finish. A call's id is its index. */
-function run(steps: readonly Step[]) {
+function run(steps: readonly Step[], leader?: Leader) {
   const core = new ServiceCore(list as AnyService, { ids: [] }, assert.ifError);
   const calls = new Calls(6);
   const made: { readonly name: string; result?: unknown; error?: unknown }[] = [];
@@ -33,7 +35,8 @@ function run(steps: readonly Step[]) {
   const call = (name: string) => {
     const id = made.push({ name }) - 1;
     calls.add({
-      bytes: encodeCall(name, id),
+      bytes: leader && name === 'all' ? withStampRequest(encodeCall(name, id)) : encodeCall(name, id),
+      orderAs: leader && (name === 'all' ? 'query' : 'command'),
       isQuery: name === 'all',
       resolve: (result) => Object.assign(made[id]!, { result }),
       reject: (error) => Object.assign(made[id]!, { error }),
@@ -42,6 +45,7 @@ function run(steps: readonly Step[]) {
   const actions: Record<Step, () => unknown> = {
     add: () => call('add'),
     all: () => call('all'),
+    tick: () => calls.order.onTick(),
     send() {
       const batch = calls.take(20);
       return batch && ingress.push(Messages.calls(batch));
@@ -51,6 +55,7 @@ function run(steps: readonly Step[]) {
       const batch = bytes && decodeMessage(sbeBuffer(bytes), 0, bytes.length);
       if (batch?.kind === 'calls') {
         core.call(batch, SENDER, ENTRY, {
+          stampsQueries: leader === 'current',
           sendResults: (id, first, outcomes) =>
             egress.push(() =>
               calls.onResults(
@@ -79,6 +84,7 @@ function run(steps: readonly Step[]) {
     }
   };
   calls.usesReads = true;
+  calls.order.mayOvertake = leader !== 'earlier';
   calls.onOpened(core.openClient(SENDER, ENTRY));
   for (const step of steps) {
     actions[step]();
@@ -89,15 +95,21 @@ function run(steps: readonly Step[]) {
   return { made, applied: (core.state.raw as { ids: number[] }).ids };
 }
 
-function check(kinds: readonly Step[], isSeen: (command: number, query: number) => boolean): void {
+function check(
+  kinds: readonly Step[],
+  isSeen: (command: number, query: number) => boolean,
+  leader?: Leader,
+  mayFail = false,
+): void {
   const property = fc.property(fc.array(fc.constantFrom(...kinds), { maxLength: 150, size: 'max' }), (steps) => {
-    const { made, applied } = run(steps);
+    const { made, applied } = run(steps, leader);
     assert.deepEqual(
       applied,
       made.flatMap((call, id) => (call.name === 'add' && 'result' in call ? [id] : [])),
     );
     for (const [id, call] of made.entries()) {
-      assert('result' in call || call.error === FULL, `call ${id}: ${call.error}`);
+      const isExcused = mayFail && call.name === 'all' && (call.error as CallError)?.code === 'QUERY_FAILED';
+      assert('result' in call || isExcused || call.error === FULL, `call ${id}: ${call.error}`);
       if (Array.isArray(call.result)) {
         assert.deepEqual(
           call.result.filter((each) => isSeen(each, id)),
@@ -112,7 +124,14 @@ function check(kinds: readonly Step[], isSeen: (command: number, query: number) 
 describe('A client that sends queries as reads', () => {
   it('sees exactly its earlier commands', () => {
     check(STEPS, () => true);
+    check(STEPS, () => true, 'current');
   });
+
+  for (const leader of ['current', 'earlier', 'replaced'] as const) {
+    it(`never sees a later command, despite losses and refusals, with the ${leader} leader`, () => {
+      check([...STEPS, ...STEPS, ...FAULTS], () => true, leader, leader !== 'earlier');
+    });
+  }
 
   it('has each accepted command applied once, and seen by its later queries, despite losses and refusals', () => {
     check([...STEPS, ...STEPS, ...FAULTS], (command, query) => command < query);

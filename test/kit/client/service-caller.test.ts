@@ -470,6 +470,23 @@ describe('a client without a session', () => {
     await next;
   });
 
+  it('gives up while an attempt hangs, the service is silent, or the session waits for a leader', async () => {
+    const giveUpAfterMs = 1000;
+    const hanging = new Stage({
+      giveUpAfterMs,
+      openSession: (signal) => new Promise((_, reject) => signal.addEventListener('abort', reject)),
+    });
+    const leaderless = await Stage.opened({ giveUpAfterMs });
+    leaderless.failure = error('NO_WAY');
+    leaderless.session.enter(SessionState.AWAIT_NEW_LEADER);
+    for (const stage of [hanging, new Stage({ giveUpAfterMs }), leaderless]) {
+      const call = stage.call();
+      await stage.sent(2300);
+      assert.equal(await Promise.race([call, 'waits']), 'CLOSED, not applied');
+      assert(AeronError.hasCode(await stage.caller.closed, 'CLUSTER_CONNECT_TIMEOUT'));
+    }
+  });
+
   it('opens the next one after a malformed message, or when one closes while it sends', async () => {
     const stage = await Stage.opened();
     const { session } = stage;
@@ -597,7 +614,7 @@ describe('the messages of a client', () => {
     assert.equal((await failing(stage, 3, 'OTHER', 'add', 'k'))[0], 'OTHER');
     assert.deepEqual(sent.slice(0, 2), [
       [['add', 'k'], 1],
-      ['read', 1],
+      ['read', 1, true],
     ]);
     await assert.rejects(stage.caller.call('add', 1, { idempotencyKey: '' }), /key has 0 characters/);
   });
@@ -748,5 +765,41 @@ describe('the sequence numbers of a client', () => {
       outcome: 'unknown',
       cause: 'why',
     });
+  });
+});
+
+describe('A command after an open query', () => {
+  it('is sent when the query is cancelled, and not at all when it is cancelled itself', async () => {
+    const stage = await Stage.opened();
+    const [query, command] = [new AbortController(), new AbortController()];
+    void stage.call(1, query.signal, 'read');
+    const cancelled = stage.call(1, command.signal);
+    void stage.call();
+    assert.deepEqual(await stage.sent(), ['1 from 1, has 0']);
+    command.abort();
+    assert.equal(await cancelled, 'CANCELLED, not applied');
+    query.abort();
+    assert.deepEqual(await stage.sent(), ['1 from 2, has 0']);
+  });
+
+  it('neither waits nor fails the query if either is unordered', async () => {
+    for (const isUnordered of [true, false]) {
+      const stage = await Stage.opened();
+      const read = stage.caller.call('read', 1, { isUnordered });
+      void stage.caller.call('add', 1, { isUnordered: !isUnordered });
+      assert.deepEqual(await stage.sent(), ['2 from 1, has 0']);
+      stage.caller.onResults(CLIENT_ID, 1, [[0, 'later', 2]]);
+      assert.equal(await read, 'later');
+    }
+  });
+
+  it('waits only briefly, and then keeps the query from restarting under a new client id', async () => {
+    const stage = await Stage.opened();
+    const read = stage.call(1, undefined, 'read');
+    void stage.call();
+    assert.deepEqual(await stage.sent(210), ['1 from 1, has 0', '1 from 2, has 0']);
+    stage.answer(2);
+    stage.caller.onClientUnknown(CLIENT_ID, 1);
+    assert.equal(await read, 'CLIENT_FORGOTTEN, unknown');
   });
 });

@@ -71,7 +71,7 @@ describe('a service of the kit in a cluster', () => {
     await client.open();
     assert.match(
       client.received[0]!,
-      /^opened: \{"service":"ledger","version":1,"commands":\["deposit","transfer"\],"queries":\["balance"\],"maxMessageLength":8160,"acceptsReads":true,"identity":\{"clusterId":"\w{16}","timeline":"\w{16}"\}\}$/,
+      /^opened: \{"service":"ledger","version":1,"commands":\["deposit","transfer"\],"queries":\["balance"\],"maxMessageLength":8160,"acceptsReads":true,"stampsQueries":true,"identity":\{"clusterId":"\w{16}","timeline":"\w{16}"\}\}$/,
     );
     const answer = await client.call(1, [deposit, ['balance', 'ada']]);
     assert.equal(answer, 'results 1: [[0,{"balance":"5n"}],[0,"5n"]]');

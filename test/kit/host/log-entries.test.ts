@@ -60,6 +60,7 @@ const FACTS = {
   queries: ['sum'],
   maxMessageLength: 8000,
   acceptsReads: true,
+  stampsQueries: true,
 };
 const USE_FORMAT = { kind: 'useFormat', format: NEWEST_FORMAT, timeZone: localTimeZone() };
 const ALONE = ['a:1'];

@@ -16,6 +16,7 @@ import { shortened } from '../machine/outcome-encoding.ts';
 import { OutcomeList } from '../machine/outcome-list.ts';
 import type { GuardedPage } from '../machine/topic-access.ts';
 import type { TopicPage } from '../machine/topics.ts';
+import { UnsentOutcomes } from './unsent-outcomes.ts';
 
 /** The maximum length of a message that combines several outcomes, or several messages of a topic. */
 export const MAX_BATCH_LENGTH = 64 * 1024;
@@ -64,6 +65,8 @@ export class Egress implements Answers<ClientSession> {
   timeline: string | undefined;
   /** Leaves the timeline out of the cursors that queries return. */
   hasPlainCursors = false;
+  stampsQueries = true;
+  readonly #unsent = new UnsentOutcomes();
   readonly #cluster: Cluster;
   readonly #readIdentity: () => ServiceFacts['identity'];
   #knownIdentity: ServiceFacts['identity'];
@@ -103,6 +106,7 @@ export class Egress implements Answers<ClientSession> {
       queries: Object.keys(queries),
       maxMessageLength: this.#cluster.maxMessageLength,
       ...(this.acceptsReads?.() && { acceptsReads: true }),
+      ...(this.stampsQueries && { stampsQueries: true }),
       ...(upgrade && { upgrade }),
       ...(divergence !== undefined && { divergence }),
       ...(identity && { identity }),
@@ -129,10 +133,19 @@ export class Egress implements Answers<ClientSession> {
         end++;
       }
       if (!this.#sendPart(clientId, firstSequence + start, outcomes, start, end, to)) {
+        for (let index = start; index < outcomes.length; index++) {
+          if (outcomes.isExtended(index)) {
+            this.#unsent.keep(clientId, firstSequence + index, outcomes.at(index));
+          }
+        }
         return;
       }
       start = end;
     }
+  }
+
+  takeUnsent(clientId: number, sequence: number): Uint8Array | undefined {
+    return this.#unsent.take(clientId, sequence);
   }
 
   sendResumeFrom(clientId: number, sequence: number, to: ClientSession): void {

@@ -54,6 +54,7 @@ export class Leader {
     );
     this.reads = new UnloggedQueries(parts, egress);
     egress.acceptsReads = () => parts.upgrade.core.format >= READ_FORMAT;
+    egress.stampsQueries = thread?.answersFromLaterState !== true;
     this.messages = new LeaderMessages(cluster);
     this.followers = new Followers(
       egress,

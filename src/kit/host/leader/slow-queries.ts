@@ -67,6 +67,8 @@ export interface ServiceThread {
   openCopy(isBackground?: boolean): Copy;
   /** Whether the machine has the memory for a copy. */
   readonly hasRoomForCopy: boolean;
+  /** Whether its copies cannot stay at the position of a query, so that clients must not let commands overtake one. */
+  readonly answersFromLaterState?: boolean;
   readonly heap: Heap;
 }
 

@@ -29,6 +29,10 @@ export interface Answers<S extends Sender = Sender> {
     to: S,
     run: (isSupervised: boolean) => Uint8Array | undefined,
   ): Uint8Array | undefined;
+  /** Whether queries get the stamps that they request: see `query-stamp.ts`. */
+  readonly stampsQueries?: boolean;
+  /** Returns the outcome of an earlier run of a query, if it could not be sent. */
+  takeUnsent?(clientId: number, sequence: number): Uint8Array | undefined;
   /** The timeline for the topic cursors that queries return. */
   readonly timeline?: string | undefined;
 }
@@ -45,6 +49,7 @@ export interface Question {
   /** The message and the session of the query. A copy that has not applied that message starts with the calls before the query. */
   readonly batch?: Omit<CallBatch, 'calls'> | undefined;
   readonly sessionId?: number;
+  readonly isStamped?: boolean;
   readonly watchId?: number | undefined;
   readonly timeline?: string | undefined;
 }

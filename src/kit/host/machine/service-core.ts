@@ -11,8 +11,10 @@ import {
   isUserName,
   type LogFormat,
   NEWEST_FORMAT,
+  requestsStamp,
   roughLength,
   watchIdOf,
+  withElement,
 } from '../../encoding/mod.ts';
 import { TrackedState } from '../../state/mod.ts';
 import { refusalOf } from './access.ts';
@@ -221,6 +223,9 @@ export class ServiceCore implements Machine {
       query === undefined
         ? unknownCall(this.service, undefined, question.name)
         : this.#runner.outcomeOfQuery(query, question, entry)!;
+    if (question.isStamped) {
+      return withElement(run(), this.clients.get(question.caller.clientId)?.applied ?? Infinity);
+    }
     const trace = question.watchId === undefined ? undefined : new QueryTrace();
     return trace === undefined ? run() : trace.pack(trace.during(this.state, run));
   }
@@ -310,6 +315,12 @@ export class ServiceCore implements Machine {
       client.applied = sequence;
     }
     if (query !== undefined && entry.isLeader) {
+      const isStamped = isCall && answers.stampsQueries === true && requestsStamp(call);
+      const unsent = isStamped ? answers.takeUnsent?.(client.id, sequence) : undefined;
+      if (unsent !== undefined) {
+        outcomes.add(unsent);
+        return true;
+      }
       const question = {
         name,
         input,
@@ -318,12 +329,18 @@ export class ServiceCore implements Machine {
         stateHash: this.state.hash,
         batch,
         sessionId: sender.id,
+        isStamped,
         watchId,
         timeline: answers.timeline,
       };
-      return watchId === undefined || answers.watch === undefined
-        ? this.#runner.query(query, question, entry, outcomes, answers, sender)
-        : this.#runner.watch(query, question, entry, outcomes, answers, sender);
+      const isAnswered =
+        watchId === undefined || answers.watch === undefined
+          ? this.#runner.query(query, question, entry, outcomes, answers, sender)
+          : this.#runner.watch(query, question, entry, outcomes, answers, sender);
+      if (isAnswered && isStamped) {
+        outcomes.extendLast(encode(client.applied));
+      }
+      return isAnswered;
     }
     if (query !== undefined || !isNew) {
       outcomes.add(

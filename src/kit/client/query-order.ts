@@ -1,0 +1,129 @@
+/** With more held calls than this, waiting would limit the throughput of the client. */
+const MAX_HELD = 8;
+
+/** What a call does. It is 'unknown' if its name may belong to a version of the service that the client has not seen yet. */
+export type CallKind = 'command' | 'query' | 'unknown';
+
+export interface OrderedCall {
+  /** Without it, the call neither waits for queries nor makes commands wait. */
+  readonly orderAs?: CallKind | undefined;
+  /** Set by `QueryOrder`: the round in which commands wait for this call. */
+  awaitedIn?: number | undefined;
+  resolve(result: unknown): void;
+  reject(error: unknown): void;
+}
+
+/**
+ * Holds a command back until the earlier queries are settled. Members do not store the results of queries, so a query whose
+ * reply is lost runs again, possibly on another leader. It cannot see a command that has not been sent.
+ *
+ *     made:  C1 Q2 Q3 C4 C5 Q6 C7        sent:  C1 Q2 Q3 ── answers ──▶ C4 C5 Q6 ── answer ──▶ C7
+ *
+ * If the wait is long, or many calls wait, they are all sent. `Calls` then checks the stamps of the overtaken queries.
+ */
+export class QueryOrder<Call extends OrderedCall> {
+  /** Whether the leader stamps queries. Otherwise commands wait without a limit. */
+  mayOvertake = false;
+  readonly #send: (call: Call) => void;
+  /** The first command that has to wait, and all later calls. */
+  #held: Call[] = [];
+  #awaitedCount = 0;
+  /** Increases whenever the open queries are no longer awaited. */
+  #round = 0;
+  #newestAtTick: Call | undefined;
+
+  constructor(send: (call: Call) => void) {
+    this.#send = send;
+  }
+
+  add(call: Call): void {
+    if (call.orderAs === undefined) {
+      this.#send(call);
+    } else if (this.#held.length > 0 || !this.#trySend(call)) {
+      this.#held.push(call);
+    }
+  }
+
+  /** Sends the calls that need not wait any longer. */
+  release(): void {
+    if (this.#held.length > MAX_HELD) {
+      this.#overtake();
+    }
+    let count = 0;
+    while (count < this.#held.length && this.#trySend(this.#held[count]!)) {
+      count++;
+    }
+    if (count > 0) {
+      this.#held.splice(0, count);
+    }
+  }
+
+  /** Ends the wait if a call has been held since the previous tick. Returns whether there may be calls to send. */
+  onTick(): boolean {
+    const isLate = this.#newestAtTick !== undefined && this.#held.includes(this.#newestAtTick);
+    if (isLate) {
+      this.#overtake();
+    }
+    this.#newestAtTick = this.#held.at(-1);
+    return isLate;
+  }
+
+  /** Forgets a call whose result nobody will see. Returns whether it was held. */
+  cancel(call: Call): boolean {
+    this.#stopAwaiting(call);
+    const index = this.#held.indexOf(call);
+    if (index >= 0) {
+      this.#held.splice(index, 1);
+    }
+    return index >= 0;
+  }
+
+  /** Removes and returns the held calls that match; by default, all. */
+  takeHeld(matches: (call: Call) => boolean = () => true): Call[] {
+    const held = this.#held;
+    this.#held = held.filter((call) => !matches(call));
+    return held.filter(matches);
+  }
+
+  #overtake(): void {
+    if (this.mayOvertake) {
+      this.#round++;
+      this.#awaitedCount = 0;
+      for (const call of this.#held.splice(0)) {
+        this.#send(call);
+      }
+    }
+  }
+
+  #trySend(call: Call): boolean {
+    if (call.orderAs !== 'query' && this.#awaitedCount > 0) {
+      return false;
+    }
+    if (call.orderAs !== 'command') {
+      this.#await(call);
+    }
+    this.#send(call);
+    return true;
+  }
+
+  #await(call: Call): void {
+    const { resolve, reject } = call;
+    this.#awaitedCount++;
+    call.awaitedIn = this.#round;
+    call.resolve = (result) => {
+      this.#stopAwaiting(call);
+      resolve(result);
+    };
+    call.reject = (error) => {
+      this.#stopAwaiting(call);
+      reject(error);
+    };
+  }
+
+  #stopAwaiting(call: Call): void {
+    if (call.awaitedIn === this.#round) {
+      call.awaitedIn = undefined;
+      this.#awaitedCount--;
+    }
+  }
+}
