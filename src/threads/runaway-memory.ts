@@ -13,15 +13,21 @@ export function maxGrowth(): number {
   return Math.max(128 * MIB, Math.min(heap.limit, process.constrainedMemory() || Infinity) / 3);
 }
 
-/** Calls `onRunaway` when the process has grown too much, for a task of another thread. Returns a function that stops the checks. */
-export function monitorGrowth(onRunaway: () => void): () => void {
-  let ceiling: number | undefined;
-  const timer = setInterval(() => {
+/**
+ * Calls `onRunaway` when the process has grown too much, for a task of another thread. Returns a function that stops the checks.
+ * @param startRss measured by that thread before the task, because this one may be scheduled late
+ */
+export function monitorGrowth(startRss: number, onRunaway: () => void): () => void {
+  const limit = maxGrowth();
+  let lowest = startRss;
+  const check = (): void => {
     const rss = process.memoryUsage.rss();
-    ceiling ??= rss + Math.min(rss + BASE_GROWTH, maxGrowth());
-    if (rss > ceiling) {
+    // Garbage that another thread frees, such as that of the interrupted first run, gives the task no more heap.
+    lowest = Math.min(lowest, rss);
+    if (rss - lowest > Math.min(lowest + BASE_GROWTH, limit)) {
       onRunaway();
     }
-  }, 10).unref();
+  };
+  const timer = setInterval(check, 10).unref();
   return () => clearInterval(timer);
 }

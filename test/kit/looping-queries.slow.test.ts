@@ -29,8 +29,9 @@ for (const [hosting, size] of [
     }
     const environment = { HOSTING, NODE_OPTIONS: '--max-old-space-size=400' };
     await Promise.all(members.map((_, member) => cluster.start(member, 'pager-main', environment)));
-    await using looper = await connect<typeof pager>({ members });
-    await using other = await connect<typeof pager>({ members });
+    // Nothing restarts a member that crashes, so its clients must not wait forever.
+    await using looper = await connect<typeof pager>({ members, giveUpAfter: '1m' });
+    await using other = await connect<typeof pager>({ members, giveUpAfter: '1m' });
     for (let i = 0; i < 30; i++) {
       await Promise.all([looper.pages(10), looper.validated(10), looper.list(10)]);
     }

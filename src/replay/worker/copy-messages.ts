@@ -25,8 +25,8 @@ export interface Question {
 
 /** The messages of a copy. Its thread sends errors as `CrossingError`. */
 export type FromCopy<SentError = AeronError> =
-  /** The copy has started to answer the next question. */
-  | { readonly kind: 'begins'; readonly isQuery: boolean }
+  /** The copy has started to answer the next question. For a query, `rss` is the memory of the process before it. */
+  | { readonly kind: 'begins'; readonly rss: number | undefined }
   /** The answer to a question. `errors` were reported while the copy worked on it. */
   | {
       readonly kind: 'answer';

@@ -46,7 +46,9 @@ function open(id: number, data: ToCopy): void {
   thread.on('message', (message: FromCopy<CrossingError>) => {
     stopMonitor?.();
     stopMonitor =
-      message.kind === 'begins' && message.isQuery ? monitorGrowth(() => void thread.terminate()) : undefined;
+      message.kind === 'begins' && message.rss !== undefined
+        ? monitorGrowth(message.rss, () => void thread.terminate())
+        : undefined;
     if (copies.has(id)) {
       port.postMessage({ id, message } satisfies FromSupervisor, buffersIn(message));
       Atomics.add(words, CopyWord.MESSAGES, 1);

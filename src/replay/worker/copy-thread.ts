@@ -21,6 +21,7 @@ const port = parentPort!;
 const words = new Int32Array(control);
 const positions = new Float64Array(control);
 const now = performance.now.bind(performance); // Stored before the determinism guard replaces it.
+const { rss } = process.memoryUsage;
 
 const say = (message: FromCopy<CrossingError>) => port.postMessage(message, buffersIn(message));
 
@@ -66,7 +67,7 @@ async function answerQuestions(): Promise<void> {
       if (isQuery) {
         keepLoopsInterruptible();
       }
-      say({ kind: 'begins', isQuery });
+      say({ kind: 'begins', rss: isQuery ? rss() : undefined });
       const startMs = now();
       const answer = answering.answer(asked.question);
       say({ kind: 'answer', answer, elapsedMs: now() - startMs, errors });
