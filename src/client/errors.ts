@@ -1,4 +1,4 @@
-import { AeronError, type AeronErrorCode } from '../agrona/internal.ts';
+import { AeronError, type AeronErrorCode, AgentTerminationError } from '../agrona/internal.ts';
 import { ErrorCode, errorCodeName } from '../protocol/internal.ts';
 
 /**
@@ -63,4 +63,12 @@ export class ChannelEndpointError extends AeronError {
     super('CHANNEL_ENDPOINT_ERROR', message);
     this.statusIndicatorId = statusIndicatorId;
   }
+}
+
+/** Ends a component whose client has closed. */
+export function unexpectedClose(): AgentTerminationError {
+  return new AgentTerminationError(
+    'unexpected Aeron close: the media driver has stopped, a long pause has timed out its client, or the program has closed ' +
+      'that client. Start the media driver if it runs separately, and restart this process',
+  );
 }

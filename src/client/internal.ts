@@ -13,6 +13,7 @@ export {
   ConductorServiceTimeoutError,
   DriverTimeoutError,
   RegistrationError,
+  unexpectedClose,
 } from './errors.ts';
 export { EventLoopIdle } from './event-loop-idle.ts';
 export { ExclusivePublication } from './exclusive-publication.ts';

@@ -88,9 +88,15 @@ describe('The commands that start components', () => {
     await archive.line(/^Started archive/);
     await driver.kill('SIGTERM');
     assert.equal(await archive.exit(), 1, archive.output);
-    assert.match(archive.output, /^aeron archive: archive has ended: unexpected Aeron close$/m);
+    assert.match(
+      archive.output,
+      /^aeron archive: archive has ended: unexpected Aeron close: .* restart this process$/m,
+    );
     assert.equal(await service.exit(), 1, service.output);
-    assert.match(service.output, /^aeron clustered-service-container: service 0 has ended: unexpected Aeron close$/m);
+    assert.match(
+      service.output,
+      /^aeron clustered-service-container: service 0 has ended: unexpected Aeron close: .* restart this process$/m,
+    );
   });
 
   it('exit with code 0 after a second signal too', async () => {

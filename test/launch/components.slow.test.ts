@@ -64,7 +64,7 @@ describe('A launched component', () => {
     await driver.close();
     await assert.rejects(archive.ended, {
       code: 'COMPONENT_FAILED',
-      message: 'archive has ended: unexpected Aeron close',
+      message: /^archive has ended: unexpected Aeron close: .* restart this process$/,
     });
     await archive.close();
     assert.equal(errors.at(-1), await archive.ended.catch((error) => error));

@@ -8,7 +8,7 @@ import {
   DENY_ALL,
   MILLISECOND_NS,
 } from '../../agrona/internal.ts';
-import type { Subscription } from '../../client/internal.ts';
+import { type Subscription, unexpectedClose } from '../../client/internal.ts';
 import { ChannelUri, limitResponseChannel, NameLimit } from '../../protocol/internal.ts';
 import { type AeronArchiveOptions, ArchiveError, PROTOCOL_SEMANTIC_VERSION } from '../client/mod.ts';
 import { Deletions } from './administration/deletions.ts';
@@ -199,7 +199,7 @@ export class ArchiveConductor extends SessionWorker<Session> implements Agent {
   private checkDriver(): void {
     if (this.context.isAborted || this.context.aeron.isClosed) {
       this.context.isAborted = true;
-      throw new AgentTerminationError('unexpected Aeron close');
+      throw unexpectedClose();
     }
   }
 

@@ -7,6 +7,7 @@ import {
   type Procedure,
 } from '../../agrona/internal.ts';
 import { ArchiveError, type RecordingSignalEvent } from '../../archive/client/mod.ts';
+import { unexpectedClose } from '../../client/internal.ts';
 import { ClusterError } from '../protocol/mod.ts';
 import type { ConsensusModuleContext } from './context.ts';
 import type { Change } from './core/events.ts';
@@ -57,8 +58,12 @@ export class ConsensusModuleAgent implements Agent, ConnectionListener {
   /** @throws AgentTerminationError when the member terminates */
   doWork(): number {
     const nowNs = this.#nowNs;
-    this.#dutyCycle.measureAndUpdate(nowNs);
     try {
+      // Its buffers are released, so any other step would fail with a misleading error.
+      if (this.#resources.aeron.isClosed) {
+        throw unexpectedClose();
+      }
+      this.#dutyCycle.measureAndUpdate(nowNs);
       if (this.#starting !== undefined) {
         return this.#startWork();
       }

@@ -237,6 +237,7 @@ export class RecordingLog {
    * @throws AeronError DUPLICATE_TERM, RECORDING_MISMATCH when the log is another recording; PlatformError
    */
   appendTerm(recordingId: number, leadershipTermId: number, termBaseLogPosition: number, timestamp: bigint): void {
+    checkRecordingId(recordingId);
     this.checkTermRecordingId(recordingId);
     if (!this.isUnknown(leadershipTermId)) {
       throw new AeronError('DUPLICATE_TERM', `duplicate TERM entry for leadershipTermId=${leadershipTermId}`);
@@ -388,7 +389,12 @@ export class RecordingLog {
   }
 
   private checkTermRecordingId(recordingId: number): void {
-    checkRecordingId(recordingId);
+    if (recordingId === NULL_VALUE) {
+      throw new AeronError(
+        'RECORDING_MISMATCH',
+        `${this.clusterDir}/${RecordingLog.FILE_NAME}: invalid recordingId=${recordingId} in a term; the file is damaged. ${REPLACEMENT_ADVICE}`,
+      );
+    }
     if (this.termRecordingId === NULL_VALUE) {
       this.termRecordingId = recordingId;
     } else if (recordingId !== this.termRecordingId) {

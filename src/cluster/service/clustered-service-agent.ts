@@ -10,7 +10,7 @@ import {
   NULL_POSITION,
   NULL_VALUE,
 } from '../../agrona/internal.ts';
-import { Adding, type Aeron } from '../../client/internal.ts';
+import { Adding, type Aeron, unexpectedClose } from '../../client/internal.ts';
 import { unguarded } from '../../platform/guard/mod.ts';
 import { FrameDescriptor } from '../../protocol/internal.ts';
 import { ClusterEvent, ClusterRole, SESSION_HEADER_LENGTH, SNAPSHOT_FOLLOWS } from '../protocol/mod.ts';
@@ -265,7 +265,7 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
   private checkAeron(): void {
     if (this.aeron.isClosed) {
       this.isServiceActive = false;
-      throw new AgentTerminationError('unexpected Aeron close');
+      throw unexpectedClose();
     }
   }
 

@@ -7,6 +7,7 @@ import {
   type Procedure,
 } from '../../agrona/internal.ts';
 import { AeronArchive } from '../../archive/client/mod.ts';
+import { unexpectedClose } from '../../client/internal.ts';
 import type { Asking } from '../admin/mod.ts';
 import { ProcedureQueue } from '../consensus/mod.ts';
 import type { ClusterMarkFile, RecordingLog } from '../files/mod.ts';
@@ -45,7 +46,7 @@ export class StandbyAgent implements Agent {
     const { aeron, context, markFile } = this.#p;
     const workCount = aeron.conductorAgentInvoker!.invoke();
     if (aeron.isClosed) {
-      throw new AgentTerminationError('unexpected Aeron close');
+      throw unexpectedClose();
     }
     markFile.keepAlive(context.platform.clock.epochTimeMs());
     try {

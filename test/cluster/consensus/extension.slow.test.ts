@@ -434,6 +434,32 @@ describe('a consensus module extension', () => {
     assert.deepEqual(journalOf(0).notes, ['one']);
   });
 
+  it('cannot replace a service that has a snapshot, which serves again as advised', () => {
+    const { site, startOn, awaitError } = launch({ memberCount: 1 });
+    const { leader } = site;
+    const lines: string[] = [];
+    const serveAndAdd = () => {
+      const member = startOn(leader.host, ['10.0.0.1'], [new TextService((line) => lines.push(line))]);
+      site.until(() => member.isLeader);
+      const { session } = site.client();
+      site.until(() => session.offer(AtomicBuffer.ofString('add 1'), 0, 5) > 0);
+      site.pass(SECOND_NS);
+      session.close();
+      site.pass(SECOND_NS);
+      assert(member.takeSnapshot());
+      site.pass(SECOND_NS);
+      member.kill();
+    };
+    leader.wipe();
+    serveAndAdd();
+    const wrong = startOn(leader.host, ['10.0.0.1']);
+    awaitError(/start this member with them, and without an extension/);
+    site.until(() => !wrong.isRunning);
+    wrong.kill();
+    serveAndAdd();
+    assert.match(lines.findLast((line) => line.startsWith('SNAPSHOT'))!, /sum=2/);
+  });
+
   it('needs serviceCount 0, and the other way round', () => {
     const newService = () => new TextService(() => {});
     assert.throws(() => new Site({}), /serviceCount=0 needs a consensusModuleExtension/);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { Aeron } from '../../../src/client/mod.ts';
 import { Invariants } from '../../../src/cluster/consensus/core/invariants.ts';
 import { LogJoin } from '../../../src/cluster/service/log/log-join.ts';
 import { runClusterTool } from '../../../src/cluster/tool/mod.ts';
@@ -81,11 +82,24 @@ describe('A stopped member serves again with all its data', () => {
     await servesAfterRestart();
   });
 
+  for (const [component, name] of [
+    ['consensus module', /^consensus/],
+    ['archive', /^archive( |$)/],
+  ] as const) {
+    it(`after the Aeron client of its ${component} was closed`, async (t) => {
+      const connect = t.mock.method(Aeron, 'connectBlocking');
+      const { stopsWith, servesAfterRestart } = await launch();
+      connect.mock.calls.find(({ result }) => name.test(result!.context.clientName))!.result!.close();
+      await stopsWith(/unexpected Aeron close.*restart this process/);
+      await servesAfterRestart();
+    });
+  }
+
   it('after the Aeron client of its service was closed', async (t) => {
     const onStart = t.mock.method(TextService.prototype, 'onStart');
     const { stopsWith, servesAfterRestart } = await launch();
     void onStart.mock.calls[0]!.arguments[0].aeron.close();
-    await stopsWith(/unexpected Aeron close/);
+    await stopsWith(/unexpected Aeron close.*restart this process/);
     await servesAfterRestart();
   });
 });

@@ -96,6 +96,13 @@ const STOPS: Readonly<Record<string, Stop>> = {
     alone: ['a restore'],
     ofThree: ['an empty directory'],
   },
+  'a recording.log with a term without a recording': {
+    damage: ({ files }) =>
+      files.writeWhole('/cluster/recording.log', files.readWhole('/cluster/recording.log').slice().fill(0xff, 0, 8)),
+    error: /invalid recordingId=-1/,
+    alone: ['a restore'],
+    ofThree: ['an empty directory'],
+  },
   'a mark file of another type': {
     damage({ files }) {
       const bytes = Buffer.from(files.readWhole('/cluster/cluster-mark.dat'));

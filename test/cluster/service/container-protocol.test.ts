@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type AeronError, AtomicBuffer } from '../../../src/agrona/mod.ts';
+import { unexpectedClose } from '../../../src/client/errors.ts';
 import { BufferClaim, Publication } from '../../../src/client/mod.ts';
 import * as C from '../../../src/cluster/codecs/mod.ts';
 import { ClusterComponentType, ClusterMarkFile } from '../../../src/cluster/files/mod.ts';
@@ -412,7 +413,7 @@ describe('A service container', () => {
     c.cycle(0);
     assert.deepEqual(
       c.errors.map(({ message }) => message),
-      ['unexpected Aeron close'],
+      [unexpectedClose().message],
     );
   });
 });

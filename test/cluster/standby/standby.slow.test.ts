@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError, SECOND_NS } from '../../../src/agrona/mod.ts';
 import { AeronArchive } from '../../../src/archive/client/mod.ts';
+import { Aeron } from '../../../src/client/mod.ts';
 import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
 import type { ConsensusModuleOptions } from '../../../src/cluster/mod.ts';
 import { connectAeron } from '../../../src/cluster/protocol/mod.ts';
@@ -77,6 +78,20 @@ describe('a standby', () => {
     assert.equal(error.code, 'STANDBY_REFUSED');
     assert.match(error.message, /member 0 has another entry at position \d+ of the log/);
     assert.equal(standby.position, position);
+  });
+
+  it('follows again after the restart that it advises when its Aeron client has closed', (t) => {
+    const connect = t.mock.method(Aeron, 'connectBlocking');
+    const { standby, members, until } = setUp(1);
+    standby.start(members, []);
+    until(() => standby.position > 2000);
+    connect.mock.calls.find(({ result }) => result!.context.clientName === 'cluster-standby')!.result!.close();
+    until(() => !standby.isRunning);
+    assert.match(standby.errors.join(), /unexpected Aeron close.*restart this process/);
+    const { position } = standby;
+    standby.kill();
+    standby.start(members, []);
+    until(() => standby.position > position + 2000);
   });
 
   it('begins again with a snapshot when the members have purged its next entry, unless they are others', () => {

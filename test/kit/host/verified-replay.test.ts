@@ -131,6 +131,28 @@ class Members {
   }
 }
 
+describe('A member that cannot write its digests', () => {
+  it('stops, and serves all calls after the advised repair and restart', async (t) => {
+    const members = new Members(1);
+    const { simulated } = members;
+    const client = await simulated.connect<Shop>();
+    const { aeron, context } = members.services[0]!.cluster;
+    const { files } = aeron.context.platform;
+    const createMapped = files.createMapped.bind(files);
+    const fault = t.mock.method(files, 'createMapped', (...args: Parameters<typeof createMapped>) =>
+      args[0].startsWith(context.clusterDir) ? assert.fail('permission denied') : createMapped(...args),
+    );
+    const bought = client.buy(2);
+    await simulated.until('it stops', () => !simulated.cluster.members[0]!.isRunning);
+    const advice = /its digests: permission denied\. Make (\S+) readable and writable.* restart this member/;
+    assert.equal(advice.exec(members.errors.join())?.[1], context.clusterDir);
+    fault.mock.restore();
+    members.restart(members.onDisk);
+    assert.equal(await simulated.settled(bought), 1);
+    assert.deepEqual(await members.orders(), [2]);
+  });
+});
+
 describe('A replay', () => {
   it('that differs is refused at the call, as often as it is tried, and the old code still serves', async () => {
     const members = await Members.withOrders(1);

@@ -238,6 +238,26 @@ describe('A service whose members are replaced one by one', () => {
     assert.deepEqual(cluster.errors, []);
   });
 
+  it('replays an upgrade with a stop as advised, after its migration has failed on one member', async () => {
+    const { cluster, client } = await started();
+    const [away] = cluster.followers as [number];
+    await cluster.run(500);
+    const startAway = cluster.kill(away);
+    assert(cluster.simulated.cluster.leader!.takeSnapshot());
+    await cluster.run(300);
+    for (const start of [0, 1, 2].filter((id) => id !== away).map((id) => cluster.kill(id))) {
+      start(version(2));
+    }
+    assert.deepEqual(await add(cluster, client), [2, 2]);
+    startAway(failing);
+    await cluster.untilError(
+      /continues with version 2, .*no such field.*Install the program that wrote that part of the log, with version 1 as 'previous'/s,
+    );
+    await cluster.replace(second, [away]);
+    await cluster.assertAlike();
+    assert.deepEqual((cluster.stateOf(away) as State).calls, [1, 2]);
+  });
+
   it('replays an upgrade with a stop that was taken back before any call with the old version', async () => {
     const { cluster, client } = await started();
     await cluster.simulated.settled(client.close());
@@ -307,6 +327,32 @@ describe('A member that is away in a switch', () => {
     await cluster.replace(second);
     await cluster.untilVersion(2);
   });
+
+  for (const way of ["with 'previous' in the definition", 'empty the directory of this member']) {
+    it(`catches up as advised if it starts in the pause without the old version: ${way}`, async () => {
+      const { cluster, client } = await started();
+      const goOn = await paused(cluster, second);
+      assert(cluster.simulated.cluster.leader!.takeSnapshot());
+      await cluster.run(300);
+      const [away] = cluster.followers as [number];
+      const startAway = cluster.kill(away);
+      goOn();
+      await untilEntry(cluster, 'useVersion');
+      assert.deepEqual(await add(cluster, client), [2, 2]);
+      await cluster.run(1000);
+      startAway(version(2));
+      await cluster.untilError(new RegExp(`has applied the log with version 2.*${way}`));
+      const start = cluster.kill(away);
+      if (way.startsWith('empty')) {
+        cluster.simulated.cluster.members[away]!.wipe();
+        start();
+      } else {
+        start(second);
+      }
+      await cluster.assertAlike();
+      assert.deepEqual((cluster.stateOf(away) as State).calls, [1, 2]);
+    });
+  }
 
   it('runs a timer that has expired in the pause, after a start from a snapshot of that time', async () => {
     const { cluster, client } = await started(first, { memberCount: 1 });

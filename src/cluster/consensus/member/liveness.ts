@@ -1,4 +1,4 @@
-import { AgentTerminationError } from '../../../agrona/internal.ts';
+import { unexpectedClose } from '../../../client/internal.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { Resources } from '../resources.ts';
 
@@ -28,7 +28,7 @@ export class Liveness {
     const { aeron, markFile } = this.#resources;
     const workCount = this.invokeAeron();
     if (aeron.isClosed) {
-      throw new AgentTerminationError('unexpected Aeron close');
+      throw unexpectedClose();
     }
     markFile.keepAlive(this.#context.platform.clock.epochTimeMs());
     return workCount;

@@ -328,7 +328,8 @@ export class Checks implements CallObserver {
     return cause instanceof AgentTerminationError
       ? cause
       : new AgentTerminationError(
-          `service '${this.#p.program.name}' cannot read or write its digests: ${messageOf(cause)}`,
+          `service '${this.#p.program.name}' cannot read or write its digests: ${messageOf(cause)}. Make ` +
+            `${this.#p.cluster.context.clusterDir} readable and writable, with free space on its disk, and restart this member`,
           { cause },
         );
   }

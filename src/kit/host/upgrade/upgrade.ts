@@ -166,7 +166,7 @@ export class Upgrade {
     } catch (error) {
       throw new AgentTerminationError(
         `the log of service '${named.name}' continues with version ${named.version}, but on this member ${messageOf(error)}. ` +
-          'Install the program that wrote that part of the log',
+          `Install the program that wrote that part of the log, with version ${core.service.version} as 'previous' in its definition`,
       );
     }
     this.isHashUnknown = true;
