@@ -38,6 +38,8 @@ export interface DriverContext extends Omit<DriverOptions, 'platform' | 'aeronDi
   readonly security?: TransportSecurity | undefined;
   /** Advises a driver without credentials to use them, once for each kind of reason. */
   readonly warnUnsecured?: (kind: 'exposed' | 'securedPeer', reason: string) => void;
+  /** Counts a datagram of `aeron skip`, for a member whose service is on hold. */
+  readonly onSkipRequest?: () => void;
   readonly senderPortManager: WildcardPortManager;
   readonly receiverPortManager: WildcardPortManager;
   /** All sockets of the driver. It determines which of them are readable, and wakes an idle driver. */

@@ -15,7 +15,7 @@ import {
 } from '../agrona/internal.ts';
 import { openDriverEventLog } from '../events/mod.ts';
 import type { Platform } from '../platform/mod.ts';
-import { LossReport, SystemCounterDescriptor } from '../protocol/internal.ts';
+import { AeronCounters, LossReport, SystemCounterDescriptor } from '../protocol/internal.ts';
 import { ClientProxy } from './conductor/client-proxy.ts';
 import type { SystemSocketBuffers } from './configuration-checks.ts';
 import { SystemCounters } from './counters/system-counters.ts';
@@ -95,6 +95,7 @@ export class DriverRuntime {
     const invalidPackets = systemCounters.get(SystemCounterDescriptor.INVALID_PACKETS);
     const { credentials } = options;
     const warned = new Set<string>();
+    let skipRequests: AtomicCounter | undefined;
     this.context = {
       ...options,
       ...system,
@@ -110,6 +111,14 @@ export class DriverRuntime {
           platform.environment.warn(
             `${reason}. Set the option credentials or AERON_CREDENTIALS: see docs/operate/security.md`,
           );
+        }
+      },
+      onSkipRequest: () => {
+        try {
+          skipRequests ??= countersManager.newCounter('Skip requests', AeronCounters.SKIP_REQUESTS_TYPE_ID);
+          skipRequests.increment();
+        } catch (error) {
+          errorHandler(error); // The other datagrams of the batch must still be read.
         }
       },
       cachedNanoClock: clock,

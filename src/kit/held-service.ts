@@ -1,6 +1,6 @@
 import { AeronError, SECOND_NS } from '../agrona/internal.ts';
 import { type Cluster, type ClusteredService, reportUnhealthy } from '../cluster/service/mod.ts';
-import { SystemCounterDescriptor } from '../protocol/internal.ts';
+import { AeronCounters } from '../protocol/internal.ts';
 
 /** `aeron skip` sends ten datagrams in a second. */
 const MIN_DATAGRAMS_PER_SECOND = 3;
@@ -17,8 +17,8 @@ export class HeldService implements ClusteredService {
   #datagrams = 0;
 
   /**
-   * @param onRequests called each second while `aeron skip` seems to be running. The driver owns the port, and only counts these
-   *   requests as invalid packets. That is a hint: `listenForSkip` authenticates and answers them.
+   * @param onRequests called each second while `aeron skip` is running. The driver owns the port, and only counts these
+   *   requests: `listenForSkip` checks and answers them.
    */
   constructor(reason: string, onRequests: () => void) {
     this.#reason = reason;
@@ -40,7 +40,11 @@ export class HeldService implements ClusteredService {
 
   doBackgroundWork(nowNs: number): number {
     if (nowNs >= this.#checkNs) {
-      const datagrams = this.#cluster.aeron.countersReader.getCounterValue(SystemCounterDescriptor.INVALID_PACKETS);
+      const counters = this.#cluster.aeron.countersReader;
+      const counterId = counters.findAllocated(
+        (id) => counters.getCounterTypeId(id) === AeronCounters.SKIP_REQUESTS_TYPE_ID,
+      );
+      const datagrams = counterId < 0 ? 0 : counters.getCounterValue(counterId);
       if (datagrams - this.#datagrams >= MIN_DATAGRAMS_PER_SECOND) {
         this.#onRequests();
       }

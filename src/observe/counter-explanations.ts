@@ -176,6 +176,7 @@ const BY_TYPE: Readonly<Record<number, string>> = {
     'The time since which the service has been running the handler in the label, in milliseconds since 1970; 0 when it is idle.',
   [SLOW_HANDLER_TYPE_ID]:
     'How often the handler in the label has exceeded its time budget, while everything else in its thread had to wait.',
+  [Type.SKIP_REQUESTS_TYPE_ID]: 'Requests of `aeron skip` that the driver has received.',
   [Type.TRANSPORT_SECURITY_TYPE_ID]:
     'Unencrypted datagrams that the driver has accepted while its credentials allowed plain text.',
   [Type.CLUSTER_SESSION_TYPE_ID]: 'A client of the cluster; the value is the id of its session.',

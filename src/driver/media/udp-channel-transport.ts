@@ -21,6 +21,7 @@ import type { DriverContext } from '../driver-context.ts';
 import type { DatagramBatch } from './datagram-batch.ts';
 import { logFrame } from './frame-events.ts';
 import { anyAddress } from './interface-search.ts';
+import { isSkipDatagram } from './skip-datagrams.ts';
 import type { UdpChannel } from './udp-channel.ts';
 import type { WildcardPortManager } from './wildcard-port-manager.ts';
 
@@ -185,6 +186,9 @@ export abstract class UdpChannelTransport {
         logFrame(this.framesIn, 'FRAME_IN', source, buffer, offset);
       }
       return true;
+    }
+    if (isSkipDatagram(buffer, offset, length)) {
+      this.context.onSkipRequest?.();
     }
     this.invalidPackets.increment();
     if (isSealed(buffer, offset, length)) {

@@ -19,6 +19,7 @@ export interface SkipMessage {
   readonly memberCount: number;
 }
 
+/** The driver recognizes it too: see `isSkipDatagram`. */
 const PROTOCOL = 'aeron-ts skip 1';
 
 export function encodeSkipMessage({ kind, place, memberId, memberCount }: SkipMessage): Uint8Array {

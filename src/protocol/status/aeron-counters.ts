@@ -89,3 +89,5 @@ export const CLUSTER_SESSION_TYPE_ID = 241;
 
 /** Not upstream's. Only a driver with credentials has it; it counts the datagrams that were accepted as plain text. */
 export const TRANSPORT_SECURITY_TYPE_ID = 1230;
+/** Not upstream's. A driver has it from the first request of `aeron skip` that its transport security, if any, lets through. */
+export const SKIP_REQUESTS_TYPE_ID = 1231;
