@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { AeronError } from '../agrona/internal.ts';
 import { checkNames } from '../kit/definition/mod.ts';
 import { type WhatIf, whatIf } from '../kit/history/mod.ts';
-import { connect, type Service } from '../kit/mod.ts';
 import { keepRelease, parseRelease, type Release, readRelease } from '../kit/release/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { withTemporaryDirectory } from './backup-folder.ts';
+import { connectUnlessUnavailable } from './connect-unless-unavailable.ts';
 import { type AdminOptions, parseAddresses } from './connection.ts';
 import { deployWith, releasesWith, type SwitchOptions, type SwitchResult } from './deploy.ts';
 import { backUp } from './take-backup.ts';
@@ -68,7 +68,7 @@ export async function withClient<T>(
   { members, credentials, credentialsSupplier, signal }: AdminOptions,
   operate: (client: object) => Promise<T>,
 ): Promise<T> {
-  await using client = await connect<Service>({
+  await using client = await connectUnlessUnavailable({
     members: parseAddresses(members).map(({ ingress }) => ingress),
     name: 'aeron deploy',
     giveUpAfter: '30s',

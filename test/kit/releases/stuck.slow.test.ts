@@ -75,22 +75,20 @@ async function untilSwept(reader: { totals(): Promise<{ total: number }> }, coun
 
 it('backs up, skips and fixes three members whose timer fills the heap at every start', async (context) => {
   const bug = 'for (const rows = []; ; ) rows.push(new Array(100000).fill(0.5));';
-  const { members, dir, processes, client, fileOf, aeron } = await withBug(context, 3, bug);
+  const { members, dir, processes, good, client, fileOf, tool, aeron } = await withBug(context, 3, bug);
   await new ClusterAdmin({ members, credentials }).snapshot();
   // The timer may run before the answer is sent.
   const paid = client.pay();
   const isHeld = ({ output }: { output: string }) => /on hold.*started with/s.test(output);
   await until('all members are held', () => processes.every(isHeld), PATIENCE_MS);
   await aeron('backup', members.join(), '--to', join(dir, 'backups'));
-  let advice: string | undefined;
-  while (advice === undefined) {
-    const refusal = await connect({ members, credentials, giveUpAfter: '2s' }).then(
-      () => assert.fail('served'),
-      String,
-    );
-    advice = /aeron (skip \S+ \d+\.\d+)/.exec(refusal)?.[1];
+  const refused = [tool('rollback', members.join()), tool('deploy', members.join(), good)];
+  const advice = /aeron (?:rollback|deploy): .*aeron (skip \S+ \d+\.\d+)/;
+  for (const command of refused) {
+    assert.equal(await command.exit(PATIENCE_MS), 1, command.output);
+    assert.match(command.output, advice);
   }
-  await aeron(...advice.split(' '));
+  await aeron(...advice.exec(refused[0]!.output)![1]!.split(' '));
   assert.deepEqual([await paid, await client.pay()], [{ number: 1 }, { number: 2 }]);
   assert.match(await aeron('releases', members.join()), /suspended: timer 'sweep'/);
   await aeron('deploy', members.join(), fileOf('fixed', '/* fixed */'));
