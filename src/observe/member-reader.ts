@@ -1,5 +1,11 @@
 import { absolutePath, resolveMarkFileDir, withFile } from '../agrona/internal.ts';
-import { ClusterComponentType, ClusterMarkFile, type ClusterMarkFileHeader } from '../cluster/files/mod.ts';
+import {
+  ClusterComponentType,
+  ClusterMarkFile,
+  type ClusterMarkFileHeader,
+  MemberDirectory,
+  readClockJump,
+} from '../cluster/files/mod.ts';
 import {
   BUSY_SERVICE_TYPE_ID,
   busyForMs,
@@ -53,6 +59,7 @@ export class MemberReader {
       const value = component.isAlive ? counters.valueOf(typeId) : undefined;
       return value === undefined ? undefined : nameOf(value as T);
     };
+    const jump = readClockJump(MemberDirectory.ofCluster(this.#platform.files, this.#directory));
     const unhealthyReason = component.isAlive ? counters.unhealthyReason() : undefined;
     return {
       ...component,
@@ -72,6 +79,7 @@ export class MemberReader {
       elections: counters.valueOf(Type.CLUSTER_ELECTION_COUNT_TYPE_ID),
       snapshots: counters.valueOf(Type.CLUSTER_SNAPSHOT_COUNTER_TYPE_ID),
       clockDifferenceMs: counters.valueOf(CLOCK_DIFFERENCE_TYPE_ID),
+      ...(jump !== undefined && { clockJumpMs: jump.lengthMs }),
       ...(unhealthyReason !== undefined && { unhealthyReason }),
       services: this.#readServices(header.servicesClusterDir || this.#directory, countersOf, counters, logRecording),
       sessions: counters.sessions(),

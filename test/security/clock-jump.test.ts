@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { requestChange } from '../../src/cluster/admin/mod.ts';
 import { defineService } from '../../src/kit/mod.ts';
+import { readMaterial } from '../../src/observe/mod.ts';
 import { issue, MEMBER } from './keys.ts';
 import { SecuredCluster } from './secured-cluster.ts';
 
@@ -31,10 +32,16 @@ describe('A secured cluster whose clocks jump', () => {
       const { asking, run } = site.host(issue(name));
       return run(requestChange(asking, asking.context.endpoints, { kind: 'CONFIRM_TIME' }, () => {}));
     };
+    const pendingYears = (): number => {
+      const { observation } = readMaterial(site.cluster.leader!.host.process('doctor').platform, ['/cluster']);
+      return Math.round((observation!.members[0]!.clockJumpMs ?? 0) / YEAR_MS);
+    };
     await jumpTo(1);
+    assert.equal(pendingYears(), 1);
     assert.throws(() => confirmAs('client:ada'), { code: 'CHANGE_REFUSED' });
     assert.equal(await yearsPassed(), 0);
     assert.match(confirmAs('operator:ops'), /follows the clocks/);
+    assert.equal(pendingYears(), 0);
     site.cluster.leader!.kill();
     site.awaitActive();
     assert.equal(await yearsPassed(), 1);

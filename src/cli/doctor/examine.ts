@@ -3,6 +3,7 @@ import type { Facts, Finding } from './facts.ts';
 import { checkClock, checkNode, checkOpenFiles } from './machine-checks.ts';
 import { checkBusyThreads, checkOptions, checkSocketBuffers, checkTimeouts } from './option-checks.ts';
 import {
+  checkClockJumps,
   checkClocksOfMembers,
   checkEnded,
   checkFilesOfProcesses,
@@ -22,6 +23,7 @@ const CHECKS: ReadonlyArray<(facts: Facts) => readonly Finding[]> = [
   checkEnded,
   checkHealthOfMembers,
   checkClocksOfMembers,
+  checkClockJumps,
   checkSlowServices,
   checkHosts,
   checkPorts,

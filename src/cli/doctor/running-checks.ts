@@ -101,6 +101,19 @@ export function checkClocksOfMembers({ running: { observation } }: Facts): Findi
   });
 }
 
+/** Finds a jump of the clocks that the cluster time has not followed. */
+export function checkClockJumps({ running: { observation } }: Facts): Finding[] {
+  const jumped = observation.members.filter(({ clockJumpMs, isAlive }) => isAlive && clockJumpMs !== undefined);
+  const onePerCluster = new Map(jumped.map((member) => [member.clusterId, member]));
+  return [...onePerCluster.values()].map(({ clockJumpMs, directory }) => ({
+    severity: 'warning',
+    what:
+      `the clocks of most members have jumped ${(clockJumpMs! / 3_600_000).toFixed(1)} hours ahead of the cluster time of ` +
+      `${directory}; correct them if they are wrong`,
+    advice: 'aeron cluster-tool <members> confirm-time   # only if they are right: it cannot be undone',
+  }));
+}
+
 /** Finds services that have recently blocked their members. */
 export function checkSlowServices({ running: { observation } }: Facts): Finding[] {
   const clusterIds = [...new Set(observation.members.map(({ clusterId }) => clusterId))];

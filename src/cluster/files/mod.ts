@@ -21,6 +21,7 @@
  * One thread uses an instance. Only opening the mark file of another component blocks.
  */
 export { ClusterComponentType } from '../mark-codecs/mod.ts';
+export { readClockJump } from './clock-jump.ts';
 export {
   ClusterMarkFile,
   type ClusterMarkFileDetails,

@@ -301,6 +301,16 @@ describe('aeron doctor reports', () => {
     );
   });
 
+  it('a jump of the clocks that waits for confirmation, once for a cluster', () => {
+    const { observation } = HEALTHY.running;
+    const member = { clusterId: 0, directory: '/c', isAlive: true, services: [], errors: [], clockJumpMs: 172_800_000 };
+    const members = [0, 1].map((memberId) => ({ ...member, memberId }) as unknown as MemberView);
+    assertFound(
+      { running: { observation: { ...observation, members } } },
+      /^warning: the clocks of most members have jumped 48\.0 hours .* -> aeron cluster-tool <members> confirm-time /,
+    );
+  });
+
   it('files that cannot be read, and a service that has ended while its member runs', () => {
     const driver = { directory: '/dev/shm/a', isAlive: true, counters: [], errors: [] } as unknown as DriverView;
     const service = { serviceId: 0, directory: '/data/cluster', isAlive: false, errors: [] };

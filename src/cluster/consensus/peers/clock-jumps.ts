@@ -1,4 +1,5 @@
 import { type ErrorHandler, messageOf, SECOND_NS } from '../../../agrona/internal.ts';
+import { readClockJump } from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
@@ -32,9 +33,8 @@ export class ClockJumps {
     this.#p = parts;
     this.#clock = parts.context.agreedClock;
     this.#clocks = clocks;
-    const [, clocksMs, lengthMs] = /^(\d+) (\d+)$/.exec(parts.context.directory.read('clock-jump') ?? '') ?? [];
-    if (lengthMs !== undefined) {
-      this.#stored = { clocksMs: Number(clocksMs), lengthMs: Number(lengthMs) };
+    this.#stored = readClockJump(parts.context.directory);
+    if (this.#stored !== undefined) {
       this.#clock?.restoreJump(this.#stored);
     }
   }
