@@ -23,8 +23,8 @@ const named = (module: object, pattern: RegExp) =>
 describe('the numbers that are shared with the tools and drivers of upstream', () => {
   it('are the same for types of counters, commands, events and frames', () => {
     const { CONTROL_PROTOCOL_SEMANTIC_VERSION, ...events } = protocol.ControlProtocolEvents;
-    const { TRANSPORT_SECURITY_TYPE_ID, ...counters } = AeronCounters;
-    assert(TRANSPORT_SECURITY_TYPE_ID >= 1000, 'upstream reserves the lower types');
+    const { SKIP_REQUESTS_TYPE_ID, TRANSPORT_SECURITY_TYPE_ID, ...counters } = AeronCounters;
+    assert(Math.min(SKIP_REQUESTS_TYPE_ID, TRANSPORT_SECURITY_TYPE_ID) >= 1000, 'upstream reserves the lower types');
     const ours = { ...counters, ...events, ...named(protocol.HeaderFlyweight, /^HDR_TYPE/) };
     const theirs = upstream(/^(\w+) = (\w+)/gm);
     assert.deepEqual(ours, Object.fromEntries(Object.keys(ours).map((name) => [name, theirs[name]])));
