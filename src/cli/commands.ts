@@ -357,6 +357,7 @@ export const COMMANDS: readonly Command[] = [
       ),
       check: toggle('verifies the backup without restoring it'),
       service: modulePath('also verifies that this service can load and replay the backup'),
+      timeout: duration('with --service: how long one command or timer may run; 1m by default'),
     },
     summary: "creates a member's data directory from a backup, or promotes a standby",
     example: 'restore backups --to data/bank-0',

@@ -1,6 +1,6 @@
 import type { Platform } from '../platform/mod.ts';
 import type { AnyService } from './definition/mod.ts';
-import { type CallObserver, placeOf, SKIPPED_CALLS_FILE } from './host/mod.ts';
+import { type CallObserver, isHandlerTitle, placeOf, SKIPPED_CALLS_FILE } from './host/mod.ts';
 
 const TITLES_OFFSET = 32;
 const TITLES_LENGTH = 256 * 1024;
@@ -19,11 +19,6 @@ export type RunningHandler = Float64Array<SharedArrayBuffer>;
 
 export function newRunningHandler(): RunningHandler {
   return new Float64Array(new SharedArrayBuffer(TITLES_OFFSET + TITLES_LENGTH));
-}
-
-/** Observers are also told of migrations and built-in calls. */
-export function isHandlerTitle(title: string): boolean {
-  return /^\w+ '(?!aeron:)/.test(title);
 }
 
 /** Creates the observer that records in `running` when handlers begin and end. */

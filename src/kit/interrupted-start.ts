@@ -2,7 +2,7 @@ import { messageOf, SECOND_NS } from '../agrona/internal.ts';
 import type { ClusteredService } from '../cluster/service/mod.ts';
 import type { Platform } from '../platform/mod.ts';
 import { HeldService } from './held-service.ts';
-import type { InterruptedCall } from './running-call.ts';
+import type { InterruptedCall } from './host/mod.ts';
 import { describeInterruption, isCallSkipped, listenForSkip, type StoppedMember } from './skip-listener.ts';
 
 /** After listening in vain, a member stays up for this long: another one may need its vote to reach the call. */

@@ -31,6 +31,7 @@ import {
   changedMemberCount,
   memberCountFile,
   outlineOf,
+  readInterruptedCall,
   readMemberCount,
   readServiceNote,
   type StopSignal,
@@ -46,7 +47,6 @@ import { endpointsOf, type MemberAddress, parseMembers } from './members.ts';
 import { keepRelease, loadRelease, readRelease } from './release/mod.ts';
 import { chooseClusterMembers } from './restored-members.ts';
 import { retentionOf } from './retention.ts';
-import { readInterruptedCall } from './running-call.ts';
 import { endedBySignals, type MemberNode, type ServedMember } from './served-member.ts';
 import type { MemberThread } from './service-in-thread.ts';
 import { serviceModuleOf } from './service-module.ts';

@@ -1,8 +1,7 @@
 import { heap, watchdog } from '../launch/internal.ts';
 import type { AnyService } from './definition/mod.ts';
-import { KitService } from './host/mod.ts';
+import { KitService, RunningCall } from './host/mod.ts';
 import { releaseStoreOf } from './member-releases.ts';
-import { RunningCall } from './running-call.ts';
 import type { MemberThread } from './service-in-thread.ts';
 
 /** Hosts a service on the event loop. This is a separate file so that a member with a worker thread loads the host only there. */

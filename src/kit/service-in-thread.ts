@@ -8,12 +8,12 @@ import {
   KitService,
   loadDefinition,
   type Outline,
+  RunningCall,
   type ServiceThread,
 } from './host/mod.ts';
 import { type LoadedCode, loadedCode } from './loaded-code.ts';
 import { type ReleasePolicy, releaseStoreOf } from './member-releases.ts';
 import { adoptedIn, isReleaseFile, loadRelease, readRelease } from './release/mod.ts';
-import { RunningCall } from './running-call.ts';
 import { serviceModuleOf } from './service-module.ts';
 
 const ORIGIN = 'option module =';
@@ -34,10 +34,12 @@ export interface MemberThread {
   readonly containerOptions: { readonly determinismGuard: boolean; readonly appVersion: number };
 }
 
-/** The data that the thread of a copy receives. That of a standby gets no `code`, and a restore only `options`. */
+/** The data that the thread of a copy receives. That of a standby gets no `code`, and a restore no `outline` either. */
 interface CopyThread {
   readonly outline?: Outline;
   readonly options?: MemberThread['options'];
+  /** Where a restore expects the file `running-call`. */
+  readonly runningCallDirectory?: string;
   readonly code?: LoadedCode | undefined;
   readonly policy?: ReleasePolicy;
 }
@@ -71,6 +73,7 @@ export default async function loadKitService(
     return new KitService(found, ingressEndpoints, undefined, {
       verifies: 'replay',
       ...thread?.options,
+      ...(thread?.runningCallDirectory !== undefined && { observers: [new RunningCall(thread.runningCallDirectory)] }),
       releases,
       watchdog,
     });

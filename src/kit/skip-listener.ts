@@ -3,7 +3,7 @@ import { addSkippedCalls, type MemberDirectory } from '../cluster/files/mod.ts';
 import type { Platform, SocketAddress } from '../platform/mod.ts';
 import { loadKeyring, sealSocket } from '../protocol/internal.ts';
 import { decodeSkipMessage, encodeSkipMessage } from './encoding/mod.ts';
-import type { InterruptedCall } from './running-call.ts';
+import type { InterruptedCall } from './host/mod.ts';
 
 /** One exit during a call is usually a coincidence, so the member listens only long enough for a tool that is already waiting. */
 const SHORT_NS = 400 * MILLISECOND_NS;

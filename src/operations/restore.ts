@@ -4,7 +4,6 @@ import type { Readable } from 'node:stream';
 import { Members } from '../cluster/protocol/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
 import { readMemberCount, writeMemberCount } from '../kit/host/mod.ts';
-import { replayInProcess } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { copyState, readState, type SavedState, serviceIn, withWholeLog, writeMember } from './backup/mod.ts';
@@ -12,7 +11,7 @@ import { unpack } from './backup-file.ts';
 import { backupAt, backupsIn, fillFolder, sideFiles, takenMsOf, withTemporaryDirectory } from './backup-folder.ts';
 import { extractReleases, type MissingReleases, missingIn } from './backup-releases.ts';
 import { checkOneTimeline, identityAt } from './log-identity.ts';
-import { verifyingServiceOf } from './service-module.ts';
+import { verifyReplay } from './verify-replay.ts';
 
 /** What the folder of a member may have before it is restored, such as the root of a file system. */
 const NO_DATA = ['incomplete', 'lost+found'];
@@ -34,6 +33,8 @@ export interface RestoreOptions {
   readonly memberCount?: number | undefined;
   /** The path of a module with the service, which must be able to load the state and to replay the log. */
   readonly service?: string | undefined;
+  /** With a kit `service`: how long one command or timer may run, in milliseconds; a minute by default. */
+  readonly timeoutMs?: number | undefined;
 }
 
 export interface RestoreResult extends MissingReleases {
@@ -62,10 +63,20 @@ export interface RestoreResult extends MissingReleases {
  * @throws AeronError RESTORE_REFUSED, ANSWERS_CHANGED, INVALID_POSITION, DAMAGED_RECORDING; ClusterError DAMAGED_LOG, INVALID_SNAPSHOT
  */
 export async function restore(options: RestoreOptions): Promise<RestoreResult> {
-  checkNames('restore', options, { from: true, to: true, until: true, memberCount: true, service: true });
+  checkNames('restore', options, {
+    from: true,
+    to: true,
+    until: true,
+    memberCount: true,
+    service: true,
+    timeoutMs: true,
+  });
   const { from, to, until = {} } = options;
   if (options.until !== undefined && !Number.isFinite(until.position ?? until.timeMs)) {
     throw new AeronError('CONFIGURATION', `option until = ${JSON.stringify(until)} must be { position } or { timeMs }`);
+  }
+  if (options.timeoutMs !== undefined && !(options.timeoutMs > 0)) {
+    throw new AeronError('CONFIGURATION', `option timeoutMs (--timeout) = ${options.timeoutMs} must be more than 0`);
   }
   refuseData(to);
   if (typeof from === 'string' && statSync(from, { throwIfNoEntry: false })?.isDirectory() !== false) {
@@ -108,8 +119,7 @@ export async function restoreFrom(
     }
     const startPosition = state.snapshots.at(-1)?.logPosition ?? 0;
     if (service !== undefined) {
-      const request = { service: await verifyingServiceOf(service), directory, startPosition, endPosition: position };
-      await replayInProcess(request, new Map());
+      await verifyReplay(service, { directory, startPosition, endPosition: position }, options.timeoutMs);
     }
     const members = membersOf(state, options.memberCount);
     const setAside = to === undefined ? [] : await createMember(state, to, members, isCut ? [directory] : diverged);

@@ -25,8 +25,8 @@ async function serviceWith(path: string, thread: object): Promise<ServiceModule>
 }
 
 /** As `serviceOf`, but a kit service terminates if it contradicts the leader's digests in the log. */
-export function verifyingServiceOf(path: string): Promise<ServiceModule> {
-  return serviceWith(path, { policy: { isTool: true }, options: { verifies: 'backup' } });
+export function verifyingServiceOf(path: string, runningCallDirectory: string): Promise<ServiceModule> {
+  return serviceWith(path, { policy: { isTool: true }, options: { verifies: 'backup' }, runningCallDirectory });
 }
 
 /** Returns the service of aeron-ts/kit that a module without a default export has; undefined if there is none. */

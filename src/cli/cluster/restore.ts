@@ -4,18 +4,25 @@ import { type CommandLine, UsageError } from '../arguments.ts';
 import { printRestored } from '../output/restore-output.ts';
 import { TRUST_WARNING } from '../output/stored-code.ts';
 
-type Line = CommandLine<{ to: string; members: number; until: When; check: boolean; service: string }>;
+type Line = CommandLine<{ to: string; members: number; until: When; check: boolean; service: string; timeout: number }>;
 
 /** `aeron restore <backup> --to <directory of a member>`, or `--check`. */
 export async function restore({ flags, words: [from, ...rest] }: Line): Promise<number> {
-  const { to, until, service, members: memberCount, check = false } = flags;
+  const { to, until, service, members: memberCount, check = false, timeout: timeoutMs } = flags;
   if (from === undefined || rest.length > 0 || check === (to !== undefined)) {
     throw new UsageError('needs a backup, and either --check or --to, as in: aeron restore backups --to data/bank-0');
   }
   if (service !== undefined) {
     console.error(`--service also runs any releases stored in the backup, ${TRUST_WARNING}`);
   }
-  const result = await restoreBackup({ from: from === '-' ? process.stdin : from, to, until, service, memberCount });
+  const result = await restoreBackup({
+    from: from === '-' ? process.stdin : from,
+    to,
+    until,
+    service,
+    memberCount,
+    timeoutMs,
+  });
   printRestored(result, to);
   if (service !== undefined) {
     console.log(

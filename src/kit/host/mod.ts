@@ -59,6 +59,7 @@ export { guardedPage } from './machine/topic-access.ts';
 export type { PageQuestion, TopicPage } from './machine/topics.ts';
 export { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
 export { type Outline, outlineOf } from './outline.ts';
+export { type InterruptedCall, isHandlerTitle, RunningCall, readInterruptedCall } from './running-call.ts';
 export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.ts';
 export { handlersOf } from './statistics/handlers-of.ts';
 export { StopPhase, type StopSignal } from './stop-signal.ts';

@@ -4,11 +4,16 @@ import type { ReplayTasks } from './replay-tasks.ts';
 
 /**
  * Replays a log in a new process, so that no module state of the service is left over from another replay.
- * @throws as `replayMember` and `TaskProcess.run`
+ * @throws as `replayMember` and `TaskProcess.run`; the reason of the signal
  */
-export function replayInProcess(request: ReplayRequest, properties: Properties): Promise<ReplayReport> {
+export function replayInProcess(
+  request: ReplayRequest,
+  properties: Properties,
+  signal?: AbortSignal,
+): Promise<ReplayReport> {
   const located = { ...request, service: withLocation(request.service) };
   const tasks = new TaskProcess<ReplayTasks>('replay-tasks.js', import.meta.url);
+  signal?.addEventListener('abort', () => void tasks.close(signal.reason));
   return tasks.run('replay', [located, properties]).finally(() => tasks.close());
 }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { historyOf } from '../../../src/kit/history/mod.ts';
@@ -120,6 +120,18 @@ it('rolls back an endless timer after one skip, and its standby, history and bac
   await stop();
   const { calls } = await historyOf({ directory: join(dir, 'fees-0') }, { limit: 10_000 });
   assert.equal(calls.filter(({ answer }) => JSON.stringify(answer).includes('CALL_SKIPPED')).length, 1);
+
+  // Without that file, the log hangs like that of a backup from before the skip.
+  const unskipped = join(dir, 'unskipped');
+  cpSync((await restore({ from: join(dir, 'backups') })).source, unskipped, { recursive: true });
+  rmSync(join(unskipped, 'skipped-calls'));
+  const check = ['restore', unskipped, '--check', '--service', good];
+  const refused = tool(...check, '--timeout', '2s');
+  assert.equal(await refused.exit(PATIENCE_MS), 1, refused.output);
+  assert.match(refused.output, /timer 'sweep' of service 'fees' has not returned/);
+  assert.equal(/aeron skip <members> (\S+)/.exec(refused.output)?.[1], /aeron skip \S+ (\S+)'/.exec(warning)![1]);
+  await aeron(...check, .../--until \d+/.exec(refused.output)![0].split(' '));
+
   const restored = await restore({ from: join(dir, 'backups'), to: join(dir, 'restored', 'fees-0'), memberCount: 1 });
   await using _member = await serve(restored.release!, {
     members,

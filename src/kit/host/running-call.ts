@@ -1,9 +1,10 @@
-import { MemberDirectory } from '../cluster/files/mod.ts';
-import { defaultPlatform, type MappedFile, type Platform } from '../platform/mod.ts';
-import { type AnyService, versionsOf } from './definition/mod.ts';
-import { hashOf } from './encoding/mod.ts';
-import { isHandlerTitle } from './handler-watch.ts';
-import { type CallObserver, handlersOf, placeOf } from './host/mod.ts';
+import { MemberDirectory } from '../../cluster/files/mod.ts';
+import { defaultPlatform, type MappedFile, type Platform } from '../../platform/mod.ts';
+import { type AnyService, versionsOf } from '../definition/mod.ts';
+import { hashOf } from '../encoding/mod.ts';
+import type { CallObserver } from './machine/call-observer.ts';
+import { placeOf } from './machine/skipped-calls.ts';
+import { handlersOf } from './statistics/handlers-of.ts';
 
 /*
  * The file `running-call` has the last command or timer that the member has begun, as five doubles:
@@ -28,6 +29,11 @@ export interface InterruptedCall {
   /** Such as '8352.0'. */
   readonly place: string;
   readonly attempts: number;
+}
+
+/** Observers are also told of migrations and built-in calls. */
+export function isHandlerTitle(title: string): boolean {
+  return /^\w+ '(?!aeron:)/.test(title);
 }
 
 /** Records each command and timer in the file. */
