@@ -24,10 +24,13 @@ interface ProcessIdentity {
 interface Owner extends ProcessIdentity {
   /** The inode of the owned directory. A copy of the directory, such as a backup, has a different one. */
   readonly inode: number;
+  /** For the driver of a standby: the directory with its data. */
+  readonly dataDirectory?: string | undefined;
 }
 
 const FILE_NAME = 'owner.json';
-const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+/** A UUID, or the name of a standby. */
+const DRIVER_SUFFIX = /^([0-9a-f]{8}(-[0-9a-f]{4}){3}|standby)-[0-9a-f]{12}$/;
 /** Indexes of fields in /proc/<pid>/stat, starting with the field after the name. */
 const STATE = 0;
 const START = 19;
@@ -43,7 +46,12 @@ const START = 19;
  * @param mode the permissions of the directory if it is new
  * @throws AeronError ACTIVE_MARK_FILE when the owner is still running
  */
-export function ownDirectory(directory: string, markFiles: readonly string[], mode = 0o777): () => void {
+export function ownDirectory(
+  directory: string,
+  markFiles: readonly string[],
+  mode = 0o777,
+  dataDirectory?: string,
+): () => void {
   const { files } = nativePlatform();
   makeDurableDirectories(files, dirname(directory));
   if (mkdirSync(directory, { recursive: true, mode }) !== undefined) {
@@ -68,23 +76,24 @@ export function ownDirectory(directory: string, markFiles: readonly string[], mo
     }
   }
   if (own !== undefined) {
-    writeOwner(file, { ...own, inode });
+    writeOwner(file, { ...own, inode, dataDirectory });
   }
   return () => rmSync(file, { force: true });
 }
 
 /**
  * Deletes the directories of embedded drivers whose processes were killed. Their names are `base`, a hyphen and a UUID,
- * and they are marked as owned by such a process.
+ * and they are marked as owned by such a process. That of a killed standby stays as long as its data, because a restart reuses it.
  */
 export function removeAbandoned(base: string): void {
   const parent = dirname(base);
   const names = existsSync(parent) ? readdirSync(parent) : [];
   const own = identityOf(process.pid);
   for (const name of names) {
-    const isOne = name.startsWith(`${basename(base)}-`) && UUID.test(name.slice(basename(base).length + 1));
+    const isOne = name.startsWith(`${basename(base)}-`) && DRIVER_SUFFIX.test(name.slice(basename(base).length + 1));
     const owner = isOne ? readOwner(join(parent, name, FILE_NAME)) : undefined;
-    if (owner !== undefined && owner.place === own?.place && !isSameProcess(owner)) {
+    const isNeeded = owner?.dataDirectory !== undefined && existsSync(owner.dataDirectory);
+    if (owner !== undefined && !isNeeded && owner.place === own?.place && !isSameProcess(owner)) {
       try {
         rmSync(join(parent, name), { recursive: true, force: true });
       } catch {

@@ -5,7 +5,7 @@ import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { CommonContext } from '../protocol/internal.ts';
 import { ClusterStandby, type ClusterStandbyOptions } from './cluster-standby.ts';
-import { ownDirectory } from './directory-owner.ts';
+import { ownDirectory, removeAbandoned } from './directory-owner.ts';
 import type { LaunchSettings } from './launch-settings.ts';
 import type { StandbyWatch } from './standby-watch.ts';
 
@@ -34,14 +34,17 @@ export async function launchStandbyIn(
   const { environment } = nativePlatform();
   const path = resolve(directory);
   const name = createHash('sha256').update(path).digest('hex').slice(0, 12);
+  const base = CommonContext.defaultAeronDirectoryName(environment);
+  const aeronDirectoryName = `${base}-standby-${name}`;
   const preset = Object.entries({
     ...PRESET,
-    'aeron.dir': `${CommonContext.defaultAeronDirectoryName(environment)}-standby-${name}`,
+    'aeron.dir': aeronDirectoryName,
   })
     .filter(([property]) => environment.get(Option.variableOf(property)) === undefined)
     .map(([property, value]) => [property, { value, origin: 'the defaults of a standby' }] as const);
   const leaveDirectory = ownDirectory(path, [], 0o700);
   try {
+    removeAbandoned(base);
     const standby = await ClusterStandby.launch(
       {
         ...options,
@@ -51,6 +54,9 @@ export async function launchStandbyIn(
       { ...settings, properties: new Map([...preset, ...(settings.properties ?? [])]) },
     );
     standby.ended.then(leaveDirectory, leaveDirectory);
+    if (standby.aeronDirectoryName === aeronDirectoryName) {
+      ownDirectory(aeronDirectoryName, [], undefined, path);
+    }
     return standby;
   } catch (error) {
     leaveDirectory();

@@ -14,9 +14,12 @@ describe('The directories of embedded drivers', () => {
       [`aeron-${uuid(1)}`]: {},
       [`aeron-${uuid(2)}`]: { ...ended, place: 'elsewhere' },
       'aeron-mine': ended,
+      'aeron-standby-000000000001': { ...ended, dataDirectory: parent },
+      'aeron-standby-000000000002': { dataDirectory: `${parent}/deleted` },
       [`other-${uuid(3)}`]: ended,
     };
-    const leavers = Object.entries({ ...kept, [`aeron-${uuid(4)}`]: ended }).map(([name, changes]) => {
+    const standby = { 'aeron-standby-000000000003': { ...ended, dataDirectory: `${parent}/deleted` } };
+    const leavers = Object.entries({ ...kept, ...standby, [`aeron-${uuid(4)}`]: ended }).map(([name, changes]) => {
       const leave = ownDirectory(`${parent}/${name}`, []);
       const file = `${parent}/${name}/owner.json`;
       fs.writeFileSync(file, JSON.stringify({ ...JSON.parse(fs.readFileSync(file, 'utf8')), ...changes }));
