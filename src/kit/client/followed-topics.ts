@@ -1,5 +1,5 @@
 import { CallError, type FollowOptions, type TopicGap } from '../definition/mod.ts';
-import { parseSubscription, subscriptionName, type TopicRefusal } from '../encoding/mod.ts';
+import { EFFECTS, parseSubscription, subscriptionName, type TopicRefusal } from '../encoding/mod.ts';
 
 /** A reader of a topic. */
 export interface Follower {
@@ -88,8 +88,9 @@ export class FollowedTopics {
 
   /** Followers begin under the plain name, which all users share. The leader says if the topic has an access rule. */
   follow(name: string, follower: Follower): void {
-    // The name may come from a visitor, who must not be able to spell out the subscription of a user.
-    this.#add(name, follower, parseSubscription(name) ? subscriptionName(name, follower.user) : name);
+    // The name may come from a visitor, who must not be able to spell out the subscription of a user or a worker.
+    const isGuarded = parseSubscription(name) !== undefined || (name === EFFECTS && follower.user !== undefined);
+    this.#add(name, follower, isGuarded ? subscriptionName(name, follower.user) : name);
   }
 
   #add(name: string, follower: Follower, key: string): void {

@@ -41,7 +41,7 @@ export class GuardedFollowers {
   follow(session: ClientSession, name: string, number: number): boolean {
     const view = TopicView.of(name, session.encodedPrincipal, this.#limit);
     if (view === undefined) {
-      return this.turnsAway(name, [session]);
+      return this.turnsAway(name, [session], session.encodedPrincipal);
     }
     const { core } = this.#p.upgrade;
     const page = view.filter(
@@ -62,8 +62,8 @@ export class GuardedFollowers {
   }
 
   /** If a topic is restricted, tells the sessions that use its plain name, and returns true. */
-  turnsAway(topic: string, sessions: Iterable<ClientSession>): boolean {
-    if (!isRestricted(this.#p.upgrade.core.service, topic)) {
+  turnsAway(topic: string, sessions: Iterable<ClientSession>, principal?: Uint8Array): boolean {
+    if (!isRestricted(this.#p.upgrade.core.service, topic, principal)) {
       return false;
     }
     this.#egress.sendTopicMessages(refusedPage(topic, 'restricted'), sessions);

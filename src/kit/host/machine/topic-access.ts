@@ -1,7 +1,7 @@
 import type { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, type Caller, isPublic, Rejection, type Topic, type User } from '../../definition/mod.ts';
-import { decode, encodeList, parseSubscription, type TopicRefusal } from '../../encoding/mod.ts';
-import { AccessDenied, admit, isGranted, ruleOf } from './access.ts';
+import { decode, EFFECTS, encodeList, parseSubscription, type TopicRefusal } from '../../encoding/mod.ts';
+import { AccessDenied, admit, isGranted, mayActAs, ruleOf } from './access.ts';
 import type { Question } from './answers.ts';
 import { HandlerContext, type LogEntry } from './handler-context.ts';
 import { outcomeOfError } from './handlers.ts';
@@ -23,9 +23,15 @@ function declared({ topics }: AnyService, name: string): Topic | undefined {
   return Object.hasOwn(topics, name) ? topics[name] : undefined;
 }
 
-/** Whether a topic can only be followed under a `subscriptionName`. The wake-up messages for effect workers are empty. */
-export function isRestricted(service: AnyService, name: string): boolean {
-  return name !== 'aeron:effects' && !isPublic(service, declared(service, name));
+/**
+ * Whether a topic can only be followed under a `subscriptionName`. Effect workers keep the plain name of their wake-up topic,
+ * because a leader of an earlier release would refuse the other.
+ * @param principal of a new subscriber
+ */
+export function isRestricted(service: AnyService, name: string, principal?: Uint8Array): boolean {
+  return name === EFFECTS
+    ? principal !== undefined && !mayActAs('worker', principal)
+    : !isPublic(service, declared(service, name));
 }
 
 export function refusedPage(topic: string, refusal: TopicRefusal): GuardedPage {
@@ -70,6 +76,12 @@ export class TopicView {
 
   /** Returns undefined if all messages are visible. */
   #visible(page: TopicPage, core: ServiceCore, entry: LogEntry): readonly boolean[] | undefined {
+    if (this.topic === EFFECTS) {
+      throw new AccessDenied(
+        'FORBIDDEN_CALL',
+        'it is only for effect workers; use a key from `aeron credentials create <name> --role worker`',
+      );
+    }
     const { service, state } = core;
     const topic = declared(service, this.topic);
     if (this.#admittedBy !== service) {
@@ -116,5 +128,5 @@ export function guardedPage(
   if (view !== undefined) {
     return view.filter(page, core, entry, () => {});
   }
-  return isRestricted(core.service, topic) ? refusedPage(topic, 'restricted') : page;
+  return isRestricted(core.service, topic, principal) ? refusedPage(topic, 'restricted') : page;
 }
