@@ -39,11 +39,67 @@ globalThis.step = async (action) => {
   return [document.querySelector('p').textContent, [...open].map(({ input }) => input.id)];
 };`;
 
+/** Two components show one counter, whose watch is slower than its command. Each commit is recorded. */
+const FORM = `
+import { createElement as h, useLayoutEffect } from 'react';
+import { createRoot } from 'react-dom/client';
+import { useCommand, useQuery } from 'aeron-ts/kit/react';
+
+const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+const server = (globalThis.server = { count: 0, watches: 0, latencyMs: 300, bug: undefined, commits: [] });
+const client = {
+  add: () => sleep(100).then(() => ++server.count),
+  async *[Symbol.for('aeron-ts.watch')](name, input, { signal }) {
+    server.watches++;
+    signal.onabort = () => server.watches--;
+    for (let last; !signal.aborted; ) {
+      const { count, bug } = server;
+      await sleep(server.latencyMs);
+      if (bug) throw new Error(bug);
+      if (count !== last) yield (last = count);
+    }
+  },
+};
+const Badge = () => useQuery(client, 'count', { of: 'all' }).data;
+function Form() {
+  const [count, add] = [useQuery(client, 'count', { of: 'all' }), useCommand(client, 'add')];
+  const text = (count.error?.message ?? count.data ?? 'loading') + (add.isPending ? ' pending' : '');
+  useLayoutEffect(() => void server.commits.push(text), [text]);
+  return h('form', { action: () => add.run() }, h(Badge));
+}
+createRoot(document.querySelector('p')).render(h(Form));`;
+
+describe('useQuery with useCommand', { timeout: 200_000 }, () => {
+  it('shares equal queries, is pending in a form action until the data is current, and recovers from an error', async () => {
+    const { outputFiles } = await build({ stdin: { contents: FORM, resolveDir: ROOT }, bundle: true, write: false });
+    await using browser = await chromium.launch({ executablePath: findChromium() });
+    const page = await browser.newPage();
+    await page.clock.pauseAt(Date.now() + 3_600_000);
+    await page.setContent('<p></p>');
+    await page.addScriptTag({ content: outputFiles[0]!.text });
+    const submit = 'document.forms[0].requestSubmit()';
+    for (const [action, ...expected] of [
+      ['', 'loading', '0'],
+      [submit, '0 pending', '1 pending', '1'],
+      ['server.bug = "a bug"', 'a bug'],
+      ['server.bug = undefined', '1'],
+      [`server.latencyMs = 8000; ${submit}`, '1 pending', 'loading pending', 'loading', '2'],
+    ]) {
+      await page.evaluate(action!);
+      while ((await page.evaluate('server.commits.at(-1)')) !== expected.at(-1)) {
+        await page.clock.runFor(200);
+      }
+      assert.deepEqual(await page.evaluate('[server.commits.splice(0), server.watches]'), [expected, 1], action);
+    }
+  });
+});
+
 describe('useQuery', { timeout: 200_000 }, () => {
   it('keeps one watch for the current input, and never shows the result of another', async () => {
     const { outputFiles } = await build({ stdin: { contents: PAGE, resolveDir: ROOT }, bundle: true, write: false });
     await using browser = await chromium.launch({ executablePath: findChromium() });
     const page = await browser.newPage();
+    await page.clock.pauseAt(Date.now() + 3_600_000);
     await page.setContent('<p></p>');
     await page.addScriptTag({ content: outputFiles[0]!.text });
     for (const [action, ...expected] of [

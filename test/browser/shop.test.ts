@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, describe, it } from 'node:test';
-import { chromium, type Page } from 'playwright-core';
+import { after, before, describe, it } from 'node:test';
+import { type Browser, chromium, type Page } from 'playwright-core';
 import { ROOT } from '../../scripts/run.ts';
 import { SourceProject } from '../dev/source-project.ts';
 import { Child } from '../interop/child.ts';
@@ -26,8 +26,14 @@ describe('The shop of `aeron new`', { timeout: 400_000 }, () => {
   const place = new Place();
   after(() => place.clear());
 
-  it('sells each seat once and keeps ten tabs current while the leader is killed', async () => {
-    const project = new SourceProject({});
+  let project: SourceProject;
+  let dev: Child;
+  let url: string;
+  let browser: Browser;
+  const errors: string[] = [];
+
+  before(async () => {
+    project = new SourceProject({});
     place.undoWhateverHappens(() => project[Symbol.dispose]());
     for (const name of ['react', 'react-dom', 'esbuild']) {
       symlinkSync(join(ROOT, 'node_modules', name), project.pathOf(`node_modules/${name}`));
@@ -42,31 +48,34 @@ describe('The shop of `aeron new`', { timeout: 400_000 }, () => {
       );
     const created = aeron('.', 'new tickets --template shop');
     assert.equal(await created.exit(PATIENCE_MS), 0, created.output);
-    const dev = aeron('tickets', `dev --members 3 --port ${ownPorts()} --listen 0 --console 0`);
+    dev = aeron('tickets', `dev --members 3 --port ${ownPorts()} --listen 0 --console 0`);
     place.onClear(() => dev.ended || dev.kill('SIGTERM', PATIENCE_MS));
     await dev.line(/shop is ready/, PATIENCE_MS);
-    const url = new URL(/http:\S+/.exec(await dev.line(/Gateway/))![0]).origin;
+    url = new URL(/http:\S+/.exec(await dev.line(/Gateway/))![0]).origin;
 
-    const browser = await chromium.launch({ executablePath: findChromium(), timeout: PATIENCE_MS });
+    browser = await chromium.launch({ executablePath: findChromium(), timeout: PATIENCE_MS });
     place.onClear(() => browser.close());
-    const errors: string[] = [];
-    const logIn = async (name: string, tabCount: number) => {
-      const context = await browser.newContext();
-      context.setDefaultTimeout(PATIENCE_MS);
-      context.on('weberror', (event) => errors.push(event.error().message));
-      const tabs: Page[] = [];
-      while (tabs.length < tabCount) {
-        const tab = await context.newPage();
-        await tab.goto(url);
-        if (tabs.push(tab) === 1) {
-          await untilAllShow(tabs, '.seat.free:disabled', 96);
-          await tab.getByLabel('Name').fill(name);
-          await tab.getByRole('button', { name: 'Log in' }).click();
-        }
-        await tab.getByText(name, { exact: true }).waitFor();
+  });
+
+  const logIn = async (name: string, tabCount: number) => {
+    const context = await browser.newContext();
+    context.setDefaultTimeout(PATIENCE_MS);
+    context.on('weberror', (event) => errors.push(event.error().message));
+    const tabs: Page[] = [];
+    while (tabs.length < tabCount) {
+      const tab = await context.newPage();
+      await tab.goto(url);
+      if (tabs.push(tab) === 1) {
+        await untilAllShow(tabs, '.seat.free:disabled', 96);
+        await tab.getByLabel('Name').fill(name);
+        await tab.getByRole('button', { name: 'Log in' }).click();
       }
-      return tabs;
-    };
+      await tab.getByText(name, { exact: true }).waitFor();
+    }
+    return tabs;
+  };
+
+  it('sells each seat once and keeps ten tabs current while the leader is killed', async () => {
     // Ada has more tabs than Chromium has HTTP connections to one host.
     const [ada, bob] = [await logIn(NAMES[0]!, 8), await logIn(NAMES[1]!, 2)];
     const tabs = [...ada, ...bob];
@@ -104,5 +113,37 @@ describe('The shop of `aeron new`', { timeout: 400_000 }, () => {
     project.edit('tickets/src/shop.ts', { '[...state.seats.values()]': '[...state.seats.values()].slice(12)' });
     await untilAllShow(tabs, '.seat', 84);
     assert.deepEqual(errors, []);
+    await Promise.all(tabs.map((tab) => tab.close()));
+  });
+
+  it('does not hold a seat for the next user if the login changes while a tab is offline with a call pending', async () => {
+    const [other] = (await logIn('Cleo', 1)) as [Page];
+    const tab = await other.context().newPage();
+    let isOffline = false;
+    let cut = async () => {};
+    await tab.routeWebSocket(/api\/socket$/, (socket) => {
+      cut = () => socket.close();
+      isOffline ? void cut() : socket.connectToServer();
+    });
+    await tab.goto(url);
+    await seat(tab, 'G1').click();
+    await untilAllShow([tab, other], '.seat.mine', 1);
+
+    isOffline = true;
+    await cut();
+    await seat(tab, 'G2').click();
+    await untilAllShow([tab], '[aria-busy=true]', 1);
+    await other.getByRole('button', { name: 'Log out' }).click();
+    await other.getByLabel('Name').fill('Dan');
+    await other.getByRole('button', { name: 'Log in' }).click();
+    await other.getByText('Dan', { exact: true }).waitFor();
+    isOffline = false;
+
+    await tab.getByText('The login changed before the last action was confirmed.').waitFor();
+    await tab.getByText('Dan', { exact: true }).waitFor();
+    await seat(tab, 'G3').click();
+    await untilAllShow([tab, other], '.seat.mine[aria-label="Seat G3"]', 1);
+    const classes = await Promise.all(['G1', 'G2'].map((id) => seat(tab, id).getAttribute('class')));
+    assert.deepEqual([classes, errors], [['seat held', 'seat free'], []]);
   });
 });

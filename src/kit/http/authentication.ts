@@ -1,7 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import type { AnyUser, CallError } from '../definition/mod.ts';
 import { areEqual, checkUser, encode } from '../encoding/mod.ts';
-import { notApplied } from '../wire/mod.ts';
+import { expiryOf, notApplied, withExpiry } from '../wire/mod.ts';
 
 /**
  * Returns the user of a request, or nothing for an anonymous visitor. To refuse the request with 401, throw an error whose `code` is
@@ -42,7 +42,7 @@ async function userOf(authenticate: Authenticate, request: Request): Promise<Fou
     result = await authenticate(request);
   } catch (error) {
     const isRefusal = error instanceof Error && 'code' in error && error.code === 'UNAUTHENTICATED';
-    throw isRefusal ? notApplied('UNAUTHENTICATED', error.message) : error;
+    throw isRefusal ? withExpiry(notApplied('UNAUTHENTICATED', error.message), expiryOf(error)) : error;
   }
   if (!result) {
     return undefined;
@@ -54,7 +54,10 @@ async function userOf(authenticate: Authenticate, request: Request): Promise<Fou
     throw AeronError.is(error) ? notApplied('INVALID_USER', `authenticate: ${error.message}`) : error;
   }
   if (!(expiresAt > Date.now())) {
-    throw notApplied('UNAUTHENTICATED', `the login expired at ${expiresAt} ms since 1970 (expiresAt); log in again`);
+    throw withExpiry(
+      notApplied('UNAUTHENTICATED', `the login expired at ${expiresAt} ms since 1970 (expiresAt); log in again`),
+      expiresAt,
+    );
   }
   // A copy, because a session store may change its object.
   return { user: structuredClone(user), expiresAt };

@@ -1,12 +1,13 @@
 import type { CallError, Rejection } from '../definition/mod.ts';
-import { type GatewayFrame, isTransient, notApplied, type Subscribe } from '../wire/mod.ts';
+import { errorValue, type GatewayFrame, gatewayFailed, isTransient, notApplied, type Subscribe } from '../wire/mod.ts';
 import type { Login } from './authentication.ts';
 import { subscriptionsOf } from './client-frames.ts';
 import { EVENT_HEADERS, eventStream, topicEvent } from './event-stream.ts';
 import type { Incoming, Reply } from './exchange.ts';
+import type { ExpectedUser } from './expected-user.ts';
 import type { GuardedService, Pending } from './guarded-service.ts';
 import type { JsonForm } from './plain-json.ts';
-import { errorValue, frameText, isAnswer, relay } from './relay.ts';
+import { frameText, isAnswer, relay } from './relay.ts';
 import { bodyOf, inputOf } from './request-input.ts';
 
 type Checked = Subscribe | { readonly id: number; readonly refusal: Rejection | CallError };
@@ -21,12 +22,13 @@ export class EventRoutes {
   }
 
   /** Streams one topic. */
-  follow(request: Incoming, name: string, form: JsonForm): Promise<Reply> {
+  follow(request: Incoming, name: string, form: JsonForm, expected: ExpectedUser | undefined): Promise<Reply> {
     const service = this.#service;
     // A browser repeats the address when it connects again, and adds the header.
     const after = request.header('last-event-id') ?? request.url.searchParams.get('after') ?? undefined;
     const open = async (pending?: Pending) => {
       const login = await service.logIn(request, pending?.signal);
+      expected?.meet(login.user);
       const topic = await service.admitSubscription(request, { type: 'follow', id: 0, name, after }, pending?.signal);
       return this.#open(request, login, [topic], (frame) => topicEvent(frame, form));
     };
@@ -34,24 +36,35 @@ export class EventRoutes {
   }
 
   /** Streams the topics and watches that the body lists. The refusal of one does not affect the others. */
-  share(request: Incoming): Promise<Reply> {
+  share(request: Incoming, expected: ExpectedUser | undefined): Promise<Reply> {
     const service = this.#service;
     return service.limited(request, async ({ slot, signal }) => {
       const login = await service.logIn(request, signal);
+      expected?.meet(login.user);
       const body = await bodyOf(request, service.settings.maxBodyLength, slot, signal);
       const hold = (length: number) => {
         service.checkInputs(length);
         slot.hold(length);
       };
       const checked: Checked[] = [];
+      const faults: unknown[] = [];
       let watches = 0;
       for (const each of subscriptionsOf(inputOf(request, body, { hold }))) {
         try {
           service.checkSubscriptions(each.type === 'watch' ? ++watches : 0);
           checked.push(await service.admitSubscription(request, each, signal));
         } catch (error) {
-          checked.push({ id: each.id, refusal: final(error) });
+          signal.throwIfAborted();
+          isAnswer(error) || faults.push(error);
+          checked.push({ id: each.id, refusal: isAnswer(error) ? final(error) : gatewayFailed() });
         }
+      }
+      if (faults.length === checked.length) {
+        throw faults[0];
+      }
+      if (faults.length > 0) {
+        // A handler reports an error of `authorize` by rejecting, which would also stop the other subscriptions.
+        console.error(faults[0]);
       }
       return this.#open(request, login, checked, (frame) => `data: ${frameText(frame)}\n\n`);
     });

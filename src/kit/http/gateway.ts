@@ -1,6 +1,7 @@
 import { notApplied } from '../wire/mod.ts';
 import { EventRoutes } from './event-routes.ts';
 import type { Incoming, Reply } from './exchange.ts';
+import { ExpectedUser } from './expected-user.ts';
 import type { GatewayOptions } from './gateway-options.ts';
 import { type Client, callFor, GuardedService, MAX_NAME_LENGTH, type Method, type Pending } from './guarded-service.ts';
 import { openApi } from './open-api.ts';
@@ -26,18 +27,21 @@ export class Gateway {
 
   /** Rejects only with an error that `authenticate` or `authorize` has thrown. */
   async answer(request: Incoming): Promise<Reply> {
-    const asked = /;\s*json="?(plain|tagged)\b/.exec(request.header('accept') ?? '')?.[1] as JsonForm | undefined;
+    const accept = request.header('accept') ?? '';
+    const expected = ExpectedUser.of(accept);
+    const asked = /;\s*json="?(plain|tagged)\b/.exec(accept)?.[1] as JsonForm | undefined;
     const form = asked ?? this.service.settings.json;
     let reply: Reply;
     try {
-      reply = await this.#route(request, form);
+      reply = await this.#route(request, form, expected);
     } catch (error) {
       reply = errorReply(error, form);
     }
+    reply = expected?.label(reply) ?? reply;
     return this.service.origins.share(request, request.method === 'HEAD' ? { ...reply, body: undefined } : reply);
   }
 
-  #route(request: Incoming, form: JsonForm): Reply | Promise<Reply> {
+  #route(request: Incoming, form: JsonForm, expected: ExpectedUser | undefined): Reply | Promise<Reply> {
     const { service, basePath } = this.service.settings;
     const [first = '', topic, ...rest] = this.#segmentsOf(request.url);
     // Load balancers probe under any host name. A POST still reaches a command of the same name.
@@ -50,8 +54,8 @@ export class Gateway {
     }
     if (first === 'topics' && topic !== undefined && rest.length === 0) {
       return topic === '*' && request.method === 'POST'
-        ? this.#events.share(request)
-        : (wrongMethod(request, READING) ?? this.#events.follow(request, topic, form));
+        ? this.#events.share(request, expected)
+        : (wrongMethod(request, READING) ?? this.#events.follow(request, topic, form, expected));
     }
     if (first === 'openapi.json' && topic === undefined && service !== undefined) {
       this.#descriptions[form] ??= JSON.stringify(openApi(service, basePath, { json: form }));
@@ -68,8 +72,8 @@ export class Gateway {
     return (
       wrongMethod(request, CALLING) ??
       this.service
-        .limited(request, (pending) => this.#call(request, first, method, pending))
-        .then((result) => resultReply(result, form))
+        .limited(request, (pending) => this.#call(request, first, method, pending, expected))
+        .then((result) => (result instanceof ExpectedUser ? result.refusal : resultReply(result, form)))
     );
   }
 
@@ -108,9 +112,19 @@ export class Gateway {
     return this.service.isDraining ? 'draining' : isConnected ? 'ok' : 'no leader';
   }
 
-  async #call(request: Incoming, name: string, method: Method, pending: Pending): Promise<unknown> {
+  /** Resolves with the result, or with `expected` if another user is logged in. */
+  async #call(
+    request: Incoming,
+    name: string,
+    method: Method,
+    pending: Pending,
+    expected: ExpectedUser | undefined,
+  ): Promise<unknown> {
     const { slot, signal } = pending;
     const { user } = this.service.settings.authenticate ? await this.service.logIn(request, signal) : { user: null };
+    if (expected?.meet(user) === false && this.service.settings.authenticate) {
+      return expected;
+    }
     const body = await bodyOf(request, this.service.settings.maxBodyLength, slot, signal);
     const input = inputOf(request, body, this.service.settings.authorize && slot);
     if (this.service.settings.authorize !== undefined) {

@@ -1,5 +1,5 @@
 import { AeronError, parseIp } from '../../platform/mod.ts';
-import { notApplied } from '../wire/mod.ts';
+import { notApplied, USER_HEADER } from '../wire/mod.ts';
 import type { Incoming, Reply } from './exchange.ts';
 
 /**
@@ -64,7 +64,7 @@ export class Origins {
       ...reply.headers,
       'Access-Control-Allow-Origin': origin,
       'Access-Control-Allow-Credentials': 'true',
-      'Access-Control-Expose-Headers': 'Retry-After',
+      'Access-Control-Expose-Headers': `Retry-After, ${USER_HEADER}`,
       Vary: 'Origin',
       ...(request.method === 'OPTIONS' && {
         'Access-Control-Allow-Headers': request.header('access-control-request-headers') ?? '',

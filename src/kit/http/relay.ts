@@ -64,9 +64,3 @@ export function frameText({ value, ...head }: GatewayFrame): string {
 export function isAnswer(error: unknown): error is Rejection | CallError {
   return Rejection.is(error) || error instanceof CallError;
 }
-
-/** The value of an 'error' frame. */
-export function errorValue(error: Rejection | CallError): object {
-  const { code, message } = error;
-  return error instanceof CallError ? { code, message, outcome: error.outcome } : { code, details: error.details };
-}

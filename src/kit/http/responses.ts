@@ -1,4 +1,5 @@
 import { CallError, Rejection } from '../definition/mod.ts';
+import { errorValue, UNAVAILABLE_CODES } from '../wire/mod.ts';
 import type { Reply } from './exchange.ts';
 import { JSON_WRITERS, type JsonForm } from './plain-json.ts';
 
@@ -16,11 +17,7 @@ const STATUS: ReadonlyMap<string, number> = new Map(
     413: ['MESSAGE_TOO_LONG', 'TOO_MANY_SUBSCRIPTIONS'],
     415: ['UNSUPPORTED_MEDIA_TYPE'],
     422: ['IDEMPOTENCY_KEY_REUSED'],
-    503: [
-      ...['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'GATEWAY_BUSY', 'KEYS_UNAVAILABLE', 'USERS_UNAVAILABLE'],
-      ...['MEMORY_FULL', 'NOT_ACTIVE_YET', 'STORAGE_SPACE', 'TOO_MANY_KEYS', 'WRONG_CLUSTER', 'WRONG_SERVICE'],
-      ...['EFFECTS_UNAVAILABLE', 'OUTBOX_FULL'],
-    ],
+    503: UNAVAILABLE_CODES,
   }).flatMap(([status, codes]) => codes.map((code) => [code, Number(status)] as const)),
 );
 
@@ -52,9 +49,9 @@ export function errorReply(error: unknown, form: JsonForm = 'tagged'): Reply {
   if (!(error instanceof CallError)) {
     throw error;
   }
-  const { code, message, outcome } = error;
+  const { code, outcome } = error;
   // The client gives a cause when it cannot encode the input. With the same code, the service reports a faulty handler.
   const isBadInput = code === 'NOT_PLAIN_DATA' && error.cause !== undefined;
   const status = outcome === 'unknown' ? 503 : isBadInput ? 400 : (STATUS.get(code) ?? 500);
-  return jsonReply(status, JSON.stringify({ code, message, outcome }));
+  return jsonReply(status, JSON.stringify(errorValue(error)));
 }

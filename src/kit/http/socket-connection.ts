@@ -1,9 +1,9 @@
-import type { WebSocket } from 'ws';
 import { AeronError } from '../../platform/mod.ts';
 import type { CallError, Rejection } from '../definition/mod.ts';
 import {
   type CallFrame,
   type ClientFrame,
+  errorValue,
   type GatewayFrame,
   gatewayFailed,
   isTransient,
@@ -14,7 +14,7 @@ import {
 import type { Login } from './authentication.ts';
 import { frameOf } from './client-frames.ts';
 import { callFor, type GuardedService, type Pending, type Requester } from './guarded-service.ts';
-import { errorValue, frameText, isAnswer, relay } from './relay.ts';
+import { frameText, isAnswer, relay } from './relay.ts';
 import { checkedInput } from './request-input.ts';
 
 /** With more unsent bytes than this, a connection reads no frames and its subscriptions wait. */
@@ -36,6 +36,18 @@ export interface ConnectionOwner {
   /** Reports the bytes that a connection holds. This may terminate it, or another one. */
   onHeld(connection: SocketConnection, length: number): void;
   onClosed(connection: SocketConnection): void;
+}
+
+/** The parts of a WebSocket of `ws` that a connection uses. */
+interface WebSocket {
+  readonly bufferedAmount: number;
+  on(event: 'message' | 'pong' | 'error' | 'close', listener: (data: unknown) => void): unknown;
+  send(text: string, onWritten: () => void): void;
+  ping(): void;
+  pause(): void;
+  resume(): void;
+  close(code: number): void;
+  terminate(): void;
 }
 
 /** The TCP or TLS socket under a WebSocket. */

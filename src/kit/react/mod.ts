@@ -9,9 +9,10 @@
  *
  * @module aeron-ts/kit/react
  */
-import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
-import { type ClientMembers, type QueryName, type WatchOptions, watch } from '../definition/mod.ts';
-import { fromJson, toJson } from '../wire/mod.ts';
+import { useCallback, useRef, useState, useSyncExternalStore } from 'react';
+import type { ClientMembers, QueryName } from '../definition/mod.ts';
+import { catchUp, findQuery, queryKey, subscribe } from './shared-query.ts';
+import { Store } from './store.ts';
 
 type ParametersOf<Method> = Method extends (...parameters: infer Given) => unknown ? Given : never;
 type ResultOf<Method> = Method extends (...parameters: never) => infer Result ? Awaited<Result> : never;
@@ -28,10 +29,10 @@ export interface QueryOptions {
 export interface QueryState<Data> {
   /** The latest result. Undefined until the first one for this client and input, and after an error. */
   readonly data: Data | undefined;
-  /** The `Rejection` or `CallError` that has ended the watch. */
+  /** The `Rejection` or `CallError` of the last attempt. The query is retried until it has a result again. */
   readonly error: Error | undefined;
   readonly isLoading: boolean;
-  /** Starts the watch again, as after an error. */
+  /** Starts the watch again at once. */
   restart(): void;
 }
 
@@ -40,9 +41,12 @@ export type CommandOutcome<Data> =
   | { readonly data?: undefined; readonly error: Error };
 
 export interface CommandState<Given extends unknown[], Data> {
-  /** Calls the command. The promise never rejects, so an event handler need not catch it. */
+  /**
+   * Calls the command, and waits until the mounted queries of the client include it. The promise never rejects, so an event
+   * handler need not catch it.
+   */
   run(...parameters: Given): Promise<CommandOutcome<Data>>;
-  /** Whether any call has no answer yet. */
+  /** Whether any `run` has not finished. */
   readonly isPending: boolean;
   /** The result of the last call. */
   readonly data: Data | undefined;
@@ -50,36 +54,40 @@ export interface CommandState<Given extends unknown[], Data> {
   readonly error: Error | undefined;
 }
 
-/** Watches a query while the component is mounted. Inputs are compared by value; the client must be the same object in each render. */
+/**
+ * Watches a query while the component is mounted. Components with equal queries share one watch and its data. Inputs are compared
+ * by value; the client must be the same object in each render.
+ */
 export function useQuery<Client extends object, Name extends QueryName<Client>>(
   client: Client,
   name: Name,
   ...[input, options]: QueryParameters<ParametersOf<Client[Name]>[0]>
 ): QueryState<ResultOf<Client[Name]>> {
   type Data = ResultOf<Client[Name]>;
-  const json = options?.enabled === false ? undefined : toJson({ input });
-  const [attempt, setAttempt] = useState(0);
-  const query = useMemo(() => ({ client, name, json, attempt }), [client, name, json, attempt]);
-  const [latest, setLatest] = useState<{ readonly query: object } & CommandOutcome<Data>>();
-  useEffect(() => {
-    const { client, name, json } = query;
-    const ending = new AbortController();
-    const show = (outcome: CommandOutcome<Data>) => ending.signal.aborted || setLatest({ query, ...outcome });
-    const read = async ({ input }: { readonly input?: unknown }) => {
-      const start = watch(client)[name] as (input: unknown, options: WatchOptions) => AsyncIterable<Data>;
-      for await (const data of start(input, { signal: ending.signal })) {
-        show({ data });
-      }
-    };
-    if (json !== undefined) {
-      read(fromJson(json) as object).catch((error: Error) => show({ error }));
-    }
-    return () => ending.abort();
-  }, [query]);
-  const restart = useCallback(() => setAttempt((count) => count + 1), []);
-  // The result for another input or another user's client is never shown.
-  const shown = latest?.query === query ? latest : undefined;
-  return { data: shown?.data, error: shown?.error, isLoading: json !== undefined && shown === undefined, restart };
+  const key = options?.enabled === false ? undefined : queryKey(name, input);
+  const shown = useSyncExternalStore(
+    useCallback(
+      (listener: () => void) => (key === undefined ? () => {} : subscribe(client, key, listener)),
+      [client, key],
+    ),
+    () => findQuery(client, key)?.shown.get(),
+    () => undefined,
+  );
+  const latest = useRef({ client, key });
+  latest.current = { client, key };
+  const restart = useCallback(() => findQuery(latest.current.client, latest.current.key)?.restart(), []);
+  return {
+    data: shown?.data as Data | undefined,
+    error: shown?.error,
+    isLoading: key !== undefined && shown === undefined,
+    restart,
+  };
+}
+
+interface Calls<Data> {
+  readonly count: number;
+  readonly pendingCount: number;
+  readonly last?: ({ readonly client: object; readonly name: string } & CommandOutcome<Data>) | undefined;
 }
 
 /** Returns a function that calls a command, with the state of its calls. The client retries them, and each is applied once. */
@@ -88,27 +96,28 @@ export function useCommand<Client extends object, Name extends CallName<Client>>
   name: Name,
 ): CommandState<ParametersOf<Client[Name]>, ResultOf<Client[Name]>> {
   type Data = ResultOf<Client[Name]>;
-  const [pendingCount, setPendingCount] = useState(0);
-  const [last, setLast] = useState<{ readonly client: object; readonly name: string } & CommandOutcome<Data>>();
-  const callCount = useRef(0);
+  const [calls] = useState(() => new Store<Calls<Data>>({ count: 0, pendingCount: 0 }));
+  const { pendingCount, last } = useSyncExternalStore(calls.subscribe, calls.get, calls.get);
   const run = useCallback(
     async (...parameters: unknown[]) => {
-      const number = ++callCount.current;
-      setPendingCount((count) => count + 1);
-      setLast(undefined);
+      const number = calls.get().count + 1;
+      calls.set({ count: number, pendingCount: calls.get().pendingCount + 1 });
       let outcome: CommandOutcome<Data>;
       try {
         outcome = { data: await (client[name] as (...given: unknown[]) => Promise<Data>)(...parameters) };
+        await catchUp(client);
       } catch (error) {
         outcome = { error: error as Error };
       }
-      setPendingCount((count) => count - 1);
-      if (number === callCount.current) {
-        setLast({ client, name, ...outcome });
-      }
+      const { count, pendingCount, last } = calls.get();
+      calls.set({
+        count,
+        pendingCount: pendingCount - 1,
+        last: number === count ? { client, name, ...outcome } : last,
+      });
       return outcome;
     },
-    [client, name],
+    [client, name, calls],
   );
   const shown = last?.client === client && last.name === name ? last : undefined;
   return { run, isPending: pendingCount > 0, data: shown?.data, error: shown?.error };

@@ -1,16 +1,18 @@
 import { AeronError } from '../../platform/mod.ts';
 import {
+  type CallError,
   type Following,
   type FollowOptions,
   parseCursor,
+  type Rejection,
   resetError,
   type TopicGap,
   type TopicReset,
   type WatchOptions,
 } from '../definition/mod.ts';
 import type { GatewayFrame, Subscribe } from '../wire/mod.ts';
-import { toJson } from '../wire/mod.ts';
-import { errorOf } from './client-parts.ts';
+import { errorOf, toJson } from '../wire/mod.ts';
+import { Backoff, canResume } from './retries.ts';
 
 /** The connection that carries the subscriptions of a client. */
 export interface Carrier {
@@ -35,12 +37,18 @@ export class Subscription {
   after: number | string | undefined;
   /** The length of the JSON in the queue. */
   length = 0;
+  /** Whether a gateway has ever served it. */
+  hasStarted = false;
   readonly #input: string;
   readonly #carrier: Carrier;
   readonly #signal: AbortSignal | undefined;
   #queue: Array<readonly [frame: GatewayFrame, length: number]> = [];
   #end: { readonly error: unknown } | undefined;
-  #wake = () => {};
+  readonly #backoff = new Backoff();
+  /** Set while it waits after a temporary error. */
+  #retry: ReturnType<typeof setTimeout> | undefined;
+  /** Set while the reader waits. */
+  #wake: (() => void) | undefined;
   readonly #abort = () => this.end();
 
   constructor(carrier: Carrier, { type, name, input, after }: Omit<Subscribe, 'id'>, signal: AbortSignal | undefined) {
@@ -61,12 +69,14 @@ export class Subscription {
 
   receive(frame: GatewayFrame, length: number): void {
     if (frame.type === 'error') {
-      this.end(errorOf(frame.value));
+      this.#fail(errorOf(frame.value));
     } else if (this.#end === undefined) {
+      this.hasStarted = true;
+      this.#backoff.reset();
       this.after = frame.cursor ?? this.after;
       this.length += length;
       this.#queue.push([frame, length]);
-      this.#wake();
+      this.#wake?.();
     }
   }
 
@@ -76,8 +86,9 @@ export class Subscription {
     if (this.#queue.length === 0 && this.#end === undefined) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
-        this.#carrier.pull(this);
+        this.#pull();
       });
+      this.#wake = undefined;
       this.#signal?.throwIfAborted();
     }
     const [frame, length = 0] = this.#queue.shift() ?? [];
@@ -91,9 +102,29 @@ export class Subscription {
   /** The reader gets the queued frames first. */
   end(error?: unknown): void {
     this.#end ??= { error };
+    clearTimeout(this.#retry);
     this.#signal?.removeEventListener('abort', this.#abort);
     this.#carrier.stop(this);
-    this.#wake();
+    this.#wake?.();
+  }
+
+  #pull(): void {
+    if (this.#wake !== undefined && this.#retry === undefined) {
+      this.#carrier.pull(this);
+    }
+  }
+
+  #fail(error: Rejection | CallError): void {
+    // A topic without a cursor would skip the messages that are published during the pause.
+    if ((this.type === 'follow' && this.after === undefined) || !canResume(error, this.hasStarted)) {
+      this.end(error);
+      return;
+    }
+    this.#carrier.stop(this);
+    this.#retry = setTimeout(() => {
+      this.#retry = undefined;
+      this.#pull();
+    }, this.#backoff.nextMs());
   }
 }
 

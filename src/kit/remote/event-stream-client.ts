@@ -1,8 +1,12 @@
+import type { CallError, Rejection } from '../definition/mod.ts';
 import type { GatewayFrame } from '../wire/mod.ts';
-import { errorOf, isTemporary, pause, read, SILENCE_MS, watchdog } from './client-parts.ts';
+import { ANY_USER, errorOf, tryFromJson, USER_HEADER } from '../wire/mod.ts';
 import type { Carrier, Subscription } from './client-subscriptions.ts';
+import type { Login, Token } from './login.ts';
+import { canResume, Retries } from './retries.ts';
+import { SILENCE_MS, watchdog, within } from './watchdog.ts';
 
-export type Send = (path: string, init: RequestInit) => Promise<Response>;
+export type Send = (path: string, init: RequestInit, token: Token) => Promise<Response>;
 
 /** A topic with more unread JSON than this leaves the stream until its reader has caught up. */
 const MAX_QUEUED_LENGTH = 1024 * 1024;
@@ -20,6 +24,7 @@ interface Member {
  */
 export class EventStreamClient implements Carrier {
   readonly #send: Send;
+  readonly #login: Login;
   readonly #onIdle: () => void;
   readonly #members = new Map<Subscription, Member>();
   /** Subscriptions with a stream of their own, because the gateway is older or has refused the shared one. */
@@ -29,18 +34,24 @@ export class EventStreamClient implements Carrier {
   #answeredCalls = 0;
   /** The number of calls that were answered when the current stream was requested. */
   #includedCalls = 0;
+  /** The tag of the current stream's user. */
+  #user: string | undefined;
   #current = new AbortController();
 
-  constructor(send: Send, onIdle = () => {}) {
+  constructor(send: Send, login: Login, onIdle = () => {}) {
+    this.#login = login;
     this.#send = send;
     this.#onIdle = onIdle;
   }
 
   /** The call may have gone to another gateway, so only a new stream is sure to show its changes. */
-  onCallAnswered(): void {
+  onCallAnswered(user: string | undefined): void {
     this.#answeredCalls++;
     for (const stream of this.#separate.values()) {
-      stream.onCallAnswered();
+      stream.onCallAnswered(user);
+    }
+    if (user !== undefined && user !== this.#user && this.#user !== undefined) {
+      this.#reopen();
     }
   }
 
@@ -89,6 +100,7 @@ export class EventStreamClient implements Carrier {
 
   #reopen(): void {
     this.#current.abort();
+    this.#user = undefined;
     this.#current = new AbortController();
     const { signal } = this.#current;
     // Changes of the same turn share a request.
@@ -97,50 +109,77 @@ export class EventStreamClient implements Carrier {
 
   /** Connects again and again. `EventSource` would give up at a 503. */
   async #run(signal: AbortSignal): Promise<void> {
-    for (let attempt = 0; !signal.aborted && this.#members.size > 0; attempt++) {
-      const all = [...this.#members.keys()];
-      const byId = new Map(all.map((each) => [each.id, each]));
-      const only = all.length === 1 && all[0]!.type === 'follow' ? all[0] : undefined;
-      const watch = watchdog(signal, SILENCE_MS);
-      const response = await this.#request(all, only, watch.signal).catch(() => undefined);
-      if (response?.headers.get('Content-Type')?.startsWith('text/event-stream')) {
-        for await (const { event = 'message', id, data } of eventsOf(response, watch)) {
-          const value = read(data!);
-          const type = event === 'failure' ? 'error' : event;
-          const frame: GatewayFrame = only ? { type, id: only.id, cursor: id, value } : Object(value);
-          if (!signal.aborted && byId.has(frame.id!)) {
-            attempt = 0;
-            this.#receive(byId.get(frame.id!)!, frame, data!.length);
-          }
-        }
-      } else if (response !== undefined && !isTemporary(response)) {
-        const error = errorOf(read(await response.text().catch(() => '')), response);
-        if (!signal.aborted) {
-          all.length === 1 ? all[0]!.end(error) : this.#split();
-        }
-      }
-      watch.end();
-      await pause(attempt, response, signal);
+    const retries = new Retries(this.#login);
+    while (!signal.aborted && this.#members.size > 0) {
+      const response = await this.#stream(retries, signal).catch(() => undefined);
+      await retries.pause(signal, response);
     }
   }
 
-  async #request(all: Subscription[], only: Subscription | undefined, signal: AbortSignal): Promise<Response> {
+  /** Reads one response to its end. Rejects if there is no token or no response. */
+  async #stream(retries: Retries, signal: AbortSignal): Promise<Response> {
+    const token = this.#login.fixedToken ?? (await this.#login.latestToken(signal, retries.refused));
+    signal.throwIfAborted();
+    const all = [...this.#members.keys()];
+    const only = all.length === 1 && all[0]!.type === 'follow' ? all[0] : undefined;
+    const watch = watchdog(signal, SILENCE_MS);
+    try {
+      const response = await within(watch.signal, this.#request(all, only, token, watch.signal));
+      if (!response.headers.get('Content-Type')?.startsWith('text/event-stream')) {
+        const error = errorOf(tryFromJson(await within(watch.signal, response.text())), response);
+        signal.throwIfAborted();
+        if (!retries.canRenew(token, error)) {
+          this.#onRefused(all, error);
+        }
+        return response;
+      }
+      this.#user = response.headers.get(USER_HEADER) ?? undefined;
+      retries.onLogin(token, this.#user);
+      const byId = new Map(all.map((each) => [each.id, each]));
+      for await (const { event = 'message', id, data } of eventsOf(response, watch)) {
+        const value = tryFromJson(data!);
+        const type = event === 'failure' ? 'error' : event;
+        const frame: GatewayFrame = only ? { type, id: only.id, cursor: id, value } : Object(value);
+        if (!signal.aborted && byId.has(frame.id!)) {
+          retries.reset();
+          this.#receive(byId.get(frame.id!)!, frame, data!.length);
+        }
+      }
+      return response;
+    } finally {
+      watch.end();
+    }
+  }
+
+  #onRefused(all: Subscription[], error: Rejection | CallError): void {
+    // A list that is too long for the gateway stays so, but its parts may fit.
+    const hasStarted = all.some((each) => each.hasStarted) && error.code !== 'TOO_MANY_SUBSCRIPTIONS';
+    if (!canResume(error, hasStarted)) {
+      all.length === 1 ? all[0]!.end(error) : this.#split();
+    }
+  }
+
+  #request(all: Subscription[], only: Subscription | undefined, token: Token, signal: AbortSignal): Promise<Response> {
     this.#includedCalls = this.#answeredCalls;
     this.#starting = new Set(all.filter(({ type }) => type === 'watch'));
     for (const member of this.#members.values()) {
       member.latest = undefined;
     }
-    const headers = { Accept: 'text/event-stream; json=tagged' };
+    const headers = { Accept: `text/event-stream; json=tagged; user=${ANY_USER}` };
     if (only !== undefined) {
       const query = only.after === undefined ? '' : `?after=${encodeURIComponent(only.after)}`;
-      return this.#send(`topics/${encodeURIComponent(only.name)}${query}`, { headers, signal });
+      return this.#send(`topics/${encodeURIComponent(only.name)}${query}`, { headers, signal }, token);
     }
-    return this.#send('topics/*', {
-      method: 'POST',
-      headers: { ...headers, 'Content-Type': 'application/json' },
-      body: `[${all.map(({ request }) => request)}]`,
-      signal,
-    });
+    return this.#send(
+      'topics/*',
+      {
+        method: 'POST',
+        headers: { ...headers, 'Content-Type': 'application/json' },
+        body: `[${all.map(({ request }) => request)}]`,
+        signal,
+      },
+      token,
+    );
   }
 
   #receive(subscription: Subscription, frame: GatewayFrame, length: number): void {
@@ -157,7 +196,7 @@ export class EventStreamClient implements Carrier {
 
   #split(): void {
     for (const [subscription, { neededCalls }] of this.#members) {
-      const stream = new EventStreamClient(this.#send);
+      const stream = new EventStreamClient(this.#send, this.#login);
       this.#separate.set(subscription, stream);
       if (subscription.type === 'follow' || neededCalls !== undefined) {
         stream.pull(subscription);

@@ -1,29 +1,21 @@
 import {
   CallError,
   type ClientMembers,
-  durationMs,
   type FollowOptions,
   Rejection,
   type ServiceClient,
   WATCH,
   type WatchOptions,
 } from '../definition/mod.ts';
-import { toJson } from '../wire/mod.ts';
-import {
-  callKeys,
-  cancelled,
-  errorOf,
-  type GatewayClientOptions,
-  isTemporary,
-  pause,
-  read,
-  SILENCE_MS,
-  tokenOf,
-  watchdog,
-  withCalls,
-} from './client-parts.ts';
+import { ANY_USER, errorOf, OTHER_USER_STATUS, tryFromJson, UNKNOWN_USER, USER_HEADER } from '../wire/mod.ts';
+import { type Call, Caller, type GatewayClientOptions } from './caller.ts';
 import { type Carrier, following, Subscription, watching } from './client-subscriptions.ts';
 import { EventStreamClient, type Send } from './event-stream-client.ts';
+import type { Login, Token } from './login.ts';
+import { userChanged } from './owner.ts';
+import { isTemporaryStatus, Retries } from './retries.ts';
+import { SILENCE_MS, watchdog } from './watchdog.ts';
+import { withCalls } from './with-calls.ts';
 
 /** A client of a gateway: a method for each command and query, and `follow`. It has no connection that needs closing. */
 export type HttpClient<Defined> = Omit<ServiceClient<Defined>, Exclude<keyof ClientMembers<unknown>, 'follow'>>;
@@ -43,102 +35,124 @@ const streams = new Map<string | Send, EventStreamClient>();
  * @throws AeronError INVALID_DURATION
  */
 export function httpClient<Defined>(url: string, options: HttpClientOptions = {}): HttpClient<Defined> {
-  const giveUpAfterMs = durationMs(options.giveUpAfter ?? '1m');
-  const send: Send = async (path, init) => {
-    const token = options.token && (await tokenOf(options));
-    const headers = token ? { ...init.headers, Authorization: `Bearer ${token}` } : init.headers;
+  const caller = new Caller(options, false);
+  const send: Send = (path, init, { text }) => {
+    const headers = text ? { ...init.headers, Authorization: `Bearer ${text}` } : init.headers;
     return (options.fetch ?? fetch)(`${url.replace(/\/$/, '')}/${path}`, { ...init, headers });
   };
   const owner = options.fetch || options.token ? send : url;
   const carrier: Carrier = {
     pull(subscription) {
       if (!streams.has(owner)) {
-        streams.set(owner, new EventStreamClient(send, () => streams.delete(owner)));
+        streams.set(owner, new EventStreamClient(send, caller.login, () => streams.delete(owner)));
       }
       streams.get(owner)!.pull(subscription);
     },
     stop: (subscription) => streams.get(owner)?.stop(subscription),
   };
-  const keyOf = callKeys(false);
   const members = {
     follow: (name: string, how: FollowOptions = {}) =>
       following(() => new Subscription(carrier, { type: 'follow', name, after: how.after }, how.signal), how),
     [WATCH]: (name: string, input: unknown, how?: WatchOptions) => watching(carrier, name, input, how),
   };
-  return withCalls(members, async (name, input, { signal, idempotencyKey }) => {
-    const { key, release } = keyOf(idempotencyKey);
+  return withCalls(members, async (name, input, how) => {
+    const call = caller.start(name, input, how, () =>
+      unreachable(`no answer within ${caller.giveUpAfterMs} ms (giveUpAfter)`),
+    );
+    void deliver(call, caller.login, send);
     try {
-      return await call(send, name, input, key, signal, giveUpAfterMs);
+      return await call.result;
     } finally {
-      release();
-      streams.get(owner)?.onCallAnswered();
+      streams.get(owner)?.onCallAnswered(call.owner.user);
     }
   });
 }
 
-async function call(
-  send: Send,
-  name: string,
-  input: unknown,
-  idempotencyKey: string,
-  signal: AbortSignal | undefined,
-  giveUpAfterMs: number,
-): Promise<unknown> {
-  const headers = {
-    Accept: 'application/json; json=tagged',
-    'Content-Type': 'application/json',
-    'Idempotency-Key': idempotencyKey,
-  };
-  const body = input === undefined ? undefined : toJson(input);
-  // Unlike timers, this clock continues while the device sleeps.
-  const endMs = Date.now() + giveUpAfterMs;
-  // Once an attempt may have been applied, the failure of a later one does not show that the call was not.
-  let outcome: CallError['outcome'] = 'not applied';
-  let failure: CallError | undefined;
-  for (let attempt = 0; !signal?.aborted && (attempt === 0 || Date.now() < endMs); attempt++) {
-    const watch = watchdog(signal, Math.min(SILENCE_MS, endMs - Date.now()));
-    let response: Response | undefined;
-    let text = '';
+/** Repeats a call until it is settled. */
+async function deliver(call: Call, login: Login, send: Send): Promise<void> {
+  const { owner } = call;
+  const retries = new Retries(login);
+  let isFirst = true;
+  do {
+    let answer: Answer | undefined;
     try {
-      const started = await send(encodeURIComponent(name), { method: 'POST', headers, body, signal: watch.signal });
-      text = await started.text();
-      response = started;
-    } catch (cause) {
-      failure = failureOf(cause);
-    }
-    // Aborting is slow, and a complete response has nothing left to release.
-    response === undefined ? watch.end() : watch.stop();
-    if (response?.status === 204) {
-      return undefined;
-    }
-    if (response !== undefined) {
-      const answer = read(text);
-      if (response.ok && answer !== undefined) {
-        return answer;
+      const token = isFirst ? (owner.token ?? (await owner.firstToken)) : await owner.nextToken(retries.refused);
+      if (token === undefined || !(isFirst || call.checkDeadline()) || call.signal.aborted) {
+        call.reject(call.failure ?? userChanged(call.name));
+        return;
       }
-      const error = errorOf(answer, response);
-      if (Rejection.is(error)) {
-        throw error;
-      }
-      failure = error;
+      answer = await post(call, token, send);
+      judge(call, token, answer, retries, isFirst);
+    } catch (error) {
+      call.failure = error instanceof CallError && error.code === 'UNAUTHENTICATED' ? error : unreachable(error);
     }
-    outcome = outcome === 'unknown' ? outcome : failure!.outcome;
-    if (response !== undefined && !isTemporary(response)) {
-      break;
+    if (call.checkDeadline() && !(isFirst && answer?.response.status === OTHER_USER_STATUS)) {
+      await retries.pause(call.signal, answer?.response);
     }
-    await pause(attempt, response, signal, endMs);
-  }
-  throw signal?.aborted
-    ? cancelled(signal, outcome)
-    : new CallError(failure!.code, failure!.message, { outcome, cause: failure!.cause });
+    isFirst = false;
+  } while (call.checkDeadline());
 }
 
-function failureOf(cause: unknown): CallError {
-  if (cause instanceof CallError && cause.code === 'UNAUTHENTICATED') {
-    return cause;
+interface Answer {
+  readonly response: Response;
+  /** Undefined unless it is JSON. */
+  readonly body: unknown;
+}
+
+async function post(call: Call, token: Token, send: Send): Promise<Answer> {
+  // A token cannot change between the attempts without the client noticing, unlike a cookie.
+  const user = call.owner.user ?? (token.text === undefined ? UNKNOWN_USER : ANY_USER);
+  const headers = {
+    Accept: `application/json; json=tagged; user=${user}`,
+    'Content-Type': 'application/json',
+    'Idempotency-Key': call.key,
+  };
+  const watch = watchdog(call.signal, SILENCE_MS);
+  call.unansweredAttempts++;
+  try {
+    const init = { method: 'POST', headers, body: call.input, signal: watch.signal };
+    const response = await send(encodeURIComponent(call.name), init, token);
+    const body = tryFromJson(await response.text());
+    // Aborting is slow, and a complete response has nothing left to release.
+    watch.stop();
+    return { response, body };
+  } catch (error) {
+    watch.end();
+    throw error;
   }
+}
+
+/** Settles the call, unless it should be sent again. */
+function judge(call: Call, token: Token, { response, body }: Answer, retries: Retries, isFirst: boolean): void {
+  const { ok, status, headers } = response;
+  const user: string | undefined =
+    status === OTHER_USER_STATUS ? Object(body).user : (headers.get(USER_HEADER) ?? undefined);
+  if (user !== undefined) {
+    retries.onLogin(token, user);
+  }
+  const isOwner = user !== undefined && call.owner.recognizes(token, user, isFirst);
+  if (status === 204 || (ok && body !== undefined)) {
+    call.resolve(body);
+    return;
+  }
+  const error = errorOf(body, response);
+  if (Rejection.is(error)) {
+    call.reject(error);
+    return;
+  }
+  call.unansweredAttempts -= error.outcome === 'unknown' ? 0 : 1;
+  if (status === OTHER_USER_STATUS && user !== undefined) {
+    isOwner || call.reject(userChanged(call.name));
+  } else if (isTemporaryStatus(status, error) || (user === undefined && retries.canRenew(token, error))) {
+    call.failure = error;
+  } else {
+    call.reject(error);
+  }
+}
+
+function unreachable(cause: unknown): CallError {
   // The `fetch` of Node.js says only 'fetch failed'.
   const detail = Object(cause).cause?.message;
   const message = `the gateway does not answer, or refuses this origin: ${cause}${detail ? ` (${detail})` : ''}`;
-  return new CallError('GATEWAY_UNREACHABLE', message, { outcome: 'unknown', cause });
+  return new CallError('GATEWAY_UNREACHABLE', message, { outcome: 'not applied', cause });
 }

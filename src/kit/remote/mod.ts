@@ -8,16 +8,25 @@
  *     await tickets.hold({ seat: 'A1', customer: 'ada' });
  *     for await (const { seat, isFree } of tickets.follow('changes')) { ... }
  *
+ * | file | what it decides |
+ * |---|---|
+ * | `login.ts` | when the token is asked for and renewed |
+ * | `owner.ts` | for which user a call may be sent |
+ * | `retries.ts` | which errors are temporary, and how long to wait |
+ * | `caller.ts` | when a call gives up, and with which outcome |
+ *
+ * The HTTP and WebSocket files ask these, and only carry the requests.
+ *
  * @module aeron-ts/kit/browser
  */
 export { CallError, Rejection, watch } from '../definition/mod.ts';
 export { fromJson, toJson } from '../wire/mod.ts';
-export type { GatewayClientOptions } from './client-parts.ts';
+export type { GatewayClientOptions } from './caller.ts';
 export { type HttpClient, type HttpClientOptions, httpClient } from './http-client.ts';
 export {
   type SocketClient,
   type SocketClientOptions,
-  type SocketEvents,
   socketClient,
-  type WebSocketLike,
 } from './socket-client.ts';
+export type { SocketEvents } from './socket-link.ts';
+export type { WebSocketLike } from './web-socket.ts';

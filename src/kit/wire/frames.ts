@@ -43,9 +43,11 @@ export interface GatewayFrame {
   readonly cursor?: string | undefined;
 }
 
-/** Whether an error concerns only this gateway or moment, so that the client should connect again. */
-export function isTransient(error: unknown): boolean {
-  return (
-    ['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'GATEWAY_BUSY'].includes(Object(error).code) && 'outcome' in Object(error)
-  );
+/** The value of a 'ready' frame. */
+export interface Ready {
+  readonly maxFrameLength: number;
+  readonly userId: string | null;
+  /** The names of the service's calls, if the gateway knows them. A deploy may add others. */
+  readonly commands?: readonly string[];
+  readonly queries?: readonly string[];
 }

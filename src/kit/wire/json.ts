@@ -193,3 +193,12 @@ function invalid(path: string, problem: string): CallError {
 function notPlain(path: string, problem: string): CallError {
   return notApplied('NOT_PLAIN_DATA', `${path.slice(0, 200)} ${problem}`);
 }
+
+/** Returns undefined for text that is not from a gateway, such as the error page of a proxy. */
+export function tryFromJson(text: string): unknown {
+  try {
+    return fromJson(text);
+  } catch {
+    return undefined;
+  }
+}

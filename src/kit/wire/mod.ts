@@ -5,16 +5,19 @@
  *
  * @module
  */
+
+export { errorOf, errorValue, expiryOf, isTransient, UNAVAILABLE_CODES, withExpiry } from './errors.ts';
 export {
   type CallFrame,
   type ClientFrame,
   type EventType,
   type GatewayFrame,
   HEARTBEAT_MS,
-  isTransient,
+  type Ready,
   SOCKET_PROTOCOL,
   SOCKET_WINDOW,
   type Subscribe,
 } from './frames.ts';
-export { base64Of, escapedKey, fromJson, isOrdinary, toJson, untagged } from './json.ts';
+export { base64Of, escapedKey, fromJson, isOrdinary, toJson, tryFromJson, untagged } from './json.ts';
 export { gatewayFailed, notApplied } from './not-applied.ts';
+export { ANY_USER, OTHER_USER_STATUS, UNKNOWN_USER, USER_HEADER } from './user-tags.ts';

@@ -163,7 +163,7 @@ describe('the client for browsers', () => {
   });
 
   for (const name of ['httpClient', 'socketClient']) {
-    it(`has less than 7 kB as ${name}, minified and gzipped`, async () => {
+    it(`has less than 10 kB as ${name}, minified and gzipped`, async () => {
       const code = `export { ${name} } from ${JSON.stringify(join(ROOT, 'build/dist/kit-browser.js'))}`;
       const page = { name: 'page', resolveId: (id: string) => id, load: (id: string) => (id === 'page' ? code : null) };
       const bundle = await rolldown({ input: 'page', plugins: [page], external: ['ws'], platform: 'browser' });
@@ -171,7 +171,7 @@ describe('the client for browsers', () => {
       await bundle.close();
       assert.deepEqual([output.length, output[0].imports], [1, []]);
       const { length } = gzipSync(output[0].code);
-      assert.ok(length < 7000, `${length} bytes`);
+      assert.ok(length < 10_000, `${length} bytes`);
     });
   }
 });

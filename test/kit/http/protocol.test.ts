@@ -102,7 +102,7 @@ describe('the answer of a gateway', () => {
       ...COMMON,
       'access-control-allow-origin': origin,
       'access-control-allow-credentials': 'true',
-      'access-control-expose-headers': 'Retry-After',
+      'access-control-expose-headers': 'Retry-After, Aeron-User',
       vary: 'Origin',
     };
     assert.deepEqual(await whole(await post(undefined, { origin })), [204, shared, '']);

@@ -39,12 +39,17 @@ function Shop({ user }: { user: string | undefined }) {
   );
 }
 
-fetch('/me')
-  .then((response) => response.json())
-  .then((me: { id: string } | null) =>
-    createRoot(document.getElementById('root')!).render(
-      <StrictMode>
-        <Shop user={me?.id} />
-      </StrictMode>,
-    ),
+const root = createRoot(document.getElementById('root')!);
+
+async function render(): Promise<void> {
+  const me: { id: string } | null = await (await fetch('/me')).json();
+  root.render(
+    <StrictMode>
+      <Shop user={me?.id} />
+    </StrictMode>,
   );
+}
+
+// A new connection has the current cookie, which another tab may have changed.
+client.on('connected', () => render().catch(console.error));
+void render();
