@@ -155,7 +155,7 @@ describe('saved JWT keys', () => {
     ]) {
       for (const bytes of [Buffer.from(text), Buffer.from(`\ufeff${text}`), Buffer.from(`\ufeff${text}`, 'utf16le')]) {
         writeFileSync(flags['jwt-keys'], bytes);
-        const inCode = [bytes, String(bytes)].map((keys) => jwt({ keys, ...NAMES }));
+        const inCode = [bytes, String(bytes), [bytes]].map((keys) => jwt({ keys, ...NAMES }));
         for (const authenticate of [...inCode, (await authenticateOf(flags))!]) {
           const verdicts = [NEXT.sign(), FOREIGN.sign(), withSecret(bytes)].map((token) =>
             verdict(authenticate, token),
@@ -177,5 +177,17 @@ describe('saved JWT keys', () => {
     assert.throws(() => jwt({ keys: OLD.pem + NEXT.pem.slice(0, 80), ...NAMES }), /complete PUBLIC KEY/);
     assert.throws(() => jwt({ keys: '{"keys": [', ...NAMES }), /complete JSON Web Key Set/);
     assert.throws(() => jwt({ secret: OLD.pem }), /pass it as keys/);
+  });
+
+  it('never become a secret with which anyone could sign', () => {
+    const rsa = generateKeyPairSync('rsa', { modulusLength: 1024 }).publicKey.export({ type: 'pkcs1', format: 'der' });
+    const body = OLD.pem.replace(/-----.*-----/g, '');
+    for (const text of [body, btoa(OLD.pem), rsa.toString('base64'), btoa(JSON.stringify(OLD.jwk))]) {
+      assert.throws(() => jwt({ secret: text }), /anyone could sign/);
+      assert.throws(() => jwt({ keys: Buffer.from(text), ...NAMES }), /pass PEM/);
+    }
+    for (const keys of [rsa, [rsa], Buffer.from(body, 'base64')]) {
+      assert.throws(() => jwt({ keys, ...NAMES }), /pass PEM/);
+    }
   });
 });

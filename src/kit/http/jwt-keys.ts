@@ -11,8 +11,8 @@ const PEM_BLOCK = /-----BEGIN (PUBLIC KEY|CERTIFICATE)-----[\s\dA-Za-z+/=]+-----
 /** Reads the option `secret`. The issuer may or may not have kept the line break of its file. */
 export function readSecret(secret: string): FindKeys {
   check(
-    !secret.includes(PEM_START),
-    'cannot use a PEM key as a secret, because anyone could sign with it; pass it as keys',
+    !isEncodedKey(secret),
+    'cannot use a public key as a secret, because anyone could sign with it; pass it as keys, in PEM',
   );
   const forms = [...new Set([secret.trim(), secret])].map((text) => new TextEncoder().encode(text));
   const keys = forms.filter(({ length }) => length >= MIN_SECRET_LENGTH);
@@ -35,8 +35,18 @@ export function readKeys(keys: string | object): FindKeys | URL {
   if (typeof keys === 'string' || keys instanceof URL) {
     return checkedUrl(String(keys));
   }
+  if (Array.isArray(keys)) {
+    const finders = keys.map(readKeys).filter((each): each is FindKeys => typeof each === 'function');
+    check(finders.length === keys.length, 'cannot combine the URL of a key set with other keys; pass it alone');
+    return async (header) => (await Promise.all(finders.map((find) => find(header)))).flat();
+  }
+  // Other bytes are an HMAC secret.
+  check(
+    !(keys instanceof Uint8Array && (isEncodedKey(text) || isDer(keys))),
+    'cannot read keys in this encoding; pass PEM, or convert them with createPublicKey of node:crypto',
+  );
   if (!('keys' in keys && Array.isArray(keys.keys))) {
-    return async () => [keys].flat();
+    return async () => [keys];
   }
   const set = { keys: keys.keys };
   let find: Promise<FindKeys> | undefined;
@@ -70,6 +80,33 @@ export function searchIn(set: (header: JWSHeaderParameters) => Promise<object>):
 function textOf(saved: Uint8Array | string): string {
   const text = typeof saved === 'string' ? saved : new TextDecoder().decode(saved);
   return text.replaceAll('\0', '').replaceAll('\ufffd', '').trim();
+}
+
+/** Whether a text is a key in PEM, JWK or OpenSSH form, or one of these or DER in base64. */
+function isEncodedKey(text: string): boolean {
+  if (/-----BEGIN|"kty"|^\s*(ssh|ecdsa)-\S+ AAAA/.test(text)) {
+    return true;
+  }
+  try {
+    const inner = atob(text);
+    return inner !== '' && (isDer(Uint8Array.from(inner, (each) => each.charCodeAt(0))) || isEncodedKey(inner));
+  } catch {
+    return false;
+  }
+}
+
+/** Whether the bytes are exactly one ASN.1 sequence that starts with a sequence or an integer, as keys and certificates do. */
+function isDer(bytes: Uint8Array): boolean {
+  const [tag, first = 0] = bytes;
+  const start = first < 0x80 ? 2 : 2 + first - 0x80;
+  const length = first < 0x80 ? first : bytes.subarray(2, start).reduce((sum, byte) => sum * 256 + byte, 0);
+  // Hexadecimal text can have this shape, but no byte below 9.
+  return (
+    tag === 0x30 &&
+    start + length === bytes.length &&
+    [0x30, 0x02].includes(bytes[start]!) &&
+    bytes.some((byte) => byte < 9)
+  );
 }
 
 function parseKeySet(text: string): { keys: JWK[] } | JWK {
