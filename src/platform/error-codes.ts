@@ -172,8 +172,8 @@ export const ERROR_CODES = {
   ],
   CLUSTER_TOOL: ['`aeron cluster-tool` cannot execute the command.', 'The message says what it needs.'],
   CLUSTER_UNAVAILABLE: [
-    'The leader has reported that it cannot serve for longer than `giveUpAfter`, and no healthy member has taken over.',
-    'Follow the advice in the message, which comes from the cluster. The network and the credentials are fine.',
+    'The leader has reported that it cannot serve for longer than `giveUpAfter`, and no healthy member has taken over. In a client with live queries, calls also fail with it after any outage of that length.',
+    'Follow the advice in the message.',
   ],
   CNC_NOT_READY: [
     'No media driver runs in the directory, or it is not ready yet.',
@@ -722,7 +722,7 @@ export const ERROR_CODES = {
     'Nothing, if the publisher intended this.',
   ],
   QUERY_FAILED: [
-    'A query takes long, and the thread that answers such queries could not start.',
+    'The thread for slow queries could not start, or a reply was lost and the query can no longer run before the later commands of its client.',
     'Read the reason in the message, and ask again.',
   ],
   QUERY_TIMEOUT: [

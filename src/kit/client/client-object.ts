@@ -1,4 +1,4 @@
-import { type ClientMembers, lightMethod, WATCH, type WatchOptions } from '../definition/mod.ts';
+import { CALL_NAMES, type ClientMembers, lightMethod, WATCH, type WatchOptions } from '../definition/mod.ts';
 import type { ServiceCaller } from './service-caller.ts';
 
 /**
@@ -37,7 +37,7 @@ export function clientObject(caller: ServiceCaller, close: () => Promise<void>, 
   const watch = (name: string, input: unknown, options?: WatchOptions) => caller.watch(name, input, options);
   const methods = Object.fromEntries(caller.names.map((name) => [name, methodOf(name)]));
   const client = new Proxy<Record<string | symbol, unknown>>(
-    { ...methods, ...members, [WATCH]: watch },
+    { ...methods, ...members, [WATCH]: watch, [CALL_NAMES]: () => caller.latestFacts },
     {
       has: (target, name) => name in target || (typeof name === 'string' && caller.names.includes(name)),
       get(target, name) {

@@ -7,6 +7,7 @@
 export type { Access, AnyUser, User } from './access.ts';
 export { accessOf, hasAccessRules, isPublic, user } from './access-rules.ts';
 export { CallError } from './call-error.ts';
+export { CALL_NAMES, type WithCallNames } from './call-names.ts';
 export { type CallSignal, isLightMethod, type LightCallOptions, lightMethod } from './call-signal.ts';
 export { isNameOfClient } from './check-definition.ts';
 export { checkNames } from './check-names.ts';

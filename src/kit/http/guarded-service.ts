@@ -6,6 +6,7 @@ import {
   isLightMethod,
   isNameOfClient,
   type Watchable,
+  type WithCallNames,
 } from '../definition/mod.ts';
 import type { Subscribe } from '../wire/mod.ts';
 import { notApplied } from '../wire/mod.ts';
@@ -19,7 +20,8 @@ import { type Slot, WaitingCalls } from './waiting-calls.ts';
 
 export type Client = Pick<ClientMembers<object>, 'follow' | 'closed'> &
   Partial<Pick<ClientMembers<object>, 'on'>> &
-  Watchable;
+  Watchable &
+  WithCallNames;
 export type Method = (input: unknown, options: CallOptions) => Promise<unknown>;
 /** An HTTP request, or a WebSocket. */
 export type Requester = Pick<Incoming, 'onAbort' | 'toRequest'>;
@@ -195,7 +197,7 @@ export class GuardedService {
   }
 }
 
-/** Makes the call of a request. */
+/** Makes the call of a request. One user's slow query must not delay another's command, so each socket client keeps its own order. */
 export function callFor(
   pending: Pending,
   method: Method,
@@ -205,9 +207,8 @@ export function callFor(
 ): Promise<unknown> {
   const { signal } = pending;
   pending.isCalled = true;
-  return isLightMethod(method)
-    ? method(input, { signal, idempotencyKey, user })
-    : method(input, { signal: signal.toAbortSignal(), idempotencyKey, user });
+  const options = { signal, idempotencyKey, user, isUnordered: true };
+  return isLightMethod(method) ? method(input, options) : method(input, { ...options, signal: signal.toAbortSignal() });
 }
 
 /** Rejects with the reason of the signal if that is aborted first. */

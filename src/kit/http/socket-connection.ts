@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import type { CallError, Rejection } from '../definition/mod.ts';
+import { CALL_NAMES, type CallError, type Rejection } from '../definition/mod.ts';
 import {
   type CallFrame,
   type ClientFrame,
@@ -282,9 +282,14 @@ export class SocketConnection implements Requester {
     this.#token = token;
     this.#login = await this.#service.logIn(this, signal);
     this.onAbort(this.#login.onEnd((error) => this.close(error)));
+    const { commands, queries } = this.#service.client[CALL_NAMES]?.() ?? {};
     this.#send({
       type: 'ready',
-      value: { maxFrameLength: this.#service.settings.maxBodyLength, userId: this.#login.user?.id ?? null },
+      value: {
+        maxFrameLength: this.#service.settings.maxBodyLength,
+        userId: this.#login.user?.id ?? null,
+        ...(queries && { commands, queries }),
+      },
     });
   }
 

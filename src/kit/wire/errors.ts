@@ -1,7 +1,7 @@
 import { CallError, Rejection } from '../definition/mod.ts';
 
 /** Errors of one gateway or one moment. A WebSocket closes instead of reporting them, and its client resends. */
-const TRANSIENT_CODES = ['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'GATEWAY_BUSY'];
+const TRANSIENT_CODES = ['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'CLUSTER_UNAVAILABLE', 'GATEWAY_BUSY'];
 /** Errors after which the same request may succeed later: HTTP status 503. */
 export const UNAVAILABLE_CODES: readonly string[] = [
   ...TRANSIENT_CODES,

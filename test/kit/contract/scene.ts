@@ -10,7 +10,7 @@ import { Web } from './web.ts';
 
 export type Orders = Service<
   unknown,
-  { buy(item: string): number; ban(): void },
+  { buy(state: unknown, item: string): number; ban(): void },
   { orders(): string[]; fee(): number; me(): string }
 >;
 export const CLIENTS = ['connect', 'httpClient', 'socketClient'] as const;
@@ -150,8 +150,11 @@ async function setUp({ site, open }: ReturnType<typeof releaseSite>) {
           ? httpClient<Orders>('http://localhost', { ...remote, fetch: web.fetch })
           : socketClient<Orders>('http://localhost', { ...remote, webSocket: web.webSocket });
     const as = () => (kind === 'connect' ? { user: { id: user } } : {});
+    let lostAtMs: number | undefined;
+    if (kind === 'connect') (client as ServiceClient<Orders>).on('disconnected', () => (lostAtMs ??= Date.now()));
     return {
       web,
+      lostAtMs: () => lostAtMs,
       buy: (item: string, how?: CallOptions) => client.buy(item, { ...how, ...as() }),
       ban: () => client.ban(undefined, as()),
       orders: () => client.orders(undefined, as()),

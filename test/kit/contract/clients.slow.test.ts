@@ -50,7 +50,8 @@ for (const kind of CLIENTS) {
         await assert.rejects(ada.buy('jam', { signal: stop.signal }), { code: 'CANCELLED', outcome: 'not applied' });
         assert.equal(Math.round((Date.now() - startMs) / 1000), 1);
         await assert.rejects(late, { outcome: 'unknown' });
-        assert.equal(Math.round((Date.now() - startMs) / 1000), 3);
+        // `connect` limits an outage, not a call: it counts from when it has noticed the silence, and adds a second for the reason.
+        assert.equal(Math.round((Date.now() - (ada.lostAtMs() ?? startMs)) / 1000), kind === 'connect' ? 4 : 3);
       }));
 
     it('keeps a watch through outages, a failover and a deploy, and ends it when access is refused', () =>
@@ -82,11 +83,22 @@ for (const kind of ['connect', 'socketClient'] as const) {
         const ada = await device(kind);
         await ada.orders();
         ada.setFault('lost replies');
-        const results = Promise.all([ada.buy('tea'), ada.orders(), ada.buy('cake'), ada.orders()]);
+        const results = Promise.all([
+          ada.buy('tea'),
+          ada.orders().catch(({ code }) => code),
+          ada.buy('cake'),
+          ada.orders(),
+        ]);
         await sleep(500);
         await failOver();
         ada.setFault(undefined);
-        assert.deepEqual(await results, [1, ['ada: tea'], 2, ['ada: tea', 'ada: cake']]);
+        // `connect` holds a command back only briefly, and then fails the query that it has overtaken.
+        assert.deepEqual(await results, [
+          1,
+          kind === 'connect' ? 'QUERY_FAILED' : ['ada: tea'],
+          2,
+          ['ada: tea', 'ada: cake'],
+        ]);
       }));
   });
 }

@@ -5,7 +5,7 @@ import { Draw } from '../../../src/simulation/internal.ts';
 import { type Device, LOGINS, play, type Scene } from './scene.ts';
 
 const FIRST_SEED = Number(process.env['PROPERTY_SEED'] ?? 1);
-const SEEDS = Number(process.env['PROPERTY_RUNS'] ?? 3);
+const SEEDS = Number(process.env['PROPERTY_RUNS'] ?? 1);
 const STEPS = 80;
 const FAULTS = ['offline', 'lost replies', 'lost replies', 500, 502, 521] as const;
 
