@@ -3,7 +3,7 @@ import { fromJson, toJson } from '../wire/mod.ts';
 import { Store } from './store.ts';
 
 /** Undefined while the query is loading. */
-export type Shown = { readonly data?: unknown; readonly error?: Error } | undefined;
+type Shown = { readonly data?: unknown; readonly error?: Error } | undefined;
 
 const MIN_RETRY_MS = 1000;
 const MAX_RETRY_MS = 10_000;

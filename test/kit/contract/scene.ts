@@ -8,7 +8,7 @@ import { feesRelease } from '../releases/fees.ts';
 import { releaseSite } from '../releases/release-site.ts';
 import { Web } from './web.ts';
 
-export type Orders = Service<
+type Orders = Service<
   unknown,
   { buy(state: unknown, item: string): number; ban(): void },
   { orders(): string[]; fee(): number; me(): string }
@@ -16,7 +16,7 @@ export type Orders = Service<
 export const CLIENTS = ['connect', 'httpClient', 'socketClient'] as const;
 export const LOGINS = ['opaque token', 'JWT', 'cookie'] as const;
 
-export interface DeviceOptions extends GatewayClientOptions {
+interface DeviceOptions extends GatewayClientOptions {
   readonly login?: (typeof LOGINS)[number];
 }
 
