@@ -92,6 +92,7 @@ export function launchConsensusModule(world: ComponentWorld): AgentInvoker {
   const consensusModule = ConsensusModuleEngine.launch({
     ingressChannel: 'aeron:udp?term-length=64k',
     logChannel: 'aeron:udp?term-length=64k',
+    consensusChannel: 'aeron:udp?term-length=64k',
     replicationChannel: `aeron:udp?endpoint=${settings.addresses[id]}:0`,
     ...settings.consensusModule,
     platform,

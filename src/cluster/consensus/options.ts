@@ -256,8 +256,10 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
   }),
   consensusChannel: Option.string({
     property: 'aeron.cluster.consensus.channel',
-    default: 'aeron:udp',
-    description: 'Channel between members. The consensus endpoints of `clusterMembers` are added to it.',
+    default: 'aeron:udp?term-length=256k',
+    description:
+      'Channel between members. The consensus endpoints of `clusterMembers` are added to it. Over time, each other member ' +
+      'takes six terms of shared memory.',
   }),
   consensusStreamId: Option.int({
     property: 'aeron.cluster.consensus.stream.id',

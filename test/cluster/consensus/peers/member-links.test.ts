@@ -32,7 +32,7 @@ describe('the consensus publications to the other members', () => {
 });
 
 /** The links of member 0. The test says when the driver has added a publication; ids are counted from 1. */
-function linksOfThree(enableControlOnConsensusChannel = false) {
+function linksOfThree(enableControlOnConsensusChannel = false, consensusChannel = 'aeron:udp') {
   const calls: string[] = [];
   const reports: Error[] = [];
   const answers = new Map<number, { isConnected: boolean } | Error>();
@@ -57,7 +57,7 @@ function linksOfThree(enableControlOnConsensusChannel = false) {
       asyncRemovePublication: (id) => void calls.push(`remove ${id}`),
     },
     { send: () => true },
-    contextOfThree({ consensusChannel: 'aeron:udp', enableControlOnConsensusChannel }),
+    contextOfThree({ consensusChannel, enableControlOnConsensusChannel }),
     (error) => reports.push(error as Error),
   );
   links.poll(0);
@@ -68,6 +68,14 @@ describe('the link to another member', () => {
   it('goes to its consensus endpoint, and comes from the host of this member if the options say so', () => {
     assert.deepEqual(linksOfThree().added, ['add aeron:udp?endpoint=b:2 108', 'add aeron:udp?endpoint=c:2 108']);
     assert.match(linksOfThree(true).added[0]!, /control=a:0/);
+  });
+
+  it('has short terms by default, because heartbeats eventually make every page of them resident', () => {
+    const { added } = linksOfThree(false, contextOfThree().consensusChannel);
+    assert.deepEqual(
+      added,
+      ['b', 'c'].map((host) => `add aeron:udp?term-length=256k|endpoint=${host}:2 108`),
+    );
   });
 
   it('counts as listening until its publication says otherwise, and as connected only when that is', () => {
