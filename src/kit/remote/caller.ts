@@ -78,7 +78,10 @@ export class Call {
     this.input = input === undefined ? undefined : toJson(input);
     this.#key = idempotencyKey === undefined ? undefined : caller.keyOf(idempotencyKey);
     this.#endMs = Date.now() + giveUpAfterMs;
-    this.#giveUp = () => this.reject(this.failure ?? (this.owner.isAsking ? tokenTimeout(giveUpAfterMs) : timeout()));
+    this.#giveUp = () =>
+      this.reject(
+        this.failure ?? (this.owner.isAsking ? (this.owner.failure ?? tokenTimeout(giveUpAfterMs)) : timeout()),
+      );
     this.result = new Promise((resolve, reject) => {
       const abort = () => this.reject(cancelled(signal!));
       const timer = setTimeout(this.#giveUp, Math.min(giveUpAfterMs, MAX_DELAY_MS));

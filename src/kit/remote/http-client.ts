@@ -142,7 +142,7 @@ function judge(call: Call, token: Token, { response, body }: Answer, retries: Re
   }
   call.unansweredAttempts -= error.outcome === 'unknown' ? 0 : 1;
   if (status === OTHER_USER_STATUS && user !== undefined) {
-    isOwner || call.reject(userChanged(call.name));
+    isOwner || call.reject(call.owner.failure ?? userChanged(call.name));
   } else if (isTemporaryStatus(status, error) || (user === undefined && retries.canRenew(token, error))) {
     call.failure = error;
   } else {

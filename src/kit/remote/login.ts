@@ -35,7 +35,8 @@ export class Login {
   #renewal: { readonly of: string | undefined; readonly done: Promise<unknown> } | undefined;
 
   constructor(source: TokenSource | undefined) {
-    this.#source = source;
+    // Such as a promise, from `token: getToken()`.
+    this.#source = ['string', 'function'].includes(typeof (source ?? '')) ? source : () => source as string;
   }
 
   /** Undefined if there is a token function. */
@@ -95,7 +96,7 @@ export class Login {
     const source = this.#source as (how?: object) => TokenResult;
     const watch = watchdog(signal, SILENCE_MS);
     try {
-      const text = (await within(watch.signal, source(...how)))?.trim() || undefined;
+      const text = textOf(await within(watch.signal, source(...how)));
       const identity = identityOf(text ?? '');
       const account = identity === this.account?.identity ? this.account : { identity, user: undefined };
       this.#record(number, account);
@@ -129,6 +130,13 @@ export function tokenTimeout(ms: number): CallError {
 
 function tokenFailure(problem: string, cause: unknown): CallError {
   return new CallError('UNAUTHENTICATED', `the option token ${problem}`, { outcome: 'not applied', cause });
+}
+
+function textOf(token: unknown): string | undefined {
+  if (token && typeof token !== 'string') {
+    throw new TypeError(`a token must be a string, or undefined for a visitor, but has the type ${typeof token}`);
+  }
+  return String(token || '').trim() || undefined;
 }
 
 /** Returns the lasting claims of a JWT, and any other token as it is. */

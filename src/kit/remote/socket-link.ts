@@ -172,7 +172,7 @@ export class SocketLink implements Carrier {
       (error) => (oldest?.isSettled ? undefined : Promise.reject(error)),
     );
     if (token === undefined) {
-      oldest!.reject((refused && this.#failure) ?? userChanged(oldest!.name));
+      oldest!.reject((refused && this.#failure) ?? oldest!.owner.failure ?? userChanged(oldest!.name));
       return undefined;
     }
     return runWebSocket(this.#url, this.#open, token.text, signal, (frame, length, channel) => {
@@ -261,7 +261,7 @@ export class SocketLink implements Carrier {
           if (!isCurrent || owner.user === undefined) {
             return 'login';
           }
-          call.reject(userChanged(name));
+          call.reject(owner.failure ?? userChanged(name));
         } else if (starting !== undefined && starting.id < id) {
           // Once a subscription knows its start, it gets the messages of this call even after a reconnect.
           this.#sendPull(connection, starting);

@@ -128,6 +128,38 @@ for (const kind of ['httpClient', 'socketClient'] as const) {
         await shows(me, 'ada');
       }));
 
+    it('repeats a failing token function for a first call only while nobody else can have logged in', () =>
+      play(10, 1, async ({ device, issue, sleep, direct }) => {
+        for (const wasVisitor of [false, true]) {
+          for (const [user, failingMs] of [
+            ['ada', 300],
+            ['bob', 1500],
+          ] as const) {
+            let token = (): string | undefined => undefined;
+            const shared = await device(kind, { token: () => token() });
+            if (wasVisitor) await shared.orders();
+            token = () => assert.fail('no network');
+            const bought = shared.buy('tea');
+            const ended =
+              user === 'ada' ? bought : assert.rejects(bought, { message: /no network/, outcome: 'not applied' });
+            await sleep(failingMs);
+            token = () => issue(user, 'JWT').text;
+            await ended;
+          }
+        }
+        assert.deepEqual(await direct.orders(), ['ada: tea', 'ada: tea']);
+      }));
+
+    it('takes the promise of a token, and names the type of any other value', () =>
+      play(11, 1, async ({ device, issue }) => {
+        const token = issue('ada', 'JWT');
+        assert.equal(await (await device(kind, { token: Promise.resolve(token.text) as never })).buy('tea'), 1);
+        await assert.rejects(
+          (await device(kind, { token: token as never })).buy('tea'),
+          /must be a string.* type object/,
+        );
+      }));
+
     it('keeps its watches while a hook of the gateway fails', (test) =>
       play(8, 1, async ({ device, issuer, sleep, shows }) => {
         test.mock.method(console, 'error', () => {});
