@@ -28,6 +28,7 @@ function Row({ id, enabled }) {
 const root = createRoot(document.querySelector('p'));
 const actions = {
   render: (id, enabled) => root.render(createElement(StrictMode, {}, createElement(Row, { id, enabled }))),
+  rows: (...keys) => root.render(keys.map((key) => createElement(Row, { key, id: 9 }))),
   send: (value) => [...open][0].resolve(value),
   fail: (text) => [...open][0].reject(new Error(text)),
   restart: () => query.restart(),
@@ -111,6 +112,10 @@ describe('useQuery', { timeout: 200_000 }, () => {
       ['fail("denied")', 'denied', [2n]],
       ['restart()', 'loading', [2n]],
       ['send("two")', 'two', [2n]],
+      ['rows("a", "b")', 'loadingloading', [9]],
+      ['send("ada ")', 'ada ada ', [9]],
+      ['rows("a", "c")', 'ada loading', [9]],
+      ['send("bob ")', 'bob bob ', [9]],
       ['unmount()', '', []],
     ] as const) {
       assert.deepEqual(await page.evaluate(`step((actions) => actions.${action})`), expected, action);

@@ -9,9 +9,9 @@
  *
  * @module aeron-ts/kit/react
  */
-import { useCallback, useRef, useState, useSyncExternalStore } from 'react';
+import { useCallback, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import type { ClientMembers, QueryName } from '../definition/mod.ts';
-import { catchUp, findQuery, queryKey, subscribe } from './shared-query.ts';
+import { catchUp, findQuery, queryKey, viewQuery } from './shared-query.ts';
 import { Store } from './store.ts';
 
 type ParametersOf<Method> = Method extends (...parameters: infer Given) => unknown ? Given : never;
@@ -65,14 +65,8 @@ export function useQuery<Client extends object, Name extends QueryName<Client>>(
 ): QueryState<ResultOf<Client[Name]>> {
   type Data = ResultOf<Client[Name]>;
   const key = options?.enabled === false ? undefined : queryKey(name, input);
-  const shown = useSyncExternalStore(
-    useCallback(
-      (listener: () => void) => (key === undefined ? () => {} : subscribe(client, key, listener)),
-      [client, key],
-    ),
-    () => findQuery(client, key)?.shown.get(),
-    () => undefined,
-  );
+  const view = useMemo(() => viewQuery(client, key), [client, key]);
+  const shown = useSyncExternalStore(view.subscribe, view.get, view.get);
   const latest = useRef({ client, key });
   latest.current = { client, key };
   const restart = useCallback(() => findQuery(latest.current.client, latest.current.key)?.restart(), []);

@@ -21,18 +21,35 @@ export function findQuery(client: object, key: string | undefined): SharedQuery 
   return mounted.get(client)?.get(key ?? '');
 }
 
-/** Starts the query, unless another component already has. Returns a function that removes the listener. */
-export function subscribe(client: object, key: string, listener: () => void): () => void {
-  const queries = mounted.get(client) ?? new Map<string, SharedQuery>();
-  const query = queries.get(key) ?? new SharedQuery(client, key);
-  mounted.set(client, queries.set(key, query));
-  const unsubscribe = query.shown.subscribe(listener);
-  return () => {
-    unsubscribe();
-    if (!query.shown.hasListeners) {
-      queries.delete(key);
-      query.close();
-    }
+/**
+ * Returns one component's view of a query, which stays empty without a key. It shows only values that were read after it has
+ * subscribed, because earlier ones may be those of another user.
+ */
+export function viewQuery(client: object, key: string | undefined): Pick<Store<Shown>, 'get' | 'subscribe'> {
+  let joined: SharedQuery | undefined;
+  return {
+    get: () => joined?.shown.get(),
+    subscribe(listener) {
+      if (key === undefined) {
+        return () => {};
+      }
+      const queries = mounted.get(client) ?? new Map<string, SharedQuery>();
+      const query = queries.get(key) ?? new SharedQuery(client, key);
+      mounted.set(client, queries.set(key, query));
+      const unsubscribe = query.shown.subscribe(listener);
+      const cancel = query.join(() => {
+        joined = query;
+      });
+      return () => {
+        joined = undefined;
+        cancel();
+        unsubscribe();
+        if (!query.shown.hasListeners) {
+          queries.delete(key);
+          query.close();
+        }
+      };
+    },
   };
 }
 
@@ -50,12 +67,14 @@ class SharedQuery {
   readonly #client: object;
   readonly #key: string;
   #watch = new AbortController();
-  /** The commands that wait for the first value of the current watch. Undefined once it has come. */
+  /** The commands and new components that wait for the first value of the current watch. Undefined once it has come. */
   #waiting: Set<() => void> | undefined;
-  /** Those that finished after that watch began. Restarting for each would starve the query under continuous commands. */
+  /** Those that came after that watch began. Restarting for each would starve the query under continuous commands. */
   readonly #later = new Set<() => void>();
   #retry: ReturnType<typeof setTimeout> | undefined;
   #retryMs = MIN_RETRY_MS;
+  /** Whether the current watch began in this turn. */
+  #isNew = false;
 
   constructor(client: object, key: string) {
     this.#client = client;
@@ -72,6 +91,17 @@ class SharedQuery {
     this.#stop();
     this.#release([...(this.#waiting ?? []), ...this.#later]);
     this.#later.clear();
+  }
+
+  /** Calls back just before it shows a value that was read from now on. Returns a function that cancels that. */
+  join(onCurrent: () => void): () => void {
+    this.#waiting === undefined && void this.#read();
+    const waiting = this.#isNew ? this.#waiting : this.#later;
+    waiting === undefined ? onCurrent() : waiting.add(onCurrent);
+    return () => {
+      this.#waiting?.delete(onCurrent);
+      this.#later.delete(onCurrent);
+    };
   }
 
   catchUp(): Promise<void> {
@@ -107,6 +137,10 @@ class SharedQuery {
     this.#watch = new AbortController();
     this.#waiting = new Set([...(this.#waiting ?? []), ...this.#later]);
     this.#later.clear();
+    this.#isNew = true;
+    queueMicrotask(() => {
+      this.#isNew = false;
+    });
     const { signal } = this.#watch;
     try {
       const [name, input] = fromJson(this.#key) as [string, unknown];
