@@ -65,7 +65,7 @@ function describe({ pausedBy, kinds, listed }: EffectsReport, command: string): 
   for (const { name, kept } of kinds.filter((it) => it.kept !== undefined)) {
     lines.push(
       '',
-      `Outcomes of '${printable(name)}' that are kept until their handler succeeds: ${kept}. To run only the handler now: ${command} retry`,
+      `Outcomes of '${printable(name)}' that are kept until their handler succeeds: ${kept}. To run only the handler now: ${command} retry <key>`,
     );
   }
   if (

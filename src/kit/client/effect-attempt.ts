@@ -2,6 +2,7 @@ import { AeronError } from '../../agrona/internal.ts';
 import { type AnyEffects, Rejection } from '../definition/mod.ts';
 import { type AttemptEnd, type ClaimedEffect, decode, encode, MAX_EFFECT_LENGTH } from '../encoding/mod.ts';
 import { describeFailure } from './effect-failure.ts';
+import { withPlainObjects } from './plain-result.ts';
 
 /** The prototypes of an object, without the `Object.prototype` of any realm. */
 function prototypesOf(object: object): object[] {
@@ -57,13 +58,15 @@ export async function attemptEffect(
 /** An outcome that cannot be stored is a bug in the function, which another attempt would repeat. */
 function ended(ending: readonly unknown[]): AttemptEnd {
   try {
-    const outcome = encode(ending, 'result', '[1]');
+    const outcome = encode(withPlainObjects(ending), 'result', '[1]');
     if (outcome.length <= MAX_EFFECT_LENGTH) {
       return { outcome };
     }
-    const error = `the result has ${outcome.length} bytes, and the limit is ${MAX_EFFECT_LENGTH}; store it elsewhere, and return a reference`;
-    return { error, next: 'give up' };
-  } catch (error) {
-    return { ...describeFailure(error), next: 'give up' };
+    throw new RangeError(
+      `the result has ${outcome.length} bytes, and the limit is ${MAX_EFFECT_LENGTH}; store it elsewhere, and return a reference`,
+    );
+  } catch (cause) {
+    const message = `the function has ${ending[0] ? 'succeeded' : 'thrown a Rejection'}, but its outcome cannot be stored`;
+    return { ...describeFailure({ message, cause }), next: 'give up' };
   }
 }

@@ -30,9 +30,10 @@ describe('A standby and what-if', () => {
     await shop.buy('receipt');
     await until('the card is charged', () => charges > 0);
     await first.close();
-    assert.match(await aeronEffects(), /outcome kept.*To run only the handler now: aeron effects \S+ retry/s);
+    const listing = await aeronEffects();
+    assert.match(listing, /outcome kept.*To run only the handler now: aeron effects \S+ retry <key>/s);
     await shop.breakOutcomes(false);
-    await aeronEffects('retry');
+    await aeronEffects('retry', /^(\S+) .*outcome kept/m.exec(listing)![1]!);
 
     await using _idle = await runEffects({ members, effects });
     await using copy = await standby(till, { members, module, dir: join(dir, 'standby') });
