@@ -1,5 +1,15 @@
 import { randomBytes } from 'node:crypto';
-import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { AeronError, CREDENTIAL_ROLES, printable } from '../agrona/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
@@ -12,6 +22,7 @@ import {
   readCredentials,
 } from '../protocol/internal.ts';
 
+const IGNORED = '\n*.key\n*.token\n*.secret\n';
 const MEMBER = 'member';
 /** Lower case only, because some file systems ignore case. */
 const NAME = /^[a-z\d][a-z\d_.-]{0,39}$/;
@@ -47,7 +58,6 @@ export class CredentialFolder {
         `${this.pathOf(MEMBER)} exists already. To replace its secret, run: aeron credentials rotate member`,
       );
     }
-    writeFileSync(join(this.#directory, '.gitignore'), '\n*.key\n*.token\n*.secret\n', { flag: 'a' });
     const issued = [newId('operator:operator'), newId('client:client')];
     this.#save({ format: CREDENTIALS_FORMAT, secrets: [newSecret()], issued, revoked: [], allowPlaintext });
   }
@@ -164,12 +174,20 @@ export class CredentialFolder {
   #save(credentials: MemberCredentials): void {
     const { cryptography, files } = nativePlatform();
     const keyring = new Keyring(credentials, cryptography!);
+    // Also in a folder that was rebuilt from a copy of member.key.
+    ignoreKeys(join(this.#directory, '.gitignore'));
     replace(this.pathOf(MEMBER), JSON.stringify(credentials));
     for (const [name, newestId] of new Map(credentials.issued.map((id) => [nameOf(id), id]))) {
       replace(this.pathOf(name), JSON.stringify(keyring.issue(newestId)));
     }
     replace(join(this.#directory, 'metrics.token'), keyring.metricsTokens[0]!);
     files.syncDirectory(this.#directory);
+  }
+}
+
+function ignoreKeys(path: string): void {
+  if (!existsSync(path) || !readFileSync(path, 'utf8').includes(IGNORED)) {
+    writeFileSync(path, IGNORED, { flag: 'a' });
   }
 }
 

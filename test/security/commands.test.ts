@@ -79,8 +79,11 @@ describe('aeron credentials', () => {
   it('locks out everything from a lost folder by rotating the secret', (t) => {
     const [lost, next] = [newFolder(t), newFolder(t)];
     copyFileSync(lost.folder.pathOf('member'), next.folder.pathOf('member'));
+    const ignored = join(next.dir, '.gitignore');
+    rmSync(ignored);
     lost.folder.create('web');
     next.folder.create('web');
+    assert.match(readFileSync(ignored, 'utf8'), /^\*\.key$/m);
     const accepted = () =>
       [lost.read('member'), lost.read('web'), next.read('web')].map((key) => isAccepted(key, next.read('member')));
     next.folder.rotate('member');
