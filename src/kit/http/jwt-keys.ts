@@ -147,7 +147,7 @@ function checkedUrl(text: string): URL {
   const isLocal = url?.protocol === 'http:' && ['localhost', '127.0.0.1', '[::1]'].includes(url.hostname);
   check(
     url?.protocol === 'https:' || isLocal,
-    'needs an https:// URL for the keys, so that nobody can replace them in transit',
+    'needs an https:// URL for the keys, so that nobody can replace them in transit; for a file, pass its contents',
   );
   return url!;
 }

@@ -73,6 +73,8 @@ async function deliver(call: Call, login: Login, send: Send): Promise<void> {
   const { owner } = call;
   const retries = new Retries(login);
   let isFirst = true;
+  /** Whether the previous attempt has only named the user. */
+  let isIntroduced = false;
   do {
     let answer: Answer | undefined;
     try {
@@ -81,27 +83,39 @@ async function deliver(call: Call, login: Login, send: Send): Promise<void> {
         call.reject(call.failure ?? userChanged(call.name));
         return;
       }
-      answer = await post(call, token, send);
+      // A token cannot change between the attempts without the client noticing, unlike a cookie.
+      answer = await post(call, token, owner.user ?? (token.text === undefined ? UNKNOWN_USER : ANY_USER), send);
+      if (isIntroduced && answer.otherUser && (await isNewUserEachTime(call, token, send)) && call.checkDeadline()) {
+        answer = await post(call, token, ANY_USER, send);
+      }
       judge(call, token, answer, retries, isFirst);
     } catch (error) {
       call.failure = error instanceof CallError && error.code === 'UNAUTHENTICATED' ? error : unreachable(error);
     }
-    if (call.checkDeadline() && !(isFirst && answer?.response.status === OTHER_USER_STATUS)) {
+    isIntroduced = isFirst && answer?.otherUser !== undefined;
+    if (call.checkDeadline() && !isIntroduced) {
       await retries.pause(call.signal, answer?.response);
     }
     isFirst = false;
   } while (call.checkDeadline());
 }
 
+/** Some applications give each request of a guest a new id. Simultaneous requests have the same cookies, so they show that. */
+async function isNewUserEachTime(call: Call, token: Token, send: Send): Promise<boolean> {
+  const ask = async (): Promise<string | undefined> => (await post(call, token, UNKNOWN_USER, send)).otherUser;
+  const [one, other] = await Promise.all([ask(), ask()]);
+  return one !== undefined && other !== undefined && one !== other;
+}
+
 interface Answer {
   readonly response: Response;
   /** Undefined unless it is JSON. */
   readonly body: unknown;
+  /** Set if nothing was applied, because this user is logged in instead of the expected one. */
+  readonly otherUser: string | undefined;
 }
 
-async function post(call: Call, token: Token, send: Send): Promise<Answer> {
-  // A token cannot change between the attempts without the client noticing, unlike a cookie.
-  const user = call.owner.user ?? (token.text === undefined ? UNKNOWN_USER : ANY_USER);
+async function post(call: Call, token: Token, user: string, send: Send): Promise<Answer> {
   const headers = {
     Accept: `application/json; json=tagged; user=${user}`,
     'Content-Type': 'application/json',
@@ -115,7 +129,9 @@ async function post(call: Call, token: Token, send: Send): Promise<Answer> {
     const body = tryFromJson(await response.text());
     // Aborting is slow, and a complete response has nothing left to release.
     watch.stop();
-    return { response, body };
+    const otherUser = response.status === OTHER_USER_STATUS ? Object(body).user : undefined;
+    call.unansweredAttempts -= otherUser === undefined ? 0 : 1;
+    return { response, body, otherUser };
   } catch (error) {
     watch.end();
     throw error;
@@ -123,14 +139,23 @@ async function post(call: Call, token: Token, send: Send): Promise<Answer> {
 }
 
 /** Settles the call, unless it should be sent again. */
-function judge(call: Call, token: Token, { response, body }: Answer, retries: Retries, isFirst: boolean): void {
+function judge(
+  call: Call,
+  token: Token,
+  { response, body, otherUser }: Answer,
+  retries: Retries,
+  isFirst: boolean,
+): void {
   const { ok, status, headers } = response;
-  const user: string | undefined =
-    status === OTHER_USER_STATUS ? Object(body).user : (headers.get(USER_HEADER) ?? undefined);
+  const user = otherUser ?? headers.get(USER_HEADER) ?? undefined;
   if (user !== undefined) {
     retries.onLogin(token, user);
   }
   const isOwner = user !== undefined && call.owner.recognizes(token, user, isFirst);
+  if (otherUser !== undefined) {
+    isOwner || call.reject(call.owner.failure ?? userChanged(call.name));
+    return;
+  }
   if (status === 204 || (ok && body !== undefined)) {
     call.resolve(body);
     return;
@@ -141,9 +166,7 @@ function judge(call: Call, token: Token, { response, body }: Answer, retries: Re
     return;
   }
   call.unansweredAttempts -= error.outcome === 'unknown' ? 0 : 1;
-  if (status === OTHER_USER_STATUS && user !== undefined) {
-    isOwner || call.reject(call.owner.failure ?? userChanged(call.name));
-  } else if (isTemporaryStatus(status, error) || (user === undefined && retries.canRenew(token, error))) {
+  if (isTemporaryStatus(status, error) || (user === undefined && retries.canRenew(token, error))) {
     call.failure = error;
   } else {
     call.reject(error);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { LOGINS, play } from './scene.ts';
+import { httpClient } from '../../../src/kit/remote/mod.ts';
+import { LOGINS, type Orders, play } from './scene.ts';
 
 for (const kind of ['httpClient', 'socketClient'] as const) {
   describe(`the login of ${kind}`, () => {
@@ -177,6 +178,34 @@ for (const kind of ['httpClient', 'socketClient'] as const) {
 }
 
 describe('the first call of httpClient with a cookie', () => {
+  it('works behind a wrapper that throws at error statuses, and for guests with a new id for each request', () =>
+    play(12, 1, async ({ device, direct }) => {
+      const { web } = await device('httpClient', { login: 'cookie' });
+      let cookie = () => 'ada';
+      const client = httpClient<Orders>('http://localhost', {
+        async fetch(url, init) {
+          web.cookie = cookie();
+          const response = await web.fetch(url, init);
+          return response.ok ? response : assert.fail(`status ${response.status}`);
+        },
+      });
+      await client.buy('tea');
+      cookie = () => 'bob';
+      await client.buy('cake');
+      cookie = () => `guest ${web.opened}`;
+      await client.buy('jam');
+      assert.match((await direct.orders()).join(), /^ada: tea,bob: cake,guest \d+: jam$/);
+    }));
+
+  it('is not applied for a user who logs in between its two requests', () =>
+    play(13, 1, async ({ device, direct }) => {
+      const shared = await device('httpClient', { login: 'cookie' });
+      const bought = shared.buy('tea');
+      shared.logIn('bob');
+      await assert.rejects(bought, { message: /user changed/, outcome: 'not applied' });
+      assert.deepEqual(await direct.orders(), []);
+    }));
+
   it('is applied once, although its reply is lost and the cookie changes', () =>
     play(9, 1, async ({ device, direct, sleep }) => {
       const shared = await device('httpClient', { login: 'cookie' });

@@ -8,7 +8,7 @@ import { feesRelease } from '../releases/fees.ts';
 import { releaseSite } from '../releases/release-site.ts';
 import { Web } from './web.ts';
 
-type Orders = Service<
+export type Orders = Service<
   unknown,
   { buy(state: unknown, item: string): number; ban(): void },
   { orders(): string[]; fee(): number; me(): string }
