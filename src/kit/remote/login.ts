@@ -139,15 +139,25 @@ function textOf(token: unknown): string | undefined {
   return String(token || '').trim() || undefined;
 }
 
+/** Whether two tokens are JWTs of one issuer for one user. Some issuers have further claims that change with each token. */
+export function haveSameSubject(one: Token | undefined, other: Token): boolean {
+  const [a, b] = [claimsOf(one?.text), claimsOf(other.text)];
+  return a !== undefined && a['sub'] === b?.['sub'] && a['iss'] === b?.['iss'];
+}
+
 /** Returns the lasting claims of a JWT, and any other token as it is. */
 function identityOf(token: string): string {
+  const claims = claimsOf(token);
+  return claims ? JSON.stringify(Object.entries(claims).filter(([name]) => !RENEWED_CLAIMS.includes(name))) : token;
+}
+
+/** Returns undefined unless the token is a JWT with a subject. */
+function claimsOf(token = ''): Record<string, unknown> | undefined {
   try {
     const payload = /^[\w-]+\.([\w-]+)\.[\w-]+$/.exec(token)?.[1];
     const claims = payload && JSON.parse(atob(payload.replaceAll('-', '+').replaceAll('_', '/')));
-    return claims?.sub
-      ? JSON.stringify(Object.entries(claims).filter(([name]) => !RENEWED_CLAIMS.includes(name)))
-      : token;
+    return claims?.sub ? claims : undefined;
   } catch {
-    return token;
+    return undefined;
   }
 }

@@ -1,6 +1,6 @@
 import type { CallError } from '../definition/mod.ts';
 import { notApplied } from '../wire/mod.ts';
-import type { Account, Login, Token } from './login.ts';
+import { type Account, haveSameSubject, type Login, type Token } from './login.ts';
 import { untilAborted, watchdog } from './watchdog.ts';
 
 /** Nobody logs out and in within this time, so a token that is asked for this soon after a call is still that of its user. */
@@ -67,6 +67,7 @@ export class Owner {
     if (this.user !== undefined) {
       return token;
     }
+    this.#account = haveSameSubject(this.token, token) ? token.account : this.#account;
     this.token = token.account.identity === this.#account.identity ? token : undefined;
     return this.token;
   }

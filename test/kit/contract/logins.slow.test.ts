@@ -102,6 +102,17 @@ for (const kind of ['httpClient', 'socketClient'] as const) {
         });
       }));
 
+    it('replaces a first JWT that has expired, only by one of the same user', () =>
+      play(14, 1, async ({ device, issue, direct }) => {
+        const stale = `header.${Buffer.from('{"sub":"ada","nonce":1}').toString('base64url')}.signature`;
+        for (const user of ['ada', 'bob']) {
+          let text = stale;
+          const shared = await device(kind, { token: (how) => (text = how?.refresh ? issue(user, 'JWT').text : text) });
+          await Promise.allSettled([shared.buy('tea'), shared.buy('tea')]);
+        }
+        assert.deepEqual(await direct.orders(), ['ada: tea', 'ada: tea']);
+      }));
+
     it('reports at once a token that expired long ago and is never renewed', () =>
       play(6, 1, async ({ device, issue, issuer }) => {
         issuer.lifetimeMs = -10_000;
