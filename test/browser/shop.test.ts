@@ -66,7 +66,8 @@ describe('The shop of `aeron new`', { timeout: 400_000 }, () => {
       const tab = await context.newPage();
       await tab.goto(url);
       if (tabs.push(tab) === 1) {
-        await untilAllShow(tabs, '.seat.free:disabled', 96);
+        await seat(tab, 'H1').waitFor();
+        await untilAllShow(tabs, '.seat:enabled', 0);
         await tab.getByLabel('Name').fill(name);
         await tab.getByRole('button', { name: 'Log in' }).click();
       }
