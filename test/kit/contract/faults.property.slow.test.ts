@@ -39,7 +39,10 @@ async function use(name: string, device: Device, draw: Draw, { sleep }: Scene): 
   }
   device.setFault(undefined);
   await Promise.all([...queries, ...orders.map(({ end }) => end)]);
-  return orders;
+  // A device may have been offline throughout. Once it has learned its user, its calls must succeed again.
+  await device.orders().catch(outcomeOf);
+  const item = `${name} #${STEPS}`;
+  return [...orders, { item, user, end: Promise.resolve(await device.buy(item)) }];
 }
 
 describe('clients under lost replies, proxy errors, token expiry, user changes, failovers and deploys', () => {
@@ -72,10 +75,6 @@ describe('clients under lost replies, proxy errors, token expiry, user changes, 
         const applied = await scene.direct.orders();
         for (const orders of made) {
           const ends = await Promise.all(orders.map(({ end }) => end));
-          assert(
-            ends.some((end) => typeof end === 'number'),
-            `no success from ${orders[0]!.item} on`,
-          );
           for (const [index, { item, user }] of orders.entries()) {
             const end = ends[index]!;
             const found = applied.filter((order) => order.endsWith(`: ${item}`));
