@@ -18,6 +18,8 @@ export interface Token {
   /** Undefined for a visitor, and for a login that the client cannot see, such as a cookie. */
   readonly text: string | undefined;
   readonly account: Account;
+  /** Whether it was just obtained in place of a refused one, unlike a token that a queued call has kept. */
+  readonly isReplacement?: boolean;
 }
 
 /** The claims that change when a JWT is renewed. */
@@ -80,7 +82,8 @@ export class Login {
 
   /** Like `nextToken`, but takes the answer to a later question if that comes first, so that one hang does not delay a connection. */
   latestToken(signal: AbortSignal, refused?: Token): Promise<Token> {
-    return new Promise((resolve, reject) => {
+    return new Promise((settle, reject) => {
+      const resolve = (token: Token): void => settle({ ...token, isReplacement: refused !== undefined });
       const earlier = this.#lastAsked;
       const listener = (token: Token, number: number) =>
         number > earlier && token.text !== refused?.text && resolve(token);

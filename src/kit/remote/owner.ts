@@ -68,8 +68,8 @@ export class Owner {
       return token;
     }
     this.#account = haveSameSubject(this.token, token) ? token.account : this.#account;
-    this.token = token.account.identity === this.#account.identity ? token : undefined;
-    return this.token;
+    this.token = token.account.identity === this.#account.identity ? { ...token, isReplacement: false } : undefined;
+    return this.token && token;
   }
 
   /**

@@ -71,7 +71,7 @@ export class Retries extends Backoff {
     if (!isRefusal || token.text === undefined || this.#login.fixedToken !== undefined) {
       return false;
     }
-    const canRenew = this.refused === undefined || Date.now() < (expiryOf(error) ?? -Infinity) + RENEWAL_GRACE_MS;
+    const canRenew = !token.isReplacement || Date.now() < (expiryOf(error) ?? -Infinity) + RENEWAL_GRACE_MS;
     this.refused = canRenew ? token : undefined;
     return canRenew;
   }

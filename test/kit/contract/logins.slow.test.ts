@@ -113,6 +113,21 @@ for (const kind of ['httpClient', 'socketClient'] as const) {
         assert.deepEqual(await direct.orders(), ['ada: tea', 'ada: tea']);
       }));
 
+    it('keeps its watches when the tokens of several queued calls have expired', () =>
+      play(15, 1, async ({ device, issue, issuer, sleep, shows }) => {
+        issuer.lifetimeMs = -10_000;
+        const ada = await device(kind, { token: () => issue('ada', 'JWT').text });
+        ada.setFault('offline');
+        const [stop, me] = [new AbortController(), ada.watch('me')];
+        const cancelled = assert.rejects(ada.buy('tea', { signal: stop.signal }), { code: 'CANCELLED' });
+        const bought = ada.buy('cake');
+        await sleep(30);
+        issuer.lifetimeMs = 60_000;
+        issuer.onAuthenticate = () => stop.abort();
+        ada.setFault(undefined);
+        await Promise.all([cancelled, bought, shows(me, 'ada')]);
+      }));
+
     it('reports at once a token that expired long ago and is never renewed', () =>
       play(6, 1, async ({ device, issue, issuer }) => {
         issuer.lifetimeMs = -10_000;

@@ -105,11 +105,13 @@ async function setUp({ site, open }: ReturnType<typeof releaseSite>) {
     sessions: new Map<string, { id: string; expiresAt: number }>(),
     lifetimeMs: 3_600_000,
     isDown: false,
+    onAuthenticate() {},
     /** `authorize` throws for this name. */
     brokenName: '',
   };
   const authenticate = ({ headers }: Request) => {
     assert(!issuer.isDown);
+    issuer.onAuthenticate();
     const token = headers.get('authorization')?.slice('Bearer '.length);
     if (token !== undefined && !issuer.sessions.has(token)) {
       throw Object.assign(new Error('unknown token'), { code: 'UNAUTHENTICATED' });
