@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { GCProfiler } from 'node:v8';
 import { type Platform, SocketAddress } from '../../src/platform/mod.ts';
+import { releaseFreePages } from '../../src/platform/native/free-pages.ts';
+import { libc } from '../../src/platform/native/libc.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { collectGarbage } from '../collect-garbage.ts';
 
@@ -116,4 +118,21 @@ it('the native platform aligns long blocks to cache lines, and keeps them while 
     new Uint8Array(nativePlatform().allocate(length).arrayBuffer).fill(2);
   }
   assert(kept.every((bytes) => bytes.every((byte) => byte === 1)));
+});
+
+describe('freed memory of the C library', () => {
+  const skip = libc().getaddrinfo_a === undefined && 'only glibc keeps it';
+  it('goes back to the system although it lies between blocks in use', { skip }, () => {
+    const source = new Uint8Array(64 * 1024).fill(1);
+    const { calloc, memcpy, free, addressOf } = libc();
+    const blocks = Array.from({ length: 1024 }, () =>
+      memcpy(calloc(1, source.length), addressOf(source.buffer), source.length),
+    );
+    for (const block of blocks.filter((_, index) => index % 2 === 0)) free(block);
+    const before = process.memoryUsage.rss();
+    releaseFreePages();
+    const released = before - process.memoryUsage.rss();
+    for (const block of blocks.filter((_, index) => index % 2 === 1)) free(block);
+    assert(released > 16 * 1024 * 1024, `${released} of 32 MiB`);
+  });
 });

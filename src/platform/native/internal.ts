@@ -22,3 +22,4 @@ export function nativePlatform(): Platform {
   instance ??= new NativePlatform();
   return instance;
 }
+export { releaseFreePages } from './free-pages.ts';

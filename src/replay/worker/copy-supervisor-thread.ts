@@ -8,7 +8,7 @@
  * member never runs, so the member creates only this worker and one port, and keeps them.
  */
 import { workerData } from 'node:worker_threads';
-import { Thread, threadFile } from '../../platform/native/internal.ts';
+import { releaseFreePages, Thread, threadFile } from '../../platform/native/internal.ts';
 import { type CrossingError, monitorGrowth } from '../../threads/mod.ts';
 import {
   buffersIn,
@@ -58,5 +58,6 @@ function open(id: number, data: ToCopy): void {
   thread.once('exit', () => {
     stopMonitor?.();
     Atomics.store(words, CopyWord.HAS_ENDED, 1);
+    releaseFreePages();
   });
 }
