@@ -88,6 +88,7 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       show: '(account: string, balance: bigint) => void',
     },
   },
+  'docs/build/logins.md': { folder: 'samples/http', names: {} },
   'docs/build/websockets.md': { folder: 'samples/http', names: {} },
   'docs/build/topics.md': {
     names: {
