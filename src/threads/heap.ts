@@ -1,13 +1,22 @@
 import { freemem, totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { resourceLimits } from 'node:worker_threads';
 
 /**
- * The largest size of the young generation so far, in bytes. V8's heap limit includes the young generation, but
- * long-lived objects cannot use it. V8 does not report its limit, which is 48 to 192 MB by default, depending on the
- * version of Node.js. While a heap fills up, the young generation grows to that limit.
+ * The limit of the young generation as far as it is known, in bytes. V8's heap limit includes the young generation, but
+ * long-lived objects cannot use it. Its default is 48 to 192 MB, and only worker threads can read it. The largest size so
+ * far is just a lower bound: a heap can fill up while the young generation stays small.
  */
-let youngLength = 48 * 1024 * 1024;
+let youngLength = Math.max(48, resourceLimits.maxYoungGenerationSizeMb ?? 0) * 1024 * 1024;
+
+/** The value of --max-old-space-size in bytes, or Infinity. The last one counts. */
+const flaggedLimit =
+  Number(
+    /.*--max[-_]old[-_]space[-_]size=(\d+)/s.exec([process.env['NODE_OPTIONS'], ...process.execArgv].join(' '))?.[1],
+  ) *
+    1024 *
+    1024 || Infinity;
 
 /** The memory of a member without data, besides the heap of its service: code, other threads and term buffers. */
 const BASE_LENGTH = 96 * 1024 * 1024;
@@ -26,14 +35,14 @@ export const heap = {
     // Two of the three equal parts of the young generation are the new space.
     const newSpace = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
     youngLength = Math.max(youngLength, 1.5 * (newSpace?.space_size ?? 0));
-    const { used_heap_size, heap_size_limit } = getHeapStatistics();
+    const { used_heap_size } = getHeapStatistics();
     // A snapshot needs the byte arrays once more, and a fraction of the heap.
     const needed = BASE_LENGTH + 1.25 * used_heap_size + 2 * process.memoryUsage().arrayBuffers;
-    return Math.max(used_heap_size / (heap_size_limit - youngLength), needed / memoryLimit());
+    return Math.max(used_heap_size / heap.limit, needed / memoryLimit());
   },
   /** The size of the heap for long-lived objects, in bytes. */
   get limit(): number {
-    return getHeapStatistics().heap_size_limit - youngLength;
+    return Math.min(flaggedLimit, getHeapStatistics().heap_size_limit - youngLength);
   },
   /**
    * Whether the machine or the container has the memory for a copy of this heap, and for its encoded data. Otherwise, the system
