@@ -8,7 +8,8 @@ const SECTOR_LENGTH = 512;
 /** Probability that a sector being written has new data at its beginning and old data after it. */
 const CUT_SECTOR_CHANCE = 0.2;
 const ZEROS = new Uint8Array(BLOCK_LENGTH);
-const ZERO_WORDS = new Int32Array(ZEROS.buffer);
+/** Several times faster than a loop, but missing in browsers. Each sync compares the whole mapped range. */
+const compareNatively = (globalThis as { Buffer?: { compare(a: Uint8Array, b: Uint8Array): number } }).Buffer?.compare;
 
 /** The effect of a power failure on unsynced data. */
 export interface CrashOptions {
@@ -269,15 +270,8 @@ export class FileNode {
       if (!region.isWritable) {
         continue;
       }
-      const words = wordsOf(region.bytes, 0, region.length);
       for (let block = blockOf(Math.max(from, region.start)); block * BLOCK_LENGTH < end; block++) {
-        const at = block * BLOCK_LENGTH - region.start;
-        const synced = durable.blocks.get(block);
-        const isSynced =
-          at + BLOCK_LENGTH <= region.length
-            ? hasWords(words, at >> 2, synced === undefined ? ZERO_WORDS : wordsOf(synced, 0, BLOCK_LENGTH))
-            : this.#isBlock(block, synced ?? ZEROS);
-        if (!isSynced) {
+        if (!this.#isBlock(block, durable.blocks.get(block) ?? ZEROS)) {
           blocks.add(block);
         }
       }
@@ -435,8 +429,11 @@ export function blocksOf(length: number): number {
 }
 
 function isEqual(a: Uint8Array, b: Uint8Array, from: number, to: number): boolean {
+  if (compareNatively !== undefined && to - from === a.length && a.length === b.length) {
+    return compareNatively(a, b) === 0;
+  }
   if (((a.byteOffset | b.byteOffset | from | to) & 3) === 0) {
-    return hasWords(wordsOf(a, from, to), 0, wordsOf(b, from, to));
+    return hasWords(wordsOf(a, from, to), wordsOf(b, from, to));
   }
   for (let i = from; i < to; i++) {
     if (a[i] !== b[i]) {
@@ -450,10 +447,9 @@ function wordsOf({ buffer, byteOffset }: Uint8Array, from: number, to: number): 
   return new Int32Array(buffer, byteOffset + from, (to - from) >> 2);
 }
 
-/** Whether `expected` is at this index of `words`. */
-function hasWords(words: Int32Array, at: number, expected: Int32Array): boolean {
+function hasWords(words: Int32Array, expected: Int32Array): boolean {
   for (let i = 0; i < expected.length; i++) {
-    if (words[at + i] !== expected[i]) {
+    if (words[i] !== expected[i]) {
       return false;
     }
   }
