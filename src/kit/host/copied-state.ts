@@ -13,28 +13,20 @@ export const WHOLE_STATE = 'the whole state';
 /** The question to the copy of a standby how far its state is confirmed. */
 export const PROOF = 'the proof';
 
-/** The question to a copy of a service whether it can migrate its state. It answers why not, or with undefined. */
-export const TRY_MIGRATION = 'try the migration';
+/** The question to a copy of a service whether the next code can take over. It answers why not, or with undefined. */
+interface TrialQuestion {
+  /** The id of a deploy; undefined for the next definition. */
+  readonly trialOf: number | undefined;
+}
 
-/** The same question about the release of the pending deploy. */
-export const TRY_RELEASE = 'try the release';
-
-export type CopyRequest =
-  | typeof PROOF
-  | typeof TRY_RELEASE
-  | typeof WHOLE_STATE
-  | typeof TRY_MIGRATION
-  | CopyQuestion
-  | PageQuestion;
+export type CopyRequest = typeof PROOF | typeof WHOLE_STATE | TrialQuestion | CopyQuestion | PageQuestion;
 export type AnswerTo<Asked> = Asked extends typeof WHOLE_STATE
   ? EncodedState
-  : Asked extends typeof TRY_MIGRATION
-    ? string | undefined
-    : Asked extends typeof PROOF
-      ? Proof
-      : Asked extends typeof TRY_RELEASE
-        ? DeployFailure | undefined
-        : Uint8Array;
+  : Asked extends typeof PROOF
+    ? Proof
+    : Asked extends TrialQuestion
+      ? DeployFailure | undefined
+      : Uint8Array;
 
 /** The encoded state of a service, as in a snapshot. */
 export interface EncodedState {

@@ -13,7 +13,7 @@ import { guarded, inTimeZone, unguarded, useTimeZone } from '../../platform/guar
 import type { AnyService } from '../definition/mod.ts';
 import { encode, type LogFormat, roughLength } from '../encoding/mod.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
-import { type AnswerTo, type CopyRequest, PROOF, TRY_MIGRATION, TRY_RELEASE, WHOLE_STATE } from './copied-state.ts';
+import { type AnswerTo, type CopyRequest, PROOF, WHOLE_STATE } from './copied-state.ts';
 import { Checks, type VerificationOptions } from './divergence/checks.ts';
 import { KnownMembers } from './divergence/known-members.ts';
 import { GracefulStop } from './graceful-stop.ts';
@@ -26,7 +26,6 @@ import { callerInCopy } from './machine/access.ts';
 import type { CallObserver } from './machine/call-observer.ts';
 import { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
 import type { LogEntry } from './machine/handler-context.ts';
-import { RELEASE_FORMAT } from './machine/releases.ts';
 import type { ServiceCore } from './machine/service-core.ts';
 import { readSkippedCalls } from './machine/skipped-calls.ts';
 import { encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
@@ -36,10 +35,11 @@ import { readMemberCount, writeMemberCount } from './member-count.ts';
 import { checkedState, Snapshots } from './snapshots.ts';
 import { Statistics } from './statistics/statistics.ts';
 import type { StopSignal } from './stop-signal.ts';
-import { ReleaseCode } from './upgrade/release-code.ts';
-import type { ReleaseSource } from './upgrade/release-source.ts';
-import { Upgrade } from './upgrade/upgrade.ts';
-import { UpgradeDriver } from './upgrade/upgrade-driver.ts';
+import { Coordinator } from './switch/coordinator.ts';
+import { type SwitchEvent, switchEventOf } from './switch/entries.ts';
+import { ReleaseCode } from './switch/release-code.ts';
+import type { ReleaseSource } from './switch/release-source.ts';
+import { Switch } from './switch/switch.ts';
 
 export interface HostOptions extends VerificationOptions {
   /** Whether the service counts its calls for the console and the metrics. */
@@ -66,7 +66,7 @@ export interface HostOptions extends VerificationOptions {
 /** Adapts a service of `defineService` to a clustered service, by routing the callbacks to the parts that `mod.ts` lists. */
 export class KitService implements ClusteredService {
   /** Exists after `onStart`. */
-  upgrade!: Upgrade;
+  upgrade!: Switch;
   /** Optional, because the container calls it in every duty cycle if it exists. */
   readonly doBackgroundWork?: (nowNs: number) => number;
   readonly #program: AnyService;
@@ -75,7 +75,7 @@ export class KitService implements ClusteredService {
   readonly #options: HostOptions;
   #cluster!: Cluster;
   #leader!: Leader;
-  #driver!: UpgradeDriver;
+  #coordinator!: Coordinator;
   #checks!: Checks;
   #snapshots!: Snapshots;
   #expiry: Expiry | undefined;
@@ -104,7 +104,7 @@ export class KitService implements ClusteredService {
       this.doBackgroundWork = (nowNs) => {
         const workCount = this.#checks.poll(nowNs);
         this.#statistics?.poll(nowNs, this.core, this.#leader.followers);
-        this.#driver.poll(nowNs);
+        this.#coordinator.poll(nowNs);
         this.#snapshots.poll();
         this.#stop?.poll(nowNs);
         this.#expiry?.poll(nowNs);
@@ -146,7 +146,7 @@ export class KitService implements ClusteredService {
     const { header, bytes } = readSnapshot(snapshotImage, cluster.idleStrategy);
     this.upgrade.restore(header, bytes, (hasRelease) => this.#options.viewer?.onSnapshot(header, hasRelease));
     this.#noteFormat();
-    this.#driver.warnOfUnusedProgram();
+    this.#coordinator.warnOfUnusedProgram();
     // In the pause of a switch, the cluster timer may have expired: it is set again at its end.
     this.#timerMs = this.upgrade.phase === 'paused' ? undefined : this.core.timers.nextDeadlineMs;
     if (!this.upgrade.isHashUnknown) {
@@ -168,7 +168,7 @@ export class KitService implements ClusteredService {
       if (this.#checks.watch?.isStopAnnouncement(message)) {
         this.#stop?.onAnnouncement(message.memberId, entry.nowMs);
       } else if (this.#checks.hear(message, session === undefined)) {
-        this.#driver.chooseVersion(message, entry);
+        this.#coordinator.chooseVersion(message, entry);
       }
     } else if (session !== undefined) {
       this.#onClientMessage(message, session, entry, length);
@@ -185,11 +185,15 @@ export class KitService implements ClusteredService {
       this.#checks.beforeEntry(entry).expireTimers(entry);
       this.#conclude(entry);
     } else if (correlationId === timerIdOf(this.#cluster, CHECK_TIMER_ID)) {
-      const digest = this.#checks.take(entry, this.#driver.version?.next, this.#driver.needsFormats(entry.nowMs));
+      const digest = this.#checks.take(
+        entry,
+        this.#coordinator.agreement?.next,
+        this.#coordinator.needsFormats(entry.nowMs),
+      );
       this.core.releases.expire(entry.nowMs);
-      this.#driver.version?.onCheck(entry.position);
+      this.#coordinator.agreement?.onCheck(entry.position);
       if (this.#checks.watch === undefined) {
-        this.#driver.chooseVersion(digest, entry);
+        this.#coordinator.chooseVersion(digest, entry);
       }
       this.#snapshots.isDue &&= !(entry.isLeader && !this.#checks.isInDoubt && this.#snapshots.request());
       this.#continueUpgrade(entry);
@@ -230,8 +234,8 @@ export class KitService implements ClusteredService {
     this.core.releases.onTerm(this.#entry(timestamp).nowMs);
     this.#leader.onTerm();
     this.#checks.onTerm(leaderMemberId);
-    this.#driver.format.onTerm();
-    this.#driver.reset();
+    this.#coordinator.format.onTerm();
+    this.#coordinator.reset();
     this.#continueUpgrade(this.#entry(timestamp));
   }
 
@@ -255,15 +259,11 @@ export class KitService implements ClusteredService {
     if (asked === PROOF) {
       return this.#checks.proof;
     }
-    if (asked === TRY_MIGRATION) {
-      const migrated = guarded('migrate', () => this.upgrade.switch.migrate(this.core))();
-      return typeof migrated === 'string' ? migrated : undefined;
-    }
-    if (asked === TRY_RELEASE) {
-      return guarded('migrate', () => this.upgrade.code.try(this.core))();
-    }
     if (asked === WHOLE_STATE) {
       return checkedState(this.core, this.replicated);
+    }
+    if ('trialOf' in asked) {
+      return guarded('migrate', () => this.upgrade.try(asked.trialOf))();
     }
     if ('topic' in asked) {
       const entry = this.#entry(this.#cluster.time);
@@ -285,16 +285,18 @@ export class KitService implements ClusteredService {
     const all = [onBegin && { onBegin }, this.#statistics, ...(this.#options.observers ?? [])];
     this.#skipped = unguarded(() => readSkippedCalls(this.#directory, platform));
     const code = new ReleaseCode(this.#options.releases, this.#directory, report);
-    this.upgrade = new Upgrade(program, code, cluster, report, (core) => {
+    const onCore = (core: ServiceCore) => {
       this.#statistics?.addHandlers(core.service);
       core.skipped = this.#skipped;
       core.observers = [this.#checks, ...all].filter((observer) => observer !== undefined);
-      this.#driver.reset();
-    });
+      this.#coordinator.reset();
+    };
+    const mayStay = this.#options.viewer !== undefined;
+    this.upgrade = new Switch(program, report, { code, appVersion: cluster.context.appVersion, mayStay, onCore });
     const parts = { program, cluster, members, report, upgrade: this.upgrade, thread: this.#thread };
     this.#leader = new Leader(parts, this.#options.heap, this.#options.watchdog);
     this.#leader.egress.hasPlainCursors = this.#options.hasPlainCursors === true;
-    this.#driver = new UpgradeDriver(parts, this.#leader);
+    this.#coordinator = new Coordinator(parts, this.#leader);
     this.#checks = new Checks(parts, this.#options, () => {
       this.#snapshots.isDue = true;
     });
@@ -327,8 +329,10 @@ export class KitService implements ClusteredService {
       case 'openClient': {
         this.upgrade.follow();
         const clientId = this.core.openClient(session, entry);
-        this.#driver.chooseFormat(entry, this.#checks.watch);
-        this.#driver.format.whenChosen(this.format, () => this.#describe(clientId, session, message.correlationId));
+        this.#coordinator.chooseFormat(entry, this.#checks.watch);
+        this.#coordinator.format.whenChosen(this.format, () =>
+          this.#describe(clientId, session, message.correlationId),
+        );
         break;
       }
       case 'follow':
@@ -354,44 +358,48 @@ export class KitService implements ClusteredService {
   }
 
   #onLeaderMessage(message: ClientMessage, entry: LogEntry): void {
-    if (message.kind === 'useFormat') {
-      this.upgrade.useFormat(message.format, message.timeZone);
+    const event = switchEventOf(message, this.core);
+    if (event !== undefined) {
+      this.#onSwitchEvent(event, entry);
+    } else if (message.kind === 'useFormat') {
+      this.upgrade.useFormat(message.format, entry.position, message.timeZone);
       this.#noteFormat();
-      this.#driver.format.onChosen();
-      this.#driver.advance(entry);
+      this.#coordinator.format.onChosen();
+      this.#coordinator.advance(entry);
     } else if (message.kind === 'expireData') {
       this.core.expireData(message.maxAgeMs, entry);
       this.#expiry?.onLogged();
     } else if (message.kind === 'limitGrowth') {
       this.core.isGrowthLimited = message.isLimited;
-    } else if (message.kind === 'prepareVersion' && !this.core.releases.active && !this.core.releases.prepared) {
+    }
+  }
+
+  #onSwitchEvent(event: SwitchEvent, entry: LogEntry): void {
+    // The first release of a new log needs no earlier code.
+    if (event.kind === 'pause' && !(event.deploy && this.upgrade.isNew)) {
       this.#checks.beforeEntry(entry);
-      this.#driver.prepare(message.version, entry);
-    } else if (message.kind === 'releaseStep' && this.format >= RELEASE_FORMAT) {
-      const wasPaused = this.core.pausedAt !== 0;
-      this.#driver.applyStep(message.step, entry, () => this.#checks.beforeEntry(entry));
-      if (wasPaused && this.core.pausedAt === 0) {
-        this.#resume(entry);
-      } else {
-        this.#continueUpgrade(entry);
-      }
-    } else if (message.kind === 'useVersion' && message.preparedAt === this.core.pausedAt) {
-      const { active, prepared, table } = this.core.releases;
+    }
+    const { core, phase } = this.upgrade;
+    const { active, prepared, table } = core.releases;
+    const versionInLog = active && table.files.has(active.hash) ? active.version : undefined;
+    this.#coordinator.apply(event, entry);
+    if (this.core !== core) {
       // A snapshot spares the next start a migration, and code that is not in the log.
-      const isCheapToReplay =
-        prepared?.isFirst || (active?.version === message.version && table.files.has(active.hash));
-      if (this.upgrade.useVersion(message.version, this.#options.viewer !== undefined, entry)) {
-        this.#snapshots.isDue ||= this.#members.given.length > 0 && !isCheapToReplay;
-        this.#checks.changedAt = entry.position;
-      }
+      const isCheapToReplay = prepared?.isFirst || versionInLog === this.version;
+      this.#snapshots.isDue ||= this.#members.given.length > 0 && !isCheapToReplay;
+      this.#checks.changedAt = entry.position;
+    }
+    if (phase === 'paused' && this.upgrade.phase !== 'paused') {
       this.#resume(entry);
+    } else {
+      this.#continueUpgrade(entry);
     }
   }
 
   #resume(entry: LogEntry): void {
-    this.#driver.format.onChosen();
+    this.#coordinator.format.onChosen();
     if (entry.isLeader) {
-      this.#leader.describeToAll(this.#driver.facts, true);
+      this.#leader.describeToAll(this.#coordinator.facts, true);
     }
     this.#conclude(entry);
     this.#continueUpgrade(entry);
@@ -399,8 +407,8 @@ export class KitService implements ClusteredService {
 
   /** Comparisons drive an upgrade, so they continue until its end, even if no call changes the state. */
   #continueUpgrade(entry: LogEntry): void {
-    this.#driver.advance(entry);
-    if (this.#driver.isUnderWay || this.#snapshots.isDue) {
+    this.#coordinator.advance(entry);
+    if (this.#coordinator.isUnderWay || this.#snapshots.isDue) {
       this.#checks.schedule(entry.nowMs);
     }
   }
@@ -408,9 +416,9 @@ export class KitService implements ClusteredService {
   /** Called after each entry that can change the state. */
   #conclude(entry: LogEntry): void {
     this.#checks.afterEntry(entry);
-    this.#driver.chooseFormat(entry, this.#checks.watch);
+    this.#coordinator.chooseFormat(entry, this.#checks.watch);
     this.#leader.afterEntry(entry);
-    this.#driver.advance(entry);
+    this.#coordinator.advance(entry);
     const { nextDeadlineMs = Infinity } = this.core.timers;
     if (nextDeadlineMs < (this.#timerMs ?? Infinity) && this.upgrade.phase !== 'paused') {
       this.#timerMs = nextDeadlineMs;
@@ -425,13 +433,13 @@ export class KitService implements ClusteredService {
       clientId,
       service,
       to,
-      this.#driver.facts,
+      this.#coordinator.facts,
       this.#checks.watch?.divergence,
     );
   }
 
   #closeCopies(): void {
-    this.#driver.closeCopies();
+    this.#coordinator.endTrial();
     this.#leader.slowQueries?.clear();
   }
 

@@ -5,7 +5,7 @@
  *
  *     KitService      routes the callbacks of the cluster to these parts
  *       machine/      the replicated state machine: state, clients, keys, timers, topics. It follows from the log alone.
- *       upgrade/      the service version, release and log format in use, and the leader's decision to switch them
+ *       switch/       the service version, release and log format in use, and the leader's decision to switch them
  *       divergence/   digests: compared between members, and verified in replays, copies and standbys
  *       leader/       results, subscribers, slow and live queries, memory
  *       statistics/   counts calls for the console and the metrics
@@ -19,7 +19,6 @@ export {
   type CopyRequest,
   PROOF,
   request,
-  TRY_MIGRATION,
   WHOLE_STATE,
 } from './copied-state.ts';
 export { copyDiffers } from './divergence/verifier.ts';
@@ -63,6 +62,7 @@ export { type InterruptedCall, isHandlerTitle, RunningCall, readInterruptedCall 
 export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.ts';
 export { handlersOf } from './statistics/handlers-of.ts';
 export { StopPhase, type StopSignal } from './stop-signal.ts';
-export { hashOfDefinition } from './upgrade/definition-hash.ts';
-export { appVersionOf } from './upgrade/version-in-log.ts';
-export { VersionSwitch } from './upgrade/version-switch.ts';
+export { hashOfDefinition } from './switch/definition-hash.ts';
+export { switchEventOf } from './switch/entries.ts';
+export { Switch } from './switch/switch.ts';
+export { appVersionOf } from './switch/version-in-log.ts';

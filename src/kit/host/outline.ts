@@ -1,7 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { type AnyService, versionsOf } from '../definition/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
-import { hashOfDefinition } from './upgrade/definition-hash.ts';
+import { hashOfDefinition } from './switch/definition-hash.ts';
 
 /** Strings, property names, words and operators. */
 const TOKEN = /(["'`])(?:\\.|(?!\1)[^\\])*\1|\.{3}|\.?[\w$]+|[-+*/%<>=!&|^?]/gs;

@@ -3,14 +3,14 @@ import type { Cluster } from '../../cluster/service/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import type { KnownMembers } from './divergence/known-members.ts';
 import type { ServiceThread } from './leader/slow-queries.ts';
-import type { Upgrade } from './upgrade/upgrade.ts';
+import type { Switch } from './switch/switch.ts';
 
 /** What the parts of a `KitService` share. */
 export interface HostParts {
   /** The newest version. The one in use is that of `upgrade.core`. */
   readonly program: AnyService;
   readonly cluster: Cluster;
-  readonly upgrade: Upgrade;
+  readonly upgrade: Switch;
   readonly members: KnownMembers;
   readonly thread: ServiceThread | undefined;
   readonly report: (error: AeronError) => void;

@@ -12,7 +12,8 @@ import {
   run,
   type Sender,
   ServiceCore,
-  VersionSwitch,
+  Switch,
+  switchEventOf,
 } from '../host/mod.ts';
 
 /** A permissible answer to a call, and its position in the log. */
@@ -53,10 +54,9 @@ export interface ReferenceOptions {
  */
 export class Reference {
   readonly #options: ReferenceOptions;
-  #core: ServiceCore;
   /** The version after the upgrade, with the first one as `previous`. */
   readonly #next: AnyService | undefined;
-  readonly #switch: VersionSwitch;
+  readonly #switch: Switch;
   /** By log position. */
   readonly #known = new Map<number, Known>();
   readonly #answers = new Map<string, Answer[]>();
@@ -73,9 +73,13 @@ export class Reference {
     this.#options = options;
     const service = this.#define(options.define);
     this.#next = options.next && { ...this.#define(options.next), previous: service };
-    this.#switch = new VersionSwitch(this.#next ?? service, this.#report);
-    this.#core = new ServiceCore(service, service.state(), this.#report, 1);
+    this.#switch = new Switch(this.#next ?? service, this.#report);
+    this.#switch.use(new ServiceCore(service, service.state(), this.#report, 1));
     this.#note(0);
+  }
+
+  get #core(): ServiceCore {
+    return this.#switch.core;
   }
 
   /** Returns the outcomes of a call, one for each time it was sent. */
@@ -97,11 +101,12 @@ export class Reference {
       this.#core.expireTimers(entry);
     } else if (message.kind === 'check') {
       this.#core.state.hash = 0;
-    } else if (message.kind === 'prepareVersion') {
-      this.#switch.prepare(this.#core, message.version, position);
-    } else if (message.kind === 'useVersion' && message.preparedAt === this.#core.pausedAt) {
-      this.#core = this.#switch.use(this.#core, message.version, position);
-      this.#unchecked = `the migration to version ${message.version}`;
+    } else if (message.kind === 'prepareVersion' || message.kind === 'useVersion') {
+      const event = switchEventOf(message, this.#core);
+      if (event !== undefined) {
+        this.#switch.apply(event, entry);
+        this.#unchecked = `the migration to version ${message.version}`;
+      }
     } else if (message.kind === 'useFormat') {
       this.#core.useFormat(message.format as LogFormat, message.timeZone);
     } else if (message.kind === 'openClient') {
@@ -149,7 +154,7 @@ export class Reference {
   /** Continues with the next version, starting from the snapshot taken after the log entry at `position`. */
   upgrade(position: number): void {
     const service = this.#next!;
-    this.#core = this.#coreAfter(this.#lastKnown(position), service);
+    this.#switch.use(this.#coreAfter(this.#lastKnown(position), service));
     this.#known.clear();
     this.#note(position);
     this.#unchecked = `the migration to version ${service.version}`;

@@ -6,11 +6,9 @@ import type { AnyService } from '../definition/mod.ts';
 import {
   type Copy,
   type CopyMessage,
-  type CopyQuestion,
   type CopyRequest,
   KitService,
   type ServiceThread,
-  TRY_MIGRATION,
   WHOLE_STATE,
 } from '../host/mod.ts';
 
@@ -103,10 +101,7 @@ export class SimulatedThread implements ServiceThread {
       const state = this.#service().answer(WHOLE_STATE);
       return () => state;
     }
-    if (question === TRY_MIGRATION) {
-      return () => this.#service().answer(TRY_MIGRATION);
-    }
-    return () => this.#service().answer(question as CopyQuestion);
+    return () => this.#service().answer(question as CopyRequest);
   }
 }
 

@@ -15,12 +15,11 @@ import {
   readMemberCount,
   readServiceNote,
   resultOf,
-  TRY_MIGRATION,
   WHOLE_STATE,
   writeMemberCount,
   writeServiceNote,
 } from '../../../src/kit/host/mod.ts';
-import { FormatChoice } from '../../../src/kit/host/upgrade/format-choice.ts';
+import { FormatChoice } from '../../../src/kit/host/switch/format-choice.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { localTimeZone } from '../../../src/platform/guard/mod.ts';
 import { HostedService, PlayedThread } from './hosted-service.ts';
@@ -477,7 +476,7 @@ describe('a single member with the next version', () => {
       member.work(60e9);
       assert.deepEqual(
         [copy.asked, copy.isClosed, member.errors],
-        [[{ position: 400, question: TRY_MIGRATION }], true, []],
+        [[{ position: 400, question: { trialOf: undefined } }], true, []],
       );
       member.expire('check');
       assert.equal(member.commit().length, 1);
@@ -583,7 +582,10 @@ describe('a copy of a service', () => {
     const { service } = member;
     const ask = (name: string) => decode(service.answer({ question: { name }, entry: { nowMs: 0 } } as CopyQuestion));
     member.call(['add', -1], ['say', 'a'], ['say', 'b']);
-    assert.deepEqual([ask('sum'), service.answer(TRY_MIGRATION)], [[0, -1], 'migrate[1] has failed: a debt']);
+    assert.deepEqual(
+      [ask('sum'), service.answer({ trialOf: undefined })?.message],
+      [[0, -1], 'migrate[1] has failed: a debt'],
+    );
     assert.match(`${ask('other')}`, /UNKNOWN_CALL/);
     assert.deepEqual(decode(service.answer({ topic: 'said', number: 1 })), {
       topic: 'said',
@@ -593,7 +595,7 @@ describe('a copy of a service', () => {
       messages: [encode('b')],
     });
     member.call(['add', 3]);
-    assert.equal(service.answer(TRY_MIGRATION), undefined);
+    assert.equal(service.answer({ trialOf: undefined }), undefined);
     member.term(onlyTwo);
     assert.deepEqual(service.answer(WHOLE_STATE), {
       header: { format: NEWEST_FORMAT, service: 'sum', serviceVersion: 2 },

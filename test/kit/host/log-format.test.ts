@@ -4,7 +4,7 @@ import type { Image } from '../../../src/client/mod.ts';
 import type { Cluster } from '../../../src/cluster/mod.ts';
 import { decode, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
-import { Upgrade } from '../../../src/kit/host/upgrade/upgrade.ts';
+import { Switch } from '../../../src/kit/host/switch/switch.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
 import { IDLE_NS } from '../../idle-time.ts';
@@ -121,10 +121,14 @@ describe('the log format of the kit', () => {
       cluster.start(0);
     };
     // To an earlier release, the format of this log is beyond the newest one.
-    const { useFormat } = Upgrade.prototype;
-    const earlier = t.mock.method(Upgrade.prototype, 'useFormat', function (this: Upgrade, format: number) {
-      useFormat.call(this, format + 1);
-    });
+    const { useFormat } = Switch.prototype;
+    const earlier = t.mock.method(
+      Switch.prototype,
+      'useFormat',
+      function (this: Switch, format: number, position: number) {
+        useFormat.call(this, format + 1, position);
+      },
+    );
     restart();
     assert(await world.settleUntil(() => !cluster.members[0]!.isRunning, 10 * SECOND_NS));
     assert.match(errors.join(), /the log has format \d+ .*; update aeron-ts on this member/);

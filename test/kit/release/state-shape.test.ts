@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { z } from 'zod';
 import { type AnyService, defineService } from '../../../src/kit/definition/mod.ts';
-import { shapeProblems, withoutUnusedFields } from '../../../src/kit/host/upgrade/state-shape.ts';
+import { shapeProblems, withoutUnusedFields } from '../../../src/kit/host/switch/state-shape.ts';
 
 const serviceOf = (initial: unknown, more: Partial<AnyService> = {}): AnyService => ({
   ...defineService({ name: 'shop', state: () => initial, commands: {} }),

@@ -79,3 +79,25 @@ export function answeredByOther({ name, version }: AnyService, other: number): A
       `different results. ${advice}`,
   );
 }
+
+/** Creates the error for a switch to a version that this program lacks, or else whose migration has this failure here. */
+export function cannotFollow(
+  { name, version: own }: AnyService,
+  version: number,
+  position: number,
+  failure?: string,
+): AgentTerminationError {
+  const where = `service '${name}' has switched to version ${version} at position ${position} of the log`;
+  if (failure !== undefined) {
+    return new AgentTerminationError(
+      `${where}, but on this member ${failure}. Install the program that the other members have, or empty the directory of this ` +
+        'member: it then copies their state',
+    );
+  }
+  const advice =
+    own < version
+      ? 'Install the program that the other members have: there is no way back after a switch'
+      : "Give this program the version before too, with 'previous' in the definition, or empty the directory of this member: it then " +
+        'copies the state of the others';
+  return new AgentTerminationError(`${where}, and this member has applied the log with version ${own}. ${advice}`);
+}

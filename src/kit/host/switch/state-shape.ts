@@ -21,20 +21,28 @@ export function shapeProblems(
   state: unknown,
   pendingTimers: Iterable<string>,
 ): string[] {
-  const remedy =
-    next.version > old.version
-      ? `convert the data in migrate[${next.version - 1}]`
-      : `set version: ${old.version + 1} and convert the data in migrate[${old.version}]`;
   const ofFields = fieldProblems(initialStateOf(old), initialStateOf(next), state);
-  const ofState = ofFields.length > 0 || !next.stateSchema ? ofFields : schemaProblems(next.stateSchema, state);
   const problems = [
     ...[...new Set(pendingTimers)]
       .filter((name) => !Object.hasOwn(next.timers, name))
       .sort()
       .map((name) => `timers${propertyStep(name)} was removed, but has pending timers; keep it until they have run`),
-    ...ofState.map((problem) => `${problem.slice(0, MAX_PROBLEM_LENGTH)}; ${remedy}`),
+    ...(ofFields.length > 0 ? withRemedy(old, next, ofFields) : declaredShapeProblems(old, next, state)),
   ];
   return problems.length > MAX_PROBLEMS ? [...problems.slice(0, MAX_PROBLEMS), 'and more'] : problems;
+}
+
+/** Like `shapeProblems`, for `stateSchema` alone. */
+export function declaredShapeProblems(old: AnyService, next: AnyService, state: unknown): string[] {
+  return next.stateSchema ? withRemedy(old, next, schemaProblems(next.stateSchema, state)) : [];
+}
+
+function withRemedy(old: AnyService, next: AnyService, problems: readonly string[]): string[] {
+  const remedy =
+    next.version > old.version
+      ? `convert the data in migrate[${next.version - 1}]`
+      : `set version: ${old.version + 1} and convert the data in migrate[${old.version}]`;
+  return problems.map((problem) => `${problem.slice(0, MAX_PROBLEM_LENGTH)}; ${remedy}`);
 }
 
 /** Returns the fields that a migration has forgotten or misspelled. */

@@ -1,5 +1,5 @@
 import { NEWEST_FORMAT } from '../../encoding/mod.ts';
-import type { Upgrade } from './upgrade.ts';
+import type { Switch } from './switch.ts';
 
 /**
  * How long all members must support a format before the log switches to it. Until then, the members can be
@@ -7,7 +7,7 @@ import type { Upgrade } from './upgrade.ts';
  */
 const REST_MS = 3_600_000;
 
-type Progress = Pick<Upgrade, 'phase'> & { readonly awaitsRelease?: boolean };
+type Progress = Pick<Switch, 'phase'> & { readonly awaitsRelease?: boolean };
 
 /**
  * Decides when the leader's service switches the log to the newest format: at once if the log is new, otherwise an hour

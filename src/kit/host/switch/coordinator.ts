@@ -1,0 +1,290 @@
+import { AeronError } from '../../../agrona/internal.ts';
+import { unguarded } from '../../../platform/guard/mod.ts';
+import { type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
+import type { Leader } from '../leader/leader.ts';
+import type { Digest } from '../machine/digest.ts';
+import type { LogEntry } from '../machine/handler-context.ts';
+import {
+  type Deploy,
+  INTERRUPTED,
+  NOT_SECURED,
+  nameOfRelease,
+  RELEASE_FORMAT,
+  type ReleaseStep,
+} from '../machine/releases.ts';
+import { ServiceCore } from '../machine/service-core.ts';
+import type { HostParts } from '../parts.ts';
+import { Agreement } from './agreement.ts';
+import { hashOfDefinition } from './definition-hash.ts';
+import type { SwitchEvent } from './entries.ts';
+import { FormatChoice } from './format-choice.ts';
+import type { ReleaseSource } from './release-source.ts';
+import { Trial } from './trial.ts';
+
+/** The first log format that can switch to another version of the service. */
+const SWITCH_FORMAT: LogFormat = 4;
+/** How long an attempt to deploy counts as a request for the newest format. */
+const WANTED_MS = 5000;
+/** The pause from which a migration is announced to clients. */
+const LONG_PAUSE_MS = 100;
+/** Fits into a message on a stream with the shortest term length. */
+const CHUNK_LENGTH = 7 * 1024;
+const UPLOAD_TIMEOUT_MS = 15_000;
+
+/**
+ * On the leader: offers the log entries that move `Switch` from phase to phase on all members.
+ *
+ *     previous:  agreement ───────────┐
+ *     image:     agreement ─▶ upload ─┼─▶ trial ─▶ pause ─▶ check ─▶ resume
+ *     deploy:                 upload ─┘
+ */
+export class Coordinator {
+  readonly format: FormatChoice;
+  /** Undefined unless this is a member, and has a version after the one in use, or was started with a new release. */
+  agreement: Agreement | undefined;
+  readonly #p: HostParts;
+  readonly #leader: Leader;
+  #trial: Trial | undefined;
+
+  constructor(parts: HostParts, leader: Leader) {
+    this.#p = parts;
+    this.#leader = leader;
+    this.format = new FormatChoice(parts.upgrade);
+  }
+
+  get isUnderWay(): boolean {
+    const { phase, core } = this.#p.upgrade;
+    return this.agreement?.hasFailed === false || phase === 'paused' || core.releases.pending !== undefined;
+  }
+
+  get facts(): UpgradeFacts | undefined {
+    const { code, core } = this.#p.upgrade;
+    const own = code.source?.own;
+    const { refused } = core.releases.table;
+    if (own === undefined || own.hash !== refused?.hash || refused.isSuperseded) {
+      return this.agreement?.facts;
+    }
+    return {
+      version: own.version,
+      stage: 'stuck',
+      reason: `${nameOfRelease(own.hash)} was refused; the error log of the members says why`,
+    };
+  }
+
+  /** Whether the leader needs the digest of each member, to learn that all support the newest format. */
+  needsFormats(nowMs: number): boolean {
+    const { format, releases } = this.#p.upgrade.core;
+    return format < NEWEST_FORMAT && nowMs - releases.wantedMs < WANTED_MS;
+  }
+
+  /** Somebody who has edited the definition and restarted expects the edit to run. */
+  warnOfUnusedProgram(): void {
+    const { cluster, members, upgrade } = this.#p;
+    const { active } = upgrade.core.releases;
+    if (active !== undefined && upgrade.code.source?.own === undefined && members.given.length > 0) {
+      const text =
+        'this member runs the deployed release, not the definition given to serve(); change its code with `aeron deploy`';
+      unguarded(() => cluster.aeron.context.platform.environment.warn(text));
+    }
+  }
+
+  poll(nowNs: number): void {
+    this.#trial?.poll(nowNs);
+    const result = this.#trial?.deploy ? undefined : this.#trial?.result;
+    if (result?.failure !== undefined) {
+      this.endTrial();
+      this.agreement?.fail(
+        `${result.elapsedMs === undefined ? '' : 'on a copy of the state, '}${result.failure.message}`,
+      );
+    }
+  }
+
+  endTrial(): void {
+    this.#trial?.close();
+    this.#trial = undefined;
+  }
+
+  /** Forgets what the members have shown and what has failed: in a new term, and in a new version. */
+  reset(): void {
+    const { members, report, upgrade } = this.#p;
+    const { name, version } = upgrade.core.service;
+    const onFailure = (reason: string) =>
+      report(new AeronError('UPGRADE_FAILED', `service '${name}' stays at version ${version}: ${reason}`));
+    const agreeOn = (nextVersion: number, nextHash: number, title?: string) =>
+      new Agreement({ nextVersion, nextHash }, () => members.ids, onFailure, title);
+    this.endTrial();
+    if (members.given.length === 0) {
+      return;
+    }
+    if (upgrade.code.source?.own === undefined) {
+      const next = upgrade.nextDefinition;
+      this.agreement = next && agreeOn(next.version, hashOfDefinition(next));
+    } else {
+      const image = this.#image;
+      this.agreement =
+        image && agreeOn(image.version, Number.parseInt(image.hash.slice(0, 7), 16), nameOfRelease(image.hash));
+    }
+  }
+
+  /** Offers the newest format when all members are ready for it. */
+  chooseFormat({ isLeader, nowMs }: LogEntry, others: { readonly knownFormat: number } | undefined): void {
+    const isOld = isLeader && this.#p.upgrade.core.format !== NEWEST_FORMAT;
+    if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, this.needsFormats(nowMs))) {
+      this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
+    }
+  }
+
+  /** Begins the switch when the digests show that all members are ready for it. */
+  chooseVersion(digest: Digest, { isLeader, nowMs, position }: LogEntry): void {
+    const { cluster, members, upgrade } = this.#p;
+    if (!isLeader || this.agreement === undefined) {
+      return;
+    }
+    // A member that has just been added needs the next version as well.
+    members.read(cluster);
+    const stage = this.agreement.hear(digest, position);
+    if (stage === undefined || upgrade.phase === 'paused' || upgrade.core.releases.pending) {
+      return;
+    }
+    if (upgrade.code.source?.own !== undefined) {
+      if (stage === 'agreed') {
+        this.#install(nowMs);
+      }
+      return;
+    }
+    const result = this.#try(undefined, position);
+    if (result === undefined || result.failure !== undefined || stage !== 'agreed') {
+      return;
+    }
+    if (upgrade.core.format < SWITCH_FORMAT) {
+      // A release that does not know the switch exits at this entry, instead of continuing with the old version.
+      this.#leader.messages.useFormat(nowMs, SWITCH_FORMAT);
+    } else {
+      this.#leader.messages.prepareVersion(nowMs, this.agreement.next.nextVersion);
+    }
+  }
+
+  /** Applies an event to the switch. Announces a long pause before it, and reports a failure after it. */
+  apply(event: SwitchEvent, entry: LogEntry): void {
+    const { report, upgrade, members } = this.#p;
+    const { pending } = upgrade.core.releases;
+    const isForDefinition = event.kind === 'pause' && event.deploy === undefined;
+    if (isForDefinition && entry.isLeader && event.version === this.agreement?.next.nextVersion) {
+      this.#announcePause(event.version);
+    }
+    upgrade.apply(event, entry);
+    const { prepared } = upgrade;
+    if (isForDefinition && !(prepared instanceof ServiceCore) && prepared !== INTERRUPTED) {
+      this.agreement?.fail(prepared.message);
+    } else if (event.kind === 'step' && event.step.kind === 'end' && event.step.id === pending?.id) {
+      this.reset();
+      const { failure } = event.step;
+      if (failure !== undefined && pending.operator === undefined && members.given.length > 0) {
+        const message = `${nameOfRelease(pending.hash)} was refused, and the previous code keeps serving: ${failure.message}`;
+        report(new AeronError(failure.code, message));
+      }
+    }
+  }
+
+  /** Offers the next step of a deploy, or the end of a pause. */
+  advance(entry: LogEntry): void {
+    if (!entry.isLeader) {
+      return;
+    }
+    const { cluster, upgrade } = this.#p;
+    const { pending } = upgrade.core.releases;
+    if (upgrade.phase === 'paused') {
+      this.#decide(entry.nowMs);
+    } else if (pending !== undefined && cluster.memberId >= 0) {
+      const step = this.#nextStep(pending, entry);
+      if (step !== undefined) {
+        this.#leader.messages.releaseStep(entry.nowMs, step);
+      }
+    } else if (upgrade.awaitsRelease) {
+      this.#install(entry.nowMs);
+    }
+  }
+
+  /** The release with which this member was started, if the log has yet to record it. */
+  get #image(): ReleaseSource['own'] {
+    const { code, core } = this.#p.upgrade;
+    const own = code.source?.own;
+    const { installed, refused, files } = core.releases.table;
+    if (own === undefined || own.hash === refused?.hash) {
+      return undefined;
+    }
+    // A cluster that was secured later has the file of its active release only on the members' disks.
+    const lacksFile = own.hash === core.releases.active?.hash && !files.has(own.hash) && code.trustsLog;
+    return own.hash !== installed || lacksFile ? own : undefined;
+  }
+
+  /** Begins the deploy of `#image`. */
+  #install(nowMs: number): void {
+    const { code, core } = this.#p.upgrade;
+    const image = this.#image;
+    const { pending, lastId, files } = core.releases.table;
+    if (core.format < RELEASE_FORMAT) {
+      this.#leader.messages.useFormat(nowMs, this.#p.upgrade.isNew ? NEWEST_FORMAT : RELEASE_FORMAT);
+    } else if (image !== undefined && pending === undefined) {
+      const length = code.trustsLog && !files.has(image.hash) ? image.bytes.length : 0;
+      this.#leader.messages.releaseStep(nowMs, { kind: 'install', id: lastId + 1, hash: image.hash, length });
+    }
+  }
+
+  #nextStep(deploy: Deploy, { nowMs, position }: LogEntry): ReleaseStep | undefined {
+    const { code, core, isNew } = this.#p.upgrade;
+    const { id, hash, received: offset } = deploy;
+    if (deploy.stage === 'requested') {
+      return code.trustsLog ? { kind: 'accept', id } : { kind: 'end', id, failure: NOT_SECURED };
+    }
+    if (offset < deploy.length) {
+      const own = code.source?.own;
+      if (deploy.operator === undefined && own?.hash === hash) {
+        return { kind: 'chunk', id, offset, bytes: own.bytes.slice(offset, offset + CHUNK_LENGTH) };
+      }
+      return nowMs - deploy.heardMs < UPLOAD_TIMEOUT_MS ? undefined : { kind: 'end', id, failure: INTERRUPTED };
+    }
+    const isActive = hash === core.releases.active?.hash;
+    const result = isNew || (isActive && deploy.length === 0) ? { failure: undefined } : this.#try(deploy, position);
+    if (result === undefined) {
+      return undefined;
+    }
+    return result.failure || deploy.dryRun || isActive ? { kind: 'end', id, ...result } : { kind: 'prepare', id, hash };
+  }
+
+  /** Returns undefined while a copy is at work. */
+  #try(deploy: Deploy | undefined, position: number): Trial['result'] {
+    if (this.#trial === undefined || this.#trial.deploy?.id !== deploy?.id) {
+      this.endTrial();
+      this.#trial = new Trial(this.#p, deploy, position);
+    }
+    return this.#trial.runHere();
+  }
+
+  #announcePause(version: number): void {
+    const pauseMs = this.#trial?.result?.elapsedMs;
+    if (pauseMs === undefined || pauseMs >= LONG_PAUSE_MS) {
+      const duration = pauseMs === undefined ? '' : `, for about ${Math.round(pauseMs)} ms`;
+      const reason = `calls wait while the state is migrated to version ${version}${duration}`;
+      this.#leader.describeToAll({ version, stage: 'pausing', reason }, false);
+      this.#p.cluster.idleStrategy.idle(0); // The driver may run in this thread.
+    }
+  }
+
+  /** Tells all members whether they continue with the code that they have prepared. */
+  #decide(nowMs: number): void {
+    const { cluster, upgrade } = this.#p;
+    const { core, prepared } = upgrade;
+    const deploy = core.releases.prepared;
+    const failure = cluster.memberId >= 0 ? upgrade.judge() : undefined;
+    if (failure !== undefined && deploy !== undefined) {
+      this.#leader.messages.releaseStep(nowMs, { kind: 'end', id: deploy.id, failure });
+      return;
+    }
+    if (failure !== undefined && failure !== INTERRUPTED) {
+      this.agreement?.fail(failure.message);
+    }
+    const version = failure === undefined && prepared instanceof ServiceCore ? prepared.service.version : 0;
+    this.#leader.messages.useVersion(nowMs, version, core.pausedAt);
+  }
+}

@@ -1,0 +1,63 @@
+import { AeronError, messageOf } from '../../../agrona/internal.ts';
+import type { Deploy, DeployFailure } from '../machine/releases.ts';
+import type { ServiceCore } from '../machine/service-core.ts';
+import { isTimerSuspended } from '../machine/suspension.ts';
+import { declaredShapeProblems, migrationProblems, shapeProblems } from './state-shape.ts';
+
+/** A failure has to fit into one message of a service. */
+const MAX_MESSAGE_LENGTH = 2400;
+const OWN_CODES = new Set([
+  'MISSING_RELEASE',
+  'INVALID_RELEASE',
+  'RELEASE_LOAD_FAILED',
+  'STATE_MISMATCH',
+  'WRONG_SERVICE',
+]);
+
+/**
+ * Returns why the next code must not take over. Only leaders ask, so stricter checks in a later aeron-ts do not affect replays.
+ * @param deploy undefined for a definition with `previous`, which is held only to the `stateSchema` that it declares
+ */
+export function checkState(old: ServiceCore, next: ServiceCore, deploy: Deploy | undefined): DeployFailure | undefined {
+  if (deploy !== undefined && next.service.name !== old.service.name) {
+    return switchFailure(
+      new AeronError(
+        'WRONG_SERVICE',
+        `it has service '${next.service.name}', and the cluster runs '${old.service.name}'`,
+      ),
+    );
+  }
+  const problems = deploy
+    ? releaseProblems(old, next)
+    : declaredShapeProblems(old.service, next.service, next.state.raw);
+  return problems.length === 0 ? undefined : switchFailure(new AeronError('STATE_MISMATCH', problems.join('\n')));
+}
+
+function releaseProblems(old: ServiceCore, { service: next, state }: ServiceCore): string[] {
+  const { version, migrate } = old.service;
+  const step = Object.keys(migrate).find((from) => Number(from) >= next.version);
+  const problems =
+    step === undefined
+      ? shapeProblems(
+          old.service,
+          next,
+          state.raw,
+          Array.from(old.timers, (timer) => timer.name).filter((timer) => !isTimerSuspended(old, timer)),
+        )
+      : [
+          `it has version ${next.version}, and migrate[${step}] has converted the state since; deploy that code as version ` +
+            `${version + 1}, with a migration that converts the state back`,
+        ];
+  problems.push(...migrationProblems(next, old.state.raw, state.raw));
+  for (const effect of old.outbox.names().filter((each) => !Object.hasOwn(next.effects, each))) {
+    problems.push(`effects.${effect} was removed, but has pending effects; keep it until they have ended`);
+  }
+  return problems;
+}
+
+export function switchFailure(error: unknown): DeployFailure {
+  const code = AeronError.is(error) && OWN_CODES.has(error.code) ? error.code : 'UPGRADE_FAILED';
+  const stack = error instanceof Error && error.cause instanceof Error ? String(error.cause.stack) : '';
+  const line = /\n +at (?!.*(?:node:|file:)).*:\d+:\d+\)?/.exec(stack)?.[0] ?? '';
+  return { code, message: (messageOf(error) + line).slice(0, MAX_MESSAGE_LENGTH) };
+}

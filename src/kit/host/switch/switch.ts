@@ -1,0 +1,365 @@
+import { AeronError, AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
+import { guardedPart, inTimeZone, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
+import { type AnyService, versionsOf } from '../../definition/mod.ts';
+import { hashOf, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { fatal } from '../divergence/verifier.ts';
+import type { LogEntry } from '../machine/handler-context.ts';
+import { initialStateOf } from '../machine/handlers.ts';
+import { KEPT_OUTCOME_FORMAT } from '../machine/outbox.ts';
+import { type Deploy, type DeployFailure, INTERRUPTED, nameOfRelease } from '../machine/releases.ts';
+import { ServiceCore } from '../machine/service-core.ts';
+import { continueIn, decodeSnapshot, migratedCore, type SnapshotHeader } from '../machine/snapshot.ts';
+import type { SwitchEvent } from './entries.ts';
+import { ReleaseCode } from './release-code.ts';
+import { checkState, switchFailure } from './state-check.ts';
+import {
+  answeredByOther,
+  cannotFollow,
+  findVersion,
+  namesVersion,
+  otherVersion,
+  versionInLogOf,
+  versionInTerm,
+} from './version-in-log.ts';
+
+type Phase = { readonly name: 'new' | 'serving' } | { readonly name: 'migrated'; readonly before: ServiceCore };
+
+const SERVING: Phase = { name: 'serving' };
+const TRIAL_LOAD_MS = 5000;
+
+/** What this member has made of the next code in a pause. */
+interface Prepared {
+  readonly next: ServiceCore | DeployFailure;
+  verdict?: { readonly failure: DeployFailure | undefined };
+}
+
+interface SwitchOptions {
+  readonly code?: ReleaseCode;
+  /** That of this service's container. */
+  readonly appVersion?: number;
+  /** Whether a program that lacks the next code stays with its own, instead of terminating. */
+  readonly mayStay?: boolean;
+  readonly onCore?: (core: ServiceCore) => void;
+}
+
+/**
+ * Keeps the core in the code and log format that the log prescribes. It depends on the log alone.
+ *
+ *     new ── first call ─▶ serving ── pause ─▶ paused ── resume ─▶ serving, with the next code or the old one
+ *                          serving ── a term names a later version ─▶ migrated ── first call ─▶ serving
+ *
+ * The next code is the release of a deploy, or else the definition whose `previous` is in use. In the pause, calls and timers wait
+ * while each member migrates a copy of its state. The leader logs the outcome, so a replay takes the same path even if `migrate`
+ * has been fixed since. After the first release, neither the program nor the versions in terms count.
+ *
+ * While the phase is `new` or `migrated`, the version in use has answered nothing, so the next term can name another one.
+ */
+export class Switch {
+  core!: ServiceCore;
+  readonly code: ReleaseCode;
+  /** Whether the state was migrated without a switch since the last digest. Members do that at different positions. */
+  isHashUnknown = false;
+  /** Whether the state came from `state()` or such a migration, and no digest covers it yet. */
+  isOrigin = true;
+  readonly #program: AnyService;
+  readonly #report: (error: AeronError) => void;
+  readonly #options: SwitchOptions;
+  /** Undefined outside a pause, and after a start from a snapshot of one. */
+  #prepared: Prepared | undefined;
+  #phase: Phase = { name: 'new' };
+  /** The version that first applied the following log entries, in the encoding of `versionInLogOf`. */
+  #versionInLog = 0;
+  /** Whether a client of another log has called while this one was new. */
+  #hadStrayCall = false;
+
+  /** @param program the newest definition, with the earlier ones as `previous` */
+  constructor(program: AnyService, report: (error: AeronError) => void, options: SwitchOptions = {}) {
+    this.#program = program;
+    this.#report = report;
+    this.#options = options;
+    this.code = options.code ?? new ReleaseCode(undefined, '', report);
+  }
+
+  /** `paused` is stored in the core, because snapshots contain it. */
+  get phase(): Phase['name'] | 'paused' {
+    return this.core.pausedAt === 0 ? this.#phase.name : 'paused';
+  }
+
+  /** Whether no code has answered a call yet, even during a pause. */
+  get isNew(): boolean {
+    return this.#phase.name === 'new';
+  }
+
+  /** Whether this member begins the log with a release, which has yet to become active. */
+  get awaitsRelease(): boolean {
+    return this.isNew && this.code.source?.own !== undefined && this.core.releases.table.refused === undefined;
+  }
+
+  /** The version that answered the current entries of the log, unless it is the one in use. */
+  get otherVersion(): number | undefined {
+    return this.core.releases.active ? undefined : otherVersion(this.core.service, this.#versionInLog);
+  }
+
+  /** The definition that follows the one in use; undefined if the program has none, or releases have replaced it. */
+  get nextDefinition(): AnyService | undefined {
+    const { service, releases } = this.core;
+    return releases.active
+      ? undefined
+      : versionsOf(this.#program).find(({ previous }) => previous?.version === service.version);
+  }
+
+  /** In a pause: the next code with its state, or why this member has none. */
+  get prepared(): Prepared['next'] {
+    return this.#prepared?.next ?? INTERRUPTED;
+  }
+
+  /** A log starts in format 1, and with the oldest version unless its first term names another one. */
+  startEmpty(): void {
+    const oldest = versionsOf(this.#program).at(-1)!;
+    this.use(new ServiceCore(oldest, initialStateOf(oldest), this.#report, 1));
+  }
+
+  /**
+   * Loads a snapshot into its own version, or migrates it to the next one that the program has.
+   * @throws AeronError INVALID_SNAPSHOT; as `ReleaseSource.load`
+   */
+  restore(header: SnapshotHeader, bytes: Uint8Array, onDecoded?: (hasRelease: boolean) => void): void {
+    const service = versionsOf(this.#program).findLast(({ version }) => version >= header.serviceVersion);
+    this.use(
+      decodeSnapshot(service ?? this.#program, header, bytes, this.#report, (releases) => {
+        const hash = releases?.activations[0]?.hash;
+        onDecoded?.(hash !== undefined);
+        return hash === undefined ? undefined : this.code.load(hash, releases?.files.get(hash));
+      }),
+    );
+    this.#phase = SERVING;
+    this.#versionInLog = versionInLogOf(header.serviceVersion);
+    this.isHashUnknown = header.serviceVersion !== this.core.service.version;
+    this.isOrigin = this.isHashUnknown;
+  }
+
+  use(core: ServiceCore): void {
+    this.core = core;
+    this.#options.onCore?.(core);
+  }
+
+  /** Whether a call to a new log is from a client of another one. It runs no code, so the log can still begin with a release. */
+  noteIfStray(clientId: number): boolean {
+    const isStray = this.isNew && this.core.clients.get(clientId) === undefined;
+    this.#hadStrayCall ||= isStray;
+    return isStray;
+  }
+
+  onTerm(appVersion: number): void {
+    if (this.isNew && this.#hadStrayCall && this.core.releases.table.lastId === 0) {
+      this.#phase = SERVING; // In a log without releases, any call settles the version.
+    }
+    if (this.#phase.name === 'migrated' && otherVersion(this.core.service, appVersion) !== undefined) {
+      // Back to the version that answered the last call. Clients that were opened since then stay.
+      const { service, state, stateLength } = this.#phase.before;
+      this.#phase = SERVING;
+      this.use(continueIn(new ServiceCore(service, state.raw, this.#report, this.core.format, stateLength), this.core));
+    }
+    const isNew = this.#phase.name === 'new';
+    this.#versionInLog = versionInTerm(this.#versionInLog, appVersion, isNew ? undefined : this.core.service);
+    if (isNew) {
+      this.follow();
+    }
+  }
+
+  /**
+   * Continues with the version that a term has named. Returns that version if this program cannot.
+   * @throws AgentTerminationError if the migration fails
+   */
+  follow(): number | undefined {
+    const { core, otherVersion: other } = this;
+    if (other === undefined) {
+      return undefined;
+    }
+    const named = findVersion(this.#program, this.#versionInLog);
+    if (named !== undefined && this.#phase.name === 'new') {
+      this.use(continueIn(new ServiceCore(named, initialStateOf(named), this.#report), core));
+      return undefined;
+    }
+    if (named === undefined || named.version < core.service.version) {
+      return namesVersion(this.#options.appVersion ?? 0) ? other : undefined;
+    }
+    if (this.#phase.name !== 'migrated') {
+      this.#phase = { name: 'migrated', before: core };
+    }
+    try {
+      this.use(continueIn(migratedCore(core, named, this.#report), core));
+    } catch (error) {
+      throw new AgentTerminationError(
+        `the log of service '${named.name}' continues with version ${named.version}, but on this member ${messageOf(error)}. ` +
+          `Install the program that wrote that part of the log, with version ${core.service.version} as 'previous' in its definition`,
+      );
+    }
+    this.isHashUnknown = true;
+    this.isOrigin = true;
+    return undefined;
+  }
+
+  /**
+   * Returns the core for an entry that runs handlers.
+   * @throws AgentTerminationError if the entry is for a version that this program lacks
+   */
+  serve(): ServiceCore {
+    const other = this.follow();
+    if (other !== undefined) {
+      throw answeredByOther(this.core.service, other);
+    }
+    this.#phase = SERVING;
+    return this.core;
+  }
+
+  /** @throws AgentTerminationError if this member cannot run the code to which the log switches */
+  apply(event: SwitchEvent, entry: LogEntry): void {
+    const { core } = this;
+    if (event.kind === 'step') {
+      const { prepared } = core.releases;
+      core.releases.apply(event.step, entry.nowMs);
+      if (prepared !== core.releases.prepared) {
+        this.#resume(0, entry);
+      }
+    } else if (event.kind === 'resume') {
+      this.#resume(event.version, entry);
+    } else {
+      const { deploy, version } = event;
+      core.pausedAt = entry.position;
+      if (deploy !== undefined) {
+        deploy.isFirst = this.isNew;
+        deploy.stage = 'prepared';
+      }
+      this.#prepared = deploy || this.nextDefinition?.version === version ? { next: this.#prepare(deploy) } : undefined;
+    }
+  }
+
+  /** Tries the deploy with this id, or else the next definition. Changes nothing. */
+  try(deployId: number | undefined): DeployFailure | undefined {
+    const deploy = deployId === undefined ? undefined : this.core.releases.pending;
+    try {
+      return deploy?.id === deployId
+        ? checkState(this.core, this.#migrate(deploy, TRIAL_LOAD_MS), deploy)
+        : INTERRUPTED;
+    } catch (error) {
+      return switchFailure(error);
+    }
+  }
+
+  /** In a pause: returns why the members must not use the next code. The state may have changed since the trial. */
+  judge(): DeployFailure | undefined {
+    const { core, prepared } = this;
+    if (!(prepared instanceof ServiceCore)) {
+      return prepared;
+    }
+    this.#prepared!.verdict ??= { failure: checkState(core, prepared, core.releases.prepared) };
+    return this.#prepared!.verdict.failure;
+  }
+
+  /** @throws AgentTerminationError if this release does not support the format */
+  useFormat(format: number, position: number, timeZone?: TimeZone): void {
+    if (format > NEWEST_FORMAT) {
+      throw new AgentTerminationError(
+        `the log has format ${format} starting at position ${position}, and this release of aeron-ts supports formats up to ` +
+          `${NEWEST_FORMAT}; update aeron-ts on this member`,
+      );
+    }
+    this.core.useFormat(format as LogFormat, timeZone);
+    useTimeZone(this.core.timeZone);
+    if (timeZone !== undefined && this.phase === 'new') {
+      // The first initial state was created in the zone of this machine. If that made no difference, it stays: `aeron what-if`
+      // may have migrated it.
+      const { service } = this.core;
+      const [local, zoned] = [undefined, timeZone].map((zone) => inTimeZone(zone, () => initialStateOf(service)));
+      if (hashOf(local, 0) !== hashOf(zoned, 0)) {
+        this.use(continueIn(new ServiceCore(service, zoned, this.#report), this.core));
+      }
+    }
+  }
+
+  #resume(version: number, { position, nowMs }: LogEntry): void {
+    const { core: old, prepared } = this;
+    const deploy = old.releases.prepared;
+    this.#prepared = undefined;
+    old.pausedAt = 0;
+    if (version === 0) {
+      if (deploy !== undefined) {
+        old.releases.end(INTERRUPTED, nowMs);
+      }
+      return;
+    }
+    const hasCode = deploy ? this.code.source !== undefined : this.nextDefinition?.version === version;
+    let core = old;
+    if (hasCode || !this.#options.mayStay) {
+      if (!hasCode && deploy === undefined) {
+        throw cannotFollow(old.service, version, position);
+      }
+      const next = prepared instanceof ServiceCore ? prepared : this.#prepare(deploy);
+      if (!(next instanceof ServiceCore)) {
+        throw deploy
+          ? fatal(
+              new AeronError(
+                next.code,
+                `the log switches to ${nameOfRelease(deploy.hash)} at position ${position}, but ${next.message}`,
+              ),
+            )
+          : cannotFollow(old.service, version, position, next.message);
+      }
+      core = takeOver(next, old);
+    }
+    if (deploy !== undefined) {
+      if (!deploy.isFirst && core.releases.active === undefined) {
+        this.code.keepProgram();
+      }
+      core.releases.activate(deploy, version, position, nowMs);
+      this.#phase = SERVING;
+    }
+    this.#versionInLog = versionInLogOf(version);
+    if (core !== old) {
+      this.use(core);
+    }
+  }
+
+  #prepare(deploy: Deploy | undefined): Prepared['next'] {
+    const { observers, pausedAt } = this.core;
+    const title = deploy
+      ? `loading and activating ${nameOfRelease(deploy.hash)}`
+      : `the migration to version ${this.nextDefinition!.version}`;
+    for (const observer of observers) {
+      observer.onBegin?.(title, undefined, pausedAt, 0);
+    }
+    try {
+      const next = this.#migrate(deploy);
+      next.state.hash = hashOf(next.state.raw, next.service.version);
+      return next;
+    } catch (error) {
+      return switchFailure(error);
+    } finally {
+      for (const observer of observers) {
+        observer.onEnd?.(undefined, false);
+      }
+    }
+  }
+
+  /** Returns the next code with a migrated copy of the state. */
+  #migrate(deploy: Deploy | undefined, loadTimeoutMs?: number): ServiceCore {
+    const { core, code, nextDefinition } = this;
+    if (deploy === undefined && nextDefinition === undefined) {
+      throw new Error(`this program has no version whose previous one is ${core.service.version}`);
+    }
+    return guardedPart('migrate', () =>
+      deploy ? code.migrate(core, deploy, loadTimeoutMs) : migratedCore(core, nextDefinition!, this.#report),
+    )();
+  }
+}
+
+function takeOver(next: ServiceCore, old: ServiceCore): ServiceCore {
+  // The members compare this, and so notice a migration that has had different results.
+  old.state.hash = hashOf(next.state.hash, old.state.hash);
+  continueIn(next, old);
+  if (next.format >= KEPT_OUTCOME_FORMAT) {
+    next.outbox.onNewCode();
+  }
+  return next;
+}
