@@ -9,6 +9,8 @@ import { AeronError } from '../platform/mod.ts';
 import { type MemberEvent, MemberProcesses } from './member-processes.ts';
 import type { DevProject } from './project.ts';
 
+const FILES = { first: 'first.release', active: 'active.release', effects: 'effects.mjs' };
+
 export type ClusterEvent = MemberEvent | { readonly kind: 'leader'; readonly member: number };
 
 /** The members of `aeron dev`, their data, and an operator's client. */
@@ -33,6 +35,12 @@ export class DevCluster {
   readRelease(): Release | undefined {
     const path = this.#pathOf('active');
     return existsSync(path) ? parseRelease(readFileSync(path), path) : undefined;
+  }
+
+  /** The bundle of the effects that belong to that release; '' if there are none. */
+  readEffects(): string {
+    const path = this.#pathOf('effects');
+    return existsSync(path) ? readFileSync(path, 'utf8') : '';
   }
 
   directoriesOf(service: string): string[] {
@@ -81,9 +89,10 @@ export class DevCluster {
   }
 
   /** Resolves with whether the release was new. */
-  async deploy(release: Release): Promise<boolean> {
+  async deploy(release: Release, effects: string): Promise<boolean> {
     const { changed } = await deployWith(this.#client!, release, { onCopy: false, dropUnusedFields: true });
     this.#store('active', release);
+    this.#store('effects', { bytes: Buffer.from(effects) });
     return changed;
   }
 
@@ -104,13 +113,13 @@ export class DevCluster {
     rmSync(this.#dir, { recursive: true, force: true });
   }
 
-  #store(name: 'first' | 'active', { bytes }: Release): void {
+  #store(name: keyof typeof FILES, { bytes }: Pick<Release, 'bytes'>): void {
     const path = this.#pathOf(name);
     writeFileSync(`${path}.tmp`, bytes, { flush: true });
     renameSync(`${path}.tmp`, path);
   }
 
-  #pathOf(name: 'first' | 'active'): string {
-    return join(this.#dir, `${name}.release`);
+  #pathOf(name: keyof typeof FILES): string {
+    return join(this.#dir, FILES[name]);
   }
 }

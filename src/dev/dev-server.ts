@@ -1,11 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { AnyEffects } from '../kit/definition/mod.ts';
-import { type EffectWorker, runEffects } from '../kit/mod.ts';
 import { loadRelease, type Release } from '../kit/release/mod.ts';
 import { buildRelease } from '../operations/internal.ts';
 import { type ClusterEvent, DevCluster } from './dev-cluster.ts';
+import { DevEffects } from './dev-effects.ts';
 import { DevHttp, type GatewayModule, type HttpOptions } from './dev-http.ts';
-import { importSource } from './import-source.ts';
+import { bundleSource, importBundle } from './import-source.ts';
 import { DevProject } from './project.ts';
 import { SourceWatch } from './source-watch.ts';
 
@@ -46,13 +45,16 @@ export class DevServer {
   readonly #http: DevHttp;
   /** Aborted by a reset. */
   #session = new AbortController();
-  #effects: { readonly functions: AnyEffects; readonly worker: EffectWorker } | undefined;
+  readonly #effects: DevEffects;
 
   /** @throws AeronError CONFIGURATION, ACTIVE_MARK_FILE */
   constructor(options: DevOptions) {
     this.#options = options;
     this.#project = new DevProject(options.entry);
     this.#cluster = new DevCluster(this.#project, options.members, options.onEvent);
+    this.#effects = new DevEffects(this.#project, this.#cluster, (error) =>
+      options.onEvent({ kind: 'failed', part: 'effects', error, isServing: false }),
+    );
     this.#http = new DevHttp(options);
   }
 
@@ -88,9 +90,8 @@ export class DevServer {
       this.#http.service = loadRelease(release);
       const client = await this.#cluster.start(signal);
       const watches = new Map<Part, SourceWatch>([
-        ['service', new SourceWatch((onFile) => this.#deploy(onFile))],
+        ['service', new SourceWatch((onFile) => this.#deploy(onFile, signal))],
         ['gateway', new SourceWatch((onFile) => this.#loadGateway(onFile))],
-        ['effects', new SourceWatch((onFile) => this.#loadEffects(onFile, signal))],
         ['web', new SourceWatch((onFile) => this.#http.page.build(this.#project, onFile))],
       ]);
       for (const [part, watch] of watches) {
@@ -110,7 +111,7 @@ export class DevServer {
         throw error;
       }
     } finally {
-      await this.#stopEffects();
+      await this.#effects.stop();
       await Promise.all([this.#http.disconnect(), this.#cluster.stop()]);
     }
   }
@@ -152,35 +153,30 @@ export class DevServer {
     return buildRelease(entry, { name: this.#options.name, onFile });
   }
 
-  async #deploy(onFile: OnFile): Promise<void> {
+  /** Switches the service and its effects together, or neither. */
+  async #deploy(onFile: OnFile, signal: AbortSignal): Promise<void> {
     const beginMs = performance.now();
-    const { release, service } = await this.#build(onFile);
-    const isChanged = await this.#cluster.deploy(release);
-    this.#http.service = service;
-    this.#options.onEvent({ kind: 'deployed', release, isChanged, durationMs: performance.now() - beginMs });
+    let isReloaded = false;
+    try {
+      const { release, service } = await this.#build(onFile);
+      const effects = await this.#effects.build(service, onFile);
+      isReloaded = effects !== this.#cluster.readEffects();
+      if (isReloaded) {
+        await this.#effects.stop(); // The old functions must not get the effects of the new release.
+      }
+      const isChanged = await this.#cluster.deploy(release, effects);
+      this.#http.service = service;
+      this.#options.onEvent({ kind: 'deployed', release, isChanged, durationMs: performance.now() - beginMs });
+    } finally {
+      await this.#effects.start(signal);
+    }
+    if (isReloaded) {
+      this.#options.onEvent({ kind: 'reloaded', part: 'effects' });
+    }
   }
 
   async #loadGateway(onFile: OnFile): Promise<void> {
-    this.#http.module = await importSource<GatewayModule>(this.#project, 'gateway', ['authenticate', 'routes'], onFile);
-  }
-
-  async #loadEffects(onFile: OnFile, signal: AbortSignal): Promise<void> {
-    const module = await importSource<{ effects: AnyEffects }>(this.#project, 'effects', ['effects'], onFile);
-    const effects = module?.effects;
-    if (effects === this.#effects?.functions) {
-      return;
-    }
-    const connection = { members: this.#cluster.members, credentials: this.#project.keys.pathOf('operator'), signal };
-    const next = effects && { functions: effects, worker: await runEffects({ ...connection, effects }) };
-    next?.worker.closed.catch((error) =>
-      this.#options.onEvent({ kind: 'failed', part: 'effects', error, isServing: false }),
-    );
-    await this.#stopEffects();
-    this.#effects = next;
-  }
-
-  async #stopEffects(): Promise<void> {
-    await this.#effects?.worker.close();
-    this.#effects = undefined;
+    const code = await bundleSource(this.#project, 'gateway', ['authenticate', 'routes'], onFile);
+    this.#http.module = await importBundle<GatewayModule>(this.#project, code);
   }
 }

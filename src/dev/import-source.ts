@@ -1,23 +1,28 @@
 import { createHash } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { runEsbuild } from '../operations/internal.ts';
+import type { Plugin } from 'esbuild';
+import { packageRootOf, runEsbuild } from '../operations/internal.ts';
 import type { DevProject } from './project.ts';
 
+const META = 'aeron-import-meta';
+const META_FIELDS = ['url', 'filename', 'dirname'];
+
 /**
- * Imports a module next to the service from its TypeScript source. Unchanged code gives the same instance.
- * @param wanted a module that exports none of these is some other program of the project, and is not run
+ * Bundles a module next to the service from its TypeScript source.
+ * @param wanted a module that exports none of these is some other program of the project, and counts as missing
+ * @returns '' if it is missing
  */
-export async function importSource<Exports>(
+export async function bundleSource(
   project: DevProject,
   name: string,
-  wanted: ReadonlyArray<keyof Exports & string>,
+  wanted: readonly string[],
   onFile: (path: string) => void,
-): Promise<Exports | undefined> {
+): Promise<string> {
   const entry = project.findModule(name, onFile);
   if (entry === undefined) {
-    return undefined;
+    return '';
   }
   const { outputFiles, metafile } = await runEsbuild(project.root, onFile, {
     entryPoints: [entry],
@@ -25,17 +30,77 @@ export async function importSource<Exports>(
     format: 'esm',
     platform: 'node',
     target: `node${process.versions.node}`,
-    packages: 'external',
-    define: { 'import.meta.url': JSON.stringify(pathToFileURL(entry)) },
+    // Resolves packages as Node.js does.
+    conditions: [],
+    mainFields: ['main'],
+    define: Object.fromEntries(META_FIELDS.map((field) => [`import.meta.${field}`, `__importMeta.${field}`])),
+    plugins: [ownImportMeta, externalPackages],
     sourcemap: 'inline',
     metafile: true,
   });
-  if (!Object.values(metafile!.outputs).some(({ exports }) => wanted.some((each) => exports.includes(each)))) {
+  const isWanted = Object.values(metafile!.outputs).some(({ exports }) =>
+    wanted.some((each) => exports.includes(each)),
+  );
+  return isWanted ? outputFiles[0]!.text : '';
+}
+
+/** Imports a result of `bundleSource`. Unchanged code gives the same instance. */
+export async function importBundle<Exports>(project: DevProject, code: string): Promise<Exports | undefined> {
+  if (code === '') {
     return undefined;
   }
-  const { contents } = outputFiles[0]!;
-  const path = join(project.moduleDirectory, `${name}-${createHash('sha256').update(contents).digest('hex')}.mjs`);
-  writeFileSync(path, contents);
+  const path = join(project.moduleDirectory, `${createHash('sha256').update(code).digest('hex')}.mjs`);
+  writeFileSync(path, code);
   process.setSourceMapsEnabled(true);
   return import(pathToFileURL(path).href);
+}
+
+/** Gives each bundled file its own location. The import is appended, so that positions stay as they are. */
+const ownImportMeta: Plugin = {
+  name: META,
+  setup(build) {
+    build.onLoad({ filter: /\.m?[jt]sx?$/, namespace: 'file' }, ({ path }) => {
+      const source = readFileSync(path, 'utf8');
+      return /\bimport\s*\.\s*meta\b/.test(source)
+        ? { contents: `${source}\n;import __importMeta from '${META}';`, loader: 'default' }
+        : undefined;
+    });
+    build.onResolve({ filter: new RegExp(`^${META}$`) }, ({ importer }) => ({ path: importer, namespace: META }));
+    build.onLoad({ filter: /./, namespace: META }, ({ path }) => ({
+      contents: `export default ${JSON.stringify({ url: pathToFileURL(path), filename: path, dirname: dirname(path) })}`,
+    }));
+  },
+};
+
+/** Leaves installed packages to Node.js, and bundles those of the workspace, so that they can be TypeScript and reload. */
+const externalPackages: Plugin = {
+  name: 'external-packages',
+  setup(build) {
+    build.onResolve({ filter: /^[^./]/ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
+      if (pluginData === externalPackages) {
+        return undefined;
+      }
+      if (/^(aeron-ts(\/|$)|\w+:)/.test(path)) {
+        return { path, external: true };
+      }
+      const found = await build.resolve(path, { kind, importer, resolveDir, pluginData: externalPackages });
+      if (found.errors.length > 0 || found.external) {
+        return kind === 'import-statement' ? undefined : { path, external: true };
+      }
+      // The bundle lies elsewhere than its importers, and may not see their packages.
+      return isBundled(found.path, resolveDir) ? undefined : { path: pathToFileURL(found.path).href, external: true };
+    });
+  },
+};
+
+/** A CommonJS package would lose `require` and `__dirname` in the bundle. */
+function isBundled(path: string, importerDirectory: string): boolean {
+  if (path.includes('/node_modules/')) {
+    return false;
+  }
+  const root = packageRootOf(dirname(path));
+  if (!/\.c?js$/.test(path) || root === undefined || root === packageRootOf(importerDirectory)) {
+    return true;
+  }
+  return path.endsWith('.js') && /"type"\s*:\s*"module"/.test(readFileSync(join(root, 'package.json'), 'utf8'));
 }

@@ -1,5 +1,8 @@
-import { statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { messageOf } from '../agrona/internal.ts';
+import { addConfigFiles } from './config-files.ts';
+
+const RETRY_INTERVAL_MS = 1000;
 
 /**
  * Reruns a build when a file that it read has changed. It polls, which unlike `fs.watch` also works on container mounts and with
@@ -10,6 +13,8 @@ export class SourceWatch {
   /** The stamp of each path from before the build read it, so that a save during the build is not missed. */
   #stamps: Map<string, string> | undefined;
   #lastSeen = '';
+  /** Set while an import is missing. Too many files could provide it to watch them all. */
+  #retry: { readonly message: string; readonly atMs: number } | undefined;
 
   constructor(build: (onFile: (path: string) => void) => Promise<void>) {
     this.#build = build;
@@ -17,26 +22,35 @@ export class SourceWatch {
 
   /** Builds the first time and after a change, and resolves with whether it did. Rejects with the error of the build. */
   async poll(): Promise<boolean> {
-    if (this.#stamps !== undefined && !this.#hasSettledChange(this.#stamps)) {
+    const isChanged = this.#stamps === undefined || this.#hasSettledChange(this.#stamps);
+    const retry = this.#retry;
+    if (!isChanged && performance.now() < (retry?.atMs ?? Infinity)) {
       return false;
     }
     const stamps = new Map<string, string>();
-    const directories = new Map<string, string>();
+    const add = (path: string): boolean => {
+      const isNew = !stamps.has(path) && !path.includes('/node_modules/');
+      if (isNew) {
+        stamps.set(path, stampOf(path));
+      }
+      return isNew;
+    };
     this.#stamps = stamps;
+    this.#retry = undefined;
     try {
       await this.#build((path) => {
-        if (!path.includes('/node_modules/')) {
-          record(stamps, path);
-        }
-        if (/(?<!node_modules\/.*)\.m?[jt]sx?$/.test(path)) {
-          record(directories, dirname(path));
+        if (add(path) && /\.[cm]?[jt]sx?$/.test(path) && existsSync(path)) {
+          addConfigFiles(path, add);
         }
       });
       return true;
     } catch (error) {
-      // The fix may be a file that does not exist yet.
-      for (const [directory, stamp] of directories) {
-        stamps.set(directory, stamp);
+      const message = messageOf(error);
+      if (message.includes(': Could not resolve "')) {
+        this.#retry = { message, atMs: performance.now() + RETRY_INTERVAL_MS };
+      }
+      if (!isChanged && message === retry?.message) {
+        return false;
       }
       throw error;
     }
@@ -48,10 +62,6 @@ export class SourceWatch {
     this.#lastSeen = [...stamps.keys()].map(stampOf).join();
     return this.#lastSeen === before && before !== [...stamps.values()].join();
   }
-}
-
-function record(stamps: Map<string, string>, path: string): void {
-  stamps.set(path, stamps.get(path) ?? stampOf(path));
 }
 
 function stampOf(path: string): string {

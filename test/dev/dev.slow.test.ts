@@ -200,6 +200,17 @@ describe('`aeron dev`', () => {
     project.edit('src/effects.ts', { Hi: 'Dear' });
     await next(/Reloaded effects/);
     assert.equal(await invite(), 'Dear ada');
+
+    await refused('effects.ts', 'mail', 'post', /declares the effect 'mail', but its function was removed/);
+    await refused('effects.ts', 'export', "throw new Error('no key'); export", /effects failed to load: Error: no key/);
+    project.edit('src/shop.ts', { expire: 'lapse' });
+    await next(ADVICE);
+    project.edit('src/effects.ts', { Dear: 'Hello' });
+    await next(ADVICE);
+    assert.equal(await invite(), 'Dear ada');
+    project.edit('src/shop.ts', { lapse: 'expire' });
+    await next(/Reloaded effects/);
+    assert.equal(await invite(), 'Hello ada');
     await mails.return?.();
 
     project.write('src/web/main.ts', 'document.title = "Shop" as string;');

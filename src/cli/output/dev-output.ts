@@ -68,7 +68,9 @@ export class DevOutput {
         }
         break;
       case 'reloaded':
-        log(`Reloaded ${event.part}`);
+        if (this.#isReady) {
+          log(`Reloaded ${event.part}`);
+        }
         break;
       case 'failed':
         logError(
@@ -128,6 +130,9 @@ function adviceFor({ part, error, isServing }: Extract<DevEvent, { kind: 'failed
 }
 
 function textOf(error: unknown): string {
+  if (AeronError.hasCode(error, 'BUILD_FAILED') && error.cause !== undefined) {
+    return `${error.message}: ${textOf(error.cause)}`;
+  }
   const stack = error instanceof Error && !AeronError.is(error) ? error.stack : undefined;
   return (stack ?? messageOf(error)).replace(FOREIGN_FRAME, '');
 }
