@@ -1,9 +1,12 @@
 import { isBuiltin } from 'node:module';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { type Bundle, NODE_MODULES, PACKAGE_MODULES } from '../kit/release/mod.ts';
-import { runEsbuild } from './run-esbuild.ts';
+import { findEsbuild, runEsbuild } from './run-esbuild.ts';
 
+const PRINTING = { target: 'node20.10', minifyWhitespace: true, sourcemap: 'external', sourcesContent: false } as const;
 const HOST = 'aeron-host';
+/** esbuild names the wrapper of a CommonJS or lazily loaded module after its path. */
+const INSTALLED_WRAPPER = /((?:__commonJS|__esm)\(\{)"((?:[^"\\]|\\.)*node_modules\/)/g;
 const ADVICE = 'Handlers must give the same result on every member: move this code to an effect or a client';
 
 /**
@@ -13,28 +16,50 @@ const ADVICE = 'Handlers must give the same result on every member: move this co
  */
 export async function bundleService(entry: string, root: string, onFile?: (path: string) => void): Promise<Bundle> {
   const options: BuildOptions = {
+    ...PRINTING,
     entryPoints: [entry],
     outfile: 'release.js',
     format: 'cjs',
     platform: 'node',
-    target: 'node20.10',
     // ES modules are strict, and a write to frozen data must throw as it does there.
     banner: { js: '"use strict";' },
     define: { 'process.env.NODE_ENV': '"production"' },
-    minifyWhitespace: true,
-    sourcemap: 'external',
-    sourcesContent: false,
+    // Bundling renames classes and functions, and code may read their names.
+    keepNames: true,
     logOverride: { 'empty-import-meta': 'error', 'unsupported-dynamic-import': 'error' },
     plugins: [importRules()],
   };
   const { outputFiles } = await runEsbuild(root, onFile, options, explain);
   const output = (suffix: string) => outputFiles.find(({ path }) => path.endsWith(suffix))!.text;
-  const { sources, mappings }: NonNullable<Bundle['map']> = JSON.parse(output('.js.map'));
+  const { sources, mappings, names }: NonNullable<Bundle['map']> & { names: string[] } = JSON.parse(output('.js.map'));
   // Package managers install the same package in different places.
   const portable = sources.map((source) =>
     decodeURIComponent(source).replace(/^(.*\/)?node_modules\//, './node_modules/'),
   );
-  return { code: output('.js'), map: { sources: portable, mappings } };
+  return withoutInstallPaths(output('.js'), { sources: portable, mappings }, names, root);
+}
+
+/** Overwrites the paths with spaces, which keeps the source map valid, and lets esbuild remove those. */
+async function withoutInstallPaths(
+  code: string,
+  map: NonNullable<Bundle['map']>,
+  names: string[],
+  root: string,
+): Promise<Bundle> {
+  const padded = code.replace(
+    INSTALLED_WRAPPER,
+    (_, call: string, path: string) => `${call}${' '.repeat(path.length)}"`,
+  );
+  if (padded === code) {
+    return { code, map };
+  }
+  const sources = map.sources.map((_, index) => String(index));
+  const inline = Buffer.from(JSON.stringify({ version: 3, sources, mappings: map.mappings, names })).toString('base64');
+  const result = await findEsbuild(root).transform(
+    `${padded}\n//# sourceMappingURL=data:application/json;base64,${inline}`,
+    PRINTING,
+  );
+  return { code: result.code, map: { sources: map.sources, mappings: JSON.parse(result.map).mappings } };
 }
 
 function importRules(): Plugin {

@@ -49,7 +49,7 @@ export function errorAt(file: string, line: number, column: number, message: str
 }
 
 /** Prefers the project's esbuild, whose version its lock file pins. */
-function findEsbuild(root: string): typeof import('esbuild') {
+export function findEsbuild(root: string): typeof import('esbuild') {
   for (const origin of [join(root, 'package.json'), import.meta.url]) {
     try {
       return createRequire(origin)('esbuild');

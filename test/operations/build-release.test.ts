@@ -26,6 +26,36 @@ describe('buildRelease', () => {
     assert.deepEqual([loadRelease(first).state(), loadRelease(changed).state()], [{ fee: 1 }, { fee: 2 }]);
   });
 
+  it('gives the same hash and source lines wherever a CommonJS package is installed', async () => {
+    const installedIn = async (folder: string) => {
+      using project = new SourceProject({
+        'apps/shop/package.json': '{ "type": "module" }',
+        'apps/shop/shop.ts': serviceWith("import fee from 'fee';", 'fee()'),
+        [`${folder}/node_modules/fee/package.json`]: '{}',
+        [`${folder}/node_modules/fee/index.js`]: "module.exports = require('./lazy.mjs').fee;",
+        [`${folder}/node_modules/fee/lazy.mjs`]: "export const fee = () => {\n  throw new Error('no fee');\n};",
+      });
+      return (await buildRelease(project.pathOf('apps/shop/shop.ts'))).release;
+    };
+    const hoisted = await installedIn('.');
+    assert.equal(hoisted.hash, (await installedIn('apps/shop')).hash);
+    assert.throws(loadRelease(hoisted).state, { stack: /node_modules\/fee\/lazy\.mjs:2:9\)?\n.*shop\.ts:3:/ });
+  });
+
+  it('keeps the names of classes and functions', async () => {
+    const declarations = 'export class SoldOut { static of() { return new SoldOut(); } } export function fee() {}';
+    const source = serviceWith(
+      `import * as other from './other.js'; ${declarations}`,
+      '[SoldOut, other.SoldOut, fee, other.fee].map(({ name }) => name)',
+    );
+    assert.deepEqual(loadRelease(await build(source, { 'src/other.ts': declarations })).state(), [
+      'SoldOut',
+      'SoldOut',
+      'fee',
+      'fee',
+    ]);
+  });
+
   it('includes libraries and JSON files, and allows modules of Node.js that do no I/O', async () => {
     const imports = "import _ from 'lodash'; import { createHash } from 'crypto'; import prices from './prices.json';";
     const state = "[_.sum(prices), createHash('sha256').digest('hex').slice(0, 8)]";
