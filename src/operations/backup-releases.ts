@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { StoredReleases } from '../kit/history/mod.ts';
 import { readServiceNote } from '../kit/host/mod.ts';
-import { isReleaseFile, keepRelease, readRelease } from '../kit/release/mod.ts';
+import { isReleaseFile, keepRelease, keepRestored, readRelease } from '../kit/release/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { MemberFiles } from '../replay/mod.ts';
@@ -57,8 +57,9 @@ export function extractReleases(from: string, to: string): MissingReleases & { r
   for (const release of readServiceNote(from, platform)?.isUnsecured ? [] : stored.files.values()) {
     keepRelease(release, to, platform.files);
   }
-  const release = stored.active && pathOf(to, stored.active);
-  return { ...missingIn(to, stored), ...(release && existsSync(release) && { release }) };
+  const active = stored.active && pathOf(to, stored.active);
+  const release = active && existsSync(active) && keepRestored(readRelease(active, platform.files), to, platform.files);
+  return { ...missingIn(to, stored), ...(release && { release }) };
 }
 
 function storedIn(directory: string): StoredReleases {

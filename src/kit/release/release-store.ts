@@ -7,6 +7,7 @@ import { loadRelease } from './load-release.ts';
 import { parseRelease, type Release } from './release-file.ts';
 
 const ADOPTED = 'before-first-switch';
+const RESTORED = 'restored';
 
 export interface ReleaseStoreOptions {
   /** The release with which a member was started. */
@@ -23,6 +24,7 @@ export interface ReleaseStoreOptions {
 /** Finds releases by their hash: in the log, in the `releases` folder of a member's directory, or next to the program. */
 export class ReleaseStore {
   readonly own: Release | undefined;
+  readonly isRestored: boolean;
   readonly trustsLog: (directory: string) => boolean;
   readonly runWithin = runWithin;
   readonly #files: FileSystem;
@@ -30,6 +32,7 @@ export class ReleaseStore {
 
   constructor(files: FileSystem, options: ReleaseStoreOptions) {
     this.own = options.own;
+    this.isRestored = options.program?.endsWith(keptPath('', RESTORED)) === true;
     this.trustsLog = options.trustsLog;
     this.#files = files;
     this.#options = options;
@@ -88,6 +91,11 @@ export class ReleaseStore {
 export function adoptedIn(directory: string, files: FileSystem): string | undefined {
   const path = keptPath(directory, ADOPTED);
   return files.exists(path) ? path : undefined;
+}
+
+/** Stores the active release of a backup under a name that tells it from a new image, and returns its path. */
+export function keepRestored(release: Release, directory: string, files: FileSystem): string {
+  return keepRelease({ ...release, hash: RESTORED }, directory, files);
 }
 
 export function isReleaseFile(pathOrUrl: string): boolean {

@@ -185,3 +185,25 @@ describe('Members that are replaced one by one', () => {
     });
   }
 });
+
+describe('A start with the release that a restore has extracted', () => {
+  it('undoes no deploy, and neither does the usual image afterwards', () => {
+    const { site, open, replace } = releaseSite({ members: 1 });
+    return site.play(async () => {
+      const { client, deploy } = await open();
+      const feeAfterStartWith = async (fee: number, program?: string) => {
+        await replace(0, feesRelease(fee), program);
+        await client.pay();
+        const endNs = site.world.now + 3e9;
+        await site.until('the member has had time to switch', () => site.world.now > endNs);
+        return (await client.pay()).fee;
+      };
+      await deploy(feesRelease(2));
+      assert.equal(await feeAfterStartWith(2, '/fees/releases/restored.release'), 2);
+      await deploy(feesRelease(3));
+      assert.equal(await feeAfterStartWith(2, '/fees/releases/restored.release'), 3);
+      assert.equal(await feeAfterStartWith(1), 3);
+      assert.equal(await feeAfterStartWith(4), 4);
+    });
+  });
+});

@@ -26,6 +26,7 @@ interface Setup extends SuiteOptions {
 export function releaseSite({ seed = 1, members = 3, loss = 0, key = MEMBER, ...options }: Setup = {}) {
   const images = new Array<Release>(members).fill(feesRelease(1));
   const services: KitService[] = [];
+  const programs: Array<string | undefined> = [];
   const keyOf = (host: string) => (host.includes(':') ? issue(host) : key);
   const variablesOf = (host: string) => ({ AERON_CREDENTIALS: key ? JSON.stringify(keyOf(host)) : '' });
   /** Which members have a key when they decide whether to run code from the log. */
@@ -40,7 +41,7 @@ export function releaseSite({ seed = 1, members = 3, loss = 0, key = MEMBER, ...
       const { platform } = disk.process('store');
       keepRelease(images[id]!, DIRECTORY, platform.files);
       const credentials = hasKey[id] ? undefined : JSON.stringify({ ...MEMBER, allowPlaintext: true });
-      const releases = releaseStoreOf(key ? { credentials } : {}, images[id], platform);
+      const releases = releaseStoreOf({ ...(key && { credentials }), program: programs[id] }, images[id], platform);
       services[id] = new KitService(loadRelease(images[id]!), endpoints, undefined, {
         verifies: 'replay',
         directory: DIRECTORY,
@@ -77,8 +78,9 @@ export function releaseSite({ seed = 1, members = 3, loss = 0, key = MEMBER, ...
     assert.doesNotMatch(site.reports.join(), /MEMBERS_DIFFER|ANSWERS_CHANGED|TypeError/);
   };
 
-  const replace = async (id: number, release: Release) => {
+  const replace = async (id: number, release: Release, program?: string) => {
     images[id] = release;
+    programs[id] = program;
     site.restart(site.cluster.members[id]!);
     await agree();
   };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
@@ -27,6 +27,6 @@ it('The backup of an unsecured cluster names the releases that it lacks, and tak
 
   const [from, to] = [join(dir, 'whole.tar.gz'), join(dir, 'restored')];
   assert.equal((await admin.backupToFile(from, { releases: join(dir, 'fees-0') })).missingReleases, undefined);
-  assert.equal((await restore({ from, to })).release, join(to, 'releases', `${hash}.release`));
+  assert.deepEqual(new Uint8Array(readFileSync((await restore({ from, to })).release!)), bytes);
   assert.match(JSON.stringify((await historyOf({ directory: to })).calls), /fee: 7/);
 });

@@ -210,7 +210,7 @@ export class Coordinator {
     const { code, core } = this.#p.upgrade;
     const own = code.source?.own;
     const { installed, refused, files } = core.releases.table;
-    if (own === undefined || own.hash === refused?.hash) {
+    if (own === undefined || own.hash === refused?.hash || (code.source?.isRestored && core.releases.active)) {
       return undefined;
     }
     // A cluster that was secured later has the file of its active release only on the members' disks.

@@ -4,6 +4,8 @@ import type { AnyService } from '../../definition/mod.ts';
 export interface ReleaseSource {
   /** The release with which this member was started. */
   readonly own?: { readonly hash: string; readonly version: number; readonly bytes: Uint8Array } | undefined;
+  /** Whether `own` is the file that a restore has extracted. A start with it asks for no switch. */
+  readonly isRestored?: boolean;
   /** Whether code may travel in the log. Otherwise only files on this machine run. */
   trustsLog(directory: string): boolean;
   /** Called at the first switch of a log that began without releases. */
