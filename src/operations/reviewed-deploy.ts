@@ -13,14 +13,17 @@ import { backUp } from './take-backup.ts';
 /** The length of the log that counts as recent: some 100,000 calls. */
 const RECENT_LENGTH = 16 * 1024 ** 2;
 const MAX_LISTED_CALLS = 10;
+const REVIEW_MS = 20_000;
+const PROGRESS_INTERVAL_MS = 3000;
+/** Ends a handler that never returns. */
 const COMPARE_TIMEOUT_MS = 300_000;
 
 export const SWITCH_OPTIONS = { dryRun: true, onCopy: true, dropUnusedFields: true, onProgress: true } as const;
 
 export interface DeployOptions extends SwitchOptions {
   /**
-   * Whether to find the recent calls that the release would answer differently; true by default. That copies the state and the
-   * log to this machine, and runs the cluster's code here.
+   * Whether to find the recent calls whose answers, state changes, effects or topic messages would differ; true by default.
+   * That copies the state and the log to this machine, and runs the cluster's code here.
    */
   readonly compare?: boolean | undefined;
   /** For that comparison in a cluster that has no release yet: the module that its members run. */
@@ -53,7 +56,13 @@ export async function deploy(
         return;
       }
       onProgress?.("Replaying recent calls on this machine, with the cluster's code and with the new release.");
-      comparison = await compareCalls(admin, release, active?.position ?? 0, active?.stored ? undefined : service);
+      comparison = await compareCalls(
+        admin,
+        release,
+        active?.position ?? 0,
+        active?.stored ? undefined : service,
+        onProgress,
+      );
       if (confirm !== undefined && !(await confirm(comparison)) && !dryRun) {
         throw new AeronError('DEPLOY_REFUSED', 'the deploy was not confirmed, and the previous code keeps serving');
       }
@@ -93,6 +102,7 @@ function compareCalls(
   release: Release,
   activeSince: number,
   module: string | undefined,
+  report: DeployOptions['onProgress'],
 ): Promise<WhatIf> {
   return withTemporaryDirectory(async (temporary) => {
     const { directory, position, startPosition } = await backUp(admin, { to: join(temporary, 'backups') });
@@ -100,11 +110,19 @@ function compareCalls(
     const from = { position: 1 + Math.max(activeSince, startPosition, position - RECENT_LENGTH) };
     const timeout = AbortSignal.timeout(COMPARE_TIMEOUT_MS);
     const signal = admin.signal ? AbortSignal.any([admin.signal, timeout]) : timeout;
-    return whatIf({ directory, module }, { other, from, answersOnly: true, limit: MAX_LISTED_CALLS, signal }).catch(
-      (error) => {
-        const message = `replaying recent calls took more than ${COMPARE_TIMEOUT_MS / 1000} s; look for an endless loop, or use --no-compare`;
-        throw timeout.aborted ? new AeronError('DEPLOY_REFUSED', message) : error;
-      },
-    );
+    let reportedMs = performance.now();
+    const onProgress = ({ done, total }: { readonly done: number; readonly total: number }) => {
+      if (done < total && performance.now() - reportedMs >= PROGRESS_INTERVAL_MS) {
+        reportedMs = performance.now();
+        report?.(`Replayed ${Math.floor((100 * done) / total)}%.`);
+      }
+    };
+    return whatIf(
+      { directory, module },
+      { other, from, reviewMs: REVIEW_MS, onProgress, limit: MAX_LISTED_CALLS, signal },
+    ).catch((error) => {
+      const message = `replaying recent calls took more than ${COMPARE_TIMEOUT_MS / 1000} s; look for an endless loop, or use --no-compare`;
+      throw timeout.aborted ? new AeronError('DEPLOY_REFUSED', message) : error;
+    });
   });
 }

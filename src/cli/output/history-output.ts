@@ -95,6 +95,10 @@ export function changeLines({ changes, moreChanges }: Call): string[] {
   return [...changes.map(changeText), ...(moreChanges > 0 ? [`and ${moreChanges} more changes`] : [])];
 }
 
+function outputLines({ outputs = [] }: Call): string[] {
+  return outputs.map(({ kind, name, value }) => `${kind} ${name}: ${value.text}`);
+}
+
 export function valueText(value: Shown | undefined): string {
   return value?.text ?? '(none)';
 }
@@ -125,7 +129,9 @@ export function differenceLines({ was, wouldBe }: CallDifference): string[] {
   const side = (title: string, call: Call | undefined, shown: Call) => {
     const otherCall = call === undefined || call.name === shown.name ? '' : `${call.name}(${call.input.text}) `;
     const [first, ...rest] =
-      call === undefined ? ['not run'] : [otherCall + answerText(call.answer), ...changeLines(call)];
+      call === undefined
+        ? ['not run']
+        : [otherCall + answerText(call.answer), ...changeLines(call), ...outputLines(call)];
     return [`    ${title}${first}`, ...rest.map((each) => `    ${' '.repeat(title.length)}${each}`)];
   };
   const shown = (was ?? wouldBe)!;

@@ -3,7 +3,7 @@ import type { Caller } from '../definition/mod.ts';
 import { clientNameIn, decode, OutcomeCode } from '../encoding/mod.ts';
 import { mayActAs, placeOf } from '../host/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
-import type { Answer, Call, Change, Moment } from './results.ts';
+import type { Answer, Call, Change, Moment, Output } from './results.ts';
 import { LONG, SHORT, showValue } from './show-value.ts';
 import { isObject, type Values } from './values.ts';
 
@@ -45,10 +45,13 @@ export interface CallFacts extends Moment {
   readonly error: unknown;
 }
 
+export type EncodedOutput = readonly [kind: Output['kind'], name: string, encoded: Uint8Array];
+
 /** A call that was applied. Most of them are never shown, so their text is made as late as possible. */
 export class AppliedCall {
   readonly facts: CallFacts;
   changeCount = 0;
+  outputs: readonly EncodedOutput[] | undefined;
   readonly #values: Values;
   readonly #detail: Detail;
   readonly #changes: Array<Change | readonly [path: string, before: unknown, after: unknown]> = [];
@@ -80,6 +83,13 @@ export class AppliedCall {
       answer: this.#describeAnswer(),
       changes: this.#changes.map((change) => ('path' in change ? change : this.#changeOf(change))),
       moreChanges: this.changeCount - this.#changes.length,
+      ...(this.outputs && {
+        outputs: this.outputs.slice(0, this.#detail.maxChanges).map(([kind, title, encoded]) => ({
+          kind,
+          name: printable(String(title).slice(0, MAX_NAME_LENGTH)),
+          value: showValue(this.#values, decode(encoded), this.#detail.maxLength),
+        })),
+      }),
     };
   }
 

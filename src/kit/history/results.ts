@@ -108,6 +108,14 @@ export interface Call extends Moment {
   readonly changes: readonly Change[];
   /** The number of further changes, which are not listed. */
   readonly moreChanges: number;
+  /** In a comparison: the first effects and topic messages of the call, if it has any. */
+  readonly outputs?: readonly Output[];
+}
+
+export interface Output {
+  readonly kind: 'effect' | 'topic';
+  readonly name: string;
+  readonly value: Shown;
 }
 
 export interface HistoryOptions extends Range {
@@ -146,9 +154,14 @@ export interface WhatIfOptions extends Range {
   readonly limit?: number | undefined;
   /** Whether only the answers of existing commands and of timers are compared: for a version whose state has another form. */
   readonly answersOnly?: boolean | undefined;
+  /**
+   * Set for the review of a deploy, which stops after this time. It ignores calls of commands that did not exist, the final values,
+   * and the changes to a state that a migration has converted.
+   */
+  readonly reviewMs?: number;
 }
 
-/** A call with another answer or other changes. One side is missing if only the other one has run it, as can happen with timers. */
+/** A call with another answer, or other changes or outputs. One side is missing if only the other one has run it, as can happen with timers. */
 export interface CallDifference {
   readonly was?: Call;
   readonly wouldBe?: Call;

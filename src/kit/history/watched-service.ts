@@ -21,7 +21,7 @@ import {
   type Timer,
 } from '../host/mod.ts';
 import type { CallNotes } from '../state/mod.ts';
-import { AppliedCall, type Detail } from './applied-call.ts';
+import { AppliedCall, type Detail, type EncodedOutput } from './applied-call.ts';
 import type { Code } from './code.ts';
 import { changesOf, type OnDifference } from './differences.ts';
 import type { Path } from './path.ts';
@@ -32,6 +32,8 @@ export interface CallWatcher {
   readonly detail: Detail;
   /** Gets each change of a call, before the call itself. */
   readonly onChange?: OnDifference;
+  /** The same for its effects and topic messages. */
+  onOutput?(output: EncodedOutput): void;
   onCall(call: AppliedCall): void;
 }
 
@@ -150,6 +152,10 @@ export class WatchedService implements CallObserver {
   /** Keeps the error of a handler, whose message the outcome does not have. */
   onEnd(error: unknown): void {
     this.#error = error;
+  }
+
+  onOutput(...output: EncodedOutput): void {
+    this.watcher?.onOutput?.(output);
   }
 
   onCommand(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void {

@@ -1,7 +1,7 @@
 import type { Report } from '../../threads/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
-import { type AppliedCall, BRIEF, changeOf } from './applied-call.ts';
+import { type AppliedCall, BRIEF, changeOf, type EncodedOutput } from './applied-call.ts';
 import type { Code } from './code.ts';
 import { compare } from './differences.ts';
 import type { MemberLog } from './member-log.ts';
@@ -14,9 +14,11 @@ import { WatchedService } from './watched-service.ts';
 /** What a version has done in a call. */
 interface Effect {
   readonly call: AppliedCall;
-  /** A hash of the answer, and of the values that the call leaves. The order in which it has written them does not count. */
+  /** A hash of the answer, the outputs and the values that the call leaves. The order of its writes does not count. */
   readonly hash: number;
 }
+
+const OUT_OF_TIME = Symbol('out of time');
 
 /**
  * Applies a part of a log to two versions of a service side by side. The other one starts from the state that the original
@@ -29,7 +31,7 @@ export function compareVersions(
   options: WhatIfOptions,
   report: Report<WhatIfProgress>,
 ): WhatIf {
-  const { limit = 100, answersOnly = false } = options;
+  const { limit = 100, answersOnly = false, reviewMs } = options;
   const { from, to, warnings } = log.resolve(options);
   const { values } = original;
   values.add(other.values);
@@ -54,8 +56,21 @@ export function compareVersions(
       `The other code has version ${other.service.version}, but was given a state that migrate[${step}] has converted, so its results may be meaningless.`,
     );
   }
-  const known = answersOnly ? replay.service : undefined;
-  const [was, wouldBe] = [effectsOf(replay.service, known), effectsOf(second, known)];
+  const isReview = reviewMs !== undefined;
+  const isMigrated = Object.keys(other.service.migrate).some(
+    (version) => Number(version) >= replay.service.kit.version,
+  );
+  if (isReview && isMigrated) {
+    warnings.push(
+      'Changes to the state are not compared, because the release migrates it. `aeron what-if` shows them.',
+    );
+  }
+  const scope = {
+    original: answersOnly || isReview ? replay.service : undefined,
+    hasChanges: !answersOnly && !(isReview && isMigrated),
+    hasOutputs: !answersOnly,
+  };
+  const [was, wouldBe] = [effectsOf(replay.service, scope), effectsOf(second, scope)];
   let callCount = 0;
   let differentCallCount = 0;
   replay.second = second;
@@ -70,11 +85,28 @@ export function compareVersions(
     was.length = 0;
     wouldBe.length = 0;
   };
-  replay.advance(to.position, onStep);
+  const { clock } = log.platform;
+  const deadlineNs = clock.nanoTime() + (reviewMs ?? Infinity) * 1e6;
+  try {
+    replay.advance(to.position, () => {
+      onStep();
+      if (clock.nanoTime() >= deadlineNs && callCount > 0 && replay.position < to.position) {
+        throw OUT_OF_TIME;
+      }
+    });
+  } catch (error) {
+    if (error !== OUT_OF_TIME) {
+      throw error;
+    }
+    const percent = Math.floor((100 * (replay.position - from.position)) / (to.position - from.position));
+    warnings.push(
+      `The comparison stopped after ${reviewMs! / 1000} s, at ${percent}% of the recent log. \`aeron what-if\` has no time limit.`,
+    );
+  }
 
   const changes: Change[] = [];
   let differentValueCount = 0;
-  if (!answersOnly) {
+  if (!answersOnly && !isReview) {
     compare(values, '', replay.service.state, second.state, (path, before, after) => {
       if (differentValueCount++ < limit) {
         changes.push(changeOf(values, path, before, after, SHORT));
@@ -83,7 +115,7 @@ export function compareVersions(
   }
   return {
     from,
-    to,
+    to: replay.position < to.position ? log.momentAt({ position: replay.position }) : to,
     callCount,
     differentCallCount,
     calls,
@@ -93,13 +125,18 @@ export function compareVersions(
   };
 }
 
-/**
- * Returns a list to which a service adds the effects of its calls.
- * @param original if it is given, only the answers count, of timers and of the commands that it has
- */
-function effectsOf(service: WatchedService, original: WatchedService | undefined): Effect[] {
+interface Scope {
+  /** If it is given, only timers and the commands that it has count. */
+  readonly original: WatchedService | undefined;
+  readonly hasChanges: boolean;
+  readonly hasOutputs: boolean;
+}
+
+/** Returns a list to which a service adds the effects of its calls. */
+function effectsOf(service: WatchedService, { original, hasChanges, hasOutputs }: Scope): Effect[] {
   const effects: Effect[] = [];
   let changesHash = 0;
+  let outputs: EncodedOutput[] | undefined;
   service.watcher = {
     path: undefined,
     detail: BRIEF,
@@ -107,13 +144,18 @@ function effectsOf(service: WatchedService, original: WatchedService | undefined
       const value = after instanceof Hidden ? after.value : after;
       changesHash = (changesHash + (value === NO_VALUE ? hashOf(path, 1) : hashOf(value, hashOf(path, 0)))) | 0;
     },
+    onOutput(output) {
+      if (hasOutputs) {
+        (outputs ??= []).push(output);
+      }
+    },
     onCall(call) {
       const { name, caller, outcome } = call.facts;
-      if (original === undefined) {
-        effects.push({ call, hash: hashOf(outcome, changesHash) });
-      } else if (caller === undefined || original.hasCommand(name)) {
-        effects.push({ call, hash: hashOf(outcome, 0) });
+      if (original === undefined || caller === undefined || original.hasCommand(name)) {
+        call.outputs = outputs;
+        effects.push({ call, hash: hashOf(outputs, hashOf(outcome, hasChanges ? changesHash : 0)) });
       }
+      outputs = undefined;
       changesHash = 0;
     },
   };

@@ -1,7 +1,7 @@
 import type { Caller } from '../../definition/mod.ts';
 import type { CallBatch } from '../../encoding/mod.ts';
 import type { Sender } from './answers.ts';
-import type { LogEntry } from './handler-context.ts';
+import type { LogEntry, OutputListener } from './handler-context.ts';
 import type { OutcomeList } from './outcome-list.ts';
 import type { Timer } from './timers.ts';
 
@@ -25,6 +25,8 @@ export interface CallObserver {
   onCommand?(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void;
   /** Called on the leader before it answers queries that are not in the log. */
   onRead?(batch: CallBatch, sender: Sender & { readonly responseChannel: string }, entry: LogEntry): void;
+  /** Called when a successful handler has requested an effect or published to a topic. */
+  readonly onOutput?: OutputListener;
   onTimer?(timer: Timer, outcomes: OutcomeList): void;
   /** Called after the outcome handler of an effect. */
   onOutcome?(name: string, input: () => unknown, outcomes: OutcomeList): void;

@@ -26,6 +26,8 @@ export interface LogEntry {
   readonly isLeader: boolean;
 }
 
+export type OutputListener = (kind: 'effect' | 'topic', name: string, encoded: Uint8Array) => void;
+
 /** The replicated state that handlers modify through their context. */
 export interface Effects {
   readonly service: AnyService;
@@ -35,6 +37,7 @@ export interface Effects {
   readonly format: LogFormat;
   /** The id of the last created timer. */
   lastTimerId: number;
+  readonly observers?: ReadonlyArray<{ onOutput?: OutputListener }>;
 }
 
 const TWO_32 = 2 ** 32;
@@ -152,7 +155,10 @@ export class HandlerContext implements Context {
     const encoded = encode(message, 'message');
     this.length += encoded.length;
     this.hash = hashOf(encoded, hashOf(topic, this.hash));
-    this.#later(() => topics.publish(topic, encoded));
+    this.#later(() => {
+      topics.publish(topic, encoded);
+      this.#onOutput('topic', topic, encoded);
+    });
   }
 
   effect(name: string, value: unknown): void {
@@ -183,7 +189,10 @@ export class HandlerContext implements Context {
     const { position, nowMs: createdMs } = this.#entry;
     const index = [...(this.#requested?.values() ?? [])].reduce((sum, count) => sum + count, 0);
     const id = [createdMs, position, this.#run, index].map((part) => part.toString(36)).join('-');
-    this.#later(() => outbox.add({ id, name, input, position, createdMs }));
+    this.#later(() => {
+      outbox.add({ id, name, input, position, createdMs });
+      this.#onOutput('effect', name, input);
+    });
     this.#requested = (this.#requested ?? new Map()).set(name, requested + 1);
     this.length += input.length + EFFECT_OVERHEAD;
     this.hash = hashOf(input, hashOf(name, this.hash));
@@ -235,6 +244,12 @@ export class HandlerContext implements Context {
     });
     if (key !== undefined) {
       this.#keys = (this.#keys ?? new Map()).set(key, true);
+    }
+  }
+
+  #onOutput(kind: 'effect' | 'topic', name: string, encoded: Uint8Array): void {
+    for (const observer of this.#effects.observers ?? []) {
+      observer.onOutput?.(kind, name, encoded);
     }
   }
 
