@@ -53,8 +53,10 @@ export class EventLoopIdle {
   #vainSleeps = 1;
   #isSleepingLonger = false;
   #listening: ScheduledCall | undefined;
-  /** Ends the sleep. */
-  #wake: (() => void) | undefined;
+  /** The timer of a sleep that the doorbell ends. */
+  #timer: ScheduledCall | undefined;
+  /** Kept here, because closures for each poll would be most of the garbage of a waiting client. */
+  #look!: () => void;
 
   /**
    * @param isAdaptive whether to stop spinning while answers are slow. Two such pollers that answer each other would
@@ -105,51 +107,52 @@ export class EventLoopIdle {
     if (bell === undefined) {
       return this.#scheduler.after(sleepMs, look, { keepAlive });
     }
+    this.#look = look;
     if (this.#vainRings >= MAX_VAIN_RINGS) {
       this.#vainRings--;
       const delayMs = Math.min(sleepMs * this.#vainSleeps, longestSleepMs);
       this.#vainSleeps = Math.min(2 * this.#vainSleeps, LISTENING_SLEEP_MS);
       this.#isSleepingLonger = delayMs > sleepMs;
-      const end = () => {
-        this.#isSleepingLonger = false;
-        look();
-      };
-      return this.#scheduler.after(delayMs, end, { keepAlive });
+      return this.#scheduler.after(delayMs, this.#onDeafSleepEnd, { keepAlive });
     }
     if (this.#listening === undefined) {
       this.#listening = bell.listen(this.#onRing);
       return this.#scheduler.soon(look);
     }
     this.#isLongWait = true;
-    return this.#sleep(look, Math.max(sleepMs, this.isAtRest ? RESTING_SLEEP_MS : LISTENING_SLEEP_MS), keepAlive);
+    const delayMs = Math.max(sleepMs, this.isAtRest ? RESTING_SLEEP_MS : LISTENING_SLEEP_MS);
+    this.#timer = this.#scheduler.after(delayMs, this.#onSleepEnd, { keepAlive });
+    return this.#sleep;
   }
 
-  #sleep(look: () => void, sleepMs: number, keepAlive: boolean): ScheduledCall {
-    const end = () => {
-      this.#wake = undefined;
-      this.listenAgain();
-      look();
-    };
-    const timer = this.#scheduler.after(sleepMs, end, { keepAlive });
-    this.#wake = () => {
-      timer.cancel();
-      look();
-    };
-    return {
-      cancel: () => {
-        timer.cancel();
-        this.#wake = undefined;
-        this.#listening?.cancel();
-        this.#listening = undefined;
-      },
-    };
-  }
+  readonly #sleep: ScheduledCall = {
+    cancel: () => {
+      this.#timer?.cancel();
+      this.#timer = undefined;
+      this.#listening?.cancel();
+      this.#listening = undefined;
+    },
+  };
+
+  readonly #onSleepEnd = (): void => {
+    this.#timer = undefined;
+    this.listenAgain();
+    this.#look();
+  };
+
+  readonly #onDeafSleepEnd = (): void => {
+    this.#isSleepingLonger = false;
+    this.#look();
+  };
 
   readonly #onRing = (): void => {
-    const wake = this.#wake;
-    this.#wake = undefined;
+    const timer = this.#timer;
+    this.#timer = undefined;
     this.#listening = undefined;
     this.#vainRings++;
-    wake?.();
+    if (timer !== undefined) {
+      timer.cancel();
+      this.#look();
+    }
   };
 }

@@ -1,7 +1,9 @@
 /// <reference lib="es2024.sharedmemory" />
+
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import type { Doorbell, ScheduledCall } from '../mod.ts';
 import { NativeDriverBell } from './native-driver-bell.ts';
+import { NativeCall } from './native-scheduler.ts';
 import { setImmediate } from './originals.ts';
 
 const SILENT = 0;
@@ -54,17 +56,18 @@ class NativeDoorbell implements Doorbell {
       this.#isWaiting = true;
       void Promise.resolve(Atomics.waitAsync(this.#word, 0, AWAITED).value).then(this.#onRing);
     }
-    return { cancel: () => this.#listeners.delete(callback) };
+    return new NativeCall(this.#remove, callback);
   }
+
+  readonly #remove = (listener: () => void): void => void this.#listeners.delete(listener);
 
   readonly #onRing = (): void => {
     this.#isWaiting = false;
-    const listeners = [...this.#listeners];
-    this.#listeners.clear();
-    for (const listener of listeners) {
+    for (const listener of this.#listeners) {
       // An error in one listener must not prevent the others from being called.
       setImmediate(listener);
     }
+    this.#listeners.clear();
   };
 }
 
