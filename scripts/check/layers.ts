@@ -102,7 +102,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   'kit/codecs': { imports: ['sbe'] },
   'kit/host': {
     imports: [...KIT, 'platform/guard', 'protocol', 'cluster/protocol', 'cluster/files'],
-    folders: 'machine leader divergence upgrade statistics',
+    folders: 'machine leader divergence switch statistics',
   },
   'kit/client': { imports: KIT },
   'kit/history': {
@@ -137,7 +137,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   },
   launch: { imports: 'all', folders: 'loop thread', access: 'node' },
   operations: { imports: 'all', folders: 'backup', access: 'node', libraries: ['esbuild'] },
-  dev: { imports: 'all', access: 'node' },
+  dev: { imports: 'all', access: 'node', libraries: ['esbuild'] },
   simulation: { imports: 'all', folders: 'transport archive cluster standby' },
   cli: { imports: 'all', folders: 'output doctor streams components cluster service', access: 'node' },
   '': { imports: 'all', access: 'node' },
