@@ -37,10 +37,10 @@ export class DevCluster {
     return existsSync(path) ? parseRelease(readFileSync(path), path) : undefined;
   }
 
-  /** The bundle of the effects that belong to that release; '' if there are none. */
-  readEffects(): string {
+  /** The bundle of the effects that belong to that release; '' if there are none, undefined if they are unknown. */
+  readEffects(): string | undefined {
     const path = this.#pathOf('effects');
-    return existsSync(path) ? readFileSync(path, 'utf8') : '';
+    return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
   }
 
   directoriesOf(service: string): string[] {

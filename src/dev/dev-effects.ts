@@ -1,3 +1,4 @@
+import { checkEffects } from '../kit/client/mod.ts';
 import type { AnyEffects, AnyService } from '../kit/definition/mod.ts';
 import { type EffectWorker, runEffects } from '../kit/mod.ts';
 import { AeronError } from '../platform/mod.ts';
@@ -23,15 +24,21 @@ export class DevEffects {
    * @throws AeronError BUILD_FAILED
    */
   async build(service: AnyService, onFile: (path: string) => void): Promise<string> {
-    const code = await bundleSource(this.#project, 'effects', ['effects'], onFile);
+    const code = await this.#bundle(onFile);
     const functions = await this.#load(code).catch((cause) => {
       throw new AeronError('BUILD_FAILED', 'the effects failed to load', { cause });
     });
-    const lost = Object.keys(service.effects).find((name) => this.#running?.functions[name] && !functions?.[name]);
+    // A rename that is saved in only one of the files removes a function, or leaves one over.
+    const before = this.#running?.functions;
+    const hasSpare = Object.entries(functions ?? {}).some(
+      ([name, each]) => typeof each === 'function' && !Object.hasOwn(service.effects, name),
+    );
+    const lost =
+      before && Object.keys(service.effects).find((name) => !functions?.[name] && (hasSpare || before[name]));
     if (lost !== undefined) {
       throw new AeronError(
         'BUILD_FAILED',
-        `the service declares the effect '${lost}', but its function was removed. Change both, or restart \`aeron dev\` if another worker runs it`,
+        `the service declares the effect '${lost}', but \`effects\` has no function for it. Change both, or restart \`aeron dev\` if another worker runs it`,
       );
     }
     return code;
@@ -40,7 +47,9 @@ export class DevEffects {
   /** Starts the worker with the stored bundle, unless it is running. */
   async start(signal: AbortSignal): Promise<void> {
     try {
-      const effects = this.#running ? undefined : await this.#load(this.#cluster.readEffects());
+      // No bundle is stored until a save has been accepted.
+      const code = this.#cluster.readEffects() ?? (await this.#bundle(() => {}).catch(() => ''));
+      const effects = this.#running ? undefined : await this.#load(code);
       if (effects !== undefined) {
         const credentials = this.#project.keys.pathOf('operator');
         const worker = await runEffects({ members: this.#cluster.members, credentials, signal, effects });
@@ -62,7 +71,15 @@ export class DevEffects {
     this.#running = undefined;
   }
 
+  #bundle(onFile: (path: string) => void): Promise<string> {
+    return bundleSource(this.#project, 'effects', ['effects'], onFile);
+  }
+
   async #load(code: string): Promise<AnyEffects | undefined> {
-    return (await importBundle<{ effects: AnyEffects }>(this.#project, code))?.effects;
+    const effects = (await importBundle<{ effects?: AnyEffects }>(this.#project, code))?.effects;
+    if (effects !== undefined) {
+      checkEffects(effects);
+    }
+    return effects;
   }
 }

@@ -7,11 +7,15 @@ import { packageRootOf, runEsbuild } from '../operations/internal.ts';
 import type { DevProject } from './project.ts';
 
 const META = 'aeron-import-meta';
+/** JavaScript that finds other files at run time, which it cannot do from a bundle. */
+const NEEDS_ITS_PLACE =
+  /\b(require\s*[(.]|__dirname|__filename|import\.meta\.resolve|import\s*\((?!\s*(['"])[^'"]*\2\s*[,)]))/;
 const META_FIELDS = ['url', 'filename', 'dirname'];
 
 /**
  * Bundles a module next to the service from its TypeScript source.
  * @param wanted a module that exports none of these is some other program of the project, and counts as missing
+ * @param unbundled the folders of the workspace packages that are left to Node.js
  * @returns '' if it is missing
  */
 export async function bundleSource(
@@ -19,12 +23,20 @@ export async function bundleSource(
   name: string,
   wanted: readonly string[],
   onFile: (path: string) => void,
+  unbundled: ReadonlySet<string> = new Set(),
 ): Promise<string> {
   const entry = project.findModule(name, onFile);
   if (entry === undefined) {
     return '';
   }
-  const { outputFiles, metafile } = await runEsbuild(project.root, onFile, {
+  const found = new Set(unbundled);
+  const inspect = (path: string) => {
+    onFile(path);
+    if (isJavaScript(path) && NEEDS_ITS_PLACE.test(readFileSync(path, 'utf8'))) {
+      found.add(packageRootOf(dirname(path)) ?? project.root);
+    }
+  };
+  const build = runEsbuild(project.root, inspect, {
     entryPoints: [entry],
     outdir: project.moduleDirectory,
     format: 'esm',
@@ -34,10 +46,15 @@ export async function bundleSource(
     conditions: [],
     mainFields: ['main'],
     define: Object.fromEntries(META_FIELDS.map((field) => [`import.meta.${field}`, `__importMeta.${field}`])),
-    plugins: [ownImportMeta, externalPackages],
+    plugins: [ownImportMeta, externalPackages(unbundled)],
     sourcemap: 'inline',
     metafile: true,
   });
+  await Promise.allSettled([build]);
+  if (found.size > unbundled.size) {
+    return bundleSource(project, name, wanted, onFile, found);
+  }
+  const { outputFiles, metafile } = await build;
   const isWanted = Object.values(metafile!.outputs).some(({ exports }) =>
     wanted.some((each) => exports.includes(each)),
   );
@@ -73,7 +90,7 @@ const ownImportMeta: Plugin = {
 };
 
 /** Leaves installed packages to Node.js, and bundles those of the workspace, so that they can be TypeScript and reload. */
-const externalPackages: Plugin = {
+const externalPackages = (unbundled: ReadonlySet<string>): Plugin => ({
   name: 'external-packages',
   setup(build) {
     build.onResolve({ filter: /^[^./]/ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
@@ -87,20 +104,16 @@ const externalPackages: Plugin = {
       if (found.errors.length > 0 || found.external) {
         return kind === 'import-statement' ? undefined : { path, external: true };
       }
+      const root = packageRootOf(dirname(found.path)) ?? '';
+      const isExternal =
+        found.path.includes('/node_modules/') ||
+        (isJavaScript(found.path) && unbundled.has(root) && root !== packageRootOf(resolveDir));
       // The bundle lies elsewhere than its importers, and may not see their packages.
-      return isBundled(found.path, resolveDir) ? undefined : { path: pathToFileURL(found.path).href, external: true };
+      return isExternal ? { path: pathToFileURL(found.path).href, external: true } : undefined;
     });
   },
-};
+});
 
-/** A CommonJS package would lose `require` and `__dirname` in the bundle. */
-function isBundled(path: string, importerDirectory: string): boolean {
-  if (path.includes('/node_modules/')) {
-    return false;
-  }
-  const root = packageRootOf(dirname(path));
-  if (!/\.c?js$/.test(path) || root === undefined || root === packageRootOf(importerDirectory)) {
-    return true;
-  }
-  return path.endsWith('.js') && /"type"\s*:\s*"module"/.test(readFileSync(join(root, 'package.json'), 'utf8'));
+function isJavaScript(path: string): boolean {
+  return /\.[cm]?js$/.test(path);
 }

@@ -201,7 +201,9 @@ describe('`aeron dev`', () => {
     await next(/Reloaded effects/);
     assert.equal(await invite(), 'Dear ada');
 
-    await refused('effects.ts', 'mail', 'post', /declares the effect 'mail', but its function was removed/);
+    await refused('effects.ts', 'mail', 'post', /declares the effect 'mail', but .* no function/);
+    await refused('shop.ts', '{ mail:', '{ post:', /declares the effect 'post', but .* no function/);
+    await refused('effects.ts', '{ mail', '{ retries: 3, mail', /effects.retries is not a function/);
     await refused('effects.ts', 'export', "throw new Error('no key'); export", /effects failed to load: Error: no key/);
     project.edit('src/shop.ts', { expire: 'lapse' });
     await next(ADVICE);

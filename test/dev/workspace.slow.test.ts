@@ -19,9 +19,14 @@ describe('A module that `aeron dev` runs in a monorepo', () => {
     'texts/node_modules/mark/index.js': "module.exports = '!';",
     'legacy/package.json': '{}',
     'legacy/index.js': "module.exports = require('path').basename(__dirname);",
+    'lazy/package.json': '{ "type": "module" }',
+    'lazy/index.js': "export * from './load.js';",
+    'lazy/load.js': "const file = './en.js'; export const { language } = await import(file);",
+    'lazy/en.js': "export const language = 'en';",
     'app/package.json': '{ "type": "module" }',
     'app/tsconfig.json': '{\n  // "extends": "none"\n  "extends": "../base.json",\n}',
-    'app/effects.ts': "export * from 'texts'; export { fee } from '@fee'; export { default as legacy } from 'legacy';",
+    'app/effects.ts':
+      "export * from 'texts'; export { language } from 'lazy'; export { fee } from '@fee'; export { default as legacy } from 'legacy';",
   });
   const directory = process.cwd();
   let project: DevProject;
@@ -36,7 +41,7 @@ describe('A module that `aeron dev` runs in a monorepo', () => {
     return loaded!;
   };
   before(() => {
-    for (const name of ['texts', 'legacy']) {
+    for (const name of ['texts', 'legacy', 'lazy']) {
       symlinkSync(`../${name}`, files.pathOf(`node_modules/${name}`));
     }
     process.chdir(files.pathOf('app'));
@@ -51,7 +56,7 @@ describe('A module that `aeron dev` runs in a monorepo', () => {
   it('imports linked packages, each with its own dependencies and location', async () => {
     const texts = realpathSync(files.pathOf('texts'));
     const where = [texts, `${texts}/index.ts`, `file://${texts}/index.ts`];
-    assert.deepEqual({ ...(await rebuilt()) }, { greeting: 'hello!', fee: 1, legacy: 'legacy', where });
+    assert.deepEqual({ ...(await rebuilt()) }, { greeting: 'hello!', fee: 1, legacy: 'legacy', language: 'en', where });
   });
 
   it('follows edits of a package, and of the base of its tsconfig.json', async () => {
