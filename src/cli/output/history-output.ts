@@ -135,5 +135,11 @@ export function differenceLines({ was, wouldBe }: CallDifference): string[] {
     return [`    ${title}${first}`, ...rest.map((each) => `    ${' '.repeat(title.length)}${each}`)];
   };
   const shown = (was ?? wouldBe)!;
-  return [callText(shown), ...side('was:       ', was, shown), ...side('would be:  ', wouldBe, shown)];
+  const isInvisible = side('', was, shown).join() === side('', wouldBe, shown).join();
+  return [
+    callText(shown),
+    ...side('was:       ', was, shown),
+    ...side('would be:  ', wouldBe, shown),
+    ...(isInvisible ? ['    The difference is in a hidden value, or in a part that is too long to show.'] : []),
+  ];
 }

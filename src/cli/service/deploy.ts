@@ -29,9 +29,6 @@ export async function deploy(line: Line): Promise<number> {
       return !isAsked || confirmed(options.signal);
     },
   });
-  if (dryRun && result.comparison !== undefined) {
-    printComparison(result.comparison);
-  }
   printSwitch(result, dryRun);
   return 0;
 }

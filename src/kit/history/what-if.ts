@@ -152,7 +152,10 @@ function effectsOf(service: WatchedService, { original, hasChanges, hasOutputs }
     onCall(call) {
       const { name, caller, outcome } = call.facts;
       if (original === undefined || caller === undefined || original.hasCommand(name)) {
-        call.outputs = outputs;
+        // Only the order within one effect or topic can be observed.
+        call.outputs = outputs?.sort(([kindA, a], [kindB, b]) =>
+          kindA + a < kindB + b ? -1 : kindA + a > kindB + b ? 1 : 0,
+        );
         effects.push({ call, hash: hashOf(outputs, hashOf(outcome, hasChanges ? changesHash : 0)) });
       }
       outputs = undefined;

@@ -13,7 +13,7 @@ import { SimulatedService } from '../simulated-service.ts';
 const CALL_COUNT = 300;
 
 /** Its answers never differ. */
-const shop = ({ kept = 1, paid = 1, told = 1 } = {}) =>
+const shop = ({ kept = 1, paid = 1, told = 1, card = 'secret', isSwapped = false } = {}) =>
   defineService({
     name: 'shop',
     hidden: ['card'],
@@ -23,8 +23,10 @@ const shop = ({ kept = 1, paid = 1, told = 1 } = {}) =>
     commands: {
       sell(state, _input: undefined, ctx) {
         state.proceeds += kept;
-        ctx.effect('pay', { paid, card: 'secret' });
-        ctx.publish('sales', told);
+        const steps = [() => ctx.effect('pay', { paid, card }), () => ctx.publish('sales', told)];
+        for (const step of isSwapped ? steps.reverse() : steps) {
+          step();
+        }
       },
     },
   });
@@ -53,14 +55,15 @@ describe('The review of a deploy', () => {
     return compareVersions(log, [codeOf(shop()), codeOf(other)], { other: '', reviewMs, limit: 1 }, () => {});
   }
 
-  it('finds nothing in equal code', () => {
-    const { callCount, differentCallCount, warnings } = review(shop());
+  it('finds nothing in equivalent code', () => {
+    const { callCount, differentCallCount, warnings } = review(shop({ isSwapped: true }));
     assert.deepEqual([callCount, differentCallCount, warnings], [CALL_COUNT, 0, []]);
   });
 
   for (const [change, line] of [
     ['kept', 'proceeds: 0 -> 2'],
     ['paid', 'effect pay: { paid: 2'],
+    ['card', 'The difference is in a hidden value'],
     ['told', 'topic sales: 2'],
   ] as const) {
     it(`shows ${line}`, () => {

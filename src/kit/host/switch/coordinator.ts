@@ -109,7 +109,12 @@ export class Coordinator {
     const { members, report, upgrade } = this.#p;
     const { name, version } = upgrade.core.service;
     const onFailure = (reason: string) =>
-      report(new AeronError('UPGRADE_FAILED', `service '${name}' stays at version ${version}: ${reason}`));
+      report(
+        new AeronError(
+          'UPGRADE_FAILED',
+          `service '${name}' stays at version ${version}: ${reason.replace(/\n\s*/g, '; ')}`,
+        ),
+      );
     const agreeOn = (nextVersion: number, nextHash: number, title?: string) =>
       new Agreement({ nextVersion, nextHash }, () => members.ids, onFailure, title);
     this.endTrial();
