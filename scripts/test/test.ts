@@ -11,15 +11,16 @@ import { groupTests, isSlow } from './test-groups.ts';
  *     npm test -- --slow       the rest of those that need neither Java nor a browser
  *     npm run test:all         both
  *     npm test -- kit/state    only the files whose paths contain one of the arguments
+ *     npm test -- --except kit/state    the other files
  */
 const {
-  values: { all, slow },
+  values: { all, except, slow },
   positionals: filters,
 } = parseArgs({
   allowPositionals: true,
-  options: { all: { type: 'boolean' }, slow: { type: 'boolean', default: false } },
+  options: { all: { type: 'boolean' }, except: { type: 'boolean' }, slow: { type: 'boolean', default: false } },
 });
-const files = (filters.length > 0 ? filters : ['']).flatMap((filter) => {
+const find = (filter: string): string[] => {
   const found = builtTests('test', ['interop', 'bench', 'browser'], filter).filter(
     (file) => all || isSlow(file) === slow,
   );
@@ -30,11 +31,13 @@ const files = (filters.length > 0 ? filters : ['']).flatMap((filter) => {
     process.exit(1);
   }
   return found;
-});
+};
+const named = new Set(filters.flatMap(find));
+const files = except || named.size === 0 ? find('').filter((file) => !named.has(file)) : [...named];
 // No test needs these certificates, and each of several hundred processes would parse them at start-up.
 delete process.env['NODE_EXTRA_CA_CERTS'];
 // The first test that installs the package packs it for all.
 const shared = mkdtempSync(join(tmpdir(), 'aeron-packed-'));
 process.env['PACKED_TARBALL'] = join(shared, 'package.tgz');
-process.exitCode = await runTests(groupTests([...new Set(files)]));
+process.exitCode = await runTests(groupTests(files));
 rmSync(shared, { recursive: true });
