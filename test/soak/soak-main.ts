@@ -54,7 +54,7 @@ const clientMachine = hosts.add('clients', 1);
 const members = machines.map((machine, id) =>
   machine.node('test/soak/member-main.js', [dir, `${id}`, place.directory()]),
 );
-const clients = clientMachine.node('test/soak/clients-main.js', [dir]);
+const clients = clientMachine.node('test/soak/clients-main.js', [dir], { AERON_DIR: place.directory() });
 const processes = [...members, clients];
 const samples = processes.map((): Footprint[] => []);
 const durations = new Map<string, number[]>(steps.map((step) => [step, []]));
