@@ -23,7 +23,7 @@ export class DevEffects {
    * Returns the bundle of the current source, after checking that it loads and fits the next service.
    * @throws AeronError BUILD_FAILED
    */
-  async build(service: AnyService, onFile: (path: string) => void): Promise<string> {
+  async build(active: AnyService, service: AnyService, onFile: (path: string) => void): Promise<string> {
     const code = await this.#bundle(onFile);
     const functions = await this.#load(code).catch((cause) => {
       throw new AeronError('BUILD_FAILED', 'the effects failed to load', { cause });
@@ -34,7 +34,10 @@ export class DevEffects {
       ([name, each]) => typeof each === 'function' && !Object.hasOwn(service.effects, name),
     );
     const lost =
-      before && Object.keys(service.effects).find((name) => !functions?.[name] && (hasSpare || before[name]));
+      before &&
+      Object.keys(service.effects).find(
+        (name) => !functions?.[name] && (before[name] || (hasSpare && !Object.hasOwn(active.effects, name))),
+      );
     if (lost !== undefined) {
       throw new AeronError(
         'BUILD_FAILED',
@@ -46,10 +49,13 @@ export class DevEffects {
 
   /** Starts the worker with the stored bundle, unless it is running. */
   async start(signal: AbortSignal): Promise<void> {
+    if (this.#running !== undefined) {
+      return;
+    }
     try {
       // No bundle is stored until a save has been accepted.
       const code = this.#cluster.readEffects() ?? (await this.#bundle(() => {}).catch(() => ''));
-      const effects = this.#running ? undefined : await this.#load(code);
+      const effects = await this.#load(code);
       if (effects !== undefined) {
         const credentials = this.#project.keys.pathOf('operator');
         const worker = await runEffects({ members: this.#cluster.members, credentials, signal, effects });

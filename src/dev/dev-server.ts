@@ -159,7 +159,7 @@ export class DevServer {
     let isReloaded = false;
     try {
       const { release, service } = await this.#build(onFile);
-      const effects = await this.#effects.build(service, onFile);
+      const effects = await this.#effects.build(this.#http.service!, service, onFile);
       isReloaded = effects !== this.#cluster.readEffects();
       if (isReloaded) {
         await this.#effects.stop(); // The old functions must not get the effects of the new release.

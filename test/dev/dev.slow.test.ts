@@ -234,6 +234,17 @@ describe('`aeron dev`', () => {
     assert.deepEqual(await (await fetch(`${url}/list`, { method: 'POST' })).json(), []);
   });
 
+  it('accepts saves after a restart if another worker runs an effect', async () => {
+    project.edit('src/shop.ts', { '{ mail:': '{ post:' });
+    await next(/restart `aeron dev` if another worker runs it/);
+    dev.type('q\n');
+    await dev.exit();
+    start();
+    await connect();
+    project.edit('src/fee.ts', { '+ 3': '+ 4' });
+    assert.match(await next(/Deployed release|Not deployed/), /Deployed release/);
+  });
+
   it('quits with its members', async () => {
     dev.type('q\n');
     assert.equal(await dev.exit(), 0);
