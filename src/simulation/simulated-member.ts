@@ -384,6 +384,7 @@ export class SimulatedMember {
         (service, id) => [`service-${id}`, (world: ComponentWorld) => launchService(world, service, id)] as const,
       ),
     ];
+    const inTurn = new Set<string>();
     for (const [name, launch] of components) {
       const component = this.#newProcess(name);
       const invoker = launch(this.#worldOf(component));
@@ -391,11 +392,17 @@ export class SimulatedMember {
       this.#endings.push({ of: component, close: () => invoker.close() });
       invoker.start();
       const takeTurn = () => {
+        // A service blocks until the archive has its snapshot. Above the archive's sync on the one call stack, that would never end.
+        if (inTurn.has('archive') && name.startsWith('service')) {
+          return 0;
+        }
+        inTurn.add(name);
         componentsInTurn++;
         try {
           return invoker.invoke();
         } finally {
           componentsInTurn--;
+          inTurn.delete(name);
         }
       };
       component.run(takeTurn, sleepUntilDue(invoker.agent, component.platform.clock));

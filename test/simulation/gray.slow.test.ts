@@ -5,7 +5,7 @@ import { findSuite, formatStoryLine } from '../../src/simulation/internal.ts';
 describe('A simulated cluster keeps answering and loses nothing', () => {
   for (const [seed, kind] of [
     [3, 'hung syncs'],
-    [6, 'lossy links'],
+    [175, 'lossy links'], // A service begins a snapshot while its archive syncs.
     [18, 'stuck service'],
     [32, 'starved'],
   ] as const) {
