@@ -7,7 +7,7 @@ import {
   ReadsConfirmedEncoder,
 } from '../../codecs/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
-import { quorumThreshold } from '../core/quorum.ts';
+import { type LeaderCheck, ReadQuorum } from '../core/read-quorum.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { Roster } from '../member/roster.ts';
 
@@ -21,12 +21,6 @@ const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
 /** The offset of the template id and the schema id in a message header. */
 const KIND_OFFSET = 2;
 
-export interface LeaderCheck {
-  readonly leadershipTermId: number;
-  readonly round: number;
-  readonly memberId: number;
-}
-
 export interface ReadIndexParts {
   readonly view: MemberView;
   readonly context: Pick<ConsensusModuleContext, 'leaderHeartbeatIntervalNs' | 'serviceCount'>;
@@ -36,7 +30,7 @@ export interface ReadIndexParts {
 }
 
 /**
- * Passes read-only messages to the leader's service without logging them: ReadIndex, section 6.4 of the Raft dissertation.
+ * Passes read-only messages to the leader's service without logging them: `ReadQuorum` decides when that is safe.
  *
  *     client ── read ─▶ leader ── ReadHeader: end of the log, next round ─▶ service
  *                       leader ◀─ LeaderCheck of that round ─▶ followers
@@ -51,14 +45,12 @@ export class ReadIndex {
   readonly #read = new ReadHeaderEncoder();
   readonly #check = new LeaderCheckEncoder();
   readonly #confirmation = new ReadsConfirmedEncoder();
-  /** The last round that each follower has answered. Rounds are numbered across terms. */
-  readonly #answered = new Map<number, number>();
+  readonly #quorum: ReadQuorum;
   /** The term in which the service accepts reads, and their kind. */
   #termId: number | undefined;
   #kind = 0;
   /** Whether a quorum has answered in this term. Java members and older releases never do. */
   #isSupported = false;
-  #round = 0;
   #isRunning = false;
   #begunNs = 0;
   #sentNs = 0;
@@ -66,6 +58,7 @@ export class ReadIndex {
 
   constructor(parts: ReadIndexParts) {
     this.#p = parts;
+    this.#quorum = new ReadQuorum(parts.view);
   }
 
   onAcceptReads(leadershipTermId: number, kind: number): void {
@@ -102,7 +95,7 @@ export class ReadIndex {
     }
     const { limit } = this.#read
       .wrapAndApplyHeader(this.#buffer, 0, this.#header)
-      .round(this.#round + 1)
+      .round(this.#quorum.nextRound)
       .logPosition(log.position)
       .clusterSessionId(sessionId)
       .timestamp(time);
@@ -116,16 +109,9 @@ export class ReadIndex {
     return false;
   }
 
-  /** A follower returns the check of its leader. It votes only in elections, so it has not helped to elect another one yet. */
-  onLeaderCheck({ leadershipTermId, round, memberId }: LeaderCheck): void {
-    const { view } = this.#p;
-    if (view.isInElection || leadershipTermId !== view.leadershipTermId) {
-      return;
-    }
-    if (view.isLeader && round === this.#round) {
-      this.#answered.set(memberId, round);
-    } else if (!view.isLeader && memberId === view.leaderMemberId) {
-      this.#send(memberId, round);
+  onLeaderCheck(check: LeaderCheck): void {
+    if (this.#quorum.onCheck(check)) {
+      this.#send(check.memberId, check.round);
     }
   }
 
@@ -137,7 +123,7 @@ export class ReadIndex {
     const { context, view } = this.#p;
     const workCount = this.#confirm();
     if (!this.#isRunning && (this.#waitingLength > 0 || !this.#isSupported)) {
-      this.#round++;
+      this.#quorum.begin();
       this.#isRunning = true;
       this.#waitingLength = 0;
       this.#begunNs = view.nowNs;
@@ -157,31 +143,18 @@ export class ReadIndex {
     const { roster, view } = this.#p;
     this.#sentNs = view.nowNs;
     for (const { id } of roster.voters) {
-      if (!this.#hasAnswered(id)) {
-        this.#send(id, this.#round);
+      if (!this.#quorum.hasEchoed(id)) {
+        this.#send(id, this.#quorum.round);
       }
     }
   }
 
-  #hasAnswered(memberId: number): boolean {
-    return memberId === this.#p.view.memberId || this.#answered.get(memberId) === this.#round;
-  }
-
-  #hasQuorum(): boolean {
-    const { voters } = this.#p.roster;
-    let count = 0;
-    for (const { id } of voters) {
-      count += this.#hasAnswered(id) ? 1 : 0;
-    }
-    return count >= quorumThreshold(voters.length);
-  }
-
   #confirm(): number {
-    if (!this.#isRunning || !this.#hasQuorum()) {
+    if (!this.#isRunning || !this.#quorum.isConfirmed(this.#p.roster.voters)) {
       return 0;
     }
     const { toService } = this.#p;
-    const { limit } = this.#confirmation.wrapAndApplyHeader(this.#buffer, 0, this.#header).round(this.#round);
+    const { limit } = this.#confirmation.wrapAndApplyHeader(this.#buffer, 0, this.#header).round(this.#quorum.round);
     this.#isSupported = true;
     this.#isRunning = toService.offer(this.#buffer, 0, limit) < 0 && toService.offer(this.#buffer, 0, limit) < 0;
     return this.#isRunning ? 0 : 1;

@@ -1,11 +1,13 @@
 import { type ErrorHandler, messageOf, printable } from '../../../agrona/internal.ts';
 import type { Header, Image } from '../../../client/internal.ts';
 import { ClusterError, ClusterEvent, ConsensusModuleState } from '../../protocol/mod.ts';
-import type { LeaderCheck, ReadIndex } from '../clients/read-index.ts';
+import type { ReadIndex } from '../clients/read-index.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { Change, ConsensusEvent } from '../core/events.ts';
 import type { HealthReport } from '../core/health-reports.ts';
+import { type MemberStamp, parseStamp } from '../core/member-stamp.ts';
 import { type ConsensusMessage, senderOf } from '../core/messages.ts';
+import type { LeaderCheck } from '../core/read-quorum.ts';
 import { refineResponseChannel } from '../member/channels.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { Control } from '../member/control-requests.ts';
@@ -16,7 +18,6 @@ import type { BackupRequests } from '../peers/backup-requests.ts';
 import type { BackupRequest, ConsensusListener, StandbySnapshot } from '../peers/consensus-adapter.ts';
 import type { ConsensusEvents, LeaderContext } from '../peers/consensus-events.ts';
 import { type MemberAddresses, mayBeMember } from '../peers/member-addresses.ts';
-import { type MemberStamp, parseStamp } from '../peers/member-stamp.ts';
 
 export interface ConsensusHandlerParts {
   readonly view: MemberView;

@@ -2,6 +2,7 @@ import { NULL_VALUE, printable, SECOND_NS } from '../../../agrona/internal.ts';
 import { addSkippedCalls, type IdentityRecord, identityMismatch } from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
 import { NO_ORIGIN } from '../core/member-list.ts';
+import { areForeign, lacksTimelineOf, type MemberStamp } from '../core/member-stamp.ts';
 import {
   type ConsensusMessage,
   type Hello,
@@ -10,11 +11,10 @@ import {
   senderOf,
 } from '../core/messages.ts';
 import { quorumThreshold } from '../core/quorum.ts';
+import { VotingRight } from '../core/voting-right.ts';
 import type { MemberBase } from '../member/member-base.ts';
 import type { Resources } from '../resources.ts';
 import { MemberIdentity } from './member-identity.ts';
-import { areForeign, isForking, lacksTimelineOf, type MemberStamp } from './member-stamp.ts';
-import { VotingRight } from './voting-right.ts';
 
 /** A member that cannot vote and finds no leader says so after the first of these times, and repeats it after the second. */
 const FIRST_REPORT_NS = 5 * SECOND_NS;
@@ -51,7 +51,8 @@ export class Admission {
     this.#base = base;
     this.#resources = resources;
     this.identity = new MemberIdentity(directory, platform.random);
-    this.right = new VotingRight(base, directory, this.#stamps);
+    this.right = new VotingRight(base, this.#stamps);
+    this.right.isCopying = directory.has('joining');
   }
 
   /** The stamp of this member. */
@@ -122,6 +123,14 @@ export class Admission {
     this.identity.decide(others, quorumThreshold(voters.length) - own);
   }
 
+  /** Called before this member takes the log of a leader, so that a restart in between does not give it a vote. */
+  beginCopy(): void {
+    if (!this.right.isCopying) {
+      this.#base.context.directory.replace('joining', '');
+      this.right.isCopying = true;
+    }
+  }
+
   /** Called when this member has the log of a leader, up to `logPosition`. */
   onCaughtUp(logPosition: number): void {
     const { identity, right } = this;
@@ -137,6 +146,7 @@ export class Admission {
       this.#resources.nodeState.setCommitPosition(logPosition);
     }
     if (right.hasLostStorage || right.isShortened) {
+      this.#base.context.directory.replace('joining', undefined);
       right.onCaughtUp();
     }
   }
@@ -204,7 +214,7 @@ export class Admission {
         if (message.type !== 'vote') {
           this.right.onLogReport(senderId, message);
         }
-        if (this.#mayBallotWith(stamp)) {
+        if (this.right.mayBallotWith(stamp, this.identity.record, this.#isEmpty)) {
           return message;
         }
         return message.type === 'canvassPosition' ? { ...message, isNonVoter: true } : undefined;
@@ -270,39 +280,17 @@ export class Admission {
     }
   }
 
-  #mayBallotWith(stamp: MemberStamp | undefined): boolean {
-    const { identity, right } = this;
-    if (right.obstacle !== undefined) {
-      return false;
-    }
-    if (
-      stamp === undefined ||
-      (right.isPair && (stamp.isEmpty || this.#isEmpty || stamp.timeline === identity.record.timeline))
-    ) {
-      return true;
-    }
-    const wouldIgnoreRestore = stamp.isEmpty && this.#isEmpty && right.knowsOfRestore;
-    const isOtherTimeline = lacksTimelineOf(stamp, identity.record) || lacksTimelineOf(identity.record, stamp);
-    return !(stamp.isNonVoter || identity.isSuperseded(stamp) || isOtherTimeline || wouldIgnoreRestore);
-  }
-
   /** Returns whether this member may take the log of a leader. If so, stores what it has to know before that. */
   #acceptLeader({ logPosition }: NewLeadershipTerm | LogPurged, stamp: MemberStamp | undefined): boolean {
     const { identity, right } = this;
-    if (stamp !== undefined && lacksTimelineOf(stamp, identity.record)) {
+    const verdict = right.judgeLeader(stamp, logPosition, identity.record);
+    if (verdict === 'ignore') {
       return false;
     }
-    if (right.hasLostStorage) {
-      const isFounding =
-        right.obstacle === undefined && (logPosition === 0 || (stamp !== undefined && isForking(stamp)));
-      if (!isFounding && stamp !== undefined && !right.isConfirmed(stamp)) {
-        return false;
-      }
-      if (logPosition > 0) {
-        right.beginCopy();
-      } else if (isFounding && this.#isCoreRunning) {
-        right.isNew = false;
-      }
+    if (verdict === 'copy') {
+      this.beginCopy();
+    } else if (verdict === 'found' && this.#isCoreRunning) {
+      right.isNew = false;
     }
     if (stamp?.skippedCalls !== undefined && (this.#isEmpty || right.hasLostStorage)) {
       addSkippedCalls(this.#base.context.directory, stamp.skippedCalls);

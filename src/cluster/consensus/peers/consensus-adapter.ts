@@ -29,11 +29,11 @@ import {
 } from '../../codecs/mod.ts';
 import type { Snapshot } from '../../files/mod.ts';
 import { ClusterError, readTrailer } from '../../protocol/mod.ts';
-import type { LeaderCheck } from '../clients/read-index.ts';
 import { parseClusterMembers, parseMemberEndpoints } from '../core/cluster-members.ts';
 import type { Change } from '../core/events.ts';
 import type { HealthReport } from '../core/health-reports.ts';
 import type { ConsensusMessage, Hello } from '../core/messages.ts';
+import type { LeaderCheck } from '../core/read-quorum.ts';
 import { readChange } from '../member/change-messages.ts';
 import type { Control } from '../member/control-requests.ts';
 import { readBytes, readLooseInteger, readSnapshot } from '../member/wire.ts';

@@ -7,7 +7,6 @@ import {
   readIdentityRecord,
   writeIdentity,
 } from '../../files/mod.ts';
-import type { MemberStamp } from './member-stamp.ts';
 
 /**
  * The identity file of a member, and its part in agreeing on the ids. That is single-decree Paxos, with the ballot of
@@ -87,11 +86,6 @@ export class MemberIdentity {
     if (generation > this.generationOf(memberId)) {
       this.#update({ generations: { ...this.record.generations, [memberId]: generation } });
     }
-  }
-
-  /** Whether a member runs on storage that has been replaced since. */
-  isSuperseded({ generations, memberId }: MemberStamp): boolean {
-    return (generations?.[memberId] ?? 0) < this.generationOf(memberId);
   }
 
   #update(change: Partial<IdentityRecord>): void {

@@ -174,7 +174,7 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Proc
     );
   }
   if (admission.right.isNew && stopPosition > 0) {
-    admission.right.beginCopy();
+    admission.beginCopy();
   }
   const log = { recordingId: logRecordingId, stopPosition };
   const recordingId = yield* copier.copyRecording(endpoint, log, 'LEADER_SNAPSHOT');

@@ -41,8 +41,7 @@ const SECOND = 1_000_000_000;
 const SETTLE_LIMIT_SECONDS = 120;
 
 /** Runs a script. @returns it with the output that came */
-export function runScript(text: string): string {
-  const story = new Story();
+export function runScript(text: string, story: Pick<Story, 'run' | 'takeOutput'> = new Story()): string {
   const out: string[] = [];
   const lines = text.split('\n');
   for (let i = 0; i < lines.length; i++) {

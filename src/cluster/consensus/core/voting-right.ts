@@ -1,13 +1,24 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
-import type { MemberDirectory } from '../../files/mod.ts';
-import type { CanvassPosition, RequestVote } from '../core/messages.ts';
-import { quorumThreshold } from '../core/quorum.ts';
-import type { MemberBase } from '../member/member-base.ts';
+import type { IdentityRecord } from '../../files/mod.ts';
 import { isForking, lacksTimelineOf, type MemberStamp } from './member-stamp.ts';
+import { quorumThreshold } from './quorum.ts';
+
+type MemberIds = ReadonlyArray<{ readonly id: number }>;
+
+/** What a member knows of itself and the others, as of now. */
+export interface Voter {
+  readonly view: { readonly memberId: number; readonly nowNs: number };
+  readonly roster: { readonly voters: MemberIds; readonly peers: MemberIds };
+  readonly context: { readonly members: MemberIds; readonly leaderHeartbeatTimeoutNs: number };
+}
 
 /**
- * Decides whether this member may vote. One that has lost storage may have acknowledged entries and given votes that it
- * no longer knows of, so it must first catch up from a leader that the others have elected (Raft dissertation, 3.8).
+ * Decides whether this member may vote, whose ballots count, and which leader it may follow.
+ *
+ * Safety: two quorums share a member, and Raft relies on that member to remember its entries and votes. One that has lost
+ * storage does not, so it is part of no quorum until it has the log of a current leader (Raft dissertation, 3.8). A leader is
+ * current if enough members that do remember know of no later term. Log positions compare only within one timeline, so members
+ * of different ones exchange no ballots.
  *
  * An empty member cannot tell a lost disk from a first start. It votes until it hears of a member with data.
  */
@@ -18,23 +29,21 @@ export class VotingRight {
   isSuperseded = false;
   /** Whether the log ends before a position that this member knew to be committed. */
   isShortened = false;
-  readonly #base: MemberBase;
-  readonly #directory: MemberDirectory;
+  /** Whether a copy of a leader's log is unfinished. It has to survive a restart. */
+  isCopying = false;
+  readonly #base: Voter;
   readonly #stamps: ReadonlyMap<number, MemberStamp>;
   /** The time at which each member has last reported a log with entries. */
   readonly #logReportsNs = new Map<number, number>();
-  #isCopying: boolean;
 
   /** @param stamps the latest stamps of the other members */
-  constructor(base: MemberBase, directory: MemberDirectory, stamps: ReadonlyMap<number, MemberStamp>) {
+  constructor(base: Voter, stamps: ReadonlyMap<number, MemberStamp>) {
     this.#base = base;
-    this.#directory = directory;
     this.#stamps = stamps;
-    this.#isCopying = directory.has('joining');
   }
 
   get hasLostStorage(): boolean {
-    return this.isNew || this.#isCopying || this.isSuperseded;
+    return this.isNew || this.isCopying || this.isSuperseded;
   }
 
   /** With two members, every quorum includes the other one, which therefore has all entries and knows all votes. */
@@ -65,26 +74,50 @@ export class VotingRight {
     if (holder !== undefined) {
       return `has started without data, while member ${holder.id} has data`;
     }
-    return this.#isCopying && !this.knowsOfRestore ? 'has not finished its copy of the log' : undefined;
+    return this.isCopying && !this.knowsOfRestore ? 'has not finished its copy of the log' : undefined;
   }
 
-  onLogReport(memberId: number, { logPosition }: CanvassPosition | RequestVote): void {
+  onLogReport(memberId: number, { logPosition }: { readonly logPosition: number }): void {
     if (logPosition > 0) {
       this.#logReportsNs.set(memberId, this.#base.view.nowNs);
     }
   }
 
-  /** Called before this member takes the log of a leader, so that a restart in between does not give it a vote. */
-  beginCopy(): void {
-    if (!this.#isCopying) {
-      this.#directory.replace('joining', '');
-      this.#isCopying = true;
+  /** Whether to exchange ballots with the sender of a stamp. `own` and `isEmpty` describe the storage of this member. */
+  mayBallotWith(stamp: MemberStamp | undefined, own: IdentityRecord, isEmpty: boolean): boolean {
+    if (this.obstacle !== undefined) {
+      return false;
     }
+    if (stamp === undefined || (this.isPair && (stamp.isEmpty || isEmpty || stamp.timeline === own.timeline))) {
+      return true;
+    }
+    const wouldIgnoreRestore = stamp.isEmpty && isEmpty && this.knowsOfRestore;
+    const isOtherTimeline = lacksTimelineOf(stamp, own) || lacksTimelineOf(own, stamp);
+    const isSuperseded = (stamp.generations?.[stamp.memberId] ?? 0) < (own.generations?.[stamp.memberId] ?? 0);
+    return !(stamp.isNonVoter || isSuperseded || isOtherTimeline || wouldIgnoreRestore);
+  }
+
+  /** What to do about a leader whose log ends at a position. To 'copy', set `isCopying` first. */
+  judgeLeader(
+    stamp: MemberStamp | undefined,
+    logPosition: number,
+    own: IdentityRecord,
+  ): 'ignore' | 'follow' | 'copy' | 'found' {
+    if (stamp !== undefined && lacksTimelineOf(stamp, own)) {
+      return 'ignore';
+    }
+    if (!this.hasLostStorage) {
+      return 'follow';
+    }
+    const isFounding = this.obstacle === undefined && (logPosition === 0 || (stamp !== undefined && isForking(stamp)));
+    if (!isFounding && stamp !== undefined && !this.#isConfirmed(stamp)) {
+      return 'ignore';
+    }
+    return logPosition > 0 ? 'copy' : isFounding ? 'found' : 'follow';
   }
 
   onCaughtUp(): void {
-    this.#directory.replace('joining', undefined);
-    this.#isCopying = false;
+    this.isCopying = false;
     this.isNew = false;
     this.isSuperseded = false;
     this.isShortened = false;
@@ -94,7 +127,7 @@ export class VotingRight {
    * Whether a leader is current. This member may have helped to elect a later one. So every quorum with this member must
    * contain another one that has its storage, and knows of no later term. Members without stamps cannot be asked.
    */
-  isConfirmed(leader: MemberStamp): boolean {
+  #isConfirmed(leader: MemberStamp): boolean {
     const { termId, unstamped, voters } = leader;
     const { memberId } = this.#base.view;
     const witnesses = voters.filter((id) => {
