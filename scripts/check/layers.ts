@@ -28,6 +28,7 @@ const KIT = [
   'kit/encoding',
   'kit/state',
   'kit/codecs',
+  'kit/code/definition',
 ];
 
 /** The modules of src/. '' is the package's entry point. */
@@ -96,9 +97,10 @@ const MODULES: Readonly<Record<string, Module>> = {
   cluster: { imports: ['cluster/client', 'cluster/service', 'cluster/consensus', 'cluster/files', 'cluster/tool'] },
   // A program that only defines a service loads nothing but this.
   'kit/definition': { imports: ['platform'] },
-  'kit/encoding': { imports: KIT_BASE },
+  'kit/encoding': { imports: KIT_BASE, libraries: ['@noble'] },
   'kit/state': { imports: [...KIT_BASE, 'kit/encoding'] },
-  'kit/release': { imports: [...KIT_BASE, 'platform/guard', 'threads'], access: 'node' },
+  'kit/code/release': { imports: [...KIT_BASE, 'platform/guard', 'threads'], access: 'node', libraries: ['@stdlib'] },
+  'kit/code/definition': { imports: [...KIT_BASE, 'kit/encoding'] },
   'kit/codecs': { imports: ['sbe'] },
   'kit/host': {
     imports: [...KIT, 'platform/guard', 'protocol', 'cluster/protocol', 'cluster/files'],
@@ -115,7 +117,7 @@ const MODULES: Readonly<Record<string, Module>> = {
       'threads',
       'replay',
       'kit/host',
-      'kit/release',
+      'kit/code/release',
     ],
   },
   'kit/wire': { imports: ['platform', 'kit/definition'] },
@@ -133,10 +135,20 @@ const MODULES: Readonly<Record<string, Module>> = {
   'kit/projection': { imports: ['platform', 'kit/definition'], access: 'globals' },
   'kit/testing': { imports: [...KIT, 'platform/guard', 'simulation', 'replay', 'kit/host', 'kit/client'] },
   kit: {
-    imports: [...KIT, 'protocol', 'cluster/files', 'launch', 'kit/release', 'kit/host', 'kit/client', 'kit/projection'],
+    imports: [
+      ...KIT,
+      'protocol',
+      'cluster/files',
+      'launch',
+      'kit/code/release',
+      'kit/host',
+      'kit/client',
+      'kit/projection',
+    ],
+    folders: 'connection member standby',
   },
   launch: { imports: 'all', folders: 'loop thread', access: 'node' },
-  operations: { imports: 'all', folders: 'backup', access: 'node', libraries: ['esbuild'] },
+  operations: { imports: 'all', folders: 'backup', access: 'node', libraries: ['acorn', 'esbuild'] },
   dev: { imports: 'all', access: 'node', libraries: ['esbuild'] },
   simulation: { imports: 'all', folders: 'transport archive cluster standby' },
   cli: { imports: 'all', folders: 'output doctor streams components cluster service', access: 'node' },
@@ -187,7 +199,7 @@ function importViolation(path: string, specifier: string, paths: ReadonlySet<str
 /** A file's module, and the layer of its folder: undefined at the top of the module, -1 if the folder is not listed. */
 function locate(path: string): { name: string; module: Module; layer: number | undefined } {
   const parts = path.split('/').slice(0, -1);
-  const depth = [2, 1, 0].find((length) => Object.hasOwn(MODULES, parts.slice(0, length).join('/')));
+  const depth = [3, 2, 1, 0].find((length) => Object.hasOwn(MODULES, parts.slice(0, length).join('/')));
   const name = parts.slice(0, depth).join('/');
   const module = MODULES[name]!;
   const folder = parts.slice(depth).join('/');

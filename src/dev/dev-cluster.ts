@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseRelease, type Release } from '../kit/code/release/mod.ts';
 import type { AnyService } from '../kit/definition/mod.ts';
 import { connect, type ServiceClient } from '../kit/mod.ts';
-import { parseRelease, type Release } from '../kit/release/mod.ts';
 import { deployWith } from '../operations/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { type MemberEvent, MemberProcesses } from './member-processes.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { loadRelease, type Release } from '../kit/release/mod.ts';
+import { loadRelease, type Release } from '../kit/code/release/mod.ts';
 import { buildRelease } from '../operations/internal.ts';
 import { type ClusterEvent, DevCluster } from './dev-cluster.ts';
 import { DevEffects } from './dev-effects.ts';

@@ -1,5 +1,5 @@
+import type { ConnectOptions } from './connection/open-client.ts';
 import type { ServiceClient } from './definition/mod.ts';
-import type { ConnectOptions } from './open-client.ts';
 
 /**
  * Connects a client to a service. The client has a method for each command and query, typed by the definition.
@@ -14,6 +14,6 @@ import type { ConnectOptions } from './open-client.ts';
  *   `giveUpAfter`; the reason of the signal
  */
 export async function connect<Defined>(options: ConnectOptions): Promise<ServiceClient<Defined>> {
-  const { openClient } = await import('./open-client.ts');
+  const { openClient } = await import('./connection/open-client.ts');
   return (await openClient(options)) as ServiceClient<Defined>;
 }

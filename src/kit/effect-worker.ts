@@ -2,8 +2,8 @@ import { messageOf } from '../agrona/internal.ts';
 import { type LogOptions, loadAuthenticator, logTargetOf, newLog, warnTo } from '../launch/internal.ts';
 import { defaultPlatform } from '../platform/mod.ts';
 import { callerOf, checkEffects, EffectRunner } from './client/mod.ts';
+import { type ConnectOptions, openClient } from './connection/open-client.ts';
 import type { AnyEffects, ClientMembers, EffectsOf } from './definition/mod.ts';
-import { type ConnectOptions, openClient } from './open-client.ts';
 
 export interface EffectWorkerOptions<Defined = unknown>
   extends Omit<ConnectOptions, 'maxInFlight' | 'maxMessageLength' | 'version'>,

@@ -8,8 +8,12 @@
  *     encoding/     the binary encoding of plain data
  *     state/        transactions on the state
  *     codecs/       messages between clients and service
+ *     code/         loads and identifies the code of a service: a release, or the module of a definition
  *     host/         runs a definition as a ClusteredService
  *     client/       makes calls, and follows topics
+ *     connection/   `connect`: gives a client its driver, route and members
+ *     member/       `serve`: starts, holds and stops a member
+ *     standby/      `standby`: answers queries from a copy of the log
  *     projection/   keeps a table of another database in step with a topic
  *     history/      replays the log of a member, to show past states and the calls that changed them
  *     http/         HTTP in front of a client, and the client for browsers
@@ -21,6 +25,7 @@
 
 export type { LogFields, Logger, LogOptions } from '../launch/internal.ts';
 export { connect } from './connect.ts';
+export type { ConnectOptions } from './connection/open-client.ts';
 export {
   type Access,
   CallError,
@@ -61,9 +66,8 @@ export {
   watch,
 } from './definition/mod.ts';
 export type { EffectWorker, EffectWorkerOptions } from './effect-worker.ts';
-export type { ServeOptions } from './launch-member.ts';
-export type { ConnectOptions } from './open-client.ts';
-export type { ServiceStandby, StandbyOptions } from './open-standby.ts';
+export type { ServeOptions } from './member/serve-options.ts';
+export type { ServedMember } from './member/served-member.ts';
 export {
   type ProjectionOptions,
   type ProjectionPage,
@@ -74,6 +78,6 @@ export {
 } from './projection/mod.ts';
 export { runEffects } from './run-effects.ts';
 export { serve } from './serve.ts';
-export type { ServedMember } from './served-member.ts';
 export { serviceModuleOf } from './service-module.ts';
+export type { ServiceStandby, StandbyOptions } from './standby/open-standby.ts';
 export { standby } from './standby.ts';

@@ -1,6 +1,6 @@
 import type { EffectsOf, Service } from './definition/mod.ts';
-import type { ServeOptions } from './launch-member.ts';
-import type { ServedMember } from './served-member.ts';
+import type { ServeOptions } from './member/serve-options.ts';
+import type { ServedMember } from './member/served-member.ts';
 
 /**
  * Starts a member of a cluster with a service: media driver, archive, consensus module and the service itself.
@@ -29,6 +29,6 @@ export async function serve<Defined extends Service>(
   service: Defined | string | URL,
   options: Omit<ServeOptions, 'effects'> & { readonly effects?: NoInfer<Partial<EffectsOf<Defined>>> },
 ): Promise<ServedMember> {
-  const { launchMember } = await import('./launch-member.ts');
+  const { launchMember } = await import('./member/launch-member.ts');
   return launchMember(service, options);
 }

@@ -1,19 +1,12 @@
 import { messageOf } from '../agrona/internal.ts';
 import { heap, runWithin, ServiceCopy, watchdog } from '../launch/internal.ts';
 import { defaultPlatform } from '../platform/mod.ts';
-import { type RunningHandler, runningObserver } from './handler-watch.ts';
-import {
-  copyDiffers,
-  type HostOptions,
-  KitService,
-  loadDefinition,
-  type Outline,
-  RunningCall,
-  type ServiceThread,
-} from './host/mod.ts';
-import { type LoadedCode, loadedCode } from './loaded-code.ts';
-import { type ReleasePolicy, releaseStoreOf } from './member-releases.ts';
-import { adoptedIn, isReleaseFile, loadRelease, readRelease } from './release/mod.ts';
+import { type LoadedCode, loadDefinition, loadedCode, type Outline } from './code/definition/mod.ts';
+import { adoptedIn, isReleaseFile, loadRelease, readRelease } from './code/release/mod.ts';
+import type { AnyService } from './definition/mod.ts';
+import { copyDiffers, type HostOptions, KitService, RunningCall, type ServiceThread } from './host/mod.ts';
+import { type RunningHandler, runningObserver } from './member/handler-watch.ts';
+import { type ReleasePolicy, releaseStoreOf } from './member/member-releases.ts';
 import { serviceModuleOf } from './service-module.ts';
 
 const ORIGIN = 'option module =';
@@ -24,7 +17,7 @@ const LOAD_TIMEOUT_MS = 120_000;
 export interface MemberThread {
   /** The definition that was given to `serve`. */
   readonly outline: Outline;
-  readonly options: Omit<HostOptions, 'observers' | 'viewer' | 'releases'>;
+  readonly options: Omit<HostOptions, 'observers' | 'onSnapshotLoaded' | 'releases'>;
   readonly policy?: ReleasePolicy;
   /** Shared memory that tells the launching thread which handler is running. */
   readonly running: RunningHandler;
@@ -71,7 +64,7 @@ export default async function loadKitService(
         ? loadDefinition(module, name, ORIGIN, thread?.outline)
         : loadSameCode(module, name!, thread.outline!, thread.code)));
     return new KitService(found, ingressEndpoints, undefined, {
-      verifies: 'replay',
+      verifies: true,
       ...thread?.options,
       ...(thread?.runningCallDirectory !== undefined && { observers: [new RunningCall(thread.runningCallDirectory)] }),
       releases,
@@ -84,7 +77,7 @@ export default async function loadKitService(
     outline,
     policy: { ...policy, program: module },
     code: released ? undefined : loadedCode(found, module, files),
-    options: { verifies: 'copy', directory: options.directory },
+    options: { role: 'copy', directory: options.directory },
   };
   // The queries of a release are immutable, so it no longer matters whether the module has changed.
   const service = () => ({
@@ -113,6 +106,16 @@ export default async function loadKitService(
     observers: [runningObserver(running), new RunningCall(options.directory!)],
   });
   return kit;
+}
+
+/** Hosts the service of a member on the event loop, where it has no copies. */
+export function serviceInThisThread(
+  service: AnyService,
+  ingressEndpoints: readonly string[],
+  { options, policy = {} }: MemberThread,
+): KitService {
+  const own = { heap, watchdog, observers: [new RunningCall(options.directory!)], releases: releaseStoreOf(policy) };
+  return new KitService(service, ingressEndpoints, undefined, { ...options, ...own });
 }
 
 async function loadSameCode(module: string, name: string, outline: Outline, ofMember: LoadedCode) {

@@ -1,5 +1,5 @@
 import type { Service } from './definition/mod.ts';
-import type { ServiceStandby, StandbyOptions } from './open-standby.ts';
+import type { ServiceStandby, StandbyOptions } from './standby/open-standby.ts';
 
 /**
  * Starts a standby of a service in this process, and answers queries from it. The members do no work for them, and
@@ -20,6 +20,6 @@ export async function standby<Defined extends Service>(
   service: Defined,
   options: StandbyOptions,
 ): Promise<ServiceStandby<Defined>> {
-  const { openStandby } = await import('./open-standby.ts');
+  const { openStandby } = await import('./standby/open-standby.ts');
   return (await openStandby(service, options)) as ServiceStandby<Defined>;
 }

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { isReleaseFile, keepRelease, keepRestored, readRelease } from '../kit/code/release/mod.ts';
 import { StoredReleases } from '../kit/history/mod.ts';
 import { readServiceNote } from '../kit/host/mod.ts';
-import { isReleaseFile, keepRelease, keepRestored, readRelease } from '../kit/release/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { MemberFiles } from '../replay/mod.ts';

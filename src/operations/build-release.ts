@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { messageOf } from '../agrona/internal.ts';
+import { type Bundle, packRelease, type Release, runBundle } from '../kit/code/release/mod.ts';
 import { type AnyService, versionsOf } from '../kit/definition/mod.ts';
-import { type Bundle, packRelease, type Release, runBundle } from '../kit/release/mod.ts';
 import { guardedLoad, installGuard } from '../platform/guard/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { bundleService } from './bundle-service.ts';

@@ -1,6 +1,6 @@
 import { isBuiltin } from 'node:module';
 import type { BuildOptions, Plugin } from 'esbuild';
-import { type Bundle, NODE_MODULES, PACKAGE_MODULES } from '../kit/release/mod.ts';
+import { type Bundle, NODE_MODULES, PACKAGE_MODULES } from '../kit/code/release/mod.ts';
 import { findEsbuild, runEsbuild } from './run-esbuild.ts';
 
 const PRINTING = { target: 'node20.10', minifyWhitespace: true, sourcemap: 'external', sourcesContent: false } as const;

@@ -1,5 +1,6 @@
 import { AeronError, printable } from '../agrona/internal.ts';
 import { callerOf } from '../kit/client/mod.ts';
+import type { Release } from '../kit/code/release/mod.ts';
 import {
   type Activation,
   NOT_SECURED,
@@ -8,7 +9,6 @@ import {
   type ReleaseRequest,
   type ReleaseStatus,
 } from '../kit/host/mod.ts';
-import type { Release } from '../kit/release/mod.ts';
 import { defaultPlatform, type Platform } from '../platform/mod.ts';
 
 /** Fits the shortest `maxMessageLength` that terms allow. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { AeronError } from '../agrona/internal.ts';
+import { keepRelease, parseRelease, type Release, readRelease } from '../kit/code/release/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
 import { type WhatIf, whatIf } from '../kit/history/mod.ts';
-import { keepRelease, parseRelease, type Release, readRelease } from '../kit/release/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { withTemporaryDirectory } from './backup-folder.ts';
 import { connectUnlessUnavailable } from './connect-unless-unavailable.ts';

@@ -1,6 +1,6 @@
+import { isReleaseFile, loadRelease, readRelease } from '../kit/code/release/mod.ts';
 import { firstNewest } from '../kit/definition/mod.ts';
 import { type Service, serviceModuleOf } from '../kit/mod.ts';
-import { isReleaseFile, loadRelease, readRelease } from '../kit/release/mod.ts';
 import { moduleUrl, type ServiceModule } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
@@ -26,7 +26,7 @@ async function serviceWith(path: string, thread: object): Promise<ServiceModule>
 
 /** As `serviceOf`, but a kit service terminates if it contradicts the leader's digests in the log. */
 export function verifyingServiceOf(path: string, runningCallDirectory: string): Promise<ServiceModule> {
-  return serviceWith(path, { policy: { isTool: true }, options: { verifies: 'backup' }, runningCallDirectory });
+  return serviceWith(path, { policy: { isTool: true }, options: { role: 'restore check' }, runningCallDirectory });
 }
 
 /** Returns the service of aeron-ts/kit that a module without a default export has; undefined if there is none. */

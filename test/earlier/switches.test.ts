@@ -7,8 +7,8 @@ import { gunzipSync } from 'node:zlib';
 import { ROOT } from '../../scripts/run.ts';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { ClusterRole } from '../../src/cluster/mod.ts';
+import { loadRelease, parseRelease, ReleaseStore } from '../../src/kit/code/release/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
-import { loadRelease, parseRelease, ReleaseStore } from '../../src/kit/release/mod.ts';
 import { HostedService } from '../kit/host/hosted-service.ts';
 
 /** As `store/store-switches.mjs` writes it. */

@@ -3,11 +3,11 @@ import { describe, it } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { AeronError } from '../../src/agrona/mod.ts';
 import type { Wait } from '../../src/client/internal.ts';
-import { CopyQueries } from '../../src/kit/copy-queries.ts';
-import { CopyTopics } from '../../src/kit/copy-topics.ts';
 import type { FollowOptions } from '../../src/kit/definition/mod.ts';
 import { encode } from '../../src/kit/encoding/mod.ts';
 import { type CopyMessage, rejectionOf, resultOf } from '../../src/kit/host/mod.ts';
+import { CopyQueries } from '../../src/kit/standby/copy-queries.ts';
+import { CopyTopics } from '../../src/kit/standby/copy-topics.ts';
 import type { Clock } from '../../src/platform/mod.ts';
 import { PlayedThread } from './host/hosted-service.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { CopyTopics } from '../../src/kit/copy-topics.ts';
+import { CopyTopics } from '../../src/kit/standby/copy-topics.ts';
 
 describe('topics of a standby', () => {
   /** Follows two topics. While each of the first `count` pages is on its way, both get a message. */

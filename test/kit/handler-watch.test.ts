@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
-import { newRunningHandler, runningObserver, watchHandlers } from '../../src/kit/handler-watch.ts';
+import { newRunningHandler, runningObserver, watchHandlers } from '../../src/kit/member/handler-watch.ts';
 import { defineService } from '../../src/kit/mod.ts';
 import type { Platform } from '../../src/platform/mod.ts';
 

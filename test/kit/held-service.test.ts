@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { SECOND_NS } from '../../src/agrona/internal.ts';
 import { encodeSkipMessage } from '../../src/kit/encoding/mod.ts';
-import { HeldService } from '../../src/kit/held-service.ts';
+import { HeldService } from '../../src/kit/member/held-service.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
 import { endpointsOf } from '../../src/simulation/member-components.ts';
 import { Site } from '../cluster/consensus/session-site.ts';

@@ -4,8 +4,8 @@ import { SECOND_NS } from '../../src/agrona/internal.ts';
 import type { AnyService, Service } from '../../src/kit/definition/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
 import { connect, defineService, topic } from '../../src/kit/mod.ts';
-import '../../src/kit/open-client.ts';
-import { retentionOf } from '../../src/kit/retention.ts';
+import '../../src/kit/connection/open-client.ts';
+import { retentionOf } from '../../src/kit/member/retention.ts';
 import { ARCHIVE_DIRECTORY, CLUSTER_DIRECTORY } from '../../src/simulation/member-components.ts';
 import {
   SimulatedCluster,
@@ -70,7 +70,7 @@ async function afterDeletion(memberCount: number, standbyHasService: boolean) {
     newService(id) {
       services[id] = new KitService(definition as AnyService, members, undefined, {
         isReporting: true,
-        verifies: 'replay',
+        verifies: true,
         ...retention.host,
       });
       return services[id];
@@ -78,7 +78,7 @@ async function afterDeletion(memberCount: number, standbyHasService: boolean) {
     onError: (_id, _component, error) => errors.push(String(error)),
   });
   const standby = new SimulatedStandby(world);
-  const copy = new KitService(definition as AnyService, [], undefined, { verifies: 'replay' });
+  const copy = new KitService(definition as AnyService, [], undefined, { verifies: true });
   standby.start(addresses, standbyHasService ? [copy] : [], { snapshotsKept: 2 });
   const until = async (condition: () => boolean) =>
     assert(await world.settleUntil(condition, 30 * SECOND_NS), `${condition} ${errors}`);

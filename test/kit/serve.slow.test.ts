@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
-import { clusterIdOf } from '../../src/kit/launch-member.ts';
+import { clusterIdOf } from '../../src/kit/member/node-options.ts';
 import { connect, defineService, serve } from '../../src/kit/mod.ts';
 import { Observer } from '../../src/observe/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { loadDefinition } from '../../src/kit/host/mod.ts';
+import { loadDefinition } from '../../src/kit/code/definition/mod.ts';
 import loadKitService from '../../src/kit/service-in-thread.ts';
 
 describe('A service module that runs in a thread', () => {

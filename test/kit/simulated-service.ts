@@ -8,7 +8,7 @@ import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../sr
 import { IDLE_NS } from '../idle-time.ts';
 
 // `connect` loads it when it is called. In a simulated world no real time passes for that.
-await import('../../src/kit/open-client.ts');
+await import('../../src/kit/connection/open-client.ts');
 
 const SECOND_NS = 1_000_000_000;
 const PATIENCE_NS = 60 * SECOND_NS;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { loadRelease } from '../../src/kit/release/mod.ts';
+import { loadRelease } from '../../src/kit/code/release/mod.ts';
 import { buildRelease } from '../../src/operations/build-release.ts';
 import { SourceProject } from '../dev/source-project.ts';
 

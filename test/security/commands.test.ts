@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { MemberDirectory } from '../../src/cluster/files/mod.ts';
-import { listenForSkip } from '../../src/kit/skip-listener.ts';
+import { listenForSkip } from '../../src/kit/member/skip-listener.ts';
 import { withProperties } from '../../src/launch/internal.ts';
 import { CredentialFolder, skipCall } from '../../src/operations/internal.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';

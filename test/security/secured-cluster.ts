@@ -8,7 +8,7 @@ import { ElectionState } from '../../src/cluster/protocol/mod.ts';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
 import { type ConnectOptions, connect, defineService, type Service } from '../../src/kit/mod.ts';
-import '../../src/kit/open-client.ts';
+import '../../src/kit/connection/open-client.ts';
 import type { Credentials } from '../../src/protocol/security/credentials.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
 import { IDLE_NS } from '../idle-time.ts';

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { messageOf, printable } from '../../agrona/internal.ts';
+import { isReleaseFile } from '../../kit/code/release/mod.ts';
 import { type When, whatIf } from '../../kit/history/mod.ts';
-import { isReleaseFile } from '../../kit/release/mod.ts';
 import { ClusterAdmin, ClusterHealth, kitServiceIn, type RolloutOptions } from '../../operations/internal.ts';
 import { MAX_TIMER_MS } from '../../platform/native/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';

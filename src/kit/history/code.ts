@@ -1,8 +1,9 @@
 import { AeronError, type Platform } from '../../platform/mod.ts';
 import { moduleUrl } from '../../threads/mod.ts';
+import { loadDefinition } from '../code/definition/mod.ts';
+import { adoptedIn, isReleaseFile, loadRelease, ReleaseStore, readRelease } from '../code/release/mod.ts';
 import { type AnyService, defineService, versionsOf } from '../definition/mod.ts';
-import { hashOfModule, loadDefinition, readServiceNote } from '../host/mod.ts';
-import { adoptedIn, isReleaseFile, loadRelease, ReleaseStore, readRelease } from '../release/mod.ts';
+import { hashOfModule, readServiceNote } from '../host/mod.ts';
 import { MemberLog } from './member-log.ts';
 import type { Source } from './results.ts';
 import { StoredReleases } from './stored-releases.ts';

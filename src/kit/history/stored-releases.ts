@@ -2,6 +2,7 @@ import { NULL_POSITION, rethrowingErrorHandler } from '../../agrona/internal.ts'
 import { FragmentAssembler } from '../../client/internal.ts';
 import { MessageHeaderDecoder, SessionMessageHeaderDecoder } from '../../cluster/codecs/mod.ts';
 import { type MemberFiles, RecordedStream, readEntries } from '../../replay/mod.ts';
+import { parseRelease, type Release } from '../code/release/mod.ts';
 import { MessageHeaderDecoder as KitHeaderDecoder, SnapshotChunkDecoder } from '../codecs/mod.ts';
 import { areEqual, decode, encode } from '../encoding/mod.ts';
 import {
@@ -13,7 +14,6 @@ import {
   type ReleaseTable,
   snapshotOf,
 } from '../host/mod.ts';
-import { parseRelease, type Release } from '../release/mod.ts';
 
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 const SESSION_ID_OFFSET = HEADER_LENGTH + 8;

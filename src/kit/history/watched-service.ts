@@ -67,7 +67,8 @@ export class WatchedService implements CallObserver {
   constructor(code: Code) {
     this.kit = new KitService(code.service, [], undefined, {
       observers: [this],
-      viewer: this,
+      role: 'viewer',
+      onSnapshotLoaded: (header, hasRelease) => this.#onSnapshot(header, hasRelease),
       watchdog,
       releases: code.releases,
     });
@@ -133,7 +134,7 @@ export class WatchedService implements CallObserver {
     this.kit.onTimerEvent(correlationId, timestamp);
   }
 
-  onSnapshot(header: SnapshotHeader, hasRelease: boolean): void {
+  #onSnapshot(header: SnapshotHeader, hasRelease: boolean): void {
     if (!hasRelease && this.#code.absence !== undefined) {
       throw this.#code.absence;
     }

@@ -32,6 +32,7 @@ import { encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
 import { readSnapshot } from './machine/snapshot-stream.ts';
 import { guardedPage } from './machine/topic-access.ts';
 import { readMemberCount, writeMemberCount } from './member-count.ts';
+import { Role, type RoleOptions } from './roles.ts';
 import { checkedState, Snapshots } from './snapshots.ts';
 import { Statistics } from './statistics/statistics.ts';
 import type { StopSignal } from './stop-signal.ts';
@@ -41,7 +42,7 @@ import { ReleaseCode } from './switch/release-code.ts';
 import type { ReleaseSource } from './switch/release-source.ts';
 import { Switch } from './switch/switch.ts';
 
-export interface HostOptions extends VerificationOptions {
+export interface HostOptions extends RoleOptions, VerificationOptions {
   /** Whether the service counts its calls for the console and the metrics. */
   readonly isReporting?: boolean;
   /** The heap to watch; by default that of the thread. */
@@ -57,8 +58,8 @@ export interface HostOptions extends VerificationOptions {
   readonly retentionMs?: number;
   /** Set for a member that takes a snapshot at a graceful stop. */
   readonly stopSignal?: StopSignal;
-  /** Set for a replay that shows history. It writes no file, and keeps its version at a switch to one that it lacks. */
-  readonly viewer?: { onSnapshot(header: SnapshotHeader, hasRelease: boolean): void };
+  /** Called before the code of a snapshot is loaded. */
+  readonly onSnapshotLoaded?: (header: SnapshotHeader, hasRelease: boolean) => void;
   /** Without it, the service refuses deploys, and cannot follow a switch to a release. */
   readonly releases?: ReleaseSource | undefined;
 }
@@ -74,6 +75,7 @@ export class KitService implements ClusteredService {
   readonly #thread: ServiceThread | undefined;
   readonly #options: HostOptions;
   #cluster!: Cluster;
+  #role!: Role;
   #leader!: Leader;
   #coordinator!: Coordinator;
   #checks!: Checks;
@@ -144,7 +146,7 @@ export class KitService implements ClusteredService {
       return;
     }
     const { header, bytes } = readSnapshot(snapshotImage, cluster.idleStrategy);
-    this.upgrade.restore(header, bytes, (hasRelease) => this.#options.viewer?.onSnapshot(header, hasRelease));
+    this.upgrade.restore(header, bytes, (hasRelease) => this.#options.onSnapshotLoaded?.(header, hasRelease));
     this.#noteFormat();
     this.#coordinator.warnOfUnusedProgram();
     // In the pause of a switch, the cluster timer may have expired: it is set again at its end.
@@ -279,6 +281,7 @@ export class KitService implements ClusteredService {
     const [program, members] = [this.#program, this.#members];
     const { errorHandler: report, platform } = cluster.aeron.context;
     this.#cluster = cluster;
+    this.#role = new Role(cluster, this.#options, members.given.length > 0);
     this.#statistics = this.#options.isReporting ? new Statistics(program, cluster, members) : undefined;
     const names = { service: `service '${program.name}'`, option: 'handlerBudgetMs', lengthOf: roughLength };
     const onBegin = nameHandlers(cluster, names);
@@ -291,9 +294,9 @@ export class KitService implements ClusteredService {
       core.observers = [this.#checks, ...all].filter((observer) => observer !== undefined);
       this.#coordinator.reset();
     };
-    const mayStay = this.#options.viewer !== undefined;
+    const mayStay = this.#role.name === 'viewer';
     this.upgrade = new Switch(program, report, { code, appVersion: cluster.context.appVersion, mayStay, onCore });
-    const parts = { program, cluster, members, report, upgrade: this.upgrade, thread: this.#thread };
+    const parts = { program, cluster, members, report, role: this.#role, upgrade: this.upgrade, thread: this.#thread };
     this.#leader = new Leader(parts, this.#options.heap, this.#options.watchdog);
     this.#leader.egress.hasPlainCursors = this.#options.hasPlainCursors === true;
     this.#coordinator = new Coordinator(parts, this.#leader);
@@ -386,7 +389,7 @@ export class KitService implements ClusteredService {
     if (this.core !== core) {
       // A snapshot spares the next start a migration, and code that is not in the log.
       const isCheapToReplay = prepared?.isFirst || versionInLog === this.version;
-      this.#snapshots.isDue ||= this.#members.given.length > 0 && !isCheapToReplay;
+      this.#snapshots.isDue ||= this.#role.proposesCode && !isCheapToReplay;
       this.#checks.changedAt = entry.position;
     }
     if (phase === 'paused' && this.upgrade.phase !== 'paused') {
@@ -447,7 +450,7 @@ export class KitService implements ClusteredService {
   #noteFormat(): void {
     const { platform } = this.#cluster.aeron.context;
     unguarded(() => {
-      const noted = this.#options.viewer ? undefined : readMemberCount(this.#directory, platform);
+      const noted = this.#role.name === 'viewer' ? undefined : readMemberCount(this.#directory, platform);
       if (noted !== undefined && noted.format < this.format) {
         writeMemberCount(this.#directory, { ...noted, format: this.format }, platform);
       }

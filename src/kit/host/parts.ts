@@ -3,6 +3,7 @@ import type { Cluster } from '../../cluster/service/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import type { KnownMembers } from './divergence/known-members.ts';
 import type { ServiceThread } from './leader/slow-queries.ts';
+import type { Role } from './roles.ts';
 import type { Switch } from './switch/switch.ts';
 
 /** What the parts of a `KitService` share. */
@@ -10,6 +11,7 @@ export interface HostParts {
   /** The newest version. The one in use is that of `upgrade.core`. */
   readonly program: AnyService;
   readonly cluster: Cluster;
+  readonly role: Role;
   readonly upgrade: Switch;
   readonly members: KnownMembers;
   readonly thread: ServiceThread | undefined;

@@ -111,7 +111,7 @@ class ReplayedCopy {
   #log: LogCopy | undefined;
 
   constructor(definition: AnyService, member: Cluster) {
-    this.#service = new KitService(definition, [], undefined, { verifies: 'copy' });
+    this.#service = new KitService(definition, [], undefined, { role: 'copy' });
     this.#member = member;
   }
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
 import { AeronError } from '../../../src/agrona/mod.ts';
+import { openClient } from '../../../src/kit/connection/open-client.ts';
 import { connect, defineService, Rejection } from '../../../src/kit/mod.ts';
-import { openClient } from '../../../src/kit/open-client.ts';
 import { ownPorts } from '../../ports.ts';
 import { SimulatedService } from '../simulated-service.ts';
 

@@ -41,7 +41,7 @@ export class DisputingMembers {
       consensusModule: { snapshotsInBackground: true },
       onError: (id, error) => this.logs[id]?.push(messageOf(error)),
       newService: (id, endpoints) => {
-        const options = { verifies: 'replay', acceptChangedReplay: this.#override } as const;
+        const options = { verifies: true, acceptChangedReplay: this.#override } as const;
         this.logs[id] = [];
         this.services[id] = new KitService(
           versionsOf(tillOf(() => this.prices[id]!))[0]!,

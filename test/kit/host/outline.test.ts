@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { findOutlined, outlineOf } from '../../../src/kit/code/definition/outline.ts';
 import { defineService, versionsOf } from '../../../src/kit/definition/mod.ts';
-import { findOutlined, outlineOf } from '../../../src/kit/host/outline.ts';
 
 function feesWith(charge: (state: object, amount: number) => number) {
   return versionsOf(defineService({ name: 'fees', state: () => ({}), commands: { charge } }))[0]!;

@@ -52,7 +52,7 @@ class Members {
         const stopSignal = new Int32Array(1);
         this.signals[id] = stopSignal;
         this.services[id] = new KitService(load(), endpoints, thread, {
-          verifies: 'replay',
+          verifies: true,
           acceptChangedReplay: this.override,
           stopSignal,
         });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { loadRelease } from '../../../src/kit/code/release/mod.ts';
 import { handler } from '../../../src/kit/http/mod.ts';
-import { loadRelease } from '../../../src/kit/release/mod.ts';
 import { feesRelease } from '../releases/fees.ts';
 import { releaseSite } from '../releases/release-site.ts';
 

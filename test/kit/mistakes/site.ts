@@ -14,7 +14,7 @@ import { Story } from '../../../src/simulation/story.ts';
 import { defineTill, type Till } from './till.ts';
 
 // `connect` loads it when it is called. In a simulated world no real time passes for that.
-await import('../../../src/kit/open-client.ts');
+await import('../../../src/kit/connection/open-client.ts');
 
 const RECOVERY_MS = 60_000;
 
@@ -62,7 +62,7 @@ export class Site {
           () => service,
           onDisk,
         );
-        const service: KitService = new KitService(onDisk(), this.endpoints, thread, { verifies: 'replay' });
+        const service: KitService = new KitService(onDisk(), this.endpoints, thread, { verifies: true });
         return service;
       },
     });

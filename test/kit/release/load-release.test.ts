@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { ROOT } from '../../../scripts/run.ts';
-import { loadRelease, MAX_RELEASE_LENGTH, packRelease, parseRelease } from '../../../src/kit/release/mod.ts';
+import { loadRelease, MAX_RELEASE_LENGTH, packRelease, parseRelease } from '../../../src/kit/code/release/mod.ts';
 import { mockCluster } from '../../../src/kit/testing/mod.ts';
 import { collectGarbage } from '../../collect-garbage.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { packRelease, type Release } from '../../../src/kit/code/release/mod.ts';
 import type { Service, ServiceClient } from '../../../src/kit/mod.ts';
-import { packRelease, type Release } from '../../../src/kit/release/mod.ts';
 
 export interface Receipt {
   readonly number: number;

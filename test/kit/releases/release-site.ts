@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { keepRelease, loadRelease, type Release } from '../../../src/kit/code/release/mod.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
-import { releaseStoreOf } from '../../../src/kit/member-releases.ts';
+import { releaseStoreOf } from '../../../src/kit/member/member-releases.ts';
 import { connect } from '../../../src/kit/mod.ts';
-import { keepRelease, loadRelease, type Release } from '../../../src/kit/release/mod.ts';
 import { deployWith, releasesWith, rollBackWith, type SwitchOptions } from '../../../src/operations/deploy.ts';
 import type { MemberCredentials } from '../../../src/protocol/internal.ts';
 import { SimulatedMediaDriver } from '../../../src/simulation/internal.ts';
@@ -43,7 +43,7 @@ export function releaseSite({ seed = 1, members = 3, loss = 0, key = MEMBER, ...
       const credentials = hasKey[id] ? undefined : JSON.stringify({ ...MEMBER, allowPlaintext: true });
       const releases = releaseStoreOf({ ...(key && { credentials }), program: programs[id] }, images[id], platform);
       services[id] = new KitService(loadRelease(images[id]!), endpoints, undefined, {
-        verifies: 'replay',
+        verifies: true,
         directory: DIRECTORY,
         releases,
       });

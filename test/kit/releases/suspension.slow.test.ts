@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { callerOf } from '../../../src/kit/client/mod.ts';
+import { loadRelease, type Release } from '../../../src/kit/code/release/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
-import { loadRelease, type Release } from '../../../src/kit/release/mod.ts';
 import { unguarded } from '../../../src/platform/guard/mod.ts';
 import { ScriptedService } from '../host/core-script.ts';
 import { feesRelease } from './fees.ts';

@@ -20,7 +20,7 @@ import { Operator } from './operator.ts';
 import { CLEAR, type Stage, User } from './user.ts';
 
 // `connect` loads it when it is called. In a simulated world no real time passes for that.
-await import('../../../src/kit/open-client.ts');
+await import('../../../src/kit/connection/open-client.ts');
 
 export const FAULTS = [
   ...(['kill', 'pause', 'cut off', 'separate', 'kill all', 'busy', 'snapshot'] as const),

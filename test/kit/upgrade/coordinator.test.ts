@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { z } from 'zod';
 import { AeronError } from '../../../src/agrona/mod.ts';
+import { hashOfDefinition } from '../../../src/kit/code/definition/definition-hash.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { defineService } from '../../../src/kit/definition/mod.ts';
 import type { Digest } from '../../../src/kit/host/machine/digest.ts';
 import { appVersionOf } from '../../../src/kit/host/mod.ts';
 import { Agreement } from '../../../src/kit/host/switch/agreement.ts';
-import { hashOfDefinition } from '../../../src/kit/host/switch/definition-hash.ts';
 import { otherVersion, versionInLogOf, versionInTerm } from '../../../src/kit/host/switch/version-in-log.ts';
 import { HostedService, PlayedThread } from '../host/hosted-service.ts';
 

@@ -1,5 +1,4 @@
 import { AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
-import { ClusterRole } from '../../../cluster/service/mod.ts';
 import { hashOf, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import { CHECK_TIMER_ID, setTimer } from '../cluster-timers.ts';
 import type { Question } from '../machine/answers.ts';
@@ -24,8 +23,6 @@ const UNKNOWN_LEADER = -1;
 const MAX_WINDOWS = 300;
 
 export interface VerificationOptions {
-  /** 'replay' for the service of a member or a standby, 'copy' for a copy that runs on the files of a member, 'backup' for a restore. */
-  readonly verifies?: 'replay' | 'copy' | 'backup';
   /** See `ServeOptions.acceptChangedReplay`. */
   readonly acceptChangedReplay?: string | undefined;
 }
@@ -135,7 +132,7 @@ export class Checks implements CallObserver {
 
   onSnapshot(snapshotPosition: number, hash?: number): void {
     this.member?.onSnapshot();
-    if (this.watch !== undefined || this.#options.verifies === 'replay') {
+    if (this.watch !== undefined || this.#p.role.verifies) {
       this.#snapshot = { snapshotPosition, snapshotHash: hash ?? hashOf(this.#p.upgrade.core.state.raw, 0) >>> 0 };
     }
   }
@@ -172,7 +169,7 @@ export class Checks implements CallObserver {
       } catch (error) {
         throw this.#unverified(error);
       }
-      if (isInitial && this.#options.verifies === 'replay' && this.#snapshot.snapshotPosition < 0) {
+      if (isInitial && this.#p.role.verifies && this.#snapshot.snapshotPosition < 0) {
         this.#snapshot.snapshotHash = hashOf(core.state.raw, 0) >>> 0;
       }
     }
@@ -197,7 +194,7 @@ export class Checks implements CallObserver {
    * @throws AeronError COPY_DIFFERS
    */
   ask(question: Question, entry: LogEntry): Uint8Array {
-    const isCopy = this.#options.verifies === 'copy';
+    const isCopy = this.#p.role.name === 'copy';
     const core = isCopy ? this.beforeEntry(entry) : this.#p.upgrade.core;
     const outcome = core.ask(question, entry);
     if (isCopy && core.state.hash !== question.stateHash) {
@@ -293,23 +290,24 @@ export class Checks implements CallObserver {
   }
 
   #newVerifier(): Verifier {
-    const { verifies, acceptChangedReplay: override } = this.#options;
-    const { memberId, role } = this.#p.cluster;
-    if (verifies === 'backup') {
-      return backupVerifier(this.#p.program.name);
+    const { program, role } = this.#p;
+    if (role.name === 'restore check') {
+      return backupVerifier(program.name);
     }
-    if (verifies !== 'replay') {
-      return verifies === 'copy' ? new CopyVerifier(this.#p) : {};
+    if (role.name === 'copy') {
+      return new CopyVerifier(this.#p);
     }
-    if (memberId < 0) {
-      // A leader that is no member is the replay of a tool, which does its own comparing.
-      return role === ClusterRole.LEADER ? {} : new StandbyVerifier(this.#p);
+    if (!role.verifies || role.name === 'tool') {
+      return {};
+    }
+    if (role.name === 'standby') {
+      return new StandbyVerifier(this.#p);
     }
     const handlers = () =>
       this.#runs === 0 ? 'no handler' : `${this.#firstHandler}${this.#runs > 1 ? ` and ${this.#runs - 1} more` : ''}`;
     return new MemberVerifier(this.#p, {
       startPosition: this.#startPosition,
-      override,
+      override: this.#options.acceptChangedReplay,
       handlers,
       onAccepted: this.#onAccepted,
     });

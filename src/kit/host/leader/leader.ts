@@ -38,9 +38,9 @@ export class Leader {
 
   constructor(parts: HostParts, heap = parts.thread?.heap, watchdog?: () => RunWithin) {
     const { cluster, program, thread } = parts;
-    // An offline replay has no member id. Its answers must follow from the log alone, because tools compare them.
+    // The answers of an offline replay must follow from the log alone, because tools compare them.
     const egress = new Egress(cluster, () =>
-      cluster.memberId < 0
+      !parts.role.isMember
         ? undefined
         : unguarded(() => identityIn(cluster.context.clusterDir, cluster.aeron.context.platform)),
     );
@@ -74,7 +74,7 @@ export class Leader {
       },
     );
     egress.watch = (question, { nowMs }, to, run) =>
-      cluster.memberId < 0
+      !parts.role.isMember
         ? run(true)
         : this.watches.answer(
             parts.upgrade.core.state,

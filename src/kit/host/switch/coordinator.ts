@@ -1,5 +1,6 @@
 import { AeronError } from '../../../agrona/internal.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
+import { hashOfDefinition } from '../../code/definition/mod.ts';
 import { type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
 import type { Leader } from '../leader/leader.ts';
 import type { Digest } from '../machine/digest.ts';
@@ -15,7 +16,6 @@ import {
 import { ServiceCore } from '../machine/service-core.ts';
 import type { HostParts } from '../parts.ts';
 import { Agreement } from './agreement.ts';
-import { hashOfDefinition } from './definition-hash.ts';
 import type { SwitchEvent } from './entries.ts';
 import { FormatChoice } from './format-choice.ts';
 import type { ReleaseSource } from './release-source.ts';
@@ -79,9 +79,9 @@ export class Coordinator {
 
   /** Somebody who has edited the definition and restarted expects the edit to run. */
   warnOfUnusedProgram(): void {
-    const { cluster, members, upgrade } = this.#p;
+    const { cluster, role, upgrade } = this.#p;
     const { active } = upgrade.core.releases;
-    if (active !== undefined && upgrade.code.source?.own === undefined && members.given.length > 0) {
+    if (active !== undefined && upgrade.code.source?.own === undefined && role.proposesCode) {
       const text =
         'this member runs the deployed release, not the definition given to serve(); change its code with `aeron deploy`';
       unguarded(() => cluster.aeron.context.platform.environment.warn(text));
@@ -106,7 +106,7 @@ export class Coordinator {
 
   /** Forgets what the members have shown and what has failed: in a new term, and in a new version. */
   reset(): void {
-    const { members, report, upgrade } = this.#p;
+    const { members, report, role, upgrade } = this.#p;
     const { name, version } = upgrade.core.service;
     const onFailure = (reason: string) =>
       report(
@@ -118,7 +118,7 @@ export class Coordinator {
     const agreeOn = (nextVersion: number, nextHash: number, title?: string) =>
       new Agreement({ nextVersion, nextHash }, () => members.ids, onFailure, title);
     this.endTrial();
-    if (members.given.length === 0) {
+    if (!role.proposesCode) {
       return;
     }
     if (upgrade.code.source?.own === undefined) {
@@ -171,7 +171,7 @@ export class Coordinator {
 
   /** Applies an event to the switch. Announces a long pause before it, and reports a failure after it. */
   apply(event: SwitchEvent, entry: LogEntry): void {
-    const { report, upgrade, members } = this.#p;
+    const { report, role, upgrade } = this.#p;
     const { pending } = upgrade.core.releases;
     const isForDefinition = event.kind === 'pause' && event.deploy === undefined;
     if (isForDefinition && entry.isLeader && event.version === this.agreement?.next.nextVersion) {
@@ -184,7 +184,7 @@ export class Coordinator {
     } else if (event.kind === 'step' && event.step.kind === 'end' && event.step.id === pending?.id) {
       this.reset();
       const { failure } = event.step;
-      if (failure !== undefined && pending.operator === undefined && members.given.length > 0) {
+      if (failure !== undefined && pending.operator === undefined && role.proposesCode) {
         const message = `${nameOfRelease(pending.hash)} was refused, and the previous code keeps serving: ${failure.message}`;
         report(new AeronError(failure.code, message));
       }
@@ -196,11 +196,11 @@ export class Coordinator {
     if (!entry.isLeader) {
       return;
     }
-    const { cluster, upgrade } = this.#p;
+    const { role, upgrade } = this.#p;
     const { pending } = upgrade.core.releases;
     if (upgrade.phase === 'paused') {
       this.#decide(entry.nowMs);
-    } else if (pending !== undefined && cluster.memberId >= 0) {
+    } else if (pending !== undefined && role.isMember) {
       const step = this.#nextStep(pending, entry);
       if (step !== undefined) {
         this.#leader.messages.releaseStep(entry.nowMs, step);
@@ -278,10 +278,10 @@ export class Coordinator {
 
   /** Tells all members whether they continue with the code that they have prepared. */
   #decide(nowMs: number): void {
-    const { cluster, upgrade } = this.#p;
+    const { role, upgrade } = this.#p;
     const { core, prepared } = upgrade;
     const deploy = core.releases.prepared;
-    const failure = cluster.memberId >= 0 ? upgrade.judge() : undefined;
+    const failure = role.isMember ? upgrade.judge() : undefined;
     if (failure !== undefined && deploy !== undefined) {
       this.#leader.messages.releaseStep(nowMs, { kind: 'end', id: deploy.id, failure });
       return;

@@ -1,0 +1,72 @@
+import { AeronError } from '../../agrona/internal.ts';
+import { type ClusterNode, ShutdownSignalBarrier } from '../../launch/internal.ts';
+import type { FullDisk } from './full-disk.ts';
+import type { Hold } from './interrupted-start.ts';
+
+/** A running member of the cluster, with its service. */
+export interface ServedMember extends AsyncDisposable {
+  /** The directory of the member's media driver, which clients on the same machine can use as well. */
+  readonly aeronDirectoryName: string;
+  /** Resolves when the member has shut down, after `close` or a signal. Rejects if it failed. */
+  readonly closed: Promise<void>;
+  /** Shuts the member down gracefully. If it is the leader, the others elect a new one at once. */
+  close(): Promise<void>;
+}
+
+export interface MemberNode {
+  readonly node: ClusterNode;
+  readonly hold: Hold | undefined;
+}
+
+/**
+ * Shuts the node down gracefully when the process receives SIGINT or SIGTERM.
+ * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot, whose disk was full, or whose hold has ended
+ */
+export function endedBySignals(
+  first: MemberNode,
+  fullDisk: FullDisk,
+  relaunch: (signal: AbortSignal) => Promise<MemberNode | undefined>,
+  beforeStop: (node: ClusterNode) => Promise<void> | undefined,
+  leaveDirectory: () => void,
+): ServedMember {
+  const barrier = new ShutdownSignalBarrier();
+  const run = async ({ node, hold }: MemberNode) => {
+    let isRelaunched = true;
+    try {
+      const stopped = barrier.await(node).then(() => false);
+      isRelaunched = await Promise.race([stopped, hold?.ended.then(() => true) ?? stopped]);
+    } catch (error) {
+      if (fullDisk.hasCaused(error)) {
+        await fullDisk.awaitSpace(error, barrier.abortSignal);
+      } else if (!hasFallenBehind(error)) {
+        throw error;
+      }
+    }
+    if (isRelaunched) {
+      await node.close();
+      return relaunch(barrier.abortSignal);
+    }
+    await beforeStop(node);
+    await node.close();
+    return undefined;
+  };
+  const closed = (async () => {
+    try {
+      for (let node: MemberNode | undefined = first; node !== undefined; ) {
+        node = await run(node);
+      }
+    } finally {
+      leaveDirectory();
+      barrier.release();
+    }
+  })();
+  const close = async () => {
+    barrier.signal();
+    await closed.catch(() => {});
+  };
+  return { aeronDirectoryName: first.node.aeronDirectoryName, closed, close, [Symbol.asyncDispose]: close };
+}
+
+function hasFallenBehind(error: unknown): boolean {
+  return error instanceof Error && (hasFallenBehind(error.cause) || AeronError.hasCode(error, 'FALLEN_BEHIND'));
+}

@@ -1,0 +1,103 @@
+import { MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
+import { addSkippedCalls, type MemberDirectory } from '../../cluster/files/mod.ts';
+import type { Platform, SocketAddress } from '../../platform/mod.ts';
+import { loadKeyring, sealSocket } from '../../protocol/internal.ts';
+import { decodeSkipMessage, encodeSkipMessage } from '../encoding/mod.ts';
+import type { InterruptedCall } from '../host/mod.ts';
+
+/** One exit during a call is usually a coincidence, so the member listens only long enough for a tool that is already waiting. */
+const SHORT_NS = 400 * MILLISECOND_NS;
+/** The wait after repeated crashes or when a tool asks about the call, and after each request to hold. */
+const LONG_NS = 10 * SECOND_NS;
+const POLL_MS = 20;
+const SLOTS = 64;
+const MAX_LENGTH = 256;
+
+export interface StoppedMember {
+  readonly directory: MemberDirectory;
+  readonly consensusAddress: SocketAddress;
+  /** With them, only members and operators are heard. */
+  readonly credentials?: string | undefined;
+  readonly memberId: number;
+  readonly memberCount: number;
+  /** The addresses of all members, for the advice. */
+  readonly members: readonly string[];
+}
+
+/** Says which call was running when a member exited, and lists the ways out. */
+export function describeInterruption({ title, place, attempts }: InterruptedCall, members: readonly string[]): string {
+  return (
+    `this member exited ${attempts === 1 ? '' : `${attempts} times `}while it ran ${title}, call ${place}. ` +
+    (attempts === 1 ? 'Ignore this if the process was killed from outside. ' : '') +
+    'The call is in the log, so every member runs it at each start. If it exhausts the memory or never returns, fix the handler, ' +
+    `give the members more memory, or skip the call in the whole cluster: aeron skip ${members.join()} ${place}`
+  );
+}
+
+export function isCallSkipped(directory: MemberDirectory, place: string): boolean {
+  return directory.read('skipped-calls')?.split(/\s+/).includes(place) === true;
+}
+
+/**
+ * Gives `aeron skip` the chance to skip a call before the member runs it again. No other call can be skipped this way.
+ * Returns whether the tool has asked about this call.
+ */
+export async function listenForSkip(
+  call: InterruptedCall,
+  member: StoppedMember,
+  platform: Platform,
+  signal?: AbortSignal,
+): Promise<boolean> {
+  const { clock, environment, network, scheduler } = platform;
+  const { directory, memberId, memberCount } = member;
+  const { place } = call;
+  let isSkipped = false;
+  let wasAsked = false;
+  const keyring = member.credentials === undefined ? undefined : loadKeyring(member.credentials, platform);
+  const plain = network.openUdp({ bind: member.consensusAddress });
+  try {
+    const socket =
+      keyring === undefined ? plain : sealSocket(plain, keyring, platform, (text) => environment.warn(text));
+    environment.warn(describeInterruption(call, member.members));
+    const batch = network.createReceiveBatch(SLOTS, MAX_LENGTH);
+    const bytes = new Uint8Array(batch.memory.arrayBuffer, batch.memory.byteOffset, batch.memory.length);
+    const startNs = clock.nanoTime();
+    for (
+      let endNs = startNs + (call.attempts > 1 ? LONG_NS : SHORT_NS);
+      clock.nanoTime() < endNs && !signal?.aborted;
+    ) {
+      await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, { keepAlive: true }));
+      for (let slot = 0, count = socket.receive(batch); slot < count; slot++) {
+        const start = slot * batch.slotLength;
+        const request = decodeSkipMessage(bytes.subarray(start, start + Math.max(0, batch.lengths[slot]!)));
+        if (request === undefined || !['ask', 'hold', 'skip'].includes(request.kind)) {
+          continue;
+        }
+        wasAsked ||= request.place === place;
+        const isObeyed = request.kind !== 'ask' && request.place === place;
+        if (isObeyed && !isSkipped) {
+          isSkipped = request.kind === 'skip';
+          if (isSkipped) {
+            addSkippedCalls(directory, place);
+            environment.warn(`call ${place}, ${call.title}, is skipped at the request of ${batch.source(slot)}`);
+          }
+          // After a skip the member lingers, in case its answer is lost.
+          endNs = clock.nanoTime() + (isSkipped ? SHORT_NS : LONG_NS);
+        } else if (request.place === place && !isSkipped) {
+          endNs = Math.max(endNs, startNs + LONG_NS);
+        }
+        const answer = encodeSkipMessage({
+          kind: isSkipped ? 'skipped' : isObeyed ? 'held' : 'crashed',
+          place,
+          memberId,
+          memberCount,
+        });
+        bytes.set(answer, start);
+        socket.send(batch.memory, start, answer.length, batch.source(slot));
+      }
+    }
+    return wasAsked;
+  } finally {
+    plain.close();
+  }
+}
