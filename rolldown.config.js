@@ -18,7 +18,14 @@ const modules = readdirSync(new URL('src', import.meta.url), { recursive: true }
 export function licencesOf({ moduleIds }) {
   const folders = new Set(moduleIds.map((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id)?.[0]));
   folders.delete(undefined);
-  return [...folders].map(licenceOf).join('\n');
+  // Packages of one project repeat a licence, and append notices to it.
+  const packagesByText = new Map();
+  for (const { title, text } of [...folders].map(licenceOf)) {
+    for (const part of text.split(/(?<=END OF TERMS AND CONDITIONS)/).map((each) => each.trim()).filter(Boolean)) {
+      packagesByText.set(part, [...(packagesByText.get(part) ?? []), title]);
+    }
+  }
+  return [...packagesByText].map(([text, titles]) => `/*!\n${titles.join('\n')}\n\n${text.replaceAll('*/', '* /')}\n*/`).join('\n');
 }
 
 /** @throws Error for a package without a licence */
@@ -28,7 +35,7 @@ function licenceOf(folder) {
   if (file === undefined) {
     throw new Error(`${folder} has no licence, and would be a part of the package`);
   }
-  return `/*!\n${name} ${version}\n\n${readFileSync(join(folder, file), 'utf8').trim()}\n*/`;
+  return { title: `${name} ${version}`, text: readFileSync(join(folder, file), 'utf8') };
 }
 
 /** Names the file of a module after the module, and not after its `internal.ts`. */
@@ -62,7 +69,7 @@ const code = {
     'service-in-thread': 'src/kit/service-in-thread.ts',
   },
   platform: 'node',
-  external: ['esbuild', 'jose', 'ws'],
+  external: ['acorn', 'esbuild', 'jose', 'ws'],
   transform: { target: 'es2022' },
   // Whoever imports something of these modules loads all of it. Otherwise there would be three times as many files.
   treeshake: { moduleSideEffects: [{ test: new RegExp(`/src/(${modules.join('|')})/`), sideEffects: true }] },
@@ -104,4 +111,12 @@ const browserClient = {
 
 const reactHooks = { ...browserClient, input: { 'kit-react': 'src/kit/react/mod.ts' }, external: ['react'] };
 
-export default [code, consolePage, browserClient, reactHooks];
+/** CommonJS, because a release loads it synchronously. */
+const portableMath = {
+  input: 'src/kit/code/release/portable-math.ts',
+  platform: 'node',
+  output: { file: 'build/dist/portable-math.cjs', format: 'cjs', minify: true, comments: false, postBanner: licencesOf },
+  logLevel: 'warn',
+};
+
+export default [code, portableMath, consolePage, browserClient, reactHooks];

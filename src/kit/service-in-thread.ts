@@ -54,7 +54,10 @@ export default async function loadKitService(
   const release = isReleaseFile(module) ? readRelease(module, files) : undefined;
   const directory = thread?.options?.directory;
   const adopted = directory && adoptedIn(directory, files);
-  const released = release && loadRelease(adopted ? readRelease(adopted, files) : release, LOAD_TIMEOUT_MS);
+  // This instance applies only the log before the first switch.
+  const released =
+    release &&
+    loadRelease(adopted ? readRelease(adopted, files) : release, { timeoutMs: LOAD_TIMEOUT_MS, asDefinition: true });
   const policy = { program: module, ...thread?.policy };
   const releases = releaseStoreOf(policy, ingressEndpoints.length > 0 ? release : undefined);
   if (thread === undefined || !('running' in thread)) {

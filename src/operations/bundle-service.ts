@@ -1,7 +1,9 @@
 import { isBuiltin } from 'node:module';
 import type { BuildOptions, Plugin } from 'esbuild';
-import { type Bundle, NODE_MODULES, PACKAGE_MODULES } from '../kit/code/release/mod.ts';
+import { type Bundle, NODE_MODULES, PACKAGE_MODULES, POWER } from '../kit/code/release/mod.ts';
+import { AeronError } from '../platform/mod.ts';
 import { findEsbuild, runEsbuild } from './run-esbuild.ts';
+import { separateCommonJs } from './separate-commonjs.ts';
 
 const PRINTING = { target: 'node20.10', minifyWhitespace: true, sourcemap: 'external', sourcesContent: false } as const;
 const HOST = 'aeron-host';
@@ -26,6 +28,8 @@ export async function bundleService(entry: string, root: string, onFile?: (path:
     define: { 'process.env.NODE_ENV': '"production"' },
     // Bundling renames classes and functions, and code may read their names.
     keepNames: true,
+    // Engines differ in the last digit of `**`.
+    supported: { 'exponent-operator': false },
     logOverride: { 'empty-import-meta': 'error', 'unsupported-dynamic-import': 'error' },
     plugins: [importRules()],
   };
@@ -36,30 +40,42 @@ export async function bundleService(entry: string, root: string, onFile?: (path:
   const portable = sources.map((source) =>
     decodeURIComponent(source).replace(/^(.*\/)?node_modules\//, './node_modules/'),
   );
-  return withoutInstallPaths(output('.js'), { sources: portable, mappings }, names, root);
+  const code = output('.js').replace(/(?<=var __pow\d*=)Math\.pow/, () => POWER);
+  return reprinted(await separateCommonJs(code, root), code, { sources: portable, mappings }, names, root);
 }
 
-/** Overwrites the paths with spaces, which keeps the source map valid, and lets esbuild remove those. */
-async function withoutInstallPaths(
+/**
+ * Joins texts that each have the source map of the bundle, and removes the paths of packages. Overwriting code with spaces keeps
+ * that map valid, and esbuild then removes the spaces.
+ */
+async function reprinted(
+  parts: readonly string[],
   code: string,
   map: NonNullable<Bundle['map']>,
   names: string[],
   root: string,
 ): Promise<Bundle> {
-  const padded = code.replace(
-    INSTALLED_WRAPPER,
-    (_, call: string, path: string) => `${call}${' '.repeat(path.length)}"`,
-  );
+  const padded = parts
+    .join('\n')
+    .replace(INSTALLED_WRAPPER, (_, call: string, path: string) => `${call}${' '.repeat(path.length)}"`);
   if (padded === code) {
     return { code, map };
   }
-  const sources = map.sources.map((_, index) => String(index));
-  const inline = Buffer.from(JSON.stringify({ version: 3, sources, mappings: map.mappings, names })).toString('base64');
+  const numbered = { version: 3, sources: map.sources.map((_, index) => String(index)), mappings: map.mappings, names };
+  const sections = parts.map((_, index) => ({
+    offset: { line: index * parts[0]!.split('\n').length, column: 0 },
+    map: numbered,
+  }));
+  const inline = Buffer.from(JSON.stringify({ version: 3, sections })).toString('base64');
   const result = await findEsbuild(root).transform(
     `${padded}\n//# sourceMappingURL=data:application/json;base64,${inline}`,
     PRINTING,
   );
-  return { code: result.code, map: { sources: map.sources, mappings: JSON.parse(result.map).mappings } };
+  const { sources, mappings }: NonNullable<Bundle['map']> = JSON.parse(result.map);
+  if (!sources.every((index) => index in map.sources)) {
+    throw new AeronError('BUILD_FAILED', 'CommonJS modules need esbuild 0.25.2 or later; run `npm update esbuild`');
+  }
+  return { code: result.code, map: { sources: sources.map((index) => map.sources[Number(index)]!), mappings } };
 }
 
 function importRules(): Plugin {
@@ -67,7 +83,7 @@ function importRules(): Plugin {
   return {
     name: 'release',
     setup(build) {
-      build.onResolve({ filter: /^[^./]/ }, ({ path, namespace }) => {
+      build.onResolve({ filter: /^[^./]/ }, ({ path, namespace, importer }) => {
         if (PACKAGE_MODULES.has(path)) {
           return namespace === HOST ? { path, external: true } : { path, namespace: HOST };
         }
@@ -75,7 +91,10 @@ function importRules(): Plugin {
           return undefined;
         }
         const name = path.replace(/^(node:)?/, 'node:');
-        return NODE_MODULES.has(name) ? { path: name, external: true } : refusal(`a service cannot import '${path}'`);
+        // Libraries get stubs of the other modules.
+        return NODE_MODULES.has(name) || importer.includes('/node_modules/')
+          ? { path: name, external: true }
+          : refusal(`a service cannot import '${path}'`);
       });
       // Listing the names turns the import of any other into a build error.
       build.onLoad({ filter: /./, namespace: HOST }, ({ path }) => ({

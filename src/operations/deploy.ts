@@ -3,6 +3,8 @@ import { callerOf } from '../kit/client/mod.ts';
 import type { Release } from '../kit/code/release/mod.ts';
 import {
   type Activation,
+  changeOfRules,
+  isPortableFile,
   NOT_SECURED,
   nameOfRelease,
   RELEASE_CALL,
@@ -22,6 +24,8 @@ export interface ReleaseInfo extends Activation {
   readonly active: boolean;
   /** Whether the cluster still has the file, so that a rollback to it is possible. */
   readonly stored: boolean;
+  /** Set for a stored release whose results do not depend on the machine. */
+  readonly portable?: true;
 }
 
 export interface SwitchOptions {
@@ -121,6 +125,10 @@ async function switchTo(
       await send(client, { kind: 'resume', hash });
     }
     return { hash, version, changed: false, position: active.position };
+  }
+  const isPortable = isPortableFile(target.bytes) || known.some((each) => each.hash === hash && each.portable);
+  if (active?.stored !== false && isPortable !== (active?.portable ?? false)) {
+    onProgress?.(changeOfRules(isPortable));
   }
   const deploy = new Deploy(client, isStored ? { hash, version } : target, active?.hash, plan);
   if (dryRun || review !== undefined) {

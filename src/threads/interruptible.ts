@@ -1,9 +1,9 @@
 import { setFlagsFromString } from 'node:v8';
-import { Script } from 'node:vm';
+import { createContext, Script } from 'node:vm';
 
-/** The task, stored globally so that a `vm.Script` can run it: Node.js can only interrupt scripts. */
-const TASK = Symbol.for('aeron-ts.interruptible-task');
-const script = new Script("globalThis[Symbol.for('aeron-ts.interruptible-task')]()");
+/** Node.js can interrupt only scripts, so one calls the task. */
+const script = new Script('task()');
+let context: { task?: (() => void) | undefined } | undefined;
 
 let mayUnrollLoops = /^(12\.[5-9]|1[34])\./.test(process.versions.v8);
 
@@ -25,11 +25,12 @@ export function keepLoopsInterruptible(): void {
  */
 export function runWithin(limitMs: number, task: () => void): boolean {
   keepLoopsInterruptible();
-  const tasks = globalThis as Record<symbol, unknown>;
+  // V8 keeps the targets of WeakRefs until a microtask checkpoint. The thread of a member reaches none but this one.
+  context ??= createContext({}, { microtaskMode: 'afterEvaluate' });
   // Node.js also reports a timeout for a task that has ended, if its watchdog thread was scheduled late.
   let hasReturned = false;
   let thrown: { readonly error: unknown } | undefined;
-  tasks[TASK] = () => {
+  context.task = () => {
     try {
       task();
       hasReturned = true;
@@ -38,13 +39,13 @@ export function runWithin(limitMs: number, task: () => void): boolean {
     }
   };
   try {
-    script.runInThisContext({ timeout: limitMs });
+    script.runInContext(context, { timeout: limitMs });
   } catch (error) {
     if ((error as { code?: string }).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
       throw error;
     }
   } finally {
-    tasks[TASK] = undefined;
+    context.task = undefined;
   }
   if (thrown !== undefined) {
     throw thrown.error;

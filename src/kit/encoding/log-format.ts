@@ -43,6 +43,8 @@
  * - Skipping a run of a release suspends its handler until the next deploy.
  * - The outcome of an effect is kept if its handler fails. A switch to other code retries these handlers, and wakes the workers.
  * - A failed attempt of an effect can delay the next one.
+ * - Libraries may read the clock and local time in handlers: see `platform/guard/substitutes.ts`.
+ * - A switch to a release without a migration neither copies, measures nor hashes the state.
  */
 export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6;
 

@@ -69,7 +69,7 @@ export async function loadCode(source: Source, log: MemberLog): Promise<Code> {
   const latest =
     stored?.active && releases.load(stored.active, stored.files.get(stored.active)?.bytes, directory, LOAD_MS);
   try {
-    const code = await loadModule(source, platform);
+    const code = await loadModule(source, platform, true);
     values.add(code.values);
     const warnings = code.warnings.map((each) => (latest ? `For calls before the first release: ${each}` : each));
     return { ...code, values, releases, warnings };
@@ -96,7 +96,7 @@ export async function loadCode(source: Source, log: MemberLog): Promise<Code> {
 }
 
 /** Loads one module or release. @throws AeronError CONFIGURATION */
-export async function loadModule(source: Source, platform: Platform): Promise<Code> {
+export async function loadModule(source: Source, platform: Platform, asDefinition = false): Promise<Code> {
   const module = moduleOf(source, platform);
   if (module === undefined) {
     throw new AeronError(
@@ -110,7 +110,7 @@ export async function loadModule(source: Source, platform: Platform): Promise<Co
   const origin =
     source.module === undefined ? `the module of ${source.directory} (--service names another),` : 'module';
   const service = isReleaseFile(module)
-    ? loadRelease(readRelease(module, platform.files), LOAD_MS)
+    ? loadRelease(readRelease(module, platform.files), { timeoutMs: LOAD_MS, asDefinition })
     : await loadDefinition(module, note?.name, origin);
   const isChanged =
     module === note?.module && note.moduleHash !== undefined && note.moduleHash !== hashOfModule(module, platform);

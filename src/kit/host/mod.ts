@@ -39,6 +39,8 @@ export { isResult, rejectionOf, resultOf } from './machine/outcome-encoding.ts';
 export type { OutcomeList } from './machine/outcome-list.ts';
 export {
   type Activation,
+  changeOfRules,
+  isPortableFile,
   joined,
   NOT_SECURED,
   nameOfRelease,

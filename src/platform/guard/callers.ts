@@ -4,12 +4,12 @@ const MAX_DEPTH = 100;
  * Returns the callers of the function `above`, the innermost first: 'priceOf (file:///app/prices.js:3:20)'. Empty if
  * the engine is not V8.
  */
-export function callersOf(above: unknown): string[] {
+export function callersOf(above: unknown, depth = MAX_DEPTH): string[] {
   if (Error.captureStackTrace === undefined) {
     return [];
   }
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = MAX_DEPTH;
+  Error.stackTraceLimit = depth;
   const here = { stack: '' };
   Error.captureStackTrace(here, above as () => void);
   Error.stackTraceLimit = stackTraceLimit;

@@ -19,6 +19,12 @@ interface GuardState {
   running: ReplicatedCallback | undefined;
   /** The zone of date-times that name none; undefined for that of the machine. */
   timeZone?: TimeZone | undefined;
+  /** The time that libraries get in the running handler. */
+  clock?: { readonly now: number } | undefined;
+  /** What a release that is loading gets in place of the machine's values. */
+  loading?: { readonly env: Record<string, unknown>; randomCount: number } | undefined;
+  /** Whether the functions of `Date` are replaced although there are no `users`. */
+  hasDates?: boolean;
   /** The number of services of this thread that have a guard. */
   users: number;
   /** Restores the original functions when the last of these services has ended. */
@@ -56,7 +62,8 @@ function guardedAs<Given extends unknown[], Result>(
   callback: (...given: Given) => Result,
 ): (...given: Given) => Result {
   return (...given) => {
-    const { running: outer, timeZone } = guard;
+    const { running: outer, timeZone, clock, loading } = guard;
+    guard.clock = undefined;
     guard.timeZone = replicated.isOfKit ? timeZone : undefined;
     guard.running = replicated;
     try {
@@ -70,6 +77,8 @@ function guardedAs<Given extends unknown[], Result>(
         forgetPromises(replicated);
       }
       guard.running = outer;
+      guard.clock = clock;
+      guard.loading = loading; // A time limit may have interrupted a load.
       guard.timeZone = timeZone;
     }
   };
@@ -91,6 +100,13 @@ export function guardedPart<Given extends unknown[], Result>(
 export function useTimeZone(zone: TimeZone | undefined): void {
   if (guard.running !== undefined) {
     guard.timeZone = zone;
+  }
+}
+
+/** Lets libraries read this clock, and local time, for the rest of the running part. */
+export function useClock(clock: { readonly now: number }): void {
+  if (guard.running !== undefined) {
+    guard.clock = clock;
   }
 }
 

@@ -1,5 +1,7 @@
 import { guard, notePromise, refuse } from './guarded.ts';
 import { ENVIRONMENT_INSTEAD, REFUSED_CALLS, type RefusedCalls } from './refused-calls.ts';
+import { isAvailable, isGranted, SUBSTITUTES, type Substitute } from './substitutes.ts';
+import { RELEASE_ZONE } from './time-zone.ts';
 import { dateArgumentIn, ZONED_CALLS, type ZonedCall } from './zoned-dates.ts';
 
 type AnyFunction = (...given: unknown[]) => unknown;
@@ -33,17 +35,29 @@ export function installGuard(): () => void {
       isInstalled = false;
       if (--guard.users === 0) {
         guard.restore!();
+        guard.hasDates = false;
       }
     }
   };
 }
 
-function replaceAll(): () => void {
-  const { process } = globalThis as { process?: NodeProcess };
-  const builtin = (name: string) => process?.getBuiltinModule?.(name);
+/** Makes `guard.timeZone` effective in a thread that has no guard. */
+export function replaceDates(): void {
+  if (guard.users === 0 && !guard.hasDates) {
+    guard.hasDates = true;
+    replaceCalls('Date.prototype.');
+  }
+}
+
+function builtin(name: string): Properties | undefined {
+  return (globalThis as { process?: NodeProcess }).process?.getBuiltinModule?.(name);
+}
+
+/** Replaces the refused functions whose names have this beginning, and those that depend on the zone. */
+function replaceCalls(beginning: string): ReplacedProperties {
   const replaced = new ReplacedProperties();
   for (const refused of REFUSED_CALLS) {
-    for (const call of refused.calls.split(' ')) {
+    for (const call of refused.calls.split(' ').filter((each) => each.startsWith(beginning))) {
       const [, module, path] = /^(?:node:([^.]+)\.)?(.+)$/.exec(call)!;
       const names = path!.split('.');
       const owner = names.slice(0, -1).reduce<unknown>(propertyOf, module === undefined ? globalThis : builtin(module));
@@ -60,6 +74,12 @@ function replaceAll(): () => void {
     const value = replacementOf(owner[name] as AnyFunction, (original) => zonedFunction(original, call));
     replaced.set(owner, name, { value });
   }
+  return replaced;
+}
+
+function replaceAll(): () => void {
+  const { process } = globalThis as { process?: NodeProcess };
+  const replaced = replaceCalls('');
   if (process?.env !== undefined) {
     replaced.set(process as Properties, 'env', { value: replacementOf(process.env, guardedEnvironment) });
   }
@@ -155,16 +175,30 @@ class ReplacedProperties {
 function guardedFunction(original: AnyFunction, name: string, refused: RefusedCalls): AnyFunction {
   const { instead, isAllowed, isRefusedToNode } = refused;
   const isDate = name === 'Date' || name === 'Date.constructor';
+  const choose = SUBSTITUTES.get(name);
+  /** Returns undefined if the original may run. */
+  const check = (given: unknown[], isConstruction: boolean, above: unknown): Substitute | undefined => {
+    if ((guard.running === undefined && guard.timeZone !== RELEASE_ZONE) || isAllowed?.(given, isConstruction)) {
+      return undefined;
+    }
+    const chosen = choose?.(given, isConstruction);
+    const substitute = chosen && isAvailable(chosen) ? chosen : undefined;
+    if (guard.running !== undefined && !(substitute && isGranted(substitute, above))) {
+      refuse(`${isConstruction ? 'new ' : ''}${name}()`, instead, above, isRefusedToNode);
+    }
+    return substitute;
+  };
   const handler: ProxyHandler<AnyFunction> = {
     apply(target, self, given) {
-      if (guard.running !== undefined && isAllowed?.(given, false) !== true) {
-        refuse(`${name}()`, instead, handler.apply, isRefusedToNode);
-      }
-      return Reflect.apply(target, self, given);
+      const substitute = check(given, false, handler.apply);
+      return substitute === undefined
+        ? Reflect.apply(target, self, given)
+        : substitute.call(Reflect.apply.bind(undefined, target, self), self, given);
     },
     construct(target, given, newTarget) {
-      if (guard.running !== undefined && isAllowed?.(given, true) !== true) {
-        refuse(`new ${name}()`, instead, handler.construct, isRefusedToNode);
+      const substitute = check(given, true, handler.construct);
+      if (substitute !== undefined) {
+        return substitute.call((other) => Reflect.construct(target, other, newTarget), Date.prototype, given) as object;
       }
       const zone = guard.timeZone;
       if (isDate && zone !== undefined && given.length === 1) {
@@ -186,16 +220,20 @@ function zonedFunction(original: AnyFunction, call: ZonedCall): AnyFunction {
 }
 
 function guardedEnvironment(environment: Properties): Properties {
+  const visible = (real: Properties): Properties => (guard.timeZone === RELEASE_ZONE && guard.loading?.env) || real;
   const handler: ProxyHandler<Properties> = {
     get(target, name) {
       if (guard.running !== undefined && !HARMLESS_VARIABLES.has(name)) {
         refuse(`process.env.${String(name)}`, ENVIRONMENT_INSTEAD, handler.get);
       }
-      return Reflect.get(target, name);
+      return Reflect.get(visible(target), name);
     },
     set(target, name, value, receiver) {
       if (guard.running !== undefined) {
         refuse(`process.env.${String(name)}`, ENVIRONMENT_INSTEAD, handler.set);
+      }
+      if (visible(target) !== target) {
+        return Reflect.set(visible(target), name, value);
       }
       // `process.env` accepts only itself as the receiver.
       return Reflect.set(target, name, value, originals.get(receiver) ?? receiver);
@@ -204,14 +242,16 @@ function guardedEnvironment(environment: Properties): Properties {
       if (guard.running !== undefined && !HARMLESS_VARIABLES.has(name)) {
         refuse(`process.env.${String(name)}`, ENVIRONMENT_INSTEAD, handler.has);
       }
-      return Reflect.has(target, name);
+      return Reflect.has(visible(target), name);
     },
     ownKeys(target) {
       if (guard.running !== undefined) {
         refuse('process.env', ENVIRONMENT_INSTEAD, handler.ownKeys);
       }
-      return Reflect.ownKeys(target);
+      return Reflect.ownKeys(visible(target));
     },
+    getOwnPropertyDescriptor: (target, name) => Reflect.getOwnPropertyDescriptor(visible(target), name),
+    deleteProperty: (target, name) => Reflect.deleteProperty(visible(target), name),
   };
   return new Proxy(environment, handler);
 }

@@ -1,6 +1,9 @@
 /** An IANA name such as 'Europe/Berlin', or a fixed offset in minutes east of UTC. */
 export type TimeZone = string | number;
 
+/** UTC. In this zone all code may use local time, because no data of the machine is involved. */
+export const RELEASE_ZONE = 'release';
+
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 const MAX_TIME_MS = 8.64e15;
@@ -29,6 +32,9 @@ export function fromWallTime(wallMs: number, zone: TimeZone): number {
 }
 
 function offsetMsAt(timeMs: number, zone: TimeZone): number {
+  if (zone === RELEASE_ZONE) {
+    return 0;
+  }
   if (typeof zone === 'number') {
     return zone * MINUTE_MS;
   }

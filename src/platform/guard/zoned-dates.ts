@@ -1,8 +1,8 @@
 import { unguarded } from './guarded.ts';
-import { fromWallTime, type TimeZone, toWallTime } from './time-zone.ts';
+import { fromWallTime, RELEASE_ZONE, type TimeZone, toWallTime } from './time-zone.ts';
 
 /** Does what a function of `Date` would do on a machine in `zone`. */
-export type ZonedCall = (zone: TimeZone, self: Date, given: readonly unknown[]) => number;
+export type ZonedCall<Result = number> = (zone: TimeZone, self: Date, given: readonly unknown[]) => Result;
 
 const ISO_DAY = '(?:\\d{4}|[+-]\\d{6})(?:-(?:0[1-9]|1[0-2])(?:-(?:0[1-9]|[12]\\d|3[01]))?)?';
 /** A date without a time is in UTC. */
@@ -27,6 +27,41 @@ export const ZONED_CALLS: Readonly<Record<string, ZonedCall>> = {
     return wall.setUTCFullYear(year >= 0 && year <= 99 ? 1900 + year : year);
   }),
 };
+
+/** The functions of a date that use local time and are refused to a definition's own code, by name. */
+export const LOCAL_CALLS: Readonly<Record<string, ZonedCall<unknown>>> = {
+  ...Object.fromEntries(
+    (['Date', 'FullYear', 'Hours', 'Minutes', 'Month'] as const).flatMap((unit) => {
+      const [get, set] = [Date.prototype[`getUTC${unit}`], Date.prototype[`setUTC${unit}`]];
+      const getter: ZonedCall = (zone, date) => get.call(zone === RELEASE_ZONE ? date : wallOf(date, zone));
+      return [
+        [`get${unit}`, getter],
+        [`set${unit}`, setter((wall, given) => Reflect.apply(set, wall, given))],
+      ];
+    }),
+  ),
+  getDay: (zone, date) => wallOf(date, zone).getUTCDay(),
+  getTimezoneOffset: minutesWest,
+  toString: (zone: TimeZone, date: Date) => textsOf(zone, date).join(' '),
+  toDateString: (zone, date) => textsOf(zone, date)[0],
+  toTimeString: (zone, date) => textsOf(zone, date).at(-1),
+};
+
+function minutesWest(zone: TimeZone, date: Date): number {
+  return Math.trunc((Date.prototype.getTime.call(date) - wallOf(date, zone).getTime()) / 60_000);
+}
+
+/** The date and the time as `toString` writes them. The name of a zone would depend on the locale. */
+function textsOf(zone: TimeZone, date: Date): string[] {
+  const [weekday, day, month, year, time] = wallOf(date, zone).toUTCString().split(/,? /);
+  if (time === undefined) {
+    return ['Invalid Date'];
+  }
+  const west = minutesWest(zone, date);
+  const offset = String(Math.abs(100 * Math.trunc(west / 60) + (west % 60))).padStart(4, '0');
+  const name = zone === RELEASE_ZONE || zone === 0 ? ' (Coordinated Universal Time)' : '';
+  return [`${weekday} ${month} ${day} ${year}`, `${time} GMT${west > 0 ? '-' : '+'}${offset}${name}`];
+}
 
 /** Replaces the argument of `new Date(value)` by one that means the same on every machine. */
 export function dateArgumentIn(zone: TimeZone, value: unknown): unknown {

@@ -36,10 +36,11 @@ describe('A release file', () => {
 describe('loadRelease', () => {
   it('fails for code that throws, hangs, reads a file or lacks the service, and still loads other code', () => {
     const fails = (code: string, message: RegExp, timeoutMs?: number) =>
-      assert.throws(() => loadRelease(pack(code), timeoutMs), { code: 'RELEASE_LOAD_FAILED', message });
+      assert.throws(() => loadRelease(pack(code), { timeoutMs }), { code: 'RELEASE_LOAD_FAILED', message });
     fails("throw new Error('not today')", /not today/);
     fails('for (;;);', /still loading after 20 ms/, 20);
-    fails("require('node:fs')", /'node:fs' is not part of the release/);
+    fails("require('node:fs').readFileSync('data')", /fs.readFileSync\(\), which a release cannot use/);
+    fails("require('./data')", /'.\/data' is not part of the release/);
     fails('', /does not export version 1 of service 'shop'/);
     assert.equal(loadRelease(pack(SERVICE)).name, 'shop');
   });

@@ -29,13 +29,43 @@ export const NODE_MODULES: ReadonlySet<string> = new Set(
     .map((name) => `node:${name}`),
 );
 
-/** The `require` of a release. */
+/** What libraries ask while they load, in order to format their output. */
+const CONSTANTS = new Map<string, unknown>([
+  ['tty.isatty', () => false],
+  ['os.EOL', '\n'],
+]);
+
+/** The `require` of format 1. */
 export function requireFromHost(specifier: string): unknown {
   const module = NODE_MODULES.has(specifier) ? unguarded(requireBuiltin, specifier) : PACKAGE_MODULES.get(specifier);
   if (module === undefined) {
     throw new Error(`'${specifier}' is not part of the release, which cannot load files, addons or I/O modules`);
   }
   return module;
+}
+
+/** The `require` of format 2. Libraries may import any module of Node.js, and fail only when they use it. */
+export function requireOrStub(specifier: string): unknown {
+  if (specifier === 'node:process') {
+    return process;
+  }
+  const isStubbed = specifier.startsWith('node:') && !NODE_MODULES.has(specifier);
+  return isStubbed ? stubOf(specifier.slice('node:'.length)) : requireFromHost(specifier);
+}
+
+/** A function that throws. Each of its properties is another one, also for the copy that a bundler makes of a module. */
+function stubOf(path: string): unknown {
+  function stub(): never {
+    throw new AeronError(
+      'NOT_DETERMINISTIC',
+      `a library has called ${path}(), which a release cannot use; move that work to an effect or a client`,
+    );
+  }
+  const get = (target: object, key: string | symbol): unknown =>
+    typeof key === 'symbol' || key in target || key === '__esModule' || key === 'then'
+      ? Reflect.get(target, key)
+      : (CONSTANTS.get(`${path}.${key}`) ?? stubOf(`${path}.${key}`));
+  return Object.setPrototypeOf(stub, new Proxy(Function.prototype, { get }));
 }
 
 function requireBuiltin(specifier: string): unknown {

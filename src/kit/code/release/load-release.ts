@@ -1,26 +1,34 @@
-import { compileFunction, createContext, runInContext } from 'node:vm';
+import { compileFunction } from 'node:vm';
 import { messageOf } from '../../../agrona/internal.ts';
-import { unguarded } from '../../../platform/guard/mod.ts';
+import { assignScope, enterScope, type ReleaseScope, unguarded, whileLoading } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
-import { type AnyService, firstNewest } from '../../definition/mod.ts';
-import { requireFromHost } from './host-modules.ts';
+import { runWithin } from '../../../threads/mod.ts';
+import { type AnyService, firstNewest, versionsOf } from '../../definition/mod.ts';
+import { BuiltinPatches } from './builtin-patches.ts';
+import { requireFromHost, requireOrStub } from './host-modules.ts';
 import { type Bundle, bundleOf, type Release } from './release-file.ts';
+import { BUILTINS, newGlobals } from './release-globals.ts';
 import { SourceLines } from './source-lines.ts';
 
 const LOAD_TIMEOUT_MS = 5000;
 
-/** Node.js can limit the time of a script, but not of a function. So a script in this context calls the function. */
-let timedContext: { action?: (() => void) | undefined } | undefined;
+type Body = (module: object, exports: object, require: (specifier: string) => unknown) => void;
+
+interface LoadOptions {
+  readonly timeoutMs?: number | undefined;
+  /** Set to apply a log that the same code wrote as a definition: with the cluster's time zone, and the `Math` of this machine. */
+  readonly asDefinition?: boolean;
+}
 
 /**
  * Runs a release and returns its definition. Each call creates a new instance, which unlike an imported module can be garbage
  * collected.
  * @throws AeronError RELEASE_LOAD_FAILED if the code throws, exceeds the timeout, or does not export its service
  */
-export function loadRelease(release: Release, timeoutMs = LOAD_TIMEOUT_MS): AnyService {
+export function loadRelease(release: Release, options: LoadOptions = {}): AnyService {
   const { hash, name, version } = release;
   try {
-    const services = unguarded(runBundle, bundleOf(release), timeoutMs);
+    const services = unguarded(runBundle, { ...release, ...bundleOf(release) }, options);
     const service = firstNewest(services.filter((each) => each.name === name && each.version === version));
     if (service === undefined) {
       throw new Error(`it does not export version ${version} of service '${name}'`);
@@ -33,34 +41,51 @@ export function loadRelease(release: Release, timeoutMs = LOAD_TIMEOUT_MS): AnyS
 }
 
 /** Returns the definitions that a bundle exports. Throws what its code throws. */
-export function runBundle({ code, map }: Bundle, timeoutMs = LOAD_TIMEOUT_MS): AnyService[] {
+export function runBundle(
+  { code, map, format }: Bundle & Pick<Release, 'format'>,
+  { timeoutMs = LOAD_TIMEOUT_MS, asDefinition = false }: LoadOptions = {},
+): AnyService[] {
+  enterScope(undefined);
   const lines = map ? unguarded(() => new SourceLines(map)) : undefined;
+  const filename = lines?.filename ?? 'release';
   const module = { exports: {} };
-  const run = compileFunction(code, ['module', 'exports', 'require'], { filename: lines?.filename ?? 'release' });
-  withTimeout(() => run(module, module.exports, requireFromHost), timeoutMs);
+  const patches = new BuiltinPatches();
+  const run = (body: Body, require: (specifier: string) => unknown): void => {
+    if (!runWithin(timeoutMs, () => body(module, module.exports, require))) {
+      throw new Error(`it was still loading after ${timeoutMs} ms; look for an endless loop outside the handlers`);
+    }
+  };
+  const runIsolated = (): void =>
+    patches.record(() => run(compileIsolated(code, filename, !asDefinition), requireOrStub));
+  if (format === 1) {
+    run(compileFunction(code, ['module', 'exports', 'require'], { filename }) as Body, requireFromHost);
+  } else {
+    whileLoading(!asDefinition, runIsolated);
+  }
+  const scope: ReleaseScope = {
+    isPortable: format !== 1 && !asDefinition,
+    setPatched: patches.setPatched.bind(patches),
+  };
   const services = [...new Set([module.exports, ...Object.values(module.exports)])].filter(isService);
-  for (const { state } of services) {
-    lines?.keepWhile(state);
+  for (const service of services.flatMap(versionsOf)) {
+    lines?.keepWhile(service.state);
+    assignScope(service, scope);
   }
   return services;
 }
 
-function isService(value: unknown): value is AnyService {
-  return typeof value === 'object' && value !== null && ['state', 'commands', 'limits'].every((key) => key in value);
+function compileIsolated(code: string, filename: string, isPortable: boolean): Body {
+  const globals = newGlobals(isPortable);
+  const names = [...BUILTINS, 'globalThis'];
+  // The inner function lets the code declare the same names.
+  const outer = compileFunction(`return (function (module, exports, require) {\n${code}\n});`, names, {
+    filename,
+    lineOffset: -1,
+    contextExtensions: [globals],
+  });
+  return outer(...names.map((name) => globals[name]));
 }
 
-function withTimeout(action: () => void, timeoutMs: number): void {
-  // V8 keeps the targets of WeakRefs until a microtask checkpoint. The thread of a member reaches none but this one.
-  timedContext ??= createContext({}, { microtaskMode: 'afterEvaluate' });
-  timedContext.action = action;
-  try {
-    runInContext('action()', timedContext, { timeout: timeoutMs, displayErrors: false });
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException | undefined)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
-      throw new Error(`it was still loading after ${timeoutMs} ms; look for an endless loop outside the handlers`);
-    }
-    throw error;
-  } finally {
-    timedContext.action = undefined;
-  }
+function isService(value: unknown): value is AnyService {
+  return typeof value === 'object' && value !== null && ['state', 'commands', 'limits'].every((key) => key in value);
 }

@@ -4,12 +4,15 @@ import { AeronError } from '../../../platform/mod.ts';
 /*
  * A release file is UTF-8 text:
  *
- *     // aeron-ts release 1 <SHA-256 of everything after this line, in hex>
+ *     // aeron-ts release <format> <SHA-256 of everything after this line, in hex>
  *     // {"name":"ledger","version":1}
  *     // {"sources":["src/ledger.ts"],"mappings":"..."}
  *     <a CommonJS module that exports the definition>
+ *
+ * The format names the rules by which the code runs. In format 1 it shares the globals, the time zone and the `Math` of its
+ * thread. In format 2 it has its own: see `release-globals.ts`.
  */
-const FORMAT = 1;
+const FORMAT = 2;
 const FIRST_LINE = /^\/\/ aeron-ts release (\d+) ([0-9a-f]{64})\n/;
 const MAX_FIRST_LINE_LENGTH = 100;
 const NEWLINE = 10;
@@ -21,6 +24,8 @@ export const MAX_RELEASE_LENGTH = 16 * 1024 ** 2;
 export interface Release {
   /** 64 hexadecimal digits. */
   readonly hash: string;
+  /** The rules by which the code runs. From format 2 on, results do not depend on the machine. */
+  readonly format?: number;
   /** The name of the service. */
   readonly name: string;
   /** The version of the service. Many releases may have the same one. */
@@ -36,9 +41,15 @@ export interface Bundle {
 }
 
 /** @throws AeronError INVALID_RELEASE if it is too long */
-export function packRelease({ name, version, code, map = null }: Bundle & Pick<Release, 'name' | 'version'>): Release {
+export function packRelease({
+  name,
+  version,
+  code,
+  map = null,
+  format = FORMAT,
+}: Bundle & Pick<Release, 'name' | 'version' | 'format'>): Release {
   const body = [COMMENT + JSON.stringify({ name, version }), COMMENT + JSON.stringify(map), code].join('\n');
-  return parseRelease(new TextEncoder().encode(`// aeron-ts release ${FORMAT} ${sha256(body)}\n${body}`));
+  return parseRelease(new TextEncoder().encode(`// aeron-ts release ${format} ${hashOf(format, body)}\n${body}`));
 }
 
 /**
@@ -57,18 +68,18 @@ export function parseRelease(bytes: Uint8Array, origin = 'the release'): Release
   if (line === undefined) {
     throw invalid('is not a release file, or is damaged; create one with `aeron build`');
   }
-  if (Number(format) !== FORMAT) {
-    throw invalid(`has format ${format}, and this aeron-ts reads format ${FORMAT}; upgrade aeron-ts`);
+  if (format !== '1' && format !== `${FORMAT}`) {
+    throw invalid(`has format ${format}, and this aeron-ts reads formats up to ${FORMAT}; upgrade aeron-ts`);
   }
   const body = bytes.subarray(line.length);
-  if (sha256(body) !== hash) {
+  if (hashOf(Number(format), body) !== hash) {
     throw invalid(`is damaged: its content does not match its hash ${hash}; copy or build it again`);
   }
   const { name, version } = headerOf(textOf(body.subarray(COMMENT.length, body.indexOf(NEWLINE))));
   if (typeof name !== 'string' || typeof version !== 'number') {
     throw invalid('does not name its service and version; create it with `aeron build`');
   }
-  return { hash, name, version, bytes };
+  return { hash, format: Number(format), name, version, bytes };
 }
 
 export function bundleOf({ bytes }: Release): Bundle {
@@ -93,6 +104,10 @@ function textOf(bytes: Uint8Array): string {
   return new TextDecoder().decode(bytes);
 }
 
-function sha256(data: string | Uint8Array): string {
-  return createHash('sha256').update(data).digest('hex');
+/** Since format 2, the number of the format is hashed first. */
+function hashOf(format: number, data: string | Uint8Array): string {
+  return createHash('sha256')
+    .update(format === 1 ? '' : `${format}`)
+    .update(data)
+    .digest('hex');
 }

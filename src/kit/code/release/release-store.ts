@@ -48,7 +48,7 @@ export class ReleaseStore {
         `the file of release ${hash} contains ${release.hash}; copy or build it again`,
       );
     }
-    const service = loadRelease(release, timeoutMs);
+    const service = loadRelease(release, { timeoutMs });
     this.#options.onLoad?.(service);
     return service;
   }

@@ -1,5 +1,5 @@
 import { messageOf } from '../../../agrona/internal.ts';
-import { guardedPart, ignoringRejections } from '../../../platform/guard/mod.ts';
+import { guardedPart, ignoringRejections, scoped, scopeOf, useClock } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import { type Access, type AnyHandler, type AnyService, type Context, Rejection } from '../../definition/mod.ts';
 import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
@@ -8,6 +8,8 @@ import type { HandlerContext } from './handler-context.ts';
 import { addResult, failureOf, rejectionOf } from './outcome-encoding.ts';
 import type { OutcomeList } from './outcome-list.ts';
 import { validated } from './validation.ts';
+
+const LIBRARY_CLOCK_FORMAT: LogFormat = 6;
 
 /** A handler with its validator, ready to be called. */
 export interface Run {
@@ -32,9 +34,13 @@ export function runsOf(
       return [
         name,
         Object.assign(
-          guardedPart(
+          partOf(
+            service,
             `${kind} ${name}`,
             (state: unknown, input: unknown, context: HandlerContext, format: LogFormat) => {
+              if (format >= LIBRARY_CLOCK_FORMAT || isPortable(service)) {
+                useClock(context);
+              }
               context.user = context.caller && admit(service, access, context.caller);
               return run(handler, state, input, context, format);
             },
@@ -46,9 +52,23 @@ export function runsOf(
   );
 }
 
+/** Wraps code of a service in the guard, and in the scope of its release. */
+export function partOf<Given extends unknown[], Result>(
+  service: AnyService,
+  name: string,
+  part: (...given: Given) => Result,
+): (...given: Given) => Result {
+  return guardedPart(name, scoped(service, part));
+}
+
+/** Whether a service runs by the rules of release format 2. */
+export function isPortable(service: AnyService): boolean {
+  return scopeOf(service)?.isPortable === true;
+}
+
 /** Creates the initial state of a service. Errors of the determinism guard name `state()`. */
 export function initialStateOf(service: AnyService): unknown {
-  return guardedPart('state()', () => service.state())();
+  return partOf(service, 'state()', () => service.state())();
 }
 
 /**

@@ -1,3 +1,4 @@
+import { useClock } from '../../../platform/guard/mod.ts';
 import { type AnyHandler, type Context, TOPIC_CURSOR } from '../../definition/mod.ts';
 import { bytesKey, decode, encode } from '../../encoding/mod.ts';
 import { Reads, type TrackedState } from '../../state/mod.ts';
@@ -83,7 +84,7 @@ export class QueryTrace {
   }
 
   #observed(context: Context, reads: Reads): Context {
-    return new Proxy(context, {
+    const observed = new Proxy(context, {
       get: (target, name) => {
         if (name === 'now') {
           this.readsTime = true;
@@ -100,6 +101,8 @@ export class QueryTrace {
         return typeof value === 'function' ? value.bind(target) : value;
       },
     });
+    useClock(observed);
+    return observed;
   }
 }
 

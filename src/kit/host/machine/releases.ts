@@ -9,6 +9,7 @@ import { failureOf, resultOf } from './outcome-encoding.ts';
 export const RELEASE_CALL = 'aeron:releases';
 export const RELEASE_FORMAT: LogFormat = 5;
 
+const PORTABLE_HEAD = '// aeron-ts release 2 ';
 const MAX_LENGTH = 16 * 1024 ** 2;
 /** Except for the last chunk of a file. */
 const MIN_CHUNK_LENGTH = 1024;
@@ -81,7 +82,7 @@ export interface ReleaseStatus {
   /** Undefined when the deploy has ended. */
   readonly stage?: Deploy['stage'] | undefined;
   /** For 'list', newest first. */
-  readonly activations?: ReadonlyArray<Activation & { readonly stored: boolean }>;
+  readonly activations?: ReadonlyArray<Activation & { readonly stored: boolean; readonly portable?: true }>;
 }
 
 /** A log entry from the leader's service. It names its deploy, because a later leader may append it again. */
@@ -268,7 +269,13 @@ export class Releases {
   #answer(request: ReleaseRequest, operator: string | undefined, nowMs: number): ReleaseStatus | DeployFailure {
     const { pending, activations, files, outcomes } = this.table;
     if (request.kind === 'list' || request.kind === 'enable') {
-      return { activations: activations.map((each) => ({ ...each, stored: files.has(each.hash) })) };
+      return {
+        activations: activations.map((each) => ({
+          ...each,
+          stored: files.has(each.hash),
+          ...(isPortableFile(files.get(each.hash)) && { portable: true as const }),
+        })),
+      };
     }
     if (request.kind === 'resume' && this.active?.suspended !== undefined && this.active.hash === request.hash) {
       // The trial of a pending deploy may have relied on the suspension.
@@ -337,6 +344,18 @@ export class Releases {
     };
     return { id, stage };
   }
+}
+
+/** Whether these bytes begin a release file of format 2, which earlier versions of aeron-ts cannot load. */
+export function isPortableFile(bytes: Uint8Array | undefined): boolean {
+  return new TextDecoder().decode(bytes?.subarray(0, PORTABLE_HEAD.length)) === PORTABLE_HEAD;
+}
+
+/** What a switch between the two release formats changes. */
+export function changeOfRules(toPortable: boolean): string {
+  return toPortable
+    ? 'This release changes the rules: local time is UTC from now on, and Math functions and ** may differ in the last digit.'
+    : 'This release has the earlier rules: its time zone is that of the cluster, and Math depends on the version of Node.js.';
 }
 
 export function nameOfRelease(hash: string): string {

@@ -1,10 +1,10 @@
 import { messageOf } from '../../../agrona/internal.ts';
-import { guardedPart, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
+import { scoped, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
 import { decode, emptyCopy, encode, encodeState, fillCopy, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import type { Client } from './clients.ts';
-import { initialStateOf } from './handlers.ts';
+import { initialStateOf, partOf } from './handlers.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
 import type { OutboxSnapshot } from './outbox.ts';
 import { PackedKeys, type PackedKeysSnapshot } from './packed-keys.ts';
@@ -58,7 +58,7 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
   return {
     ...(core.releases.table.lastId > 0 && { releases: core.releases.table }),
     state: core.state.raw,
-    initialFields: fieldsOf(core.service.state()),
+    initialFields: initialFieldsOf(core.service),
     clients: [...core.clients].map((client) => ({ ...client, outcomes: new Map(client.outcomes) })),
     ...(core.keys.size > core.keys.packed.size && {
       keys: Array.from(core.keys, ({ key, callHash, timeMs, outcome }) => [key, callHash, timeMs, outcome] as const),
@@ -133,7 +133,7 @@ export function migratedCore(
   const state = afterSteps(migrated(next, core.service.version, copy, failure));
   return new ServiceCore(
     next,
-    completed(state, initialStateOf(next), fieldsOf(core.service.state())),
+    completed(state, initialStateOf(next), initialFieldsOf(core.service)),
     report,
     core.format,
   );
@@ -218,15 +218,16 @@ function decoded(bytes: Uint8Array): Snapshot {
 }
 
 function migrated(
-  { version, migrate }: AnyService,
+  service: AnyService,
   from: number,
   state: unknown,
   failure: (step: number, cause: unknown) => AeronError,
 ): unknown {
+  const { version, migrate } = service;
   let result = state;
   for (let step = from; step < version; step++) {
     try {
-      result = guardedPart(`migrate[${step}]`, () => migrate[step]?.(result as never))() ?? result;
+      result = partOf(service, `migrate[${step}]`, () => migrate[step]?.(result as never))() ?? result;
     } catch (cause) {
       throw failure(step, cause);
     }
@@ -240,6 +241,10 @@ function completed(state: unknown, initial: unknown, known: readonly string[] = 
   const fields = Object.fromEntries(added.map((field) => [field, (initial as Record<string, unknown>)[field]]));
   // The definition may share its initial values with others, so the state gets copies.
   return added.length === 0 ? state : { ...(state as object), ...(decode(encode(fields, 'state')) as object) };
+}
+
+function initialFieldsOf(service: AnyService): string[] {
+  return fieldsOf(scoped(service, () => service.state())());
 }
 
 function fieldsOf(state: unknown): string[] {

@@ -1,10 +1,11 @@
+import { useClock } from '../../../platform/guard/mod.ts';
 import type { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, type Caller, isPublic, Rejection, type Topic, type User } from '../../definition/mod.ts';
 import { decode, EFFECTS, encodeList, parseSubscription, type TopicRefusal } from '../../encoding/mod.ts';
 import { AccessDenied, admit, isGranted, mayActAs, ruleOf } from './access.ts';
 import type { Question } from './answers.ts';
 import { HandlerContext, type LogEntry } from './handler-context.ts';
-import { outcomeOfError } from './handlers.ts';
+import { outcomeOfError, partOf } from './handlers.ts';
 import type { ServiceCore } from './service-core.ts';
 import type { TopicPage } from './topics.ts';
 
@@ -85,7 +86,7 @@ export class TopicView {
     const { service, state } = core;
     const topic = declared(service, this.topic);
     if (this.#admittedBy !== service) {
-      this.#user = this.#limited(() => admit(service, ruleOf(service, topic), this.#caller));
+      this.#user = this.#limited(service, () => admit(service, ruleOf(service, topic), this.#caller));
       this.#admittedBy = service;
     }
     const when = topic?.when;
@@ -97,7 +98,8 @@ export class TopicView {
     const context = new HandlerContext(core, entry, 0, this.#caller, true);
     context.user = this.#user;
     try {
-      return this.#limited(() => {
+      return this.#limited(service, () => {
+        useClock(context);
         state.rollback(); // An interrupted attempt may precede this one.
         return state.query((readable) => messages.map((message) => isGranted(when(readable, message, context))));
       });
@@ -106,10 +108,10 @@ export class TopicView {
     }
   }
 
-  #limited<Result>(rule: () => Result): Result {
+  #limited<Result>(service: AnyService, rule: () => Result): Result {
     let result!: Result;
     this.#limit({ name: `topic ${this.topic}`, input: undefined, caller: this.#caller }, () => {
-      result = rule();
+      result = partOf(service, `topic ${this.topic}`, rule)();
     });
     return result;
   }

@@ -5,9 +5,13 @@ import { type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding
 import type { Leader } from '../leader/leader.ts';
 import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
+import { isPortable } from '../machine/handlers.ts';
 import {
+  changeOfRules,
   type Deploy,
+  type DeployFailure,
   INTERRUPTED,
+  isPortableFile,
   NOT_SECURED,
   nameOfRelease,
   RELEASE_FORMAT,
@@ -30,6 +34,12 @@ const LONG_PAUSE_MS = 100;
 /** Fits into a message on a stream with the shortest term length. */
 const CHUNK_LENGTH = 7 * 1024;
 const UPLOAD_TIMEOUT_MS = 15_000;
+const MEMBERS_TOO_OLD: DeployFailure = {
+  code: 'DEPLOY_REFUSED',
+  message:
+    'a member is stopped or runs an earlier aeron-ts, which could not load this release. Start all members with this aeron-ts, ' +
+    'or build the release with the earlier one',
+};
 
 /**
  * On the leader: offers the log entries that move `Switch` from phase to phase on all members.
@@ -177,7 +187,19 @@ export class Coordinator {
     if (isForDefinition && entry.isLeader && event.version === this.agreement?.next.nextVersion) {
       this.#announcePause(event.version);
     }
+    const before = upgrade.core.service;
     upgrade.apply(event, entry);
+    const { service } = upgrade.core;
+    // An operator who deploys is told by the command.
+    if (
+      entry.isLeader &&
+      role.isMember &&
+      pending?.operator === undefined &&
+      !pending?.isFirst &&
+      isPortable(before) !== isPortable(service)
+    ) {
+      unguarded(() => this.#p.cluster.aeron.context.platform.environment.warn(changeOfRules(isPortable(service))));
+    }
     const { prepared } = upgrade;
     if (isForDefinition && !(prepared instanceof ServiceCore) && prepared !== INTERRUPTED) {
       this.agreement?.fail(prepared.message);
@@ -248,6 +270,14 @@ export class Coordinator {
         return { kind: 'chunk', id, offset, bytes: own.bytes.slice(offset, offset + CHUNK_LENGTH) };
       }
       return nowMs - deploy.heardMs < UPLOAD_TIMEOUT_MS ? undefined : { kind: 'end', id, failure: INTERRUPTED };
+    }
+    if (
+      core.format < NEWEST_FORMAT &&
+      deploy.operator !== undefined &&
+      !deploy.dryRun &&
+      isPortableFile(deploy.chunks[0])
+    ) {
+      return this.needsFormats(nowMs) ? undefined : { kind: 'end', id, failure: MEMBERS_TOO_OLD };
     }
     const isActive = hash === core.releases.active?.hash;
     const result = isNew || (isActive && deploy.length === 0) ? { failure: undefined } : this.#try(deploy, position);

@@ -1,8 +1,8 @@
 import { messageOf } from '../../../agrona/internal.ts';
-import { guardedPart, ignoringRejections } from '../../../platform/guard/mod.ts';
+import { ignoringRejections } from '../../../platform/guard/mod.ts';
 import type { AnyService, ValidationIssue, Validator } from '../../definition/mod.ts';
 import { areEqual, encode, kindOf, propertyStep, valueStep } from '../../encoding/mod.ts';
-import { initialStateOf } from '../machine/handlers.ts';
+import { initialStateOf, partOf } from '../machine/handlers.ts';
 
 const MAX_PROBLEMS = 10;
 const MAX_PROBLEM_LENGTH = 400;
@@ -34,7 +34,7 @@ export function shapeProblems(
 
 /** Like `shapeProblems`, for `stateSchema` alone. */
 export function declaredShapeProblems(old: AnyService, next: AnyService, state: unknown): string[] {
-  return next.stateSchema ? withRemedy(old, next, schemaProblems(next.stateSchema, state)) : [];
+  return next.stateSchema ? withRemedy(old, next, schemaProblems(next, next.stateSchema, state)) : [];
 }
 
 function withRemedy(old: AnyService, next: AnyService, problems: readonly string[]): string[] {
@@ -108,9 +108,9 @@ function typeProblem(path: string, before: unknown, after: unknown, value: unkno
     : `${path} is ${stored}, but the new code expects ${expected}`;
 }
 
-function schemaProblems(schema: Validator, state: unknown): string[] {
+function schemaProblems(service: AnyService, schema: Validator, state: unknown): string[] {
   try {
-    const validate = guardedPart('stateSchema', () => schema['~standard'].validate(state));
+    const validate = partOf(service, 'stateSchema', () => schema['~standard'].validate(state));
     const result = ignoringRejections(validate, undefined, undefined, undefined);
     if (result instanceof Promise) {
       result.catch(() => {});
