@@ -40,7 +40,10 @@ import { Coordinator } from './switch/coordinator.ts';
 import { type SwitchEvent, switchEventOf } from './switch/entries.ts';
 import { ReleaseCode } from './switch/release-code.ts';
 import type { ReleaseSource } from './switch/release-source.ts';
-import { Switch } from './switch/switch.ts';
+import { ACTIVATING, Switch } from './switch/switch.ts';
+
+/** Loading a release with a few libraries takes longer than a handler may. */
+const ACTIVATION_BUDGET_NS = 2e9;
 
 export interface HostOptions extends RoleOptions, VerificationOptions {
   /** Whether the service counts its calls for the console and the metrics. */
@@ -283,7 +286,14 @@ export class KitService implements ClusteredService {
     this.#cluster = cluster;
     this.#role = new Role(cluster, this.#options, members.given.length > 0);
     this.#statistics = this.#options.isReporting ? new Statistics(program, cluster, members) : undefined;
-    const names = { service: `service '${program.name}'`, option: 'handlerBudgetMs', lengthOf: roughLength };
+    const isExpected = (title: string, elapsedNs: number) =>
+      title.startsWith(ACTIVATING) && elapsedNs < ACTIVATION_BUDGET_NS;
+    const names = {
+      isExpected,
+      service: `service '${program.name}'`,
+      option: 'handlerBudgetMs',
+      lengthOf: roughLength,
+    };
     const onBegin = nameHandlers(cluster, names);
     const all = [onBegin && { onBegin }, this.#statistics, ...(this.#options.observers ?? [])];
     this.#skipped = unguarded(() => readSkippedCalls(this.#directory, platform));

@@ -121,7 +121,7 @@ export class HandlerTimes {
     const elapsedNs = nowNs - this.startNs;
     this.startNs = nowNs;
     this.runs = 0;
-    if (elapsedNs > this.budgetNs) {
+    if (elapsedNs > this.budgetNs && !this.ownNames?.isExpected?.(this.handler, elapsedNs)) {
       if (runs === 1 || elapsedNs > CERTAINLY_SLOW * this.budgetNs) {
         // This may run within a callback that the determinism guard watches.
         unguarded(() => this.report(elapsedNs, runs));

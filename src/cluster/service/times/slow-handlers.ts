@@ -19,6 +19,8 @@ export interface SlowRow {
 
 /** The names that a service uses for its handlers and their options. */
 export interface HandlerNames {
+  /** Whether work that has exceeded the budget is nevertheless normal. */
+  readonly isExpected?: (handler: string, elapsedNs: number) => boolean;
   /** The name of the service, such as "service 'reports'". */
   readonly service: string;
   /** The option that sets the budget. */

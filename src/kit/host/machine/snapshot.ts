@@ -2,7 +2,17 @@ import { messageOf } from '../../../agrona/internal.ts';
 import { scoped, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
-import { decode, emptyCopy, encode, encodeState, fillCopy, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import {
+  decode,
+  emptyCopy,
+  encode,
+  encodeState,
+  fillCopy,
+  hashOf,
+  type LogFormat,
+  NEWEST_FORMAT,
+  roughLength,
+} from '../../encoding/mod.ts';
 import type { Client } from './clients.ts';
 import { initialStateOf, partOf } from './handlers.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
@@ -137,6 +147,32 @@ export function migratedCore(
     report,
     core.format,
   );
+}
+
+/** Whether a step of `migrate` lies between two versions. */
+export function hasMigration(old: AnyService, next: AnyService): boolean {
+  return Object.keys(next.migrate).some((step) => Number(step) >= old.version && Number(step) < next.version);
+}
+
+/**
+ * Like `migratedCore` without a step, in a time that does not depend on the size of the state. Both cores have the same
+ * objects, so only one of them may run commands afterwards. The hash covers the top-level fields that have changed.
+ * @param kept the state, or a shallow copy with fewer fields
+ */
+export function sharingCore(
+  core: ServiceCore,
+  next: AnyService,
+  report: (error: AeronError) => void,
+  kept: unknown,
+): ServiceCore {
+  const stored = core.state.raw as Readonly<Record<string, unknown>>;
+  const state = completed(kept, initialStateOf(next), initialFieldsOf(core.service)) as typeof stored;
+  const added =
+    state === stored ? [] : Object.entries(state).filter(([field, value]) => !Object.is(value, stored[field]));
+  const length = core.stateLength + (added.length === 0 ? 0 : roughLength(added));
+  const shared = new ServiceCore(next, state, report, core.format, length);
+  shared.state.hash = hashOf(added, next.version);
+  return shared;
 }
 
 /** Gives a new version of a service everything but the state of the old one: its clients, timers, topics and so on. */

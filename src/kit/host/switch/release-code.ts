@@ -4,10 +4,11 @@ import type { AnyService } from '../../definition/mod.ts';
 import { initialStateOf } from '../machine/handlers.ts';
 import { type Deploy, nameOfRelease } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
-import { migratedCore } from '../machine/snapshot.ts';
+import { hasMigration, migratedCore, sharingCore } from '../machine/snapshot.ts';
 import type { ReleaseSource } from './release-source.ts';
 import { withoutUnusedFields } from './state-shape.ts';
 
+const SHARING_FORMAT = 6;
 /** A release that has passed its trial must load on a busy machine too. */
 const LOAD_MS = 120_000;
 
@@ -44,14 +45,21 @@ export class ReleaseCode {
     return unguarded(() => source.load(hash, fromLog, this.#directory, timeoutMs));
   }
 
-  /** Returns the release of a deploy, with a migrated copy of the state. */
+  /** Returns the release of a deploy, with a migrated copy of the state, or with the state itself if `sharesState`. */
   migrate(core: ServiceCore, deploy: Deploy, timeoutMs?: number): ServiceCore {
     const next = this.load(deploy.hash, core.releases.bytesOf(deploy), timeoutMs);
     if (deploy.isFirst) {
       return new ServiceCore(next, initialStateOf(next), this.#report, core.format);
     }
-    return migratedCore(core, next, this.#report, (state) =>
-      deploy.dropUnusedFields ? withoutUnusedFields(core.service, next, state) : state,
-    );
+    const keep = (state: unknown): unknown =>
+      deploy.dropUnusedFields ? withoutUnusedFields(core.service, next, state) : state;
+    return sharesState(core, next, deploy)
+      ? sharingCore(core, next, this.#report, keep(core.state.raw))
+      : migratedCore(core, next, this.#report, keep);
   }
+}
+
+/** Whether the next code takes over the state as it is. */
+export function sharesState(core: ServiceCore, next: AnyService, deploy: Deploy | undefined): boolean {
+  return core.format >= SHARING_FORMAT && deploy?.isFirst === false && !hasMigration(core.service, next);
 }

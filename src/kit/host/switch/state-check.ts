@@ -1,7 +1,10 @@
 import { AeronError, messageOf } from '../../../agrona/internal.ts';
+import type { AnyService } from '../../definition/mod.ts';
+import { TrackedState } from '../../state/mod.ts';
 import type { Deploy, DeployFailure } from '../machine/releases.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
 import { isTimerSuspended } from '../machine/suspension.ts';
+import { sharesState } from './release-code.ts';
 import { declaredShapeProblems, migrationProblems, shapeProblems } from './state-shape.ts';
 
 /** A failure has to fit into one message of a service. */
@@ -17,8 +20,14 @@ const OWN_CODES = new Set([
 /**
  * Returns why the next code must not take over. Only leaders ask, so stricter checks in a later aeron-ts do not affect replays.
  * @param deploy undefined for a definition with `previous`, which is held only to the `stateSchema` that it declares
+ * @param checksRows whether `stateSchema` runs even if there is no migration
  */
-export function checkState(old: ServiceCore, next: ServiceCore, deploy: Deploy | undefined): DeployFailure | undefined {
+export function checkState(
+  old: ServiceCore,
+  next: ServiceCore,
+  deploy: Deploy | undefined,
+  checksRows = true,
+): DeployFailure | undefined {
   if (deploy !== undefined && next.service.name !== old.service.name) {
     return switchFailure(
       new AeronError(
@@ -28,12 +37,25 @@ export function checkState(old: ServiceCore, next: ServiceCore, deploy: Deploy |
     );
   }
   const problems = deploy
-    ? releaseProblems(old, next)
+    ? releaseProblems(old, sharesState(old, next.service, deploy) ? forSharedState(next, checksRows) : next)
     : declaredShapeProblems(old.service, next.service, next.state.raw);
   return problems.length === 0 ? undefined : switchFailure(new AeronError('STATE_MISMATCH', problems.join('\n')));
 }
 
-function releaseProblems(old: ServiceCore, { service: next, state }: ServiceCore): string[] {
+interface Candidate {
+  readonly service: AnyService;
+  readonly state: { readonly raw: unknown };
+}
+
+/** A validator may change its input, so it never gets the state that is in use. */
+function forSharedState({ service, state }: Candidate, checksRows: boolean): Candidate {
+  const { stateSchema, ...unchecked } = service;
+  return checksRows && stateSchema
+    ? { service, state: new TrackedState(state.raw) }
+    : { service: unchecked as AnyService, state };
+}
+
+function releaseProblems(old: ServiceCore, { service: next, state }: Candidate): string[] {
   const { version, migrate } = old.service;
   const step = Object.keys(migrate).find((from) => Number(from) >= next.version);
   const problems =

@@ -1,7 +1,7 @@
 import { messageOf } from '../../../agrona/internal.ts';
 import { ignoringRejections } from '../../../platform/guard/mod.ts';
 import type { AnyService, ValidationIssue, Validator } from '../../definition/mod.ts';
-import { areEqual, encode, kindOf, propertyStep, valueStep } from '../../encoding/mod.ts';
+import { areEqual, decode, encode, kindOf, propertyStep, valueStep } from '../../encoding/mod.ts';
 import { initialStateOf, partOf } from '../machine/handlers.ts';
 
 const MAX_PROBLEMS = 10;
@@ -77,7 +77,7 @@ export function withoutUnusedFields(old: AnyService, next: AnyService, state: un
     if (!isChanged || !areEqual(encode(value), encode(before[field]))) {
       return [[field, value]];
     }
-    return Object.hasOwn(after, field) ? [[field, structuredClone(after[field])]] : [];
+    return Object.hasOwn(after, field) ? [[field, decode(encode(after[field], 'state'))]] : [];
   });
   return Object.fromEntries(entries);
 }

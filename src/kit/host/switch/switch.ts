@@ -10,7 +10,7 @@ import { type Deploy, type DeployFailure, INTERRUPTED, nameOfRelease } from '../
 import { ServiceCore } from '../machine/service-core.ts';
 import { continueIn, decodeSnapshot, migratedCore, type SnapshotHeader } from '../machine/snapshot.ts';
 import type { SwitchEvent } from './entries.ts';
-import { ReleaseCode } from './release-code.ts';
+import { ReleaseCode, sharesState } from './release-code.ts';
 import { checkState, switchFailure } from './state-check.ts';
 import {
   answeredByOther,
@@ -26,6 +26,10 @@ type Phase = { readonly name: 'new' | 'serving' } | { readonly name: 'migrated';
 
 const SERVING: Phase = { name: 'serving' };
 const TRIAL_LOAD_MS = 5000;
+/** Without a migration, the rows of a larger state are checked only in the trial. */
+const MAX_RECHECKED_LENGTH = 64 * 1024;
+/** Begins the title under which observers see the pause of a deploy. */
+export const ACTIVATING = 'loading and activating';
 
 /** What this member has made of the next code in a pause. */
 interface Prepared {
@@ -49,7 +53,8 @@ interface SwitchOptions {
  *                          serving ── a term names a later version ─▶ migrated ── first call ─▶ serving
  *
  * The next code is the release of a deploy, or else the definition whose `previous` is in use. In the pause, calls and timers wait
- * while each member migrates a copy of its state. The leader logs the outcome, so a replay takes the same path even if `migrate`
+ * while each member loads it, and runs any migration on a copy of its state.
+ * The leader logs the outcome, so a replay takes the same path even if `migrate`
  * has been fixed since. After the first release, neither the program nor the versions in terms count.
  *
  * While the phase is `new` or `migrated`, the version in use has answered nothing, so the next term can name another one.
@@ -253,7 +258,9 @@ export class Switch {
     if (!(prepared instanceof ServiceCore)) {
       return prepared;
     }
-    this.#prepared!.verdict ??= { failure: checkState(core, prepared, core.releases.prepared) };
+    this.#prepared!.verdict ??= {
+      failure: checkState(core, prepared, core.releases.prepared, core.stateLength <= MAX_RECHECKED_LENGTH),
+    };
     return this.#prepared!.verdict.failure;
   }
 
@@ -324,14 +331,16 @@ export class Switch {
   #prepare(deploy: Deploy | undefined): Prepared['next'] {
     const { observers, pausedAt } = this.core;
     const title = deploy
-      ? `loading and activating ${nameOfRelease(deploy.hash)}`
+      ? `${ACTIVATING} ${nameOfRelease(deploy.hash)}`
       : `the migration to version ${this.nextDefinition!.version}`;
     for (const observer of observers) {
       observer.onBegin?.(title, undefined, pausedAt, 0);
     }
     try {
       const next = this.#migrate(deploy);
-      next.state.hash = hashOf(next.state.raw, next.service.version);
+      if (!sharesState(this.core, next.service, deploy)) {
+        next.state.hash = hashOf(next.state.raw, next.service.version);
+      }
       return next;
     } catch (error) {
       return switchFailure(error);
