@@ -7,24 +7,26 @@ const MAX_HOLDS = 6;
 const MAX_SEATS = 1500;
 const PAGE_SIZE = 100;
 
-export interface Seat {
-  id: string;
-  row: string;
-  number: number;
+const seatSchema = z.object({
+  id: z.string(),
+  row: z.string(),
+  number: z.number(),
   /** In cents. */
-  price: number;
-  status: 'free' | 'held' | 'sold';
-}
+  price: z.number(),
+  status: z.enum(['free', 'held', 'sold']),
+});
+export type Seat = z.infer<typeof seatSchema>;
 
-export interface Order {
-  id: number;
-  user: string;
-  seats: string[];
+const orderSchema = z.object({
+  id: z.number(),
+  user: z.string(),
+  seats: z.array(z.string()),
   /** In cents. */
-  amount: number;
-  status: 'paying' | 'paid' | 'declined';
-  chargeId: string | null;
-}
+  amount: z.number(),
+  status: z.enum(['paying', 'paid', 'declined']),
+  chargeId: z.string().nullable(),
+});
+export type Order = z.infer<typeof orderSchema>;
 
 export interface Charge {
   order: number;
@@ -33,13 +35,15 @@ export interface Charge {
   card: string;
 }
 
-interface State {
-  seats: Map<string, Seat>;
+/** A deploy is refused if the stored data does not match. */
+const stateSchema = z.object({
+  seats: z.map(z.string(), seatSchema),
   /** The seats that each user holds, and until when. */
-  holds: Map<string, Map<string, number>>;
-  orders: Map<number, Order>;
-  orderIds: Map<string, number[]>;
-}
+  holds: z.map(z.string(), z.map(z.string(), z.number())),
+  orders: z.map(z.number(), orderSchema),
+  orderIds: z.map(z.string(), z.array(z.number())),
+});
+type State = z.infer<typeof stateSchema>;
 
 const seatId = z.string().max(10);
 
@@ -47,6 +51,7 @@ export const shop = defineService({
   name: 'shop',
   user: user<{ id: string }>(),
   hidden: ['card'],
+  stateSchema,
   state: (): State => ({
     seats: new Map([...'ABCDEFGH'].flatMap((row, index) => seatsOf(row, 12, index < 3 ? 6500 : 4000))),
     holds: new Map(),

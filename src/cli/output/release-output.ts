@@ -31,13 +31,15 @@ export function printSwitch(
   }
 }
 
-export function printComparison({ calls, callCount, differentCallCount, warnings }: WhatIf): void {
+export function printComparison({ calls, callCount, differentCallCount, rowProblems = [], warnings }: WhatIf): void {
   const shown = calls.slice(0, MAX_CALLS);
   const omitted = differentCallCount - shown.length;
   printLines([
     `${differentCallCount} of ${callCount} recent calls would have had a different result.`,
     ...shown.flatMap(differenceLines),
     ...(omitted > 0 ? [`and ${omitted} more; \`aeron what-if\` lists them`] : []),
+    ...rowProblems,
+    ...(rowProblems.length > 0 ? ['If rows have changed, raise `version` and convert them in `migrate`.'] : []),
   ]);
   warnings.forEach(note);
 }

@@ -1,8 +1,8 @@
-import { createInterface } from 'node:readline/promises';
 import { findServiceSource } from '../../dev/mod.ts';
 import { buildRelease, ClusterAdmin } from '../../operations/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
+import { confirmed } from '../confirm.ts';
 import { note } from '../output/history-output.ts';
 import { printComparison, printSwitch } from '../output/release-output.ts';
 
@@ -25,21 +25,17 @@ export async function deploy(line: Line): Promise<number> {
     onProgress: note,
     confirm(comparison) {
       printComparison(comparison);
-      const isAsked = comparison.differentCallCount > 0 && !flags.yes;
-      return !isAsked || confirmed(options.signal);
+      const isAsked = comparison.differentCallCount + (comparison.rowProblems?.length ?? 0) > 0 && !flags.yes;
+      return (
+        !isAsked ||
+        confirmed(
+          'Past calls keep their results. Use this code for new calls?',
+          'nothing was deployed; to accept the different results without a terminal, add --yes',
+          options.signal,
+        )
+      );
     },
   });
   printSwitch(result, dryRun);
   return 0;
-}
-
-async function confirmed(signal: AbortSignal): Promise<boolean> {
-  if (!process.stdin.isTTY) {
-    throw new UsageError('nothing was deployed; to accept the different results without a terminal, add --yes');
-  }
-  process.stderr.write('Past calls keep their results. Use this code for new calls? [y/N] ');
-  const lines = createInterface({ input: process.stdin, signal });
-  const { value = '' } = await lines[Symbol.asyncIterator]().next();
-  lines.close();
-  return /^y(es)?$/i.test(value.trim());
 }

@@ -182,6 +182,8 @@ export interface WhatIf {
   readonly differentValueCount: number;
   /** The values that differ at the end: `before` is what happened, `after` what the other version has. */
   readonly values: readonly Change[];
+  /** Before a deploy: sentences about fields that the stored rows and the new code disagree on, and about new NaN values. */
+  readonly rowProblems?: readonly string[];
   readonly warnings: readonly string[];
 }
 

@@ -1,5 +1,7 @@
 import type { Report } from '../../threads/mod.ts';
+import { isReleaseFile, ownWordsOf, parseRelease, readRelease } from '../code/release/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
+import { migratedCore } from '../host/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
 import { type AppliedCall, BRIEF, changeOf, type EncodedOutput } from './applied-call.ts';
 import type { Code } from './code.ts';
@@ -7,6 +9,7 @@ import { compare } from './differences.ts';
 import type { MemberLog } from './member-log.ts';
 import { Replay } from './replay.ts';
 import type { CallDifference, Change, WhatIf, WhatIfOptions, WhatIfProgress } from './results.ts';
+import { RowChecks } from './row-checks.ts';
 import { SHORT } from './show-value.ts';
 import { Hidden } from './values.ts';
 import { WatchedService } from './watched-service.ts';
@@ -71,6 +74,8 @@ export function compareVersions(
     hasOutputs: !answersOnly,
   };
   const [was, wouldBe] = [effectsOf(replay.service, scope), effectsOf(second, scope)];
+  const rows =
+    isReview && isReleaseFile(other.module) ? rowChecksOf(replay.service, second, other.module, log) : undefined;
   let callCount = 0;
   let differentCallCount = 0;
   replay.second = second;
@@ -113,6 +118,9 @@ export function compareVersions(
       }
     });
   }
+  const stored = replay.service.state;
+  const inherited = rows && isMigrated ? inheritedState(replay.service, other) : stored;
+  const rowProblems = rows?.findProblems(stored, inherited, second.state, other.service.stateSchema !== undefined);
   return {
     from,
     to: replay.position < to.position ? log.momentAt({ position: replay.position }) : to,
@@ -121,8 +129,25 @@ export function compareVersions(
     calls,
     differentValueCount,
     values: changes,
+    ...(rowProblems && { rowProblems }),
     warnings: [...original.warnings, ...warnings],
   };
+}
+
+function rowChecksOf(original: WatchedService, second: WatchedService, file: string, log: MemberLog): RowChecks {
+  const { releases, state } = original.kit.core;
+  const bytes = releases.table.files.get(releases.active?.hash ?? '');
+  const rows = new RowChecks(
+    bytes ? ownWordsOf(parseRelease(bytes)) : new Set(),
+    ownWordsOf(readRelease(file, log.platform.files)),
+  );
+  state.recordReads(rows.oldReads);
+  second.kit.core.state.recordReads(rows.newReads);
+  return rows;
+}
+
+function inheritedState({ kit }: WatchedService, { service }: Code): unknown {
+  return migratedCore(kit.core, service, () => {}).state.raw;
 }
 
 interface Scope {

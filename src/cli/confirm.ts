@@ -1,0 +1,14 @@
+import { createInterface } from 'node:readline/promises';
+import { UsageError } from './arguments.ts';
+
+/** Asks a question on the terminal. @throws UsageError with `withoutTerminal` if there is none */
+export async function confirmed(question: string, withoutTerminal: string, signal?: AbortSignal): Promise<boolean> {
+  if (!process.stdin.isTTY) {
+    throw new UsageError(withoutTerminal);
+  }
+  process.stderr.write(`${question} [y/N] `);
+  const lines = createInterface({ input: process.stdin, signal });
+  const { value = '' } = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  return /^y(es)?$/i.test(value.trim());
+}

@@ -1,0 +1,125 @@
+import { kindOf, propertyStep } from '../encoding/mod.ts';
+import { Reads } from '../state/mod.ts';
+
+const MAX_PROBLEMS = 10;
+
+/** The words in the source of a version. Only these count as fields; other keys are data. */
+type Words = ReadonlySet<string>;
+
+interface Place {
+  readonly source: object;
+  readonly parent: Place | undefined;
+  readonly key?: unknown;
+}
+
+/** Names a field by the top-level field that contains it, at any depth. */
+function nameOf(top: unknown, field: unknown, words: Words): string {
+  const isKnown = (key: unknown): key is string => typeof key === 'string' && words.has(key);
+  const root = isKnown(top) ? `state${propertyStep(top)}` : 'state';
+  return isKnown(field) ? `'${field}' in ${root}` : root;
+}
+
+/** Records the fields of rows that handlers read. */
+export class FieldReads extends Reads {
+  readonly names = new Set<string>();
+  readonly #words: Words;
+
+  constructor(words: Words) {
+    super();
+    this.#words = words;
+  }
+
+  override add(place: Place, key: unknown): void {
+    if (
+      typeof key === 'string' &&
+      this.#words.has(key) &&
+      !(key in {}) &&
+      place.parent &&
+      kindOf(place.source) === 'object'
+    ) {
+      let top = place;
+      while (top.parent?.parent) {
+        top = top.parent;
+      }
+      this.names.add(nameOf(top.key, key, this.#words));
+    }
+  }
+}
+
+interface Shape {
+  /** The fields that some row has, by their `nameOf`. */
+  readonly fields: Map<string, string>;
+  readonly notNumbers: Set<string>;
+}
+
+function shapeOf(state: unknown, words: Words): Shape {
+  const shape: Shape = { fields: new Map(), notNumbers: new Set() };
+  for (const [top, content] of entriesOf(state)) {
+    const fields = new Set<string>();
+    const visit = (value: unknown, field?: string): void => {
+      if (Number.isNaN(value)) {
+        shape.notNumbers.add(nameOf(top, field, words));
+      }
+      for (const [key, child] of entriesOf(value)) {
+        const isField = typeof key === 'string' && words.has(key) && kindOf(value as object) === 'object';
+        if (isField) {
+          fields.add(key);
+        }
+        visit(child, isField ? key : field);
+      }
+    };
+    visit(content);
+    for (const field of fields) {
+      shape.fields.set(nameOf(top, field, words), field);
+    }
+  }
+  return shape;
+}
+
+function entriesOf(value: unknown): Iterable<readonly [unknown, unknown]> {
+  if (value instanceof Map || value instanceof Set || Array.isArray(value)) {
+    return value.entries();
+  }
+  return typeof value === 'object' && value !== null && kindOf(value) === 'object' ? Object.entries(value) : [];
+}
+
+/** Looks for signs that new code expects other rows than those that are stored. */
+export class RowChecks {
+  readonly oldReads: FieldReads;
+  readonly newReads: FieldReads;
+  readonly #words: Words;
+  readonly #newWords: Words;
+
+  constructor(oldWords: Words, newWords: Words) {
+    this.#words = new Set([...oldWords, ...newWords]);
+    this.#newWords = newWords;
+    this.oldReads = new FieldReads(this.#words);
+    this.newReads = new FieldReads(this.#words);
+  }
+
+  /**
+   * @param stored the state that the old code has produced
+   * @param inherited that state after the migrations
+   * @param replayed the state that the new code has produced from the recent calls
+   * @param isDeclared whether a `stateSchema` has checked the fields
+   */
+  findProblems(stored: unknown, inherited: unknown, replayed: unknown, isDeclared: boolean): string[] {
+    const before = shapeOf(stored, this.#words);
+    const { fields, notNumbers } = inherited === stored ? before : shapeOf(inherited, this.#words);
+    const collectionOf = (name: string): string => name.slice(name.indexOf(' in '));
+    const withRows = new Set([...fields.keys()].map(collectionOf));
+    const missing = [...this.newReads.names].filter(
+      (name) =>
+        !fields.has(name) &&
+        withRows.has(collectionOf(name)) &&
+        (before.fields.has(name) || !this.oldReads.names.has(name)),
+    );
+    const unused = [...fields].filter(([, field]) => !this.#newWords.has(field));
+    const invalid = new Set([...notNumbers, ...shapeOf(replayed, this.#words).notNumbers]);
+    return [
+      ...[...invalid].filter((name) => !before.notNumbers.has(name)).map((name) => `The new code stores NaN: ${name}.`),
+      ...(isDeclared ? [] : missing).map((name) => `The new code reads ${name}, which no stored row has.`),
+      ...(isDeclared ? [] : unused).map(([name]) => `Rows have ${name}, which the new code no longer mentions.`),
+    ].slice(0, MAX_PROBLEMS);
+  }
+}
