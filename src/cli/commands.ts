@@ -355,6 +355,8 @@ export const COMMANDS: readonly Command[] = [
       until: restorePoint(
         'point-in-time recovery: stops at a time (local unless it has a zone), date (midnight UTC), log position or call id',
       ),
+      'before-migration': toggle('goes back to the moment before the last migration, after asking'),
+      yes: toggle('with --before-migration: does not ask'),
       check: toggle('verifies the backup without restoring it'),
       service: modulePath('also verifies that this service can load and replay the backup'),
       timeout: duration('with --service: how long one command or timer may run; 1m by default'),

@@ -1,8 +1,10 @@
 import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { readUndoPoints } from '../cluster/files/mod.ts';
 import { Members } from '../cluster/protocol/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
+import { countCalls } from '../kit/history/mod.ts';
 import { readMemberCount, writeMemberCount } from '../kit/host/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
@@ -29,6 +31,12 @@ export interface RestoreOptions {
   readonly to?: string | undefined;
   /** Leaves out later log entries. A time is in milliseconds since 1970. */
   readonly until?: Until | undefined;
+  /** In place of `until`: goes back to the moment before the last migration. */
+  readonly beforeMigration?: boolean | undefined;
+  /** Called before anything is written, if entries are left out. Return false to cancel. */
+  readonly confirm?:
+    | ((cut: { readonly timeMs: number; readonly laterCallCount: number }) => boolean | Promise<boolean>)
+    | undefined;
   /** The number of members of the new cluster; by default as before. */
   readonly memberCount?: number | undefined;
   /** The path of a module with the service, which must be able to load the state and to replay the log. */
@@ -67,6 +75,8 @@ export async function restore(options: RestoreOptions): Promise<RestoreResult> {
     from: true,
     to: true,
     until: true,
+    beforeMigration: true,
+    confirm: true,
     memberCount: true,
     service: true,
     timeoutMs: true,
@@ -77,6 +87,9 @@ export async function restore(options: RestoreOptions): Promise<RestoreResult> {
   }
   if (options.timeoutMs !== undefined && !(options.timeoutMs > 0)) {
     throw new AeronError('CONFIGURATION', `option timeoutMs (--timeout) = ${options.timeoutMs} must be more than 0`);
+  }
+  if (options.beforeMigration && options.until !== undefined) {
+    throw new AeronError('CONFIGURATION', 'give either --until or --before-migration (beforeMigration), not both');
   }
   refuseData(to);
   if (typeof from === 'string' && statSync(from, { throwIfNoEntry: false })?.isDirectory() !== false) {
@@ -100,7 +113,7 @@ export async function restoreFrom(
   options: Omit<RestoreOptions, 'from'>,
   diverged: readonly string[] = [],
 ): Promise<RestoreResult> {
-  const { to, until = {}, service } = options;
+  const { to, service, confirm, until = options.beforeMigration ? beforeMigration(directory, source) : {} } = options;
   let isCut = false;
   const state = readState(nativePlatform(), directory, (position, timeMs) => {
     const isWanted = position <= (until.position ?? Infinity) && timeMs <= (until.timeMs ?? Infinity);
@@ -122,6 +135,12 @@ export async function restoreFrom(
       await verifyReplay(service, { directory, startPosition, endPosition: position }, options.timeoutMs);
     }
     const members = membersOf(state, options.memberCount);
+    if (isCut && confirm !== undefined) {
+      const end = withWholeLog(state).log.position;
+      if (!(await confirm({ timeMs, laterCallCount: end > position ? countCalls(state.files, position, end) : 0 }))) {
+        throw new AeronError('RESTORE_REFUSED', 'the restore was not confirmed, and nothing was written');
+      }
+    }
     const setAside = to === undefined ? [] : await createMember(state, to, members, isCut ? [directory] : diverged);
     const isStandby = state.directory.has('followed-members');
     return {
@@ -138,6 +157,18 @@ export async function restoreFrom(
   } finally {
     state.files.close();
   }
+}
+
+function beforeMigration(directory: string, source: string): Until {
+  const point = readUndoPoints(sideFiles(directory)).at(-1);
+  if (point === undefined) {
+    throw new AeronError(
+      'RESTORE_REFUSED',
+      `${source} has no state from before a migration. Members keep one for up to 24 hours: take a new backup, or use an ` +
+        'earlier one with --until',
+    );
+  }
+  return { position: point.position };
 }
 
 function membersOf({ directory }: SavedState, wantedCount: number | undefined) {

@@ -105,7 +105,7 @@ function compareCalls(
   report: DeployOptions['onProgress'],
 ): Promise<WhatIf> {
   return withTemporaryDirectory(async (temporary) => {
-    const { directory, position, startPosition } = await backUp(admin, { to: join(temporary, 'backups') });
+    const { directory, position, startPosition } = await backUp(admin, { to: join(temporary, 'backups') }, false);
     const other = keepRelease(release, temporary, nativePlatform().files);
     const from = { position: 1 + Math.max(activeSince, startPosition, position - RECENT_LENGTH) };
     const timeout = AbortSignal.timeout(COMPARE_TIMEOUT_MS);

@@ -52,7 +52,7 @@ export interface BackupResult extends TakenBackup {
   readonly deleted: readonly string[];
 }
 
-export async function backUp(admin: AdminOptions, options: BackupOptions): Promise<BackupResult> {
+export async function backUp(admin: AdminOptions, options: BackupOptions, withUndo = true): Promise<BackupResult> {
   checkNames('backup', options, { to: true, keep: true, releases: true });
   const { to: folder, keep = {} } = options;
   const isKept = retentionOf(keep);
@@ -64,7 +64,7 @@ export async function backUp(admin: AdminOptions, options: BackupOptions): Promi
       join(folder, (hasWrongClock(info) ? info.clusterTime! : info.taken).replaceAll(':', '-'));
     const backup = await fillFolder(
       folder,
-      (directory) => copyInto(directory, admin, options.releases, since),
+      (directory) => copyInto(directory, admin, options.releases, since, withUndo),
       (directory, info) => {
         refuseOtherLog(folder, { ...info, directory });
         renameSync(directory, directoryOf(info));
@@ -119,11 +119,12 @@ async function copyInto(
   admin: AdminOptions,
   releases?: string,
   since?: number,
+  withUndo = true,
 ): Promise<TakenBackup> {
   const releaseFiles = releases === undefined ? [] : releaseFilesAt(releases);
   const taken = new Date().toISOString();
   await using connection = await openConnection(admin);
-  const { log, offer, startPosition } = await connection.run(copyFromCluster(connection, directory, since));
+  const { log, offer, startPosition } = await connection.run(copyFromCluster(connection, directory, since, withUndo));
   const info: BackupInfo = {
     taken,
     ...(offer.timeMs !== undefined && { clusterTime: new Date(offer.timeMs).toISOString() }),

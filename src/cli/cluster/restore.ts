@@ -1,10 +1,20 @@
 import type { When } from '../../kit/history/mod.ts';
 import { restore as restoreBackup } from '../../operations/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
+import { confirmed } from '../confirm.ts';
 import { printRestored } from '../output/restore-output.ts';
 import { TRUST_WARNING } from '../output/stored-code.ts';
 
-type Line = CommandLine<{ to: string; members: number; until: When; check: boolean; service: string; timeout: number }>;
+type Line = CommandLine<{
+  to: string;
+  members: number;
+  until: When;
+  check: boolean;
+  service: string;
+  timeout: number;
+  'before-migration': boolean;
+  yes: boolean;
+}>;
 
 /** `aeron restore <backup> --to <directory of a member>`, or `--check`. */
 export async function restore({ flags, words: [from, ...rest] }: Line): Promise<number> {
@@ -22,6 +32,22 @@ export async function restore({ flags, words: [from, ...rest] }: Line): Promise<
     service,
     memberCount,
     timeoutMs,
+    beforeMigration: flags['before-migration'],
+    confirm({ timeMs, laterCallCount }) {
+      if (laterCallCount > 0 || flags['before-migration']) {
+        console.error(
+          `Going back to ${new Date(timeMs).toISOString()} sets aside ${laterCallCount} later call(s) of this backup.`,
+        );
+      }
+      const isAsked = flags['before-migration'] && !flags.yes && !check;
+      return (
+        !isAsked ||
+        confirmed(
+          'Start a new timeline without them?',
+          'nothing was restored; to go back without a terminal, add --yes',
+        )
+      );
+    },
   });
   printRestored(result, to);
   if (service !== undefined) {

@@ -14,8 +14,10 @@ import {
   type LogIdentity,
   type MemberDirectory,
   parseIdentity,
+  parseUndoPoints,
   readIdentity,
   type Snapshot,
+  type UndoPoint,
   writeIdentity,
 } from '../files/mod.ts';
 import { Members, PROTOCOL_SEMANTIC_VERSION, readTrailer } from '../protocol/mod.ts';
@@ -42,6 +44,8 @@ export interface BackupOffer {
   readonly skippedCalls: string | undefined;
   /** The cluster time of the answer, in milliseconds since 1970; undefined from Java or an earlier release. */
   readonly timeMs?: number | undefined;
+  /** The moments before migrations that the member still keeps. */
+  readonly undoPoints?: readonly UndoPoint[];
 }
 
 interface BackupQueryOptions extends MemberLink {
@@ -124,6 +128,7 @@ function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | und
   const timeMs: unknown = record && JSON.parse(trailer).timeMs;
   return {
     timeMs: typeof timeMs === 'number' ? timeMs : undefined,
+    undoPoints: parseUndoPoints(`${record && JSON.parse(trailer).undoPoints}`),
     logRecordingId: response.logRecordingId(),
     commitPositionCounterId: response.commitPositionCounterId(),
     leaderMemberId: response.leaderMemberId(),

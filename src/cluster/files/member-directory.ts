@@ -35,6 +35,8 @@ const FILES = {
   joining: 'clusterDir',
   /** A jump of the clocks that waits for confirmation. */
   'clock-jump': 'clusterDir',
+  /** The moments before recent migrations, which the member does not purge yet. */
+  'undo-points': 'clusterDir',
   /** The `LagNote` of a member that has fallen behind the purged log. */
   'copy-from-leader.json': 'clusterDir',
 } as const;

@@ -59,3 +59,12 @@ export {
 export type { RecordingExtent, RecordingLookUp, RecoveryLog, RecoveryPlan, Snapshot } from './recovery-plan.ts';
 export { REPLACEMENT_ADVICE } from './replacement-advice.ts';
 export { addSkippedCalls } from './skipped-calls.ts';
+export {
+  addUndoPoint,
+  formatUndoPoints,
+  keptUndoPoints,
+  parseUndoPoints,
+  readUndoPoints,
+  type UndoPoint,
+  undoWindowMs,
+} from './undo-points.ts';

@@ -52,16 +52,21 @@ export interface PurgePlan {
 /**
  * @param entries those of the recording log, in the order of the log
  * @param keptCount the number of snapshots to keep, at least 1
+ * @param heldPosition a position that has to stay restorable
  */
 export function planPurge(
   entries: readonly Entry[],
   recordings: readonly StoredRecording[],
   keptCount: number,
+  heldPosition = Infinity,
 ): PurgePlan {
   const stored = new Map(recordings.map((recording) => [recording.recordingId, recording]));
   const own = entries.filter(({ type }) => type !== EntryType.STANDBY_SNAPSHOT);
   const positions = wholeSnapshots(own, stored);
-  const neededPosition = positions.at(-keptCount) ?? 0;
+  const neededPosition = Math.min(
+    positions.at(-keptCount) ?? 0,
+    positions.findLast((each) => each <= heldPosition) ?? 0,
+  );
   const isOld = ({ type, logPosition }: Entry) => type === EntryType.SNAPSHOT && logPosition < neededPosition;
   // An archive that has lost its catalog assigns the same ids again.
   const inUse = new Set(own.filter((entry) => !isOld(entry)).map(({ recordingId }) => recordingId));
@@ -72,7 +77,7 @@ export function planPurge(
       return { recordingId, logPosition, serviceId, length: stopPosition - startPosition };
     });
   return {
-    keptPositions: positions.slice(-keptCount),
+    keptPositions: positions.filter((position) => position >= neededPosition),
     neededPosition,
     snapshots,
     log: stored.get(own.findLast(isValidTerm)?.recordingId ?? NULL_POSITION),

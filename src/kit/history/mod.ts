@@ -27,6 +27,7 @@
  */
 export { moduleOf, releaseIn } from './code.ts';
 export { callAt, historyOf, openState, type StateView, type Watch, whatIf } from './history.ts';
+export { countCalls } from './kit-messages.ts';
 export { type MessageOptions, messagesOf } from './messages.ts';
 export { parsePath } from './path.ts';
 export type * from './results.ts';

@@ -1,23 +1,21 @@
 import { NULL_POSITION, rethrowingErrorHandler } from '../../agrona/internal.ts';
 import { FragmentAssembler } from '../../client/internal.ts';
 import { MessageHeaderDecoder, SessionMessageHeaderDecoder } from '../../cluster/codecs/mod.ts';
-import { type MemberFiles, RecordedStream, readEntries } from '../../replay/mod.ts';
+import { type MemberFiles, RecordedStream } from '../../replay/mod.ts';
 import { parseRelease, type Release } from '../code/release/mod.ts';
 import { MessageHeaderDecoder as KitHeaderDecoder, SnapshotChunkDecoder } from '../codecs/mod.ts';
 import { areEqual, decode, encode } from '../encoding/mod.ts';
 import {
   type ClientMessage,
-  decodeMessage,
   joined,
   RELEASE_CALL,
   type ReleaseChunk,
   type ReleaseTable,
   snapshotOf,
 } from '../host/mod.ts';
+import { readKitMessages } from './kit-messages.ts';
 
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
-const SESSION_ID_OFFSET = HEADER_LENGTH + 8;
-const MESSAGE_OFFSET = HEADER_LENGTH + SessionMessageHeaderDecoder.BLOCK_LENGTH;
 const FRAGMENTS = 100;
 const LEADER = -1;
 
@@ -54,16 +52,12 @@ export class StoredReleases {
     if (start >= end || start === stopPosition) {
       return;
     }
-    const header = new MessageHeaderDecoder();
-    readEntries(member, start, ({ position }, buffer, offset, length) => {
-      if (header.wrap(buffer, offset).templateId() === SessionMessageHeaderDecoder.TEMPLATE_ID) {
-        if (buffer.view.getBigInt64(offset + SESSION_ID_OFFSET, true) < 0n) {
-          this.#onLeader(decodeMessage(buffer, offset + MESSAGE_OFFSET, length - MESSAGE_OFFSET), position);
-        } else if (this.#upload !== undefined) {
-          this.#onClient(decodeMessage(buffer, offset + MESSAGE_OFFSET, length - MESSAGE_OFFSET));
-        }
+    readKitMessages(member, start, end, (position, isOfLeader, decoded) => {
+      if (isOfLeader) {
+        this.#onLeader(decoded(), position);
+      } else if (this.#upload !== undefined) {
+        this.#onClient(decoded());
       }
-      return position < end;
     });
   }
 

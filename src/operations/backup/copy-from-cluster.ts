@@ -12,6 +12,7 @@ import {
   CONSENSUS_MODULE_SERVICE_ID,
   type EntryFields,
   EntryType,
+  formatUndoPoints,
   MemberDirectory,
   type Snapshot,
 } from '../../cluster/files/mod.ts';
@@ -43,15 +44,25 @@ export interface ClusterCopy {
  *
  * @param since the log position that the last backup has reached. The new one also gets the log since then, with a snapshot
  *   from before, as far as the members have them. Without it, it begins at the latest snapshot.
+ * @param withUndo whether it also reaches back to before the recent migrations
  * @throws AeronError BACKUP_FAILED; ClusterError BACKUP_REFUSED, INVALID_SNAPSHOT, DAMAGED_LOG; ArchiveError
  */
-export function* copyFromCluster(asking: Asking, directory: string, since?: number): Procedure<ClusterCopy> {
+export function* copyFromCluster(
+  asking: Asking,
+  directory: string,
+  since?: number,
+  withUndo = true,
+): Procedure<ClusterCopy> {
   const { platform } = asking.context;
   const answer = yield* findSource(asking);
   for (let attempt = 1; ; attempt++) {
     using member = yield* MemberArchive.connect(asking, answer);
+    const from = Math.min(
+      since ?? Infinity,
+      (withUndo ? member.offer.undoPoints?.[0]?.position : undefined) ?? Infinity,
+    );
     try {
-      return yield* copyOffer(platform, member, directory, attempt <= ATTEMPTS_WITH_OLD_LOG ? since : undefined);
+      return yield* copyOffer(platform, member, directory, attempt <= ATTEMPTS_WITH_OLD_LOG ? from : undefined);
     } catch (error) {
       if (attempt === MAX_ATTEMPTS || !isPurged(error)) {
         throw error;
@@ -100,7 +111,12 @@ function* copyOffer(
     const first = copiesAt(startPosition).find(({ serviceId }) => serviceId === CONSENSUS_MODULE_SERVICE_ID);
     const log = readLog(copy, logId!, first, () => true);
     writeRecordingLog(platform, `${directory}/cluster`, log.terms, copies);
-    storeOffer(new MemberDirectory(platform.files, directory), offer);
+    const files = new MemberDirectory(platform.files, directory);
+    storeOffer(files, offer);
+    files.replace(
+      'undo-points',
+      formatUndoPoints(offer.undoPoints?.filter(({ position }) => position >= startPosition) ?? []),
+    );
     return { offer, startPosition, log };
   } finally {
     copy.close();

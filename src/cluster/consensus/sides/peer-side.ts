@@ -1,4 +1,5 @@
 import { MILLISECOND_NS } from '../../../agrona/internal.ts';
+import { formatUndoPoints, keptUndoPoints, timestampMs } from '../../files/mod.ts';
 import { NodeControlToggle } from '../../protocol/mod.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
 import { ConsensusHandler } from '../handlers/consensus-handler.ts';
@@ -59,6 +60,7 @@ export class PeerSide {
           proposal: undefined,
           generations: undefined,
           timeMs: Math.floor(Number(clock.time()) / (MILLISECOND_NS / unitNs(clock.timeUnit))),
+          undoPoints: formatUndoPoints(keptUndoPoints(context, timestampMs(clock.time()))),
           skippedCalls: context.directory.read('skipped-calls'),
         }),
     });

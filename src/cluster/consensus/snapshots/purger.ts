@@ -1,6 +1,6 @@
 import { type AtomicCounter, messageOf, type Procedure, SECOND_NS } from '../../../agrona/internal.ts';
 import type { AeronArchive } from '../../../archive/client/mod.ts';
-import { EntryType, type RecordingLog } from '../../files/mod.ts';
+import { EntryType, keptUndoPoints, type RecordingLog, timestampMs, undoWindowMs } from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
 import { isQuiet, KEPT_SNAPSHOTS, listRecordings, planPurge, purge, purgeUnlessReplayed } from '../../purge/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
@@ -96,7 +96,10 @@ export class Purger {
     // A snapshot that is entered later may be missing from the list of recordings.
     const entries = [...recordingLog.entries];
     const recordings = yield* listRecordings(archive);
-    const plan = planPurge(entries, recordings, this.#room <= Room.SHORT ? 1 : KEPT_SNAPSHOTS);
+    const plan =
+      this.#room <= Room.SHORT
+        ? planPurge(entries, recordings, 1)
+        : planPurge(entries, recordings, KEPT_SNAPSHOTS, this.#holdUndoPoint());
     const erases = context.retentionSeconds > 0 && isQuiet(plan);
     const { erasure, heldRecordingId, snapshots, startPosition } = yield* purge(archive, plan, erases);
     recording.startPosition = startPosition;
@@ -119,6 +122,17 @@ export class Purger {
       this.#advancedNs = this.#p.view.nowNs;
     }
     return heldRecordingId === undefined && erasure !== 'running';
+  }
+
+  /** Returns the position before the oldest migration that can still be undone, and schedules a purge for when it expires. */
+  #holdUndoPoint(): number | undefined {
+    const { context, view } = this.#p;
+    const nowMs = timestampMs(view.time);
+    const [point] = keptUndoPoints(context, nowMs);
+    if (point !== undefined) {
+      this.#retryNs = view.nowNs + (point.timeMs + undoWindowMs(context.retentionSeconds) - nowMs) * 1e6;
+    }
+    return point?.position;
   }
 
   *#stopReplaysIfUrgent(recordingId: number): Procedure<void> {

@@ -27,6 +27,8 @@ export interface Activation {
   readonly version: number;
   /** The log position from which the release has answered calls. */
   readonly position: number;
+  /** The last position of the code before, for `aeron restore --until`. Missing in log format 5. */
+  readonly undoPosition?: number;
   readonly timeMs: number;
   /** The name of the operator's credential, or 'members' if they were started with the release. */
   readonly by: string;
@@ -219,13 +221,19 @@ export class Releases {
     }
   }
 
-  activate({ hash, operator = 'members' }: Deploy, version: number, position: number, timeMs: number): void {
+  activate(
+    { hash, operator = 'members' }: Deploy,
+    version: number,
+    position: number,
+    timeMs: number,
+    undoPosition?: number,
+  ): void {
     const { table } = this;
     this.#resume(true);
-    table.activations = [{ hash, version, position, timeMs, by: operator }, ...table.activations].slice(
-      0,
-      MAX_ACTIVATIONS,
-    );
+    table.activations = [
+      { hash, version, position, timeMs, by: operator, ...(undoPosition !== undefined && { undoPosition }) },
+      ...table.activations,
+    ].slice(0, MAX_ACTIVATIONS);
     table.refused &&= { ...table.refused, isSuperseded: true };
     this.end(undefined, timeMs);
   }

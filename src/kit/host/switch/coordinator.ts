@@ -1,4 +1,5 @@
 import { AeronError } from '../../../agrona/internal.ts';
+import { addUndoPoint, MemberDirectory, type UndoPoint } from '../../../cluster/files/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import { hashOfDefinition } from '../../code/definition/mod.ts';
 import { type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
@@ -18,6 +19,7 @@ import {
   type ReleaseStep,
 } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
+import { hasMigration } from '../machine/snapshot.ts';
 import type { HostParts } from '../parts.ts';
 import { Agreement } from './agreement.ts';
 import type { SwitchEvent } from './entries.ts';
@@ -187,9 +189,12 @@ export class Coordinator {
     if (isForDefinition && entry.isLeader && event.version === this.agreement?.next.nextVersion) {
       this.#announcePause(event.version);
     }
-    const before = upgrade.core.service;
+    const { service: before, pausedAt } = upgrade.core;
     upgrade.apply(event, entry);
     const { service } = upgrade.core;
+    if (role.isMember && !pending?.isFirst && hasMigration(before, service)) {
+      this.#keepUndoPoint({ position: pausedAt - 1, timeMs: entry.nowMs });
+    }
     // An operator who deploys is told by the command.
     if (
       entry.isLeader &&
@@ -294,6 +299,15 @@ export class Coordinator {
       this.#trial = new Trial(this.#p, deploy, position);
     }
     return this.#trial.runHere();
+  }
+
+  #keepUndoPoint(point: UndoPoint): void {
+    const { aeron, context } = this.#p.cluster;
+    try {
+      unguarded(addUndoPoint, MemberDirectory.ofCluster(aeron.context.platform.files, context.clusterDir), point);
+    } catch (error) {
+      this.#p.report(error as AeronError); // The switch must not depend on this disk.
+    }
   }
 
   #announcePause(version: number): void {

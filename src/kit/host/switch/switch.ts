@@ -289,6 +289,7 @@ export class Switch {
     const { core: old, prepared } = this;
     const deploy = old.releases.prepared;
     this.#prepared = undefined;
+    const undoPosition = old.format >= 6 ? old.pausedAt - 1 : undefined;
     old.pausedAt = 0;
     if (version === 0) {
       if (deploy !== undefined) {
@@ -319,7 +320,7 @@ export class Switch {
       if (!deploy.isFirst && core.releases.active === undefined) {
         this.code.keepProgram();
       }
-      core.releases.activate(deploy, version, position, nowMs);
+      core.releases.activate(deploy, version, position, nowMs, undoPosition);
       this.#phase = SERVING;
     }
     this.#versionInLog = versionInLogOf(version);
