@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { parseRelease, type Release } from '../kit/code/release/mod.ts';
 import type { AnyService } from '../kit/definition/mod.ts';
 import { connect, type ServiceClient } from '../kit/mod.ts';
-import { deployWith } from '../operations/internal.ts';
+import { deployWith, releasesWith } from '../operations/internal.ts';
 import { AeronError } from '../platform/mod.ts';
+import { type Checkpoint, DevHistory } from './dev-history.ts';
 import { type MemberEvent, MemberProcesses } from './member-processes.ts';
 import type { DevProject } from './project.ts';
 
@@ -16,12 +17,14 @@ export type ClusterEvent = MemberEvent | { readonly kind: 'leader'; readonly mem
 /** The members of `aeron dev`, their data, and an operator's client. */
 export class DevCluster {
   readonly members: readonly string[];
+  readonly history: DevHistory;
   readonly #project: DevProject;
   readonly #dir: string;
   readonly #report: (event: ClusterEvent) => void;
   #processes: MemberProcesses | undefined;
   #client: ServiceClient<AnyService> | undefined;
   #leader: number | undefined;
+  #lastLeader = 0;
 
   constructor(project: DevProject, members: readonly string[], report: (event: ClusterEvent) => void) {
     this.members = members;
@@ -29,6 +32,7 @@ export class DevCluster {
     // A cluster cannot start from the data of one of another size.
     this.#dir = join(project.directory, `cluster-of-${members.length}`);
     this.#report = report;
+    this.history = new DevHistory(join(this.#dir, 'earlier'));
   }
 
   /** The release that was deployed last; undefined if there is no data. */
@@ -82,6 +86,7 @@ export class DevCluster {
     signal.addEventListener('abort', () => void client.close());
     client.on('connected', ({ leaderMemberId }) => {
       this.#leader = leaderMemberId;
+      this.#lastLeader = leaderMemberId;
       this.#report({ kind: 'leader', member: leaderMemberId });
     });
     this.#project.announce(members);
@@ -91,9 +96,28 @@ export class DevCluster {
   /** Resolves with whether the release was new. */
   async deploy(release: Release, effects: string): Promise<boolean> {
     const { changed } = await deployWith(this.#client!, release, { onCopy: false, dropUnusedFields: true });
+    const [active, before] = changed ? await releasesWith(this.#client!) : [];
+    if (active?.undoPosition !== undefined && before !== undefined) {
+      this.history.add(before.version, active.undoPosition, this.readEffects() ?? '');
+    }
     this.#store('active', release);
     this.#store('effects', { bytes: Buffer.from(effects) });
     return changed;
+  }
+
+  /**
+   * Returns a stopped cluster to earlier code and data. Resolves with the number of calls that are set aside.
+   * @param isUndoable whether the present data becomes a checkpoint
+   */
+  async goBack(target: Checkpoint, isUndoable: boolean): Promise<number> {
+    const { name, version } = this.readRelease()!;
+    const directories = this.directoriesOf(name);
+    directories.unshift(...directories.splice(this.#lastLeader, 1));
+    const present = isUndoable ? { version, effects: this.readEffects() ?? '' } : undefined;
+    const { release, effects, laterCallCount } = await this.history.goBack(target, directories, present);
+    this.#store('active', { bytes: release });
+    this.#store('effects', { bytes: effects });
+    return laterCallCount;
   }
 
   killLeader(): void {

@@ -26,8 +26,8 @@ if (!process.connected) {
   onOrphaned();
 }
 try {
-  // To a member, a laptop's sleep is a jump of the clock.
-  const node = { consensusModule: { maxClockJumpSeconds: 0 } };
+  // To a member, a laptop's sleep is a jump of the clock. Undo needs the old log.
+  const node = { consensusModule: { maxClockJumpSeconds: 0, purgeLog: Boolean(process.env['AERON_RETENTION']) } };
   member = await serve(release, { ...options, node, logger: { info() {}, warn: log, error: log } });
   await send({ kind: 'started', aeronDirectoryName: member.aeronDirectoryName });
   await member.closed;

@@ -1,9 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { messageOf } from '../agrona/internal.ts';
 import { loadRelease, type Release } from '../kit/code/release/mod.ts';
+import type { AnyService } from '../kit/definition/mod.ts';
 import { buildRelease } from '../operations/internal.ts';
 import { type ClusterEvent, DevCluster } from './dev-cluster.ts';
 import { DevEffects } from './dev-effects.ts';
+import type { Checkpoint } from './dev-history.ts';
 import { DevHttp, type GatewayModule, type HttpOptions } from './dev-http.ts';
+import { editedMigrations } from './edited-migrations.ts';
 import { bundleSource, importBundle } from './import-source.ts';
 import { DevProject } from './project.ts';
 import { SourceWatch } from './source-watch.ts';
@@ -16,8 +20,16 @@ type OnFile = (path: string) => void;
 export type DevEvent =
   | ClusterEvent
   | { readonly kind: 'deployed'; readonly release: Release; readonly isChanged: boolean; readonly durationMs: number }
+  | { readonly kind: 'note'; readonly text: string }
+  | { readonly kind: 'restored'; readonly release: Release; readonly laterCallCount: number }
   | { readonly kind: 'reloaded'; readonly part: Part }
-  | { readonly kind: 'failed'; readonly part: Part; readonly error: unknown; readonly isServing: boolean };
+  | {
+      readonly kind: 'failed';
+      readonly part: Part;
+      readonly error: unknown;
+      readonly isServing: boolean;
+      readonly offeredVersion?: number | undefined;
+    };
 
 export interface DevOptions extends HttpOptions {
   /** The module that exports the service. */
@@ -25,7 +37,7 @@ export interface DevOptions extends HttpOptions {
   readonly name: string | undefined;
   readonly members: readonly string[];
   readonly onEvent: (event: DevEvent) => void;
-  /** Called when everything is running: after the start, and after each reset. */
+  /** Called when everything is running: after the start, and after each reset or undo. */
   readonly onReady: (running: RunningService) => Promise<void>;
 }
 
@@ -43,8 +55,15 @@ export class DevServer {
   readonly #project: DevProject;
   readonly #cluster: DevCluster;
   readonly #http: DevHttp;
-  /** Aborted by a reset. */
+  /** Aborted in order to run `#whileStopped`. */
   #session = new AbortController();
+  #whileStopped: (() => unknown) | undefined;
+  /** Earlier data that fits the source, which has a lower version than the present data. */
+  #offered: Checkpoint | undefined;
+  /** Whether the source is ahead of an undo, and must not be deployed until it is saved again. */
+  #awaitsSave = false;
+  /** The hash of the last release for which the data went back. A failed attempt is not repeated. */
+  #rerunHash: string | undefined;
   readonly #effects: DevEffects;
 
   /** @throws AeronError CONFIGURATION, ACTIVE_MARK_FILE */
@@ -64,8 +83,9 @@ export class DevServer {
       process.env['AERON_DEV_URL'] = await this.#http.listen();
       while (!signal.aborted) {
         if (this.#session.signal.aborted) {
-          this.#cluster.deleteData();
           this.#session = new AbortController();
+          await this.#whileStopped?.();
+          continue;
         }
         await this.#runSession(AbortSignal.any([signal, this.#session.signal]));
       }
@@ -77,7 +97,58 @@ export class DevServer {
 
   /** Deletes the data and starts again with the current source. */
   reset(): void {
+    this.#restart(() => this.#cluster.deleteData());
+  }
+
+  /** The version of the data to which `undo` would return; undefined if there is none. */
+  get undoVersion(): number | undefined {
+    return (this.#offered ?? this.#cluster.history.find())?.version;
+  }
+
+  /** Returns to the data that was offered, or else to the code and data from before the last deploy. */
+  undo(): void {
+    const target = this.#offered ?? this.#cluster.history.find();
+    if (target !== undefined) {
+      this.#goBack(target, target === this.#offered);
+    }
+  }
+
+  #restart(whileStopped: () => unknown): void {
+    this.#offered = undefined;
+    this.#awaitsSave = false;
+    this.#whileStopped = whileStopped;
     this.#session.abort();
+  }
+
+  /** @param isForSource whether the source is deployed onto the earlier data */
+  #goBack(target: Checkpoint, isForSource: boolean): void {
+    const { onEvent } = this.#options;
+    this.#restart(async () => {
+      try {
+        const laterCallCount = await this.#cluster.goBack(target, isForSource);
+        this.#awaitsSave = !isForSource;
+        this.#rerunHash = undefined;
+        onEvent({ kind: 'restored', release: this.#cluster.readRelease()!, laterCallCount });
+      } catch (error) {
+        onEvent({ kind: 'note', text: `The data could not go back: ${messageOf(error)}` });
+      }
+    });
+  }
+
+  /** Only the last step reruns by itself: an earlier one may be weeks of data away. */
+  #checkMigrations(active: AnyService, next: AnyService, { hash }: Release): void {
+    for (const step of editedMigrations(active, next)) {
+      const isLast = step === active.version - 1 && hash !== this.#rerunHash;
+      const target = isLast ? this.#cluster.history.find(step) : undefined;
+      const outcome = target
+        ? `Running it on the data of version ${target.version}.`
+        : `It does not run, because the data already has version ${active.version}. Raise \`version\` and add a step, or press r to reset.`;
+      this.#options.onEvent({ kind: 'note', text: `migrate[${step}] has changed. ${outcome}` });
+      if (target !== undefined) {
+        this.#rerunHash = hash;
+        this.#goBack(target, true);
+      }
+    }
   }
 
   killLeader(): void {
@@ -142,7 +213,7 @@ export class DevServer {
       return await watch.poll();
     } catch (error) {
       signal.throwIfAborted();
-      this.#options.onEvent({ kind: 'failed', part, error, isServing });
+      this.#options.onEvent({ kind: 'failed', part, error, isServing, offeredVersion: this.#offered?.version });
       return false;
     }
   }
@@ -157,14 +228,25 @@ export class DevServer {
   async #deploy(onFile: OnFile, signal: AbortSignal): Promise<void> {
     const beginMs = performance.now();
     let isReloaded = false;
+    const awaitsSave = this.#awaitsSave;
+    this.#awaitsSave = false;
+    this.#offered = undefined;
     try {
       const { release, service } = await this.#build(onFile);
       const effects = await this.#effects.build(this.#http.service!, service, onFile);
+      if (awaitsSave) {
+        return;
+      }
+      this.#checkMigrations(this.#http.service!, service, release);
+      signal.throwIfAborted();
+      this.#offered =
+        service.version < this.#http.service!.version ? this.#cluster.history.find(service.version) : undefined;
       isReloaded = effects !== this.#cluster.readEffects();
       if (isReloaded) {
         await this.#effects.stop(); // The old functions must not get the effects of the new release.
       }
       const isChanged = await this.#cluster.deploy(release, effects);
+      this.#offered = undefined;
       this.#http.service = service;
       this.#options.onEvent({ kind: 'deployed', release, isChanged, durationMs: performance.now() - beginMs });
     } finally {

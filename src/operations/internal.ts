@@ -3,7 +3,7 @@ export { packageRootOf } from './build-release.ts';
 export { ClusterHealth } from './cluster-health.ts';
 export { parseAddresses } from './connection.ts';
 export { CredentialFolder } from './credential-folder.ts';
-export { deployWith } from './deploy.ts';
+export { deployWith, releasesWith } from './deploy.ts';
 export { manageEffects } from './manage-effects.ts';
 export * from './mod.ts';
 export { RestartSteps } from './restart-steps.ts';

@@ -39,19 +39,27 @@ export class DevOutput {
       ['Gateway', hasPage ? `${url}/api` : url],
       ['Console', consoleUrl],
       ['Members', `${this.#members.join()} (${relative('.', clientKey)})`],
-      ['Keys', 'k: kill the leader, r: reset the data, q: quit'],
+      ['Keys', 'k: kill the leader, u: undo a deploy, r: reset the data, q: quit'],
     ]);
     console.log(printableLines(`\n${rows.map((row) => `  ${row}\n`).join('')}`));
     log(`${name} is ready. Save a file to deploy it.`);
+  }
+
+  printUndoQuestion(version: number | undefined): void {
+    log(
+      version === undefined
+        ? 'There is no deploy to undo'
+        : `Go back to the earlier code and data (version ${version}), without the calls since? Press y to confirm.`,
+    );
   }
 
   printResetQuestion(): void {
     log('Delete the data of this development cluster? Press y to confirm.');
   }
 
-  printResetAnswer(isConfirmed: boolean): void {
+  printAnswer(isConfirmed: boolean, action: string): void {
     this.#isReady &&= !isConfirmed;
-    log(isConfirmed ? 'Resetting' : 'Kept the data');
+    log(isConfirmed ? action : 'Kept the data');
   }
 
   printUncaught(error: unknown): void {
@@ -66,6 +74,12 @@ export class DevOutput {
         } else if (this.#isReady) {
           log(`Still running ${releaseText(event.release)}`);
         }
+        break;
+      case 'note':
+        log(event.text);
+        break;
+      case 'restored':
+        log(`Went back to ${releaseText(event.release)} and its data, without ${event.laterCallCount} later call(s)`);
         break;
       case 'reloaded':
         if (this.#isReady) {
@@ -121,9 +135,12 @@ export class DevOutput {
   }
 }
 
-function adviceFor({ part, error, isServing }: Extract<DevEvent, { kind: 'failed' }>): string {
+function adviceFor({ part, error, isServing, offeredVersion }: Extract<DevEvent, { kind: 'failed' }>): string {
   if (part !== 'service' || !isServing) {
     return 'Fix it and save.';
+  }
+  if (offeredVersion !== undefined) {
+    return `The previous code is still running. Press u to use the earlier data of version ${offeredVersion}.`;
   }
   const reset = AeronError.hasCode(error, 'BUILD_FAILED') ? '' : ', or press r to reset the data';
   return `The previous code is still running. Fix this and save${reset}.`;

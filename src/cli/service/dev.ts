@@ -109,19 +109,22 @@ function readKeys(server: DevServer, output: DevOutput, quit: () => void): () =>
     stdin.setRawMode?.(false);
     stdin.destroy();
   };
-  let isAsking = false;
+  let asked: 'reset' | 'undo' | undefined;
   const onKey = (key: string) => {
     if (key === CTRL_C || key === 'q') {
       stop();
       quit();
-    } else if (isAsking) {
-      isAsking = false;
-      output.printResetAnswer(key === 'y');
+    } else if (asked !== undefined) {
+      output.printAnswer(key === 'y', asked === 'reset' ? 'Resetting' : 'Going back');
       if (key === 'y') {
-        server.reset();
+        server[asked]();
       }
+      asked = undefined;
+    } else if (key === 'u') {
+      asked = server.undoVersion === undefined ? undefined : 'undo';
+      output.printUndoQuestion(server.undoVersion);
     } else if (key === 'r') {
-      isAsking = true;
+      asked = 'reset';
       output.printResetQuestion();
     } else if (key === 'k') {
       server.killLeader();
