@@ -63,5 +63,7 @@ export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.
 export { handlersOf } from './statistics/handlers-of.ts';
 export { StopPhase, type StopSignal } from './stop-signal.ts';
 export { switchEventOf } from './switch/entries.ts';
+export { ReleaseCode } from './switch/release-code.ts';
+export type { ReleaseSource } from './switch/release-source.ts';
 export { Switch } from './switch/switch.ts';
 export { appVersionOf } from './switch/version-in-log.ts';

@@ -2,7 +2,7 @@ import { type ClientSession, type Cluster, type ClusteredService, guardedService
 import { type Draw, InvariantError } from '../../simulation/internal.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { areEqual, decode, difference } from '../encoding/mod.ts';
-import { CHECK_TIMER_ID, decodeMessage, KitService, WHOLE_STATE } from '../host/mod.ts';
+import { CHECK_TIMER_ID, decodeMessage, KitService, type ReleaseSource, WHOLE_STATE } from '../host/mod.ts';
 import type { Entry, Reference } from './reference.ts';
 import { SimulatedThread } from './simulated-thread.ts';
 
@@ -11,6 +11,7 @@ export interface Inspection {
   readonly reference: Reference;
   /** The client endpoints of the members, through which those with two versions agree on the switch. */
   readonly ingressEndpoints: readonly string[];
+  readonly releases?: ReleaseSource | undefined;
   /** Called when a check has failed. */
   fail(error: unknown): void;
   onSnapshot(member: number, position: number): void;
@@ -41,6 +42,7 @@ export function checkedService(
   const thread = slowQueries && new SimulatedThread(slowQueries, nowNs, () => ({ answer }));
   const kit = new KitService(service, service.previous === undefined ? [] : ingressEndpoints, thread, {
     hasPlainCursors: true,
+    releases: inspection.releases,
     observers: [
       {
         onRead: (...read) => {
@@ -84,6 +86,12 @@ export function checkedService(
     onTimerEvent(correlationId, timestamp) {
       kit.onTimerEvent(correlationId, timestamp);
       compare(timestamp, { kind: correlationId === CHECK_TIMER_ID ? 'check' : 'timers' });
+    },
+    onNewLeadershipTermEvent(term) {
+      kit.onNewLeadershipTermEvent(term);
+      if (inspection.releases !== undefined) {
+        compare(term.timestamp, { kind: 'term' });
+      }
     },
     onTakeSnapshot(publication) {
       inspection.onSnapshot(member, cluster.logPosition);

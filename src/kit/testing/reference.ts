@@ -9,12 +9,14 @@ import {
   decodeSnapshot,
   encodeSnapshot,
   type LogEntry,
+  ReleaseCode,
   run,
   type Sender,
   ServiceCore,
   Switch,
   switchEventOf,
 } from '../host/mod.ts';
+import { releaseOf } from './simulated-deploy.ts';
 
 /** A permissible answer to a call, and its position in the log. */
 export interface Answer {
@@ -24,8 +26,8 @@ export interface Answer {
   readonly outcome: Uint8Array;
 }
 
-/** A log entry: a message, or the expiry of the timer for handlers or for comparisons. */
-export type Entry = ClientMessage | { readonly kind: 'timers' | 'check' };
+/** A log entry: a message, a new term, or the expiry of the timer for handlers or for comparisons. */
+export type Entry = ClientMessage | { readonly kind: 'timers' | 'check' | 'term' };
 
 /** The service after a log entry. */
 interface Known {
@@ -73,7 +75,12 @@ export class Reference {
     this.#options = options;
     const service = this.#define(options.define);
     this.#next = options.next && { ...this.#define(options.next), previous: service };
-    this.#switch = new Switch(this.#next ?? service, this.#report);
+    const code = new ReleaseCode(
+      releaseOf(() => this.#next!),
+      '',
+      this.#report,
+    );
+    this.#switch = new Switch(this.#next ?? service, this.#report, { code });
     this.#switch.use(new ServiceCore(service, service.state(), this.#report, 1));
     this.#note(0);
   }
@@ -101,11 +108,15 @@ export class Reference {
       this.#core.expireTimers(entry);
     } else if (message.kind === 'check') {
       this.#core.state.hash = 0;
-    } else if (message.kind === 'prepareVersion' || message.kind === 'useVersion') {
+      this.#core.releases.expire(nowMs);
+    } else if (message.kind === 'term') {
+      this.#core.releases.onTerm(nowMs);
+    } else if (message.kind === 'prepareVersion' || message.kind === 'useVersion' || message.kind === 'releaseStep') {
       const event = switchEventOf(message, this.#core);
       if (event !== undefined) {
+        this.#switch.serve();
         this.#switch.apply(event, entry);
-        this.#unchecked = `the migration to version ${message.version}`;
+        this.#unchecked = `the migration to version ${this.#core.service.version}`;
       }
     } else if (message.kind === 'useFormat') {
       this.#core.useFormat(message.format as LogFormat, message.timeZone);

@@ -1,4 +1,4 @@
-import { messageOf } from '../../agrona/internal.ts';
+import { AeronError, messageOf } from '../../agrona/internal.ts';
 import { type Draw, formatStoryLine, InvariantError } from '../../simulation/internal.ts';
 import type { AnyService, EffectsOf, ServiceClient } from '../definition/mod.ts';
 import type { StateOf } from './mock-cluster.ts';
@@ -35,6 +35,11 @@ export interface SimulateOptions<Defined> {
    * restart from a snapshot instead. Both versions use the same workload; the invariant applies only to the new one.
    */
   readonly previous?: unknown;
+  /**
+   * With `previous`: switches as `aeron deploy` does, with its checks of the state, while calls and faults continue. No member is
+   * replaced, and both may have the same `version`.
+   */
+  readonly deploy?: boolean;
 }
 
 /** The maximum number of replays to find a shorter scenario for a failure. */
@@ -69,6 +74,12 @@ export async function simulate<Defined>(
   options: SimulateOptions<Defined>,
 ): Promise<void> {
   const { seeds = 10, clients = 3, steps = 20, members = 3, faults = FAULTS, workload, invariant, previous } = options;
+  if (options.deploy && previous === undefined) {
+    throw new AeronError(
+      'CONFIGURATION',
+      'option deploy needs the option previous: the service that runs before the deploy',
+    );
+  }
   const list = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, index) => index + 1) : seeds;
   for (const seed of list) {
     const scenario: Scenario = {
@@ -79,6 +90,7 @@ export async function simulate<Defined>(
       faults,
       define: definerOf(service),
       previous: previous === undefined ? undefined : definerOf(previous),
+      isDeploy: options.deploy === true,
       effects: options.effects as Scenario['effects'],
       workload: workload as Scenario['workload'],
       invariant: invariant as Scenario['invariant'],

@@ -89,6 +89,11 @@ export class SimulatedClient {
     return members;
   }
 
+  /** Opens a session whose calls are not recorded. The caller closes it. */
+  connectAs(principal: Uint8Array): ServiceCaller {
+    return this.#connect(undefined, principal);
+  }
+
   /** Runs effects until `close`, which is like the crash of a worker. */
   work(effects: AnyEffects): Promise<void> {
     const { platform } = this.#driver.host.process(this.name);
@@ -135,7 +140,7 @@ export class SimulatedClient {
     return memberId === undefined ? ingressEndpoints : ingressEndpoints.split(',')[memberId]!;
   }
 
-  #connect(platform = this.#driver.host.process(this.name).platform): ServiceCaller {
+  #connect(platform = this.#driver.host.process(this.name).platform, principal?: Uint8Array): ServiceCaller {
     return new ServiceCaller({
       platform,
       maxInFlight: MAX_IN_FLIGHT,
@@ -151,6 +156,9 @@ export class SimulatedClient {
             ingressEndpoints: this.#endpointsOf(memberId),
             egressChannel: `aeron:udp?endpoint=${CLIENTS_ADDRESS}:0|term-length=64k`,
             onMessage,
+            ...(principal && {
+              credentialsSupplier: { encodedCredentials: () => principal, onChallenge: () => principal },
+            }),
           },
           { signal },
         ),

@@ -1,4 +1,4 @@
-import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
+import { AeronError, encodePrincipal, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import { installGuard } from '../../platform/guard/mod.ts';
 import {
   Draw,
@@ -10,11 +10,13 @@ import {
   type StoryLine,
 } from '../../simulation/internal.ts';
 import { type AnyEffects, type AnyService, CallError, Rejection } from '../definition/mod.ts';
+import type { ReleaseSource } from '../host/mod.ts';
 import { checkedService, type Inspection } from './checked-service.ts';
 import { type Disturbance, disturb } from './disturb.ts';
 import { checkHistory } from './history.ts';
 import { Reference } from './reference.ts';
 import { CLIENTS_ADDRESS, SimulatedClient } from './simulated-client.ts';
+import { deployRelease, releaseOf, trustingAuthenticator } from './simulated-deploy.ts';
 import { unreliable } from './simulated-effects.ts';
 
 /**
@@ -46,6 +48,7 @@ export interface Scenario {
   readonly define: () => AnyService;
   /** The previous version of the service, with which the cluster starts. */
   readonly previous: (() => AnyService) | undefined;
+  readonly isDeploy?: boolean;
   readonly effects?: AnyEffects | ((draw: Draw) => AnyEffects) | undefined;
   readonly workload: (client: never, draw: Draw) => unknown;
   readonly invariant: ((state: never) => unknown) | undefined;
@@ -87,6 +90,7 @@ export async function play(scenario: Scenario): Promise<RunOutcome> {
 class SimulatedRun implements Inspection {
   readonly reference: Reference;
   readonly ingressEndpoints: readonly string[];
+  readonly releases: ReleaseSource | undefined;
   readonly #scenario: Scenario;
   readonly #world: SimulatedWorld;
   readonly #cluster: SimulatedCluster;
@@ -104,6 +108,7 @@ class SimulatedRun implements Inspection {
   constructor(scenario: Scenario) {
     const { seed, members, clients, faults, define, previous, invariant, effects } = scenario;
     this.#scenario = scenario;
+    this.releases = scenario.isDeploy ? releaseOf(define) : undefined;
     this.#programs = new Array(members).fill(previous ?? define);
     this.ingressEndpoints = this.#programs.map((_, id) => `10.0.0.${id + 1}:${INGRESS_PORT}`);
     this.#draw = Draw.seeded(seed, 'faults');
@@ -122,7 +127,10 @@ class SimulatedRun implements Inspection {
           this.fail(error);
         }
       },
-      consensusModule: { maxConcurrentSessions: MAX_SESSIONS },
+      consensusModule: {
+        maxConcurrentSessions: MAX_SESSIONS,
+        ...(scenario.isDeploy && { authenticatorSupplier: trustingAuthenticator }),
+      },
       variables: {
         AERON_TIMEOUTS: 'local-network',
         AERON_CLUSTER_SNAPSHOTS_IN_BACKGROUND: 'true',
@@ -175,7 +183,9 @@ class SimulatedRun implements Inspection {
     const disturb = (isOver: () => boolean) => this.#disturb(isOver);
     if (previous !== undefined) {
       await this.#work(previous(), disturb);
-      if (previous().version < define().version) {
+      if (this.#scenario.isDeploy) {
+        await this.#work(previous(), () => this.#deploy().catch((error) => this.fail(error)), ' in the deploy');
+      } else if (previous().version < define().version) {
         await this.#work(previous(), () => this.#replaceMembers(previous, define), ' in the upgrade');
       } else {
         await this.#restartMembers(define);
@@ -302,6 +312,16 @@ class SimulatedRun implements Inspection {
     await this.#sleep(SECOND_NS);
     this.#tell('a snapshot was taken');
     return this.#snapshots[0]!;
+  }
+
+  async #deploy(): Promise<void> {
+    const faults = this.#disturb(() => this.reference.isUpgraded).catch((error) => this.fail(error));
+    const operator = this.#clients[0]!.connectAs(encodePrincipal('operator:simulate'));
+    await this.#sleep(this.#draw.between(MIN_CALM_MS, MAX_CALM_MS) * MILLISECOND_NS);
+    this.#tell('the deploy begins');
+    await deployRelease(operator, () => this.#sleep(POLL_NS));
+    this.#tell('all members switch to the new code');
+    await Promise.all([operator.close(), faults]);
   }
 
   /** Gives one member after the other both versions, and waits for the switch. */
