@@ -4,6 +4,7 @@ import type { AnyService } from '../definition/mod.ts';
 import { areEqual, decode, difference } from '../encoding/mod.ts';
 import { CHECK_TIMER_ID, decodeMessage, KitService, type ReleaseSource, WHOLE_STATE } from '../host/mod.ts';
 import type { Entry, Reference } from './reference.ts';
+import { withPrincipal } from './simulated-deploy.ts';
 import { SimulatedThread } from './simulated-thread.ts';
 
 /** Connects the services of a simulation with its checks. */
@@ -76,7 +77,8 @@ export function checkedService(
       cluster = started;
       kit.onStart(cluster, snapshotImage);
     },
-    onSessionMessage(session, timestamp, buffer, offset, length) {
+    onSessionMessage(given, timestamp, buffer, offset, length) {
+      const session = withPrincipal(given);
       const message = decodeMessage(buffer, offset, length, kit.format);
       kit.onSessionMessage(session, timestamp, buffer, offset, length);
       if (message !== undefined && message.kind !== 'digest') {

@@ -90,8 +90,8 @@ export class SimulatedClient {
   }
 
   /** Opens a session whose calls are not recorded. The caller closes it. */
-  connectAs(principal: Uint8Array): ServiceCaller {
-    return this.#connect(undefined, principal);
+  connectOn(egressStreamId: number): ServiceCaller {
+    return this.#connect(undefined, egressStreamId);
   }
 
   /** Runs effects until `close`, which is like the crash of a worker. */
@@ -140,7 +140,7 @@ export class SimulatedClient {
     return memberId === undefined ? ingressEndpoints : ingressEndpoints.split(',')[memberId]!;
   }
 
-  #connect(platform = this.#driver.host.process(this.name).platform, principal?: Uint8Array): ServiceCaller {
+  #connect(platform = this.#driver.host.process(this.name).platform, egressStreamId?: number): ServiceCaller {
     return new ServiceCaller({
       platform,
       maxInFlight: MAX_IN_FLIGHT,
@@ -156,9 +156,7 @@ export class SimulatedClient {
             ingressEndpoints: this.#endpointsOf(memberId),
             egressChannel: `aeron:udp?endpoint=${CLIENTS_ADDRESS}:0|term-length=64k`,
             onMessage,
-            ...(principal && {
-              credentialsSupplier: { encodedCredentials: () => principal, onChallenge: () => principal },
-            }),
+            ...(egressStreamId !== undefined && { egressStreamId }),
           },
           { signal },
         ),

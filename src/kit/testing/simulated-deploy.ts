@@ -1,8 +1,10 @@
-import { AeronError, type Authenticator, DEFAULT_AUTHENTICATOR } from '../../agrona/internal.ts';
+import { AeronError, encodePrincipal } from '../../agrona/internal.ts';
+import type { ClientSession } from '../../cluster/service/mod.ts';
 import type { ServiceCaller } from '../client/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { RELEASE_CALL, type ReleaseRequest, type ReleaseSource, type ReleaseStatus } from '../host/mod.ts';
 
+export const OPERATOR_STREAM_ID = 1102;
 const HASH = '0'.repeat(64);
 
 /** Gives every member a definition as the release that is deployed, so that a test needs no build. */
@@ -10,14 +12,17 @@ export function releaseOf(define: () => AnyService): ReleaseSource {
   return { trustsLog: () => true, keepProgram() {}, runWithin: (_limitMs, task) => task(), load: define };
 }
 
-/** Takes the credentials of a session as its principal. */
-export function trustingAuthenticator(): Authenticator {
-  const principals = new Map<number, Uint8Array>();
-  return {
-    ...DEFAULT_AUTHENTICATOR,
-    onConnectRequest: (sessionId, credentials) => void principals.set(sessionId, credentials.slice()),
-    onConnectedSession: (session) => void session.authenticate(principals.get(session.sessionId)!),
-  };
+/** A simulation has no keys, so the service recognizes the operator by its stream. */
+export function withPrincipal(session: ClientSession | undefined): ClientSession | undefined {
+  if (session?.responseStreamId !== OPERATOR_STREAM_ID) {
+    return session;
+  }
+  return new Proxy(session, {
+    get(target, key) {
+      const value = key === 'encodedPrincipal' ? encodePrincipal('operator:simulate') : Reflect.get(target, key);
+      return typeof value === 'function' ? value.bind(target) : value;
+    },
+  });
 }
 
 /** Deploys that release, as often as faults interrupt it. @throws the refusal of the cluster */

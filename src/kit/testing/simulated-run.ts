@@ -1,4 +1,4 @@
-import { AeronError, encodePrincipal, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
+import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import { installGuard } from '../../platform/guard/mod.ts';
 import {
   Draw,
@@ -16,7 +16,7 @@ import { type Disturbance, disturb } from './disturb.ts';
 import { checkHistory } from './history.ts';
 import { Reference } from './reference.ts';
 import { CLIENTS_ADDRESS, SimulatedClient } from './simulated-client.ts';
-import { deployRelease, releaseOf, trustingAuthenticator } from './simulated-deploy.ts';
+import { deployRelease, OPERATOR_STREAM_ID, releaseOf } from './simulated-deploy.ts';
 import { unreliable } from './simulated-effects.ts';
 
 /**
@@ -127,10 +127,7 @@ class SimulatedRun implements Inspection {
           this.fail(error);
         }
       },
-      consensusModule: {
-        maxConcurrentSessions: MAX_SESSIONS,
-        ...(scenario.isDeploy && { authenticatorSupplier: trustingAuthenticator }),
-      },
+      consensusModule: { maxConcurrentSessions: MAX_SESSIONS },
       variables: {
         AERON_TIMEOUTS: 'local-network',
         AERON_CLUSTER_SNAPSHOTS_IN_BACKGROUND: 'true',
@@ -316,7 +313,7 @@ class SimulatedRun implements Inspection {
 
   async #deploy(): Promise<void> {
     const faults = this.#disturb(() => this.reference.isUpgraded).catch((error) => this.fail(error));
-    const operator = this.#clients[0]!.connectAs(encodePrincipal('operator:simulate'));
+    const operator = this.#clients[0]!.connectOn(OPERATOR_STREAM_ID);
     await this.#sleep(this.#draw.between(MIN_CALM_MS, MAX_CALM_MS) * MILLISECOND_NS);
     this.#tell('the deploy begins');
     await deployRelease(operator, () => this.#sleep(POLL_NS));
