@@ -40,7 +40,7 @@ export class DevHistory {
     return this.#read().checkpoints.findLast(({ version }) => version <= maxVersion);
   }
 
-  add(version: number, position: number | undefined, effects: string): Checkpoint {
+  add(version: number, position: number | undefined, effects: string): void {
     const index = this.#read();
     const added = { id: ++index.lastId, version, timeline: index.timeline, position };
     mkdirSync(this.#folder, { recursive: true });
@@ -49,13 +49,12 @@ export class DevHistory {
       .filter((each, at, all) => at >= all.length - MAX_CHECKPOINTS || each.version !== all[at + 1]!.version)
       .slice(-2 * MAX_CHECKPOINTS);
     this.#write(index);
-    return added;
   }
 
   /**
    * Replaces the data of stopped members. It is unchanged if the restore fails.
    * @param directories that of the last leader first
-   * @param present if given, the data that is left becomes a checkpoint
+   * @param present if given, the data that is left becomes a checkpoint, and no other is dropped
    */
   async goBack(
     target: Checkpoint,
@@ -88,9 +87,11 @@ export class DevHistory {
       remove(directory);
       renameSync(stagedOf(directory), directory);
     }
-    const left = present && this.add(present.version, undefined, present.effects);
+    if (present !== undefined) {
+      this.add(present.version, undefined, present.effects);
+    }
     const index = this.#read();
-    const checkpoints = index.checkpoints.filter(({ id }) => id < target.id || id === left?.id);
+    const checkpoints = index.checkpoints.filter(({ id }) => id < target.id || present !== undefined);
     this.#write({ ...index, timeline: timeline + 1, checkpoints });
     return restored;
   }
