@@ -24,7 +24,7 @@ export const RELEASE_COMMANDS: readonly Command[] = [
     },
     summary: 'runs a service from its source with a gateway and the console, and deploys each save',
     example: 'dev --members 3',
-    details: `${SOURCE} Press k to kill the leader, r to reset the data, and q to quit. See docs/build/development.md.`,
+    details: `${SOURCE} Press k to kill the leader, u to undo a deploy, r to reset the data, and q to quit. See docs/build/development.md.`,
     run: async (line) => (await import('./service/dev.ts')).dev(line),
   }),
   command({
