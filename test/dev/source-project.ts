@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ROOT } from '../../scripts/run.ts';
 
-/** A temporary project with aeron-ts, zod and lodash installed. */
+/** A temporary project with aeron-ts and some libraries installed. */
 export class SourceProject implements Disposable {
   readonly directory = mkdtempSync(join(tmpdir(), 'aeron project '));
 
   constructor(files: Readonly<Record<string, string>>) {
     mkdirSync(this.pathOf('node_modules'));
     symlinkSync(ROOT, this.pathOf('node_modules/aeron-ts'));
-    for (const name of ['zod', 'lodash']) {
+    for (const name of ['zod', 'lodash', 'arktype', 'dayjs', 'luxon', 'croner', 'debug']) {
       symlinkSync(join(ROOT, 'node_modules', name), this.pathOf(`node_modules/${name}`));
     }
     for (const [file, text] of Object.entries({ 'package.json': '{ "type": "module" }', ...files })) {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronArchive, SourceLocation } from '../../../src/archive/client/mod.ts';
 import { ClusterControlToggle, type ConsensusModuleOptions } from '../../../src/cluster/consensus/mod.ts';
+import { addUndoPoint, MemberDirectory } from '../../../src/cluster/files/mod.ts';
 import { runClusterTool } from '../../../src/cluster/tool/mod.ts';
 import { AeronCounters } from '../../../src/protocol/mod.ts';
 import { NodeWorld } from './node-world.ts';
@@ -192,6 +193,25 @@ describe('a member with purgeLog whose disk fills', () => {
 });
 
 describe('a member with retentionSeconds', () => {
+  it('keeps the state before a migration for a quarter of them, or until its disk fills', () => {
+    for (const isFilling of [false, true]) {
+      const { node, snapshots, leaveFree } = oneMember({ purgeLog: true, retentionSeconds: 24 });
+      const { files, clock } = node.host.process('service').platform;
+      snapshots(2);
+      const held = snapshotsOf(node)[1]!;
+      addUndoPoint(MemberDirectory.ofCluster(files, '/cluster'), { position: held + 1, timeMs: clock.epochTimeMs() });
+      snapshots(3);
+      assert.equal(snapshotsOf(node)[0], held);
+      if (isFilling) {
+        leaveFree(MIB / 2);
+      } else {
+        node.pass(6 * SECOND_NS);
+        assert.deepEqual(node.errors, []);
+      }
+      assert(snapshotsOf(node)[0]! > held);
+    }
+  });
+
   it('warns of a stalled replay and stops it in time', () => {
     const { node, write, stalledReplay } = oneMember({ purgeLog: true, retentionSeconds: 24 });
     write();

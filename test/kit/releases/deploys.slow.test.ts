@@ -22,7 +22,7 @@ describe('A deploy', () => {
       for (const [release, code, message] of [
         [feesRelease(2, { before: 'throw new Error("at load");' }), 'RELEASE_LOAD_FAILED', /at load/],
         [feesRelease(2, { before: 'require("./addon.node");' }), 'RELEASE_LOAD_FAILED', /addon\.node/],
-        [feesRelease(2, { before: 'require("node:fs");' }), 'RELEASE_LOAD_FAILED', /node:fs/],
+        [feesRelease(2, { before: 'require("node:fs").statSync(".");' }), 'RELEASE_LOAD_FAILED', /fs\.statSync/],
         [{ ...good, bytes: good.bytes.with(9000, 33) }, 'INVALID_RELEASE', /damaged/],
         [{ ...good, bytes: feesRelease(3).bytes }, 'INVALID_RELEASE', /contains/],
         [{ ...good, bytes: new Uint8Array() }, 'MISSING_RELEASE', /missing/],
@@ -41,6 +41,29 @@ describe('A deploy', () => {
       assert.deepEqual(await client.totals(), { count: 14, total: 14 });
       assert.equal((await list()).length, 1);
       await agree();
+    });
+  });
+
+  it('without a migration keeps the stored objects, and checks a large state once, on a copy', () => {
+    const { site, services, open, agree } = releaseSite();
+    return site.play(async () => {
+      const { client, deploy } = await open();
+      const state = 'state: () => ({ count: 0, total: 0, rows: new Array(20_000).fill("a row") })';
+      await deploy(feesRelease(2, { parts: state }));
+      const rowsOf = () => (services[0]!.core.state.raw as { rows: string[] }).rows;
+      await agree();
+      const rows = rowsOf();
+      const schema = (result: string) =>
+        `${state}, stateSchema: { '~standard': { version: 1, validate(value) { value.rows.pop(); return ${result}; } } }`;
+      await assert.rejects(deploy(feesRelease(3, { parts: schema("{ issues: [{ message: 'no' }] }") })), {
+        code: 'STATE_MISMATCH',
+      });
+      await deploy(feesRelease(3, { parts: schema('{ value }') }));
+      assert.equal((await client.pay()).fee, 3);
+      site.restart(site.cluster.members[1]!);
+      await agree();
+      assert(rowsOf() === rows);
+      assert.equal(rows.length, 20_000);
     });
   });
 

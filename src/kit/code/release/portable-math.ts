@@ -34,9 +34,11 @@ const isOrdinary = (x: number): boolean => x !== 0 && Number.isFinite(x);
 const LARGE = 700;
 const { atan2: engineAtan2, pow: enginePow } = Math;
 
+/** At extreme arguments the library mishandles negative ones, so some functions here apply the sign themselves. */
 const UNARY = {
-  ...{ acos, acosh, asin, asinh, atan, atanh, cbrt, cos, expm1, log: ln, log10, log1p, log2, sin, sinh, tan, tanh },
+  ...{ acos, acosh, asin, asinh, atan, atanh, cbrt, cos, expm1, log: ln, log10, log1p, log2, sin, tan, tanh },
   cosh: (x: number) => (Math.abs(x) > LARGE ? sinh(Math.abs(x)) : cosh(x)),
+  sinh: (x: number) => Math.sign(x) * sinh(Math.abs(x)),
   exp: (x: number) => (x === 1 ? Math.E : exp(x)),
 };
 
@@ -47,7 +49,7 @@ export const PORTABLE_MATH: Partial<Math> = {
       return [name, (given) => (isOrdinary(+given) ? portable(+given) : ofEngine(given))];
     }),
   ),
-  atan2: (y, x) => (isOrdinary(+y) && isOrdinary(+x) ? atan2(+y, +x) : engineAtan2(y, x)),
+  atan2: (y, x) => (isOrdinary(+y) && isOrdinary(+x) ? Math.sign(y) * atan2(Math.abs(y), +x) : engineAtan2(y, x)),
   hypot(...given) {
     const sides = given.map((side) => Math.abs(side));
     return sides.includes(Infinity) ? Infinity : sides.reduce((sum, side) => hypot(sum, side), 0);
@@ -57,6 +59,6 @@ export const PORTABLE_MATH: Partial<Math> = {
     if (x === 10 && Number.isSafeInteger(y)) {
       return Number(`1e${y}`); // Scales for money equal their literals.
     }
-    return isOrdinary(x) && isOrdinary(y) ? pow(x, y) : enginePow(x, y);
+    return isOrdinary(x) && isOrdinary(y) ? pow(y % 2 === 0 ? Math.abs(x) : x, y) : enginePow(x, y);
   },
 };
