@@ -97,7 +97,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   cluster: { imports: ['cluster/client', 'cluster/service', 'cluster/consensus', 'cluster/files', 'cluster/tool'] },
   // A program that only defines a service loads nothing but this.
   'kit/definition': { imports: ['platform'] },
-  'kit/encoding': { imports: KIT_BASE, libraries: ['@noble'] },
+  'kit/encoding': { imports: KIT_BASE },
   'kit/state': { imports: [...KIT_BASE, 'kit/encoding'] },
   'kit/code/release': { imports: [...KIT_BASE, 'platform/guard', 'threads'], access: 'node', libraries: ['@stdlib'] },
   'kit/code/definition': { imports: [...KIT_BASE, 'kit/encoding'] },

@@ -37,7 +37,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   credentials: 'dir role allow-plaintext',
   skip: 'timeout force credentials',
   backup: 'to file every keep releases credentials',
-  restore: 'to members until check service timeout',
+  restore: 'to members until before-migration yes check service timeout',
   recover: 'to confirm members',
   standby: 'dir service address credentials',
   rollout: 'replace service replay from timeout check credentials',
