@@ -22,6 +22,15 @@ const withoutDescriptions: Plugin = {
   },
 };
 
+/** The playground has no credentials, so it never opens an encrypted socket. */
+const withoutEncryption: Plugin = {
+  name: 'without-encryption',
+  transform: {
+    filter: { id: /\/security\/sealed-socket\.ts$/ },
+    handler: (code) => code.replace(/^export class SealedSocket \{.*?^\}/ms, 'export const SealedSocket = undefined;'),
+  },
+};
+
 /** The code with which the playground begins. */
 export function exampleSource(): string {
   return readFileSync(join(ROOT, 'playground', 'example.ts'), 'utf8');
@@ -38,7 +47,12 @@ export async function playgroundFiles(): Promise<Files> {
   const treeshake = { moduleSideEffects: false };
   const [page, worker, stripper] = await Promise.all([
     bundle({ input: join(PAGE, 'main.tsx'), transform, tsconfig: join(PAGE, 'tsconfig.json') }),
-    bundle({ input: join(SIMULATION, 'worker.ts'), transform, treeshake, plugins: [withoutDescriptions] }),
+    bundle({
+      input: join(SIMULATION, 'worker.ts'),
+      transform,
+      treeshake,
+      plugins: [withoutDescriptions, withoutEncryption],
+    }),
     bundle({ input: join(SIMULATION, 'strip-types.ts'), transform }, 'stripper'),
   ]);
   return new Map([
