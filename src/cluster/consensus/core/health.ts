@@ -194,7 +194,8 @@ export class Health {
   #checkService({ elapsedNs, servicePosition }: HealthCheck, isInElection: boolean): boolean {
     const { commitPosition, moduleState } = this.#state;
     const hasWork = servicePosition < commitPosition || moduleState === ConsensusModuleState.SNAPSHOT;
-    this.#service.update(elapsedNs, isInElection ? NULL_VALUE : servicePosition, hasWork ? servicePosition + 1 : 0);
+    // A snapshot ends without moving the position.
+    this.#service.update(elapsedNs, isInElection || !hasWork ? NULL_VALUE : servicePosition, servicePosition + 1);
     const excessNs = this.#service.waitedNs - MAX_SERVICE_STALL * this.reports.unitNs;
     return (
       excessNs > 0 &&
