@@ -1,6 +1,6 @@
 import { isBuiltin } from 'node:module';
 import type { BuildOptions, Plugin } from 'esbuild';
-import { type Bundle, NODE_MODULES, PACKAGE_MODULES, POWER } from '../kit/code/release/mod.ts';
+import { type Bundle, COMPILE, NODE_MODULES, PACKAGE_MODULES, POWER } from '../kit/code/release/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { findEsbuild, runEsbuild } from './run-esbuild.ts';
 import { separateCommonJs } from './separate-commonjs.ts';
@@ -25,7 +25,7 @@ export async function bundleService(entry: string, root: string, onFile?: (path:
     platform: 'node',
     // ES modules are strict, and a write to frozen data must throw as it does there.
     banner: { js: '"use strict";' },
-    define: { 'process.env.NODE_ENV': '"production"' },
+    define: { 'process.env.NODE_ENV': '"production"', Function: COMPILE },
     // Bundling renames classes and functions, and code may read their names.
     keepNames: true,
     // Engines differ in the last digit of `**`.
@@ -40,7 +40,10 @@ export async function bundleService(entry: string, root: string, onFile?: (path:
   const portable = sources.map((source) =>
     decodeURIComponent(source).replace(/^(.*\/)?node_modules\//, './node_modules/'),
   );
-  const code = output('.js').replace(/(?<=var __pow\d*=)Math\.pow/, () => POWER);
+  const code = output('.js')
+    .replace(/(?<=var __pow\d*=)Math\.pow/, () => POWER)
+    // Only calls are redirected, so that `constructor === Function` still holds.
+    .replace(/(?<![\w$])\$\$Function(?![\w$(])/g, 'Function  ');
   return reprinted(await separateCommonJs(code, root), code, { sources: portable, mappings }, names, root);
 }
 

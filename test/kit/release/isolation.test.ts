@@ -38,6 +38,10 @@ describe('A release', () => {
     ['globalThis.mark = 1', 'typeof mark'],
     ['global[Symbol.for("mark")] = 1', 'typeof globalThis[Symbol.for("mark")]'],
     ['Function("return this")().mark = 1', 'typeof mark'],
+    ['Object.getPrototypeOf(Object.getPrototypeOf([].values())).mark = 1', 'typeof new Set().keys().mark'],
+    ['Object.getPrototypeOf(function* () {}).prototype.mark = 1', 'typeof (function* () {})().mark'],
+    ['URL.mark = 1', 'typeof URL.mark'],
+    ['(function () { this.mark = 1; })()', 'typeof globalThis.mark'],
     ['Math.mark = 1', 'typeof Math.mark'],
     ['BigInt.prototype.mark = 1', 'typeof (1n).mark'],
     ['Object.defineProperty(Array.prototype, "mark", { value: 1 })', 'typeof [].mark'],
@@ -95,6 +99,13 @@ describe('A release', () => {
       assert.throws(() => run(released, input), { code: 'NOT_DETERMINISTIC', message: /s\.js:1/ });
     }
   });
+
+  it('gives its globals to the code that it generates', () =>
+    assertBoth(
+      "Function('return this')().rate = 3; const seen = globalThis.rate; const square = (x) => { const f = () => x ** 2; return f(); }",
+      "[seen, new Function('x', 'return x * rate')(2), Function('return ' + square)()(3), square.constructor === Function]",
+      [3, 6, 9, true],
+    ));
 
   it('runs each module in the mode of its source', async () => {
     const isStrict = '(function () { return this === undefined; })()';

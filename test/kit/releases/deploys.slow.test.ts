@@ -71,14 +71,14 @@ describe('A deploy', () => {
     const { site, open, agree } = releaseSite();
     return site.play(async () => {
       const { client, deploy } = await open();
-      const before = 'const isTrial = !globalThis.feesTried; globalThis.feesTried = true;';
+      const before = 'const isTrial = !process.feesTried; process.feesTried = true;';
       try {
         await client.remind();
         await assert.rejects(deploy(feesRelease(2, { before, parts: '...(!isTrial && { timers: {} })' })), {
           code: 'STATE_MISMATCH',
         });
       } finally {
-        Reflect.deleteProperty(globalThis, 'feesTried');
+        Reflect.deleteProperty(process, 'feesTried');
       }
       assert.equal((await client.pay()).fee, 1);
       await agree();

@@ -1,5 +1,13 @@
 import { BUILTINS } from './release-globals.ts';
 
+/** Node.js itself changes `console` at its first use. */
+const NAMED = [
+  ...BUILTINS.filter((name) => name !== 'console'),
+  ...'AbortSignal AsyncDisposableStack DOMException DisposableStack Event EventTarget Intl Iterator SharedArrayBuffer SuppressedError TextDecoder TextEncoder URL URLSearchParams'.split(
+    ' ',
+  ),
+];
+
 type Descriptors = Readonly<Record<PropertyKey, PropertyDescriptor | undefined>>;
 
 interface Patch {
@@ -15,15 +23,8 @@ export class BuiltinPatches {
   readonly #patches: Patch[] = [];
 
   /** Runs the top-level code of the release, and reverts its changes. */
-  record(load: () => void): void {
-    const host = globalThis as unknown as Record<string, { prototype?: object }>;
-    // Node.js itself changes `console` at its first use.
-    const owners = [
-      ...BUILTINS.filter((name) => name !== 'console').map((name) => host[name]),
-      Object.getPrototypeOf(Int8Array),
-    ]
-      .flatMap((each) => [each, each?.prototype])
-      .filter((each): each is object => Object(each) === each);
+  record(load: () => void, ownGlobals: object): void {
+    const owners = sharedObjects();
     const shared = new Set<unknown>(owners);
     // By default, these define properties that can never be removed.
     const { defineProperty, defineProperties } = Object;
@@ -47,8 +48,9 @@ export class BuiltinPatches {
       for (const [index, owner] of owners.entries()) {
         this.#compare(owner, before[index]!, descriptorsOf(owner));
       }
-      // `Function('return this')()` reaches the global object of the thread.
+      // `this` in a function that is not strict is the global object of the thread.
       for (const key of Object.getOwnPropertyNames(globalThis).filter((each) => !globals.has(each))) {
+        Reflect.set(ownGlobals, key, Reflect.get(globalThis, key));
         this.#patches.push({
           owner: globalThis,
           key,
@@ -83,6 +85,24 @@ export class BuiltinPatches {
       }
     }
   }
+}
+
+/** The built-in classes with their prototypes and ancestors. Those of iterators and generators have no global name. */
+function sharedObjects(): object[] {
+  const host = globalThis as Record<string, unknown>;
+  const generators = [function* () {}, async function* () {}, async () => {}];
+  const iterators = [[], '', new Map(), new Set(), ''.matchAll(/./g)].map((each) => each[Symbol.iterator]());
+  const found = new Set<unknown>([
+    ...NAMED.map((name) => host[name]),
+    ...[...generators, ...iterators].map(Object.getPrototypeOf),
+  ]);
+  const isObject = (each: unknown): each is { prototype?: object } => Object(each) === each;
+  for (const each of found) {
+    if (isObject(each)) {
+      found.add(each.prototype).add(Object.getPrototypeOf(each));
+    }
+  }
+  return [...found].filter(isObject);
 }
 
 function descriptorsOf(owner: object): Descriptors {

@@ -7,7 +7,7 @@ import { type AnyService, firstNewest, versionsOf } from '../../definition/mod.t
 import { BuiltinPatches } from './builtin-patches.ts';
 import { requireFromHost, requireOrStub } from './host-modules.ts';
 import { type Bundle, bundleOf, type Release } from './release-file.ts';
-import { BUILTINS, newGlobals } from './release-globals.ts';
+import { compileIn, newGlobals } from './release-globals.ts';
 import { SourceLines } from './source-lines.ts';
 
 const LOAD_TIMEOUT_MS = 5000;
@@ -55,8 +55,11 @@ export function runBundle(
       throw new Error(`it was still loading after ${timeoutMs} ms; look for an endless loop outside the handlers`);
     }
   };
-  const runIsolated = (): void =>
-    patches.record(() => run(compileIsolated(code, filename, !asDefinition), requireOrStub));
+  const runIsolated = (): void => {
+    const globals = newGlobals(!asDefinition);
+    const body = compileIn(globals, `function (module, exports, require) {\n${code}\n}`, filename);
+    patches.record(() => run(body as Body, requireOrStub), globals);
+  };
   if (format === 1) {
     run(compileFunction(code, ['module', 'exports', 'require'], { filename }) as Body, requireFromHost);
   } else {
@@ -72,18 +75,6 @@ export function runBundle(
     assignScope(service, scope);
   }
   return services;
-}
-
-function compileIsolated(code: string, filename: string, isPortable: boolean): Body {
-  const globals = newGlobals(isPortable);
-  const names = [...BUILTINS, 'globalThis'];
-  // The inner function lets the code declare the same names.
-  const outer = compileFunction(`return (function (module, exports, require) {\n${code}\n});`, names, {
-    filename,
-    lineOffset: -1,
-    contextExtensions: [globals],
-  });
-  return outer(...names.map((name) => globals[name]));
 }
 
 function isService(value: unknown): value is AnyService {

@@ -13,5 +13,5 @@ export { NODE_MODULES, PACKAGE_MODULES } from './host-modules.ts';
 export { loadRelease, runBundle } from './load-release.ts';
 export { ownWordsOf } from './own-words.ts';
 export { type Bundle, MAX_RELEASE_LENGTH, packRelease, parseRelease, type Release } from './release-file.ts';
-export { POWER } from './release-globals.ts';
+export { COMPILE, POWER } from './release-globals.ts';
 export { adoptedIn, isReleaseFile, keepRelease, keepRestored, ReleaseStore, readRelease } from './release-store.ts';

@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { compileFunction } from 'node:vm';
 import { unguarded } from '../../../platform/guard/mod.ts';
 
 /*
@@ -25,6 +26,8 @@ const FORWARDED: readonly string[] =
 
 /** The function to which a build compiles `**`. The name is as long as 'Math.pow', which it overwrites. */
 export const POWER = '$$power$';
+/** What a build calls in place of `Function`. */
+export const COMPILE = '$$Function';
 
 type Globals = Record<string, unknown>;
 
@@ -42,11 +45,25 @@ export function newGlobals(isPortable: boolean): Globals {
   const { pow } = Object.assign(math, isPortable ? unguarded(loadMath) : {});
   const power = (base: number, exponent: number): number =>
     typeof base === 'bigint' ? base ** exponent : pow(base, exponent);
-  return Object.assign(
-    globals,
-    { globalThis: globals, global: globals, Math: math, [POWER]: power },
-    strongReferences(),
-  );
+  function compile(...given: string[]): unknown {
+    return /^\s*return this;?\s*$/.test(given.join())
+      ? () => globals
+      : compileIn(globals, String(Function(...given)), 'generated');
+  }
+  // The text of a function, which libraries compile again, refers to these helpers of esbuild.
+  const helpers = {
+    __pow: power,
+    __name: (target: object, value: string) => Object.defineProperty(target, 'name', { value }),
+  };
+  const own = { globalThis: globals, global: globals, Math: math, [POWER]: power, [COMPILE]: compile };
+  return Object.assign(globals, own, helpers, strongReferences());
+}
+
+/** Returns the function of this text, with these globals. Its second line counts as the first. */
+export function compileIn(globals: Globals, text: string, filename: string): unknown {
+  const names = [...BUILTINS, 'globalThis'];
+  const outer = compileFunction(`return (${text});`, names, { filename, lineOffset: -1, contextExtensions: [globals] });
+  return outer(...names.map((name) => globals[name]));
 }
 
 /** Only threads that run a release load this file of the bundle. */
