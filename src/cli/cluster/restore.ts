@@ -50,6 +50,11 @@ export async function restore({ flags, words: [from, ...rest] }: Line): Promise<
     },
   });
   printRestored(result, to);
+  if (flags['before-migration'] && !check) {
+    console.log(
+      'WARNING: start the members with the code from before the migration. An image that has the migration runs it again.',
+    );
+  }
   if (service !== undefined) {
     console.log(
       `The service has loaded it, and applied the log from position ${result.startPosition} to ${result.position}`,

@@ -142,7 +142,7 @@ function adviceFor({ part, error, isServing, offeredVersion }: Extract<DevEvent,
   if (offeredVersion !== undefined) {
     return `The previous code is still running. Press u to use the earlier data of version ${offeredVersion}.`;
   }
-  const reset = AeronError.hasCode(error, 'BUILD_FAILED') ? '' : ', or press r to reset the data';
+  const reset = AeronError.hasCode(error, 'BUILD_FAILED') ? '' : ', or press r to reset the data, or u to undo';
   return `The previous code is still running. Fix this and save${reset}.`;
 }
 

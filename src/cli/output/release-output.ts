@@ -39,7 +39,9 @@ export function printComparison({ calls, callCount, differentCallCount, rowProbl
     ...shown.flatMap(differenceLines),
     ...(omitted > 0 ? [`and ${omitted} more; \`aeron what-if\` lists them`] : []),
     ...rowProblems,
-    ...(rowProblems.length > 0 ? ['If rows have changed, raise `version` and convert them in `migrate`.'] : []),
+    ...(rowProblems.length > 0
+      ? ['Rows that change need a higher `version`, and a step of `migrate` that converts every field.']
+      : []),
   ]);
   warnings.forEach(note);
 }

@@ -50,12 +50,14 @@ interface Shape {
   /** The fields that some row has, by their `nameOf`. */
   readonly fields: Map<string, string>;
   readonly notNumbers: Set<string>;
+  /** The fields that are undefined wherever they exist. */
+  readonly blanks: Set<string>;
 }
 
 function shapeOf(state: unknown, words: Words): Shape {
-  const shape: Shape = { fields: new Map(), notNumbers: new Set() };
+  const shape: Shape = { fields: new Map(), notNumbers: new Set(), blanks: new Set() };
   for (const [top, content] of entriesOf(state)) {
-    const fields = new Set<string>();
+    const hasValues = new Map<string, boolean>();
     const visit = (value: unknown, field?: string): void => {
       if (Number.isNaN(value)) {
         shape.notNumbers.add(nameOf(top, field, words));
@@ -63,13 +65,16 @@ function shapeOf(state: unknown, words: Words): Shape {
       for (const [key, child] of entriesOf(value)) {
         const isField = typeof key === 'string' && words.has(key) && kindOf(value as object) === 'object';
         if (isField) {
-          fields.add(key);
+          hasValues.set(key, child !== undefined || hasValues.get(key) === true);
         }
         visit(child, isField ? key : field);
       }
     };
     visit(content);
-    for (const field of fields) {
+    for (const [field, hasValue] of hasValues) {
+      if (!hasValue) {
+        shape.blanks.add(nameOf(top, field, words));
+      }
       shape.fields.set(nameOf(top, field, words), field);
     }
   }
@@ -105,7 +110,7 @@ export class RowChecks {
    */
   findProblems(stored: unknown, inherited: unknown, replayed: unknown, isDeclared: boolean): string[] {
     const before = shapeOf(stored, this.#words);
-    const { fields, notNumbers } = inherited === stored ? before : shapeOf(inherited, this.#words);
+    const { fields, notNumbers, blanks } = inherited === stored ? before : shapeOf(inherited, this.#words);
     const collectionOf = (name: string): string => name.slice(name.indexOf(' in '));
     const withRows = new Set([...fields.keys()].map(collectionOf));
     const missing = [...this.newReads.names].filter(
@@ -118,6 +123,9 @@ export class RowChecks {
     const invalid = new Set([...notNumbers, ...shapeOf(replayed, this.#words).notNumbers]);
     return [
       ...[...invalid].filter((name) => !before.notNumbers.has(name)).map((name) => `The new code stores NaN: ${name}.`),
+      ...[...blanks]
+        .filter((name) => !before.blanks.has(name))
+        .map((name) => `The migration leaves ${name} undefined in every row.`),
       ...(isDeclared ? [] : missing).map((name) => `The new code reads ${name}, which no stored row has.`),
       ...(isDeclared ? [] : unused).map(([name]) => `Rows have ${name}, which the new code no longer mentions.`),
     ].slice(0, MAX_PROBLEMS);

@@ -54,6 +54,8 @@ describe('A change of the rows', () => {
     ]);
     const step = '(s) => ({ rows: new Map([...s.rows].map(([id, { cash }]) => [id, { funds: cash }])) })';
     assert.deepEqual(await problemsOf(`${withField('funds')}, version: 2, migrate: { 1: ${step} }`), []);
+    const mistyped = `${withField('cash')}, version: 2, migrate: { 1(s) { for (const row of s.rows.values()) row.cash = row.csah; } }`;
+    assert.match(String(await problemsOf(mistyped)), /leaves 'cash' in state\.rows undefined in every row/);
   });
 
   it('by a wrong migration is undone from a new backup, after more snapshots than a member keeps', async () => {

@@ -68,7 +68,7 @@ function releaseProblems(old: ServiceCore, { service: next, state }: Candidate):
         )
       : [
           `it has version ${next.version}, and migrate[${step}] has converted the state since; deploy that code as version ` +
-            `${version + 1}, with a migration that converts the state back, or restore a new backup with --before-migration`,
+            `${version + 1}, with a migration that converts the state back. In production, \`aeron restore --before-migration\` returns to the earlier data`,
         ];
   problems.push(...migrationProblems(next, old.state.raw, state.raw));
   for (const effect of old.outbox.names().filter((each) => !Object.hasOwn(next.effects, each))) {
