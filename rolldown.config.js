@@ -21,11 +21,16 @@ export function licencesOf({ moduleIds }) {
   // Packages of one project repeat a licence, and append notices to it.
   const packagesByText = new Map();
   for (const { title, text } of [...folders].map(licenceOf)) {
-    for (const part of text.split(/(?<=END OF TERMS AND CONDITIONS)/).map((each) => each.trim()).filter(Boolean)) {
+    for (const part of text
+      .split(/(?<=END OF TERMS AND CONDITIONS)/)
+      .map((each) => each.trim())
+      .filter(Boolean)) {
       packagesByText.set(part, [...(packagesByText.get(part) ?? []), title]);
     }
   }
-  return [...packagesByText].map(([text, titles]) => `/*!\n${titles.join('\n')}\n\n${text.replaceAll('*/', '* /')}\n*/`).join('\n');
+  return [...packagesByText]
+    .map(([text, titles]) => `/*!\n${titles.join('\n')}\n\n${text.replaceAll('*/', '* /')}\n*/`)
+    .join('\n');
 }
 
 /** @throws Error for a package without a licence */
@@ -115,7 +120,13 @@ const reactHooks = { ...browserClient, input: { 'kit-react': 'src/kit/react/mod.
 const portableMath = {
   input: 'src/kit/code/release/portable-math.ts',
   platform: 'node',
-  output: { file: 'build/dist/portable-math.cjs', format: 'cjs', minify: true, comments: false, postBanner: licencesOf },
+  output: {
+    file: 'build/dist/portable-math.cjs',
+    format: 'cjs',
+    minify: true,
+    comments: false,
+    postBanner: licencesOf,
+  },
   logLevel: 'warn',
 };
 

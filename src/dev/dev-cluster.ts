@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { callerOf, requestEffects } from '../kit/client/mod.ts';
 import { parseRelease, type Release } from '../kit/code/release/mod.ts';
 import type { AnyService } from '../kit/definition/mod.ts';
 import { connect, type ServiceClient } from '../kit/mod.ts';
@@ -25,6 +26,8 @@ export class DevCluster {
   #client: ServiceClient<AnyService> | undefined;
   #leader: number | undefined;
   #lastLeader = 0;
+  /** A restore pauses effects until an operator has checked them. */
+  #isRestored = false;
 
   constructor(project: DevProject, members: readonly string[], report: (event: ClusterEvent) => void) {
     this.members = members;
@@ -89,6 +92,10 @@ export class DevCluster {
       this.#lastLeader = leaderMemberId;
       this.#report({ kind: 'leader', member: leaderMemberId });
     });
+    if (this.#isRestored) {
+      await requestEffects(callerOf(client), { action: 'resume' }, signal);
+      this.#isRestored = false;
+    }
     this.#project.announce(members);
     return client;
   }
@@ -117,6 +124,7 @@ export class DevCluster {
     const { release, effects, laterCallCount } = await this.history.goBack(target, directories, present);
     this.#store('active', { bytes: release });
     this.#store('effects', { bytes: effects });
+    this.#isRestored = true;
     return laterCallCount;
   }
 

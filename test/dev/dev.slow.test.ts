@@ -224,7 +224,7 @@ describe('`aeron dev`', () => {
   });
 
   it('resets the data only when that is confirmed, and then runs code that was refused', async () => {
-    project.edit('src/shop.ts', { sales: 'purchases' });
+    project.edit('src/shop.ts', { 'sales: []': 'purchases: []', 'state.sales': 'state.purchases' });
     await next(/press r to reset/);
     dev.type('r\nn\n');
     await next(/Kept the data/);

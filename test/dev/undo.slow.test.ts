@@ -10,12 +10,16 @@ import { SourceProject } from './source-project.ts';
 
 const sourceWith = (parts: string) =>
   bankSource(
-    `state: () => ({ rows: [] }), commands: { add: (s, n) => s.rows.push(n) }, queries: { rows: (s) => s.rows }, ${parts}`,
+    `state: () => ({ rows: [] }), effects: { mail: effect() }, commands: { add: (s, n) => s.rows.push(n), mail: (s, text, ctx) => ctx.effect('mail', text) }, queries: { rows: (s) => s.rows }, ${parts}`,
+    "import { effect } from 'aeron-ts/kit';",
   );
 const times = (factor: number) => `version: 2, migrate: { 1: (s) => ({ rows: s.rows.map((n) => n * ${factor}) }) }`;
 
 describe('`aeron dev` with earlier data', () => {
-  const project = new SourceProject({ 'src/bank.ts': sourceWith('') });
+  const project = new SourceProject({
+    'src/bank.ts': sourceWith(''),
+    'src/effects.ts': 'export const effects = { mail: async (text) => console.log(text) };',
+  });
   const words = ['dev', '--port', String(ownPorts()), '--listen', '0', '--console', '0'];
   const dev = new Child(
     'aeron dev',
@@ -43,6 +47,7 @@ describe('`aeron dev` with earlier data', () => {
 
   it('runs a migration that is added late, and again when it is edited', async () => {
     await call('add', 5);
+    await Promise.all([next(/first mail/), call('mail', 'first mail')]);
     await save('version: 2', /Deployed/);
     await save(times(0), /is ready/);
     await call('add', 7);
@@ -57,6 +62,11 @@ describe('`aeron dev` with earlier data', () => {
     assert.deepEqual(await call('rows'), [5]);
     await undo();
     assert.deepEqual(await call('rows'), [0, 7]);
+  });
+
+  it('still runs effects', async () => {
+    await call('mail', 'second mail');
+    assert.equal(await dev.line(/second mail|paused/), 'second mail');
   });
 
   it('offers the data of an older branch', async () => {
