@@ -21,7 +21,7 @@ const partsOf = (fee: number, hasZod: boolean) => `state: () => ({ rows: new Map
   ${hasZod ? 'stateSchema: z.object({ rows: z.map(z.number(), z.object({ cash: z.number() })) }),' : ''}
   commands: {
     fill(s, count) { while (count-- > 0) s.rows.set(s.rows.size, { cash: 0 }); },
-    pay: { ${hasZod ? 'input: z.object({ id: z.number(), amount: z.number() }),' : ''}
+    pay: { ${hasZod ? 'input: z.object({ id: z.number(), amount: z.number() }),' : "input: { '~standard': { version: 1, validate: (value) => ({ value }) } },"}
       handle: (s, { id, amount }) => (s.rows.get(id).cash += Math.max(0, amount - ${fee})) } }`;
 
 async function measureCalls(): Promise<void> {

@@ -21,7 +21,9 @@ describe('`aeron new`, from the package', () => {
     const installed = join(place.directory, 'node_modules');
     mkdirSync(join(installed, '.bin'));
     symlinkSync(join(place.folder, PACKAGE.bin.aeron), join(installed, '.bin', 'aeron'));
-    symlinkSync(join(ROOT, 'node_modules', 'esbuild'), join(installed, 'esbuild'));
+    for (const name of ['esbuild', 'zod']) {
+      symlinkSync(join(ROOT, 'node_modules', name), join(installed, name));
+    }
   });
   after(async () => {
     await Promise.allSettled(children.map((child) => (child.ended ? undefined : child.kill('SIGTERM'))));
