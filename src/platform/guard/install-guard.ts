@@ -45,7 +45,7 @@ export function installGuard(): () => void {
 export function replaceDates(): void {
   if (guard.users === 0 && !guard.hasDates) {
     guard.hasDates = true;
-    replaceCalls('Date.prototype.');
+    replaceCalls('Date');
   }
 }
 

@@ -74,6 +74,7 @@ describe('A release', () => {
     process.env['TZ'] = 'Asia/Kolkata';
     const service = loadRelease(pack(`const loaded = ${probe}`, `[loaded, ${probe}]`, 2, probe));
     assert.deepEqual(initialStateOf(service), expected);
+    assert.equal(new Date().constructor, Date);
     assert.deepEqual(run(service), [expected, expected]);
     assert.equal(new Date(0).getHours(), 5);
   });
