@@ -1,6 +1,7 @@
 /** The node that is cached for a stored object. */
 export interface KeptNode {
   readonly source: object;
+  readonly transaction: object;
 }
 
 /** A base class whose constructor returns the given object, so that a subclass adds its private fields to it. */
@@ -24,17 +25,12 @@ class Keeper extends (Given as unknown as new (object: object) => object) {
     return #node in stored ? stored.#node : undefined;
   }
 
-  /** Sets the node, and returns whether there was one before. */
-  static set(stored: object, node: KeptNode | undefined): boolean {
+  static set(stored: object, node: KeptNode | undefined): void {
     if (#node in stored) {
-      const isReplaced = stored.#node !== undefined;
       stored.#node = node;
-      return isReplaced;
-    }
-    if (node !== undefined) {
+    } else if (node !== undefined) {
       new Keeper(stored, node);
     }
-    return false;
   }
 }
 
@@ -60,21 +56,33 @@ export class KeptNodes {
     return this.sources.length >= MAX_KEPT;
   }
 
+  /** After a deploy, an object may still have a node of the earlier code's transaction, which must not be used. */
+  get(stored: object, transaction: object): KeptNode | undefined {
+    const node = keptNodeOf(stored);
+    return node?.transaction === transaction ? node : undefined;
+  }
+
   add(node: KeptNode): void {
-    if (!Keeper.set(node.source, node)) {
+    // In this order, a query that is interrupted here leaves no node that `clear` would miss.
+    if (this.get(node.source, node.transaction) === undefined) {
       this.sources.push(node.source);
     }
+    Keeper.set(node.source, node);
   }
 
   /** Clears the cache if it has too many nodes, or keeps too many removed objects in memory. */
   limit(): void {
     const { length } = this.sources;
     if (this.isFull || (length > 0 && this.removed > length / 8)) {
-      for (const source of this.sources) {
-        Keeper.set(source, undefined);
-      }
-      this.sources = [];
-      this.removed = 0;
+      this.clear();
     }
+  }
+
+  clear(): void {
+    for (const source of this.sources) {
+      Keeper.set(source, undefined);
+    }
+    this.sources = [];
+    this.removed = 0;
   }
 }

@@ -116,6 +116,11 @@ export class TrackedState<S> {
     }
   }
 
+  /** Frees the nodes that are cached in the stored objects, which may outlive this instance. Call it between transactions. */
+  dropCache(): void {
+    this.#transaction.kept.clear();
+  }
+
   #begin(isWritable: boolean): S {
     if (!this.#isOpen || this.#transaction.isWritable !== isWritable) {
       this.rollback();

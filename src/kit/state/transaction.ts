@@ -9,7 +9,7 @@ import {
   type LogFormat,
   roughLength,
 } from '../encoding/mod.ts';
-import { KeptNodes, keptNodeOf } from './kept-nodes.ts';
+import { KeptNodes } from './kept-nodes.ts';
 import type { Reads } from './reads.ts';
 
 /**
@@ -201,7 +201,7 @@ export class Transaction {
   /** The numbers of objects that the call has read without and with a cached node. */
   private nodeCount = 0;
   private reusedCount = 0;
-  private readonly kept = new KeptNodes();
+  readonly kept = new KeptNodes();
   /** The nodes of this call that fit neither into `few` nor into the cache. */
   private index: Map<object, TrackedNode> | undefined;
   /** Objects that handlers have added, by their stored object. */
@@ -238,7 +238,7 @@ export class Transaction {
     if (known !== undefined) {
       return known.view;
     }
-    const kept = this.kept.isEmpty ? undefined : (keptNodeOf(stored) as TrackedNode | undefined);
+    const kept = this.kept.isEmpty ? undefined : (this.kept.get(stored, this) as TrackedNode | undefined);
     if (kept === undefined) {
       return this.written?.get(stored)?.given ?? (this.index?.get(stored) ?? this.addNode(stored, parent, key)).view;
     }
@@ -479,7 +479,7 @@ export class Transaction {
   }
 
   private nodeOf(stored: object): TrackedNode | undefined {
-    const kept = this.amongFew(stored) ?? (keptNodeOf(stored) as TrackedNode | undefined);
+    const kept = this.amongFew(stored) ?? (this.kept.get(stored, this) as TrackedNode | undefined);
     return kept?.call === this.call ? kept : this.index?.get(stored);
   }
 

@@ -138,7 +138,7 @@ describe('the memory for the views of later calls', () => {
 
   it('is released when it has 131,072 objects, of which each counts once', () => {
     const kept = new KeptNodes();
-    const nodes = rows(131_072).map((source) => ({ source }));
+    const nodes = rows(131_072).map((source) => ({ source, transaction: kept }));
     const [first] = nodes.splice(0, 1, nodes[1]!);
     for (const node of nodes) {
       kept.add(node);

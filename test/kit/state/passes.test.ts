@@ -174,3 +174,23 @@ describe('handlers that pass over many objects, call after call', () => {
     assert.deepEqual(tracked.raw, stateOf());
   });
 });
+
+describe('A state that takes over the objects of another one', () => {
+  it('commits, hashes and rolls back like a copy, whatever the other has read last', () => {
+    for (const access of ['readable', 'writable'] as const) {
+      const old = new TrackedState(stateOf());
+      all(old[access]);
+      old.rollback();
+      const [shared, copy] = [new TrackedState(old.raw, old.format, true), new TrackedState(stateOf())];
+      for (const state of [shared, copy]) {
+        state.writable.list.unshift({ id: -1, value: 0 });
+        state.commit();
+        CHANGES.forEach((change, index) => {
+          change(state.writable, all(state.writable)[120]!);
+          state[index % 3 === 2 ? 'rollback' : 'commit']();
+        });
+      }
+      assert.deepEqual([shared.raw, shared.hash], [copy.raw, copy.hash]);
+    }
+  });
+});

@@ -30,6 +30,35 @@ describe('A deploy in simulate()', () => {
     assert(highest > 1000 && highest % 1000 > 0, `${highest}`);
   });
 
+  it('lets the new code change rows that a query of the old code has scanned', async () => {
+    const rows = (step: number) =>
+      defineService({
+        name: 'rows',
+        state: () => ({ added: [] as object[], rows: Array.from({ length: 120 }, () => ({ count: 0 })) }),
+        commands: {
+          add(state, index: number) {
+            state.added.push({});
+            return (state.rows[index]!.count += step);
+          },
+        },
+        queries: { all: (state) => state },
+      });
+    let highest = 0;
+    await simulate(rows(1000), {
+      previous: rows(1),
+      deploy: true,
+      seeds: 1,
+      clients: 1,
+      steps: 8,
+      faults: [],
+      async workload(client) {
+        highest = await client.add(110);
+        assert.equal((await client.all()).rows[110]!.count, highest);
+      },
+    });
+    assert(highest > 2000 && highest % 1000 > 0, `${highest}`);
+  });
+
   it('fails if the cluster would refuse it', () =>
     assert.rejects(rehearse(counter(1, { state: () => ({ sum: 0 }) })), /state\.count is stored/));
 

@@ -178,6 +178,7 @@ export function sharingCore(
 /** Gives a new version of a service everything but the state of the old one: its clients, timers, topics and so on. */
 export function continueIn(next: ServiceCore, old: ServiceCore): ServiceCore {
   next.state.format = old.format;
+  old.state.dropCache();
   return filled(next, { ...snapshotOfCore(old), packedKeys: old.keys.packed.copy().snapshot() });
 }
 
