@@ -22,14 +22,38 @@ const withoutDescriptions: Plugin = {
   },
 };
 
-/** The playground has no credentials, so it never opens an encrypted socket. */
-const withoutEncryption: Plugin = {
-  name: 'without-encryption',
-  transform: {
-    filter: { id: /\/security\/sealed-socket\.ts$/ },
-    handler: (code) => code.replace(/^export class SealedSocket \{.*?^\}/ms, 'export const SealedSocket = undefined;'),
-  },
+/**
+ * Exports, by file, that return undefined or are never called unless an option is set. Neither a story nor edited code can set
+ * those options: credentials, event logs, name resolvers, loss injection, custom flow control and extensions.
+ */
+const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
+  'security/sealed-socket.ts': ['SealedSocket'],
+  'events/open-event-log.ts': ['openDriverEventLog', 'openArchiveEventLog', 'openClusterEventLog'],
+  'conductor/command-events.ts': ['logCommand'],
+  'media/frame-events.ts': ['logFrame', 'logNak'],
+  'sessions/message-events.ts': ['logMessage'],
+  'peers/consensus-events.ts': ['ConsensusEvents'],
+  'names/open-names.ts': ['openNames'],
+  'loss-injection/loss-configuration.ts': ['createLossGenerator'],
+  'loss-injection/debug-send-channel-endpoint.ts': ['DebugSendChannelEndpoint'],
+  'loss-injection/debug-receive-channel-endpoint.ts': ['DebugReceiveChannelEndpoint'],
+  'flow-control/custom-flow-control.ts': ['newCustomFlowControl'],
+  'extension/extension-host.ts': ['ExtensionHost'],
 };
+
+const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, names]) => ({
+  name: `without ${file}`,
+  transform: {
+    filter: { id: new RegExp(`/${file}$`) },
+    handler: (code) => {
+      const declaration = new RegExp(`^export (?:class|function) (${names.join('|')})\\b.*?^\\}$`, 'gms');
+      if (code.match(declaration)?.length !== names.length) {
+        throw new Error(`${file} does not declare ${names.join(', ')}; update UNREACHABLE`);
+      }
+      return code.replace(declaration, 'export const $1 = () => undefined;');
+    },
+  },
+}));
 
 /** The code with which the playground begins. */
 export function exampleSource(): string {
@@ -51,7 +75,7 @@ export async function playgroundFiles(): Promise<Files> {
       input: join(SIMULATION, 'worker.ts'),
       transform,
       treeshake,
-      plugins: [withoutDescriptions, withoutEncryption],
+      plugins: [withoutDescriptions, withoutUnreachable],
     }),
     bundle({ input: join(SIMULATION, 'strip-types.ts'), transform }, 'stripper'),
   ]);

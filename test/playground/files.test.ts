@@ -5,9 +5,12 @@ import { get } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { before, describe, it } from 'node:test';
+import { Worker } from 'node:worker_threads';
 import { brotliDecompressSync } from 'node:zlib';
+import { play } from '../../playground/simulation/play.ts';
+import { parseAddress, TICK_MS } from '../../playground/story.ts';
 import { ROOT } from '../../scripts/run.ts';
-import { type Files, playgroundFiles, withBrotli } from '../../scripts/site/playground-files.ts';
+import { exampleSource, type Files, playgroundFiles, withBrotli } from '../../scripts/site/playground-files.ts';
 import { servePlayground } from '../../scripts/site/playground-server.ts';
 
 describe('The files of the playground', () => {
@@ -29,6 +32,24 @@ describe('The files of the playground', () => {
     }
     test.diagnostic(`${total} bytes`);
     assert.ok(total < 350_000, `${total} bytes`);
+  });
+
+  it('play a story exactly as the complete sources do', async (test) => {
+    const untilMs = 800;
+    const address = parseAddress(`at=${untilMs}`, exampleSource());
+    const scope = `const { parentPort } = require('node:worker_threads');
+      globalThis.postMessage = (reply) => parentPort.postMessage(reply);
+      parentPort.on('message', (data) => onmessage({ data }));`;
+    const worker = new Worker(scope + files.get('worker.js'), { eval: true });
+    test.after(() => worker.terminate());
+    const hashes: string[] = [];
+    while (hashes.length <= untilMs / TICK_MS) {
+      worker.postMessage({ kind: 'run', take: 1, story: address.story, untilMs });
+      const [{ problem, report }] = await once(worker, 'message');
+      assert.equal(problem, undefined);
+      hashes.push(...report.hashes);
+    }
+    assert.equal(hashes.at(-1), (await play(address)).hashAt(untilMs));
   });
 
   it('have the licences of the packages in them', () => {
