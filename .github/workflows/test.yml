@@ -1,0 +1,42 @@
+# The quick suite on every supported platform. The full check, .ci/run, needs Debian and root.
+name: Test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        os:
+          - ubuntu-24.04 # x64
+          - ubuntu-24.04-arm
+          - macos-15-intel
+          - macos-15 # arm64
+        node: [20, 26]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci
+      - run: npm run check
+        if: matrix.os == 'ubuntu-24.04' && matrix.node == 20
+      - run: npm test
+      - name: Fail over between real processes
+        run: npm run tutorial
