@@ -40,7 +40,9 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       use: '(position: number) => void',
     },
   },
-  'docs/operate/membership.md': { names: { module: 'URL' } },
+  'docs/operate/production-checklist.md': {
+    names: { release: 'URL', number: 'number', keyOf: '(name: string) => string' },
+  },
   'docs/aeron/clustered-services.md': {
     names: {
       CounterService: `typeof ${built('samples/counter/counter-service')}.CounterService`,

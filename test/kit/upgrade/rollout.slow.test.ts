@@ -14,7 +14,9 @@ import { consoleBlocks, patternOf } from '../../samples/console-blocks.ts';
 import type { ledger } from './ledger.ts';
 
 const PATIENCE_MS = 120_000;
-const guide = readFileSync(join(ROOT, 'docs/operate/rolling-upgrades.md'), 'utf8');
+const guide = ['docs/operate/rolling-upgrades.md', 'docs/operate/rolling-restarts.md']
+  .map((page) => readFileSync(join(ROOT, page), 'utf8'))
+  .join('\n');
 const fileOf = (module: string) => fileURLToPath(new URL(`./${module}.js`, import.meta.url));
 
 describe('aeron rollout', () => {
