@@ -129,8 +129,13 @@ export {
   ClusteredMediaDriver,
   ClusteredServiceContainer,
   ClusterNode,
+  type ConnectClusterOptions,
   ConsensusModule,
+  connectCluster,
   MediaDriver,
+  type ServedMember,
+  type ServeMemberOptions,
   ShutdownSignalBarrier,
+  serveMember,
 } from './launch/internal.ts';
 export { ChannelUri, ChannelUriStringBuilder } from './protocol/internal.ts';

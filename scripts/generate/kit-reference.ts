@@ -61,5 +61,7 @@ function optionsOf(name: string, source: string): string[][] {
     },
   );
   const inherited = parent === undefined ? [] : optionsOf(parent, source);
-  return [...own, ...inherited.filter(([option]) => picked?.includes(option!.replaceAll('`', "'")) ?? true)];
+  const kept = inherited.filter(([option]) => picked?.includes(option!.replaceAll('`', "'")) ?? true);
+  // Required options, such as `members`, come first.
+  return /^ {2}readonly \w+:/m.test(body!) ? [...own, ...kept] : [...kept, ...own];
 }

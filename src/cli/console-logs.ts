@@ -1,9 +1,10 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { AeronError, printable } from '../agrona/internal.ts';
+import { memberCountFile } from '../cluster/protocol/mod.ts';
 import type { LogReader } from '../console/mod.ts';
 import { callAt, historyOf, openState, type Source } from '../kit/history/mod.ts';
-import { memberCountFile, readServiceNote } from '../kit/host/mod.ts';
+import { readServiceNote } from '../kit/host/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 
 /** Guesses the name of a service from that of its module or directory: 'shop.js', 'data/shop-0'. */
@@ -30,7 +31,9 @@ export function newLogReader(given: readonly string[], module: string | undefine
     directories: given.map((directory) => resolve(directory)),
     serviceIn(directory) {
       const noted = readServiceNote(directory, nativePlatform())?.name;
-      const isOfKit = noted !== undefined || module !== undefined || existsSync(memberCountFile(directory));
+      // `serveMember` notes the member count too, in directories such as 'member-0'.
+      const isOfEarlierKit = existsSync(memberCountFile(directory)) && !/\/member-\d+$/.test(directory);
+      const isOfKit = noted !== undefined || module !== undefined || isOfEarlierKit;
       const hasLog = isOfKit && existsSync(join(directory, 'archive'));
       return hasLog ? printable(noted ?? nameIn(module ?? directory)) : undefined;
     },

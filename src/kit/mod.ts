@@ -23,7 +23,7 @@
  * @module aeron-ts/kit
  */
 
-export type { LogFields, Logger, LogOptions } from '../launch/internal.ts';
+export type { LogFields, Logger, LogOptions, ServedMember } from '../launch/internal.ts';
 export { connect } from './connect.ts';
 export type { ConnectOptions } from './connection/open-client.ts';
 export {
@@ -67,7 +67,6 @@ export {
 } from './definition/mod.ts';
 export type { EffectWorker, EffectWorkerOptions } from './effect-worker.ts';
 export type { ServeOptions } from './member/serve-options.ts';
-export type { ServedMember } from './member/served-member.ts';
 export {
   type ProjectionOptions,
   type ProjectionPage,

@@ -1,6 +1,6 @@
+import type { ServedMember } from '../launch/internal.ts';
 import type { EffectsOf, Service } from './definition/mod.ts';
 import type { ServeOptions } from './member/serve-options.ts';
-import type { ServedMember } from './member/served-member.ts';
 
 /**
  * Starts a member of a cluster with a service: media driver, archive, consensus module and the service itself.

@@ -18,6 +18,8 @@
  * `determinism/` runs a service on the files of a member, to check that it is deterministic. `copy/` keeps a copy of a service in a
  * thread, beside the running member.
  *
+ * `serveMember` (`member/`) and `connectCluster` (`connection/`) add production defaults. The kit uses the same code.
+ *
  * Importing this module makes the native platform the default. The import works on every system; on those without a
  * native platform, `launch` and `connect` throw NO_NATIVE_PLATFORM.
  *
@@ -34,7 +36,9 @@ export {
   type ClusterNodeOptions,
   ClusterStandby,
   type ClusterStandbyOptions,
+  type ConnectClusterOptions,
   ConsensusModule,
+  connectCluster,
   LaunchedNode,
   type LaunchSettings,
   MediaDriver,
@@ -42,6 +46,9 @@ export {
   type NodeThreads,
   type Properties,
   type Property,
+  type ServedMember,
+  type ServeMemberOptions,
   type ServiceModule,
   ShutdownSignalBarrier,
+  serveMember,
 } from './internal.ts';

@@ -19,7 +19,7 @@ export interface NodeParts {
 }
 
 /** The parts in startup order: each one uses those before it. */
-const PARTS = ['driver', 'archive', 'consensusModule', 'standby', 'services'] as const satisfies ReadonlyArray<
+export const PARTS = ['driver', 'archive', 'consensusModule', 'standby', 'services'] as const satisfies ReadonlyArray<
   keyof NodeParts
 >;
 

@@ -4,6 +4,7 @@ import { nativePlatform } from '../platform/native/internal.ts';
 import { type Properties, withProperties } from '../threads/mod.ts';
 import { loadComponents } from './components.ts';
 import { newErrorPrinter } from './error-printer.ts';
+import { findIgnoredSettings } from './ignored-settings.ts';
 import type { LaunchSettings } from './launch-settings.ts';
 import { type Log, logMessage, logTargetOf, newLog, warnTo } from './log.ts';
 import { NodeInThisThread } from './loop/node-in-this-thread.ts';
@@ -57,6 +58,9 @@ export async function launchNode(name: string, given: NodeParts, settings: Launc
   const log = newLog(target, platform.clock);
   const reports = reportsOf(parts, settings, platform, log);
   const warn = settings.log === undefined ? (text: string) => platform.environment.warn(text) : warnTo(log);
+  for (const warning of findIgnoredSettings(given, settings, platform)) {
+    warn(warning);
+  }
   const inThisThread = async (group: NodeParts, standIn?: StandInNotes) => {
     const own = derivedPlatform(withProperties(platform, new Map(), warn), { standIn });
     return new NodeInThisThread(new NodeLoop(await loadComponents(group, own, target.service), own, reports));

@@ -2,10 +2,9 @@ import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { readUndoPoints } from '../cluster/files/mod.ts';
-import { Members } from '../cluster/protocol/mod.ts';
+import { Members, readMemberCount, writeMemberCount } from '../cluster/protocol/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
 import { countCalls } from '../kit/history/mod.ts';
-import { readMemberCount, writeMemberCount } from '../kit/host/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { copyState, readState, type SavedState, serviceIn, withWholeLog, writeMember } from './backup/mod.ts';

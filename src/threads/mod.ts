@@ -11,6 +11,6 @@ export { keepLoopsInterruptible, runWithin } from './interruptible.ts';
 export { moduleUrl } from './module-url.ts';
 export { type Properties, type Property, withProperties } from './properties.ts';
 export { monitorGrowth } from './runaway-memory.ts';
-export { loadService, type ServiceModule, withLocation } from './service-module.ts';
+export { isLoadingService, loadService, type ServiceModule, withLocation } from './service-module.ts';
 export { type Report, serveTasks, TaskProcess } from './task-process.ts';
 export { watchdog } from './watchdog.ts';

@@ -1,3 +1,4 @@
+import { isMainThread } from 'node:worker_threads';
 import { AeronError } from '../agrona/internal.ts';
 import type { ClusteredService, GivenServiceOptions } from '../cluster/service/mod.ts';
 import { moduleUrl } from './module-url.ts';
@@ -18,12 +19,22 @@ export function withLocation(module: ServiceModule): ServiceModule {
   return { ...module, serviceModule: moduleUrl(module.serviceModule) };
 }
 
+let loadingCount = 0;
+
+/** Whether this worker thread is running the top-level code of a service module. */
+export function isLoadingService(): boolean {
+  return !isMainThread && loadingCount > 0;
+}
+
 /**
  * Loads the module into this thread.
+ * @param module with `needsSnapshots`, the service must be able to write and load a snapshot
  * @throws AeronError CONFIGURATION when it has no service
  */
-export async function loadService(module: ServiceModule): Promise<GivenServiceOptions> {
-  const { serviceModule, serviceArguments = [], ...options } = module;
+export async function loadService(
+  module: ServiceModule & { readonly needsSnapshots?: boolean },
+): Promise<GivenServiceOptions> {
+  const { serviceModule, serviceArguments = [], needsSnapshots, ...options } = module;
   const exports = await importModule(String(serviceModule));
   const clusteredService = await make(exports.default, serviceArguments);
   if (typeof (clusteredService as Partial<ClusteredService> | undefined)?.onSessionMessage !== 'function') {
@@ -32,16 +43,27 @@ export async function loadService(module: ServiceModule): Promise<GivenServiceOp
       `serviceModule ${serviceModule}: its default export must be a clustered service, or a class or function that creates one`,
     );
   }
+  const missing = ['onTakeSnapshot', 'onStart'].filter((name) => !(name in (clusteredService as object)));
+  if (needsSnapshots && missing.length > 0) {
+    throw new AeronError(
+      'CONFIGURATION',
+      `the service of ${serviceModule} lacks ${missing.join(' and ')}, so its state would be lost when the log is purged. Save the ` +
+        'state in onTakeSnapshot and load it in onStart; a service without state can leave both empty',
+    );
+  }
   return { ...options, clusteredService: clusteredService as ClusteredService };
 }
 
 async function importModule(location: string): Promise<{ readonly default?: unknown }> {
+  loadingCount++;
   try {
     return await import(location);
   } catch (cause) {
     throw new AeronError('CONFIGURATION', `serviceModule ${location} cannot be loaded: ${(cause as Error).message}`, {
       cause,
     });
+  } finally {
+    loadingCount--;
   }
 }
 

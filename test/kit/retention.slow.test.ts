@@ -5,7 +5,7 @@ import type { AnyService, Service } from '../../src/kit/definition/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
 import { connect, defineService, topic } from '../../src/kit/mod.ts';
 import '../../src/kit/connection/open-client.ts';
-import { retentionOf } from '../../src/kit/member/retention.ts';
+import { retentionOf } from '../../src/launch/member/retention.ts';
 import { ARCHIVE_DIRECTORY, CLUSTER_DIRECTORY } from '../../src/simulation/member-components.ts';
 import {
   SimulatedCluster,

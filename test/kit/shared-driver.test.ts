@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { SharedDriver } from '../../src/kit/connection/shared-driver.ts';
+import { SharedDriver } from '../../src/launch/connection/shared-driver.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { collectGarbage } from '../collect-garbage.ts';
 import { SimulatedService } from './simulated-service.ts';

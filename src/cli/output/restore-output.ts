@@ -28,6 +28,9 @@ export function printRestored(result: RestoreResult, to: string | undefined): vo
     );
   }
   if (to !== undefined) {
+    if (service === undefined && !/-\d+$/.test(resolve(to))) {
+      console.log(`serveMember() looks for the data of member 0 in <dir>/member-0, and would not find it in ${to}.`);
+    }
     console.log(adviceFor(to, memberCount!, service));
   }
 }
@@ -46,11 +49,10 @@ function adviceFor(to: string, members: number, service: string | undefined): st
     members === 1
       ? 'It is the only one of its cluster'
       : `It is one of ${members}: restore the others from the same backup before you start any of them`;
-  const isFound = service === undefined || new RegExp(`^${service}-\\d+$`).test(basename(resolve(to)));
+  const name = basename(resolve(to));
+  const isFound = service === undefined || new RegExp(`^${service}-\\d+$`).test(name);
   return (
     `${to} is now the directory of a member. ${others}.` +
-    (isFound
-      ? ''
-      : `\nWARNING: serve() looks for the data of member 0 in ${service}-0, not in ${basename(resolve(to))}`)
+    (isFound ? '' : `\nWARNING: serve() looks for the data of member 0 in ${service}-0, not in ${name}`)
   );
 }

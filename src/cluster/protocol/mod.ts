@@ -32,6 +32,7 @@ export { discardRecording, type RecordingRemover } from './discard-recording.ts'
 export { ElectionState, electionStateName } from './election-state.ts';
 export { ClusterError, ClusterEvent } from './errors.ts';
 export { LATER_ACK_ID, SNAPSHOT_FOLLOWS } from './later-snapshots.ts';
+export { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
 export { HEALTH_REASONS, REASON_LABEL, UNHEALTHY_TYPE_ID } from './member-health.ts';
 export { invalidMembers, type MemberEndpoints, Members, parseMemberEndpoints } from './members.ts';
 export {

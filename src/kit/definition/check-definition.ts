@@ -1,6 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
+import { checkNames } from '../../platform/options/mod.ts';
 import { ACCESS_NAMES } from './access.ts';
-import { checkNames } from './check-names.ts';
 import type { AnyService } from './service.ts';
 
 /**

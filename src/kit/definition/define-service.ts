@@ -1,6 +1,6 @@
+import { checkNames } from '../../platform/options/mod.ts';
 import type { Access, AnyUser, User } from './access.ts';
 import { checkDefinition } from './check-definition.ts';
-import { checkNames } from './check-names.ts';
 import type { Effect, EffectInputs, OutcomeHandlers } from './effect.ts';
 import type { CheckedHandler, Context, EffectContext, GuardedHandler, Handle, Validator } from './handler.ts';
 import type { AnyService, Definition, Service, ServiceLimits } from './service.ts';

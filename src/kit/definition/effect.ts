@@ -1,6 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import { checkNames } from './check-names.ts';
-import { type Duration, durationMs } from './duration.ts';
+import { checkNames, type Duration, durationMs } from '../../platform/options/mod.ts';
 
 export interface EffectOptions {
   /** How long one attempt may take, up to a day; '30s' by default. It is also how long the crash of a worker delays its effects. */

@@ -1,5 +1,5 @@
+import type { Duration } from '../../platform/options/mod.ts';
 import type { Access, User } from './access.ts';
-import type { Duration } from './duration.ts';
 
 /**
  * The context of a handler: cluster time, random numbers, the caller, timers and topics. It is the same on all members.

@@ -4,16 +4,16 @@
  * The definition of a service: its state, commands, queries, timers and topics. Members and clients derive their types
  * from it. This module loads neither the code of members nor that of clients.
  */
+
+export { checkNames, type Duration, durationMs } from '../../platform/options/mod.ts';
 export type { Access, AnyUser, User } from './access.ts';
 export { accessOf, hasAccessRules, isPublic, user } from './access-rules.ts';
 export { CallError } from './call-error.ts';
 export { CALL_NAMES, type WithCallNames } from './call-names.ts';
 export { type CallSignal, isLightMethod, type LightCallOptions, lightMethod } from './call-signal.ts';
 export { isNameOfClient } from './check-definition.ts';
-export { checkNames } from './check-names.ts';
 export { cursorOf, parseCursor, resetError } from './cursor.ts';
 export { defineService } from './define-service.ts';
-export { type Duration, durationMs } from './duration.ts';
 export {
   type AnyEffects,
   type Effect,

@@ -1,6 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
+import { checkNames } from '../../platform/options/mod.ts';
 import type { User } from './access.ts';
-import { checkNames } from './check-names.ts';
 import type { Calls, ContextFor, Handlers, Messages, Payloads } from './define-service.ts';
 import type { OutcomeHandlers } from './effect.ts';
 import type { Context, Validator } from './handler.ts';

@@ -1,9 +1,9 @@
 import { absolutePath, dateAndTime, messageOf } from '../../agrona/internal.ts';
 import { NodeStateFile, timestampMs } from '../../cluster/files/mod.ts';
+import { readMemberCount } from '../../cluster/protocol/mod.ts';
 import { Observer } from '../../observe/mod.ts';
 import { AeronError, type Platform } from '../../platform/mod.ts';
 import { lastEntry, MemberFiles, readEntries } from '../../replay/mod.ts';
-import { readMemberCount } from '../host/mod.ts';
 import type { Moment, Range, When } from './results.ts';
 
 /** A running member may purge what its catalog has listed a moment ago. Then the catalog is read again. */

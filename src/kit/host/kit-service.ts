@@ -1,5 +1,6 @@
 import { AeronEvent, type AtomicBuffer } from '../../agrona/internal.ts';
 import type { ExclusivePublication, Image } from '../../client/internal.ts';
+import { readMemberCount, writeMemberCount } from '../../cluster/protocol/mod.ts';
 import {
   type ClientSession,
   type Cluster,
@@ -31,7 +32,6 @@ import { readSkippedCalls } from './machine/skipped-calls.ts';
 import { encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
 import { readSnapshot } from './machine/snapshot-stream.ts';
 import { guardedPage } from './machine/topic-access.ts';
-import { readMemberCount, writeMemberCount } from './member-count.ts';
 import { Role, type RoleOptions } from './roles.ts';
 import { checkedState, Snapshots } from './snapshots.ts';
 import { Statistics } from './statistics/statistics.ts';

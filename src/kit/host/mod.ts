@@ -57,7 +57,6 @@ export { snapshotOf } from './machine/snapshot-stream.ts';
 export type { Timer } from './machine/timers.ts';
 export { guardedPage } from './machine/topic-access.ts';
 export type { PageQuestion, TopicPage } from './machine/topics.ts';
-export { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
 export { type InterruptedCall, isHandlerTitle, RunningCall, readInterruptedCall } from './running-call.ts';
 export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.ts';
 export { handlersOf } from './statistics/handlers-of.ts';

@@ -1,52 +1,28 @@
-import { AeronError, absolutePath, MIB, messageOf } from '../../agrona/internal.ts';
-import { MemberDirectory } from '../../cluster/files/mod.ts';
+import { AeronError, messageOf } from '../../agrona/internal.ts';
+import { changedMemberCount } from '../../cluster/protocol/mod.ts';
 import {
-  ClusterNode,
+  addressOf,
+  type ClusterNode,
   heap,
-  logTargetOf,
+  type MemberNode,
+  MemberSite,
   moduleUrl,
-  monitorMember,
-  newLog,
-  ownDirectory,
-  warnTo,
-  withProperties,
+  type ServedMember,
 } from '../../launch/internal.ts';
-import { defaultPlatform, type Platform } from '../../platform/mod.ts';
-import { CommonContext } from '../../protocol/internal.ts';
+import { defaultPlatform } from '../../platform/mod.ts';
 import { outlineOf, thisThread } from '../code/definition/mod.ts';
 import { keepRelease, loadRelease, readRelease } from '../code/release/mod.ts';
 import { type AnyService, checkNames, type Service } from '../definition/mod.ts';
-import {
-  changedMemberCount,
-  memberCountFile,
-  readInterruptedCall,
-  readMemberCount,
-  readServiceNote,
-  writeMemberCount,
-  writeServiceNote,
-} from '../host/mod.ts';
-import { type MemberAddress, parseMembers } from '../members.ts';
-import { FullDisk } from './full-disk.ts';
+import { readInterruptedCall, readServiceNote, writeServiceNote } from '../host/mod.ts';
 import { newRunningHandler, watchHandlers } from './handler-watch.ts';
 import { type Hold, InterruptedStart } from './interrupted-start.ts';
-import { addressOf, holdPorts } from './member-ports.ts';
-import { checkSecurity, checkUnsecuredStart } from './member-security.ts';
-import { nodeOptions, type Place } from './node-options.ts';
-import { chooseClusterMembers } from './restored-members.ts';
+import { hostedService } from './node-options.ts';
 import { OPTIONS, type ServeOptions } from './serve-options.ts';
-import { endedBySignals, type MemberNode, type ServedMember } from './served-member.ts';
 import { describeInterruption } from './skip-listener.ts';
 import { awaitStopSnapshot } from './stop-snapshot.ts';
 
-/**
- * The space that a member needs in its Aeron directory: counters, the log that it writes or receives, and the
- * next log during an election.
- */
-const MIN_MEMORY = 40 * MIB;
-
 /** Starts a member; see `serve`. */
 export async function launchMember(given: Service | string | URL, options: ServeOptions): Promise<ServedMember> {
-  const { member, timeouts = 'local-network' } = options;
   if (thisThread.isLoadingService) {
     throw new AeronError(
       'CONFIGURATION',
@@ -55,142 +31,81 @@ export async function launchMember(given: Service | string | URL, options: Serve
   }
   checkNames('serve', options, OPTIONS);
   const { service, release, program } = programOf(given, options);
-  if (typeof service.state !== 'function' || typeof options.dir !== 'string') {
+  if (typeof service.state !== 'function') {
     throw new AeronError(
       'CONFIGURATION',
-      typeof options.dir === 'string'
-        ? 'the first parameter of serve must be a service created by defineService, or the path of a release'
-        : `option dir = ${options.dir} must be the directory for the data of the service, such as 'data'`,
+      'the first parameter of serve must be a service created by defineService, or the path of a release',
     );
   }
-  const addresses = parseMembers(options.members);
-  const address = addresses[member];
-  if (address === undefined) {
-    throw new AeronError(
-      'CONFIGURATION',
-      `option member = ${member} must be from 0 to ${addresses.length - 1}, because there are ${addresses.length} members; list ` +
-        'all members in the option members, in the same order on each',
-    );
-  }
-  const { clock, environment } = defaultPlatform();
-  const log = { logger: options.logger, logFormat: options.logFormat, service: service.name };
-  const warn = warnTo(newLog(logTargetOf({ ...log, member }, environment), clock));
-  const platform = withProperties(defaultPlatform(), new Map(), warn);
-  const credentials = checkSecurity({ ...options, module: program }, platform);
+  const site = new MemberSite(options, service.name, program);
+  const { platform, files, fullDisk, credentials } = site;
+  const warn = (text: string): void => platform.environment.warn(text);
   const startWorker =
     options.effects === undefined
       ? undefined
       : (await import('../effect-worker.ts')).prepareMemberWorker(options, warn);
-  const directory = absolutePath(platform, `${options.dir}/${service.name}-${member}`);
-  const aeronDirectoryName =
-    options.node?.driver?.aeronDirectoryName ??
-    `${CommonContext.defaultAeronDirectoryName(platform.environment)}-${service.name}-${member}-${address.port}`;
-  const fullDisk = new FullDisk(directory, aeronDirectoryName, platform);
-  const leaveDirectory = await fullDisk.retry(() => enterDirectory(directory, address, member, platform));
-  try {
-    const files = new MemberDirectory(
-      platform.files,
-      directory,
-      options.node?.consensusModule?.clusterDir,
-      options.node?.archive?.archiveDir,
-    );
-    if (credentials === undefined) {
-      checkUnsecuredStart(files, platform, options.node?.archive?.allowUnsecured);
-    }
-    const { clusterDir, archiveDir } = files;
-    const clusterMembers = await fullDisk.retry(() => chooseClusterMembers(files, addresses, member));
-    await fullDisk.retry(() => checkMemberCount(files, addresses.length, platform));
+  return site.serve(readServiceNote(files.root, platform), async () => {
     let module =
       release === undefined
         ? program
-        : moduleUrl(await fullDisk.retry(() => keepRelease(release, directory, platform.files)));
+        : moduleUrl(await fullDisk.retry(() => keepRelease(release, files.root, platform.files)));
     const stopSignal = new Int32Array(new SharedArrayBuffer(4));
-    const place = {
-      addresses,
-      address,
-      clusterMembers,
-      files,
-      aeronDirectoryName,
-      stopSignal,
-      policy: { credentials, program },
-    };
     const running = newRunningHandler();
     const launch = async (hold?: Hold): Promise<ClusterNode> => {
       // Tools still need the earlier module for the log before the first release.
-      const code = release === undefined ? { module } : { module: undefined, ...readServiceNote(directory, platform) };
-      writeServiceNote(
-        directory,
-        {
-          ...code,
-          name: service.name,
-          determinismGuard: options.determinismGuard ?? true,
-          isUnsecured: credentials === undefined,
-        },
-        platform,
-      );
-      // Left by a process that was killed. No running process uses this directory, as it would also hold the ports.
-      platform.files.removeTree(aeronDirectoryName);
-      checkMemory(aeronDirectoryName, platform);
+      const code = release === undefined ? { module } : { module: undefined, ...readServiceNote(files.root, platform) };
+      const { determinismGuard = true } = options;
+      const isUnsecured = credentials === undefined;
+      writeServiceNote(files.root, { ...code, name: service.name, determinismGuard, isUnsecured }, platform);
       try {
-        return await ClusterNode.launch(await nodeOptions(service, options, { ...place, module, hold }, running), {
-          timeouts,
-          log,
-        });
+        const hosting = { module, hold, stopSignal, running, policy: { credentials, program } };
+        return await site.launch(await hostedService(service, options, site, hosting));
       } catch (error) {
         if (module === undefined || !AeronError.hasCode(error, 'COPY_DIFFERS')) {
           throw error;
         }
-        platform.environment.warn(
+        warn(
           `${messageOf(error)}. The given one runs in this thread, which is slower; import it from that module to use a worker thread`,
         );
         module = undefined;
         return launch();
       }
     };
-    const start = await interruptedStartOf(service as AnyService, options, place, platform);
+    const start = await interruptedStartOf(service as AnyService, options, site);
     let hold = await start?.next();
     let closeWorker: (() => Promise<void>) | undefined;
-    const launchNode = async (): Promise<MemberNode> => {
-      const node = await launch(hold);
-      closeWorker ??= hold === undefined ? startWorker?.(aeronDirectoryName) : undefined;
-      return { node, hold };
+    let endWatch: (() => void) | undefined;
+    return {
+      async launch(): Promise<MemberNode> {
+        const node = await launch(hold);
+        closeWorker ??= hold === undefined ? startWorker?.(site.aeronDirectoryName) : undefined;
+        endWatch ??= watchHandlers(service as AnyService, running, platform, files.root, options.members);
+        return { node, hold };
+      },
+      async beforeRelaunch(signal: AbortSignal): Promise<void> {
+        hold = await start?.next(signal);
+      },
+      async beforeStop({ ended }: ClusterNode): Promise<void> {
+        await closeWorker?.();
+        return options.snapshotOnStop === false || hold ? undefined : awaitStopSnapshot(stopSignal, ended, platform);
+      },
+      onClosed(): void {
+        endWatch?.();
+        void closeWorker?.();
+        const call = readInterruptedCall(service as AnyService, files, platform);
+        if (call !== undefined) {
+          warn(describeInterruption(call, options.members));
+        }
+      },
     };
-    const relaunch = async (signal: AbortSignal): Promise<MemberNode | undefined> => {
-      hold = await start?.next(signal);
-      return signal.aborted ? undefined : fullDisk.retry(launchNode, signal);
-    };
-    const monitor = await monitorMember(options.monitor, [clusterDir, archiveDir], platform, credentials);
-    const first = await fullDisk.retry(launchNode).catch((error) => {
-      monitor?.close();
-      throw error;
-    });
-    const endWatch = watchHandlers(service as AnyService, running, platform, directory, options.members);
-    const beforeStop = async ({ ended }: ClusterNode) => {
-      await closeWorker?.();
-      return options.snapshotOnStop === false || hold ? undefined : awaitStopSnapshot(stopSignal, ended, platform);
-    };
-    return endedBySignals(first, fullDisk, relaunch, beforeStop, () => {
-      monitor?.close();
-      endWatch();
-      void closeWorker?.();
-      leaveDirectory();
-      const call = readInterruptedCall(service as AnyService, files, platform);
-      if (call !== undefined) {
-        platform.environment.warn(describeInterruption(call, options.members));
-      }
-    });
-  } catch (error) {
-    leaveDirectory();
-    throw error;
-  }
+  });
 }
 
 /** Returns undefined unless the member has exited during a call. */
 async function interruptedStartOf(
   service: AnyService,
   { member: memberId, members }: ServeOptions,
-  { files, address, policy }: Pick<Place, 'files' | 'address' | 'policy'>,
-  platform: Platform,
+  { files, address, credentials, platform }: MemberSite,
 ): Promise<InterruptedStart | undefined> {
   const call = readInterruptedCall(service, files, platform);
   if (call === undefined) {
@@ -204,7 +119,7 @@ async function interruptedStartOf(
     memberId,
     memberCount,
     members,
-    credentials: policy.credentials,
+    credentials,
   };
   return new InterruptedStart(call, member, `${outlineOf(service).textHash} ${heap.limit}`, platform);
 }
@@ -220,63 +135,4 @@ function programOf(given: Service | string | URL, { module }: ServeOptions) {
   const program = moduleUrl(given);
   const release = readRelease(program, defaultPlatform().files);
   return { service: loadRelease(release), release, program };
-}
-
-/**
- * Marks the directory as used by this process, and fails if another process runs this member. Returns a function
- * that releases the directory.
- */
-async function enterDirectory(
-  directory: string,
-  address: MemberAddress,
-  member: number,
-  platform: Platform,
-): Promise<() => void> {
-  const releasePorts = await holdPorts(address, member, platform);
-  try {
-    return ownDirectory(directory, [], 0o700);
-  } finally {
-    releasePorts();
-  }
-}
-
-/**
- * Checks that the data belongs to a cluster with the same number of members. In a smaller cluster, this member may lack
- * entries that the removed members had; in a larger one, the new members could form a majority without any data.
- */
-function checkMemberCount(
-  { root: directory, clusterDir }: MemberDirectory,
-  memberCount: number,
-  platform: Platform,
-): void {
-  const before = readMemberCount(directory, platform);
-  if (before === undefined) {
-    if (platform.files.exists(`${directory}/archive/archive.catalog`)) {
-      const file = memberCountFile(directory);
-      throw new AeronError(
-        'CONFIGURATION',
-        `${file} is missing or empty, although ${directory} has the data of a cluster. With a different number of members, data could be ` +
-          `lost: write the number of members that the cluster had into the file, such as: echo ${memberCount} > ${file}`,
-      );
-    }
-    writeMemberCount(directory, { members: memberCount, format: 1 }, platform);
-  } else if (before.members !== memberCount && changedMemberCount(directory, platform, clusterDir) === undefined) {
-    throw new AeronError(
-      'CONFIGURATION',
-      `${directory} has the data of a cluster of ${before.members} members, but the option members lists ${memberCount}, which could lose data: ` +
-        'list the same members as before, or choose another dir. `aeron members` adds and removes members while the cluster runs',
-    );
-  }
-}
-
-function checkMemory(aeronDirectoryName: string, { files }: Platform): void {
-  const parent = aeronDirectoryName.slice(0, aeronDirectoryName.lastIndexOf('/'));
-  const free = files.exists(parent) ? files.usableSpace(parent) : Infinity;
-  if (free < MIN_MEMORY) {
-    throw new AeronError(
-      'STORAGE_SPACE',
-      `${parent} has ${Math.floor(free / MIB)} MiB of free space, and a member needs at least ${MIN_MEMORY / MIB}: give a container more with ` +
-        "--shm-size=256m, or set the option node to { driver: { aeronDirectoryName: '...' } } with a directory on another file system",
-    );
-  }
 }

@@ -1,85 +1,47 @@
-import { AtomicBuffer, MIB, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
-import { ClusterMarkFile, type MemberDirectory } from '../../cluster/files/mod.ts';
-import { type ClusterNodeOptions, moduleUrl } from '../../launch/internal.ts';
+import { AtomicBuffer } from '../../agrona/internal.ts';
+import { ClusterMarkFile } from '../../cluster/files/mod.ts';
+import {
+  containerOptionsOf,
+  type HostedService,
+  type MemberSite,
+  moduleUrl,
+  retentionOf,
+} from '../../launch/internal.ts';
 import { defaultPlatform, type Platform } from '../../platform/mod.ts';
 import { outlineOf } from '../code/definition/mod.ts';
 import type { AnyService, Service } from '../definition/mod.ts';
 import { appVersionOf, type StopSignal } from '../host/mod.ts';
-import { endpointsOf, type MemberAddress } from '../members.ts';
 import type { MemberThread } from '../service-in-thread.ts';
 import { serviceModuleOf } from '../service-module.ts';
 import type { RunningHandler } from './handler-watch.ts';
 import type { Hold } from './interrupted-start.ts';
 import type { ReleasePolicy } from './member-releases.ts';
-import { retentionOf } from './retention.ts';
 import type { ServeOptions } from './serve-options.ts';
 
-/**
- * The maximum number of connected clients, of which each member is one. The counters of a member are enough for 4800.
- * Upstream's default is 10.
- */
-const MAX_CLIENTS = 4000;
-/**
- * The term length of the log, of replays and of snapshots, in bytes. A message can be an eighth of it long, and each of
- * these streams uses up to three terms of memory. Upstream's default of 64 MiB does not fit into a container.
- */
-const TERM_LENGTH = 4 * MIB;
-/**
- * The length of the log after which the members take a snapshot. A restart applies about as much again, which takes some
- * seconds. A snapshot takes memory and processor time, so it must be rare: at 1,000 calls in a second, there is one in half an hour.
- */
-const SNAPSHOT_LOG_LENGTH = 256 * MIB;
-/** A service with few calls has a snapshot once a day, so that a new version of it applies no calls of long ago. */
-const SNAPSHOT_INTERVAL_NS = 24 * 3600 * SECOND_NS;
-
-export interface Place {
-  readonly addresses: readonly MemberAddress[];
-  readonly address: MemberAddress;
-  readonly clusterMembers: string;
-  readonly files: MemberDirectory;
+/** What the host of a kit service needs, apart from the options of `serve`. */
+interface Hosting {
   readonly module: string | undefined;
   readonly hold: Hold | undefined;
   readonly stopSignal: StopSignal;
   readonly policy: ReleasePolicy;
-  readonly aeronDirectoryName: string;
+  readonly running: RunningHandler;
 }
 
-/** Translates the options of `serve` into those of the components of a node. */
-export async function nodeOptions(
+/** Returns the options that a kit service adds to those of every member. */
+export async function hostedService(
   service: Service,
-  {
-    member,
-    join,
-    acceptChangedReplay,
-    fileSyncLevel = 1,
-    determinismGuard = true,
-    handlerBudgetMs = 100,
-    retention,
-    credentials,
-    authenticator,
-    node = {},
-  }: ServeOptions,
-  {
-    addresses,
-    address,
-    clusterMembers,
-    files: { root: directory, clusterDir, archiveDir },
-    aeronDirectoryName,
-    module,
-    hold,
-    stopSignal,
-    policy,
-  }: Place,
-  running: RunningHandler,
-): Promise<ClusterNodeOptions> {
-  const replicationChannel = `aeron:udp?endpoint=${address.host}:0`;
+  given: ServeOptions,
+  { addresses, files: { root: directory, clusterDir, archiveDir } }: MemberSite,
+  { module, hold, stopSignal, policy, running }: Hosting,
+): Promise<HostedService> {
+  const { acceptChangedReplay, retention, node = {} } = given;
   const appVersion = appVersionOf(service);
   const ingressEndpoints = addresses.map(({ host, port }) => `${host}:${port}`);
   const isNumbered = defaultPlatform().environment.get('AERON_CLUSTER_ID') !== undefined;
   const ownClusterId = () => clusterIdIn(`${directory}/cluster`, defaultPlatform()) ?? clusterIdOf(service.name);
   const clusterId = node.consensusModule?.clusterId ?? (isNumbered ? undefined : ownClusterId());
   const cluster = clusterId === undefined ? {} : { clusterId };
-  const containerOptions = { determinismGuard, appVersion, handlerBudgetNs: handlerBudgetMs * MILLISECOND_NS };
+  const containerOptions = { ...containerOptionsOf(given), appVersion };
   const options = { isReporting: true, verifies: true, acceptChangedReplay, directory, stopSignal } as const;
   const retained = retentionOf(retention, defaultPlatform());
   const thread = {
@@ -95,47 +57,14 @@ export async function nodeOptions(
     ? { clusteredService: hold.service, determinismGuard: false }
     : await serviceOf(service, module, ingressEndpoints, thread);
   return {
-    driver: {
-      aeronDirectoryName,
-      ipcTermBufferLength: TERM_LENGTH,
-      lowStorageWarningThreshold: 0,
-      ...node.driver,
-      ...(credentials !== undefined && { credentials }),
-    },
-    archive: {
-      archiveDir,
-      controlChannel: `aeron:udp?endpoint=${endpointsOf(address).at(-1)}`,
-      replicationChannel,
-      recordingEventsEnabled: false,
-      fileSyncLevel,
-      catalogFileSyncLevel: fileSyncLevel,
-      ...node.archive,
-    },
     consensusModule: {
       ...cluster,
-      clusterDir,
-      memberDir: directory,
-      clusterMemberId: member,
-      clusterMembers,
-      ...(join !== undefined && { joinsCluster: join }),
-      ingressChannel: 'aeron:udp',
-      logChannel: `aeron:udp?term-length=${TERM_LENGTH}`,
-      replicationChannel,
-      fileSyncLevel,
-      maxConcurrentSessions: MAX_CLIENTS,
       appVersion,
-      agreedClusterTime: true,
       acceptSecondPublications: false,
       snapshotsInBackground: true,
-      snapshotLogLength: SNAPSHOT_LOG_LENGTH,
-      snapshotIntervalNs: SNAPSHOT_INTERVAL_NS,
-      purgeLog: true,
-      purgeUnlistedRecordings: true,
       ...retained?.consensusModule,
-      ...(authenticator !== undefined && { authenticatorModule: moduleUrl(authenticator) }),
-      ...node.consensusModule,
     },
-    services: [{ ...cluster, ...containerOptions, ...hosted }],
+    service: { ...cluster, ...containerOptions, ...hosted },
   };
 }
 
@@ -169,7 +98,7 @@ async function serviceOf(
   module: string | URL | undefined,
   ingressEndpoints: readonly string[],
   thread: MemberThread,
-): Promise<ClusterNodeOptions['services'][number]> {
+): Promise<HostedService['service']> {
   if (module === undefined) {
     const { serviceInThisThread } = await import('../service-in-thread.ts');
     return { clusteredService: serviceInThisThread(service as AnyService, ingressEndpoints, thread) };

@@ -1,7 +1,16 @@
 import { AeronError, absolutePath, type CredentialsSupplier, MILLISECOND_NS } from '../../agrona/internal.ts';
 import { Wait } from '../../client/internal.ts';
 import { MemberDirectory } from '../../cluster/files/mod.ts';
-import { type LogOptions, launchStandbyIn, moduleUrl, ServiceCopy, watchStandby } from '../../launch/internal.ts';
+import {
+  checkUnsecuredStart,
+  endpointsOf,
+  type LogOptions,
+  launchStandbyIn,
+  moduleUrl,
+  parseMembers,
+  ServiceCopy,
+  watchStandby,
+} from '../../launch/internal.ts';
 import { defaultPlatform } from '../../platform/mod.ts';
 import { findCredentials } from '../../protocol/internal.ts';
 import { outlineOf } from '../code/definition/mod.ts';
@@ -19,9 +28,7 @@ import {
   WATCH,
 } from '../definition/mod.ts';
 import { checkUser, decode, encode, timelineOf } from '../encoding/mod.ts';
-import { appVersionOf, identityIn, STANDBY_PRINCIPAL, writeServiceNote } from '../host/mod.ts';
-import { checkUnsecuredStart } from '../member/member-security.ts';
-import { endpointsOf, parseMembers } from '../members.ts';
+import { appVersionOf, identityIn, readServiceNote, STANDBY_PRINCIPAL, writeServiceNote } from '../host/mod.ts';
 import { serviceModuleOf } from '../service-module.ts';
 import { CopyQueries } from './copy-queries.ts';
 import { CopyTopics } from './copy-topics.ts';
@@ -127,7 +134,7 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   const member = new MemberDirectory(platform.files, directory);
   const isUnsecured = findCredentials(credentials, platform) === undefined;
   if (isUnsecured) {
-    checkUnsecuredStart(member, platform);
+    checkUnsecuredStart(member, readServiceNote(member.root, platform), platform);
   }
   const node = await launchStandbyIn(
     directory,

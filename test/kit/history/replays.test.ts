@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
+import { writeMemberCount } from '../../../src/cluster/protocol/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { type Code, loadModule } from '../../../src/kit/history/code.ts';
 import { CallSearch, findCall } from '../../../src/kit/history/find-calls.ts';
@@ -16,7 +17,7 @@ import type {
 import { StateReader } from '../../../src/kit/history/state-reader.ts';
 import { Values } from '../../../src/kit/history/values.ts';
 import { compareVersions } from '../../../src/kit/history/what-if.ts';
-import { appVersionOf, writeMemberCount, writeServiceNote } from '../../../src/kit/host/mod.ts';
+import { appVersionOf, writeServiceNote } from '../../../src/kit/host/mod.ts';
 import { Observer } from '../../../src/observe/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
 import { LogCopy, MemberFiles } from '../../../src/replay/mod.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import { differenceLines } from '../../../src/cli/output/history-output.ts';
+import { writeMemberCount } from '../../../src/cluster/protocol/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { MemberLog } from '../../../src/kit/history/member-log.ts';
 import { Values } from '../../../src/kit/history/values.ts';
 import { compareVersions } from '../../../src/kit/history/what-if.ts';
-import { writeMemberCount } from '../../../src/kit/host/mod.ts';
 import { defineService, effect, topic } from '../../../src/kit/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
 import { SimulatedService } from '../simulated-service.ts';

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { AeronError } from '../../../src/agrona/mod.ts';
 import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
 import { type Cluster, ClusterRole, ClusterTimeUnit } from '../../../src/cluster/mod.ts';
-import { ClusterControlToggle } from '../../../src/cluster/protocol/mod.ts';
+import { ClusterControlToggle, readMemberCount, writeMemberCount } from '../../../src/cluster/protocol/mod.ts';
 import * as Codecs from '../../../src/kit/codecs/mod.ts';
 import { decode, encode, hashOf, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { copiedState } from '../../../src/kit/host/copied-state.ts';
@@ -12,11 +12,9 @@ import type { Digest } from '../../../src/kit/host/machine/digest.ts';
 import {
   type CopyQuestion,
   hashOfModule,
-  readMemberCount,
   readServiceNote,
   resultOf,
   WHOLE_STATE,
-  writeMemberCount,
   writeServiceNote,
 } from '../../../src/kit/host/mod.ts';
 import { FormatChoice } from '../../../src/kit/host/switch/format-choice.ts';

@@ -1,5 +1,5 @@
 import { AeronError, type Platform } from '../../platform/mod.ts';
-import { type Duration, durationMs } from '../definition/mod.ts';
+import { type Duration, durationMs } from '../../platform/options/mod.ts';
 
 /** Gives a snapshot every second. */
 const MIN_RETENTION_MS = 8000;

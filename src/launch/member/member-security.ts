@@ -1,6 +1,5 @@
 import { AeronError, findOption } from '../../agrona/internal.ts';
 import type { MemberDirectory } from '../../cluster/files/mod.ts';
-import type { ClusterNodeOptions } from '../../launch/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import {
   findCredentials,
@@ -10,7 +9,12 @@ import {
   peerOf,
   UNSECURED_OPTIONS,
 } from '../../protocol/internal.ts';
-import { readServiceNote } from '../host/mod.ts';
+import type { ClusterNodeOptions } from '../cluster-node.ts';
+
+/** What the kit has noted about an earlier start in a directory. */
+export interface SecurityNote {
+  readonly isUnsecured?: boolean;
+}
 
 interface SecurityOptions {
   readonly credentials?: string | undefined;
@@ -19,7 +23,7 @@ interface SecurityOptions {
 }
 
 /**
- * Checks the security options of `serve` before it touches any file. Returns the member's credentials, if it has any.
+ * Checks the security options of a member before it touches any file. Returns the member's credentials, if it has any.
  * @throws AeronError CONFIGURATION, INVALID_CREDENTIALS
  */
 export function checkSecurity(
@@ -32,7 +36,7 @@ export function checkSecurity(
   if (module !== undefined && hasFunction) {
     throw new AeronError(
       'CONFIGURATION',
-      'with the option module, the member runs in a worker thread, which cannot receive the functions authenticatorSupplier and ' +
+      'with the service in a module, the member runs in a worker thread, which cannot receive the functions authenticatorSupplier and ' +
         'authorisationServiceSupplier. Export them from a module, and name it in the option authenticator: see docs/operate/security.md',
     );
   }
@@ -52,11 +56,15 @@ export function checkSecurity(
  * have opened, and directories of earlier releases have only the service note.
  * @throws AeronError INVALID_CREDENTIALS
  */
-export function checkUnsecuredStart(directory: MemberDirectory, platform: Platform, allowUnsecured?: boolean): void {
+export function checkUnsecuredStart(
+  directory: MemberDirectory,
+  note: SecurityNote | undefined,
+  platform: Platform,
+  allowUnsecured?: boolean,
+): void {
   if (findOption(UNSECURED_OPTIONS, 'allowUnsecured', { allowUnsecured }, platform)) {
     return;
   }
-  const note = readServiceNote(directory.root, platform);
   if (note?.isUnsecured === false || isMarkedSecured(platform.files, directory.archiveDir)) {
     throw missingCredentials(directory.root);
   }

@@ -1,7 +1,6 @@
-import { MemberDirectory } from '../../cluster/files/mod.ts';
-import { Members } from '../../cluster/protocol/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
-import type { LogFormat } from '../encoding/mod.ts';
+import { MemberDirectory } from '../files/mod.ts';
+import { Members } from './members.ts';
 
 /**
  * The content of the file `member-count`, which describes the data in the same directory: '3' is a cluster of three
@@ -10,7 +9,7 @@ import type { LogFormat } from '../encoding/mod.ts';
  */
 export interface MemberCount {
   readonly members: number;
-  readonly format: LogFormat;
+  readonly format: number;
 }
 
 export const memberCountFile = (directory: string) => `${directory}/member-count`;
@@ -19,9 +18,7 @@ export const memberCountFile = (directory: string) => `${directory}/member-count
 export function readMemberCount(directory: string, { files }: Platform): MemberCount | undefined {
   const [members = 0, format = 1] =
     new MemberDirectory(files, directory).read('member-count')?.split('.').map(Number) ?? [];
-  return members > 0
-    ? { members: changedMemberCount(directory, { files }) ?? members, format: format as LogFormat }
-    : undefined;
+  return members > 0 ? { members: changedMemberCount(directory, { files }) ?? members, format } : undefined;
 }
 
 /** The number of members in the log; undefined unless members were added or removed. */

@@ -1,7 +1,7 @@
 import { AeronError } from '../../agrona/internal.ts';
-import { type ClusterNode, ShutdownSignalBarrier } from '../../launch/internal.ts';
+import type { ClusterNode } from '../cluster-node.ts';
+import { ShutdownSignalBarrier } from '../shutdown-signal-barrier.ts';
 import type { FullDisk } from './full-disk.ts';
-import type { Hold } from './interrupted-start.ts';
 
 /** A running member of the cluster, with its service. */
 export interface ServedMember extends AsyncDisposable {
@@ -15,7 +15,8 @@ export interface ServedMember extends AsyncDisposable {
 
 export interface MemberNode {
   readonly node: ClusterNode;
-  readonly hold: Hold | undefined;
+  /** Set while the node runs a placeholder for its service. */
+  readonly hold?: { readonly ended: Promise<unknown> } | undefined;
 }
 
 /**

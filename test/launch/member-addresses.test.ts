@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseMembers } from '../../src/kit/members.ts';
 import { connect, serve, standby } from '../../src/kit/mod.ts';
-import { ledger } from './ledger.ts';
+import { parseMembers } from '../../src/launch/member-addresses.ts';
+import { ledger } from '../kit/ledger.ts';
 
 describe('The option members', () => {
   it('takes names and addresses, also with spaces around them', () => {

@@ -1,4 +1,4 @@
-import { AeronError } from '../../platform/mod.ts';
+import { AeronError } from '../mod.ts';
 
 /** A duration: a number of milliseconds, or text such as '500ms', '30s', '5m', '12h' or '1d'. */
 export type Duration = number | `${number}${keyof typeof UNITS_MS}`;

@@ -1,4 +1,4 @@
-import { AeronError, type AeronErrorCode } from '../../platform/mod.ts';
+import { AeronError, type AeronErrorCode } from '../mod.ts';
 
 /**
  * Rejects unknown property names, such as a misspelt option, which the compiler does not catch in JavaScript.

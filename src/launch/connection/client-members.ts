@@ -1,5 +1,5 @@
 import type { ClusterClient } from '../../cluster/client/mod.ts';
-import type { MemberAddress } from '../members.ts';
+import type { MemberAddress } from '../member-addresses.ts';
 
 /** The members that a client knows: those of its options, and those that the cluster has named since. */
 export class ClientMembers {

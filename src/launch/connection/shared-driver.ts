@@ -1,7 +1,7 @@
 import { AeronError, MIB, MILLISECOND_NS, rethrowingErrorHandler } from '../../agrona/internal.ts';
 import { Aeron, Wait } from '../../client/internal.ts';
-import { MediaDriver } from '../../launch/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
+import { MediaDriver } from '../media-driver.ts';
 import { Openings } from './openings.ts';
 
 /** The length of the counters buffer, for a driver with 5 MB of memory. The driver's default needs 40 MB. */

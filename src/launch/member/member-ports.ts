@@ -1,6 +1,6 @@
 import { Wait } from '../../client/internal.ts';
 import { AeronError, type Platform, PlatformError, type SocketAddress, type UdpSocket } from '../../platform/mod.ts';
-import { type MemberAddress, PORTS_OF_MEMBER } from '../members.ts';
+import { type MemberAddress, PORTS_OF_MEMBER } from '../member-addresses.ts';
 
 /**
  * Binds the ports of a member, to check that they are free and that the address belongs to this machine. Returns a

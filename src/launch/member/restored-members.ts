@@ -1,5 +1,5 @@
 import type { MemberDirectory } from '../../cluster/files/mod.ts';
-import { clusterMembersOf, endpointsOf, type MemberAddress } from '../members.ts';
+import { clusterMembersOf, endpointsOf, type MemberAddress } from '../member-addresses.ts';
 
 /**
  * Returns the option `clusterMembers`. Removed members keep their place in the list of `serve`, because the index is the

@@ -1,0 +1,58 @@
+import { AeronError } from '../../agrona/internal.ts';
+import { checkNames } from '../../platform/options/mod.ts';
+import { isLoadingService, moduleUrl } from '../../threads/mod.ts';
+import { MEMBER_OPTIONS, type MemberOptions } from './member-options.ts';
+import { MemberSite } from './member-site.ts';
+import { retentionOf } from './retention.ts';
+import type { ServedMember } from './served-member.ts';
+
+export interface ServeMemberOptions extends MemberOptions {
+  /**
+   * A module whose default export is the service, its class or a factory: `new URL('./service.js', import.meta.url)`. The
+   * member loads it in a worker thread, and again whenever it has to restart from a snapshot.
+   */
+  readonly service: string | URL;
+}
+
+/**
+ * Starts a cluster member for a `ClusteredService`, with production defaults: fsync, fast failover, automatic snapshots, log
+ * purging and the determinism guard. Its data is in `<dir>/member-<id>`.
+ *
+ *     const member = await serveMember({
+ *       member: 0,
+ *       members: ['a:9000', 'b:9000', 'c:9000'],
+ *       dir: 'data',
+ *       service: new URL('./service.js', import.meta.url),
+ *     });
+ *     await member.closed;
+ *
+ * Resolves when this member has started, even if there is no leader yet. SIGTERM and SIGINT stop it gracefully.
+ *
+ * @throws AeronError CONFIGURATION, also for a service that cannot write or load a snapshot; INVALID_CREDENTIALS,
+ *   INVALID_DURATION, EADDRINUSE, EADDRNOTAVAIL, STORAGE_SPACE; and as `ClusterNode.launch`
+ */
+export async function serveMember(options: ServeMemberOptions): Promise<ServedMember> {
+  checkNames('serveMember', options, { ...MEMBER_OPTIONS, service: true });
+  if (isLoadingService()) {
+    throw new AeronError(
+      'CONFIGURATION',
+      'it calls serveMember, so the member would start itself again; move the service into a module of its own',
+    );
+  }
+  const { service } = options;
+  if (typeof service !== 'string' && !(service instanceof URL)) {
+    throw new AeronError(
+      'CONFIGURATION',
+      `option service is of type ${typeof service}, but must be the location of a module whose default export is the service, as in ` +
+        "new URL('./service.js', import.meta.url)",
+    );
+  }
+  const serviceModule = moduleUrl(service);
+  const site = new MemberSite(options, undefined, serviceModule);
+  const { clusterId, appVersion } = options.node?.consensusModule ?? {};
+  const hosted = {
+    service: { serviceModule, needsSnapshots: true, clusterId, appVersion },
+    consensusModule: retentionOf(options.retention, site.platform)?.consensusModule,
+  };
+  return site.serve(undefined, async () => ({ launch: async () => ({ node: await site.launch(hosted) }) }));
+}
