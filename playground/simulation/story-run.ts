@@ -1,8 +1,8 @@
 import { AeronError, MILLISECOND_NS, messageOf } from '../../src/agrona/internal.ts';
 import { CallError, Rejection } from '../../src/kit/definition/mod.ts';
 import { show } from '../../src/kit/encoding/mod.ts';
-import { restart } from '../../src/kit/testing/disturb.ts';
 import { CLIENTS_ADDRESS, SimulatedClient } from '../../src/kit/testing/simulated-client.ts';
+import { restart } from '../../src/simulation/disturb.ts';
 import {
   Draw,
   SimulatedCluster,

@@ -153,7 +153,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   launch: { imports: 'all', folders: 'loop thread member connection', access: 'node' },
   operations: { imports: 'all', folders: 'backup', access: 'node', libraries: ['acorn', 'esbuild'] },
   dev: { imports: 'all', access: 'node', libraries: ['esbuild'] },
-  simulation: { imports: 'all', folders: 'transport archive cluster standby' },
+  simulation: { imports: 'all', folders: 'transport archive cluster standby testing' },
   cli: { imports: 'all', folders: 'output doctor streams components cluster service', access: 'node' },
   '': { imports: 'all', access: 'node' },
 };

@@ -43,6 +43,9 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
   'docs/operate/production-checklist.md': {
     names: { release: 'URL', number: 'number', keyOf: '(name: string) => string' },
   },
+  'docs/aeron/testing.md': {
+    names: { CounterService: `typeof ${built('samples/counter/counter-service')}.CounterService` },
+  },
   'docs/aeron/clustered-services.md': {
     names: {
       CounterService: `typeof ${built('samples/counter/counter-service')}.CounterService`,

@@ -614,6 +614,10 @@ export const ERROR_CODES = {
     'The members have almost no memory left for data, and only apply calls that remove some. Or a replay for `aeron state`, `history` or `what-if` has too little.',
     'Remove data that is no longer needed, or start all members with more memory: `NODE_OPTIONS=--max-old-space-size=8000` is 8 GB.',
   ],
+  MESSAGE_LOST: [
+    'In `testCluster` or `simulate`, a message or its reply was lost with a leader or a session. The service may have handled it.',
+    '`simulate` continues with the next step. Send the message again only if the service recognizes duplicates.',
+  ],
   MESSAGE_TOO_LONG: [
     'A message is longer than its stream allows.',
     'Split it, or choose a greater term-length: a message can be as long as an eighth of it, at most 16 MiB.',
@@ -679,6 +683,10 @@ export const ERROR_CODES = {
   NO_PLATFORM: [
     'No platform is set, so there is no clock, network or file system.',
     "Import 'aeron-ts' or 'aeron-ts/launch', or give the component a `platform`.",
+  ],
+  NO_REPLY: [
+    'In `testCluster` or `simulate`, the service has not replied within 5 s of virtual time.',
+    'Use `send` for a message without a reply, and `advance` to reach a later timer.',
   ],
   OTHER_VERSION: [
     'Another version of the service wrote this part of the log than the one that is to show its history, or to take a snapshot.',

@@ -201,7 +201,8 @@ export function reasonOf(error: unknown): unknown {
 
 function ignore(): void {}
 
-function newOutbox(onMessage: FragmentHandler | undefined) {
+/** A publication in memory. `drain` passes its messages to the handler. */
+export function newOutbox(onMessage: FragmentHandler | undefined) {
   const termLength = onMessage ? TERM_LENGTH : SHORT_TERM_LENGTH;
   const stream = new MemoryStream({ termLength, initialTermId: 0, streamId: 1, position: 0 }, rethrowingErrorHandler);
   const onFragment = onMessage ? new ImageFragmentAssembler(onMessage).onFragment : ignore;

@@ -4,7 +4,7 @@
  * Reads the log and the snapshots in the directory of a member, which may be running, and runs a copy of its service on them. It
  * needs no media driver, and loads no consensus module.
  */
-export { LogCopy, reasonOf } from './log-copy.ts';
+export { LogCopy, newOutbox, reasonOf } from './log-copy.ts';
 export { type EntryHandler, lastEntry, readEntries } from './log-entries.ts';
 export { MemberFiles } from './member-files.ts';
 export { MemoryStream } from './memory-stream.ts';

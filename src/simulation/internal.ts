@@ -42,7 +42,9 @@ export {
   type TraceEvent,
   type WorldOptions,
 } from '../platform/simulated/mod.ts';
+export { type Disturbance, disturb } from './disturb.ts';
 export { Draw } from './draw.ts';
+export { playOrExplain, type RunOutcome } from './shrink.ts';
 export { SimulatedArchive } from './simulated-archive.ts';
 export { SimulatedCluster, type SimulatedClusterOptions } from './simulated-cluster.ts';
 export { SimulatedMediaDriver } from './simulated-media-driver.ts';

@@ -26,8 +26,8 @@
  * `driver.errors()` show what happened. Keep a failing seed as a test. `platform/simulated` explains time, network and
  * disks in detail.
  *
- * To test a clustered service, use a whole cluster: `SimulatedCluster.launch(world, { newService })` starts three
- * members with it. Their leader can be killed, cut off or crashed while clients continue.
+ * To test a clustered service, use `testCluster` and `simulate`; see docs/aeron/testing.md. They are built on
+ * `SimulatedCluster.launch(world, { newService })`, which starts three members in a world of your own.
  *
  * @module aeron-ts/simulation
  */
@@ -54,3 +54,6 @@ export {
   type TraceEvent,
   type WorldOptions,
 } from './internal.ts';
+export { type SimulateOptions, simulate } from './testing/simulate.ts';
+export type { TestClient, TestReply } from './testing/test-client.ts';
+export { type TestCluster, type TestClusterOptions, testCluster } from './testing/test-cluster.ts';

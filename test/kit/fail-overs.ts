@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { defineService, Rejection, type ServiceClient } from '../../src/kit/mod.ts';
-import { disturb } from '../../src/kit/testing/disturb.ts';
+import { disturb } from '../../src/simulation/disturb.ts';
 import { SimulatedService } from './simulated-service.ts';
 
 const CLIENTS = 2;

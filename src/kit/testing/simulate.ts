@@ -1,9 +1,9 @@
-import { AeronError, messageOf } from '../../agrona/internal.ts';
-import { type Draw, formatStoryLine, InvariantError } from '../../simulation/internal.ts';
+import { AeronError } from '../../agrona/internal.ts';
+import { type Draw, playOrExplain } from '../../simulation/internal.ts';
 import type { AnyService, EffectsOf, ServiceClient } from '../definition/mod.ts';
 import type { StateOf } from './mock-cluster.ts';
 import { withQuickEffects } from './simulated-effects.ts';
-import { FAULTS, type Fault, play, type RunOutcome, type Scenario } from './simulated-run.ts';
+import { FAULTS, type Fault, play, type Scenario } from './simulated-run.ts';
 
 export interface SimulateOptions<Defined> {
   /**
@@ -41,11 +41,6 @@ export interface SimulateOptions<Defined> {
    */
   readonly deploy?: boolean;
 }
-
-/** The maximum number of replays to find a shorter scenario for a failure. */
-const MAX_REPLAYS = 10;
-/** The maximum number of lines printed from the end of a story. */
-const MAX_LINES = 50;
 
 /**
  * Runs a service in simulated clusters with failing members and clients. If a check fails, it throws an error with the
@@ -95,10 +90,7 @@ export async function simulate<Defined>(
       workload: workload as Scenario['workload'],
       invariant: invariant as Scenario['invariant'],
     };
-    const outcome = await play(scenario);
-    if (outcome.failure !== undefined) {
-      throw await explained(scenario, outcome);
-    }
+    await playOrExplain(scenario, play);
   }
 }
 
@@ -106,53 +98,4 @@ export async function simulate<Defined>(
 function definerOf(service: unknown): () => AnyService {
   return () =>
     withQuickEffects({ ...((typeof service === 'function' ? service() : service) as AnyService), previous: undefined });
-}
-
-/** Searches for smaller scenarios that also fail, and describes the smallest. */
-async function explained(scenario: Scenario, outcome: RunOutcome): Promise<InvariantError> {
-  let smallest = scenario;
-  let shortest = outcome;
-  let candidates = smallerThan(scenario);
-  for (let replays = 0; replays < MAX_REPLAYS && candidates.length > 0; replays++) {
-    const candidate = candidates.shift()!;
-    const result = await play(candidate);
-    if (result.failure !== undefined) {
-      smallest = candidate;
-      shortest = result;
-      candidates = smallerThan(candidate);
-    }
-  }
-  const { failure, story } = shortest;
-  const { seed, clients, steps, faults } = smallest;
-  const lines = story.slice(-MAX_LINES).map(formatStoryLine);
-  const left = story.length - lines.length;
-  const again = `seeds: [${seed}], clients: ${clients}, steps: ${steps}, faults: [${faults.map((fault) => `'${fault}'`).join(', ')}]`;
-  return new InvariantError(
-    [
-      `seed ${seed}: ${messageOf(failure).trim()}`,
-      '',
-      ...(left > 0 ? [`(${left} lines before)`] : []),
-      ...lines,
-      '',
-      `To repeat it: simulate(service, { ...options, ${again} })`,
-    ].join('\n'),
-    { cause: failure },
-  );
-}
-
-/** Returns smaller scenarios, ordered by how much they save. */
-function smallerThan(scenario: Scenario): Scenario[] {
-  const { clients, steps, faults } = scenario;
-  return [
-    ...(faults.length > 0 ? [{ ...scenario, faults: [] }] : []),
-    ...(steps > 1
-      ? [
-          { ...scenario, steps: Math.ceil(steps / 4) },
-          { ...scenario, steps: Math.ceil(steps / 2) },
-        ]
-      : []),
-    ...(clients > 1 ? [{ ...scenario, clients: clients - 1 }] : []),
-    ...(faults.length > 1 ? faults.map((fault) => ({ ...scenario, faults: [fault] })) : []),
-    ...(steps > 1 ? [{ ...scenario, steps: steps - 1 }] : []),
-  ];
 }

@@ -1,8 +1,11 @@
 import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import { installGuard } from '../../platform/guard/mod.ts';
 import {
+  type Disturbance,
   Draw,
+  disturb,
   InvariantError,
+  type RunOutcome,
   SimulatedCluster,
   SimulatedMediaDriver,
   type SimulatedMember,
@@ -12,7 +15,6 @@ import {
 import { type AnyEffects, type AnyService, CallError, Rejection } from '../definition/mod.ts';
 import type { ReleaseSource } from '../host/mod.ts';
 import { checkedService, type Inspection } from './checked-service.ts';
-import { type Disturbance, disturb } from './disturb.ts';
 import { checkHistory } from './history.ts';
 import { Reference } from './reference.ts';
 import { CLIENTS_ADDRESS, SimulatedClient } from './simulated-client.ts';
@@ -52,11 +54,6 @@ export interface Scenario {
   readonly effects?: AnyEffects | ((draw: Draw) => AnyEffects) | undefined;
   readonly workload: (client: never, draw: Draw) => unknown;
   readonly invariant: ((state: never) => unknown) | undefined;
-}
-
-export interface RunOutcome {
-  readonly failure: unknown;
-  readonly story: readonly StoryLine[];
 }
 
 /** The virtual time limit of a run. After the faults have ended, a cluster answers within seconds. */

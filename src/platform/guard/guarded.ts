@@ -25,6 +25,7 @@ interface GuardState {
   loading?: { readonly env: Record<string, unknown>; randomCount: number } | undefined;
   /** Whether the functions of `Date` are replaced although there are no `users`. */
   hasDates?: boolean;
+  refusal?: AeronError;
   /** The number of services of this thread that have a guard. */
   users: number;
   /** Restores the original functions when the last of these services has ended. */
@@ -147,8 +148,14 @@ export function unguarded<Given extends unknown[], Result>(
 export function refuse(call: string, instead: Advice, above: unknown, isRefusedToNode = false): void {
   const callers = unguarded(callersOf, above); // Formatting a stack trace may read source maps, so it runs without the guard.
   if ((isRefusedToNode || !isOfNode(callers[0])) && !isAllowedToLibrary(call, callers)) {
-    throw notDeterministic(`${call} was called`, instead, callers, above);
+    guard.refusal = notDeterministic(`${call} was called`, instead, callers, above);
+    throw guard.refusal;
   }
+}
+
+/** Returns the error of the latest refused call, even if its caller has caught it. */
+export function lastRefusal(): AeronError | undefined {
+  return guard.refusal;
 }
 
 /** Records a promise. An error thrown while a promise is created would end the process. */

@@ -17,7 +17,16 @@
  * docs/concepts/determinism.md lists the calls that the guard detects, and those that it cannot detect.
  */
 export { ignoringRejections } from './dropped-promises.ts';
-export { guarded, guardedLoad, guardedPart, inTimeZone, unguarded, useClock, useTimeZone } from './guarded.ts';
+export {
+  guarded,
+  guardedLoad,
+  guardedPart,
+  inTimeZone,
+  lastRefusal,
+  unguarded,
+  useClock,
+  useTimeZone,
+} from './guarded.ts';
 export { installGuard } from './install-guard.ts';
 export { assignScope, enterScope, type ReleaseScope, scoped, scopeOf, whileLoading } from './release-scope.ts';
 export { localTimeZone, type TimeZone } from './time-zone.ts';

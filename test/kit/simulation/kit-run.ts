@@ -3,8 +3,8 @@ import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../../src/agrona/inter
 import type { Cluster } from '../../../src/cluster/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { decodeMessage, HandlerContext, KitService } from '../../../src/kit/host/mod.ts';
-import { disturb } from '../../../src/kit/testing/disturb.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
+import { disturb } from '../../../src/simulation/disturb.ts';
 import {
   Draw,
   SimulatedCluster,

@@ -5,12 +5,12 @@ import { decode } from '../../../src/kit/encoding/mod.ts';
 import { rejectionOf, resultOf, WHOLE_STATE } from '../../../src/kit/host/mod.ts';
 import type { ServiceClient } from '../../../src/kit/mod.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
-import { disturb } from '../../../src/kit/testing/disturb.ts';
 import { checkHistory, type Operation } from '../../../src/kit/testing/history.ts';
 import { mockCluster, simulate } from '../../../src/kit/testing/mod.ts';
 import { Reference, type ReferenceOptions } from '../../../src/kit/testing/reference.ts';
 import { play, type Scenario } from '../../../src/kit/testing/simulated-run.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
+import { disturb } from '../../../src/simulation/disturb.ts';
 
 const counter = defineService({
   name: 'counter',

@@ -11,8 +11,8 @@ import {
   type KitService,
   WHOLE_STATE,
 } from '../../../src/kit/host/mod.ts';
-import { disturb } from '../../../src/kit/testing/disturb.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
+import { disturb } from '../../../src/simulation/disturb.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
 import { EarlierService } from '../host/earlier-service.ts';
 import { SimulatedService } from '../simulated-service.ts';

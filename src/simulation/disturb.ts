@@ -1,4 +1,6 @@
-import type { SimulatedCluster, SimulatedMember, SimulatedWorld } from '../../simulation/internal.ts';
+import type { SimulatedWorld } from '../platform/simulated/mod.ts';
+import type { SimulatedCluster } from './simulated-cluster.ts';
+import type { SimulatedMember } from './simulated-member.ts';
 
 /** A fault of one member: it is killed, paused, disconnected from everything, or disconnected only from the other members. */
 export type Disturbance = 'kill' | 'pause' | 'cut off' | 'separate';
