@@ -120,7 +120,7 @@ export {
   type Cluster,
   type ClusteredService,
   ClusterRole,
-  unguarded,
+  readSnapshot, sendReply, unguarded, writeSnapshot,
 } from './cluster/service/mod.ts';
 export * from './deprecated.ts';
 export {

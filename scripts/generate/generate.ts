@@ -55,7 +55,9 @@ function generatedFiles(): Map<string, string> {
     const options = { runtimeModule, importEnding: '.ts', madeBy: 'npm run generate' } as const;
     const xml = readFileSync(join(ROOT, schema), 'utf8');
     for (const [name, content] of generateTypeScript(parseSchema(xml), options)) {
-      files.set(`${folder}/${name}`, content);
+      // The stack itself uses only flyweights.
+      if (name !== 'messages.ts' || !folder.startsWith('src/')) {
+      files.set(`${folder}/${name}`, content);}
     }
   }
   files.set('docs/reference/configuration.md', configuration());

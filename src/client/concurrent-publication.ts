@@ -1,4 +1,5 @@
-import { type AtomicBuffer, acquireFence } from '../agrona/internal.ts';
+import { isAtomic, lengthOf, type MessageBytes } from './message-bytes.ts';
+import { acquireFence } from '../agrona/internal.ts';
 import { DataHeaderFlyweight, FrameDescriptor, LogBufferDescriptor } from '../protocol/internal.ts';
 import type { ReservedValueSupplier } from './fragment-handler.ts';
 import { checkRange, publish } from './frame-writer.ts';
@@ -38,15 +39,16 @@ export class ConcurrentPublication extends Publication {
    * single function, because reading fields again after the addition would cost time.
    */
   override offer(
-    buffer: AtomicBuffer,
+    buffer: MessageBytes,
     offset = 0,
-    length = buffer.capacity - offset,
+    length = lengthOf(buffer) - offset,
     reservedValueSupplier?: ReservedValueSupplier,
   ): number {
     const words = this.metaData.i32;
     const { tailIndex, claimedTermId, claimedTermBuffer } = this;
     if (
       this.isClosed ||
+      !isAtomic(buffer) ||
       reservedValueSupplier !== undefined ||
       length > this.maxPayloadLength ||
       words[tailIndex + 1] !== claimedTermId ||

@@ -1,3 +1,4 @@
+import { isAtomic, lengthOf, type MessageBytes } from './message-bytes.ts';
 import { AeronError, type AtomicBuffer, releaseFence } from '../agrona/internal.ts';
 import {
   DataHeaderFlyweight,
@@ -130,9 +131,9 @@ export class ExclusivePublication extends Publication {
 
   /** Like `offer` of `Publication`, with a shorter path for unfragmented messages, which most messages are. */
   override offer(
-    buffer: AtomicBuffer,
+    buffer: MessageBytes,
     offset = 0,
-    length = buffer.capacity - offset,
+    length = lengthOf(buffer) - offset,
     reservedValueSupplier?: ReservedValueSupplier,
   ): number {
     const termOffset = this.currentTermOffset;
@@ -140,6 +141,7 @@ export class ExclusivePublication extends Publication {
     const endOffset = termOffset + ((frameLength + (FRAME_ALIGNMENT - 1)) & -FRAME_ALIGNMENT);
     if (
       this.isClosed ||
+      !isAtomic(buffer) ||
       reservedValueSupplier !== undefined ||
       length > this.maxPayloadLength ||
       endOffset > this.termBufferLength ||

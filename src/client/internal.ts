@@ -38,7 +38,7 @@ export type {
   UnavailableImageHandler,
 } from './handlers.ts';
 export { type ControlledFragmentHandler, type FragmentHandler, Header, Image } from './image.ts';
-export { bytesOf } from './message-bytes.ts';
+export { bytesOf, isAtomic, lengthOf, type MessageBytes, staged } from './message-bytes.ts';
 export { type Message, type MessagesOptions, messages } from './messages.ts';
 export { Publication } from './publication.ts';
 export { type SendOptions, send } from './send.ts';

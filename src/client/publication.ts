@@ -13,6 +13,7 @@ import {
 import type { BufferClaim } from './buffer-claim.ts';
 import type { ReservedValueSupplier } from './fragment-handler.ts';
 import { checkRange, type DirectBufferVector, FrameWriter, framedLengthOfRun, publish } from './frame-writer.ts';
+import { isAtomic, lengthOf, type MessageBytes, staged } from './message-bytes.ts';
 import { MessageParts } from './message-parts.ts';
 import type { ResourceClient } from './resource-client.ts';
 
@@ -217,11 +218,14 @@ export abstract class Publication {
    * @throws AeronError OUT_OF_BOUNDS, MESSAGE_TOO_LONG beyond `maxMessageLength`.
    */
   offer(
-    buffer: AtomicBuffer,
+    buffer: MessageBytes,
     offset = 0,
-    length = buffer.capacity - offset,
+    length = lengthOf(buffer) - offset,
     reservedValueSupplier?: ReservedValueSupplier,
   ): number {
+    if (!isAtomic(buffer)) {
+      return this.offer(staged(buffer, offset, length), 0, length, reservedValueSupplier);
+    }
     if (length > this.maxPayloadLength) {
       this.parts.reset();
       this.parts.add(buffer, offset, length);

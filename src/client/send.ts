@@ -1,5 +1,5 @@
-import { AeronError, AtomicBuffer } from '../agrona/internal.ts';
-import { bytesOf } from './message-bytes.ts';
+import { AeronError } from '../agrona/internal.ts';
+import { bytesOf, type MessageBytes, staged } from './message-bytes.ts';
 import { Publication } from './publication.ts';
 import { SendQueue } from './send-queue.ts';
 import { Wait } from './wait.ts';
@@ -16,7 +16,6 @@ interface Sends {
 }
 
 const sendsOfPublications = new WeakMap<Publication, Sends>();
-let scratch = AtomicBuffer.allocate(4096);
 
 /**
  * Sends a message, a string as UTF-8. Resolves with the new position of the stream when the message is in the log. That
@@ -29,7 +28,7 @@ let scratch = AtomicBuffer.allocate(4096);
  */
 export async function send(
   publication: Publication,
-  message: Uint8Array | string,
+  message: MessageBytes | string,
   options: SendOptions = {},
 ): Promise<number> {
   const { signal } = options;
@@ -58,10 +57,7 @@ function sendsOf(publication: Publication): Sends {
 
 /** Returns the new position, or a constant after which the caller should try again later. */
 function tryOffer(publication: Publication, bytes: Uint8Array): number {
-  if (bytes.length > scratch.capacity) {
-    scratch = AtomicBuffer.allocate(bytes.length);
-  }
-  scratch.putBytes(0, bytes, 0, bytes.length);
+  const scratch = staged(bytes, 0, bytes.length);
   let position = publication.offer(scratch, 0, bytes.length);
   if (position === Publication.ADMIN_ACTION) {
     position = publication.offer(scratch, 0, bytes.length);

@@ -102,5 +102,5 @@ export {
   type ServiceContext,
   type ServiceOptions,
   semanticVersionValidator,
-  unguarded,
+  readSnapshot, sendReply, unguarded, writeSnapshot,
 } from './service/mod.ts';

@@ -1,5 +1,6 @@
 import { generateBlock } from './generate-block.ts';
 import { docComment, docText, isLong, literal, type Output, type Side } from './generate-field.ts';
+import { generateMessages } from './generate-messages.ts';
 import { generateType } from './generate-type.ts';
 import { nameSchema } from './names.ts';
 import type { CompositeType, Field, Message, NamedType, PrimitiveType, Schema } from './schema.ts';
@@ -23,7 +24,8 @@ export interface GeneratorOptions {
 
 /**
  * Generates TypeScript for a schema. Returns the contents of the files by name: one file for each message, `types.ts`,
- * and `mod.ts`. The flyweights read and write in place; only text and bigint fields allocate.
+ * and `mod.ts`. The flyweights read and write in place; only text and bigint fields allocate. `messages.ts` has
+ * `encode` and `dispatch` for plain values; no other file imports it.
  */
 export function generateTypeScript(schema: Schema, options: GeneratorOptions = {}): Map<string, string> {
   const runtime = options.runtimeModule ?? 'aeron-ts/sbe';
@@ -74,6 +76,8 @@ export function generateTypeScript(schema: Schema, options: GeneratorOptions = {
     entry.push(`export * from './${name}${ending}';`);
   }
   files.set('mod.ts', `${headline}\n${entry.join('\n')}\n`);
+  const messages = generateMessages(schema, common.names, runtime, `./types${ending}`);
+  files.set(`${common.names.messagesFile}.ts`, `${headline}\n${messages.join('\n')}\n`);
   return files;
 }
 

@@ -15,12 +15,16 @@
  * When a message is older than a field or a member of a composite, the decoder returns the null value; a group is then
  * empty, and data has length 0. Names that would clash get an underscore at their end (see `Names` in names.ts).
  *
+ * The generated `messages.ts` has `encode` and `dispatch` for plain values. It passes a description of the schema
+ * (layout.ts) to `messageCodec`, which checks every value and length.
+ *
  * A schema may come from an untrusted source: generated code contains nothing but what the schema declares, and an
  * invalid schema is rejected with the line of the error. `docs/aeron/sbe.md` has the details.
  *
  * @module aeron-ts/sbe
  */
 export { GENERATED_FILE, type GeneratorOptions, generateTypeScript } from './generator.ts';
+export { type MessageCodec, type MessageProblem, messageCodec } from './message-codec.ts';
 export {
   checkCount,
   getBytes,

@@ -14,10 +14,14 @@ export interface Names {
   classOf(part: NamedType | Message | Group): string;
   /** Name of the method that reads or writes the member. The names of its other methods are derived from it. */
   memberOf(member: Member): string;
+  /** Name of the member among plain values, where few names are reserved. */
+  keyOf(member: Member): string;
   /** Name of the constant. */
   constantOf(value: EnumValue | SetChoice): string;
   /** Name of the message's file, without its extension. */
   fileOf(message: Message): string;
+  /** Name of the file with `encode` and `dispatch`, without its extension. */
+  readonly messagesFile: string;
 }
 
 /** Names that generated modules use besides those of the schema. */
@@ -34,6 +38,7 @@ const GROUP_NAMES = [...FLYWEIGHT_NAMES, 'message', 'begin', 'none'];
 export function nameSchema(schema: Schema): Names {
   const classes = new Map<object, string>();
   const members = new Map<object, string>();
+  const keys = new Map<object, string>();
   const constants = new Map<object, string>();
   const files = new Map<object, string>();
   const modules = new Scope(MODULE_NAMES);
@@ -46,7 +51,9 @@ export function nameSchema(schema: Schema): Names {
   };
   const nameMembers = (all: readonly Member[], taken: readonly string[]) => {
     const scope = new Scope(taken);
+    const keyScope = new Scope(Object.getOwnPropertyNames(Object.prototype));
     for (const member of all) {
+      keys.set(member, keyScope.take(camel(member.name)));
       members.set(
         member,
         scope.take(camel(member.name), (name) => methodsOf(member, name)),
@@ -88,8 +95,10 @@ export function nameSchema(schema: Schema): Names {
   return {
     classOf: (part) => classes.get(part)!,
     memberOf: (member) => members.get(member)!,
+    keyOf: (member) => keys.get(member)!,
     constantOf: (value) => constants.get(value)!,
     fileOf: (message) => files.get(message)!,
+    messagesFile: fileNames.take('messages'),
   };
 }
 

@@ -66,6 +66,8 @@ export interface EnumType {
   readonly primitive: PrimitiveName;
   readonly values: readonly EnumValue[];
   readonly nullValue: bigint;
+  /** Set if its encoding type is optional, so that every field of this type may be null. */
+  readonly isOptional?: true;
   readonly semanticType: string;
   readonly sinceVersion: number;
   readonly description: string;

@@ -247,6 +247,7 @@ export class TypeParser {
       primitive,
       values: values.map(([, value]) => value),
       nullValue,
+      ...(encoding.presence === 'optional' && { isOptional: true }),
       semanticType: attributeOf(element, 'semanticType') ?? '',
       sinceVersion: this.sinceVersion(element),
       description: descriptionOf(element),

@@ -304,7 +304,7 @@ describe('a command line', () => {
     const latin1 = (declaration: string) =>
       shell.write('a.xml', Buffer.from(`${declaration}<!-- ä -->${schemaText('')}`, 'latin1'));
     latin1('<?xml version="1.0" encoding="windows-1252"?>');
-    assert.deepEqual(await shell.lines('sbe ~/a.xml ~/b/c --ts-imports'), ['2 files written to ~/b/c']);
+    assert.deepEqual(await shell.lines('sbe ~/a.xml ~/b/c --ts-imports'), ['3 files written to ~/b/c']);
     assert.match(fs.readFileSync(`${shell.home}/b/c/mod.ts`, 'utf8'), /'\.\/types\.ts'/);
     latin1('');
     assert.match((await shell.run('sbe ~/a.xml ~/b/c')).join(), /^0,.*WARNING: ~\/a\.xml is not in UTF-8/s);

@@ -358,10 +358,10 @@ for (const { name, add } of kinds) {
       throwsCode('MESSAGE_TOO_LONG', () => publication.tryClaim(-1, new BufferClaim()));
       throwsCode('MESSAGE_TOO_LONG', () => publication.tryClaim(1.5, new BufferClaim()));
       throwsCode('OUT_OF_BOUNDS', () => publication.offer(payload(10), 0, 1.5));
-      for (const message of ['text', new Uint8Array(4)]) {
+      for (const message of ['text', new ArrayBuffer(4)]) {
         assert.throws(() => publication.offer(message as unknown as AtomicBuffer), {
           message:
-            /a message must be an AtomicBuffer, not \[object (String|Uint8Array)\]: .*send\(publication, message\)/,
+            /a message must be an AtomicBuffer, not \[object (String|ArrayBuffer)\]: .*send\(publication, message\)/,
         });
       }
       throwsCode('OUT_OF_BOUNDS', () => publication.offer(payload(10), 5, 6));

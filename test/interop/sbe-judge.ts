@@ -4,7 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { SBE_MAIN, sbeClassPath } from '../../scripts/java.ts';
-import { generateTypeScript, parseSchema, SbeError, type Schema } from '../../src/sbe/mod.ts';
+import { nameSchema } from '../../src/sbe/names.ts';
+import { generateTypeScript, parseSchema, SbeError, type Schema, type MessageProblem, sbeBuffer } from '../../src/sbe/mod.ts';
 import { FlyweightsBySchema, type Module, typedValues, type Values } from '../sbe/by-schema.ts';
 import { GeneratedProject } from '../sbe/generated-project.ts';
 
@@ -64,7 +65,8 @@ export async function judgeSchemas(paths: readonly string[], seed: number, messa
       };
       if (!refused && verdict.fault === undefined) {
         const messages = samples.filter(({ message }) => message !== undefined);
-        const fault = compare(schema, await project.load(String(index)), messages);
+        const plain = await project.load(String(index), nameSchema(schema).messagesFile);
+const fault = compare(schema, { ...plain, ...(await project.load(String(index))) }, messages);
         verdicts.push({ ...verdict, compared: messages.length, fault });
       } else {
         verdicts.push(verdict);
@@ -126,6 +128,18 @@ function compare(schema: Schema, module: Module, samples: readonly Sample[]): st
       assert.equal(schema.header.length + decoder.encodedLength(), bytes.length, 'length');
       const ours = flyweights.encode(message, written, version, bytes.length, UNTOUCHED);
       assert.equal(Buffer.from(ours).toString('hex'), hex);
+      if (version === schema.version) {
+        const key = nameSchema(schema).classOf(message);
+        module['dispatch'](bytes, {
+          [key](plain: unknown) {
+            assert.ok(decoder.wrapAndApplyHeader(sbeBuffer(module['encode'](key, plain)), 0, header));
+            assert.deepEqual(flyweights.read(message, decoder, version, true), expected);
+          },
+          // Random values ignore the limits of the schema.
+          otherwise: ({ reason, text }: MessageProblem) => {
+assert.equal(reason, 'invalid-value', text)},
+        });
+      }
     } catch (error) {
       return `${name}, version ${version}: ${(error as Error).message}`;
     }

@@ -45,8 +45,8 @@ export class GeneratedProject {
     return complaints;
   }
 
-  async load(name: string): Promise<Module> {
-    return (await import(pathToFileURL(join(this.folder, 'built', name, 'mod.js')).href)) as Module;
+  async load(name: string, file = 'mod'): Promise<Module> {
+    return (await import(pathToFileURL(join(this.folder, 'built', name, `${file}.js`)).href)) as Module;
   }
 
   remove(): void {

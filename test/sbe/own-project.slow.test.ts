@@ -29,7 +29,7 @@ describe('aeron sbe in another project', () => {
   };
 
   it('generates code that compiles with nodenext and for bundlers, with the strictest options', () => {
-    assert.equal(aeronSbe(CAR, 'car').stdout, '3 files written to car\n');
+    assert.equal(aeronSbe(CAR, 'car').stdout, '4 files written to car\n');
     assert.deepEqual(project.compile(STRICTEST), new Map());
     assert.deepEqual(project.compile({ ...STRICTEST, module: 'esnext', moduleResolution: 'bundler' }), new Map());
   });

@@ -12,7 +12,7 @@ import {
   SendAttempts,
   type Subscription,
   Wait,
-} from '../../client/internal.ts';
+isAtomic, lengthOf, type MessageBytes, staged,} from '../../client/internal.ts';
 import {
   AdminRequestEncoder,
   AdminRequestType,
@@ -307,7 +307,10 @@ export class AeronCluster {
    *   `CLOSED` while there is no leader, `BACK_PRESSURED` and `ADMIN_ACTION` when it is worth another try
    * @throws AeronError MESSAGE_TOO_LONG
    */
-  offer(buffer: AtomicBuffer, offset = 0, length = buffer.capacity - offset): number {
+  offer(buffer: MessageBytes, offset = 0, length = lengthOf(buffer) - offset): number {
+    if (!isAtomic(buffer)) {
+      return this.offer(staged(buffer, offset, length), 0, length);
+    }
     const publication = this.#ingress.publication;
     return publication === undefined || this.isPaused
       ? this.#withoutIngress()

@@ -1,7 +1,7 @@
 import { AeronError, AtomicBuffer, formatDuration, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import {
   BufferClaim,
-  bytesOf,
+  bytesOf, type MessageBytes,
   ControlledFragmentAction,
   EventLoopIdle,
   Publication,
@@ -194,7 +194,7 @@ export class ClusterClient {
    * @throws ClusterError CLOSED, or the reason why the client was closed; AeronError MESSAGE_TOO_LONG; the reason of the
    *   signal, in which case the message is not sent
    */
-  async send(message: Uint8Array | string, { signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
+  async send(message: MessageBytes | string, { signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
     signal?.throwIfAborted();
     const bytes = bytesOf(message);
     if (this.#sendQueue.isEmpty && this.#tryOffer(bytes) >= 0) {

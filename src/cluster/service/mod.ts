@@ -50,6 +50,8 @@ export { guardedService } from './guarded-service.ts';
 export { nameHandlers } from './name-handlers.ts';
 export { reportUnhealthy } from './report-unhealthy.ts';
 export { restWhen } from './rest-when.ts';
+export { sendReply } from './send-reply.ts';
+export { readSnapshot, writeSnapshot } from './snapshots/snapshot-messages.ts';
 export { ServiceContainerEngine } from './service-container-engine.ts';
 export { loadContainerState, type ReplayStart, type ReplaySurroundings, ServiceReplay } from './service-replay.ts';
 export type { CopiedState, WriteState } from './state/copied-state.ts';

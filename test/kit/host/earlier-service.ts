@@ -1,3 +1,4 @@
+import type { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import type { Image } from '../../../src/client/mod.ts';
 import type { Cluster } from '../../../src/cluster/mod.ts';
 import { type LogFormat, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
@@ -6,7 +7,7 @@ import { decodeMessage, KitService } from '../../../src/kit/host/mod.ts';
 /** Loses the offers of a format, while `isLost` says so. */
 export function loseFormatOffers(cluster: Cluster, isLost: () => boolean): void {
   const offer = cluster.offer.bind(cluster);
-  cluster.offer = (buffer, offset = 0, length = buffer.capacity) =>
+  cluster.offer = (buffer: AtomicBuffer, offset = 0, length = buffer.capacity) =>
     decodeMessage(buffer, offset, length)?.kind === 'useFormat' && isLost() ? 1 : offer(buffer, offset, length);
 }
 

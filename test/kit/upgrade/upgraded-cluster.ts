@@ -1,3 +1,4 @@
+import type { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import assert from 'node:assert/strict';
 import type { Image } from '../../../src/client/mod.ts';
 import type { Cluster, NewLeadershipTerm } from '../../../src/cluster/mod.ts';
@@ -145,7 +146,7 @@ export class UpgradedCluster {
       override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
         Object.defineProperty(cluster, 'context', { value: { ...cluster.context, appVersion: appVersionOf(program) } });
         const offer = cluster.offer.bind(cluster);
-        cluster.offer = (buffer, offset = 0, length = buffer.capacity) =>
+        cluster.offer = (buffer: AtomicBuffer, offset = 0, length = buffer.capacity) =>
           test.isLost?.(decodeMessage(buffer, offset, length)) ? 1 : offer(buffer, offset, length);
         super.onStart(cluster, snapshotImage);
         test.#started.add(this);

@@ -1,5 +1,4 @@
-import type { AtomicBuffer } from '../../../agrona/internal.ts';
-import type { BufferClaim, DirectBufferVector } from '../../../client/internal.ts';
+import type { BufferClaim, DirectBufferVector, MessageBytes } from '../../../client/internal.ts';
 
 /**
  * The result of a session's `offer` and `tryClaim` on members that do not lead. Nothing is sent there, but the service
@@ -36,7 +35,7 @@ export interface ClientSession {
   close(): void;
 
   /** Sends a message to the client: `length` bytes at `offset` of `buffer`, by default all of it. */
-  offer(buffer: AtomicBuffer, offset?: number, length?: number): number;
+  offer(buffer: MessageBytes, offset?: number, length?: number): number;
 
   /** Sends a message that consists of several parts. */
   offerVector(vectors: readonly DirectBufferVector[]): number;

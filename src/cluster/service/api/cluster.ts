@@ -1,5 +1,5 @@
-import type { AtomicBuffer, IdleStrategy } from '../../../agrona/internal.ts';
-import type { Aeron, BufferClaim, DirectBufferVector } from '../../../client/internal.ts';
+import type { IdleStrategy } from '../../../agrona/internal.ts';
+import type { Aeron, BufferClaim, DirectBufferVector, MessageBytes } from '../../../client/internal.ts';
 import type { ClusterTimeUnit } from '../../codecs/mod.ts';
 import type { ClusterRole } from '../../protocol/mod.ts';
 import type { ClientSession } from './client-session.ts';
@@ -76,7 +76,7 @@ export interface Cluster {
    *
    * @throws AeronError MESSAGE_TOO_LONG
    */
-  offer(buffer: AtomicBuffer, offset?: number, length?: number): number;
+  offer(buffer: MessageBytes, offset?: number, length?: number): number;
   /** Sends a message that consists of several parts to all services of the cluster. */
   offerVector(vectors: readonly DirectBufferVector[]): number;
   /**

@@ -40,7 +40,7 @@ export class ServiceSnapshotTaker {
    */
   mark(mark: SnapshotMark, marks: SnapshotMarks): void {
     const { bufferClaim } = this;
-    this.until(() => this.publication.tryClaim(ENCODED_MARKER_LENGTH, bufferClaim));
+    sendToSnapshot(this.publication, this.idleStrategy, () => this.publication.tryClaim(ENCODED_MARKER_LENGTH, bufferClaim));
     const encoder = this.markerEncoder.wrapAndApplyHeader(bufferClaim.buffer, bufferClaim.offset, this.messageHeader);
     encodeSnapshotMark(encoder, SnapshotType.SERVICE, mark, marks);
     bufferClaim.commit();
@@ -56,11 +56,14 @@ export class ServiceSnapshotTaker {
       .responseStreamId(session.responseStreamId)
       .responseChannel(session.responseChannel)
       .putEncodedPrincipal(session.encodedPrincipal);
-    this.until(() => this.publication.offer(buffer));
+    sendToSnapshot(this.publication, this.idleStrategy, () => this.publication.offer(buffer));
   }
 
-  private until(send: () => number): void {
-    this.idleStrategy.reset();
+}
+
+/** Repeats `send` while it is back-pressured. @throws AeronError SNAPSHOT_NOT_CONNECTED */
+export function sendToSnapshot(publication: ExclusivePublication, idleStrategy: IdleStrategy, send: () => number): void {
+    idleStrategy.reset();
     for (;;) {
       const position = send();
       if (position > 0) {
@@ -69,11 +72,10 @@ export class ServiceSnapshotTaker {
       if (position !== Publication.BACK_PRESSURED && position !== Publication.ADMIN_ACTION) {
         throw new AeronError(
           'SNAPSHOT_NOT_CONNECTED',
-          `publication of the snapshot (snapshotChannel ${this.publication.channel}, snapshotStreamId ` +
-            `${this.publication.streamId}): ${Publication.errorString(position)}`,
+          `publication of the snapshot (snapshotChannel ${publication.channel}, snapshotStreamId ` +
+            `${publication.streamId}): ${Publication.errorString(position)}`,
         );
       }
-      this.idleStrategy.idle(0);
+      idleStrategy.idle(0);
     }
   }
-}

@@ -4,8 +4,7 @@ import {
   type BufferClaim,
   type ConcurrentPublication,
   type DirectBufferVector,
-  Publication,
-} from '../../../client/internal.ts';
+  Publication,isAtomic, lengthOf, type MessageBytes, staged,} from '../../../client/internal.ts';
 import { DataHeaderFlyweight } from '../../../protocol/internal.ts';
 import {
   ClusterRole,
@@ -70,7 +69,10 @@ export class ContainerClientSession implements ClientSession {
     }
   }
 
-  offer(buffer: AtomicBuffer, offset = 0, length = buffer.capacity - offset): number {
+  offer(buffer: MessageBytes, offset = 0, length = lengthOf(buffer) - offset): number {
+    if (!isAtomic(buffer)) {
+      return this.offer(staged(buffer, offset, length), 0, length);
+    }
     this.cluster.checkForValidInvocation();
     if (this.cluster.role !== ClusterRole.LEADER) {
       return MOCKED_OFFER;

@@ -1,5 +1,5 @@
 import { AeronError, type AtomicBuffer, type ErrorHandler, type IdleStrategy } from '../../../agrona/internal.ts';
-import type { Aeron, BufferClaim, DirectBufferVector } from '../../../client/internal.ts';
+import { type Aeron, type BufferClaim, type DirectBufferVector, isAtomic, lengthOf, type MessageBytes, staged,} from '../../../client/internal.ts';
 import type { ClusterTimeUnit } from '../../codecs/mod.ts';
 import { ClusterRole, SessionHeader } from '../../protocol/mod.ts';
 import type { ClientSession } from '../api/client-session.ts';
@@ -28,6 +28,7 @@ export class ServiceCluster implements Cluster {
   readonly context: ServiceContext;
   readonly aeron: Aeron;
   readonly idleStrategy: IdleStrategy;
+  readonly errorHandler: ErrorHandler;
   readonly sessions = new OpenSessions();
   readonly sessionHeader = new SessionHeader();
   readonly promisedCallbacks: PromisedCallbacks;
@@ -56,6 +57,7 @@ export class ServiceCluster implements Cluster {
     this.context = context;
     this.aeron = aeron;
     this.idleStrategy = idleStrategy;
+    this.errorHandler = errorHandler;
     this.consensusModuleProxy = consensusModuleProxy;
     this.handlerTimes = handlerTimes;
     this.promisedCallbacks = new PromisedCallbacks(errorHandler);
@@ -116,7 +118,10 @@ export class ServiceCluster implements Cluster {
     return this.consensusModuleProxy.cancelTimer(correlationId);
   }
 
-  offer(buffer: AtomicBuffer, offset = 0, length = buffer.capacity - offset): number {
+  offer(buffer: MessageBytes, offset = 0, length = lengthOf(buffer) - offset): number {
+    if (!isAtomic(buffer)) {
+      return this.offer(staged(buffer, offset, length), 0, length);
+    }
     this.checkLength(length);
     return this.consensusModuleProxy.offer(this.stampHeader(), buffer, offset, length);
   }

@@ -1,0 +1,164 @@
+import type { BlockLayout, Count, DataLayout, FieldLayout, GroupLayout, Layout, MessageLayout, TypeLayout } from './layout.ts';
+import { type SbeBuffer, sbeBuffer } from './runtime.ts';
+import { SbeError } from './sbe-error.ts';
+import { ACCESSORS, describeAllowed, describeValue, isAllowed } from './scalars.ts';
+import { type CharacterEncoding, PRIMITIVE_LENGTH } from './schema.ts';
+import { encodeText } from './text.ts';
+
+/** Checks plain values against a schema, and encodes them. Each `path` names a value for errors. */
+export class MessageWriter {
+  readonly #layout: Layout;
+  #buffer: SbeBuffer = sbeBuffer(new Uint8Array(256));
+  #limit = 0;
+
+  constructor(layout: Layout) {
+    this.#layout = layout;
+  }
+
+  /** @throws SbeError SBE_RANGE */
+  write(message: MessageLayout, values: unknown): Uint8Array {
+    const { header, id, version } = this.#layout;
+    this.#limit = 0;
+    this.#reserve(header.length);
+    this.#count(0, header.blockLength, message.blockLength);
+    this.#count(0, header.templateId, message.id);
+    this.#count(0, header.schemaId, id);
+    this.#count(0, header.version, version);
+    this.#block(message, values, message.name);
+    return this.#buffer.u8.slice(0, this.#limit);
+  }
+
+  /** Appends zeros, and returns their offset. */
+  #reserve(length: number): number {
+    const start = this.#limit;
+    this.#limit += length;
+    if (this.#limit > this.#buffer.u8.length) {
+      const larger = new Uint8Array(2 * this.#limit);
+      larger.set(this.#buffer.u8);
+      this.#buffer = sbeBuffer(larger);
+    }
+    this.#buffer.u8.fill(0, start, this.#limit);
+    return start;
+  }
+
+  #count(start: number, count: Count, value: number): void {
+    if (typeof count !== 'number') {
+      ACCESSORS[count[1]].set(this.#buffer.view, start + count[0], value, this.#layout.littleEndian);
+    }
+  }
+
+  #block(block: BlockLayout, given: unknown, path: string): void {
+    const values = asObject(given, path);
+    this.#fields(block.fields, this.#reserve(block.blockLength), values, path);
+    for (const group of block.groups) {
+      this.#group(group, values[group.name], `${path}.${group.name}`);
+    }
+    for (const data of block.data) {
+      this.#data(data, values[data.name], `${path}.${data.name}`);
+    }
+  }
+
+  #group(group: GroupLayout, entries: unknown, path: string): void {
+    if (!Array.isArray(entries) || entries.length < group.min || entries.length > group.max) {
+      throw refusal(path, `an array of ${group.min} to ${group.max} entries`, entries);
+    }
+    const start = this.#reserve(group.header.length);
+    this.#count(start, group.header.blockLength, group.blockLength);
+    this.#count(start, group.header.numInGroup, entries.length);
+    for (const [index, entry] of entries.entries()) {
+      this.#block(group, entry, `${path}[${index}]`);
+    }
+  }
+
+  #data({ encoding, max, lengthType }: DataLayout, value: unknown, path: string): void {
+    const bytes = encoding === undefined ? value : textBytes(value, encoding, max, path);
+    if (!(bytes instanceof Uint8Array) || bytes.length > max) {
+      throw refusal(path, `a Uint8Array of at most ${max} bytes`, value);
+    }
+    this.#count(this.#reserve(PRIMITIVE_LENGTH[lengthType]), [0, lengthType], bytes.length);
+    const start = this.#reserve(bytes.length);
+    this.#buffer.u8.set(bytes, start);
+  }
+
+  #fields(fields: readonly FieldLayout[], start: number, values: Record<string, unknown>, path: string): void {
+    for (const { name, offset, optional, type } of fields) {
+      const value = values[name];
+      if (optional && value === undefined) {
+        this.#null(type, start + offset);
+      } else {
+        this.#value(type, start + offset, value, `${path}.${name}`);
+      }
+    }
+  }
+
+  #value(type: TypeLayout, at: number, value: unknown, path: string): void {
+    switch (type.kind) {
+      case 'composite':
+        this.#fields(type.fields, at, asObject(value, path), path);
+        break;
+      case 'text':
+        this.#buffer.u8.set(textBytes(value, type.encoding, type.length, path), at);
+        if ((value as string).includes('\0')) {
+          throw refusal(path, 'a string without U+0000, which would end it', value);
+        }
+        break;
+      case 'array':
+      case 'bytes':
+        if (!(Array.isArray(value) || value instanceof Uint8Array) || value.length !== type.length) {
+          throw refusal(path, `${type.kind === 'bytes' ? 'a Uint8Array' : 'an array'} of length ${type.length}`, value);
+        }
+        for (let i = 0; i < type.length; i++) {
+          this.#value(type.of, at + i * PRIMITIVE_LENGTH[type.of.primitive], value[i], `${path}[${i}]`);
+        }
+        break;
+      default: {
+        // Choices that are combined with `|` are negative if one of them is bit 31.
+        const isMask = type.kind === 'set' && typeof value === 'number' && value === (value | 0);
+        const scalar = isMask ? value >>> 0 : value;
+        if (!isAllowed(type, scalar)) {
+          throw refusal(path, describeAllowed(type), value);
+        }
+        ACCESSORS[type.primitive].set(this.#buffer.view, at, scalar, this.#layout.littleEndian);
+      }
+    }
+  }
+
+  #null(type: TypeLayout, at: number): void {
+    if (type.kind === 'composite') {
+      for (const field of type.fields) {
+        this.#null(field.type, at + field.offset);
+      }
+    } else if ('of' in type) {
+      for (let i = 0; i < type.length; i++) {
+        this.#null(type.of, at + i * PRIMITIVE_LENGTH[type.of.primitive]);
+      }
+    } else if (type.kind !== 'text') {
+      ACCESSORS[type.primitive].set(this.#buffer.view, at, type.none, this.#layout.littleEndian);
+    }
+  }
+}
+
+function asObject(value: unknown, path: string): Record<string, unknown> {
+  if (typeof value !== 'object' || value === null) {
+    throw refusal(path, 'an object', value);
+  }
+  return value as Record<string, unknown>;
+}
+
+function textBytes(value: unknown, encoding: CharacterEncoding, max: number, path: string): Uint8Array {
+  let bytes: Uint8Array | undefined;
+  try {
+    bytes = typeof value === 'string' ? encodeText(value, encoding) : undefined;
+  } catch (error) {
+    throw new SbeError('SBE_RANGE', `${path}: ${(error as Error).message}`);
+  }
+  if (bytes === undefined || bytes.length > max) {
+    throw refusal(path, `a string of at most ${max} bytes`, value);
+  }
+  return bytes;
+}
+
+function refusal(path: string, allowed: string, value: unknown): SbeError {
+  const text = value === undefined ? `is missing; it must be ${allowed}` : `must be ${allowed}, not ${describeValue(value)}`;
+  return new SbeError('SBE_RANGE', `${path} ${text}`);
+}

@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { describe, it } from 'node:test';
+import { transformSync } from 'esbuild';
+import { generateTypeScript, type MessageProblem, parseSchema, sbeBuffer } from '../../src/sbe/mod.ts';
+import type { Module } from './by-schema.ts';
+import { schemaText } from './refused-schemas.ts';
+
+/** Generates a module of a schema, and loads it without the compiler. */
+function load(xml: string, entry = 'messages'): Promise<Module> {
+  const runtimeModule = new URL('../../src/sbe/mod.js', import.meta.url).href;
+  const files = generateTypeScript(parseSchema(xml), { runtimeModule });
+  const urlOf = (name: string): string => {
+    const linked = files.get(`${name}.ts`)!.replace(/\.\/(\w+)\.js/g, (_, other) => urlOf(other));
+    return `data:text/javascript;base64,${btoa(transformSync(linked, { loader: 'ts' }).code)}`;
+  };
+  return import(urlOf(entry));
+}
+
+const CAR_XML = readFileSync(new URL('../../../test/sbe/schemas/car.xml', import.meta.url), 'utf8');
+const booster = { kind: 84, horsePower: 255, gauges: 2 };
+const CAR = {
+  ...{ number: 7n, modelYear: 2026, available: 1, category: 83, wheels: [1, 2, 3, 4], plate: 'ÄB 1', extras: 129 },
+  engine: { cubicCentimetres: 2000, cylinders: 4, maker: 'ABC', efficiency: 35, hasBooster: 1, booster },
+  radio: { reception: 1 },
+  consumption: [{ speed: 30, litres: 5.5, road: 'Straße \ufffd' }],
+  trials: [{ rating: 95, accelerations: [{ speed: 100, seconds: 7.5 }] }],
+  ...{ maker: 'V'.repeat(300), model: '', keyCode: 'k' },
+};
+const same = (values: unknown): unknown => values;
+const READ = { Car: same, M: same, otherwise: ({ reason, text }: MessageProblem) => `${reason}: ${text}` };
+
+describe('generated encode and dispatch', () => {
+  it('write what the flyweights read, and read it again', async () => {
+    const { encode, dispatch } = await load(CAR_XML);
+    const { CarDecoder, MessageHeaderDecoder } = await load(CAR_XML, 'mod');
+    const bytes = encode('Car', CAR);
+    const car = new CarDecoder();
+    assert.ok(car.wrapAndApplyHeader(sbeBuffer(bytes), 0, new MessageHeaderDecoder()));
+    assert.deepEqual([car.number(), car.plate(), car.consumption().next().road()], [7n, 'ÄB 1', 'Straße \ufffd']);
+    assert.deepEqual(dispatch(bytes, READ), CAR);
+    assert.deepEqual(dispatch(sbeBuffer(Uint8Array.of(9, ...bytes, 9)), 1, bytes.length, READ), CAR);
+  });
+
+  it('refuse to write missing values, wrong types and values out of range', async () => {
+    const { encode } = await load(CAR_XML);
+    for (const [change, message] of [
+      [{ modelYear: undefined }, /^Car.modelYear is missing; it must be an integer from 0 to 65535$/],
+      [{ modelYear: '7' }, /not "7"$/],
+      [{ modelYear: 1.5 }, /not 1.5$/],
+      [{ modelYear: 65536 }, /not 65536$/],
+      [{ number: 7 }, /^Car.number must be a bigint from 0 to 18446744073709551615, not 7$/],
+      [{ available: 2 }, /its enum \(0, 1\), not 2$/],
+      [{ extras: -1 }, /from 0 to 255, not -1$/],
+      [{ wheels: [1] }, /an array of length 4, not an array of length 1$/],
+      [{ plate: 'TOO LONG' }, /at most 6 bytes/],
+      [{ plate: 'A\0B' }, /without U\+0000/],
+      [{ keyCode: 'é' }, /^Car.keyCode: US-ASCII has no character/],
+      [{ radio: undefined }, /^Car.radio is missing/],
+      [{ trials: null }, /^Car.trials must be an array/],
+      [{ trials: [{ rating: 89 }] }, /^Car.trials\[0\].rating must be an integer from 90 to 110, not 89$/],
+      [{ consumption: [{ speed: 1, litres: Number.NaN }] }, /litres must be a number .* not NaN$/],
+    ] as const) {
+      assert.throws(() => encode('Car', { ...CAR, ...change }), { code: 'SBE_RANGE', message });
+    }
+    assert.throws(() => encode('Bus', {}), /no message "Bus"; it has Car$/);
+  });
+
+  it('report a message that is cut at any byte, although its buffer goes on', async () => {
+    const { encode, dispatch } = await load(CAR_XML);
+    const bytes = encode('Car', CAR);
+    for (let length = 0; length < bytes.length; length++) {
+      assert.match(dispatch(bytes, 0, length, READ), /^truncated: /);
+    }
+  });
+
+  it('tell why a message reaches no handler, and pass on only values that can be written again', async () => {
+    const { encode, dispatch } = await load(CAR_XML);
+    const bytes: Uint8Array = encode('Car', CAR);
+    assert.match(dispatch(bytes.with(0, 9), READ), /^truncated: Car.modelYear ends beyond the blockLength/);
+    assert.match(dispatch(bytes.with(2, 9), READ), /^unknown-template: .* template id 9$/);
+    assert.match(dispatch(bytes.with(4, 9), READ), /^unknown-schema: /);
+    assert.match(dispatch(bytes.with(6, 9), READ), /^newer-version: Car has schema version 9/);
+    assert.match(dispatch(bytes.with(-1, 200), READ), /^invalid-value: Car.keyCode is not valid US-ASCII$/);
+    assert.match(dispatch(bytes, { otherwise: READ.otherwise }), /^unhandled: /);
+    for (const at of bytes.keys()) {
+      dispatch(bytes.with(at, 255), { Car: (car: unknown) => encode('Car', car), otherwise: same });
+    }
+  });
+
+  it('read older messages, and newer ones on request', async () => {
+    const version = (number: number, more: string): Promise<Module> =>
+      load(schemaText('', `<message name="M" id="1"><field name="count" id="1" type="int8"/>${more}</message>`, `version="${number}"`));
+    const older = await version(0, '');
+    const newer = await version(1, '<field name="fee" id="2" type="int32" sinceVersion="1"/>');
+    assert.deepEqual(newer['dispatch'](older['encode']('M', { count: 1 }), READ), { count: 1 });
+    const bytes = newer['encode']('M', { count: 1, fee: 2 });
+    assert.deepEqual(older['dispatch'](bytes, { ...READ, acceptNewer: true }), { count: 1 });
+  });
+
+  it('write null for optional fields of every kind', async () => {
+    const types = `<type name="safe" primitiveType="int64" semanticType="safe-integer"/>
+      <type name="text" primitiveType="char" length="2"/><type name="bytes" primitiveType="uint8" length="2"/>
+      <type name="code" primitiveType="uint8" presence="optional"/>
+      <enum name="side" encodingType="code"><validValue name="A">0</validValue></enum>
+      <composite name="price"><type name="units" primitiveType="int8"/></composite>`;
+    const values = { safe: 0, text: 'a', bytes: new Uint8Array(2), price: { units: 0 }, double: 0, side: 0 };
+    const fields = Object.keys(values).map(
+      (name, id) => `<field name="${name}" id="${id}" type="${name}" ${name === 'side' ? '' : 'presence="optional"'}/>`,
+    );
+    const { encode, dispatch } = await load(schemaText(types, `<message name="M" id="1">${fields.join('')}</message>`));
+    assert.deepEqual(dispatch(encode('M', values), READ), values);
+    assert.deepEqual(dispatch(encode('M', {}), READ), {});
+  });
+
+  it('give way to the names of the schema', async () => {
+    const xml = schemaText('<set name="encode" encodingType="uint8"/>', '<message name="messages" id="1"/><message name="otherwise" id="2"/>');
+    const { encode, dispatch, Encode } = await load(xml, 'messages_');
+    assert.deepEqual([Encode, dispatch(encode('Otherwise', {}), { ...READ, Otherwise: () => 1 })], [{}, 1]);
+  });
+});
