@@ -181,7 +181,7 @@ export const ERROR_CODES = {
   ],
   CNC_VERSION: [
     'The media driver uses another version of the protocol between client and driver.',
-    'Use compatible releases of client and driver.',
+    'Use compatible versions of client and driver.',
   ],
   COMMAND_BUFFER_FULL: [
     'The driver does not read the commands of its clients.',
@@ -454,7 +454,7 @@ export const ERROR_CODES = {
   ],
   INVALID_LOG_BUFFER: [
     'The file of a stream does not have the layout of a log buffer.',
-    'Use compatible releases of client and driver. Restart the driver if the file is damaged.',
+    'Use compatible versions of client and driver. Restart the driver if the file is damaged.',
   ],
   INVALID_MARK_FILE: [
     'A mark file is damaged, too short, or was never completed.',
@@ -564,15 +564,15 @@ export const ERROR_CODES = {
   ],
   MALFORMED_COMMAND: [
     'The driver does not understand a command of a client.',
-    'Use compatible releases of client and driver.',
+    'Use compatible versions of client and driver.',
   ],
   MALFORMED_DATA: [
     'The encoded input or result of a call, or the state of a service, is damaged or has another format.',
-    'Use compatible releases. If they are, check which other programs send to the service.',
+    'Use compatible versions. If they are, check which other programs send to the service.',
   ],
   MALFORMED_MESSAGE: [
     'A message between components of a cluster is truncated, or has an invalid value.',
-    'Use compatible releases. If they are, check which other programs send to the channel.',
+    'Use compatible versions. If they are, check which other programs send to the channel.',
   ],
   MALFORMED_RECORD: [
     'A buffer between a driver and its clients is damaged.',
@@ -591,8 +591,8 @@ export const ERROR_CODES = {
     'Give consensus module, services and backups directories or `serviceId`s of their own.',
   ],
   MARK_FILE_VERSION: [
-    'The mark file was written by a release whose format this one does not read.',
-    'Use the release that wrote it, or delete the file when its component does not run.',
+    'The mark file was written by a version whose format this one does not read.',
+    'Use the version that wrote it, or delete the file when its component does not run.',
   ],
   MAX_POSITION_EXCEEDED: [
     'A stream has reached the maximum position that its term length allows.',
@@ -648,8 +648,8 @@ export const ERROR_CODES = {
   ],
   NODE_ENDED: ['The node was told to end before it had started.', 'Nothing.'],
   NODE_STATE_VERSION: [
-    'The file `node-state.dat` was written by a release whose format this one does not read.',
-    'Use the release that wrote it.',
+    'The file `node-state.dat` was written by a version whose format this one does not read.',
+    'Use the version that wrote it.',
   ],
   NOT_ACTIVE_YET: [
     'The active version of the service does not have this command or query, and a later one is expected. The call was not applied.',
@@ -955,12 +955,12 @@ export const ERROR_CODES = {
     'Give service container and consensus module the same `clusterId`.',
   ],
   UNKNOWN_CODE_VALUE: [
-    'The driver or the archive has responded with an error code of a later release.',
+    'The driver or the archive has responded with an error code of a later version.',
     'The message has the reason, `errorCode` the number.',
   ],
   UNKNOWN_COMMAND_TYPE_ID: [
     'The driver does not know a command of a client.',
-    'Run a release of the driver that is as new as that of its clients.',
+    'Run a version of the driver that is as new as that of its clients.',
   ],
   UNKNOWN_COUNTER: ['There is no counter of this id, or it was closed.', 'Use ids of counters that exist.'],
   UNKNOWN_EFFECT: [

@@ -32,7 +32,7 @@ describe('docs/operate/backup-and-recovery.md', () => {
       const { command, output } = blocks.find((block) => block.label === label)!;
       const words = change(command!)
         .replace('a:9000,b:9000,c:9000', MEMBERS.join())
-        .replace('build/ledger.js', MODULE.pathname)
+        .replace('build/ledger.release', MODULE.pathname)
         .split(' ')
         .slice(2);
       const child = aeron(words);
