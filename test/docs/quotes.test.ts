@@ -6,6 +6,7 @@ import { ROOT } from '../../scripts/run.ts';
 
 /** The pages whose code is quoted from a sample, with the folder of that sample. */
 const SAMPLES: Readonly<Record<string, string>> = {
+  '../README.md': 'tickets',
   'examples/ledger.md': 'double-entry',
   'examples/order-book.md': 'order-book',
   'examples/lobby.md': 'lobby',
@@ -18,7 +19,7 @@ const unindented = (text: string) => text.replace(/^ +/gm, '');
 const found = (text: string, pattern: RegExp) => [...new Set([...text.matchAll(pattern)].map(([, part]) => part!))];
 
 for (const [name, sample] of Object.entries(SAMPLES)) {
-  describe(`docs/${name}`, () => {
+  describe(join('docs', name), () => {
     const page = readFileSync(join(ROOT, 'docs', name), 'utf8');
     const folder = join(ROOT, 'samples', sample);
     const source = readdirSync(folder)

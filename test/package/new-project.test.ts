@@ -130,17 +130,19 @@ describe('`aeron new`, from the package', () => {
     assert.equal(await started.exit(LONG_MS), 0, started.output);
   });
 
-  it('comes with a README.md whose first program runs', async () => {
+  it('comes with a README.md whose programs run', async () => {
     const readme = readFileSync(join(place.folder, 'README.md'), 'utf8');
-    const program = /^```ts\n([^`]* defineService[\s\S]*?)^```$/m.exec(readme)![1]!;
-    writeFileSync(
-      join(place.directory, 'shop.ts'),
-      program.replaceAll('localhost:9000', `localhost:${ownPorts() + 30}`),
-    );
-    assert.equal(place.compile('shop.ts', { skipLibCheck: true }), '');
-    const shop = start('.', process.execPath, 'shop.js');
-    assert.equal(await shop.exit(LONG_MS), 0, shop.output);
-    assert.match(shop.output, /^98$/m);
+    const blocks = [...readme.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code!);
+    mkdirSync(join(place.directory, 'readme'));
+    for (const [index, file] of ['kit.ts', 'service.ts', 'main.ts'].entries()) {
+      writeFileSync(join(place.directory, 'readme', file), blocks[index]!);
+    }
+    assert.equal(place.compile('readme', { skipLibCheck: true }), '');
+    for (const program of ['kit.js', 'main.js']) {
+      const shop = start('readme', process.execPath, program, `localhost:${ownPorts() + 30}`);
+      assert.equal(await shop.exit(LONG_MS), 0, shop.output);
+      assert.match(shop.output, /^98$/m);
+    }
   });
 
   it('writes a project that uses the installed version, from the registry or as a tarball', async () => {

@@ -48,6 +48,8 @@ const PROGRAMS: Programs = {
   'lobby/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 175}`], prints: /^ada and bob play in room 1$/ },
   'scheduler/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 180}`], prints: /^now due: send ada/ },
   'feature-flags/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 185}`], prints: /^ada and 2\d\d of 1000/ },
+  'tickets/kit-main.js': { words: [`localhost:${PORT_BASE + 190}`], prints: /^98$/ },
+  'tickets/main.js': { words: [`localhost:${PORT_BASE + 190}`], prints: /^98$/ },
   'own-pace/main.js': { words: ['own-pace-data'], prints: /^service 0 .*: 200, service 1 .*: 200, service 2 .*: 200$/ },
   'basic-auction/client-main.js': { words: ['10', '1', '1'], prints: /^SessionMessage\(\d+, 0,10, \d+, true\)$/ },
   'basic-auction/exercises/competing-customers.js': {
