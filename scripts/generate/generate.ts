@@ -24,6 +24,7 @@ import { table } from './markdown.ts';
 /** Schemas, and the folders that contain their generated codecs. */
 const CODECS: ReadonlyArray<readonly [schema: string, folder: string, runtimeModule: string]> = [
   ['test/sbe/orders.xml', 'test/sbe/generated', '../../../src/sbe/mod.ts'],
+  ['samples/auction/auction.xml', 'samples/auction/generated', 'aeron-ts/sbe'],
   ['schemas/aeron-archive-codecs.xml', 'src/archive/codecs', '../../sbe/mod.ts'],
   ['schemas/aeron-archive-mark-codecs.xml', 'src/archive/mark-codecs', '../../sbe/mod.ts'],
   ['schemas/aeron-cluster-codecs.xml', 'src/cluster/codecs', '../../sbe/mod.ts'],
@@ -57,7 +58,8 @@ function generatedFiles(): Map<string, string> {
     for (const [name, content] of generateTypeScript(parseSchema(xml), options)) {
       // The stack itself uses only flyweights.
       if (name !== 'messages.ts' || !folder.startsWith('src/')) {
-      files.set(`${folder}/${name}`, content);}
+        files.set(`${folder}/${name}`, content);
+      }
     }
   }
   files.set('docs/reference/configuration.md', configuration());

@@ -8,12 +8,12 @@ import { Child } from '../interop/child.ts';
 import { ownPorts } from '../ports.ts';
 import { type ConsoleBlock, consoleBlocks, patternOf } from '../samples/console-blocks.ts';
 
-const tutorial = readFileSync(join(ROOT, 'docs/aeron/cluster-tutorial.md'), 'utf8');
+const tutorial = readFileSync(join(ROOT, 'docs/aeron/auction-sample.md'), 'utf8');
 const blocks = consoleBlocks(tutorial);
 const LIVENESS_MS = 10_500;
 const LONG_MS = 120_000;
 
-/** Walks through docs/aeron/cluster-tutorial.md as its reader does. */
+/** Walks through docs/aeron/auction-sample.md as its reader does. */
 class Walk {
   readonly directory = mkdtempSync(join(tmpdir(), 'aeron-walk-'));
   readonly #memory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-walk-'));
@@ -73,7 +73,7 @@ async function expectLines(child: Child, { output }: ConsoleBlock): Promise<void
   }
 }
 
-describe('docs/aeron/cluster-tutorial.md', () => {
+describe('docs/aeron/auction-sample.md', () => {
   const walk = new Walk();
   after(() => walk.remove());
 
