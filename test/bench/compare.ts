@@ -27,6 +27,10 @@ export interface Benchmark {
   /** The first two lines of the table. */
   readonly heading: (sides: readonly string[]) => string;
   readonly rows: (result: Result) => string;
+  /** If given, the report takes these sides from a single run, with at least the default rounds and seconds. */
+  readonly reportedSides?: readonly string[];
+  /** An SVG file for the report. */
+  readonly picture?: (result: Result) => string;
 }
 
 /** A benchmark that measures all sides in turn, `rounds` times, with fresh processes each time. */
@@ -48,13 +52,22 @@ export function comparison(measurements: readonly Measurement[]): Benchmark {
   };
 }
 
+export function measureInTurn({ name, run }: Measurement, settings: Settings): Promise<Result['sides']> {
+  return inTurn(name, settings.sides, settings.rounds, (stage, side) => run(stage, side, settings.seconds));
+}
+
 /** Returns the measures of all rounds, by side. The order alternates, because a side gains from memory that another has just freed. */
-export async function measureInTurn({ name, run }: Measurement, settings: Settings): Promise<Result['sides']> {
-  const sides = new Map<Side, Measure[]>(settings.sides.map((side) => [side, []]));
-  for (let round = 0; round < settings.rounds; round++) {
+export async function inTurn<Name extends string>(
+  name: string,
+  sideNames: readonly Name[],
+  rounds: number,
+  run: (stage: Stage, side: Name) => Promise<Measure>,
+): Promise<Result['sides']> {
+  const sides = new Map<Name, Measure[]>(sideNames.map((side) => [side, []]));
+  for (let round = 0; round < rounds; round++) {
     for (const [side, measures] of round % 2 === 0 ? sides : [...sides].reverse()) {
-      const attempts = settings.rounds > 1 ? ATTEMPTS : 1;
-      measures.push(await undisturbed(`${name} (${side})`, attempts, (stage) => run(stage, side, settings.seconds)));
+      const attempts = rounds > 1 ? ATTEMPTS : 1;
+      measures.push(await undisturbed(`${name} (${side})`, attempts, (stage) => run(stage, side)));
     }
   }
   return Object.fromEntries(sides);

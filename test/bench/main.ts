@@ -7,13 +7,16 @@ import { archive } from './archive.ts';
 import { cluster } from './cluster.ts';
 import { type Benchmark, comparison, type Settings } from './compare.ts';
 import { watching } from './console.ts';
+import { counts } from './counts.ts';
 import { drivers } from './drivers.ts';
 import { growth } from './growth.ts';
 import { kit, security } from './kit.ts';
+import { latency } from './latency.ts';
 import type { Side } from './measurement.ts';
 import { overview } from './overview.ts';
 import { commits, peers, reads } from './peers.ts';
 import { beginProfiles, takeProfile } from './profile.ts';
+import { rates } from './rates.ts';
 import { report } from './report.ts';
 import { keeper } from './results.ts';
 import { prepareBaseline } from './start-program.ts';
@@ -34,19 +37,26 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   peers,
   commits,
   reads,
+  counts,
+  latency,
+  rates,
   console: watching,
 };
 
 const USAGE = `usage: npm run bench -- [benchmark ...] [options]
-       npm run bench -- report    fills docs/reference/benchmarks.md with the latest results, which may come from several runs
+       npm run bench -- report    fills docs/reference/benchmarks.md with the latest results, which may come from several runs,
+                                  and draws docs/pictures/rates.svg
 benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which takes about a minute
   --only <text>     only rows whose names contain this text; given several times, all of them
-  --rounds <count>  how often each side has its turn; 3 by default, and 1 in the overview and with other systems
-  --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default, 1 in the overview, 12 in commits and reads
+                    in counts and latency: the floor, and the systems whose names contain any of the texts
+  --rounds <count>  how often each side has its turn; 3 by default, 5 in latency, 1 in overview, counts, peers, commits and reads
+  --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default, 1 in the overview, 2 in latency,
+                    3 in rates, 12 in commits and reads
   --side <side>     one side alone: typescript, java or baseline
   --profile         our side alone, in one round, with the share of each component in its time
 AERONMD=<path> names upstream's C driver
-BENCH_BASELINE=<folder> compares with another clone of this project, which must be built, instead of Java's Aeron`;
+BENCH_BASELINE=<folder> compares with another clone of this project, which must be built, instead of Java's Aeron;
+  counts, latency and rates measure it in addition`;
 
 try {
   process.exit(await main(process.argv.slice(2)));

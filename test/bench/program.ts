@@ -19,3 +19,7 @@ export function percentiles(samples: Float64Array): string {
   const at = (share: number) => Math.round(samples[Math.floor(samples.length * share)]!);
   return `p50=${at(0.5)} p99=${at(0.99)} p99.9=${at(0.999)}`;
 }
+
+export function wordsOf(options: Readonly<Record<string, string | number | boolean>>): string[] {
+  return Object.entries(options).map(([name, value]) => `${name}=${value}`);
+}

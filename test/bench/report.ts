@@ -4,15 +4,21 @@ import { ROOT } from '../../scripts/run.ts';
 import type { Benchmark } from './compare.ts';
 import { type KeptResult, readResults } from './results.ts';
 
-/** Fills the tables of docs/reference/benchmarks.md. Returns the names of the benchmarks that had results. */
+/** Fills the tables of docs/reference/benchmarks.md, and draws its plots. Returns the names of the benchmarks that had results. */
 export function report(benchmarks: Readonly<Record<string, Benchmark>>): string[] {
   const docs = join(ROOT, 'docs/reference');
   const page = join(docs, 'benchmarks.md');
   const sections = new Map<string, string>();
   for (const [name, benchmark] of Object.entries(benchmarks)) {
-    const results = latestResults(readResults(), name, benchmark.names);
+    const results =
+      benchmark.reportedSides === undefined
+        ? latestResults(readResults(), name, benchmark.names)
+        : latestRun(readResults(), name, benchmark);
     if (results.length > 0) {
       sections.set(name, [sourceOf(results), tableOf(benchmark, results)].join('\n\n'));
+      if (benchmark.picture !== undefined) {
+        writeFileSync(join(ROOT, 'docs/pictures', `${name}.svg`), benchmark.picture(results[0]!));
+      }
     }
   }
   writeFileSync(page, fillPage(readFileSync(page, 'utf8'), sections));
@@ -56,6 +62,18 @@ function latestResults(all: readonly KeptResult[], benchmark: string, names: rea
     return [...byCommit.values()].findLast(({ sides }) => Object.values(sides).every((rounds) => rounds.length >= 3));
   });
   return latest.every((each) => each !== undefined) ? latest : [];
+}
+
+/** The latest complete run, if any, without the sides of a baseline. */
+function latestRun(all: readonly KeptResult[], name: string, { reportedSides, defaults }: Benchmark): KeptResult[] {
+  return all
+    .filter(({ benchmark, seconds }) => benchmark === name && seconds >= defaults!.seconds)
+    .map((result) => ({
+      ...result,
+      sides: Object.fromEntries(reportedSides!.map((side) => [side, result.sides[side] ?? []])),
+    }))
+    .filter(({ sides }) => Object.values(sides).every((rounds) => rounds.length >= defaults!.rounds))
+    .slice(-1);
 }
 
 /** The rounds of two runs, for the sides of the second one. */

@@ -1,11 +1,13 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { prepareJava } from '../../scripts/java.ts';
 import { ROOT } from '../../scripts/run.ts';
 import type { Child } from '../interop/child.ts';
 import type { Options, Stage } from '../interop/stage.ts';
 import type { Side } from './measurement.ts';
 import { profileOptions } from './profile.ts';
+import { wordsOf } from './program.ts';
 
 /** The folder for results. It is on a disk, where /tmp often is not, and also holds the archives that sync. */
 export const DISK = join(ROOT, '.cache', 'bench');
@@ -35,10 +37,19 @@ export function prepareBaseline(clone: string): void {
   symlinkSync(join(build, 'src'), join(BASELINE, 'src'));
 }
 
-/** Starts one of our benchmark programs, with the modules of `side`; those of this clone if that is Java's. */
-export function startScript(stage: Stage, side: Side, script: string, options: Options): Child {
+/**
+ * Starts one of our benchmark programs, with the modules of `side`; those of this clone if that is Java's.
+ * @param preload another one, which every thread loads first
+ */
+export function startScript(stage: Stage, side: Side, script: string, options: Options, preload?: string): Child {
   const folder = side === 'baseline' ? join(BASELINE, 'test', 'bench') : PROGRAMS;
-  return stage.node(`${side} ${script}`, [...profileOptions(), join(folder, `${script}.js`), ...wordsOf(options)]);
+  const imports = preload === undefined ? [] : [`--import=${pathToFileURL(join(folder, `${preload}.js`))}`];
+  return stage.node(`${side} ${script}`, [
+    ...profileOptions(),
+    ...imports,
+    join(folder, `${script}.js`),
+    ...wordsOf(options),
+  ]);
 }
 
 /** The file of the command `aeron` of a side. */
@@ -55,8 +66,4 @@ export function startClass(stage: Stage, name: string, options: Options, propert
     isJavaPrepared = true;
   }
   return stage.java(name, wordsOf(options), { ...properties, 'agrona.disable.bounds.checks': true });
-}
-
-function wordsOf(options: Options): string[] {
-  return Object.entries(options).map(([name, value]) => `${name}=${value}`);
 }

@@ -35,7 +35,20 @@ export function heading(sides: readonly string[], hasCommands: boolean): string 
     ...(hasRatio ? ['ratio'] : []),
     ...(hasCommands ? ['command'] : []),
   ];
-  return `| ${cells.join(' | ')} |\n|${'---|'.repeat(cells.length)}`;
+  return headingOf(cells);
+}
+
+export function headingOf(titles: readonly string[]): string {
+  return `${rowOf(titles)}\n|${'---|'.repeat(titles.length)}`;
+}
+
+export function rowOf(cells: readonly string[]): string {
+  return `| ${cells.join(' | ')} |`;
+}
+
+/** The values of the rounds that have measured `key`. */
+export function sortedValues(rounds: readonly Measure[], key: string): number[] {
+  return rounds.flatMap((each) => each[key] ?? []).sort((a, b) => a - b);
 }
 
 /** One row for each value of a result: the median of its rounds, with the lowest and the highest in brackets. */
@@ -56,7 +69,7 @@ export function rows({ name, sides, command }: Result): string {
         ...(cpu === undefined ? values.slice(1, 2).map(() => '') : ratioOf(cpu)),
         ...(command === undefined ? [] : [`\`${command}\``]),
       ];
-      return `| ${cells.join(' | ')} |`;
+      return rowOf(cells);
     })
     .join('\n');
 }

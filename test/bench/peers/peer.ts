@@ -40,6 +40,14 @@ export interface PeerCluster extends Servers {
   leader?(): Promise<Child>;
 }
 
+/** Uses the balance of account 0 as a counter. */
+export interface CounterCluster extends PeerCluster {
+  /** Resolves with the new value when that is committed. */
+  increment(): Promise<number>;
+  /** Reads from the primary, which asks no replica. */
+  count(): Promise<number>;
+}
+
 export interface ReadableCluster extends PeerCluster {
   /** A linearizable read. */
   balance(account: number): Promise<number>;

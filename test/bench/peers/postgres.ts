@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import pg from 'pg';
 import { freePort } from '../../ports.ts';
 import { DISK } from '../start-program.ts';
-import { type Peer, until } from './peer.ts';
+import { type CounterCluster, type Peer, until } from './peer.ts';
 import { ACCOUNTS, OPENING_BALANCE } from './workload.ts';
 
 const CONNECTIONS = 16;
@@ -25,7 +25,7 @@ const NOBODY = 65534;
 const AS_USER = process.getuid?.() === 0 ? ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'] : [];
 
 /** A primary with two standbys, one of which has synced a transaction before it is acknowledged. Nothing replaces a dead primary. */
-export const postgres: Peer = {
+export const postgres: Peer<CounterCluster> = {
   name: 'Postgres',
   isSynced: true,
   window: CONNECTIONS,
@@ -59,6 +59,8 @@ export const postgres: Peer = {
     await pool.query(SCHEMA);
     // Otherwise the files of the new databases would be written back during the measurement.
     execFileSync('sync');
+    const balanceOf = async (name: string, text: string): Promise<number> =>
+      Number((await pool.query<{ balance: string }>({ name, text })).rows[0]!.balance);
     return {
       members,
       // Each connection has a process of its own.
@@ -69,6 +71,9 @@ export const postgres: Peer = {
           .map(Number),
       transfer: ({ from, to, amount }) =>
         pool.query({ name: 'transfer', text: 'SELECT transfer($1, $2, $3)', values: [from, to, amount] }),
+      increment: () =>
+        balanceOf('increment', 'UPDATE accounts SET balance = balance + 1 WHERE id = 0 RETURNING balance'),
+      count: () => balanceOf('count', 'SELECT balance FROM accounts WHERE id = 0'),
       balances: async () => {
         const { rows } = await pool.query<{ balance: string }>('SELECT balance FROM accounts ORDER BY id');
         return rows.map(({ balance }) => Number(balance));

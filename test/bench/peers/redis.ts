@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { freePort } from '../../ports.ts';
 import { DISK } from '../start-program.ts';
-import { loadClient, type Peer, until } from './peer.ts';
+import { type CounterCluster, loadClient, type Peer, until } from './peer.ts';
 import { ALL_ACCOUNTS, OPENING_BALANCE, type Transfer } from './workload.ts';
 
 interface Pipeline {
@@ -40,7 +40,7 @@ end)`;
  * A primary with two replicas, and Sentinel to replace it. WAIT returns when a replica has received a transfer. WAITAOF,
  * which needs Redis 7.2, returns when the primary and a replica have synced it.
  */
-export const redis = (isSynced: boolean): Peer => ({
+export const redis = (isSynced: boolean): Peer<CounterCluster> => ({
   name: `Redis, ${isSynced ? 'WAITAOF' : 'WAIT'}`,
   isSynced,
   window: 1000,
@@ -93,6 +93,8 @@ export const redis = (isSynced: boolean): Peer => ({
     return {
       members,
       transfer: pipelined(client, isSynced),
+      increment: async () => Number(await replicate(client.pipeline().call('INCR', 0), isSynced)),
+      count: async () => Number(await client.call('GET', 0)),
       balances: async () => (await client.call('MGET', ...ALL_ACCOUNTS)).map(Number),
       leader: async () => members[0]!,
       close: async () => client.disconnect(),
@@ -106,13 +108,7 @@ function pipelined(client: Client, isSynced: boolean): (transfer: Transfer) => P
   const commit = async (pipeline: Pipeline) => {
     await new Promise((resolve) => process.nextTick(resolve));
     open = undefined;
-    // A replica reports its offsets before it syncs, and then only once a second. A second wait makes it report again.
-    pipeline.call('WAIT', 1, WAIT_MS);
-    const results = await (isSynced ? pipeline.call('WAITAOF', 1, 1, WAIT_MS) : pipeline).exec();
-    const failed = results.find(([error]) => error !== null);
-    if (failed !== undefined || [results.at(-1)![1]].flat().includes(0)) {
-      throw failed?.[0] ?? new Error(`no replica acknowledged the transfers in ${WAIT_MS} ms`);
-    }
+    await replicate(pipeline, isSynced);
   };
   return ({ from, to, amount }) => {
     if (open === undefined || open.length === PIPELINE_LENGTH) {
@@ -123,6 +119,18 @@ function pipelined(client: Client, isSynced: boolean): (transfer: Transfer) => P
     open.length++;
     return open.committed;
   };
+}
+
+/** Runs a pipeline, and waits for a replica. Returns the result of the first command. */
+async function replicate(pipeline: Pipeline, isSynced: boolean): Promise<unknown> {
+  // A replica reports its offsets before it syncs, and then only once a second. A second wait makes it report again.
+  pipeline.call('WAIT', 1, WAIT_MS);
+  const results = await (isSynced ? pipeline.call('WAITAOF', 1, 1, WAIT_MS) : pipeline).exec();
+  const failed = results.find(([error]) => error !== null);
+  if (failed !== undefined || [results.at(-1)![1]].flat().includes(0)) {
+    throw failed?.[0] ?? new Error(`no replica acknowledged the writes in ${WAIT_MS} ms`);
+  }
+  return results[0]![1];
 }
 
 /** Whether a sentinel knows both replicas and both other sentinels. Before that, it cannot replace the primary. */

@@ -1,0 +1,160 @@
+import { equal } from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Calls, type Phase, runPhase } from './calls/phase.ts';
+import { floor, kits, type Processes, startEcho } from './calls/processes.ts';
+import { request } from './calls/requests.ts';
+import { trackCpuTime } from './calls/scheduler.ts';
+import { FLOOR, type System, selectSystems } from './calls/systems.ts';
+import { type Benchmark, inTurn } from './compare.ts';
+import type { Measure, Side } from './measurement.ts';
+import type { CounterCluster, Peer } from './peers/peer.ts';
+import { postgres } from './peers/postgres.ts';
+import { redis } from './peers/redis.ts';
+import { OPENING_BALANCE } from './peers/workload.ts';
+import { findProgram } from './peers.ts';
+import { headingOf, median, rowOf, sortedValues, spread } from './table.ts';
+
+const NAME = 'latency';
+const MEMBERS = 3;
+const COLD_COMMANDS = 2000;
+const LIGHT_RATE = 100;
+
+/** `base` is the floor's value that a row is divided by. The floor does nothing when idle, so shares have no ratio. */
+const ROWS: readonly { readonly title: string; readonly key: string; readonly base?: string }[] = [
+  { title: 'Durable command, p50', key: 'p50', base: 'p50' },
+  { title: 'The same, p99', key: 'p99', base: 'p99' },
+  { title: 'CPU time of the members per command', key: 'cpu', base: 'cpu' },
+  { title: 'Query, p50', key: 'query-p50', base: 'query-p50' },
+  { title: `First ${COLD_COMMANDS} commands, p99 (× the warm floor)`, key: 'cold-p99', base: 'p99' },
+  { title: 'Share of a core per member, idle', key: 'idle-share' },
+  { title: `The same at ${LIGHT_RATE} commands/s`, key: 'light-share' },
+];
+
+/** Running members with a connected client. */
+interface Target {
+  readonly hasQueries: boolean;
+  pids(): number[];
+  run(phase: Phase): Promise<Measure>;
+  close?(): Promise<unknown>;
+}
+
+/** `program` must be on the PATH. */
+type Candidate = System<Target> & { readonly program?: string };
+
+/**
+ * Single calls of a counter. Java runs an echo service, which has no queries. Postgres and Redis answer a query from the
+ * primary alone, while the kit and the floor confirm it with a follower.
+ */
+export const latency: Benchmark = {
+  names: [NAME],
+  defaults: { rounds: 5, seconds: 2 },
+  reportedSides: candidates(['typescript', 'java']).map(({ name }) => name),
+  run: async ({ only, sides, rounds, seconds }, onResult) => {
+    const systems = selectSystems(candidates(sides), only);
+    for (const { name, program } of systems.values()) {
+      if (program !== undefined && findProgram(program) === undefined) {
+        console.error(`${program} is not on the PATH, so ${name} is left out`);
+        systems.delete(name);
+      }
+    }
+    let failed = 0;
+    const measures = await inTurn(NAME, [...systems.keys()], rounds, async (stage, name) => {
+      try {
+        const target = await systems.get(name)!.start(stage);
+        return await measure(target, seconds).finally(() => target.close?.());
+      } catch (error) {
+        failed++;
+        console.error(`a round of ${name} failed:`, error);
+        return {};
+      }
+    });
+    const completed = Object.entries(measures).map(([name, all]) => [name, all.filter((round) => 'p50' in round)]);
+    onResult({ name: NAME, sides: Object.fromEntries(completed) });
+    return failed;
+  },
+  heading: (sides) => headingOf(['median (range), × floor', ...sides]),
+  rows: ({ sides }) =>
+    ROWS.map(({ title, key, base }) => {
+      const ofFloor = base === undefined ? [] : sortedValues(sides[FLOOR]!, base);
+      const cells = Object.entries(sides).map(([name, rounds]) => {
+        const values = sortedValues(rounds, key);
+        const ratio =
+          name === FLOOR || ofFloor.length === 0 ? '' : `, ${(median(values) / median(ofFloor)).toFixed(2)} ×`;
+        return values.length === 0 ? 'n/a' : spread(key, values) + ratio;
+      });
+      return rowOf([title, ...cells]);
+    }).join('\n'),
+};
+
+/** One side alone is measured without the other systems. */
+function candidates(sides: readonly Side[]): Candidate[] {
+  const java: Candidate = {
+    name: 'Java, echo',
+    program: 'java',
+    start: async (stage) => ({ ...targetOf(await startEcho(stage, 'java')), hasQueries: false }),
+  };
+  const ours = [floor, ...kits(sides)].map(
+    ({ name, start }): Candidate => ({
+      name,
+      start: async (stage) => {
+        const processes = await start(stage);
+        return { ...targetOf(processes), close: () => processes.client.finish() };
+      },
+    }),
+  );
+  if (sides.length > 1) {
+    return [...ours, java, candidateOf(postgres), candidateOf(redis(true))];
+  }
+  return sides.includes('java') ? [...ours, java] : ours;
+}
+
+function targetOf({ members, client }: Processes): Target {
+  return { hasQueries: true, pids: () => members.map(({ pid }) => pid), run: (phase) => request(client, phase) };
+}
+
+/** Its client runs in this process, and so is only cold in the first round. */
+function candidateOf({ name, program, start }: Peer<CounterCluster>): Candidate {
+  return {
+    name,
+    program,
+    start: async (stage) => {
+      const cluster = await start(stage, findProgram(program!)!);
+      let expected = OPENING_BALANCE;
+      const calls: Calls = {
+        command: async () => equal(await cluster.increment(), ++expected),
+        query: async () => equal(await cluster.count(), expected),
+      };
+      return {
+        hasQueries: true,
+        pids: () => cluster.pids?.() ?? cluster.members.map(({ pid }) => pid),
+        run: (phase) => runPhase(calls, phase),
+        close: () => cluster.close(),
+      };
+    },
+  };
+}
+
+async function measure({ run, pids, hasQueries }: Target, seconds: number): Promise<Measure> {
+  const shareDuring = async (action: () => Promise<unknown>): Promise<number> => {
+    const [cpuNs, startMs] = [trackCpuTime(pids()), performance.now()];
+    await action();
+    return cpuNs() / MEMBERS / ((performance.now() - startMs) * 1e6);
+  };
+  const result: Record<string, number> = {};
+  result['cold-p99'] = (await run({ kind: 'command', count: COLD_COMMANDS }))['p99']!;
+  // Both kinds warm up first: the first queries make V8 recompile code that commands use too.
+  if (hasQueries) {
+    await run({ kind: 'query', seconds });
+  }
+  await run({ kind: 'command', seconds });
+  const cpuNs = trackCpuTime(pids());
+  const { p50, p99, calls } = await run({ kind: 'command', seconds });
+  Object.assign(result, { p50, p99, cpu: cpuNs() / calls! });
+  if (hasQueries) {
+    result['query-p50'] = (await run({ kind: 'query', seconds: seconds / 2 }))['p50']!;
+  }
+  result['light-share'] = await shareDuring(() => run({ kind: 'command', rate: LIGHT_RATE, seconds }));
+  await sleep(seconds * 250);
+  result['idle-share'] = await shareDuring(() => sleep(seconds * 1000));
+  return result;
+}
