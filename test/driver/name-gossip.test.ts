@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AtomicBuffer, MILLISECOND_NS, SECOND_NS } from '../../src/agrona/internal.ts';
+import { DriverEngine } from '../../src/driver/internal.ts';
 import type { GivenDriverOptions } from '../../src/driver/mod.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
 import { ResolutionEntryFlyweight as Entry, HeaderFlyweight as Header } from '../../src/protocol/internal.ts';
@@ -177,6 +178,34 @@ describe('Name resolution between drivers', () => {
     assert.match(a.errors(), /dropped plain text from 10.0.0.4:8050/);
   });
 
+  it('binds to an address that no interface lists, and to an interface without multicast', (t) => {
+    for (const [resolverInterface, bound] of [
+      ['127.0.0.2:4809', '127.0.0.2:4809'],
+      ['10.0.0.1:4809', '10.0.0.1:4809'],
+      ['10.0.0.0:4809/24', '10.0.0.1:4809'],
+    ]) {
+      const site = new DriverSite();
+      const { platform } = site.host().process('driver');
+      const interfaces = platform.network.interfaces().map((each) => ({ ...each, supportsMulticast: false }));
+      t.mock.method(platform.network, 'interfaces', () => interfaces);
+      const openUdp = t.mock.method(platform.network, 'openUdp');
+      DriverEngine.launch(named('a', { platform, resolverInterface })).close();
+      assert.equal(String(openUdp.mock.calls.at(-1)!.arguments[0].bind), bound);
+    }
+  });
+
+  it('warns of malformed bootstrap neighbors, and uses the others', () => {
+    const site = new DriverSite();
+    site.launch(named('a'));
+    const malformed = ['h1', 'h1:0', 'h1:x', 'h1:70000', '[fd00::1:8050'];
+    const b = site.launch(named('b', { resolverBootstrapNeighbor: `${malformed},[fd00::9]:8050,h1:8050` }));
+    site.until(() => b.counter(NAMES) === 1);
+    assert.deepEqual(
+      site.warnings.flatMap((text) => /resolverBootstrapNeighbor '(.*?)' is ignored/.exec(text)?.[1] ?? []),
+      malformed,
+    );
+  });
+
   it('stays off with a warning if the name or the interface is missing', () => {
     for (const options of [{ resolverName: undefined }, { resolverInterface: undefined }]) {
       const site = new DriverSite();
@@ -194,7 +223,7 @@ describe('Name resolution between drivers', () => {
       [{ resolverName: 'zürich' }, /resolverName .*1 to 512 printable ASCII/],
       [{ resolverInterface: '0.0.0.0:8051' }, /resolverInterface .*in use/],
       [{ resolverInterface: 'nowhere:8050' }, /resolverInterface .*unknown host 'nowhere'/],
-      [{ resolverBootstrapNeighbor: 'h1' }, /resolverBootstrapNeighbor .*port is required/],
+      [{ resolverInterface: '10.9.9.9:8050' }, /resolverInterface .*10.9.9.9/],
       [{ resolverBootstrapNeighbor: 'h1:1,'.repeat(21) }, /at most 20/],
       [{ resolverNeighborTimeoutNs: SECOND_NS }, /must be above resolverSelfResolutionIntervalNs/],
     ] as const) {

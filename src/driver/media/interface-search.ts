@@ -40,6 +40,26 @@ export function resolveInterface(
     : resolveSubnet(parseSearchAddress(value, addressOf), isMulticast, network);
 }
 
+/**
+ * Finds the address for a socket that never uses multicast, in the forms of `resolveInterface`. An address that no interface
+ * lists is returned unchanged, because the system may still bind to it, as to 127.0.0.2.
+ * @throws AeronError INVALID_CHANNEL, UNKNOWN_HOST
+ */
+export function resolveBindAddress(value: string, { network, addressOf }: InterfaceEnvironment): SocketAddress {
+  if (value.startsWith('{')) {
+    return resolveNamed(value, 4, network).address;
+  }
+  const search = parseSearchAddress(value, addressOf);
+  const { address } = search;
+  if (address.isAny) {
+    return address;
+  }
+  const matching = filterBySubnet(search, network).filter(({ isUp }) => isUp);
+  // The interface that a channel would choose comes first.
+  const found = matching.find(({ supportsMulticast, isLoopback }) => supportsMulticast || isLoopback) ?? matching[0];
+  return found?.address.withPort(address.port) ?? address;
+}
+
 /** Returns the host in an `interface=` parameter; undefined when it has none, or cannot be parsed. */
 export function hostOfInterface(value: string | undefined): string | undefined {
   const host = value === undefined ? undefined : SEARCH_FORM.exec(value)?.[1];

@@ -3,7 +3,7 @@ import type { Platform, SocketAddress } from '../../platform/mod.ts';
 import type { HostNames } from '../channel/host-names.ts';
 import type { DriverContext } from '../driver-context.ts';
 import { DRIVER_OPTIONS } from '../driver-options.ts';
-import { resolveInterface } from '../media/interface-search.ts';
+import { resolveBindAddress } from '../media/interface-search.ts';
 import { parseHostAndPort } from '../media/socket-address-parser.ts';
 import { GossipResolver } from './gossip-resolver.ts';
 import { DRIVER_NAME, GossipTransport } from './gossip-transport.ts';
@@ -70,16 +70,24 @@ function openGossip(context: DriverContext, local: LocalNames): GossipResolver {
   const bootstrap = withOption('resolverBootstrapNeighbor', (list) => {
     const endpoints = list.split(/[\s,]+/).filter((endpoint) => endpoint !== '');
     check(endpoints.length <= MAX_BOOTSTRAP_NEIGHBORS, `it may have at most ${MAX_BOOTSTRAP_NEIGHBORS} entries`);
-    for (const endpoint of endpoints) {
-      check(parseHostAndPort(endpoint, 'neighbor').port !== 0, 'a neighbor cannot have port 0');
-    }
-    return endpoints;
+    return endpoints.filter((endpoint) => acceptNeighbor(platform, endpoint));
   });
   const transport = withOption('resolverInterface', (value) => {
     const environment = { network: platform.network, addressOf: (host: string) => waitForAddress(platform, host) };
-    return new GossipTransport(context, resolveInterface(value, false, 4, environment).address);
+    return new GossipTransport(context, resolveBindAddress(value, environment));
   });
   return new GossipResolver(context, local, transport, bootstrap);
+}
+
+/** Warns of a malformed entry. Drivers often share one list, so an error would stop them all. */
+function acceptNeighbor({ environment }: Platform, endpoint: string): boolean {
+  try {
+    check(parseHostAndPort(endpoint, 'neighbor').port !== 0, 'a neighbor cannot have port 0');
+    return true;
+  } catch (error) {
+    environment.warn(`resolverBootstrapNeighbor '${endpoint}' is ignored: ${messageOf(error)}; write it as host:port`);
+    return false;
+  }
 }
 
 function check(isValid: boolean, problem: string): void {
