@@ -130,7 +130,7 @@ export class NodeLoop {
       }
       for (const { name, isVital, options, launch } of clients) {
         const { platform, endLaunch } = this.#newLaunchPlatform();
-        const world = { ...worldOf(name, options), platform, idleStrategy: this.#newIdleStrategy() };
+        const world = { ...worldOf(name, options), platform, idleStrategy: this.#newIdleStrategy(name) };
         const { invoker, facts } = launch(world);
         endLaunch();
         this.facts = { ...this.facts, ...facts };
@@ -269,7 +269,7 @@ export class NodeLoop {
    * Returns the idle strategy for a component. It aborts waits of the component when the node is told to end. Waits
    * during the shutdown of the component are not aborted, such as that for the archive to stop recording the log.
    */
-  #newIdleStrategy(): IdleStrategy {
+  #newIdleStrategy(name: string): IdleStrategy {
     const { idleStrategy } = this.#loop;
     const { clock } = this.#platform;
     let deadlineNs: number | undefined;
@@ -277,7 +277,7 @@ export class NodeLoop {
       alias: idleStrategy.alias,
       idle: (workCount) => {
         if (this.#isToldToEnd() && (deadlineNs === undefined || clock.nanoTime() >= deadlineNs)) {
-          const isInItsEnd = deadlineNs === undefined && this.#isClosing;
+          const isInItsEnd = deadlineNs === undefined && (this.#isClosing || this.invokerOf(name)?.isClosed);
           deadlineNs = clock.nanoTime() + TERMINATION_NS;
           if (!isInItsEnd) {
             throw new AgentTerminationError('told to end', { isExpected: true });

@@ -198,6 +198,20 @@ describe('The loop of a node', () => {
     assert.deepEqual(parked, [0, MS, 2 * MS]);
   });
 
+  it('lets a component that is ending by itself finish its wait when it is told to end', async (t) => {
+    const s = stage(t);
+    let isTold = false;
+    const loop = await s.loopOf({ consensusModule: { idleStrategy: s.driver.newIdleStrategy() } }, () => isTold);
+    s.module.work = () => assert.fail(new AgentTerminationError('shut down', { isExpected: true }));
+    s.module.onClose = () => {
+      isTold = true;
+      s.module.given.idleStrategy.idle(0);
+      s.lines.push('the recording has stopped');
+    };
+    loop.run();
+    assert.deepEqual(s.lines, ['the recording has stopped']);
+  });
+
   it('ends a wait at once when it is told to end, and the waits of a shutdown after ten seconds', async (t) => {
     const s = stage(t);
     let isTold = false;
