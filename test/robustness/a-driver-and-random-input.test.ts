@@ -214,6 +214,16 @@ it(`a driver serves its clients during ${SECONDS} s of random frames and command
   t.diagnostic(hostile.output.trim());
   t.diagnostic(streams.map(({ name, received }) => `${name}: ${received} messages`).join(', '));
 
+  const serveUntil = (what: string, condition: () => boolean) =>
+    until(what, () => {
+      for (const stream of streams) {
+        stream.turn();
+      }
+      return condition();
+    });
+  // A timeout takes four seconds and the driver's next timer check, which can be longer than the input lasts.
+  await serveUntil('a hostile client has timed out', () => inspection.counter('CLIENT_TIMEOUTS') > 0);
+
   const logged = inspection.errors();
   const counts = Object.fromEntries(COUNTERS_OF_BAD_INPUT.map((name) => [name, inspection.counter(name)]));
   t.diagnostic(`${JSON.stringify(counts)}, distinct errors: ${logged.length}`);
@@ -229,12 +239,10 @@ it(`a driver serves its clients during ${SECONDS} s of random frames and command
   );
 
   const logFiles = () => ['publications', 'images'].flatMap((folder) => readdirSync(join(directory, folder))).length;
-  await until('the resources of the hostile clients are gone', () => {
-    for (const stream of streams) {
-      stream.turn();
-    }
-    return logFiles() === streams.length + networked.length;
-  });
+  await serveUntil(
+    'the resources of the hostile clients are gone',
+    () => logFiles() === streams.length + networked.length,
+  );
   assert.deepEqual(errors, []);
   for (const stream of streams) {
     stream.close();
