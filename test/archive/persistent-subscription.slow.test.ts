@@ -29,9 +29,11 @@ function stoppedAt(step: (typeof STEPS)[number], route = ROUTES.udp): Persistent
   return w;
 }
 
-function extendAt(w: PersistentWorld, position: number): void {
+function extendAt(w: PersistentWorld, position: number, parameters = ''): void {
   const { initialTermId, termBufferLength, channel } = w.publication;
-  const next = new ChannelUriStringBuilder(channel).initialPosition(position, initialTermId, termBufferLength).build();
+  const next = new ChannelUriStringBuilder(channel + parameters)
+    .initialPosition(position, initialTermId, termBufferLength)
+    .build();
   w.publication.close();
   w.publication = w.run(Adding.exclusivePublication(w.publisher, next, STREAM_ID));
   const recorded = ChannelUri.addSessionId(channel, w.publication.sessionId);
@@ -123,6 +125,17 @@ describe('a persistent subscription', () => {
     assert(w.subscription.isLive && w.received < w.sent - 100);
     w.reachLive();
     assert.deepEqual(w.events, ['joined', 'left', 'joined']);
+  });
+
+  it('falls back although its driver has written timestamps into the live messages', () => {
+    const w = new PersistentWorld(ROUTES.udp);
+    const subscription = w.subscribe({ liveChannel: `${ROUTES.udp.live}|channel-rcv-ts-offset=0` });
+    w.poll = () => subscription.poll(() => w.received++, 2);
+    w.reachLive();
+    w.world.setLinks({ isDown: true });
+    w.flowUntil(() => !subscription.isLive);
+    w.world.setLinks({ isDown: false });
+    w.reachLive();
   });
 
   it('delivers aborted messages again', () => {
@@ -249,6 +262,69 @@ describe('a persistent subscription with bad input', () => {
     w.world.run(SECOND_NS / 10);
     extendAt(w, 65536);
     assertFails(w, 'INVALID_POSITION', /went back to 65536/);
+  });
+
+  for (const [name, texts, hasSameSession] of [
+    ['more messages', ['new 1', 'new 2', 'new 3'], false],
+    ['as many messages, the last one equal', ['new 1', 'tick'], false],
+    ['a longer message', ['new'.repeat(100)], false],
+    ['the same session id', ['new 1', 'new 2', 'new 3'], true],
+  ] as const) {
+    it(`fails when a restarted publisher has replaced unrecorded messages, with ${name}`, () => {
+      const w = stoppedAt('LIVE');
+      w.reachLive();
+      const position = w.stopRecording();
+      const delivered: string[] = [];
+      w.poll = () =>
+        w.subscription.poll((buffer, at, length) => delivered.push(buffer.getStringWithoutLength(at, length)), 2);
+      const send = (text: string) => w.until(() => w.publication.offer(AtomicBuffer.ofString(text)) > 0);
+      ['old 1', 'tick'].forEach(send);
+      w.until(() => w.poll() === 0 && delivered.length === 2);
+      w.publication.close();
+      w.world.run(7 * SECOND_NS);
+      w.poll();
+      extendAt(w, position, hasSameSession ? `|session-id=${w.publication.sessionId}` : '');
+      texts.forEach(send);
+      w.world.run(SECOND_NS / 10);
+      assertFails(w, 'INVALID_POSITION', /differs from the messages that were delivered/);
+      assert.deepEqual(delivered, ['old 1', 'tick']);
+    });
+  }
+
+  for (const when of ['after', 'before']) {
+    it(`fails when the publisher starts a new recording ${when} the old one stops, and names it`, () => {
+      const w = stoppedAt('LIVE', ROUTES.ipc);
+      const old = w.publication;
+      if (when === 'after') {
+        w.stopRecording();
+      }
+      w.publication = w.run(w.recorder.addRecordedExclusivePublication(ROUTES.ipc.published, STREAM_ID));
+      w.world.run(SECOND_NS / 10);
+      old.close();
+      assertFails(w, 'STREAM_MISMATCH', /subscribe again with recordingId 1 and FROM_START/);
+      assert.equal(w.received, w.sent);
+      w.subscribe({ recordingId: 1 });
+      w.reachLive();
+    });
+  }
+
+  it('waits for its publisher beside another one that has long had its own recording', () => {
+    const w = stoppedAt('LIVE', ROUTES.ipc);
+    w.run(w.recorder.addRecordedExclusivePublication(ROUTES.ipc.published, STREAM_ID));
+    w.world.run(31 * SECOND_NS);
+    const position = w.stopRecording();
+    w.publication.close();
+    w.flowUntil(() => w.events.includes('STREAM_MISMATCH'));
+    w.flowFor(SECOND_NS);
+    extendAt(w, position);
+    w.reachLive();
+  });
+
+  it('fails at once for a start beyond an active recording', () => {
+    const w = new PersistentWorld();
+    w.subscribe({ startPosition: w.publication.position + 65536 });
+    w.flowFor(SECOND_NS / 4);
+    assert.deepEqual(w.events, ['INVALID_POSITION']);
   });
 
   it('fails at once when replayed data is replaced', () => {

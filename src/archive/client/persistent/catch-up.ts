@@ -5,12 +5,17 @@ import type { AeronArchiveContext } from '../context.ts';
 import { ArchiveError, ArchiveErrorCode, ArchiveTimeoutError } from '../errors.ts';
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
 import type { STATE_CODES } from './counters.ts';
+import type { DeliveredTail } from './delivered-tail.ts';
 import { LiveStream } from './live-stream.ts';
 import { FROM_LIVE, FROM_START, type PersistentSubscriptionOptions } from './options.ts';
 import { Replay } from './replay.ts';
 
 const CHECK_INTERVAL_NS = SECOND_NS / 10;
 const RETRY_INTERVAL_NS = SECOND_NS;
+/** A crashed publisher's recording stays active until its client and image have timed out, so its successor can start earlier. */
+const MAX_OVERLAP_MS = 30_000;
+/** Channel parameters with which two receivers of one stream get different payloads. */
+const ALTERS_DATA = /-ts-offset=\d|reliable=false/;
 
 /**
  * Brings a subscriber from a position to the live stream.
@@ -18,12 +23,14 @@ const RETRY_INTERVAL_NS = SECOND_NS;
  * A procedure watches the recording. It starts a replay while there is recorded data to read, and subscribes to the
  * live channel within a quarter term of the end. The owner reads `image`. Meanwhile `step` discards the same data from
  * the live stream, and hands that over only when both are at the same position, so nothing is lost or repeated.
+ * Each replay starts a little early, to verify that the recording has what was last delivered.
  */
 export class CatchUp {
   /** How far the live stream was ahead when it appeared, in bytes. */
   joinDifference = 0;
   readonly #options: PersistentSubscriptionOptions;
   readonly #context: AeronArchiveContext;
+  readonly #tail: DeliveredTail;
   readonly #report: (error: unknown) => void;
   readonly #lostImage: Image | undefined;
   readonly #procedure = this.#keepTrying();
@@ -34,6 +41,10 @@ export class CatchUp {
   #live: LiveStream | undefined;
   #liveDeadlineNs = 0;
   #hasReplayed = false;
+  /** Whether the recording is known to have what was delivered. Nothing more is delivered before that. */
+  #isVerified = false;
+  /** The publisher of the messages that were last delivered or verified. */
+  #sessionId: number | undefined;
 
   /**
    * @param report receives the errors after which it keeps trying
@@ -42,11 +53,14 @@ export class CatchUp {
   constructor(
     options: PersistentSubscriptionOptions,
     context: AeronArchiveContext,
+    tail: DeliveredTail,
     report: (error: unknown) => void,
     lostImage?: Image,
   ) {
     this.#options = options;
     this.#context = context;
+    this.#tail = tail;
+    this.#sessionId = lostImage?.sessionId;
     this.#report = report;
     this.#lostImage = lostImage;
     this.#resumePosition = lostImage?.position ?? options.startPosition ?? FROM_LIVE;
@@ -54,7 +68,7 @@ export class CatchUp {
 
   /** The replay to read, if there is one. */
   get image(): Image | undefined {
-    return this.#replay?.image;
+    return this.#isVerified ? this.#replay?.image : undefined;
   }
 
   get state(): keyof typeof STATE_CODES {
@@ -76,7 +90,7 @@ export class CatchUp {
     }
     if (live.image === undefined) {
       this.#findImage(live);
-    } else if (this.state !== 'AWAIT_REPLAY_RESPONSE' && live.skipTo(this.#position)) {
+    } else if (this.#isVerified && live.skipTo(this.#position)) {
       this.#live = undefined;
       return live;
     }
@@ -118,6 +132,7 @@ export class CatchUp {
         this.#archive?.close();
         this.#archive = undefined;
         this.#recording = undefined;
+        this.#isVerified = false;
       }
       const retryNs = this.#nowNs + RETRY_INTERVAL_NS;
       yield* untilTrue(() => this.#nowNs >= retryNs);
@@ -133,20 +148,26 @@ export class CatchUp {
       const recording = yield* this.#describe(archive);
       const isActive = recording.stopPosition === AeronArchive.NULL_POSITION;
       const end = isActive ? yield* archive.getMaxRecordedPosition(recording.recordingId) : recording.stopPosition;
+      if (recording.sessionId !== this.#sessionId) {
+        this.#closeReplay();
+        this.#isVerified = false;
+      }
       this.#recording = recording;
       if (this.#resumePosition === FROM_START) {
         this.#resumePosition = recording.startPosition;
       }
       if (this.#replay === undefined && this.#position !== FROM_LIVE) {
         // A position from the live stream can be ahead of the archive for a moment.
-        this.#checkRange(recording, end, isActive && !hasWaited && !this.#hasReplayed);
-        if (this.#position < end) {
-          this.#replay = new Replay(archive, this.#options);
-          yield* this.#replay.start(this.#resumePosition);
-          this.#hasReplayed = true;
+        const mayLag = isActive && this.#sessionId !== undefined && !hasWaited && !this.#hasReplayed;
+        this.#checkRange(recording, end, mayLag);
+        if (this.#position < end || (this.#position === end && !this.#isVerified)) {
+          yield* this.#resume(archive, recording, end);
         } else if (!isActive && livePosition > end) {
           throw this.#gap(`stopped at ${end}, but the live stream is already at ${livePosition}`);
         }
+      }
+      if (!isActive && (this.#position === end || this.#position === FROM_LIVE)) {
+        yield* this.#checkNotSucceeded(archive, recording);
       }
       yield* this.#watchLive(recording, end);
       const checkNs = this.#nowNs + CHECK_INTERVAL_NS;
@@ -157,6 +178,60 @@ export class CatchUp {
         }
         this.#closeReplay();
       }
+    }
+  }
+
+  /** Verifies the recording up to the subscriber's position, and leaves a replay open if it goes on from there. */
+  *#resume(archive: AeronArchive, recording: RecordingDescriptor, end: number): Procedure {
+    const { startPosition, sessionId, originalChannel } = recording;
+    const { liveChannel, replayChannel } = this.#options;
+    const position = this.#resumePosition;
+    const tail = ALTERS_DATA.test(`${liveChannel} ${replayChannel} ${originalChannel}`) ? undefined : this.#tail;
+    const from = tail?.findCheckpoint(startPosition, position);
+    if (from === undefined && sessionId !== this.#sessionId && tail?.findCheckpoint(0, position) !== undefined) {
+      throw this.#gap('has a new publisher, and the messages that would show where it resumed were purged');
+    }
+    this.#isVerified = false;
+    if (from !== undefined || position < end) {
+      this.#replay = new Replay(archive, this.#options);
+      yield* this.#replay.start(from?.position ?? position);
+      this.#hasReplayed = true;
+      if (from !== undefined && !(yield* this.#tail.matches(this.#replay.image!, from, position))) {
+        throw this.#gap(
+          'differs from the messages that were delivered: a publisher has resumed at an earlier position',
+        );
+      }
+    }
+    this.#isVerified = true;
+    this.#sessionId = sessionId;
+    if (position === end) {
+      this.#closeReplay();
+    }
+  }
+
+  /** Fails if a publisher on the live channel has started a new recording in place of this stopped one. */
+  *#checkNotSucceeded(archive: AeronArchive, { recordingId, stopTimestamp, streamId }: RecordingDescriptor): Procedure {
+    const live = this.#live;
+    if (live === undefined || live.image !== undefined || live.subscription.images.length === 0) {
+      return;
+    }
+    // An overlapping recording may be an unrelated publisher's, so the own one first gets time to return.
+    const hasWaited = this.#liveDeadlineNs === Number.POSITIVE_INFINITY;
+    const earliestMs = stopTimestamp - (hasWaited ? MAX_OVERLAP_MS : 0);
+    const later: RecordingDescriptor[] = [];
+    for (const { sessionId } of [...live.subscription.images]) {
+      const id = yield* archive.findLastMatchingRecording(recordingId, 'aeron', streamId, sessionId);
+      if (id > recordingId) {
+        yield* archive.listRecording(id, (descriptor) => void later.push(descriptor));
+      }
+    }
+    const successor = later.find(({ startTimestamp }) => startTimestamp >= earliestMs);
+    if (successor !== undefined) {
+      throw new AeronError(
+        'STREAM_MISMATCH',
+        `recording ${recordingId} has stopped, and the live stream has a new recording; ` +
+          `subscribe again with recordingId ${successor.recordingId} and FROM_START`,
+      );
     }
   }
 
@@ -231,6 +306,8 @@ export class CatchUp {
     this.#checkNotRewound(image.sessionId, image.joinPosition);
     if (this.#resumePosition === FROM_LIVE) {
       this.#resumePosition = image.position;
+      this.#sessionId = image.sessionId;
+      this.#isVerified = true;
     }
     this.joinDifference = image.position - this.#position;
     return true;

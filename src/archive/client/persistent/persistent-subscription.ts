@@ -13,6 +13,7 @@ import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../../
 import { type AeronArchiveContext, runInvokers } from '../context.ts';
 import { CatchUp } from './catch-up.ts';
 import { PersistentCounters, type PersistentSubscriptionState, STATE_CODES } from './counters.ts';
+import { DeliveredTail } from './delivered-tail.ts';
 import type { LiveStream } from './live-stream.ts';
 import { checkOptions, FROM_LIVE, FROM_START, type PersistentSubscriptionOptions } from './options.ts';
 
@@ -46,6 +47,7 @@ export class PersistentSubscription {
   #isClosed = false;
   #isStepping = false;
 
+  private readonly tail = new DeliveredTail();
   private handler: FragmentHandler = () => {};
   #controlledHandler: ControlledFragmentHandler | undefined;
   /** Shared by all images and both kinds of poll, because a switch can fall in the middle of a message. */
@@ -56,7 +58,9 @@ export class PersistentSubscription {
     this.handler(buffer, offset, length, header);
     return ControlledFragmentAction.CONTINUE;
   });
+  readonly #onControlledFragment = this.tail.adding(this.#assembler.onFragment);
   readonly #onFragment: FragmentHandler = (buffer, offset, length, header) => {
+    this.tail.add(buffer, offset, length);
     if ((buffer.u8[offset - FLAGS_BEFORE_PAYLOAD]! & UNFRAGMENTED) === UNFRAGMENTED) {
       this.handler(buffer, offset, length, header);
     } else {
@@ -118,7 +122,7 @@ export class PersistentSubscription {
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
     const image = this.#currentImage();
     this.#controlledHandler = handler;
-    return image === undefined ? 0 : image.controlledPoll(this.#assembler.onFragment, fragmentLimit);
+    return image === undefined ? 0 : image.controlledPoll(this.#onControlledFragment, fragmentLimit);
   }
 
   /**
@@ -178,12 +182,14 @@ export class PersistentSubscription {
     const live = this.#live;
     if (live?.image?.isClosed === false) {
       live.drainOthers();
-      return live.image;
-    }
-    if (!this.#isClosed) {
+    } else if (!this.#isClosed) {
       this.#advance();
     }
-    return this.#live?.image ?? this.#catchUp?.image;
+    const image = this.#live?.image ?? this.#catchUp?.image;
+    if (image !== undefined) {
+      this.tail.beforePoll(image);
+    }
+    return image;
   }
 
   #advance(): void {
@@ -238,7 +244,7 @@ export class PersistentSubscription {
   #startCatchUp(): void {
     const lostImage = this.#live?.image;
     this.#release();
-    this.#catchUp = new CatchUp(this.#options, this.#context, (error) => this.#report(error), lostImage);
+    this.#catchUp = new CatchUp(this.#options, this.#context, this.tail, (error) => this.#report(error), lostImage);
   }
 
   #continueCatchUp(catchUp: CatchUp): void {
