@@ -66,6 +66,7 @@ export {
 } from './files/mark-file.ts';
 export { ensureMarkFileLink, resolveMarkFileDir } from './files/mark-file-link.ts';
 export { isLockedByOwner, lockFile, type OwnerFields, sealFile } from './files/owner-lock.ts';
+export { withReadOnlyMappings } from './files/read-only-mappings.ts';
 export { withFile } from './files/with-file.ts';
 export {
   checkInt32,

@@ -1,4 +1,4 @@
-import { describeErrorLog } from '../../agrona/internal.ts';
+import { describeErrorLog, withReadOnlyMappings } from '../../agrona/internal.ts';
 import { CncFile } from '../../protocol/internal.ts';
 import { CatalogHeaderEncoder, type RecordingState } from '../codecs/mod.ts';
 import { replaceCatalog, SegmentFiles } from '../server/mod.ts';
@@ -50,7 +50,7 @@ export function errors(context: ToolContext): number {
     context.print(describeErrorLog(markFile.errorBuffer).text);
     context.out('');
     context.out(`Aeron driver error log (directory: ${aeronDirectory}):`);
-    const cnc = CncFile.tryMap(context.platform, aeronDirectory);
+    const cnc = CncFile.tryMap(withReadOnlyMappings(context.platform), aeronDirectory);
     if (typeof cnc === 'string') {
       // A driver that shuts down normally may delete its directory.
       context.out(`no error log found (${cnc})`);

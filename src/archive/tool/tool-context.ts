@@ -1,4 +1,4 @@
-import { AeronError, absolutePath, didYouMeanDirectory } from '../../agrona/internal.ts';
+import { AeronError, absolutePath, didYouMeanDirectory, withReadOnlyMappings } from '../../agrona/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import {
   ArchiveMarkFile,
@@ -88,7 +88,7 @@ export function withMarkFile<T>(context: ToolContext, printsPath: boolean, body:
   if (printsPath) {
     context.out(`INFO: mark file exists: ${path}`);
   }
-  using markFile = ArchiveMarkFile.openExisting(platform, archiveDir, MARK_FILE_TIMEOUT_MS);
+  using markFile = ArchiveMarkFile.openExisting(withReadOnlyMappings(platform), archiveDir, MARK_FILE_TIMEOUT_MS);
   return body(markFile);
 }
 
@@ -100,7 +100,7 @@ export function isArchiveAlive(context: ToolContext): boolean {
   }
   let markFile: ArchiveMarkFile;
   try {
-    markFile = ArchiveMarkFile.openExisting(platform, archiveDir, 0, () => undefined);
+    markFile = ArchiveMarkFile.openExisting(withReadOnlyMappings(platform), archiveDir, 0, () => undefined);
   } catch {
     return false;
   }

@@ -1,4 +1,4 @@
-import { didYouMean, findOption } from '../../agrona/internal.ts';
+import { didYouMean, findOption, withReadOnlyMappings } from '../../agrona/internal.ts';
 import { AERON_OPTIONS } from '../../client/internal.ts';
 import { withProperties } from '../../launch/internal.ts';
 import { Observer } from '../../observe/mod.ts';
@@ -44,11 +44,11 @@ export function unknownArgument(word: string, known: readonly string[] = []): Us
 }
 
 /**
- * Opens the CnC file of the driver for a function.
+ * Opens the CnC file of the driver for a function that only reads it.
  * @throws AeronError CNC_NOT_READY, CNC_VERSION, INVALID_CNC
  */
 export function withCnc<T>({ platform, path }: DriverDirectory, read: (cnc: CncFile) => T): T {
-  const cnc = CncFile.tryMap(platform, path);
+  const cnc = CncFile.tryMap(withReadOnlyMappings(platform), path);
   if (typeof cnc === 'string') {
     const running = new Observer(platform).observe().drivers.filter(({ isAlive }) => isAlive);
     const advice =

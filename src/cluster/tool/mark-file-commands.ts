@@ -1,4 +1,4 @@
-import { dateAndTime, describeErrorLog, enumName, timeOfDay } from '../../agrona/internal.ts';
+import { dateAndTime, describeErrorLog, enumName, timeOfDay, withReadOnlyMappings } from '../../agrona/internal.ts';
 import { CncFile } from '../../protocol/internal.ts';
 import { ClusterComponentType, ClusterMarkFile } from '../files/mod.ts';
 import { MarkFileHeaderDecoder } from '../mark-codecs/mod.ts';
@@ -47,7 +47,7 @@ export function errors(context: ToolContext): number {
 
 function printDriverErrors(context: ToolContext, aeronDirectory: string): void {
   context.out(`Aeron driver error log (directory: ${aeronDirectory}):`);
-  const cncFile = CncFile.tryMap(context.platform, aeronDirectory);
+  const cncFile = CncFile.tryMap(withReadOnlyMappings(context.platform), aeronDirectory);
   if (typeof cncFile === 'string') {
     // A driver may delete its directory when it is shut down.
     context.out(`none is left (${cncFile})`);
@@ -60,7 +60,7 @@ function printDriverErrors(context: ToolContext, aeronDirectory: string): void {
 function forEachService(context: ToolContext, directory: string, show: (markFile: ClusterMarkFile) => void): void {
   for (const path of ClusterMarkFile.findServiceMarkFiles(context.platform, directory)) {
     context.out(`INFO: mark file exists: ${path}`);
-    using markFile = ClusterMarkFile.openExisting(context.platform, path, context.timeoutMs);
+    using markFile = ClusterMarkFile.openExisting(withReadOnlyMappings(context.platform), path, context.timeoutMs);
     show(markFile);
   }
 }

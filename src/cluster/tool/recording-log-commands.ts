@@ -17,21 +17,20 @@ import {
   type Snapshot,
 } from '../files/mod.ts';
 import { javaLongMapOrder } from './java-long-map-order.ts';
-import { FAILURE, SUCCESS, type ToolContext, withArchive, withRecordingLog } from './tool-context.ts';
+import { FAILURE, readRecordingLog, SUCCESS, type ToolContext, withArchive, withRecordingLog } from './tool-context.ts';
 
 /** Prints the entries of the recording log, and the index of the entry of each term. */
 export function recordingLog(context: ToolContext): number {
-  return withRecordingLog(context, ({ entries }) => {
-    const terms = new Map<number, number>();
-    entries.forEach((entry, index) => {
-      if (isValidTerm(entry)) {
-        terms.set(entry.leadershipTermId, index);
-      }
-    });
-    const index = javaLongMapOrder([...terms.keys()]).map((term) => `${term}=${terms.get(term)}`);
-    context.out(`RecordingLog{entries=[${entries.map(formatEntry).join(', ')}], cacheIndex={${index.join(', ')}}}`);
-    return SUCCESS;
+  const entries = readRecordingLog(context);
+  const terms = new Map<number, number>();
+  entries.forEach((entry, index) => {
+    if (isValidTerm(entry)) {
+      terms.set(entry.leadershipTermId, index);
+    }
   });
+  const index = javaLongMapOrder([...terms.keys()]).map((term) => `${term}=${terms.get(term)}`);
+  context.out(`RecordingLog{entries=[${entries.map(formatEntry).join(', ')}], cacheIndex={${index.join(', ')}}}`);
+  return SUCCESS;
 }
 
 /** Writes the entries to the file in the order of the log. Fails when they are in this order already. */

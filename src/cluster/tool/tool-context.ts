@@ -1,9 +1,15 @@
-import { AeronError, absolutePath, didYouMeanDirectory, resolveMarkFileDir } from '../../agrona/internal.ts';
+import {
+  AeronError,
+  absolutePath,
+  didYouMeanDirectory,
+  resolveMarkFileDir,
+  withReadOnlyMappings,
+} from '../../agrona/internal.ts';
 import { AeronArchive } from '../../archive/client/mod.ts';
 import { Aeron } from '../../client/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { ChannelParameters } from '../../protocol/internal.ts';
-import { ClusterMarkFile, type ClusterMarkFileHeader, RecordingLog } from '../files/mod.ts';
+import { ClusterMarkFile, type ClusterMarkFileHeader, type Entry, RecordingLog } from '../files/mod.ts';
 import { refuseDeadDriver } from './refuse-dead-driver.ts';
 
 export const SUCCESS = 0;
@@ -37,7 +43,11 @@ export function withMarkFile(context: ToolContext, command: (markFile: ClusterMa
   if (!hasMarkFile(context)) {
     throw new MissingFileError(context, ClusterMarkFile.FILENAME);
   }
-  using markFile = ClusterMarkFile.openExisting(context.platform, markFilePath(context), context.timeoutMs);
+  using markFile = ClusterMarkFile.openExisting(
+    withReadOnlyMappings(context.platform),
+    markFilePath(context),
+    context.timeoutMs,
+  );
   return command(markFile);
 }
 
@@ -48,15 +58,24 @@ export function hasMarkFile(context: ToolContext): boolean {
 
 /** Calls the command with the recording log of the member. @throws MissingFileError */
 export function withRecordingLog<T>(context: ToolContext, command: (log: RecordingLog) => T): T {
-  const { platform, clusterDir } = context;
-  if (!platform.files.exists(`${clusterDir}/${RecordingLog.FILE_NAME}`)) {
-    throw new MissingFileError(context, RecordingLog.FILE_NAME);
-  }
-  const log = new RecordingLog(platform, clusterDir, false);
+  checkRecordingLogExists(context);
+  const log = new RecordingLog(context.platform, context.clusterDir, false);
   try {
     return command(log);
   } finally {
     log.close();
+  }
+}
+
+/** Reads the recording log of the member without write access. @throws MissingFileError */
+export function readRecordingLog(context: ToolContext): readonly Entry[] {
+  checkRecordingLogExists(context);
+  return RecordingLog.read(context.platform, context.clusterDir);
+}
+
+function checkRecordingLogExists(context: ToolContext): void {
+  if (!context.platform.files.exists(`${context.clusterDir}/${RecordingLog.FILE_NAME}`)) {
+    throw new MissingFileError(context, RecordingLog.FILE_NAME);
   }
 }
 
