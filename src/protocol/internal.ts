@@ -118,6 +118,7 @@ export * as AeronCounters from './status/aeron-counters.ts';
 export * as ChannelEndpointStatus from './status/channel-endpoint-status.ts';
 export * as HeartbeatTimestamp from './status/heartbeat-timestamp.ts';
 export * as LocalSocketAddressStatus from './status/local-socket-address-status.ts';
+export { keyWithSettings, type PublishedSettings, settingsInKey } from './status/published-settings.ts';
 export * as StreamCounter from './status/stream-counter.ts';
 export { SystemCounterDescriptor, systemCounterLabel } from './status/system-counter-descriptor.ts';
 export * as TermBlockScanner from './term-block-scanner.ts';

@@ -8,7 +8,7 @@ import {
   until,
 } from '../../agrona/internal.ts';
 import type { Aeron, Counter } from '../../client/internal.ts';
-import { AeronCounters, VERSION_INFO } from '../../protocol/internal.ts';
+import { AeronCounters, keyWithSettings, VERSION_INFO } from '../../protocol/internal.ts';
 
 /** The key of every counter is the archive id. */
 const ARCHIVE_ID_KEY_LENGTH = 8;
@@ -87,7 +87,7 @@ export function addArchiveCounters(
 }
 
 /** Adds the error counter, which comes before all others: as long as it exists, its archive id is in use. */
-export function addErrorCounter(aeron: Aeron, wait: Wait, archiveId: bigint): Counter {
+export function addErrorCounter(aeron: Aeron, wait: Wait, archiveId: bigint, fileSyncLevel: number): Counter {
   return addArchiveCounter(
     aeron,
     wait,
@@ -95,6 +95,7 @@ export function addErrorCounter(aeron: Aeron, wait: Wait, archiveId: bigint): Co
     'Archive Errors',
     archiveId,
     ` ${VERSION_INFO}`,
+    keyWithSettings('archive', { fileSyncLevel }),
   );
 }
 
@@ -121,14 +122,10 @@ function addArchiveCounter(
   name: string,
   archiveId: bigint,
   suffix = '',
+  key = AtomicBuffer.allocate(ARCHIVE_ID_KEY_LENGTH),
 ): Counter {
-  const label = `${name}${archiveIdLabel(archiveId)}${suffix}`;
-  const id = aeron.asyncAddCounter(typeId, label, archiveIdKey(archiveId));
-  return wait(until(() => aeron.getCounter(id)));
-}
-
-function archiveIdKey(archiveId: bigint): Uint8Array {
-  const key = AtomicBuffer.allocate(ARCHIVE_ID_KEY_LENGTH);
   key.putBigInt64(0, archiveId);
-  return key.u8;
+  const label = `${name}${archiveIdLabel(archiveId)}${suffix}`;
+  const id = aeron.asyncAddCounter(typeId, label, key.u8);
+  return wait(until(() => aeron.getCounter(id)));
 }

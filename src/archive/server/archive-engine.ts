@@ -160,7 +160,7 @@ class Launch {
     const wait: Wait = (procedure) => block(procedure, idleStrategy, runOthers);
     const archiveId = options.archiveId === -1n ? BigInt(aeron.clientId) : options.archiveId;
     this.awaitArchiveId(aeron, wait, archiveId);
-    const errorCounter = addErrorCounter(aeron, wait, archiveId);
+    const errorCounter = addErrorCounter(aeron, wait, archiveId, options.fileSyncLevel);
     const counters = addArchiveCounters(aeron, wait, errorCounter, archiveId, {
       thresholdNs: options.conductorCycleThresholdNs,
       threadingMode: options.threadingMode,

@@ -11,7 +11,9 @@ import { describe } from './describe.ts';
 import { examine, findUnchecked } from './examine.ts';
 import type { Facts } from './facts.ts';
 import { readMachine } from './machine.ts';
+import { readMemberSettings } from './member-settings.ts';
 import { readOptions } from './options.ts';
+import { findRisks } from './risks.ts';
 import { readRunning } from './running.ts';
 import { readSpace } from './space.ts';
 
@@ -27,10 +29,12 @@ export async function doctor(line: CommandLine): Promise<number> {
     { properties: line.properties, words: line.words.filter((word) => !isDirectory(word)) },
     await memberTables(),
   );
-  const facts = await readFacts(withProperties(native, properties), line.words.filter(isDirectory));
+  const platform = withProperties(native, properties);
+  const facts = await readFacts(platform, line.words.filter(isDirectory));
   const findings = examine(facts);
   const unchecked = findUnchecked(facts);
-  await show(line, () => ({ data: { findings, unchecked }, text: describe(findings, unchecked) }));
+  const risks = findRisks(readMemberSettings(platform, facts.options, facts.running.observation));
+  await show(line, () => ({ data: { findings, unchecked, risks }, text: describe(findings, unchecked, risks) }));
   return findings.length === 0 ? 0 : 1;
 }
 

@@ -12,7 +12,7 @@ import {
 import type { AeronArchiveOptions } from '../../archive/client/mod.ts';
 import type { Aeron, Counter } from '../../client/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
-import { AeronCounters, VERSION_INFO } from '../../protocol/internal.ts';
+import { AeronCounters, keyWithSettings, VERSION_INFO } from '../../protocol/internal.ts';
 import { ClusterComponentType, ClusterMarkFile, NodeStateFile, RecordingLog } from '../files/mod.ts';
 import { asyncAddClusterCounter, checkAeron, connectAeron } from '../protocol/mod.ts';
 import type { ConsensusModuleContext } from './context.ts';
@@ -70,6 +70,7 @@ export class Resources {
           'Cluster Errors',
           clusterId,
           ` ${VERSION_INFO}`,
+          keyWithSettings('consensusModule', context),
         ),
       );
       this.errorHandler = countedErrorHandler(this.logErrorHandler, this.errorCounter);

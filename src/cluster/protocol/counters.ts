@@ -45,8 +45,8 @@ export function asyncAddClusterCounter(
   name: string,
   clusterId: number,
   suffix = '',
+  key: AtomicBuffer = AtomicBuffer.allocate(SERVICE_ID_OFFSET),
 ): number {
-  const key = AtomicBuffer.allocate(SERVICE_ID_OFFSET);
   key.putInt32(CLUSTER_ID_OFFSET, clusterId);
   return aeron.asyncAddCounter(typeId, `${name} - clusterId=${clusterId}${suffix}`, key.u8);
 }
@@ -61,8 +61,8 @@ export function asyncAddServiceCounter(
   name: string,
   { clusterId, serviceId }: { readonly clusterId: number; readonly serviceId: number },
   suffix = '',
+  key: AtomicBuffer = AtomicBuffer.allocate(SERVICE_ID_OFFSET + 4),
 ): number {
-  const key = AtomicBuffer.allocate(SERVICE_ID_OFFSET + 4);
   key.putInt32(CLUSTER_ID_OFFSET, clusterId);
   key.putInt32(SERVICE_ID_OFFSET, serviceId);
   return aeron.asyncAddCounter(typeId, `${name} - clusterId=${clusterId} serviceId=${serviceId}${suffix}`, key.u8);

@@ -1,5 +1,6 @@
 import {
   AeronError,
+  type AtomicBuffer,
   type AtomicCounter,
   block,
   countedErrorHandler,
@@ -19,7 +20,7 @@ import { type LocalArchiveOptions, localArchiveOptions } from '../../archive/cli
 import type { Aeron } from '../../client/internal.ts';
 import { installGuard } from '../../platform/guard/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
-import { AeronCounters, CommonContext, VERSION_INFO } from '../../protocol/internal.ts';
+import { AeronCounters, CommonContext, keyWithSettings, VERSION_INFO } from '../../protocol/internal.ts';
 import { ClusterComponentType, ClusterMarkFile } from '../files/mod.ts';
 import {
   asyncAddServiceCounter,
@@ -89,6 +90,7 @@ export class ContainerResources {
         AeronCounters.CLUSTER_CLUSTERED_SERVICE_ERROR_COUNT_TYPE_ID,
         'Cluster Container Errors',
         ` ${VERSION_INFO}`,
+        keyWithSettings('service', options),
       );
       this.errorHandler = countedErrorHandler(this.logErrorHandler, this.errorCounter);
       this.dutyCycleTracker = this.newDutyCycleTracker();
@@ -177,9 +179,9 @@ export class ContainerResources {
     );
   }
 
-  private addCounter(typeId: number, name: string, suffix = ''): AtomicCounter {
+  private addCounter(typeId: number, name: string, suffix = '', key?: AtomicBuffer): AtomicCounter {
     const { aeron, idleStrategy } = this;
-    const correlationId = asyncAddServiceCounter(aeron, typeId, name, this.options, suffix);
+    const correlationId = asyncAddServiceCounter(aeron, typeId, name, this.options, suffix, key);
     const adding = until(() => aeron.getCounter(correlationId));
     const counter = block(adding, idleStrategy, () => aeron.conductorAgentInvoker!.invoke());
     this.counters.push(counter);
