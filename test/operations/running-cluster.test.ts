@@ -8,6 +8,7 @@ import { asyncAddClusterCounter } from '../../src/cluster/protocol/mod.ts';
 import { CommitBound } from '../../src/cluster/standby/mod.ts';
 import { runClusterTool } from '../../src/cluster/tool/mod.ts';
 import { watchStandby } from '../../src/launch/internal.ts';
+import { TERMINATION_NS } from '../../src/launch/node-loop.ts';
 import { checkSnapshots } from '../../src/operations/backup/check-snapshots.ts';
 import { copyFromCluster, readState, syncTree } from '../../src/operations/backup/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
@@ -105,6 +106,35 @@ describe('An operator of a running cluster', () => {
         assert.equal(snapshots.length, 2 * snapshotCount);
       }
       assert(world.runUntil(() => cluster.leader === undefined, SECOND));
+    });
+  }
+
+  for (const [route, kind, timeouts] of [
+    ['the network', 'SHUTDOWN', 'upstream'],
+    ['the network', 'ABORT', 'local-network'],
+    ['its directory', 'SHUTDOWN', 'local-network'],
+  ] as const) {
+    it(`is told which member is down after ${kind} through ${route}`, () => {
+      const world = new SimulatedWorld({ seed: 1, idleNs: IDLE_NS });
+      const cluster = SimulatedCluster.launch(world, {
+        newService: () => ({ onSessionMessage() {} }),
+        variables: { AERON_TIMEOUTS: timeouts },
+      });
+      assert(world.runUntil(() => cluster.leader !== undefined, 10 * SECOND));
+      const leader = cluster.leader!;
+      const { platform, run, asking } = operatorIn(world, leader.host);
+      const endpoints = run(findSource(asking)).offer.members.all.map((member) => member.endpoints.consensus);
+      const absent = cluster.members[(leader.id + 1) % 3]!;
+      absent.kill();
+      const lines: string[] = [];
+      if (route === 'the network') {
+        // A launched node exits this long after its service.
+        world.after(TERMINATION_NS, () => leader.kill());
+        lines.push(run(requestChange(asking, endpoints, { kind }, () => {})));
+      } else {
+        assert.equal(runClusterTool(platform, ['/cluster', 'shutdown'], { out: (line) => lines.push(line) }), 0);
+      }
+      assert.match(lines.join(), new RegExp(`${kind} applied successfully; member ${absent.id} did not confirm`));
     });
   }
 

@@ -74,7 +74,7 @@ export class Member {
     const core = new MemberCore(context, state, roster);
     const changes = new ChangeRequests(core, core.step);
     this.changes = changes;
-    const controls = new ControlRequests(core, counters);
+    const controls = new ControlRequests(core, counters, report);
     const reads: ReadIndex = new ReadIndex({
       context,
       roster,

@@ -80,4 +80,5 @@ export {
 } from './snapshot-marks.ts';
 export { getTimerOrigin, putTimerOrigin, TIMER_ORIGIN_LENGTH, type TimerOrigin } from './timer-origin.ts';
 export { putTrailer, readTrailer } from './trailer.ts';
+export { describeUnconfirmedStop, findUnconfirmedStop } from './unconfirmed-stop.ts';
 export { CLIENT_PROTOCOL_MAJOR_VERSION, CONSENSUS_PROTOCOL_VERSION, PROTOCOL_SEMANTIC_VERSION } from './versions.ts';

@@ -1,4 +1,4 @@
-import { AtomicCounter, CountersReader, NULL_VALUE } from '../../agrona/internal.ts';
+import { AtomicCounter, CountersReader, ErrorLogReader, NULL_VALUE } from '../../agrona/internal.ts';
 import { AeronCounters, CncFile } from '../../protocol/internal.ts';
 import type { ClusterMarkFile } from '../files/mod.ts';
 import {
@@ -6,6 +6,7 @@ import {
   ConsensusModuleState,
   consensusModuleStateName,
   findClusterCounter,
+  findUnconfirmedStop,
   NodeControlToggle,
 } from '../protocol/mod.ts';
 import { queryMembers } from './members.ts';
@@ -131,6 +132,7 @@ function applyIn(
   // The values of counters stay readable after the member has closed them.
   const countId = findClusterCounter(counters, AeronCounters.CLUSTER_SNAPSHOT_COUNTER_TYPE_ID, clusterId);
   const snapshotCount = () => (countId === undefined ? 0 : counters.getCounterValue(countId));
+  const beginMs = context.platform.clock.epochTimeMs();
   const countBefore = snapshotCount();
   if (!set(counter, toggle)) {
     say(`Failed to apply ${toggle.name}, current toggle value = ${Object.keys(toggle.codes)[counter.get()]}`);
@@ -163,7 +165,15 @@ function applyIn(
     say(`${toggle.name} failed, and the cluster ${result}; ${advice}`);
     return NOT_DONE;
   }
-  say(`${toggle.name} applied successfully`);
+  let absent: string | undefined;
+  ErrorLogReader.read(
+    markFile.errorBuffer,
+    (_count, _firstMs, _lastMs, entry) => {
+      absent ??= findUnconfirmedStop(entry);
+    },
+    beginMs,
+  );
+  say(`${toggle.name} applied successfully${absent === undefined ? '' : `; ${absent}`}`);
   return SUCCESS;
 }
 

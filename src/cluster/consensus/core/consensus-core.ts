@@ -139,6 +139,11 @@ export class ConsensusCore {
     return this.#state.health;
   }
 
+  /** See `Termination.unconfirmedIds`. */
+  get unterminatedIds(): readonly number[] {
+    return this.#termination.unconfirmedIds;
+  }
+
   get commitPosition(): number {
     return this.#state.commitPosition;
   }

@@ -12,6 +12,8 @@ export class Termination {
   readonly #state: CoreState;
   /** The position at which the cluster terminates; -1 when no termination was requested. */
   position = NULL_VALUE;
+  /** On the leader that terminates the cluster: the ids of the other members that have not acknowledged it. */
+  unconfirmedIds: readonly number[] = [];
   #leadershipTermId = NULL_VALUE;
   #cluster: ClusterTermination | undefined = undefined;
   #isTerminatingServices = false;
@@ -31,6 +33,7 @@ export class Termination {
   onElectionComplete(leadershipTermId: number): void {
     if (this.#leadershipTermId < leadershipTermId && this.#state.moduleState !== ConsensusModuleState.TERMINATING) {
       this.position = NULL_VALUE;
+      this.unconfirmedIds = [];
       this.#cluster = undefined;
     }
   }
@@ -40,6 +43,7 @@ export class Termination {
     const state = this.#state;
     this.#cluster = new ClusterTermination(state.nowNs + state.config.terminationTimeoutNs);
     this.position = logPosition;
+    this.unconfirmedIds = state.members.filter((member) => member !== state.thisMember).map(({ id }) => id);
     this.#leadershipTermId = state.appliedTermId;
     state.sendToOthers({ type: 'terminationPosition', leadershipTermId: state.appliedTermId, logPosition });
   }
@@ -79,6 +83,7 @@ export class Termination {
       state.isLeader && message.leadershipTermId === state.appliedTermId && message.logPosition >= this.position;
     if (isForThis && this.#cluster !== undefined && member !== undefined) {
       member.hasTerminated = true;
+      this.unconfirmedIds = this.unconfirmedIds.filter((id) => id !== member.id);
       this.#terminateWhenAllHave(this.position);
     }
   }

@@ -75,6 +75,10 @@ export class MemberCore implements MemberView {
     return this.#core?.changeProgress ?? '';
   }
 
+  get unterminatedIds(): readonly number[] {
+    return this.#core?.unterminatedIds ?? [];
+  }
+
   get role(): ClusterRole {
     return this.#core?.role ?? ClusterRole.FOLLOWER;
   }
