@@ -758,4 +758,13 @@
     <field name="clusterSessionId" id="2" type="clusterSessionId_t"/>
     <data name="reason" id="3" type="varAsciiEncoding"/>
   </sbe:message>
+
+  <sbe:message name="ExtensionFailures" id="30019" description="Tells another member at which log entries the extension has thrown">
+    <field name="firstPosition" id="1" type="logPosition_t" description="The list is complete from this position"/>
+    <field name="lastPosition" id="2" type="logPosition_t" description="End of the last applied entry"/>
+    <field name="memberId" id="3" type="int32" description="Member id of the sender"/>
+    <group name="failures" id="4" description="In log order" dimensionType="groupSizeEncoding">
+      <field name="logPosition" id="5" type="logPosition_t" description="End of the entry"/>
+    </group>
+  </sbe:message>
 </sbe:messageSchema>

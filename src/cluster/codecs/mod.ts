@@ -73,3 +73,4 @@ export * from './reads-confirmed.ts';
 export * from './member-health.ts';
 export * from './service-health.ts';
 export * from './unavailable-event.ts';
+export * from './extension-failures.ts';

@@ -10,6 +10,7 @@ import {
 } from '../protocol/mod.ts';
 import type { Ailment, HealthCheck } from './core/health.ts';
 import { REPORTS_PER_UNIT } from './core/health-reports.ts';
+import type { ExtensionHost } from './extension/extension-host.ts';
 import type { MemberBase } from './member/member-base.ts';
 import type { MemberCore } from './member/member-core.ts';
 import { encodeHealthReport, HEALTH_REPORT_LENGTH } from './peers/health-codec.ts';
@@ -24,6 +25,7 @@ const MAX_LABEL_REASON_LENGTH = CountersDescriptor.MAX_LABEL_LENGTH - 64;
 interface HealthMonitorParts extends MemberBase {
   readonly aeron: Aeron;
   readonly core: MemberCore;
+  readonly extension: ExtensionHost | undefined;
   readonly clients: ClientSide;
   readonly logSide: LogSide;
   readonly peers: PeerSide;
@@ -60,7 +62,7 @@ export class HealthMonitor {
     const { clients, core, logSide, peers } = this.#p;
     const { health } = core;
     const nowNs = this.#clock.nanoTime();
-    const serviceReason = logSide.services.unavailableReason;
+    const serviceReason = logSide.services.unavailableReason ?? this.#p.extension?.health.reason;
     this.#check.elapsedNs = nowNs - (this.#checkedNs ?? nowNs);
     this.#check.servicePosition = this.#positions.slowest(this.#logSessionId);
     this.#check.isServiceUnavailable = serviceReason !== undefined;

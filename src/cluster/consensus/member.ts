@@ -102,6 +102,8 @@ export class Member {
         aeron,
         commitPosition: counters.commitPosition,
         publisher,
+        recordingLog,
+        toMember: (id, buffer, length) => peers.links.offer(id, buffer, length),
         sessions: () => clients.sessions,
         logSide: () => logSide,
       });

@@ -14,6 +14,7 @@ import {
   type ExtensionMessage,
   type ExtensionPublication,
 } from '../../../src/cluster/mod.ts';
+import { Observer } from '../../../src/observe/mod.ts';
 import { copyFromCluster, readState, writeMember } from '../../../src/operations/backup/mod.ts';
 import type { SimulatedHost } from '../../../src/platform/simulated/mod.ts';
 import { ARCHIVE_DIRECTORY, CLUSTER_DIRECTORY, endpointsOf } from '../../../src/simulation/member-components.ts';
@@ -158,6 +159,13 @@ function change(site: Site, request: Change): void {
   site.until(() => site.cluster.members.some((member) => member.askForChange(id, request)?.status === 'DONE'));
 }
 
+function unhealthyReasonOf({ host }: SimulatedMember): string | undefined {
+  return onHost(
+    host,
+    (platform) => new Observer(platform, { directories: [CLUSTER_DIRECTORY] }).observe().members[0]!.unhealthyReason,
+  );
+}
+
 describe('a consensus module extension', () => {
   for (const isSecured of [false, true]) {
     it(`keeps its state through failover, handover and restarts, ${isSecured ? 'with' : 'without'} security`, () => {
@@ -290,6 +298,64 @@ describe('a consensus module extension', () => {
     for (const name of Object.keys(overrides)) {
       awaitError(new RegExp(`${name} of the extension failed: a bug`));
     }
+  });
+
+  for (const [what, callback, throwers, isOneDown] of [
+    ['on the leader', 'onLogExtensionMessage', [0], false],
+    ['on the leader while a member is down', 'onSessionOpened', [0], true],
+    ['on all but the leader', 'onLogExtensionMessage', [1, 2], false],
+  ] as const) {
+    it(`that throws ${what} makes only that member unhealthy, until it restarts`, () => {
+      const failingIds = new Set<number>();
+      function failOnce(this: Journal, ...parameters: unknown[]): void {
+        assert(!failingIds.delete(this.control.memberId), 'a bug');
+        Reflect.apply(Journal.prototype[callback], this, parameters);
+      }
+      const { site, members, agreed, snapshot } = launch({ overrides: { [callback]: failOnce } });
+      const odd = site.leader;
+      const after = (count: number) => members[(odd.id + count) % 3]!;
+      if (isOneDown) {
+        after(2).kill();
+      }
+      for (const count of throwers) {
+        failingIds.add(after(count).id);
+      }
+      const client = site.client();
+      send(client, 'one');
+      site.pass(SECOND_NS / 100);
+      assert(odd.takeSnapshot());
+      site.until(() => after(1).isLeader || after(2).isLeader);
+      snapshot();
+      assert.deepEqual(snapshotsOn(odd.host), []);
+      assert.match(unhealthyReasonOf(odd)!, /extension (threw|did not throw) at log position \d+.*restart this member/);
+      assert.equal(unhealthyReasonOf(after(1)), undefined);
+      send(client, 'two');
+      site.settle();
+      // In the last case, it replays the log with the same bug as the others.
+      if (throwers.length > 1) {
+        failingIds.add(odd.id);
+      }
+      for (const member of isOneDown ? [odd, after(2)] : [odd]) {
+        site.restart(member);
+      }
+      assert.deepEqual(agreed().notes, throwers.length > 1 ? ['two'] : ['one', 'two']);
+      assert.deepEqual(members.map(unhealthyReasonOf), [undefined, undefined, undefined]);
+    });
+  }
+
+  it('that throws on all members leaves them healthy, also after a restart', () => {
+    const { site, members, agreed, snapshot } = launch();
+    const client = site.client();
+    for (let i = 0; i < 300; i++) {
+      send(client, 'poison');
+      if (i === 100) {
+        snapshot();
+      }
+    }
+    site.restart(members[(site.leader.id + 1) % 3]!);
+    agreed();
+    site.pass(3 * SECOND_NS);
+    assert.deepEqual(members.map(unhealthyReasonOf), [undefined, undefined, undefined]);
   });
 
   it('stops its member with an AgentTerminationError, or when it cannot start', () => {

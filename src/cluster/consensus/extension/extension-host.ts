@@ -1,11 +1,10 @@
 import { type AtomicBuffer, type AtomicCounter, MILLISECOND_NS } from '../../../agrona/internal.ts';
 import { type Aeron, ControlledFragmentAction, type Header, Publication } from '../../../client/internal.ts';
 import { MessageHeaderDecoder } from '../../codecs/mod.ts';
-import { ConsensusModuleState } from '../../protocol/mod.ts';
+import { ClusterError, ConsensusModuleState } from '../../protocol/mod.ts';
 import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { ClusterSession } from '../clients/cluster-session.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
-import type { MemberBase } from '../member/member-base.ts';
 import type { Services } from '../services/services.ts';
 import type {
   ClusterClientSession,
@@ -14,6 +13,7 @@ import type {
   ConsensusModuleExtension,
   ExtensionPublication,
 } from './consensus-module-extension.ts';
+import { ExtensionHealth, type ExtensionHealthParts } from './extension-health.ts';
 import { ExtensionLog } from './extension-log.ts';
 import { type GuardedExtension, guardExtension } from './guarded-extension.ts';
 
@@ -22,7 +22,7 @@ const SLOW_TICK_INTERVAL_NS = 10 * MILLISECOND_NS;
 /** Returns an open session if a message with this header may speak for it. */
 type SessionOfSender = (clusterSessionId: number, header: Header) => ClusterSession | undefined;
 
-interface ExtensionHostParts extends MemberBase {
+interface ExtensionHostParts extends ExtensionHealthParts {
   readonly aeron: Aeron;
   readonly commitPosition: AtomicCounter;
   readonly publisher: LogPublisher;
@@ -38,6 +38,7 @@ interface ExtensionHostParts extends MemberBase {
 /** Runs a `ConsensusModuleExtension`, and completes snapshots and terminations in place of the services' acks. */
 export class ExtensionHost {
   readonly log: ExtensionLog;
+  readonly health: ExtensionHealth;
   readonly #p: ExtensionHostParts;
   readonly #callbacks: GuardedExtension;
   readonly #hasPeriodicWork: boolean;
@@ -54,13 +55,16 @@ export class ExtensionHost {
   constructor(given: ConsensusModuleExtension | (() => ConsensusModuleExtension), parts: ExtensionHostParts) {
     const { aeron, context, logSide, report, state } = parts;
     const extension = typeof given === 'function' ? given() : given;
-    const callbacks = guardExtension(extension, report);
+    this.health = new ExtensionHealth(parts);
+    const { comparison } = this.health;
+    const callbacks = guardExtension(extension, report, () => comparison.onFailure());
     this.#p = parts;
     this.#callbacks = callbacks;
     this.#hasPeriodicWork = (extension.doWork ?? extension.consensusWork ?? extension.slowTickWork) !== undefined;
     this.log = new ExtensionLog({
       aeron,
       callbacks,
+      onEntry: (logPosition) => comparison.onEntry(logPosition),
       onNewTerm: (leadershipTermId) => callbacks.onNewLeadershipTerm(this.#controlState(leadershipTermId)),
       onSnapshotRequest: (logPosition, timestamp, isForStandbys) => {
         if (state.is(ConsensusModuleState.SNAPSHOT) && (!isForStandbys || context.snapshotsInBackground)) {
@@ -84,7 +88,12 @@ export class ExtensionHost {
   }
 
   /** @throws ClusterError EXTENSION_FAILED */
-  readonly takeSnapshot = (snapshot: ExtensionPublication): void => this.#callbacks.onTakeSnapshot(snapshot);
+  readonly takeSnapshot = (snapshot: ExtensionPublication): void => {
+    if (this.health.reason !== undefined) {
+      throw new ClusterError('EXTENSION_FAILED', `this member is unhealthy: ${this.health.reason}`);
+    }
+    this.#callbacks.onTakeSnapshot(snapshot);
+  };
 
   work(nowNs: number): number {
     const { commitPosition, state, view } = this.#p;
@@ -97,6 +106,7 @@ export class ExtensionHost {
     workCount += callbacks.doWork(nowNs) ?? 0;
     if (nowNs >= this.#slowTickDeadlineNs) {
       this.#slowTickDeadlineNs = nowNs + SLOW_TICK_INTERVAL_NS;
+      this.health.poll(nowNs);
       workCount += callbacks.slowTickWork(nowNs) ?? 0;
     }
     if (state.is(ConsensusModuleState.TERMINATING)) {

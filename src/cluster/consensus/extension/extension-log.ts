@@ -28,6 +28,8 @@ const FRAGMENT_LIMIT = 1000;
 interface ExtensionLogParts {
   readonly aeron: Aeron;
   readonly callbacks: GuardedExtension;
+  /** Called before each entry is applied, with its end. */
+  readonly onEntry: (logPosition: number) => void;
   readonly onNewTerm: (leadershipTermId: number) => void;
   readonly onSnapshotRequest: (logPosition: number, timestamp: bigint, isForStandbys: boolean) => void;
 }
@@ -111,7 +113,8 @@ export class ExtensionLog {
   }
 
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
-    const { callbacks, onNewTerm, onSnapshotRequest } = this.#p;
+    const { callbacks, onEntry, onNewTerm, onSnapshotRequest } = this.#p;
+    onEntry(header.position);
     const sbe = this.#header.wrap(buffer, offset);
     if (sbe.schemaId() !== SessionOpenEventDecoder.SCHEMA_ID) {
       callbacks.onLogExtensionMessage(

@@ -18,9 +18,14 @@ export type GuardedExtension = {
 /**
  * Wraps the callbacks so that their errors are reported as EXTENSION_FAILED. `onStart` and `onTakeSnapshot` throw that error
  * instead, because their callers must not continue.
+ * @param onLogFailure called when a callback that applies a log entry has thrown
  * @throws ClusterError CONFIGURATION
  */
-export function guardExtension(extension: ConsensusModuleExtension, report: ErrorHandler): GuardedExtension {
+export function guardExtension(
+  extension: ConsensusModuleExtension,
+  report: ErrorHandler,
+  onLogFailure: () => void,
+): GuardedExtension {
   if (typeof extension !== 'object' || extension === null || extension instanceof Promise) {
     throw new ClusterError('CONFIGURATION', `the extension must be an object with callbacks, not ${String(extension)}`);
   }
@@ -51,6 +56,10 @@ export function guardExtension(extension: ConsensusModuleExtension, report: Erro
       }
     };
   };
+  const reportLogFailure: ErrorHandler = (error) => {
+    onLogFailure();
+    report(error);
+  };
   const onStart = guard('onStart', rethrowingErrorHandler);
   return {
     onStart(control, snapshot) {
@@ -64,10 +73,12 @@ export function guardExtension(extension: ConsensusModuleExtension, report: Erro
     },
     onTakeSnapshot: guard('onTakeSnapshot', rethrowingErrorHandler),
     onIngressExtensionMessage: guard('onIngressExtensionMessage'),
-    onLogExtensionMessage: extension.onLogExtensionMessage ? guard('onLogExtensionMessage') : refuseLogMessage,
-    onSessionOpened: guard('onSessionOpened'),
-    onSessionClosed: guard('onSessionClosed'),
-    onNewLeadershipTerm: guard('onNewLeadershipTerm'),
+    onLogExtensionMessage: extension.onLogExtensionMessage
+      ? guard('onLogExtensionMessage', reportLogFailure)
+      : refuseLogMessage,
+    onSessionOpened: guard('onSessionOpened', reportLogFailure),
+    onSessionClosed: guard('onSessionClosed', reportLogFailure),
+    onNewLeadershipTerm: guard('onNewLeadershipTerm', reportLogFailure),
     onElectionComplete: guard('onElectionComplete'),
     onPrepareForNewLeadership: guard('onPrepareForNewLeadership'),
     doWork: guard('doWork'),

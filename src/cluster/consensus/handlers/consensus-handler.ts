@@ -8,6 +8,8 @@ import type { HealthReport } from '../core/health-reports.ts';
 import { type MemberStamp, parseStamp } from '../core/member-stamp.ts';
 import { type ConsensusMessage, senderOf } from '../core/messages.ts';
 import type { LeaderCheck } from '../core/read-quorum.ts';
+import type { ExtensionHost } from '../extension/extension-host.ts';
+import type { FailureReport } from '../extension/failure-comparison.ts';
 import { refineResponseChannel } from '../member/channels.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { Control } from '../member/control-requests.ts';
@@ -32,6 +34,7 @@ export interface ConsensusHandlerParts {
   readonly events: ConsensusEvents | undefined;
   /** Passes an event to the core. */
   readonly step: (event: ConsensusEvent) => void;
+  readonly extension?: ExtensionHost | undefined;
   readonly reads?: ReadIndex;
   readonly report: ErrorHandler;
 }
@@ -152,12 +155,28 @@ export class ConsensusHandler implements ConsensusListener {
     }
   }
 
-  onHealthReport(report: HealthReport, { image }: Header): void {
-    const { addresses, admission, roster, step } = this.#p;
-    const isPeer = roster.peers.some(({ id }) => id === report.memberId);
-    if (image && isPeer && addresses.isHeard(report.memberId, image) && !admission.isRefused(this.#stamps.get(image))) {
-      step(report);
+  onHealthReport(report: HealthReport, header: Header): void {
+    if (this.#isFromPeer(report.memberId, header)) {
+      this.#p.step(report);
     }
+  }
+
+  onExtensionFailures(report: FailureReport, header: Header): void {
+    const { extension, roster, view } = this.#p;
+    if (this.#isFromPeer(report.memberId, header) && roster.voters.some(({ id }) => id === report.memberId)) {
+      extension?.health.comparison.onReport(report, view.nowNs);
+    }
+  }
+
+  #isFromPeer(memberId: number, { image }: Header): boolean {
+    const { addresses, admission, roster } = this.#p;
+    const isPeer = roster.peers.some(({ id }) => id === memberId);
+    return (
+      image !== undefined &&
+      isPeer &&
+      addresses.isHeard(memberId, image) &&
+      !admission.isRefused(this.#stamps.get(image))
+    );
   }
 
   onMemberClock(memberId: number, epochMs: number, { image }: Header, trustedMs?: number): void {

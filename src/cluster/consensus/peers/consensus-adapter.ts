@@ -10,6 +10,7 @@ import {
   ChallengeResponseDecoder,
   ChangeRequestDecoder,
   CommitPositionDecoder,
+  ExtensionFailuresDecoder,
   HeartbeatRequestDecoder,
   HelloDecoder,
   HelloKind,
@@ -34,6 +35,8 @@ import type { Change } from '../core/events.ts';
 import type { HealthReport } from '../core/health-reports.ts';
 import type { ConsensusMessage, Hello } from '../core/messages.ts';
 import type { LeaderCheck } from '../core/read-quorum.ts';
+import { decodeFailureReport } from '../extension/failure-codec.ts';
+import type { FailureReport } from '../extension/failure-comparison.ts';
 import { readChange } from '../member/change-messages.ts';
 import type { Control } from '../member/control-requests.ts';
 import { readBytes, readLooseInteger, readSnapshot } from '../member/wire.ts';
@@ -82,6 +85,7 @@ export interface ConsensusListener {
   /** Called with the clock of a member, in milliseconds since 1970. */
   onMemberClock(memberId: number, epochMs: number, header: Header, trustedMs?: number): void;
   onHealthReport?(report: HealthReport, header: Header): void;
+  onExtensionFailures?(report: FailureReport, header: Header): void;
   onLeaderCheck?(check: LeaderCheck, header: Header): void;
   /** Called with the trailer of a message, before the message itself. */
   onStamp?(text: string, header: Header): void;
@@ -300,6 +304,10 @@ export class ConsensusAdapter {
       case MemberHealthDecoder.TEMPLATE_ID: {
         const report = decodeHealthReport(new MemberHealthDecoder().wrap(buffer, offset, blockLength, version));
         return () => listener.onHealthReport?.(report, header);
+      }
+      case ExtensionFailuresDecoder.TEMPLATE_ID: {
+        const report = decodeFailureReport(new ExtensionFailuresDecoder().wrap(buffer, offset, blockLength, version));
+        return () => listener.onExtensionFailures?.(report, header);
       }
       case MemberClockDecoder.TEMPLATE_ID: {
         const message = new MemberClockDecoder().wrap(buffer, offset, blockLength, version);
