@@ -12,10 +12,33 @@ const { HEADER_LENGTH } = DataHeaderFlyweight;
 const CHECKPOINT_DISTANCE = 16 * KIB;
 const FRAGMENT_LIMIT = 1024;
 
+/** Fletcher's checksum over words, with a rotation so that high bits count too. A CRC would cost several times as much. */
+class Sums {
+  plain = 0;
+  ordered = 0;
+
+  add({ i32: words }: AtomicBuffer, offset: number, length: number): void {
+    const end = (offset + length) >> 2;
+    const rest = (length & 3) === 0 ? 0 : words[end]! << (32 - 8 * (length & 3));
+    let plain = (this.plain + rest) | 0;
+    let ordered = (Math.imul(this.ordered ^ length, 0x01000193) + plain) | 0;
+    for (let i = offset >> 2; i < end; i++) {
+      plain = (plain + words[i]!) | 0;
+      ordered = (((ordered << 5) | (ordered >>> 27)) + plain) | 0;
+    }
+    this.set(plain, ordered);
+  }
+
+  set(plain: number, ordered: number): void {
+    this.plain = plain;
+    this.ordered = ordered;
+  }
+}
+
 /** The checksum of everything that was delivered before a position. */
 class Checkpoint {
-  position = Number.POSITIVE_INFINITY;
-  readonly sums: Int32Array = new Int32Array(2);
+  position: number = Number.POSITIVE_INFINITY;
+  readonly sums: Sums = new Sums();
 }
 
 /**
@@ -24,7 +47,7 @@ class Checkpoint {
  * replaces session ids, and the catalog does not say where a recording was extended.
  */
 export class DeliveredTail {
-  private readonly sums = new Int32Array(2);
+  private readonly sums = new Sums();
   private bytesToCheckpoint = 0;
   /** Oldest first. */
   readonly #checkpoints: [Checkpoint, Checkpoint] = [new Checkpoint(), new Checkpoint()];
@@ -33,7 +56,7 @@ export class DeliveredTail {
     if (this.bytesToCheckpoint <= 0) {
       const oldest = this.#checkpoints[0];
       oldest.position = image.position;
-      oldest.sums.set(this.sums);
+      oldest.sums.set(this.sums.plain, this.sums.ordered);
       this.#checkpoints.reverse();
       this.bytesToCheckpoint = CHECKPOINT_DISTANCE;
     }
@@ -41,21 +64,19 @@ export class DeliveredTail {
 
   add(buffer: AtomicBuffer, offset: number, length: number): void {
     this.bytesToCheckpoint -= HEADER_LENGTH + length;
-    addFragment(this.sums, buffer, offset, length);
+    this.sums.add(buffer, offset, length);
   }
 
   /** Returns a handler that also adds each fragment, unless it is aborted. */
   adding(handler: ControlledFragmentHandler): ControlledFragmentHandler {
     return (buffer, offset, length, header) => {
       const { sums, bytesToCheckpoint } = this;
-      const plain = sums[0]!;
-      const ordered = sums[1]!;
+      const { plain, ordered } = sums;
       // Added first, because a handler that throws has consumed the fragment.
       this.add(buffer, offset, length);
       const action = handler(buffer, offset, length, header);
       if (action === ControlledFragmentAction.ABORT) {
-        sums[0] = plain;
-        sums[1] = ordered;
+        sums.set(plain, ordered);
         this.bytesToCheckpoint = bytesToCheckpoint;
       }
       return action;
@@ -72,28 +93,14 @@ export class DeliveredTail {
    * @throws ArchiveError when the replay breaks off
    */
   *matches(replay: Image, from: Checkpoint, position: number): Procedure<boolean> {
-    const sums = from.sums.slice();
-    const add: FragmentHandler = (buffer, offset, length) => addFragment(sums, buffer, offset, length);
+    const sums = Object.assign(new Sums(), from.sums);
+    const add: FragmentHandler = (buffer, offset, length) => sums.add(buffer, offset, length);
     while (replay.position < position) {
       if (replay.isClosed || replay.isEndOfStream) {
         throw new ArchiveError(`the replay ended early, at ${replay.position} instead of ${position}`);
       }
       yield replay.boundedPoll(add, position, FRAGMENT_LIMIT);
     }
-    return replay.position === position && sums.every((sum, i) => sum === this.sums[i]);
+    return replay.position === position && sums.plain === this.sums.plain && sums.ordered === this.sums.ordered;
   }
-}
-
-/** Fletcher's checksum over words, with a rotation so that high bits count too. A CRC would cost several times as much. */
-function addFragment(sums: Int32Array, { i32: words }: AtomicBuffer, offset: number, length: number): void {
-  const end = (offset + length) >> 2;
-  const rest = (length & 3) === 0 ? 0 : words[end]! << (32 - 8 * (length & 3));
-  let plain = (sums[0]! + rest) | 0;
-  let ordered = (Math.imul(sums[1]! ^ length, 0x01000193) + plain) | 0;
-  for (let i = offset >> 2; i < end; i++) {
-    plain = (plain + words[i]!) | 0;
-    ordered = (((ordered << 5) | (ordered >>> 27)) + plain) | 0;
-  }
-  sums[0] = plain;
-  sums[1] = ordered;
 }
