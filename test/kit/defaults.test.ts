@@ -11,6 +11,7 @@ import { launchStandbyIn } from '../../src/launch/internal.ts';
 import { setDefaultPlatform } from '../../src/platform/mod.ts';
 import { lastEntry, MemberFiles } from '../../src/replay/mod.ts';
 import { type SimulatedHost, SimulatedWorld } from '../../src/simulation/mod.ts';
+import { namesOf, risksOn } from '../cli/doctor/risks-on.ts';
 import { IDLE_NS } from '../idle-time.ts';
 
 const counter = defineService({
@@ -48,6 +49,7 @@ it('by default, a member and a standby keep two snapshots, and their data surviv
   // This releases the real signal handlers. The simulated process is dead by then, so it never completes.
   test.after(() => void served.close());
   await world.settleUntil(() => false, SECOND_NS / 10);
+  assert.deepEqual(namesOf(risksOn(member.process('doctor').platform, dir)), ['no credentials']);
   const settings = { platform: standby.process('standby').platform };
   await run(
     launchStandbyIn(

@@ -3,6 +3,8 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { afterEach, describe, it } from 'node:test';
 import { type ClusterClient, connectCluster, type ServeMemberOptions, serveMember } from '../../src/mod.ts';
 import { ClusterAdmin, restore } from '../../src/operations/mod.ts';
+import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { risksOn } from '../cli/doctor/risks-on.ts';
 import { ownPorts } from '../ports.ts';
 import { Place, until } from '../robustness/place.ts';
 
@@ -48,6 +50,7 @@ describe('serveMember and connectCluster', () => {
     const running = await Promise.all(members.map((_, member) => start({ member, ...key })));
     await using client = await connectCluster({ members, credentials });
     await ask(client, 'one');
+    assert.deepEqual(risksOn(nativePlatform(), dir), []);
     const elected = new Promise((resolve) => client.on('newLeader', resolve));
     await running[client.leaderMemberId]!.close();
     await elected;

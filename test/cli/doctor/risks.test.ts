@@ -2,16 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AtomicBuffer, SECOND_NS } from '../../../src/agrona/internal.ts';
 import { describe as format } from '../../../src/cli/doctor/describe.ts';
-import { readMemberSettings } from '../../../src/cli/doctor/member-settings.ts';
-import { readOptions } from '../../../src/cli/doctor/options.ts';
 import { findRisks, type Risk } from '../../../src/cli/doctor/risks.ts';
-import { Observer } from '../../../src/observe/mod.ts';
-import type { Platform } from '../../../src/platform/mod.ts';
 import { settingsInKey } from '../../../src/protocol/internal.ts';
 import { SimulatedCluster, SimulatedWorld } from '../../../src/simulation/mod.ts';
 import { IDLE_NS } from '../../idle-time.ts';
 import { Capture } from '../../security/capture.ts';
 import { MEMBER } from '../../security/keys.ts';
+import { namesOf, risksOn } from './risks-on.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -31,16 +28,6 @@ const CONFIGURATION: Variables = {
   AERON_ARCHIVE_CONTROL_CHANNEL: 'aeron:udp?endpoint=a:5',
   AERON_ARCHIVE_REPLICATION_CHANNEL: 'aeron:udp?endpoint=a:0',
 };
-
-const namesOf = (risks: readonly Risk[]): string[] => risks.map(({ what }) => what.split(':')[0]!);
-
-function risksOn(platform: Platform): Risk[] {
-  const options = readOptions(platform);
-  assert.deepEqual(options.refusals, []);
-  return findRisks(
-    readMemberSettings(platform, options, new Observer(platform, { directories: ['/cluster'] }).observe()),
-  );
-}
 
 function configured(variables: Variables): Risk[] {
   const host = new SimulatedWorld({ seed: 1 }).host('a');
