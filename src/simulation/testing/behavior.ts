@@ -17,6 +17,8 @@ export class Behavior {
   readonly requests: Output[] = [];
   /** The sessions whose last offer failed. */
   readonly unreached = new Set<number>();
+  /** What an offer has thrown, which the service may have caught. */
+  offerError: unknown;
   /** The messages of a snapshot after the callback. */
   state: readonly Uint8Array[] = [];
   /** Whether the replies may be this member's own: an offer failed, or the service read `memberId`. */

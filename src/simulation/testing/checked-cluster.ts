@@ -1,4 +1,4 @@
-import { AeronError, AeronEvent, MILLISECOND_NS, messageOf } from '../../agrona/internal.ts';
+import { AeronError, MILLISECOND_NS, messageOf } from '../../agrona/internal.ts';
 import { type ClusteredService, ClusterTimeUnit } from '../../cluster/service/mod.ts';
 import { installGuard } from '../../platform/guard/mod.ts';
 import { SimulatedWorld } from '../../platform/simulated/mod.ts';
@@ -201,7 +201,7 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
         return service;
       },
       onError: (id, component, cause) => {
-        if (component.startsWith('service') && !(cause instanceof AeronEvent)) {
+        if (component.startsWith('service') && !(AeronError.is(cause) && cause.message.startsWith('WARN - '))) {
           const place = `after log position ${Math.max(0, this.services[id]!.position)}`;
           checks.fail(new InvariantError(`the service of member ${id} fails ${place}: ${messageOf(cause)}`, { cause }));
         }

@@ -1,19 +1,18 @@
 import { AeronError, AtomicBuffer, SECOND_NS } from '../../agrona/internal.ts';
-import { BufferClaim } from '../../client/internal.ts';
+import { BufferClaim, bytesOf, type MessageBytes } from '../../client/internal.ts';
 import { type ClientSession, type Cluster, MOCKED_OFFER, SESSION_HEADER_LENGTH } from '../../cluster/service/mod.ts';
 import { DataHeaderFlyweight } from '../../protocol/internal.ts';
-import type { SbeBuffer } from '../../sbe/mod.ts';
 import { Behavior, type Output } from './behavior.ts';
 
 type Sender = Pick<Cluster, 'offer' | 'offerVector' | 'tryClaim'>;
 
 interface Part {
-  readonly buffer: SbeBuffer | Uint8Array;
+  readonly buffer: MessageBytes;
   readonly offset?: number | undefined;
   readonly length?: number | undefined;
 }
 
-const MAX_WAIT_SECONDS = 30;
+const MAX_WAIT_SECONDS = 10;
 /** The limit for a loop in which no virtual time passes. */
 const MAX_RETRIES = 1_000_000;
 
@@ -98,6 +97,7 @@ export class ClusterRecorder {
       try {
         result = this.#idleOffline ? MOCKED_OFFER : send();
       } catch (error) {
+        this.#behavior.offerError = error;
         throw this.#local(error); // Only the leader finds that a reply is too long.
       }
       if (this.#attempt(target, result >= 0)) {
@@ -167,7 +167,7 @@ export class ClusterRecorder {
 
 function concatenate(vectors: readonly Part[]): Uint8Array {
   const parts = vectors.map(({ buffer, offset = 0, length = Infinity }) =>
-    ('u8' in buffer ? buffer.u8 : buffer).subarray(offset, offset + length),
+    bytesOf(buffer).subarray(offset, offset + length),
   );
   const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
   let offset = 0;

@@ -1,12 +1,12 @@
 import { AeronError, AtomicBuffer, messageOf } from '../../agrona/internal.ts';
+import { bytesOf, type MessageBytes } from '../../client/internal.ts';
 import { ClusterClient, type ClusterMessage, SessionState } from '../../cluster/client/mod.ts';
-import type { SbeBuffer } from '../../sbe/mod.ts';
 import type { AppliedEntry } from './applied-log.ts';
 import { CHANNEL, type CheckedCluster, CLIENTS_ADDRESS } from './checked-cluster.ts';
 import { mismatch, showBytes } from './show-bytes.ts';
 
 /** A string is sent as UTF-8, and a buffer as a whole. */
-type TestMessage = string | Uint8Array | SbeBuffer;
+type TestMessage = string | MessageBytes;
 
 /** A message from the service to a client. It is a buffer, which decoders accept. */
 export interface TestReply extends AtomicBuffer, ClusterMessage {
@@ -189,7 +189,16 @@ export class SessionClient implements TestClient {
   async #take(after: Delivery | undefined, termId: number, matches: (reply: TestReply) => boolean): Promise<TestReply> {
     const { runner, log } = this.#checked;
     const session = after?.session ?? this.#session;
-    const isCutOff = (): boolean => session?.isClosed === true || log.termId > termId;
+    const id = session?.clusterSessionId ?? -1;
+    const later = (): AppliedEntry[] =>
+      log.entries.slice(after === undefined ? 0 : log.entries.lastIndexOf(after.entry));
+    // A failover explains only the loss of a reply that the service has sent.
+    const isAnswered = (): boolean =>
+      later().some(({ first, ofLeader = first.behavior }) =>
+        ofLeader.replies.some(({ sessionId }) => sessionId === id),
+      );
+    const isCutOff = (): boolean =>
+      session?.isClosed === true || (log.termId > termId && (log.closedSessions.has(id) || isAnswered()));
     let reply: TestReply | undefined;
     await runner.until(() => {
       const index = reply === undefined ? this.#unread.findIndex(matches) : -1;
@@ -200,23 +209,20 @@ export class SessionClient implements TestClient {
       return reply;
     }
     const since = after === undefined ? '' : ` after ${after.entry.text} at log position ${after.entry.position}`;
-    if (isCutOff() || log.termId > (after?.termId ?? termId)) {
+    const mayBeAnswered = isAnswered() || later().some(({ ofLeader }) => ofLeader === undefined);
+    if (isCutOff() || (log.termId > (after?.termId ?? termId) && mayBeAnswered)) {
       throw this.#lost(`a reply${since}`, session);
     }
-    const isDropped = ({ position, ofLeader }: AppliedEntry): boolean =>
-      position >= (after?.entry.position ?? 0) &&
-      session !== undefined &&
-      ofLeader?.unreached.has(session.clusterSessionId) === true;
-    if (log.entries.some(isDropped)) {
-      throw new AeronError(
-        'MESSAGE_LOST',
-        `the service dropped a reply${since}, because session.offer failed; sendReply retries`,
-      );
+    if (later().some(({ ofLeader }) => ofLeader?.unreached.has(id))) {
+      throw new AeronError('MESSAGE_LOST', `the service dropped a reply${since}, because session.offer failed`);
     }
+    const cause = after?.entry.ofLeader?.offerError;
     throw new AeronError(
       'NO_REPLY',
       `${this.name} has no reply within ${REPLY_TIMEOUT_MS} ms of virtual time${since}. ` +
-        'Use send() for a message without a reply, and advance() to reach a later timer',
+        (cause === undefined
+          ? 'Use send() for a message without a reply, and advance() to reach a later timer'
+          : `An offer of the service failed: ${messageOf(cause)}`),
     );
   }
 
@@ -227,11 +233,8 @@ export class SessionClient implements TestClient {
 }
 
 function copyOf(message: TestMessage): Uint8Array {
-  if (typeof message === 'string') {
-    return new TextEncoder().encode(message);
-  }
-  const bytes = ArrayBuffer.isView(message) ? message : message?.u8;
-  if (bytes === undefined) {
+  const bytes = bytesOf(message ?? {});
+  if (!ArrayBuffer.isView(bytes)) {
     throw new AeronError(
       'CONFIGURATION',
       `a message must be a string, a Uint8Array or a buffer, not ${String(message)}; encode it first`,

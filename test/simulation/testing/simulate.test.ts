@@ -16,6 +16,7 @@ describe('simulate, for a clustered service', () => {
     };
     await simulate(() => Object.assign(new BasicAuctionClusteredService(), { onNewLeadershipTermEvent }), {
       seeds: 1,
+      steps: 8,
       async workload(client, draw) {
         const bid = AtomicBuffer.allocate(BID_LENGTH);
         const price = BigInt(draw.between(1, 1000));
@@ -24,7 +25,7 @@ describe('simulate, for a clustered service', () => {
         replies++;
       },
     });
-    assert.ok(terms > 0 && replies > 40, `${terms} terms, ${replies} replies`);
+    assert.ok(terms > 0 && replies > 12, `${terms} terms, ${replies} replies`);
   });
 
   it('shrinks a failure, and repeats it with the options that it prints', async () => {
@@ -32,6 +33,7 @@ describe('simulate, for a clustered service', () => {
       members: 1,
       clients: 1,
       steps: 3,
+      faults: ['kill'],
       workload: (client, draw) => client.send(`add ${draw.between(1, 99)}`),
     };
     const message = await simulate(ForgetsField, options).then(

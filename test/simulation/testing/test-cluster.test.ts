@@ -36,7 +36,7 @@ describe('testCluster', () => {
     assert.equal((await cluster.request(word)).text, `${word}: 3`);
   });
 
-  it('matches replies to requests, fires timers at their deadlines, and reports a missing reply', async () => {
+  it('matches replies to requests, and fires timers at their deadlines', async () => {
     await using cluster = await testCluster(() => new Tally(), { members: 1 });
     const other = await cluster.connect();
     await cluster.send('add 1');
@@ -51,11 +51,6 @@ describe('testCluster', () => {
     assert.equal(cluster.service.total, 6);
 
     const { timestamp: start } = await cluster.request(`every ${DAY_MS}`);
-    await assert.rejects(cluster.request('hello'), {
-      code: 'NO_REPLY',
-      message: /'hello' of session 2 at log position \d+/,
-    });
-    await cluster.send('hello');
     await cluster.advance(2 * DAY_MS);
     assert.deepEqual(
       other.replies().map(({ timestamp }) => Number(timestamp - start)),
@@ -70,6 +65,23 @@ describe('testCluster', () => {
     await assert.rejects(cluster.restart(1), /memberId must be an integer from 0 to 0/);
     await cluster.close();
     await assert.rejects(cluster.send('add 1'), { code: 'CLOSED' });
+  });
+
+  it('reports a reply that the service never sends, and does not blame a failover', async () => {
+    await using cluster = await testCluster(Tally);
+    await cluster.send('hello');
+    await Promise.all([
+      assert.rejects(cluster.reply(), { code: 'NO_REPLY', message: /'hello' of session 1 at log position \d+/ }),
+      cluster.killLeader(),
+    ]);
+  });
+
+  it('explains a reply that sendReply drops for its length', async () => {
+    await using cluster = await testCluster(CounterService, { members: 1 });
+    await assert.rejects(cluster.request('a '.repeat(20_000)), {
+      code: 'NO_REPLY',
+      message: /An offer of the service failed: .*131072/,
+    });
   });
 
   it('reports a private field that the snapshot omits', async () => {
