@@ -4,11 +4,11 @@ import {
   type Cluster,
   type ClusteredService,
   type ExclusivePublication,
-  FragmentAssembler,
   type Image,
+  readSnapshot,
+  sendReply,
+  writeSnapshot,
 } from 'aeron-ts';
-
-const ANSWER_ATTEMPTS = 100;
 
 /** Counts the words of all messages, and answers each message with the counts of its words. */
 export class CounterService implements ClusteredService {
@@ -17,9 +17,10 @@ export class CounterService implements ClusteredService {
 
   onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
     this.#cluster = cluster;
-    if (snapshotImage !== undefined) {
-      this.#load(snapshotImage);
-    }
+    readSnapshot(cluster, snapshotImage, (buffer, offset, length) => {
+      const [word, count] = JSON.parse(buffer.getStringWithoutLength(offset, length)) as [string, number];
+      this.#counts.set(word, count);
+    });
   }
 
   onSessionMessage(
@@ -34,37 +35,12 @@ export class CounterService implements ClusteredService {
       this.#counts.set(word, (this.#counts.get(word) ?? 0) + 1);
     }
     const answer = words.map((word) => `${word}: ${this.#counts.get(word)}`).join(', ');
-    if (session !== undefined) {
-      this.#answer(session, answer);
-    }
+    sendReply(this.#cluster, session, AtomicBuffer.ofString(answer));
   }
 
   /** Writes one message for each word, because a snapshot may be of any length, and a message may not. */
   onTakeSnapshot(snapshotPublication: ExclusivePublication): void {
-    for (const [word, count] of this.#counts) {
-      const entry = AtomicBuffer.ofString(JSON.stringify([word, count]));
-      while (snapshotPublication.offer(entry) < 0) {
-        this.#cluster.idleStrategy.idle(0);
-      }
-    }
-  }
-
-  /** Tries for a while: a new leader needs a moment to connect to its clients, and some clients have gone. */
-  #answer(session: ClientSession, text: string): void {
-    const message = AtomicBuffer.ofString(text);
-    for (let attempts = 0; session.offer(message) < 0 && attempts < ANSWER_ATTEMPTS; attempts++) {
-      this.#cluster.idleStrategy.idle(0);
-    }
-  }
-
-  /** Loads a snapshot. The assembler joins messages that were too long for one datagram. */
-  #load(snapshotImage: Image): void {
-    const assembler = new FragmentAssembler((buffer, offset, length) => {
-      const [word, count] = JSON.parse(buffer.getStringWithoutLength(offset, length)) as [string, number];
-      this.#counts.set(word, count);
-    });
-    while (!snapshotImage.isEndOfStream) {
-      this.#cluster.idleStrategy.idle(snapshotImage.poll(assembler.onFragment, 10));
-    }
+    const entries = Array.from(this.#counts, (entry) => AtomicBuffer.ofString(JSON.stringify(entry)));
+    writeSnapshot(this.#cluster, snapshotPublication, entries);
   }
 }
