@@ -25,6 +25,7 @@ import { table } from './markdown.ts';
 const CODECS: ReadonlyArray<readonly [schema: string, folder: string, runtimeModule: string]> = [
   ['test/sbe/orders.xml', 'test/sbe/generated', '../../../src/sbe/mod.ts'],
   ['samples/auction/auction.xml', 'samples/auction/generated', 'aeron-ts/sbe'],
+  ['samples/clustered-service/schema.xml', 'samples/clustered-service/src/generated', 'aeron-ts/sbe'],
   ['schemas/aeron-archive-codecs.xml', 'src/archive/codecs', '../../sbe/mod.ts'],
   ['schemas/aeron-archive-mark-codecs.xml', 'src/archive/mark-codecs', '../../sbe/mod.ts'],
   ['schemas/aeron-cluster-codecs.xml', 'src/cluster/codecs', '../../sbe/mod.ts'],
@@ -53,7 +54,10 @@ export const COMPONENTS: ReadonlyArray<readonly [title: string, table: OptionTab
 function generatedFiles(): Map<string, string> {
   const files = new Map<string, string>();
   for (const [schema, folder, runtimeModule] of CODECS) {
-    const options = { runtimeModule, importEnding: '.ts', madeBy: 'npm run generate' } as const;
+    // A sample has the files that its own build generates.
+    const options = folder.startsWith('samples/')
+      ? { runtimeModule }
+      : ({ runtimeModule, importEnding: '.ts', madeBy: 'npm run generate' } as const);
     const xml = readFileSync(join(ROOT, schema), 'utf8');
     for (const [name, content] of generateTypeScript(parseSchema(xml), options)) {
       // The stack itself uses only flyweights.

@@ -63,7 +63,7 @@ export const COMMANDS: readonly Command[] = [
     words: '<folder>',
     flags: {
       template: text(
-        'ledger (the default): a minimal service; shop: a web application with login, payments and a live page',
+        'ledger (the default): a minimal service; shop: a web application with login, payments and a live page; clustered-service: an Aeron ClusteredService with an SBE schema',
         'name',
       ),
     },

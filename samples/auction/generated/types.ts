@@ -1,4 +1,4 @@
-// Generated from its schema by `npm run generate`; changes belong there.
+// Generated from its schema by `aeron sbe`; changes belong there.
 import { MessageHeaderDecoder, MessageHeaderEncoder } from 'aeron-ts/sbe';
 
 export { MessageHeaderDecoder, MessageHeaderEncoder };

@@ -17,7 +17,12 @@ import { type CommandLine, UsageError } from '../arguments.ts';
 
 /** The project name in the template files. */
 const NAME_IN_TEMPLATE = 'my-service';
-const TEMPLATES = ['ledger', 'shop'];
+/** The templates, with the command and the edit with which a user begins. */
+const TEMPLATES: ReadonlyMap<string, { readonly command: string; readonly edit: string }> = new Map([
+['ledger', { command: 'npm run dev', edit: 'src/ledger.ts and save' }],
+['shop', { command: 'npm run dev', edit: 'src/shop.ts and save' }],
+['clustered-service', { command: 'npm start', edit: 'schema.xml and src/positions.ts' }],
+]);
 /** Template files whose final names have a special meaning for npm. */
 const FINAL_NAMES: Readonly<Record<string, string>> = {
   'package.template.json': 'package.json',
@@ -44,8 +49,9 @@ export async function newProject({
   if (folder === undefined || more.length > 0) {
     throw new UsageError(`needs one <folder>, as in \`aeron new ${NAME_IN_TEMPLATE}\``);
   }
-  if (!TEMPLATES.includes(template)) {
-    throw new UsageError(`there is no template '${template}'; choose ${TEMPLATES.join(' or ')}`);
+  const next = TEMPLATES.get(template);
+  if (next === undefined) {
+    throw new UsageError(`there is no template '${template}'; choose one of ${[...TEMPLATES.keys()].join(', ')}`);
   }
   const home = dirname(createRequire(import.meta.url).resolve('aeron-ts/package.json'));
   const own = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8')) as Manifest;
@@ -80,9 +86,9 @@ export async function newProject({
       '',
       ...(resolve(folder) === resolve() ? [] : [`  cd ${folder}`]),
       '  npm install',
-      '  npm run dev',
+      `  ${next.command}`,
       '',
-      `Then edit src/${template}.ts and save. README.md describes the other files.`,
+      `Then edit ${next.edit}. README.md describes the other files.`,
     ].join('\n'),
   );
   return 0;
