@@ -5,6 +5,7 @@ import { MEMBER_OPTIONS, type MemberOptions } from './member-options.ts';
 import { MemberSite } from './member-site.ts';
 import { retentionOf } from './retention.ts';
 import type { ServedMember } from './served-member.ts';
+import { deferSignals } from './signals-during-start.ts';
 
 export interface ServeMemberOptions extends MemberOptions {
   /**
@@ -54,5 +55,5 @@ export async function serveMember(options: ServeMemberOptions): Promise<ServedMe
     service: { serviceModule, needsSnapshots: true, clusterId, appVersion },
     consensusModule: retentionOf(options.retention, site.platform)?.consensusModule,
   };
-  return site.serve(undefined, async () => ({ launch: async () => ({ node: await site.launch(hosted) }) }));
+  return deferSignals(() => site.serve(undefined, async () => ({ launch: async () => ({ node: await site.launch(hosted) }) })));
 }
