@@ -120,7 +120,10 @@ export {
   type Cluster,
   type ClusteredService,
   ClusterRole,
-  readSnapshot, sendReply, unguarded, writeSnapshot,
+  readSnapshot,
+  sendReply,
+  unguarded,
+  writeSnapshot,
 } from './cluster/service/mod.ts';
 export * from './deprecated.ts';
 export {

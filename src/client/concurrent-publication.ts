@@ -1,8 +1,8 @@
-import { isAtomic, lengthOf, type MessageBytes } from './message-bytes.ts';
 import { acquireFence } from '../agrona/internal.ts';
 import { DataHeaderFlyweight, FrameDescriptor, LogBufferDescriptor } from '../protocol/internal.ts';
 import type { ReservedValueSupplier } from './fragment-handler.ts';
 import { checkRange, publish } from './frame-writer.ts';
+import { isAtomic, lengthOf, type MessageBytes } from './message-bytes.ts';
 import { Publication, type PublicationParameters } from './publication.ts';
 
 const HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;

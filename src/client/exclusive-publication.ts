@@ -1,4 +1,3 @@
-import { isAtomic, lengthOf, type MessageBytes } from './message-bytes.ts';
 import { AeronError, type AtomicBuffer, releaseFence } from '../agrona/internal.ts';
 import {
   DataHeaderFlyweight,
@@ -9,6 +8,7 @@ import {
 } from '../protocol/internal.ts';
 import type { ReservedValueSupplier } from './fragment-handler.ts';
 import { checkRange, publish } from './frame-writer.ts';
+import { isAtomic, lengthOf, type MessageBytes } from './message-bytes.ts';
 import { Publication, type PublicationParameters } from './publication.ts';
 
 const HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;

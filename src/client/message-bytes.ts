@@ -36,9 +36,11 @@ export function bytesOf(message: MessageBytes | string): Uint8Array {
  * Not `instanceof`, because the buffer may belong to another copy of this package. Also true for what is no buffer at
  * all, which `checkRange` then refuses with advice.
  */
-export const isAtomic = (message: MessageBytes): message is AtomicBuffer => (message as AtomicBuffer).i64 !== undefined || !ArrayBuffer.isView((message as SbeBuffer).u8 ?? message);
+export const isAtomic = (message: MessageBytes): message is AtomicBuffer =>
+  (message as AtomicBuffer).i64 !== undefined || !ArrayBuffer.isView((message as SbeBuffer).u8 ?? message);
 
-export const lengthOf = (message: MessageBytes): number => (message as AtomicBuffer).capacity ?? bytesOf(message).length;
+export const lengthOf = (message: MessageBytes): number =>
+  (message as AtomicBuffer).capacity ?? bytesOf(message).length;
 
 /** Copies a range to the start of a buffer that is valid until the next call. @throws AeronError OUT_OF_BOUNDS */
 export function staged(message: MessageBytes, offset: number, length: number): AtomicBuffer {

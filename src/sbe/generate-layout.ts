@@ -15,7 +15,8 @@ import {
 import { DEFAULT_LIMITS } from './values.ts';
 
 /** Constants take no bytes, and are not among the plain values of a message. */
-export const storedFields = (fields: readonly Field[]): Field[] => fields.filter(({ presence }) => presence !== 'constant');
+export const storedFields = (fields: readonly Field[]): Field[] =>
+  fields.filter(({ presence }) => presence !== 'constant');
 
 export const isOptional = ({ presence, type }: Field): boolean =>
   presence === 'optional' || (type.kind === 'enum' && type.isOptional === true);
@@ -56,7 +57,11 @@ export function generateLayout(schema: Schema, names: Names): string[] {
   const block = (one: Message | Group, head: string): string[] => [
     '{',
     `  ${head}, blockLength: ${one.blockLength},`,
-    ...indent([...fields(one.fields), ...list('groups', one.groups.flatMap(group)), ...list('data', one.data.map(data))]),
+    ...indent([
+      ...fields(one.fields),
+      ...list('groups', one.groups.flatMap(group)),
+      ...list('data', one.data.map(data)),
+    ]),
     '},',
   ];
 
@@ -88,7 +93,8 @@ function simpleType(type: Exclude<NamedType, CompositeType>): string {
   const code = type.kind === 'primitive' ? type : codeOf(type);
   const [min, max] = type.kind === 'primitive' ? rangeOf(type) : widthOf(type.primitive);
   const none = literal(codeOf(type), type.kind === 'set' ? 0n : type.nullValue);
-  const among = type.kind === 'enum' ? `, among: [${type.values.map(({ value }) => literal(code, value)).join(', ')}]` : '';
+  const among =
+    type.kind === 'enum' ? `, among: [${type.values.map(({ value }) => literal(code, value)).join(', ')}]` : '';
   const scalar =
     `{ kind: '${type.kind === 'set' ? 'set' : 'number'}', primitive: '${type.primitive}', ` +
     `min: ${literal(code, min)}, max: ${literal(code, max)}, none: ${none}${among} }`;

@@ -15,7 +15,7 @@ export interface Layout {
 /** A number in a header: its place, or its value if it is constant. */
 export type Count = readonly [offset: number, primitive: PrimitiveName] | number;
 
-export type Counts<Name extends string> = { readonly length: number } & Readonly<Record<Name, Count>>;
+type Counts<Name extends string> = { readonly length: number } & Readonly<Record<Name, Count>>;
 
 export type Scalar = number | bigint;
 

@@ -7,7 +7,13 @@ import { describeValue } from './scalars.ts';
 
 /** Why `dispatch` did not pass a message to a handler. */
 export interface MessageProblem {
-  readonly reason: 'truncated' | 'unknown-schema' | 'unknown-template' | 'newer-version' | 'invalid-value' | 'unhandled';
+  readonly reason:
+    | 'truncated'
+    | 'unknown-schema'
+    | 'unknown-template'
+    | 'newer-version'
+    | 'invalid-value'
+    | 'unhandled';
   /** An explanation in ASCII, for a log or a reply. */
   readonly text: string;
 }
@@ -28,7 +34,12 @@ export interface MessageCodec<Sent, Received> {
   encode<Name extends keyof Sent>(name: Name, values: Sent[Name]): Uint8Array;
   /** Decodes and checks a whole message, calls one handler, and returns its result. The values are copies. */
   dispatch<Result = void>(message: Uint8Array | SbeBuffer, handlers: Handlers<Received, Result>): Result;
-  dispatch<Result = void>(buffer: Uint8Array | SbeBuffer, offset: number, length: number, handlers: Handlers<Received, Result>): Result;
+  dispatch<Result = void>(
+    buffer: Uint8Array | SbeBuffer,
+    offset: number,
+    length: number,
+    handlers: Handlers<Received, Result>,
+  ): Result;
 }
 
 /** Makes the `encode` and `dispatch` of a generated `messages.ts`. */
@@ -88,7 +99,10 @@ function decode(
     const templateId = reader.count(start, header.templateId);
     const message = byId.get(templateId);
     if (message === undefined) {
-      return { reason: 'unknown-template', text: `version ${version} of schema ${id} has no template id ${templateId}` };
+      return {
+        reason: 'unknown-template',
+        text: `version ${version} of schema ${id} has no template id ${templateId}`,
+      };
     }
     const { name } = message;
     reader.version = reader.count(start, header.version);

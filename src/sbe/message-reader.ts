@@ -43,7 +43,10 @@ export class MessageReader {
       throw new Unreadable('invalid-value', `${path} has the negative length ${length}`);
     }
     if (this.#taken > this.#length) {
-      throw new Unreadable('truncated', `the message has ${this.#length} bytes, but ${path} ends at byte ${this.#taken}`);
+      throw new Unreadable(
+        'truncated',
+        `the message has ${this.#length} bytes, but ${path} ends at byte ${this.#taken}`,
+      );
     }
     return start;
   }

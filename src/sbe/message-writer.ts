@@ -1,4 +1,13 @@
-import type { BlockLayout, Count, DataLayout, FieldLayout, GroupLayout, Layout, MessageLayout, TypeLayout } from './layout.ts';
+import type {
+  BlockLayout,
+  Count,
+  DataLayout,
+  FieldLayout,
+  GroupLayout,
+  Layout,
+  MessageLayout,
+  TypeLayout,
+} from './layout.ts';
 import { type SbeBuffer, sbeBuffer } from './runtime.ts';
 import { SbeError } from './sbe-error.ts';
 import { ACCESSORS, describeAllowed, describeValue, isAllowed } from './scalars.ts';
@@ -159,6 +168,7 @@ function textBytes(value: unknown, encoding: CharacterEncoding, max: number, pat
 }
 
 function refusal(path: string, allowed: string, value: unknown): SbeError {
-  const text = value === undefined ? `is missing; it must be ${allowed}` : `must be ${allowed}, not ${describeValue(value)}`;
+  const text =
+    value === undefined ? `is missing; it must be ${allowed}` : `must be ${allowed}, not ${describeValue(value)}`;
   return new SbeError('SBE_RANGE', `${path} ${text}`);
 }

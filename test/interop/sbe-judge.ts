@@ -4,8 +4,15 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { SBE_MAIN, sbeClassPath } from '../../scripts/java.ts';
+import {
+  generateTypeScript,
+  type MessageProblem,
+  parseSchema,
+  SbeError,
+  type Schema,
+  sbeBuffer,
+} from '../../src/sbe/mod.ts';
 import { nameSchema } from '../../src/sbe/names.ts';
-import { generateTypeScript, parseSchema, SbeError, type Schema, type MessageProblem, sbeBuffer } from '../../src/sbe/mod.ts';
 import { FlyweightsBySchema, type Module, typedValues, type Values } from '../sbe/by-schema.ts';
 import { GeneratedProject } from '../sbe/generated-project.ts';
 
@@ -66,7 +73,7 @@ export async function judgeSchemas(paths: readonly string[], seed: number, messa
       if (!refused && verdict.fault === undefined) {
         const messages = samples.filter(({ message }) => message !== undefined);
         const plain = await project.load(String(index), nameSchema(schema).messagesFile);
-const fault = compare(schema, { ...plain, ...(await project.load(String(index))) }, messages);
+        const fault = compare(schema, { ...plain, ...(await project.load(String(index))) }, messages);
         verdicts.push({ ...verdict, compared: messages.length, fault });
       } else {
         verdicts.push(verdict);
@@ -137,7 +144,8 @@ function compare(schema: Schema, module: Module, samples: readonly Sample[]): st
           },
           // Random values ignore the limits of the schema.
           otherwise: ({ reason, text }: MessageProblem) => {
-assert.equal(reason, 'invalid-value', text)},
+            assert.equal(reason, 'invalid-value', text);
+          },
         });
       }
     } catch (error) {

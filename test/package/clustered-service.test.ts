@@ -13,7 +13,10 @@ it('the clustered-service template, from the package, passes its tests and survi
   assert.match(await keeper.create(), /npm start.*src\/positions\.ts/s);
   const schema = join(keeper.folder, 'schema.xml');
   const field = '<field name="fee" id="20" type="int64" presence="optional" sinceVersion="1"/>';
-  writeFileSync(schema, readFileSync(schema, 'utf8').replace('version="0"', 'version="1"').replace('type="Side"/>', `$&${field}`));
+  writeFileSync(
+    schema,
+    readFileSync(schema, 'utf8').replace('version="0"', 'version="1"').replace('type="Side"/>', `$&${field}`),
+  );
   await followReadme(keeper);
   assert.match(readFileSync(join(keeper.folder, 'src/generated/messages.ts'), 'utf8'), /fee\?: bigint/);
 });

@@ -186,7 +186,10 @@ describe('`aeron new`, from the package', () => {
     await refuses(['full'], /^aeron new: full is not empty; name a new folder$/m);
     await refuses(['My Bank'], /^aeron new: 'My Bank' cannot be the name of a package; use small letters, /m);
     await refuses(['aeron-ts'], /^aeron new: 'aeron-ts' cannot be the name of a package/m);
-    await refuses(['a', '--template', 'blog'], /^aeron new: there is no template 'blog'; choose one of ledger, shop, clustered-service$/m);
+    await refuses(
+      ['a', '--template', 'blog'],
+      /^aeron new: there is no template 'blog'; choose one of ledger, shop, clustered-service$/m,
+    );
     await refuses([], /^aeron new: needs one <folder>, as in `aeron new my-service`$/m);
     await refuses(['a', 'b'], /^aeron new: needs one <folder>/m);
     assert(!readdirSync(place.directory).includes('My Bank'));

@@ -95,7 +95,9 @@ export class PositionKeeper {
   }
 
   #sharedMemory(): string[] {
-    const own = new RegExp(`^aeron-java-\\d-|-member-\\d-(${this.members.map((member) => member.split(':')[1]).join('|')})$`);
+    const own = new RegExp(
+      `^aeron-java-\\d-|-member-\\d-(${this.members.map((member) => member.split(':')[1]).join('|')})$`,
+    );
     return existsSync('/dev/shm') ? readdirSync('/dev/shm').filter((name) => own.test(name)) : [];
   }
 }
@@ -104,7 +106,10 @@ export class PositionKeeper {
 function familyOf(root: number): number[] {
   const rows = execFileSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], { encoding: 'utf8' }).split('\n');
   const pairs = rows.map((row) => row.trim().split(/\s+/).map(Number));
-  const from = (pid: number): number[] => [pid, ...pairs.flatMap(([child, parent]) => (parent === pid ? from(child!) : []))];
+  const from = (pid: number): number[] => [
+    pid,
+    ...pairs.flatMap(([child, parent]) => (parent === pid ? from(child!) : [])),
+  ];
   return from(root);
 }
 

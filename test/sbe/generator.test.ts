@@ -52,7 +52,12 @@ describe('the generator', () => {
     });
     assert.deepEqual(
       files,
-      new Map(['types.ts', 'mod.ts', 'messages.ts', 'heartbeat.ts', 'new-order.ts'].map((name) => [name, read(`generated/${name}`)])),
+      new Map(
+        ['types.ts', 'mod.ts', 'messages.ts', 'heartbeat.ts', 'new-order.ts'].map((name) => [
+          name,
+          read(`generated/${name}`),
+        ]),
+      ),
     );
   });
 

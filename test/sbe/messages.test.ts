@@ -90,7 +90,13 @@ describe('generated encode and dispatch', () => {
 
   it('read older messages, and newer ones on request', async () => {
     const version = (number: number, more: string): Promise<Module> =>
-      load(schemaText('', `<message name="M" id="1"><field name="count" id="1" type="int8"/>${more}</message>`, `version="${number}"`));
+      load(
+        schemaText(
+          '',
+          `<message name="M" id="1"><field name="count" id="1" type="int8"/>${more}</message>`,
+          `version="${number}"`,
+        ),
+      );
     const older = await version(0, '');
     const newer = await version(1, '<field name="fee" id="2" type="int32" sinceVersion="1"/>');
     assert.deepEqual(newer['dispatch'](older['encode']('M', { count: 1 }), READ), { count: 1 });
@@ -114,7 +120,10 @@ describe('generated encode and dispatch', () => {
   });
 
   it('give way to the names of the schema', async () => {
-    const xml = schemaText('<set name="encode" encodingType="uint8"/>', '<message name="messages" id="1"/><message name="otherwise" id="2"/>');
+    const xml = schemaText(
+      '<set name="encode" encodingType="uint8"/>',
+      '<message name="messages" id="1"/><message name="otherwise" id="2"/>',
+    );
     const { encode, dispatch, Encode } = await load(xml, 'messages_');
     assert.deepEqual([Encode, dispatch(encode('Otherwise', {}), { ...READ, Otherwise: () => 1 })], [{}, 1]);
   });

@@ -10,7 +10,9 @@ import { dir, members } from './settings.js';
 
 const VERSION = '1.47.4';
 const JAR = process.env['AERON_JAR'] || `lib/aeron-all-${VERSION}.jar`;
-const OPENS = ['jdk.internal.misc', 'sun.nio.ch', 'java.util.zip'].map((name) => `--add-opens=java.base/${name}=ALL-UNNAMED`);
+const OPENS = ['jdk.internal.misc', 'sun.nio.ch', 'java.util.zip'].map(
+  (name) => `--add-opens=java.base/${name}=ALL-UNNAMED`,
+);
 
 function exitWith(message: string): never {
   console.error(message);
@@ -21,7 +23,9 @@ export function requireJava(): void {
   const { stdout } = spawnSync('java', ['--version'], { encoding: 'utf8' });
   const version = /\d+/.exec(stdout ?? '')?.[0];
   if (version === undefined || Number(version) < 17) {
-    exitWith(`--java needs Java 17 or later on the PATH, but found ${version ?? 'none'}. Install it, or leave out --java.`);
+    exitWith(
+      `--java needs Java 17 or later on the PATH, but found ${version ?? 'none'}. Install it, or leave out --java.`,
+    );
   }
   if (!existsSync(JAR)) {
     exitWith(
@@ -65,7 +69,9 @@ export async function serveOnJava(id: number, serviceModule: URL): Promise<void>
 
 function properties(id: number, aeronDirectoryName: string, clusterDir: string): string[] {
   // Ingress, consensus, log, catch-up and archive.
-  const endpoints = members.map((member) => [0, 1, 2, 3, 4].map((i) => member.replace(/\d+$/, (port) => String(Number(port) + i))));
+  const endpoints = members.map((member) =>
+    [0, 1, 2, 3, 4].map((i) => member.replace(/\d+$/, (port) => String(Number(port) + i))),
+  );
   const anyPort = `aeron:udp?endpoint=${members[id]!.replace(/\d+$/, '0')}`;
   return Object.entries({
     'aeron.dir': aeronDirectoryName,

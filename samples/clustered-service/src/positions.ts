@@ -36,7 +36,13 @@ export default class Positions implements ClusteredService {
     });
   }
 
-  onSessionMessage(session: ClientSession | undefined, timestamp: bigint, buffer: AtomicBuffer, offset: number, length: number): void {
+  onSessionMessage(
+    session: ClientSession | undefined,
+    timestamp: bigint,
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+  ): void {
     const reply = dispatch(buffer, offset, length, {
       Trade: (trade) => this.#tradeOnce(trade, timestamp),
       GetPosition: ({ requestId, symbol }) => encode('Position', { requestId, symbol, quantity: this.#held(symbol) }),

@@ -19,9 +19,9 @@ import { type CommandLine, UsageError } from '../arguments.ts';
 const NAME_IN_TEMPLATE = 'my-service';
 /** The templates, with the command and the edit with which a user begins. */
 const TEMPLATES: ReadonlyMap<string, { readonly command: string; readonly edit: string }> = new Map([
-['ledger', { command: 'npm run dev', edit: 'src/ledger.ts and save' }],
-['shop', { command: 'npm run dev', edit: 'src/shop.ts and save' }],
-['clustered-service', { command: 'npm start', edit: 'schema.xml and src/positions.ts' }],
+  ['ledger', { command: 'npm run dev', edit: 'src/ledger.ts and save' }],
+  ['shop', { command: 'npm run dev', edit: 'src/shop.ts and save' }],
+  ['clustered-service', { command: 'npm start', edit: 'schema.xml and src/positions.ts' }],
 ]);
 /** Template files whose final names have a special meaning for npm. */
 const FINAL_NAMES: Readonly<Record<string, string>> = {

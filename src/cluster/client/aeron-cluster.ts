@@ -8,11 +8,15 @@ import {
   FragmentAssembler,
   type Header,
   type Image,
+  isAtomic,
+  lengthOf,
+  type MessageBytes,
   Publication,
   SendAttempts,
   type Subscription,
+  staged,
   Wait,
-isAtomic, lengthOf, type MessageBytes, staged,} from '../../client/internal.ts';
+} from '../../client/internal.ts';
 import {
   AdminRequestEncoder,
   AdminRequestType,

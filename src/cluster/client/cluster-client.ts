@@ -1,9 +1,10 @@
 import { AeronError, AtomicBuffer, formatDuration, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import {
   BufferClaim,
-  bytesOf, type MessageBytes,
+  bytesOf,
   ControlledFragmentAction,
   EventLoopIdle,
+  type MessageBytes,
   Publication,
   SendQueue,
   Wait,

@@ -1,10 +1,10 @@
 import { AeronError, MILLISECOND_NS, messageOf, SECOND_NS } from '../../agrona/internal.ts';
 import { type MessageBytes, Publication } from '../../client/internal.ts';
 import { unguarded } from '../../platform/guard/mod.ts';
-import type { ClientSession } from './api/client-session.ts';
 import { ClusterEvent } from '../protocol/mod.ts';
-import { ServiceCluster } from './state/service-cluster.ts';
+import type { ClientSession } from './api/client-session.ts';
 import type { Cluster } from './api/cluster.ts';
+import { ServiceCluster } from './state/service-cluster.ts';
 
 /** How long a service may wait in each second, for all its clients together. */
 const WAIT_PER_SECOND_NS = 100 * MILLISECOND_NS;

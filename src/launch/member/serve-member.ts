@@ -55,5 +55,7 @@ export async function serveMember(options: ServeMemberOptions): Promise<ServedMe
     service: { serviceModule, needsSnapshots: true, clusterId, appVersion },
     consensusModule: retentionOf(options.retention, site.platform)?.consensusModule,
   };
-  return deferSignals(() => site.serve(undefined, async () => ({ launch: async () => ({ node: await site.launch(hosted) }) })));
+  return deferSignals(() =>
+    site.serve(undefined, async () => ({ launch: async () => ({ node: await site.launch(hosted) }) })),
+  );
 }

@@ -26,9 +26,9 @@ function leader() {
 const sent = (to: FakePublication): string[] => to.take().map((bytes) => bytes.subarray(SESSION_HEADER_LENGTH).join());
 const pressure = (count: number): number[] => Array(count).fill(Publication.BACK_PRESSURED);
 
-  /** Like a real image, its image continues after the error of a handler. */
-  const newStream = (): MemoryStream =>
-    new MemoryStream({ termLength: 64 * 1024, initialTermId: 0, streamId: 1, position: 0 }, () => {});
+/** Like a real image, its image continues after the error of a handler. */
+const newStream = (): MemoryStream =>
+  new MemoryStream({ termLength: 64 * 1024, initialTermId: 0, streamId: 1, position: 0 }, () => {});
 
 describe('offer', () => {
   it('of a publication takes an sbeBuffer, also on its fast path', () => {
@@ -44,7 +44,10 @@ describe('offer', () => {
   it('takes an sbeBuffer or plain bytes, at any alignment', () => {
     const { container, cluster, session, egress } = leader();
     const bytes = Uint8Array.of(0, 1, 2, 3).subarray(1);
-    for (const [sender, to] of [[session, egress], [cluster, container.toModule]] as const) {
+    for (const [sender, to] of [
+      [session, egress],
+      [cluster, container.toModule],
+    ] as const) {
       sender.offer(sbeBuffer(bytes));
       sender.offer(sbeBuffer(bytes), 1, 1);
       sender.offer(bytes, 1);
@@ -120,7 +123,10 @@ describe('writeSnapshot and readSnapshot', () => {
         }
       });
     assert.throws(read, /unknown entry/);
-    assert.deepEqual(seen, [[0, 4000], [1, 4000]]);
+    assert.deepEqual(seen, [
+      [0, 4000],
+      [1, 4000],
+    ]);
   });
 
   it('wait for the archive, and fail when it is gone', () => {
@@ -128,12 +134,16 @@ describe('writeSnapshot and readSnapshot', () => {
     const stream = newStream();
     let bytes = 0;
     container.onIdle = () => {
-      stream.image.poll((_buffer, _offset, length) => { bytes += length; }, 1000);
+      stream.image.poll((_buffer, _offset, length) => {
+        bytes += length;
+      }, 1000);
       stream.release();
     };
     writeSnapshot(cluster, stream.publication, filled(100));
     stream.end();
-    readSnapshot(cluster, stream.image, (_buffer, _offset, length) => { bytes += length; });
+    readSnapshot(cluster, stream.image, (_buffer, _offset, length) => {
+      bytes += length;
+    });
     assert.equal(bytes, 400_000);
     const { publication } = newStream();
     container.onIdle = fail('recording stopped');
@@ -149,6 +159,9 @@ describe('writeSnapshot and readSnapshot', () => {
     }
     assert.throws(() => writeSnapshot(cluster, stream.publication, interrupted()), /interrupted/);
     stream.end();
-    assert.throws(() => readSnapshot(cluster, stream.image, () => {}), { code: 'INVALID_SNAPSHOT', message: /truncated at position 8192/ });
+    assert.throws(() => readSnapshot(cluster, stream.image, () => {}), {
+      code: 'INVALID_SNAPSHOT',
+      message: /truncated at position 8192/,
+    });
   });
 });

@@ -1,5 +1,5 @@
-import type { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import assert from 'node:assert/strict';
+import type { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import type { Image } from '../../../src/client/mod.ts';
 import type { Cluster, NewLeadershipTerm } from '../../../src/cluster/mod.ts';
 import type { AnyService, Service } from '../../../src/kit/definition/mod.ts';

@@ -40,7 +40,9 @@ export class ServiceSnapshotTaker {
    */
   mark(mark: SnapshotMark, marks: SnapshotMarks): void {
     const { bufferClaim } = this;
-    sendToSnapshot(this.publication, this.idleStrategy, () => this.publication.tryClaim(ENCODED_MARKER_LENGTH, bufferClaim));
+    sendToSnapshot(this.publication, this.idleStrategy, () =>
+      this.publication.tryClaim(ENCODED_MARKER_LENGTH, bufferClaim),
+    );
     const encoder = this.markerEncoder.wrapAndApplyHeader(bufferClaim.buffer, bufferClaim.offset, this.messageHeader);
     encodeSnapshotMark(encoder, SnapshotType.SERVICE, mark, marks);
     bufferClaim.commit();
@@ -58,24 +60,27 @@ export class ServiceSnapshotTaker {
       .putEncodedPrincipal(session.encodedPrincipal);
     sendToSnapshot(this.publication, this.idleStrategy, () => this.publication.offer(buffer));
   }
-
 }
 
 /** Repeats `send` while it is back-pressured. @throws AeronError SNAPSHOT_NOT_CONNECTED */
-export function sendToSnapshot(publication: ExclusivePublication, idleStrategy: IdleStrategy, send: () => number): void {
-    idleStrategy.reset();
-    for (;;) {
-      const position = send();
-      if (position > 0) {
-        return;
-      }
-      if (position !== Publication.BACK_PRESSURED && position !== Publication.ADMIN_ACTION) {
-        throw new AeronError(
-          'SNAPSHOT_NOT_CONNECTED',
-          `publication of the snapshot (snapshotChannel ${publication.channel}, snapshotStreamId ` +
-            `${publication.streamId}): ${Publication.errorString(position)}`,
-        );
-      }
-      idleStrategy.idle(0);
+export function sendToSnapshot(
+  publication: ExclusivePublication,
+  idleStrategy: IdleStrategy,
+  send: () => number,
+): void {
+  idleStrategy.reset();
+  for (;;) {
+    const position = send();
+    if (position > 0) {
+      return;
     }
+    if (position !== Publication.BACK_PRESSURED && position !== Publication.ADMIN_ACTION) {
+      throw new AeronError(
+        'SNAPSHOT_NOT_CONNECTED',
+        `publication of the snapshot (snapshotChannel ${publication.channel}, snapshotStreamId ` +
+          `${publication.streamId}): ${Publication.errorString(position)}`,
+      );
+    }
+    idleStrategy.idle(0);
   }
+}

@@ -23,7 +23,11 @@ const FRAGMENT_LIMIT = 64;
  *
  * @throws AeronError SNAPSHOT_NOT_CONNECTED, MESSAGE_TOO_LONG; the snapshot is then discarded
  */
-export function writeSnapshot(cluster: Cluster, publication: ExclusivePublication, messages: Iterable<MessageBytes>): void {
+export function writeSnapshot(
+  cluster: Cluster,
+  publication: ExclusivePublication,
+  messages: Iterable<MessageBytes>,
+): void {
   const write = (bytes: Uint8Array, reserved: bigint): void =>
     sendToSnapshot(publication, cluster.idleStrategy, () => publication.offer(bytes, 0, bytes.length, () => reserved));
   let previous: Uint8Array | undefined;

@@ -4,7 +4,12 @@ import {
   type BufferClaim,
   type ConcurrentPublication,
   type DirectBufferVector,
-  Publication,isAtomic, lengthOf, type MessageBytes, staged,} from '../../../client/internal.ts';
+  isAtomic,
+  lengthOf,
+  type MessageBytes,
+  Publication,
+  staged,
+} from '../../../client/internal.ts';
 import { DataHeaderFlyweight } from '../../../protocol/internal.ts';
 import {
   ClusterRole,

@@ -1,5 +1,13 @@
 import { AeronError, type AtomicBuffer, type ErrorHandler, type IdleStrategy } from '../../../agrona/internal.ts';
-import { type Aeron, type BufferClaim, type DirectBufferVector, isAtomic, lengthOf, type MessageBytes, staged,} from '../../../client/internal.ts';
+import {
+  type Aeron,
+  type BufferClaim,
+  type DirectBufferVector,
+  isAtomic,
+  lengthOf,
+  type MessageBytes,
+  staged,
+} from '../../../client/internal.ts';
 import type { ClusterTimeUnit } from '../../codecs/mod.ts';
 import { ClusterRole, SessionHeader } from '../../protocol/mod.ts';
 import type { ClientSession } from '../api/client-session.ts';
