@@ -43,12 +43,10 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
   'docs/operate/production-checklist.md': {
     names: { release: 'URL', number: 'number', keyOf: '(name: string) => string' },
   },
-  'docs/aeron/testing.md': {
-    names: { CounterService: `typeof ${built('samples/counter/counter-service')}.CounterService` },
-  },
+  'docs/aeron/testing.md': { folder: 'samples/counter' },
   'docs/aeron/clustered-services.md': {
+    folder: 'samples/counter',
     names: {
-      CounterService: `typeof ${built('samples/counter/counter-service')}.CounterService`,
       cluster: `${AERON}.Cluster`,
       timestamp: 'bigint',
       aeronDirectoryName: 'string',
