@@ -50,6 +50,11 @@
     <data name="text" id="7" type="Text" description="For people."/>
   </sbe:message>
 
+  <!-- Sent by the service to itself, and saved in the snapshot -->
+  <sbe:message name="LeaderVersion" id="200">
+    <field name="schemaVersion" id="10" type="uint16"/>
+  </sbe:message>
+
   <!-- The snapshot -->
   <sbe:message name="SavedPosition" id="201">
     <field name="symbol" id="3" type="Symbol"/>

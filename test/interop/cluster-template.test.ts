@@ -38,7 +38,7 @@ describe('the clustered-service template', () => {
     for (const [bytes, expected] of [
       [request.subarray(0, 12), /^truncated: the message has 12 bytes, but GetPosition ends at byte 24$/],
       [request.with(2, 99), /^unknown-template: .* has no template id 99$/],
-      [request.with(6, 1), /^newer-version: GetPosition has schema version 1, but the receiver has version 0/],
+      [request.with(6, 1), /^newer-version: the request has schema version 1, but the cluster has version 0/],
     ] as const) {
       await client.send(bytes);
       dispatch((await replies.next()).value!.data, {

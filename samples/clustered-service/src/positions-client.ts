@@ -26,7 +26,7 @@ export class PositionsClient {
   }
 
   /** Returns the new position. After an error other than a rejection, the trade may have been applied. */
-  trade(trade: Omit<Messages['Trade'], 'clientId' | 'requestId'>): Promise<bigint> {
+  trade(trade: Omit<Messages<never>['Trade'], 'clientId' | 'requestId'>): Promise<bigint> {
     return this.#enqueue((requestId) => encode('Trade', { ...trade, clientId: this.#clientId, requestId }));
   }
 

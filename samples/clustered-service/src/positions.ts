@@ -9,7 +9,9 @@ import {
   sendReply,
   writeSnapshot,
 } from 'aeron-ts';
+import { AgreedVersion } from './agreed-version.js';
 import { dispatch, encode, type Messages, Side } from './generated/messages.js';
+import { TradeDecoder } from './generated/mod.js';
 
 export const POSITION_LIMIT = 1_000_000_000n;
 /** For at least this long after a trade, its client may safely resend it. */
@@ -21,12 +23,18 @@ export default class Positions implements ClusteredService {
   readonly #positions = new Map<string, bigint>();
   /** The last trade of each client. While there is one, FORGET_TIMER is scheduled. */
   readonly #clients = new Map<bigint, Messages['SavedClient']>();
+  readonly #version: AgreedVersion;
   #cluster!: Cluster;
+
+  constructor(schemaVersion: number = TradeDecoder.SCHEMA_VERSION) {
+    this.#version = new AgreedVersion(schemaVersion);
+  }
 
   onStart(cluster: Cluster, snapshot: Image | undefined): void {
     this.#cluster = cluster;
     readSnapshot(cluster, snapshot, (buffer, offset, length) => {
       dispatch<void>(buffer, offset, length, {
+        LeaderVersion: ({ schemaVersion }) => (this.#version.value = schemaVersion),
         SavedPosition: ({ symbol, quantity }) => this.#positions.set(symbol, quantity),
         SavedClient: (client) => this.#clients.set(client.clientId, client),
         otherwise({ text }) {
@@ -36,6 +44,10 @@ export default class Positions implements ClusteredService {
     });
   }
 
+  onNewLeadershipTermEvent(): void {
+    this.#version.announce(this.#cluster);
+  }
+
   onSessionMessage(
     session: ClientSession | undefined,
     timestamp: bigint,
@@ -43,7 +55,21 @@ export default class Positions implements ClusteredService {
     offset: number,
     length: number,
   ): void {
+    if (session === undefined) {
+      this.#version.value = dispatch(buffer, offset, length, {
+        acceptNewer: true,
+        LeaderVersion: ({ schemaVersion }) => schemaVersion,
+        otherwise: () => this.#version.value,
+      });
+      return;
+    }
+    const tooNew = this.#version.check(buffer, offset, length);
+    if (tooNew !== undefined) {
+      sendReply(this.#cluster, session, encode('Rejected', { reason: 'newer-version', text: tooNew }));
+      return;
+    }
     const reply = dispatch(buffer, offset, length, {
+      acceptNewer: true, // The version was checked above.
       Trade: (trade) => this.#tradeOnce(trade, timestamp),
       GetPosition: ({ requestId, symbol }) => encode('Position', { requestId, symbol, quantity: this.#held(symbol) }),
       otherwise: ({ reason, text }) => encode('Rejected', { reason, text }),
@@ -64,6 +90,7 @@ export default class Positions implements ClusteredService {
   }
 
   *#saved(): Generator<Uint8Array> {
+    yield encode('LeaderVersion', { schemaVersion: this.#version.value });
     for (const [symbol, quantity] of this.#positions) yield encode('SavedPosition', { symbol, quantity });
     for (const client of this.#clients.values()) yield encode('SavedClient', client);
   }

@@ -33,6 +33,9 @@ export interface Messages<_Absent = undefined> {
     /** For people. */
     text: string;
   };
+  LeaderVersion: {
+    schemaVersion: number;
+  };
   SavedPosition: {
     symbol: string;
     quantity: bigint;
@@ -51,6 +54,7 @@ const type0 = { kind: 'number', primitive: 'int64', min: -9223372036854775808n, 
 const type1 = { kind: 'text', length: 8, encoding: 'US-ASCII' } as const;
 const type2 = { kind: 'number', primitive: 'int64', min: 1n, max: 1000000000n, none: -9223372036854775808n } as const;
 const type3 = { kind: 'number', primitive: 'uint8', min: 0, max: 255, none: 255, among: [1, 2] } as const;
+const type4 = { kind: 'number', primitive: 'uint16', min: 0, max: 65535, none: 65535 } as const;
 
 const layout = {
   id: 1000, version: 0, littleEndian: true,
@@ -97,6 +101,14 @@ const layout = {
         { name: 'reason', lengthType: 'uint16', max: 65534, encoding: 'UTF-8' },
         { name: 'text', lengthType: 'uint16', max: 65534, encoding: 'UTF-8' },
       ],
+    },
+    {
+      name: 'LeaderVersion', id: 200, blockLength: 2,
+      fields: [
+        { name: 'schemaVersion', offset: 0, type: type4 },
+      ],
+      groups: [],
+      data: [],
     },
     {
       name: 'SavedPosition', id: 201, blockLength: 16,

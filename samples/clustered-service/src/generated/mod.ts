@@ -4,5 +4,6 @@ export * from './trade.js';
 export * from './get-position.js';
 export * from './position.js';
 export * from './rejected.js';
+export * from './leader-version.js';
 export * from './saved-position.js';
 export * from './saved-client.js';
