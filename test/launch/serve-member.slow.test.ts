@@ -57,6 +57,10 @@ describe('serveMember and connectCluster', () => {
     assert.equal(await ask(client, 'sum'), '2');
     await client.close();
     await new ClusterAdmin({ members, credentials }).backup({ to: `${dir}/backups` });
+    const explain = place.aeron(['explain', ...members.map((_, id) => `${dir}/member-${id}`)]);
+    await explain.exit();
+    assert.match(explain.output, /leader|leads/);
+    assert.doesNotMatch(explain.output, /There are \d members/, 'the backup is no member');
     await Promise.all(running.map((member) => member.close()));
     await assert.rejects(start(), { code: 'INVALID_CREDENTIALS' });
     const single = members.slice(0, 1);

@@ -53,6 +53,8 @@ export function* withMember<T>(
   const uri = ChannelUri.parse(consensusChannel);
   uri.put('term-length', uri.get('term-length') ?? '64k');
   uri.put('endpoint', uri.get('endpoint') ?? ownEndpoint);
+  // By this, `aeron explain` tells the member's reply from its links to other members.
+  uri.put('alias', 'tool');
   const responseChannel = uri.toString();
   uri.put('endpoint', endpoint);
   const id = aeron.asyncAddExclusivePublication(uri.toString(), streamId);

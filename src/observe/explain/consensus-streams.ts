@@ -4,11 +4,12 @@ import type { Evidence } from './event-log.ts';
 
 /** The default stream id for messages between members (`consensusStreamId`). */
 const CONSENSUS_STREAM_ID = 108;
+const TO_TOOL = /\balias=tool\b/;
 const ENDPOINT = /\bendpoint=([^|\s]+)/;
 
-/** Returns the publications of a member to the other members, one for each. */
+/** Returns the publications of a member to the other members. One that was replaced lingers beside its successor. */
 export function consensusPublications({ publications }: DriverView): PublicationView[] {
-  return publications.filter(({ streamId }) => streamId === CONSENSUS_STREAM_ID);
+  return publications.filter(({ streamId, channel }) => streamId === CONSENSUS_STREAM_ID && !TO_TOOL.test(channel));
 }
 
 /** Returns the endpoints at which a member receives messages from the others; empty if it receives none. */

@@ -1,6 +1,6 @@
 import { utcDateTime } from '../../agrona/internal.ts';
 import type { ArchiveView, DriverView, ErrorView, MemberView, Observation } from '../observation.ts';
-import { consensusPublications } from './consensus-streams.ts';
+import { consensusPublications, endpointOf } from './consensus-streams.ts';
 import type { Evidence, LogLine } from './event-log.ts';
 import type { Material } from './material.ts';
 
@@ -156,7 +156,9 @@ export class Facts {
     this.reports = [...this.#reportsInLines(), ...this.members.flatMap(reportsInFiles)];
     this.size = Math.max(
       this.members.length,
-      ...this.members.flatMap(({ driver }) => (driver ? 1 + consensusPublications(driver).length : [])),
+      ...this.members.flatMap(({ driver }) =>
+        driver ? 1 + new Set(consensusPublications(driver).map(({ channel }) => endpointOf(channel))).size : [],
+      ),
     );
     this.quorum = Math.floor(this.size / 2) + 1;
   }

@@ -146,6 +146,10 @@ describe('What aeron explain does not know', () => {
     ]);
   });
 
+  it('counts a member once while its replaced link lingers', () => {
+    assert.match(gaps([], { members: [looking(0)], drivers: [linked(0, [1, 2, 2], [])] })[0]!, /^There are 3 members/);
+  });
+
   it('includes each member that has sent a message', () => {
     for (const [name, field] of Object.entries({
       CANVASS_POSITION: 'followerMemberId',
