@@ -61,8 +61,10 @@ export class MemberSite {
     if (address === undefined) {
       throw new AeronError(
         'CONFIGURATION',
-        `option member = ${member} must be from 0 to ${addresses.length - 1}, because there are ${addresses.length} members; list ` +
-          'all members in the option members, in the same order on each',
+        `option member = ${member} must be from 0 to ${addresses.length - 1}, because there are ${addresses.length} members; ` +
+          (Number.isInteger(member)
+            ? 'list all members in the option members, in the same order on each'
+            : 'pass the index of this member in that list'),
       );
     }
     this.#options = options;
