@@ -128,3 +128,4 @@ export * as SemanticVersion from './semantic-version.ts';
 export { CachedEpochClock, CachedNanoClock, type EpochClock, type NanoClock } from './time/clocks.ts';
 export { livedTime, machineClock } from './time/lived-time.ts';
 export { dateAndTime, timeOfDay, utcDateTime } from './time/local-time.ts';
+export { spaceCheckDelayNs } from './space-check-delay.ts';

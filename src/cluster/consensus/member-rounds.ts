@@ -267,7 +267,7 @@ export class MemberRounds {
     if (state.is(ConsensusModuleState.CLOSED)) {
       logSide.failures.terminate(state.reason);
     }
-    this.#tick.hasRoom = disk.look();
+    this.#tick.hasRoom = disk.look(nowNs, this.#tick.appendPosition);
     this.#tick.earlySnapshotLength = disk.earlySnapshotLength;
     this.#p.health.poll();
     purger.poll(nowNs);

@@ -1,4 +1,4 @@
-import { AeronEvent, withFile } from '../../agrona/internal.ts';
+import { AeronEvent, spaceCheckDelayNs, withFile } from '../../agrona/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { FrameDescriptor } from '../../protocol/internal.ts';
 import type { RawLog } from './raw-log.ts';
@@ -42,6 +42,7 @@ export class LogSpace {
   /** The paths of logs for which no space could be allocated since the last check. */
   readonly #refused = new Set<string>();
   #isFullReported = false;
+  #deadlineNs: number = Number.NEGATIVE_INFINITY;
   /** The free bytes before any log was created; undefined after a warning that they are not enough. */
   #lengthAtStart: number | undefined;
 
@@ -53,6 +54,7 @@ export class LogSpace {
   /** Adds `length` bytes for a new log, or subtracts them for a removed one when `length` is negative. */
   onLog(length: number): void {
     this.#logsLength += length;
+    this.#deadlineNs = Number.NEGATIVE_INFINITY;
     this.check();
     const lengthAtStart = this.#lengthAtStart;
     const logsLength = this.#logsLength;
@@ -68,12 +70,18 @@ export class LogSpace {
     return platform.files.usableSpace(aeronDirectoryName) - this.promisedLength;
   }
 
-  /** Checks how much space is free, since other programs use it as well; called at intervals. */
+  /** Checks how much space is free, since other programs use it as well; called at intervals. It skips checks while there is plenty. */
   check(): void {
     this.#isFullReported &&= this.#refused.size > 0;
     this.#refused.clear();
+    const nowNs = this.#options.platform.clock.nanoTime();
+    if (nowNs < this.#deadlineNs) {
+      return;
+    }
     try {
-      this.isScarce = this.usableLength() < this.#logsLength;
+      const spareLength = this.usableLength() - this.#logsLength;
+      this.isScarce = spareLength < 0;
+      this.#deadlineNs = nowNs + spaceCheckDelayNs(spareLength);
     } catch {
       // The directory was removed. The mapped logs still work.
     }

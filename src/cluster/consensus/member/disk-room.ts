@@ -1,4 +1,4 @@
-import { describeOption, type ErrorHandler } from '../../../agrona/internal.ts';
+import { describeOption, type ErrorHandler, KIB, spaceCheckDelayNs } from '../../../agrona/internal.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { CONSENSUS_MODULE_OPTIONS } from '../options.ts';
@@ -24,6 +24,9 @@ const STAGES = {
   [Room.SCARCE]: [0.5, ', so this member keeps only its latest snapshot, and stops replays of what came before it'],
 } as const;
 
+/** The growth of the log after which the space is checked in any case: another program can reserve a whole disk at once. */
+const UNCHECKED_LENGTH = 64 * KIB;
+
 /** Watches the free space on the disk of this member. */
 export class DiskRoom {
   room: Room = Room.PLENTY;
@@ -31,6 +34,8 @@ export class DiskRoom {
   readonly #report: ErrorHandler;
   /** The worst stage that was reported since the disk last had plenty of space. Each purge leaves a stage for a while. */
   #reported: Room = Room.PLENTY;
+  #deadlineNs: number = Number.NEGATIVE_INFINITY;
+  #checkedPosition: number = 0;
 
   constructor(context: ConsensusModuleContext, report: ErrorHandler) {
     this.#context = context;
@@ -43,9 +48,12 @@ export class DiskRoom {
     return purgeLog && this.room <= Room.SHORT ? purgeStorageSpaceThreshold / 8 : 0;
   }
 
-  /** Checks the free space, and reports when it has become less. Returns whether there is space for new work. */
-  look(): boolean {
-    const { clusterDir, platform } = this.#context;
+  /** Checks the free space if that is due, and reports when it has become less. Returns whether there is space for new work. */
+  look(nowNs: number, appendPosition: number): boolean {
+    if (nowNs < this.#deadlineNs && Math.abs(appendPosition - this.#checkedPosition) < UNCHECKED_LENGTH) {
+      return true;
+    }
+    const { clusterDir, lowStorageSpaceThreshold, platform, purgeStorageSpaceThreshold } = this.#context;
     let free: number;
     try {
       free = platform.files.usableSpace(clusterDir);
@@ -53,6 +61,9 @@ export class DiskRoom {
       // A failed disk is detected when it is written to.
       return this.room !== Room.NONE;
     }
+    const firstThreshold = Math.max(lowStorageSpaceThreshold, STAGES[Room.LOW][0] * purgeStorageSpaceThreshold);
+    this.#deadlineNs = nowNs + spaceCheckDelayNs(free - firstThreshold);
+    this.#checkedPosition = appendPosition;
     const room = this.#roomOf(free);
     if (room < this.room && (room < this.#reported || room === Room.NONE)) {
       this.#reported = room;

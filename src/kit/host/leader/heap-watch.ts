@@ -1,4 +1,4 @@
-import { SECOND_NS } from '../../../agrona/internal.ts';
+import { KIB, SECOND_NS } from '../../../agrona/internal.ts';
 
 const INTERVAL_NS = SECOND_NS / 20;
 /** The used share of the heap, garbage included, from which on it may be full of data. */
@@ -10,6 +10,9 @@ const CHANGE = 0.1;
 /** Above this share, a smaller change counts: few bytes of small objects can fill a heap beside many in byte arrays. */
 const CRITICAL = 0.95;
 const CRITICAL_CHANGE = 0.01;
+/** Below this share, the heap is measured once per second, or when the data has grown by `UNMEASURED_LENGTH` bytes. */
+const ROOMY = 0.5;
+const UNMEASURED_LENGTH = 64 * KIB;
 
 /** The heap of a member: see `heap` of 'aeron-ts/launch'. */
 export interface Heap {
@@ -35,6 +38,8 @@ export class HeapWatch {
   #polledNs = -Infinity;
   /** The length of the data at the last forced garbage collection. */
   #collectedLength = 0;
+  #roomyUntilNs: number = -Infinity;
+  #measuredLength: number = 0;
 
   constructor(heap: Heap) {
     this.#heap = heap;
@@ -49,11 +54,14 @@ export class HeapWatch {
     // An estimate can be 0 or less, of which each change would be a large share.
     const length = Math.max(1, data.dataLength);
     const change = Math.abs(length - this.#collectedLength);
-    if (change <= CRITICAL_CHANGE * this.#collectedLength) {
+    const isRoomy = nowNs < this.#roomyUntilNs && length - this.#measuredLength < UNMEASURED_LENGTH;
+    if (isRoomy || change <= CRITICAL_CHANGE * this.#collectedLength) {
       return;
     }
     const reserve = (data.snapshotReserve ?? 0) / (this.#heap.limit ?? Infinity);
     const { share } = this.#heap;
+    this.#measuredLength = length;
+    this.#roomyUntilNs = !this.isFull && share + reserve < ROOMY ? nowNs + SECOND_NS : nowNs;
     if (
       change > CHANGE * this.#collectedLength
         ? this.isFull || share + reserve > SUSPECT
