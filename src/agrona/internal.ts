@@ -125,7 +125,7 @@ export {
   isPrivileged,
 } from './security/identity.ts';
 export * as SemanticVersion from './semantic-version.ts';
+export { spaceCheckDelayNs } from './space-check-delay.ts';
 export { CachedEpochClock, CachedNanoClock, type EpochClock, type NanoClock } from './time/clocks.ts';
 export { livedTime, machineClock } from './time/lived-time.ts';
 export { dateAndTime, timeOfDay, utcDateTime } from './time/local-time.ts';
-export { spaceCheckDelayNs } from './space-check-delay.ts';

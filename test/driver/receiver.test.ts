@@ -31,7 +31,8 @@ describe('the status messages of a receiver', () => {
   it('are as frequent as the option says for some images, and five in the connection timeout for many', () => {
     const some = perSecond(49);
     const many = perSecond(50);
-    assert(some > 15 && some <= 20, `${some}`);
+    // The first interval is shortened to align them.
+    assert(some > 15 && some <= 21, `${some}`);
     assert(many >= 4 && many <= 5, `${many}`);
   });
 });

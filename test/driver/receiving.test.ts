@@ -42,7 +42,7 @@ describe('a driver that receives a stream', () => {
       [[status(start)], [start, start, start]],
     );
     assert.deepEqual(
-      driver.around(200 * MS, () => driver.sent()),
+      driver.around(driver.untilMultipleOf(200 * MS), () => driver.sent()),
       [[], [status(start)]],
     );
     driver.receive(data(start, 8192), data(start + 8192, 32), heartbeat(start));
@@ -416,7 +416,7 @@ describe('a driver that receives a stream', () => {
     driver.answer(image.reject(reason));
     for (let i = 0; i < 2; i++) {
       assert.deepEqual(
-        driver.around(200 * MS, () => driver.sent()),
+        driver.around(driver.untilMultipleOf(200 * MS), () => driver.sent()),
         [[], [rejection(reason, { groupTag: 5n })]],
       );
     }

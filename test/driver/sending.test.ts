@@ -59,7 +59,7 @@ describe('a driver that sends a stream', () => {
     driver.receive(status(0));
     assert.deepEqual([publisher.isConnected, publisher.limit, driver.sent()], [true, WINDOW, [heartbeat(0)]]);
     assert.deepEqual(
-      driver.around(100 * MS, () => driver.sent()),
+      driver.around(driver.untilMultipleOf(100 * MS), () => driver.sent()),
       [[], [heartbeat(0)]],
     );
     driver.pass(50 * MS);

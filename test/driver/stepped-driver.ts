@@ -128,6 +128,11 @@ export class SteppedDriver {
     }
   }
 
+  /** Returns the time until the next multiple of an interval, at which periodic frames are due; a quarter of it at least. */
+  untilMultipleOf(intervalNs: number): number {
+    return Math.max(intervalNs - (this.nowNs % intervalNs), intervalNs / 4);
+  }
+
   /** Returns what is observed after a duration, and one nanosecond later. */
   around<T>(durationNs: number, observe: () => T): T[] {
     return [durationNs, 1].map((ns) => {

@@ -13,6 +13,7 @@ import { DataTransportPoller } from '../media/data-transport-poller.ts';
 import type { ControlResolver, ReceiveChannelEndpoint } from '../media/receive-channel-endpoint.ts';
 import type { ReceiveDestinationTransport } from '../media/receive-destination-transport.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
+import { alignedIntervalNs, MANY_STREAMS } from '../streams/aligned-interval.ts';
 import type { PublicationImage } from '../streams/image/publication-image.ts';
 import {
   DataPacketDispatcher,
@@ -30,11 +31,9 @@ const PENDING_SETUPS_LIMIT = 1024;
 export interface ReceiverRequests extends ControlResolver, ImageRequests {}
 
 /**
- * The number of images from which on status messages without news are rare: for a thousand silent clients, they would be
- * most of what a leader sends.
+ * The interval of status messages without news with many images, which is the default of upstream. For a thousand silent
+ * clients, they would otherwise be most of what a leader sends.
  */
-const MANY_IMAGES = 50;
-/** The interval of rare status messages, which is the default of upstream. */
 const RARE_INTERVAL_NS = 200 * MILLISECOND_NS;
 /** The number of status messages within the connection timeout, of which all but one may be lost. */
 const MIN_MESSAGES = 5;
@@ -281,14 +280,18 @@ export class Receiver implements Agent, PendingSetups {
   private chooseStatusMessageInterval(): void {
     const { statusMessageTimeoutNs, publicationConnectionTimeoutNs } = this.ctx;
     this.statusMessageIntervalNs =
-      this.images.length < MANY_IMAGES
+      this.images.length < MANY_STREAMS
         ? statusMessageTimeoutNs
         : Math.max(statusMessageTimeoutNs, Math.min(RARE_INTERVAL_NS, publicationConnectionTimeoutNs / MIN_MESSAGES));
   }
 
   private serveImage(image: PublicationImage, nowNs: number): number {
     if (image.sources.isAlive(nowNs)) {
-      return image.sendFeedback(nowNs, this.statusMessageIntervalNs);
+      const intervalNs = this.statusMessageIntervalNs;
+      return image.sendFeedback(
+        nowNs,
+        this.images.length < MANY_STREAMS ? alignedIntervalNs(nowNs, intervalNs) : intervalNs,
+      );
     }
     this.onRemovePublicationImage(image);
     return 1;

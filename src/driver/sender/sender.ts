@@ -4,6 +4,7 @@ import { type ChannelUri, SystemCounterDescriptor } from '../../protocol/interna
 import type { DriverContext } from '../driver-context.ts';
 import { ControlTransportPoller } from '../media/control-transport-poller.ts';
 import type { EndpointResolver, SendChannelEndpoint } from '../media/send-channel-endpoint.ts';
+import { MANY_STREAMS } from '../streams/aligned-interval.ts';
 import type { StreamSender } from '../streams/network/stream-sender.ts';
 
 /** Parameters for creating a sender. */
@@ -157,7 +158,7 @@ export class Sender implements Agent {
     let index = this.roundRobinIndex++;
     let bytesSent = 0;
     for (let i = 0; i < length; i++) {
-      bytesSent += publications[index]!.send(nowNs);
+      bytesSent += publications[index]!.send(nowNs, length < MANY_STREAMS);
       index = index + 1 === length ? 0 : index + 1;
     }
     if (bytesSent > 0) {

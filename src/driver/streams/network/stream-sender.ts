@@ -25,6 +25,7 @@ import type { FlowControl } from '../../flow-control/flow-control.ts';
 import type { RawLog } from '../../logs/raw-log.ts';
 import type { ControlFrameSink } from '../../media/frame-sinks.ts';
 import type { SendChannelEndpoint } from '../../media/send-channel-endpoint.ts';
+import { alignedIntervalNs } from '../aligned-interval.ts';
 import type { Subscribers } from '../subscribers.ts';
 import { PublicationTransmitter, type TransmitBuffers } from './publication-transmitter.ts';
 import { ReceiverLivenessTracker } from './receiver-liveness-tracker.ts';
@@ -129,7 +130,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   private readonly retransmittedBytes: AtomicCounter;
   private readonly senderFlowControlLimits: AtomicCounter;
   private limit: number;
-  private timeOfLastDataOrHeartbeatNs: number;
+  private heartbeatDeadlineNs: number;
   private timeOfLastSetupNs: number;
   private readonly timeOfStartNs: number;
   /** Whether data was sent since the sender last stopped at its limit: each stop is counted once. */
@@ -172,7 +173,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     this.position = this.senderPosition.get();
     this.limit = this.senderLimit.get();
     const nowNs = this.nanoClock.nanoTime();
-    this.timeOfLastDataOrHeartbeatNs = nowNs - HEARTBEAT_INTERVAL_NS - 1;
+    this.heartbeatDeadlineNs = nowNs - 1;
     this.timeOfLastSetupNs = nowNs - LONGEST_SETUP_INTERVAL_NS - 1;
     this.timeOfStartNs = nowNs;
     this.transmitter = new PublicationTransmitter({
@@ -216,15 +217,16 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   /**
    * Sends the data and frames that are due; called in each duty cycle. Returns the number of bytes of the stream that
    * were sent.
+   * @param isAligned whether heartbeats are sent together with those of other streams
    */
-  send(nowNs: number): number {
+  send(nowNs: number, isAligned: boolean = false): number {
     // A stream that has ended before it was connected does not look for receivers any more.
     if (this.isSetupElicited || (!this.hasInitialConnection && !this.isEndOfStream)) {
       this.sendSetupIfDue(nowNs);
     }
     const bytesSent = this.sendData(nowNs);
     if (bytesSent === 0) {
-      this.sendHeartbeatIfDue(nowNs);
+      this.sendHeartbeatIfDue(nowNs, isAligned);
       this.onIdle(nowNs);
     }
     this.retransmitHandler.processTimeouts(nowNs, this);
@@ -396,7 +398,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     const bytesSent = availableWindow > 0 ? this.transmitter.sendLog(this.position, availableWindow) : 0;
     this.isAtLimit = bytesSent === 0 && (availableWindow <= 0 || this.transmitter.isWindowTooShort);
     if (bytesSent > 0) {
-      this.timeOfLastDataOrHeartbeatNs = nowNs;
+      this.heartbeatDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
       this.isTrackingSenderLimits = true;
       this.position += bytesSent;
       this.senderPosition.setRelease(this.position);
@@ -437,11 +439,12 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     }
   }
 
-  private sendHeartbeatIfDue(nowNs: number): void {
-    if (!this.hasInitialConnection || this.timeOfLastDataOrHeartbeatNs + HEARTBEAT_INTERVAL_NS >= nowNs) {
+  private sendHeartbeatIfDue(nowNs: number, isAligned: boolean): void {
+    if (!this.hasInitialConnection || this.heartbeatDeadlineNs >= nowNs) {
       return;
     }
-    this.timeOfLastDataOrHeartbeatNs = nowNs;
+    this.heartbeatDeadlineNs =
+      nowNs + (isAligned ? alignedIntervalNs(nowNs, HEARTBEAT_INTERVAL_NS) : HEARTBEAT_INTERVAL_NS);
     this.heartbeatsSent.incrementRelease();
     this.totalBytesSent.getAndAddRelease(this.transmitter.sendHeartbeat(this.position, this.heartbeatFlags()));
   }
