@@ -101,6 +101,7 @@ export {
 } from './options/option-table.ts';
 export { parseProperties, parsePropertiesFile } from './options/properties-file.ts';
 export { formatDuration, formatSize, parseDuration, parseSize } from './options/units.ts';
+export { type ReadyEntry, ReadySet, WorkHint } from './ready-set.ts';
 export {
   type Authenticator,
   type AuthenticatorSupplier,

@@ -1,5 +1,6 @@
-import { CountersDescriptor } from '../agrona/internal.ts';
+import { CountersDescriptor, WorkHint } from '../agrona/internal.ts';
 import {
+  ChannelParameters,
   ErrorCode,
   type ErrorResponse,
   type ImageBuffersReady,
@@ -93,7 +94,9 @@ export class DriverEventsHandler implements DriverEventsListener {
       logBuffers,
       errorHandler: context.subscriberErrorHandler,
     });
-    subscription.addImage(image);
+    // Local publishers write to the log without the driver.
+    const isLocal = ready.sourceIdentity === ChannelParameters.IPC_CHANNEL;
+    subscription.addImage(image, isLocal ? undefined : WorkHint.of(context.platform, ready.logFileName));
     handlers.call(() => subscription.availableImageHandler?.(image));
   }
 
@@ -163,7 +166,9 @@ export class DriverEventsHandler implements DriverEventsListener {
     const channel = resources.pendingChannels.get(correlationId)!;
     resources.forget(correlationId);
     try {
+      const hint = WorkHint.of(client.platform, ready.logFileName);
       const publication = create({
+        hint,
         client,
         channel,
         streamId: ready.streamId,
@@ -176,6 +181,9 @@ export class DriverEventsHandler implements DriverEventsListener {
         positionLimitOffset: CountersDescriptor.counterOffset(ready.publicationLimitCounterId),
         logBuffers: resources.mapLog(registrationId, ready.logFileName, channel),
       });
+      if (hint !== undefined) {
+        hint.publisherCount++;
+      }
       resources.add(correlationId, publication);
       pending.complete(correlationId);
     } catch (error) {

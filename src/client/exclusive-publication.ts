@@ -108,6 +108,7 @@ export class ExclusivePublication extends Publication {
     if (this.isClosed) {
       return CLOSED;
     }
+    this.hint?.give();
     if (this.currentTermOffset >= this.termBufferLength) {
       this.rotateTerm();
     }

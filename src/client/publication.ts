@@ -1,4 +1,4 @@
-import { AeronError, type AtomicBuffer } from '../agrona/internal.ts';
+import { AeronError, type AtomicBuffer, type WorkHint } from '../agrona/internal.ts';
 import type { Doorbell, Platform } from '../platform/mod.ts';
 import {
   ChannelEndpointStatus,
@@ -49,6 +49,8 @@ export interface PublicationParameters {
   /** The offset of the position limit in `countersValues`, in bytes. */
   readonly positionLimitOffset: number;
   readonly logBuffers: LogBuffers;
+  /** @internal */
+  readonly hint?: WorkHint | undefined;
 }
 
 /**
@@ -111,6 +113,8 @@ export abstract class Publication {
   readonly logBuffers: LogBuffers;
 
   protected readonly client: PublicationClient;
+  /** @internal Announces each write to a driver in this thread. */
+  protected readonly hint: WorkHint | undefined;
   protected readonly termBuffers: TermBuffers;
   protected readonly metaData: AtomicBuffer;
   protected readonly frames: FrameWriter;
@@ -132,6 +136,7 @@ export abstract class Publication {
   protected constructor(parameters: PublicationParameters) {
     const { logBuffers } = parameters;
     this.client = parameters.client;
+    this.hint = parameters.hint;
     this.channel = parameters.channel;
     this.streamId = parameters.streamId;
     this.sessionId = parameters.sessionId;
@@ -409,6 +414,11 @@ export abstract class Publication {
   /** Returns the position limit, and updates the fields that cache it for the current term. */
   protected readLimit(): number {
     const limit = positionVolatile(this.countersValues, this.positionLimitIndex);
+    if (this.hint !== undefined) {
+      // Without a cached limit, each offer comes here, so that the short paths need no check for a hint.
+      this.hint.give();
+      return limit;
+    }
     this.limitWord = limit | 0;
     this.limitOffset = Math.max(0, Math.min(limit - this.termBeginPosition, this.termBufferLength));
     return limit;

@@ -1,4 +1,4 @@
-import { AeronError } from '../agrona/internal.ts';
+import { AeronError, type ReadyEntry, ReadySet, type WorkHint } from '../agrona/internal.ts';
 import type { Doorbell, Platform } from '../platform/mod.ts';
 import {
   ChannelEndpointStatus,
@@ -47,6 +47,7 @@ export class Subscription {
   private readonly client: SubscriptionClient;
   /** Replaced, never modified, so that a running poll continues with the images with which it began. */
   private currentImages = NO_IMAGES;
+  private readonly readySet: ReadySet<Image> = new ReadySet();
   private nextImage = 0;
   private resolvedChannel: string | undefined;
 
@@ -68,30 +69,34 @@ export class Subscription {
 
   /** Passes up to `fragmentLimit` fragments to `handler`. Returns their number; 0 when closed. */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
-    const images = this.currentImages;
-    const count = images.length;
+    const ready = this.readySet.ready();
+    const count = ready.length;
     const start = this.startIndex(count);
     let fragments = 0;
-    for (let i = start; i < count && fragments < fragmentLimit; i++) {
-      fragments += images[i]!.poll(handler, fragmentLimit - fragments);
-    }
-    for (let i = 0; i < start && fragments < fragmentLimit; i++) {
-      fragments += images[i]!.poll(handler, fragmentLimit - fragments);
+    for (let i = start; i < start + count && fragments < fragmentLimit; i++) {
+      const entry = ready[i < count ? i : i - count];
+      // A handler that polls as well can shorten the array.
+      if (entry !== undefined) {
+        fragments += entry.item.poll(handler, fragmentLimit - fragments);
+        this.restIfConsumed(entry);
+      }
     }
     return fragments;
   }
 
   /** Polls like `poll`. The handler decides after each fragment how to continue. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
-    const images = this.currentImages;
-    const count = images.length;
+    const ready = this.readySet.ready();
+    const count = ready.length;
     const start = this.startIndex(count);
     let fragments = 0;
-    for (let i = start; i < count && fragments < fragmentLimit; i++) {
-      fragments += images[i]!.controlledPoll(handler, fragmentLimit - fragments);
-    }
-    for (let i = 0; i < start && fragments < fragmentLimit; i++) {
-      fragments += images[i]!.controlledPoll(handler, fragmentLimit - fragments);
+    for (let i = start; i < start + count && fragments < fragmentLimit; i++) {
+      const entry = ready[i < count ? i : i - count];
+      // A handler that polls as well can shorten the array.
+      if (entry !== undefined) {
+        fragments += entry.item.controlledPoll(handler, fragmentLimit - fragments);
+        this.restIfConsumed(entry);
+      }
     }
     return fragments;
   }
@@ -253,7 +258,8 @@ export class Subscription {
   }
 
   /** Adds an image; called by the conductor. */
-  addImage(image: Image): void {
+  addImage(image: Image, hint?: WorkHint): void {
+    this.readySet.add(image, hint);
     this.currentImages = [...this.currentImages, image];
   }
 
@@ -261,6 +267,7 @@ export class Subscription {
   removeImage(correlationId: number): Image | undefined {
     const image = this.currentImages.find((candidate) => candidate.correlationId === correlationId);
     if (image !== undefined) {
+      this.readySet.remove(image);
       image.close();
       this.currentImages = this.currentImages.filter((candidate) => candidate !== image);
     }
@@ -273,9 +280,16 @@ export class Subscription {
     this.currentImages = NO_IMAGES;
     this.isClosed = true;
     for (const image of images) {
+      this.readySet.remove(image);
       image.close();
     }
     return images;
+  }
+
+  private restIfConsumed(entry: ReadyEntry<Image>): void {
+    if (entry.hint !== undefined && entry.item.position >= entry.hint.position) {
+      this.readySet.rest(entry);
+    }
   }
 
   private startIndex(count: number): number {

@@ -62,7 +62,7 @@ export async function launchNode(name: string, given: NodeParts, settings: Launc
     warn(warning);
   }
   const inThisThread = async (group: NodeParts, standIn?: StandInNotes) => {
-    const own = derivedPlatform(withProperties(platform, new Map(), warn), { standIn });
+    const own = derivedPlatform(withProperties(platform, new Map(), warn), { standIn, workHints: new Map() });
     return new NodeInThisThread(new NodeLoop(await loadComponents(group, own, target.service), own, reports));
   };
   const launchGroup = async (group: NodeParts, standIn: StandInNotes | undefined): Promise<RunningNode> => {

@@ -13,6 +13,7 @@ export function derivedPlatform(platform: Platform, changes: Partial<Platform>):
     scheduler: platform.scheduler,
     cryptography: platform.cryptography,
     standIn: platform.standIn,
+    workHints: platform.workHints,
     allocate: (length) => platform.allocate(length),
     park: (durationNs) => platform.park(durationNs),
     doorbell: (aeronDirectoryName) => platform.doorbell(aeronDirectoryName),

@@ -22,6 +22,8 @@ export interface Platform {
    * thread.
    */
   readonly standIn?: StandInNotes | undefined;
+  /** @internal By log file: the hints of a media driver for the clients in its thread. Without them, both poll. */
+  readonly workHints?: Map<string, object> | undefined;
   /**
    * Allocates zeroed memory, which sockets can send from and receive into without copying. It is aligned to 16 bytes, and to 64
    * if it has 4 KiB or more.

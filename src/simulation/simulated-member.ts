@@ -340,7 +340,7 @@ export class SimulatedMember {
   #startOneLoop(services: readonly ClusteredService[]): void {
     const node = this.#newProcess('node');
     const notes = new StandInNotes();
-    const platform = derivedPlatform(livedTime(node.platform), { standIn: notes });
+    const platform = derivedPlatform(livedTime(node.platform), { standIn: notes, workHints: new Map() });
     const world = { ...this.#worldOf(node), platform };
     const driver = launchDriver(world);
     const loop = new AgentLoop(driver.newIdleStrategy());

@@ -61,6 +61,19 @@ describe('the space of logs', () => {
     assert.deepEqual([logs.takeSpace(), logs.imagesLength], [0, 0]);
   });
 
+  it('is checked less often the more there is', (test) => {
+    const checksInSecond = (capacityLength: number): number => {
+      const { logs, platform } = start(capacityLength);
+      const { mock } = test.mock.method(platform.files, 'usableSpace');
+      for (let i = 0; i < 50; i++) {
+        logs.checkSpace();
+        platform.park(20_000_000);
+      }
+      return mock.callCount();
+    };
+    assert.deepEqual([64 * MIB, 1000 * MIB, 8000 * MIB].map(checksInSecond), [50, 10, 4]);
+  });
+
   it('causes one warning when the logs could outgrow it', () => {
     const { logs, warnings } = start(2 * LOG_LENGTH);
     const counts = [1, 2, 3, 4].map((id) => {

@@ -42,7 +42,7 @@ const NO_HEARTBEAT = -1;
  *     clients --commands--> ring buffer --> ClientCommandAdapter --> ...Commands --> DriverResources
  *     sender, receiver --requests--> RequestQueue ------------------> ImageCreator ------^
  *     in each timer interval: ResourceLifecycle checks all of them, and removes those that have ended
- *     in each duty cycle: positions and limits of all streams follow their consumers
+ *     in each duty cycle: positions and limits of the ready streams follow their consumers
  *
  * Upstream: `io.aeron.driver.DriverConductor`.
  */
@@ -60,6 +60,7 @@ export class DriverConductor implements Agent, ConductorRequests {
   readonly #logFreer: LogFreer;
   readonly #clientCommandAdapter: ClientCommandAdapter;
   readonly #damagedStreams = new WeakSet<Stream>();
+  #isSpaceScarce: boolean = false;
   #timerCheckDeadlineNs = 0;
   #clockUpdateDeadlineNs = 0;
   #timeOfLastToDriverPositionChangeNs = 0;
@@ -128,8 +129,8 @@ export class DriverConductor implements Agent, ConductorRequests {
     }
     const isBusy =
       clients.length > localClientCount ||
-      publicationImages.some(({ hasGap }) => hasGap) ||
-      networkPublications.some(({ isResending }) => isResending);
+      this.#resources.readyImages.ready().some(({ item }) => item.hasGap) ||
+      this.#resources.readyPublications.ready().some(({ item }) => item.isResending);
     return isBusy ? 0 : QUIET_PARK_NS;
   }
 
@@ -347,20 +348,29 @@ export class DriverConductor implements Agent, ConductorRequests {
   }
 
   #trackStreamPositions(nowNs: number): number {
-    const { publicationImages, networkPublications, ipcPublications } = this.#resources;
+    const { readyImages, readyPublications, ipcPublications } = this.#resources;
+    if (this.#isSpaceScarce !== this.#ctx.logFactory.isScarce) {
+      this.#isSpaceScarce = !this.#isSpaceScarce;
+      readyImages.wakeAll();
+      readyPublications.wakeAll();
+    }
     let workCount = 0;
-    for (let i = 0; i < publicationImages.length; i++) {
+    for (const entry of readyImages.ready()) {
       try {
-        workCount += publicationImages[i]!.trackRebuild(nowNs);
+        workCount += entry.item.trackRebuild(nowNs);
+        if (entry.item.isConsumed) {
+          readyImages.rest(entry);
+        }
       } catch (error) {
-        this.#onStreamError(publicationImages[i]!, error);
+        this.#onStreamError(entry.item, error);
       }
     }
-    for (let i = 0; i < networkPublications.length; i++) {
+    for (const entry of readyPublications.readyAt(nowNs)) {
       try {
-        workCount += networkPublications[i]!.updatePublisherLimit();
+        workCount += entry.item.updatePublisherLimit();
+        readyPublications.rest(entry, nowNs, entry.item.idleUntilNs);
       } catch (error) {
-        this.#onStreamError(networkPublications[i]!, error);
+        this.#onStreamError(entry.item, error);
       }
     }
     for (let i = 0; i < ipcPublications.length; i++) {

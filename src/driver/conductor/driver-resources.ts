@@ -1,4 +1,4 @@
-import { NULL_VALUE } from '../../agrona/internal.ts';
+import { NULL_VALUE, ReadySet } from '../../agrona/internal.ts';
 import type { PublicationDirectory } from '../channel/publication-params.ts';
 import type { AeronClient } from '../clients/aeron-client.ts';
 import type { CounterLink } from '../clients/counter-link.ts';
@@ -19,6 +19,8 @@ export class DriverResources implements PublicationDirectory {
   readonly ipcPublications: IpcPublication[] = [];
   readonly networkPublications: NetworkPublication[] = [];
   readonly publicationImages: PublicationImage[] = [];
+  readonly readyPublications: ReadySet<NetworkPublication> = new ReadySet();
+  readonly readyImages: ReadySet<PublicationImage> = new ReadySet();
   readonly subscriptionLinks: SubscriptionLink[] = [];
   readonly counterLinks: CounterLink[] = [];
   /** The endpoints, oldest first. Those with different tags may have the same canonical form. */

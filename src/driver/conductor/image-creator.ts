@@ -111,6 +111,7 @@ export class ImageCreator {
     }
     channelEndpoint.references.addImage();
     this.#resources.publicationImages.push(image);
+    this.#resources.readyImages.add(image, image.hint);
     this.#ctx.receiver.onNewPublicationImage(channelEndpoint, image);
     return true;
   }

@@ -80,6 +80,7 @@ export class NetworkPublicationFactory {
     });
     endpoint.incRef();
     resources.networkPublications.push(publication);
+    resources.readyPublications.add(publication, publication.hint);
     resources.sessionIds.add(params.sessionId, command.streamId, endpoint.udpChannel.canonicalForm);
     ctx.sender.onNewPublication(publication.streamSender);
     return publication;

@@ -66,7 +66,12 @@ export class ResourceLifecycle {
       (publication) => this.#onNetworkPublicationGone(publication),
     );
     this.#removeGone(subscriptionLinks, (link) => this.#subscriptions.close(link));
-    this.#checkStreams(publicationImages, nowNs, (image) => this.#onImageLinger(image));
+    this.#checkStreams(
+      publicationImages,
+      nowNs,
+      (image) => this.#onImageLinger(image),
+      (image) => this.#resources.readyImages.remove(image),
+    );
     this.#endCoolDowns(nowNs);
     this.#checkStreams(ipcPublications, nowNs, (publication) => this.#onIpcPublicationLinger(publication));
     this.#removeGone(counterLinks, ({ registrationId, counter }) => {
@@ -148,6 +153,7 @@ export class ResourceLifecycle {
 
   #onNetworkPublicationGone(publication: NetworkPublication): void {
     const { channelEndpoint, streamSender, sessionId, streamId } = publication;
+    this.#resources.readyPublications.remove(publication);
     this.#ctx.sender.onRemovePublication(streamSender);
     channelEndpoint.decRef();
     this.#sendEndpoints.tryClose(channelEndpoint);

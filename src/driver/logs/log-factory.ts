@@ -80,6 +80,11 @@ export class LogFactory {
     return 1;
   }
 
+  /** Whether space has to be allocated ahead of the writers. */
+  get isScarce(): boolean {
+    return this.#space.isScarce;
+  }
+
   /** Checks how much space is free; called at intervals. */
   checkSpace(): void {
     this.#space.check();

@@ -4,6 +4,7 @@ import {
   type CachedNanoClock,
   type DutyCycleTracker,
   MILLISECOND_NS,
+  ReadySet,
   SECOND_NS,
 } from '../../agrona/internal.ts';
 import { AeronEvent, type SocketAddress } from '../../platform/mod.ts';
@@ -63,6 +64,7 @@ export class Receiver implements Agent, PendingSetups {
   private readonly resolutionChanges: AtomicCounter;
   private readonly dispatchers = new Map<ReceiveChannelEndpoint, DataPacketDispatcher>();
   private images: PublicationImage[] = [];
+  private readonly readySet: ReadySet<PublicationImage> = new ReadySet();
   private statusMessageIntervalNs: number;
   private pendingSetups: PendingSetupMessage[] = [];
   private isPendingSetupsLimitReported = false;
@@ -101,8 +103,11 @@ export class Receiver implements Agent, PendingSetups {
       this.bytesReceived.getAndAddRelease(bytesReceived);
     }
     let workCount = bytesReceived;
-    for (let i = this.images.length - 1; i >= 0; i--) {
-      workCount += this.serveImage(this.images[i]!, nowNs);
+    const ready = this.readySet.readyAt(nowNs);
+    for (let i = ready.length - 1; i >= 0; i--) {
+      const entry = ready[i]!;
+      workCount += this.serveImage(entry.item, nowNs);
+      this.readySet.rest(entry, nowNs, entry.item.idleUntilNs);
     }
     workCount += this.checkPendingSetups(nowNs);
     this.checkForReResolutions(nowNs);
@@ -185,6 +190,7 @@ export class Receiver implements Agent, PendingSetups {
       }
     }
     this.images.push(image);
+    this.readySet.add(image, image.hint);
     this.chooseStatusMessageInterval();
     this.dispatchers.get(channelEndpoint)?.addPublicationImage(image);
     this.ctx.platform.standIn?.note(false, () => image.repeatStatusMessage());
@@ -192,6 +198,7 @@ export class Receiver implements Agent, PendingSetups {
 
   onRemovePublicationImage(image: PublicationImage): void {
     this.images = this.images.filter((other) => other !== image);
+    this.readySet.remove(image);
     this.chooseStatusMessageInterval();
     this.dispatchers.get(image.channelEndpoint)?.removePublicationImage(image);
   }

@@ -1,4 +1,10 @@
-import type { Agent, AtomicCounter, DutyCycleTracker } from '../../agrona/internal.ts';
+import {
+  type Agent,
+  type AtomicCounter,
+  type DutyCycleTracker,
+  type ReadyEntry,
+  ReadySet,
+} from '../../agrona/internal.ts';
 import type { SocketAddress } from '../../platform/mod.ts';
 import { type ChannelUri, SystemCounterDescriptor } from '../../protocol/internal.ts';
 import type { DriverContext } from '../driver-context.ts';
@@ -13,10 +19,10 @@ export interface SenderOptions {
   readonly resolver: EndpointResolver;
 }
 
-const isWaiting = (publication: StreamSender): boolean => publication.isWaiting;
+const isWaiting = ({ item }: ReadyEntry<StreamSender>): boolean => item.isWaiting;
 
 /**
- * The agent that sends. In each duty cycle, every network publication can send. The feedback of receivers is read when
+ * The agent that sends. In each duty cycle, every ready publication can send. The feedback of receivers is read when
  * nothing was sent, when the system did not accept all datagrams, every `sendToStatusMessagePollRatio` duty cycles, and
  * at least twice in each status message interval.
  *
@@ -35,6 +41,7 @@ export class Sender implements Agent {
   private readonly shortSends: AtomicCounter;
   private readonly statusMessageReadTimeoutNs: number;
   private publications: StreamSender[] = [];
+  private readonly readySet: ReadySet<StreamSender> = new ReadySet();
   private roundRobinIndex = 0;
   private dutyCycleCounter = 0;
   private controlPollDeadlineNs = 0;
@@ -88,7 +95,7 @@ export class Sender implements Agent {
       this.controlTransportPoller.checkForReResolutions(nowNs, this.resolver);
     }
     // Feedback that no publication was waiting for does not count as work, so that the thread may sleep at once.
-    return bytesReceived > 0 && !this.publications.some(isWaiting) ? bytesSent : bytesSent + bytesReceived;
+    return bytesReceived > 0 && !this.readySet.ready().some(isWaiting) ? bytesSent : bytesSent + bytesReceived;
   }
 
   /** Repeats the heartbeats of all publications, as if there were no new data, for the notes of a stand-in. */
@@ -114,11 +121,13 @@ export class Sender implements Agent {
 
   onNewPublication(publication: StreamSender): void {
     this.publications = [...this.publications, publication];
+    this.readySet.add(publication, publication.hint);
     publication.channelEndpoint.registerForSend(publication);
   }
 
   onRemovePublication(publication: StreamSender): void {
     this.publications = this.publications.filter((candidate) => candidate !== publication);
+    this.readySet.remove(publication);
     publication.channelEndpoint.unregisterForSend(publication);
   }
 
@@ -148,17 +157,22 @@ export class Sender implements Agent {
     this.resolutionChanges.incrementRelease();
   }
 
-  /** Lets every publication send, starting with a different one each time. Returns the number of bytes sent. */
+  /** Lets every ready publication send, starting with a different one each time. Returns the number of bytes sent. */
   private doSend(nowNs: number): number {
-    const { publications } = this;
-    const { length } = publications;
+    const ready = this.readySet.readyAt(nowNs);
+    const { length } = ready;
     if (this.roundRobinIndex >= length) {
       this.roundRobinIndex = 0;
     }
     let index = this.roundRobinIndex++;
     let bytesSent = 0;
     for (let i = 0; i < length; i++) {
-      bytesSent += publications[index]!.send(nowNs, length < MANY_STREAMS);
+      const entry = ready[index]!;
+      const sent = entry.item.send(nowNs, this.publications.length < MANY_STREAMS);
+      if (sent === 0) {
+        this.readySet.rest(entry, nowNs, entry.item.idleUntilNs);
+      }
+      bytesSent += sent;
       index = index + 1 === length ? 0 : index + 1;
     }
     if (bytesSent > 0) {

@@ -36,6 +36,7 @@ async function runNode({ node, properties, control, standIn }: ToThread): Promis
   });
   const platform = derivedPlatform(withProperties(nativePlatform(), properties, warn), {
     standIn: standIn && new StandInNotes(standIn),
+    workHints: new Map(),
   });
   let loop: NodeLoop | undefined;
   const isToldToEnd = () => {

@@ -63,6 +63,21 @@ describe('A heap', () => {
 });
 
 describe('the watch over the heap', () => {
+  it('looks at a roomy heap once per second, unless the data grows', () => {
+    for (const [nowNs, dataLength, isFull] of [
+      [0.5e9, 200, false],
+      [1e9, 200, true],
+      [0.05e9, 100_000, true],
+    ] as const) {
+      const heap = { share: 0.1, collect() {} };
+      const watch = new HeapWatch(heap);
+      watch.poll(0, { dataLength: 100 });
+      heap.share = 0.95;
+      watch.poll(nowNs, { dataLength });
+      assert.equal(watch.isFull, isFull, `at ${nowNs} ns`);
+    }
+  });
+
   it('looks every 50 ms, collects above 90 % or a change by a tenth, and finds it full above 80 %', () => {
     let dataShare = 0;
     const heap = { share: 0, collect: () => (heap.share = dataShare) };

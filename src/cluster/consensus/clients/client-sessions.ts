@@ -98,6 +98,8 @@ export class ClientSessions {
   readonly #turnedAway: WaitingSessions<ClusterSession>;
   /** The time at which this leader last checked for sessions that have timed out. */
   #timeOfLastCheckNs = 0;
+  /** False when no session has an event pending, which saves a search before each sleep. */
+  #mayHaveEvents: boolean = true;
 
   constructor(parameters: SessionsParameters) {
     this.#p = parameters;
@@ -117,11 +119,12 @@ export class ClientSessions {
    * leader notifies clients about their sessions.
    */
   haveNews(isLeader: boolean): boolean {
-    return (
-      this.areWaiting ||
-      (isLeader &&
-        this.table.sessions.some((session) => session.hasOpenEventPending || session.hasNewLeaderEventPending))
-    );
+    if (isLeader) {
+      this.#mayHaveEvents &&= this.table.sessions.some(
+        (session) => session.hasOpenEventPending || session.hasNewLeaderEventPending,
+      );
+    }
+    return this.areWaiting || (isLeader && this.#mayHaveEvents);
   }
 
   get(sessionId: number): ClusterSession | undefined {
@@ -306,6 +309,7 @@ export class ClientSessions {
    * started, closes the old sessions instead, as it does with those on response channels.
    */
   prepareForNewTerm(isStartup: boolean): void {
+    this.#mayHaveEvents = true;
     const nowNs = this.#p.nanoTime();
     this.#timeOfLastCheckNs = nowNs;
     for (const session of this.table.sessions) {
@@ -436,6 +440,7 @@ export class ClientSessions {
     this.#p.events?.onAppendOpen(session, leadershipTermId, timestamp);
     session.timeOfLastActivityNs = nowNs;
     this.table.addOpened(session);
+    this.#mayHaveEvents = true;
     return true;
   }
 

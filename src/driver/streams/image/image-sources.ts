@@ -39,9 +39,13 @@ export class ImageSources {
     this.connections.add(options.transportIndex, this.timeOfLastPacketNs, options.controlAddress);
   }
 
+  get aliveUntilNs(): number {
+    return this.timeOfLastPacketNs + this.context.imageLivenessTimeoutNs;
+  }
+
   /** Whether new data or a heartbeat has arrived within the image liveness timeout. */
   isAlive(nowNs: number): boolean {
-    return nowNs - this.timeOfLastPacketNs <= this.context.imageLivenessTimeoutNs;
+    return nowNs <= this.aliveUntilNs;
   }
 
   /** Called when new data or a heartbeat has arrived, which keeps the image alive. */

@@ -1,4 +1,4 @@
-import { AeronEvent, type AtomicBuffer, type AtomicCounter } from '../../../agrona/internal.ts';
+import { AeronEvent, type AtomicBuffer, type AtomicCounter, WorkHint } from '../../../agrona/internal.ts';
 import type { SocketAddress } from '../../../platform/mod.ts';
 import {
   DataHeaderFlyweight,
@@ -13,6 +13,7 @@ import {
   outcomeForcesStatusMessage,
   outcomeWindowLength,
 } from '../../congestion-control/congestion-control.ts';
+import { StaticWindowCongestionControl } from '../../congestion-control/static-window-congestion-control.ts';
 import type { DriverContext } from '../../driver-context.ts';
 import type { RawLog } from '../../logs/raw-log.ts';
 import type { ReceiveChannelEndpoint } from '../../media/receive-channel-endpoint.ts';
@@ -76,6 +77,7 @@ export class PublicationImage implements Stream {
   /** Whether the sender has requested the session id of its responses. */
   readonly hasSendResponseSetup: boolean;
   readonly sources: ImageSources;
+  readonly hint: WorkHint = new WorkHint();
 
   private readonly context: DriverContext;
   private readonly log: ImageLog;
@@ -132,6 +134,7 @@ export class PublicationImage implements Stream {
       options.initialTermId,
     );
     this.log = new ImageLog({ ...options, position, maxWindowLength: this.maxWindowLength });
+    context.platform.workHints?.set(rawLog.fileName, this.hint);
     const { connections } = this.sources;
     const feedbackOptions = { context, log: this.log, feedback: channelEndpoint, connections };
     this.statusMessages = new StatusMessages({
@@ -158,7 +161,21 @@ export class PublicationImage implements Stream {
     return this.currentState;
   }
 
+  /** Whether only a packet can change the log or the window. Other congestion controls follow the time. */
+  private get isSteady(): boolean {
+    return this.log.rebuilt === this.log.hwm && this.congestionControl instanceof StaticWindowCongestionControl;
+  }
+
   // ---- Called by the conductor ----
+
+  /** Whether the last `trackRebuild` has left nothing to do until the next hint. */
+  get isConsumed(): boolean {
+    const { log } = this;
+    return (
+      this.currentState !== 'ACTIVE' ||
+      (this.isSteady && this.subscribers.minPosition === log.hwm && log.spaceEnd > log.hwm + this.maxWindowLength)
+    );
+  }
 
   /** Whether there is a gap before the highest received position. */
   get hasGap(): boolean {
@@ -180,6 +197,7 @@ export class PublicationImage implements Stream {
   }
 
   addSubscriber(subscriber: Subscriber, position: ReadablePosition, nowNs: number): void {
+    this.hint.give();
     this.subscribers.add(subscriber, position, nowNs);
   }
 
@@ -220,6 +238,7 @@ export class PublicationImage implements Stream {
     ) {
       log.cleanTo(minPosition - this.termLength);
       statusMessages.schedule(minPosition, windowLength);
+      this.hint.give();
       return 1;
     }
     return 0;
@@ -243,6 +262,7 @@ export class PublicationImage implements Stream {
   }
 
   close(): void {
+    this.context.platform.workHints?.delete(this.rawLog.fileName);
     this.log.close();
     this.lossRecovery.close();
     this.subscribers.close();
@@ -254,6 +274,7 @@ export class PublicationImage implements Stream {
    * no longer needed.
    */
   setResponseSession(sessionId: number | undefined): void {
+    this.hint.give();
     this.statusMessages.responseSessionId = sessionId;
     if (sessionId !== undefined) {
       this.statusMessages.sendSoon();
@@ -261,6 +282,13 @@ export class PublicationImage implements Stream {
   }
 
   // ---- Called by the receiver ----
+
+  /** After `sendFeedback`: the time until which it has nothing to do without a hint. */
+  get idleUntilNs(): number {
+    return this.isSteady
+      ? Math.min(this.statusMessages.deadlineNs, this.sources.aliveUntilNs)
+      : Number.NEGATIVE_INFINITY;
+  }
 
   /** Called when the image has lost its last subscription, or its senders are silent. */
   deactivate(): void {
@@ -283,6 +311,7 @@ export class PublicationImage implements Stream {
     transportIndex: number,
     source: SocketAddress,
   ): number {
+    this.hint.give();
     const { log, statusMessages, sources } = this;
     if (statusMessages.isRejected) {
       return 0;
@@ -315,6 +344,7 @@ export class PublicationImage implements Stream {
       stampReceiveTime(buffer, offset, length, this.timestampOffset, this.context.platform.clock.epochTimeNs());
     }
     log.insert(position, termOffset, buffer, offset, length, position + coveredLength);
+    this.hint.position = log.hwm;
     return length;
   }
 
@@ -416,6 +446,7 @@ export class PublicationImage implements Stream {
       this.sources.onEndOfStream(transportIndex, position, DataHeaderFlyweight.isRevoked(buffer, offset));
     }
     this.log.proposeHwm(position);
+    this.hint.position = this.log.hwm;
     this.heartbeatsReceived.incrementRelease();
   }
 
@@ -457,6 +488,7 @@ export class PublicationImage implements Stream {
   }
 
   private transitionTo(state: StreamState, nowNs: number): void {
+    this.hint.give();
     this.currentState = state;
     this.timeOfLastStateChangeNs = nowNs;
   }

@@ -31,6 +31,8 @@ export class StatusMessages {
   sentPosition: number;
   /** The session id of the responses, if this is a response channel; otherwise undefined. */
   responseSessionId: number | undefined;
+  /** The time after which the next periodic message is due. */
+  deadlineNs: number = 0;
   private readonly sessionId: number;
   private readonly streamId: number;
   private readonly log: ImageLog;
@@ -41,7 +43,6 @@ export class StatusMessages {
   private isScheduled = false;
   private isStopped = false;
   private flags = 0;
-  private deadlineNs = 0;
 
   constructor(options: StatusMessagesOptions) {
     const { context, position } = options;

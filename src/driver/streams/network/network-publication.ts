@@ -1,4 +1,4 @@
-import type { AtomicCounter } from '../../../agrona/internal.ts';
+import type { AtomicCounter, WorkHint } from '../../../agrona/internal.ts';
 import { ChannelParameters, SystemCounterDescriptor } from '../../../protocol/internal.ts';
 import type { PublicationParams } from '../../channel/publication-params.ts';
 import type { DriverContext } from '../../driver-context.ts';
@@ -11,7 +11,7 @@ import { Subscribers } from '../subscribers.ts';
 import { StreamSender, type StreamSenderOptions } from './stream-sender.ts';
 
 /** Parameters for creating a network publication. It takes ownership of the counters and the flow control. */
-export interface NetworkPublicationOptions extends Omit<StreamSenderOptions, 'spies'> {
+export interface NetworkPublicationOptions extends Omit<StreamSenderOptions, 'spies' | 'isDrained'> {
   readonly isExclusive: boolean;
   readonly publisherPosition: AtomicCounter;
   readonly publisherLimit: AtomicCounter;
@@ -37,12 +37,15 @@ export class NetworkPublication implements Stream {
   readonly rawLog: RawLog;
   readonly channelEndpoint: SendChannelEndpoint;
   readonly streamSender: StreamSender;
+  readonly hint: WorkHint;
   private readonly context: DriverContext;
   private readonly log: PublicationLog;
   private readonly spies: Subscribers;
   private currentState: StreamState = 'ACTIVE';
   private refCount = 0;
   private lingerStartNs = 0;
+  /** Whether the last update left the limit as it was. */
+  private isLimitSettled: boolean = false;
 
   constructor(options: NetworkPublicationOptions) {
     const { context, params, rawLog } = options;
@@ -55,7 +58,9 @@ export class NetworkPublication implements Stream {
     this.rawLog = rawLog;
     this.channelEndpoint = options.channelEndpoint;
     this.spies = new Subscribers(params);
-    this.streamSender = new StreamSender({ ...options, spies: this.spies });
+    this.streamSender = new StreamSender({ ...options, spies: this.spies, isDrained: () => this.isDrained() });
+    this.hint = this.streamSender.hint;
+    context.platform.workHints?.set(rawLog.fileName, this.hint);
     this.log = new PublicationLog({
       context,
       rawLog,
@@ -93,6 +98,11 @@ export class NetworkPublication implements Stream {
     return this.streamSender.isResending;
   }
 
+  /** The time until which `updatePublisherLimit` has nothing to do without a hint. */
+  get idleUntilNs(): number {
+    return this.isLimitSettled ? this.streamSender.idleUntilNs : Number.NEGATIVE_INFINITY;
+  }
+
   get isAcceptingSubscribers(): boolean {
     const { currentState } = this;
     return (
@@ -107,6 +117,7 @@ export class NetworkPublication implements Stream {
   }
 
   addSubscriber(subscriber: Subscriber, position: ReadablePosition, nowNs: number): void {
+    this.hint.give();
     this.spies.add(subscriber, position, nowNs);
     this.updateConnected();
   }
@@ -118,11 +129,15 @@ export class NetworkPublication implements Stream {
 
   /** Adds a publisher. */
   incRef(): void {
+    this.hint.give();
     this.refCount++;
   }
 
   /** Removes a publisher. The stream ends with the last one. */
   decRef(): void {
+    this.hint.give();
+    // If this one gave no hints, the count is too low from now on, and the stream is polled.
+    this.hint.publisherCount--;
     if (--this.refCount === 0) {
       const endPosition = this.log.end();
       if (!this.log.isRevoked) {
@@ -169,9 +184,18 @@ export class NetworkPublication implements Stream {
   }
 
   close(): void {
+    this.context.platform.workHints?.delete(this.rawLog.fileName);
     this.log.close();
     this.streamSender.close();
     this.spies.close();
+  }
+
+  private isDrained(): boolean {
+    return (
+      this.hint.publisherCount === this.refCount &&
+      this.spies.isEmpty &&
+      this.log.producerPosition() === this.streamSender.position
+    );
   }
 
   /** Updates whether the stream is connected, for publishers, and returns that. An ended stream stays disconnected. */
@@ -189,6 +213,7 @@ export class NetworkPublication implements Stream {
     const minPosition = Math.min(senderPosition, spies.minPosition);
     const newLimit = limitBySpace(this.rawLog, producerPosition, minPosition + this.params.publicationWindowLength);
     const limit = log.publisherLimit.get();
+    this.isLimitSettled = newLimit === limit && limit > producerPosition;
     if (newLimit <= limit) {
       return 0;
     }

@@ -18,6 +18,15 @@ export class ReceiverLivenessTracker {
     return this.receivers.length > 0;
   }
 
+  /** The time at which the most silent receiver was last heard; -Infinity without receivers. */
+  get timeOfOldestNs(): number {
+    let timeNs = this.hasReceivers ? Number.POSITIVE_INFINITY : Number.NEGATIVE_INFINITY;
+    for (const receiver of this.receivers) {
+      timeNs = Math.min(timeNs, receiver.timeOfLastStatusMessageNs);
+    }
+    return timeNs;
+  }
+
   /** Tracks the receiver, unless there are too many: the others keep the publication connected too. */
   onStatusMessage(receiverId: bigint, nowNs: number): void {
     const index = this.indexOf(receiverId);

@@ -4,6 +4,7 @@ import {
   MILLISECOND_NS,
   type NanoClock,
   NULL_VALUE,
+  WorkHint,
 } from '../../../agrona/internal.ts';
 import type { SocketAddress } from '../../../platform/mod.ts';
 import {
@@ -22,6 +23,7 @@ import {
 import type { PublicationParams } from '../../channel/publication-params.ts';
 import type { DriverContext } from '../../driver-context.ts';
 import type { FlowControl } from '../../flow-control/flow-control.ts';
+import { UnicastFlowControl } from '../../flow-control/unicast-flow-control.ts';
 import type { RawLog } from '../../logs/raw-log.ts';
 import type { ControlFrameSink } from '../../media/frame-sinks.ts';
 import type { SendChannelEndpoint } from '../../media/send-channel-endpoint.ts';
@@ -83,6 +85,8 @@ export interface StreamSenderOptions {
   readonly events: PublicationEvents;
   /** The local subscribers that read the stream from the log. */
   readonly spies: Subscribers;
+  /** Returns whether all data was sent, and a hint will announce the next. */
+  readonly isDrained: () => boolean;
 }
 
 /**
@@ -99,6 +103,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   readonly streamId: number;
   readonly termLength: number;
   readonly channelEndpoint: SendChannelEndpoint;
+  readonly hint: WorkHint = new WorkHint();
   timeOfLastStatusMessageNs = 0;
   /** The position up to which the stream was sent; the counter that shows it has no other writer. */
   position: number;
@@ -120,6 +125,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   private readonly transmitter: PublicationTransmitter;
   private readonly events: PublicationEvents;
   private readonly spies: Subscribers;
+  private readonly isDrained: () => boolean;
   private readonly senderPosition: AtomicCounter;
   private readonly senderLimit: AtomicCounter;
   private readonly senderBpe: AtomicCounter;
@@ -161,6 +167,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     this.retransmitHandler = options.retransmitHandler;
     this.events = options.events;
     this.spies = options.spies;
+    this.isDrained = options.isDrained;
     this.senderPosition = options.senderPosition;
     this.senderLimit = options.senderLimit;
     this.senderBpe = options.senderBpe;
@@ -204,6 +211,19 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
 
   get isResending(): boolean {
     return this.retransmitHandler.isActive;
+  }
+
+  /** The time until which there is nothing to do without a hint. Other flow controls have timeouts of their own. */
+  get idleUntilNs(): number {
+    return this.isDrained() &&
+      !this.isSetupElicited &&
+      !this.isResending &&
+      this.flowControl instanceof UnicastFlowControl
+      ? Math.min(
+          this.heartbeatDeadlineNs,
+          this.livenessTracker.timeOfOldestNs + this.context.publicationConnectionTimeoutNs,
+        )
+      : Number.NEGATIVE_INFINITY;
   }
 
   close(): void {
@@ -258,6 +278,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   // ---- Feedback from receivers ----
 
   onSetupRequest(buffer: AtomicBuffer, offset: number, source: SocketAddress): void {
+    this.hint.give();
     if (this.isEndOfStream) {
       return;
     }
@@ -283,6 +304,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   }
 
   onStatusMessage(buffer: AtomicBuffer, offset: number, source: SocketAddress): void {
+    this.hint.give();
     const timeNs = this.nanoClock.nanoTime();
     const receiverId = StatusMessageFlyweight.receiverId(buffer, offset);
     if ((HeaderFlyweight.flags(buffer, offset) & StatusMessageFlyweight.END_OF_STREAM_FLAG) !== 0) {
@@ -318,6 +340,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
    * actions.
    */
   onNak(buffer: AtomicBuffer, offset: number): void {
+    this.hint.give();
     this.senderNaksReceived.incrementRelease();
     const termId = NakFlyweight.termId(buffer, offset);
     const termOffset = NakFlyweight.termOffset(buffer, offset);
@@ -337,6 +360,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   }
 
   onError(buffer: AtomicBuffer, offset: number, source: SocketAddress, destinationRegistrationId: number): void {
+    this.hint.give();
     this.flowControl.onError(buffer, offset, source, this.nanoClock.nanoTime());
     const receiverId = ErrorFlyweight.receiverId(buffer, offset);
     if (this.livenessTracker.onRemoteClose(receiverId)) {
@@ -355,6 +379,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   }
 
   onRefused(): void {
+    this.hint.give();
     const nowNs = this.nanoClock.nanoTime();
     if (this.timeOfLastStatusMessageNs >= this.timeOfRefusalNs) {
       this.timeOfRefusalNs = nowNs;
