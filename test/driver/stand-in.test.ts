@@ -14,7 +14,7 @@ const STREAM_ID = 10;
  * @param loss the part of all datagrams that the network loses
  */
 function start(loss: number) {
-  const world = new SimulatedWorld({ seed: 3, links: { latencyNs: 200_000, loss } });
+  const world = new SimulatedWorld({ seed: 4, links: { latencyNs: 200_000, loss } });
   const hosts = ['a', 'b'].map((name, i) => world.host(name, { addresses: [`10.0.0.${i + 1}`] }));
   const node = hosts[0]!.process('node');
   const notes = new StandInNotes();
