@@ -70,6 +70,7 @@ const code = {
     'copy-thread': 'src/replay/worker/copy-thread.ts',
     'history-thread': 'src/kit/history/history-thread.ts',
     'dev-member': 'src/dev/dev-member.ts',
+    'alarm-thread': 'src/platform/native/alarm-thread.ts',
     'name-thread': 'src/platform/native/name-thread.ts',
     'service-in-thread': 'src/kit/service-in-thread.ts',
   },

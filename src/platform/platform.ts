@@ -349,6 +349,13 @@ export interface SocketPoller {
    */
   wait(timeoutNs: number): number;
   isReadable(socket: UdpSocket): boolean;
+  /** Lists the sockets that the last wait has found, which may have been removed since. Stop at the first `undefined`. */
+  readableAt?(index: number): UdpSocket | undefined;
+  /**
+   * Waits without blocking the event loop: calls back once, at the latest when `wait` would return early. It replaces an earlier
+   * callback. Returns false if it cannot promise that now.
+   */
+  notify?(callback: () => void): boolean;
   close(): void;
 }
 

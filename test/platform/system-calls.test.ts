@@ -280,6 +280,7 @@ describe('a sync in the background', () => {
       return disk.result;
     };
     replaceCalls(test, {
+      eventCalls: undefined,
       ...more,
       free: () => void log('free'),
       asynchronousCalls: {

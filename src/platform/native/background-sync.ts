@@ -3,6 +3,7 @@ import { constants } from 'node:os';
 import { type AsynchronousCalls, libc } from './libc.ts';
 import { allocateLasting } from './native-memory.ts';
 import { performanceNow } from './originals.ts';
+import { type QueuedSync, SyncQueue } from './sync-queue.ts';
 
 const LIST_OFFSET = 256;
 const NOTIFY_OFFSET = 44;
@@ -19,6 +20,35 @@ const SLEEPS_PER_SYNC = 8;
 
 /** The syncs started by this thread that have not been found to be complete. */
 const inProgress: BackgroundSync[] = [];
+
+let listenerCount = 0;
+/** Opened at the first sync of a thread that has a listener; null if the system has refused it. */
+let queue: SyncQueue | null | undefined;
+
+/** Called by a poller that waits for `syncDescriptor`. It calls the result when it closes. */
+export function listenForSyncs(): () => void {
+  listenerCount++;
+  return () => {
+    if (--listenerCount === 0) {
+      queue?.close();
+      queue = undefined;
+    }
+  };
+}
+
+/** See `SyncQueue.descriptor`; negative while there is none. */
+export function syncDescriptor(): number {
+  return queue?.descriptor ?? -1;
+}
+
+/** Whether all syncs in progress will signal `syncDescriptor`. */
+export function areSyncsQueued(): boolean {
+  return inProgress.every(isQueued);
+}
+
+function isQueued(sync: BackgroundSync): boolean {
+  return sync.queue !== undefined;
+}
 
 /** The maximum time for which this thread may sleep before it has to call `hasSyncEnded`. */
 export function longestSleepNs(): number {
@@ -46,15 +76,18 @@ function forget(sync: BackgroundSync): void {
 }
 
 /**
- * Syncs a file in a thread of the C library (aio_fsync), again and again.
+ * Syncs a file again and again: through the thread's `SyncQueue`, or else in a thread of the C library (aio_fsync).
  *
  *     struct aiocb    0      4        8          16       24       32      40       44       48            256
  *     on Linux        +------+--------+----------+--------+--------+-------+--------+--------+-------------+---------+
  *                     |  fd  | opcode | priority | buffer | length | value | signal | notify | what the C  | list of |
  *                     +------+--------+----------+--------+--------+-------+--------+--------+ library adds+ one     |
  */
-export class BackgroundSync {
+export class BackgroundSync implements QueuedSync {
   beginMs = 0;
+  errno: number | undefined = 0;
+  /** The queue that has taken the last sync. */
+  queue: SyncQueue | undefined;
   private readonly calls: AsynchronousCalls;
   private readonly request: Int32Array;
   private readonly address: number;
@@ -75,11 +108,12 @@ export class BackgroundSync {
 
   /** Begins a sync. Returns false when the system refuses it, for example because it has too many. */
   begin(fd: number, metadata: boolean): boolean {
-    const { calls, request } = this;
-    request.fill(0);
-    request[0] = fd;
-    request[NOTIFY_OFFSET / 4] = SIGEV_NONE;
-    if (calls.aio_fsync(metadata ? fileConstants.O_SYNC : fileConstants.O_DSYNC, this.address) !== 0) {
+    const { eventCalls } = libc();
+    if (queue === undefined && listenerCount > 0 && eventCalls !== undefined) {
+      queue = SyncQueue.open(eventCalls) ?? null;
+    }
+    this.queue = eventCalls !== undefined && queue?.begin(this, fd, metadata) ? queue : undefined;
+    if (this.queue === undefined && !this.beginInLibrary(fd, metadata)) {
       return false;
     }
     this.beginMs = performanceNow();
@@ -87,13 +121,25 @@ export class BackgroundSync {
     return true;
   }
 
+  private beginInLibrary(fd: number, metadata: boolean): boolean {
+    const { calls, request } = this;
+    request.fill(0);
+    request[0] = fd;
+    request[NOTIFY_OFFSET / 4] = SIGEV_NONE;
+    return calls.aio_fsync(metadata ? fileConstants.O_SYNC : fileConstants.O_DSYNC, this.address) === 0;
+  }
+
   get hasEnded(): boolean {
-    return this.calls.aio_error(this.address) !== EINPROGRESS;
+    return this.queue?.hasEnded(this) ?? this.calls.aio_error(this.address) !== EINPROGRESS;
   }
 
   /** Returns the error number of the sync, 0 when it was successful. Waits for its end, if necessary. */
   end(): number {
     const { address, calls } = this;
+    if (this.queue !== undefined) {
+      forget(this);
+      return this.queue.end(this);
+    }
     while (!this.hasEnded) {
       calls.aio_suspend(address + LIST_OFFSET, 1, 0);
     }

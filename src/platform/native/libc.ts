@@ -65,6 +65,8 @@ export interface Libc {
   readonly getaddrinfo_a: ((mode: number, list: number, count: number, event: number) => number) | undefined;
   /** undefined where they do not exist, or give weaker guarantees than `fsync`. */
   readonly asynchronousCalls: AsynchronousCalls | undefined;
+  /** Only Linux has them. */
+  readonly eventCalls: EventCalls | undefined;
   freeaddrinfo(result: number): void;
   getifaddrs(result: number): number;
   freeifaddrs(result: number): void;
@@ -77,6 +79,15 @@ export interface AsynchronousCalls {
   aio_error(request: number): number;
   aio_return(request: number): number;
   aio_suspend(list: number, count: number, timeout: number): number;
+}
+
+/** The calls behind `EpollPoller` and `SyncQueue`. The C library has no functions for the kernel's asynchronous I/O. */
+export interface EventCalls {
+  epoll_create1(flags: number): number;
+  epoll_ctl(epoll: number, operation: number, fd: number, event: number): number;
+  epoll_wait(epoll: number, events: bigint, count: number, timeoutMs: number): number;
+  eventfd(value: number, flags: number): number;
+  syscall(number: number, a: bigint | number, b: number, c: bigint | number, d: number, e: number): number;
 }
 
 const PORTABLE = [
@@ -115,6 +126,14 @@ const WITH_BATCH_CALLS = [
   'int ppoll(uintptr_t, unsigned long, uintptr_t, uintptr_t)',
   'int sendmmsg(int, uintptr_t, uint32_t, int)',
   'int recvmmsg(int, uintptr_t, uint32_t, int, uintptr_t)',
+];
+
+const EVENT_CALLS = [
+  'int epoll_create1(int)',
+  'int epoll_ctl(int, int, int, uintptr_t)',
+  'int epoll_wait(int, uintptr_t, int, int)',
+  'int eventfd(uint32_t, int)',
+  'long syscall(long, uintptr_t, uintptr_t, uintptr_t, uintptr_t, uintptr_t)',
 ];
 
 const FALLOCATE = ['int fallocate(int, int, int64_t, int64_t)'];
@@ -171,6 +190,7 @@ function load(): Libc {
     ...loadOptional(ffi, FALLOCATE, 'libc.so.6'),
     ...loadOptional(ffi, GETADDRINFO_A, 'libanl.so.1'),
     asynchronousCalls: system.hasBackgroundSync ? loadOptional(ffi, ASYNCHRONOUS_CALLS, 'librt.so.1') : undefined,
+    eventCalls: loadOptional(ffi, EVENT_CALLS),
     ...functions,
   } as unknown as Libc;
 }

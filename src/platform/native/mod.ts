@@ -7,7 +7,7 @@
  *     NativePlatform
  *       ├ NativeFileSystem ─ NativeMappedFile (mmap), NativeOpenFile, disk-space (fallocate)
  *       ├ NativeNetwork ──── NativeUdpSocket, NativeReceiveBatch ─ MessageTransfer, MessageHeaders (sendmmsg, recvmmsg)
- *       │                    NativeSocketPoller (ppoll), network-interfaces
+ *       │                    EpollPoller, NativeSocketPoller (poll), network-interfaces
  *       │                    name-resolution ─ AddressRequest (getaddrinfo_a), names-in-thread
  *       └ NativeClock, NativeProcesses, NativeRandomSource, NativeEnvironment, NativeScheduler, NativeDoorbell
  *

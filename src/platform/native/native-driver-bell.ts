@@ -1,4 +1,5 @@
 import type { DriverBell, SocketPoller } from '../mod.ts';
+import { EpollPoller } from './epoll-poller.ts';
 import { libc, loadFromProcess } from './libc.ts';
 import { NativeMemory } from './native-memory.ts';
 import { NativeSocketPoller, type Waker } from './native-socket-poller.ts';
@@ -78,7 +79,7 @@ export class NativeDriverBell implements DriverBell, Waker {
   }
 
   attach(poller: SocketPoller): void {
-    if (poller instanceof NativeSocketPoller) {
+    if (poller instanceof NativeSocketPoller || poller instanceof EpollPoller) {
       poller.waker = this;
     }
   }

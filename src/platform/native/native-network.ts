@@ -10,6 +10,7 @@ import type {
   UdpSocket,
   UdpSocketOptions,
 } from '../mod.ts';
+import { EpollPoller } from './epoll-poller.ts';
 import { libc } from './libc.ts';
 import { MessageTransfer } from './message-transfer.ts';
 import { lookUpHost } from './name-resolution.ts';
@@ -66,7 +67,7 @@ export class NativeNetwork implements Network {
   }
 
   createPoller(): SocketPoller {
-    return new NativeSocketPoller(this.hasBatchCalls);
+    return (this.hasBatchCalls && EpollPoller.open()) || new NativeSocketPoller(this.hasBatchCalls);
   }
 
   createReceiveBatch(slots: number, slotLength: number): ReceiveBatch {
