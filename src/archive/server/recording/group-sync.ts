@@ -1,5 +1,5 @@
 import type { AtomicBuffer } from '../../../agrona/internal.ts';
-import type { Clock, OpenFile } from '../../../platform/mod.ts';
+import { type Clock, type OpenFile, PlatformError } from '../../../platform/mod.ts';
 import { BlockHash } from '../segments/block-hash.ts';
 import type { SegmentNoteWriter } from '../segments/segment-note.ts';
 
@@ -8,6 +8,15 @@ import type { SegmentNoteWriter } from '../segments/segment-note.ts';
  * Shorter groups leave the device idle between syncs for a larger part of the time.
  */
 const FULL_GROUP_LENGTH = 4 * 1024 * 1024;
+
+/**
+ * A segment is a sparse file, so the first write to each page makes its sync wait for the journal of the file system. After a
+ * series of short groups, zeros are written ahead, and one sync allocates the pages of many.
+ */
+const SHORT_GROUPS = 64;
+const AHEAD_LENGTH = 128 * 1024;
+/** Longer writes would make Linux cache the file in larger units, each of which a sync has to go through. */
+const EMPTY_PAGE = new Uint8Array(4096);
 
 export interface GroupSyncOptions {
   readonly clock: Clock;
@@ -39,6 +48,8 @@ export class GroupSync {
   private readonly options: GroupSyncOptions;
   private file: OpenFile | undefined;
   private beginNs = 0;
+  private shortGroups = 0;
+  private allocatedEnd = 0;
 
   constructor(options: GroupSyncOptions) {
     this.options = options;
@@ -49,6 +60,7 @@ export class GroupSync {
     this.safeEnd = offset;
     this.syncedEnd = offset;
     this.writtenEnd = offset;
+    this.allocatedEnd = 0;
   }
 
   /** Switches to the next file, and begins to sync all of it. @throws PlatformError */
@@ -88,9 +100,30 @@ export class GroupSync {
       if (this.writtenEnd === this.safeEnd) {
         return true;
       }
+      this.allocateAhead();
       this.beginSync(this.options.syncsMetadata);
     }
     return false;
+  }
+
+  private allocateAhead(): void {
+    const { length } = EMPTY_PAGE;
+    this.shortGroups = this.storedLength < length ? this.shortGroups + 1 : 0;
+    if (this.shortGroups < SHORT_GROUPS || this.writtenEnd <= this.allocatedEnd) {
+      return;
+    }
+    const from = Math.ceil(this.writtenEnd / length) * length;
+    this.allocatedEnd = Math.min(from + AHEAD_LENGTH, this.options.segmentLength);
+    try {
+      for (let offset = from; offset < this.allocatedEnd; offset += length) {
+        this.file!.write(EMPTY_PAGE, 0, length, offset);
+      }
+    } catch (error) {
+      // The recording continues for as long as its own data fits.
+      if (!(error instanceof PlatformError && error.isDiskFull)) {
+        throw error;
+      }
+    }
   }
 
   private beginSync(metadata: boolean): void {
