@@ -15,6 +15,7 @@ export {
   IDLE_STRATEGY_WORDS,
   type IdleStrategy,
   NoOpIdleStrategy,
+  type Quiet,
   SleepingIdleStrategy,
   SleepingMillisIdleStrategy,
   SocketWaitIdleStrategy,

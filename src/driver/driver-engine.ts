@@ -8,6 +8,7 @@ import {
   MILLISECOND_NS,
   type Option,
   type OptionSources,
+  type Quiet,
   resolveOptions,
 } from '../agrona/internal.ts';
 import { type Doorbell, defaultPlatform, type Platform } from '../platform/mod.ts';
@@ -28,6 +29,8 @@ import { Receiver } from './receiver/receiver.ts';
 import { RoutineWork } from './routine-work.ts';
 import { Sender } from './sender/sender.ts';
 
+/** Clients read the driver's responses once per millisecond, and may need several steps to act on one. */
+const SETTLING_NS = 20 * MILLISECOND_NS;
 const CLIENT_INTERVAL_NS = 4 * MILLISECOND_NS;
 /**
  * The maximum age of the notes for a stand-in. With thousands of streams, updating them takes up to one percent of the
@@ -56,6 +59,8 @@ export class DriverEngine {
   /** The work count of the receiver in its last duty cycle. */
   #receivedCount = 0;
   readonly #doorbell: Doorbell | undefined;
+  readonly #sender: Sender;
+  #isSenderDeferred = false;
 
   private constructor(runtime: DriverRuntime, options: DriverOptions) {
     const resolver = openNamesOrClose(runtime);
@@ -64,13 +69,14 @@ export class DriverEngine {
     const sender = new Sender({ context, resolver: requests });
     const receiver = new Receiver({ context, requests });
     this.#runtime = runtime;
+    this.#sender = sender;
     this.options = options;
     this.aeronDirectoryName = context.aeronDirectoryName;
     this.#doorbell = context.platform.doorbell(context.aeronDirectoryName);
     this.#doorbell?.driver?.attach(context.readableSockets.poller);
     this.#conductor = this.#newConductor(sender, receiver, requests, resolver?.names);
     const agents = new CompositeAgent([
-      sender,
+      this.#unlessDeferred(sender),
       readability(context),
       this.#counted(receiver),
       ...(resolver === undefined ? [] : [resolver.agent]),
@@ -123,17 +129,51 @@ export class DriverEngine {
   ): IdleStrategy {
     const { platform, readableSockets } = this.#runtime.context;
     const { sharedIdleStrategy, sharedIdleStrategyInitArgs: initArgs } = this.options;
-    const quietCount = () => localClientCount + this.#conductor.countRinging(this.#doorbell?.driver);
     return createIdleStrategy(sharedIdleStrategy, platform, {
       poller: readableSockets.poller,
-      quiet: {
-        parkNs: () => Math.min(this.#conductor.quietParkNs(quietCount()), nextDeadlineNs() - this.#nanoTime()),
-        isAlone: () => this.#conductor.isAlone(quietCount()),
-        receivedCount: () => this.#receivedCount,
-        nanoTime: () => this.#nanoTime(),
-      },
+      quiet: this.#newQuiet(localClientCount, nextDeadlineNs),
       ...(initArgs === undefined ? {} : { initArgs }),
     });
+  }
+
+  /**
+   * The counterpart of `newIdleStrategy` for the event loop. The result arranges for `wake` to be called when a datagram arrives or
+   * a sync ends, and returns the longest time to wait for that; 0 if the caller has to keep polling.
+   * @internal
+   */
+  newSleeper(localClientCount: number, nextDeadlineNs: () => number): (wake: () => void) => number {
+    const { readableSockets } = this.#runtime.context;
+    const { poller } = readableSockets;
+    const quiet = this.#newQuiet(localClientCount, nextDeadlineNs);
+    return (wake) => {
+      if (poller.notify === undefined || !quiet.isAlone()) {
+        return 0;
+      }
+      if (!readableSockets.isKnown) {
+        // Duty cycles do not use the poller then, so nothing else takes the signal of an earlier sync.
+        poller.wait(0);
+      }
+      return poller.notify(wake) ? Math.max(MILLISECOND_NS, quiet.isSettled() ? quiet.parkNs() : 0) : 0;
+    };
+  }
+
+  /**
+   * Takes the sender out of the driver's duty cycle, and returns its step. A loop that runs it after the driver's clients gets from
+   * a datagram to the reply in one pass.
+   * @internal
+   */
+  deferSender(): () => number {
+    const { logErrorHandler, errorCounter } = this.#runtime;
+    const invoker = new AgentInvoker(logErrorHandler, errorCounter, this.#sender);
+    invoker.start();
+    this.#isSenderDeferred = true;
+    return () => {
+      const workCount = this.sharedAgentInvoker.isRunning ? invoker.invoke() : 0;
+      if (workCount > 0) {
+        this.#doorbell?.ring();
+      }
+      return workCount;
+    };
   }
 
   /**
@@ -161,6 +201,30 @@ export class DriverEngine {
     this.sharedAgentInvoker.close();
   }
 
+  #newQuiet(localClientCount: number, nextDeadlineNs: () => number): Required<Quiet> {
+    const { clientProxy, context } = this.#runtime;
+    const quietCount = (): number => localClientCount + this.#conductor.countRinging(this.#doorbell?.driver);
+    let responseCount = 0;
+    let settledNs = 0;
+    return {
+      parkNs: () => Math.min(this.#conductor.quietParkNs(quietCount()), nextDeadlineNs() - this.#nanoTime()),
+      isAlone: () => this.#conductor.isAlone(quietCount()),
+      receivedCount: () => this.#receivedCount,
+      nanoTime: () => this.#nanoTime(),
+      isSettled: () => {
+        const nowNs = context.cachedNanoClock.nanoTime();
+        if (clientProxy.sentCount !== responseCount) {
+          responseCount = clientProxy.sentCount;
+          settledNs = nowNs + SETTLING_NS;
+        }
+        return nowNs >= settledNs;
+      },
+      onWake: () => {
+        context.readableSockets.hasWaited = true;
+      },
+    };
+  }
+
   #newConductor(
     sender: Sender,
     receiver: Receiver,
@@ -182,6 +246,15 @@ export class DriverEngine {
 
   #nanoTime(): number {
     return this.#runtime.context.platform.clock.nanoTime();
+  }
+
+  #unlessDeferred(sender: Sender): Agent {
+    return {
+      roleName: sender.roleName,
+      onStart: () => sender.onStart(),
+      doWork: () => (this.#isSenderDeferred ? 0 : sender.doWork()),
+      onClose: () => sender.onClose(),
+    };
   }
 
   #counted(receiver: Receiver): Agent {

@@ -67,6 +67,8 @@ const FAREWELL_NS = 500_000_000;
  */
 export class NodeLoop {
   facts: NodeFacts = {};
+  /** For the event loop, after a duty cycle without work; see `DriverEngine.newSleeper`. */
+  readonly sleep: ((wake: () => void) => number) | undefined;
   readonly #platform: Platform;
   readonly #loop: AgentLoop;
   readonly #driver: DriverEngine | undefined;
@@ -122,7 +124,8 @@ export class NodeLoop {
       this.#driver?.newIdleStrategy(clients.length, () => this.#loop.nextDeadlineNs()) ??
       clients[0]?.idleStrategy(platform) ??
       createIdleStrategy('backoff', platform, { initArgs: BACKOFF_AMONG_THREADS });
-    this.#loop = new AgentLoop(this.#threadIdleStrategy);
+    this.#loop = new AgentLoop(this.#threadIdleStrategy, clients.length > 0 ? this.#driver?.deferSender() : undefined);
+    this.sleep = this.#driver?.newSleeper(clients.length, () => this.#loop.nextDeadlineNs());
     try {
       if (this.#driver !== undefined) {
         this.facts = { aeronDirectoryName: this.#driver.aeronDirectoryName };

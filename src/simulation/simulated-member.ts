@@ -343,7 +343,7 @@ export class SimulatedMember {
     const platform = derivedPlatform(livedTime(node.platform), { standIn: notes, workHints: new Map() });
     const world = { ...this.#worldOf(node), platform };
     const driver = launchDriver(world);
-    const loop = new AgentLoop(driver.newIdleStrategy());
+    const loop = new AgentLoop(driver.newIdleStrategy(), driver.deferSender());
     const { idleStrategy } = loop;
     this.#endings.push({ of: node, close: () => loop.close() });
     const work = () => {

@@ -120,6 +120,20 @@ describe('SocketWaitIdleStrategy', () => {
     assert.deepEqual(parks, [], 'nothing follows a timer');
   });
 
+  it('by default sleeps at once, and until something is due if its clients have settled', () => {
+    const { platform, poller, parks, waits } = recorder();
+    for (const isSettled of [false, true]) {
+      const quiet = {
+        parkNs: () => 16_000_000,
+        isAlone: () => true,
+        receivedCount: () => 0,
+        isSettled: () => isSettled,
+      };
+      idleTimes(new SocketWaitIdleStrategy(platform, poller, {}, quiet), 1);
+    }
+    assert.deepEqual([parks, waits], [[], [1_000_000, 16_000_000]]);
+  });
+
   it('sleeps again after one round when only a heartbeat has woken it', () => {
     const { platform, poller, parks, waits, readable } = recorder();
     const quiet = { parkNs: () => 16_000_000, isAlone: () => true, receivedCount: () => 32 };

@@ -56,6 +56,8 @@ function stage(t: TestContext, variables: Record<string, string> = {}) {
       fail() {
         component.work = () => assert.fail(new AgentTerminationError(`${name} is broken`));
       },
+      deferSender: () => () => 0,
+      newSleeper: () => () => 0,
       newIdleStrategy: () => ({ alias: 'test', idle: () => platform.park(100 * MS), reset: () => lines.push('reset') }),
     };
     t.mock.method(Engine as { launch(given: Given): unknown }, 'launch', (given: Given) => {

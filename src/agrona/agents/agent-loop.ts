@@ -35,9 +35,14 @@ export class AgentLoop {
   /** The number of idle calls of components on the call stack. */
   #waiting = 0;
   #isClosed = false;
+  readonly #endCycle: (() => number) | undefined;
 
-  /** @param threadIdleStrategy idles the thread when no component has work */
-  constructor(threadIdleStrategy: IdleStrategy) {
+  /**
+   * @param threadIdleStrategy idles the thread when no component has work
+   * @param endCycle runs after the agents in each duty cycle, and returns its work count
+   */
+  constructor(threadIdleStrategy: IdleStrategy, endCycle?: () => number) {
+    this.#endCycle = endCycle;
     this.#threadIdleStrategy = threadIdleStrategy;
     this.idleStrategy = {
       alias: 'agent-loop',
@@ -85,7 +90,7 @@ export class AgentLoop {
         }
       }
     }
-    return workCount;
+    return workCount + (this.#endCycle?.() ?? 0);
   }
 
   /** The earliest deadline of the agents (`Agent.nextDeadlineNs`); the current time while one of them waits. */

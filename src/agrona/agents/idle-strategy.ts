@@ -195,6 +195,10 @@ export interface Quiet {
   receivedCount(): number;
   /** The monotonic time. With it, a thread that is alone only yields while it has work frequently. */
   nanoTime?(): number;
+  /** Whether the clients have had time to read all responses of the driver, which they do only once per millisecond. */
+  isSettled?(): boolean;
+  /** Called after each wait on the poller. */
+  onWake?(): void;
 }
 
 const NEVER_QUIET: Quiet = { parkNs: () => 0, isAlone: () => false, receivedCount: () => 0 };
@@ -213,8 +217,8 @@ const FREQUENT_WITHIN_NS = 64 * MILLISECOND_NS;
 
 /**
  * A `BackoffIdleStrategy` that sleeps on the sockets of a poller. It wakes at the first datagram, so the longest sleep
- * only limits the latency of shared memory, and can be long. If all clients run in the same thread, it yields instead of
- * spinning, and then sleeps directly: the process that sends the next datagram may be waiting for this core.
+ * only limits the latency of shared memory, and can be long. If all clients run in the same thread, it sleeps at once:
+ * the process that sends the next datagram may be waiting for this core. With an explicit `maxSpins`, it first yields that often.
  *
  * After a millisecond without work, such a thread becomes quiet: it sleeps until the next deadline, and continues
  * to do so after a heartbeat.
@@ -230,6 +234,7 @@ export class SocketWaitIdleStrategy implements IdleStrategy {
   /** Whether a datagram has ended the last sleep within a millisecond. More may follow immediately. */
   private hasNews = true;
   private isWorkFrequent = true;
+  private readonly yieldsAlone: boolean;
   private workingCycles = 0;
   private countedSinceNs = 0;
 
@@ -238,6 +243,7 @@ export class SocketWaitIdleStrategy implements IdleStrategy {
     this.poller = poller;
     this.backoff = new Backoff(options);
     this.quiet = quiet;
+    this.yieldsAlone = options.maxSpins !== undefined;
   }
 
   idle(workCount: number): void {
@@ -271,12 +277,12 @@ export class SocketWaitIdleStrategy implements IdleStrategy {
       this.wait(Math.max(QUIET_FROM_NS, this.quiet.parkNs()));
       return;
     }
-    if (this.hasNews && this.isWorkFrequent && this.backoff.spin()) {
+    if (this.yieldsAlone && this.hasNews && this.isWorkFrequent && this.backoff.spin()) {
       this.platform.park(0);
       return;
     }
-    // The first sleep is short, because some components poll for messages only once per millisecond.
-    this.wait(QUIET_FROM_NS);
+    // Some components poll for messages only once per millisecond.
+    this.wait(this.quiet.isSettled?.() ? Math.max(QUIET_FROM_NS, this.quiet.parkNs()) : QUIET_FROM_NS);
     this.isAtRest = !this.hasNews;
   }
 
@@ -295,6 +301,7 @@ export class SocketWaitIdleStrategy implements IdleStrategy {
 
   private wait(durationNs: number): void {
     const isReadable = this.poller.wait(durationNs) > 0;
+    this.quiet.onWake?.();
     this.hasNews = isReadable && !this.isAtRest;
     if (isReadable) {
       this.backoff.reset();

@@ -1,5 +1,5 @@
 import { AtomicBuffer, type ErrorHandler } from '../../agrona/internal.ts';
-import type { Platform, ReceiveBatch } from '../../platform/mod.ts';
+import type { Platform, ReceiveBatch, UdpSocket } from '../../platform/mod.ts';
 import { NO_DATAGRAM } from '../../protocol/internal.ts';
 import type { ReadableSockets } from './readable-sockets.ts';
 import type { EndpointResolver, SendChannelEndpoint } from './send-channel-endpoint.ts';
@@ -20,6 +20,7 @@ export class ControlTransportPoller {
   private readonly batch: ReceiveBatch;
   private readonly buffer: AtomicBuffer;
   private readonly endpoints: SendChannelEndpoint[] = [];
+  private readonly endpointsBySocket = new WeakMap<UdpSocket, SendChannelEndpoint>();
 
   /** @param readableSockets the sockets that the driver's thread sleeps on while it is idle */
   constructor(platform: Platform, readableSockets: ReadableSockets, errorHandler: ErrorHandler) {
@@ -33,6 +34,7 @@ export class ControlTransportPoller {
     const { receiveSocket } = endpoint;
     if (receiveSocket !== undefined) {
       this.readableSockets.add(receiveSocket);
+      this.endpointsBySocket.set(receiveSocket, endpoint);
     }
     this.endpoints.push(endpoint);
   }
@@ -45,6 +47,7 @@ export class ControlTransportPoller {
     this.endpoints.splice(index, 1);
     if (endpoint.receiveSocket !== undefined) {
       this.readableSockets.remove(endpoint.receiveSocket);
+      this.endpointsBySocket.delete(endpoint.receiveSocket);
     }
   }
 
@@ -52,6 +55,14 @@ export class ControlTransportPoller {
   pollTransports(): number {
     const { endpoints } = this;
     let bytesReceived = 0;
+    const { poller, isKnown } = this.readableSockets;
+    if (isKnown && poller.readableAt !== undefined) {
+      for (let i = 0, socket = poller.readableAt(0); socket !== undefined; socket = poller.readableAt(++i)) {
+        const endpoint = this.endpointsBySocket.get(socket);
+        bytesReceived += endpoint === undefined ? 0 : this.poll(endpoint);
+      }
+      return bytesReceived;
+    }
     for (let i = 0; i < endpoints.length; i++) {
       const endpoint = endpoints[i]!;
       if (this.isReadable(endpoint)) {

@@ -14,8 +14,11 @@ export class ReadableSockets {
   readonly poller: SocketPoller;
   /** Whether the sender has sent data in this duty cycle. Only the sender changes this. */
   hasSent = false;
+  /** Whether the thread has just woken from a wait on `poller`, whose result saves the next system call. */
+  hasWaited = false;
+  /** Whether `poller` knows which sockets are readable. */
+  isKnown = false;
   private socketCount = 0;
-  private isKnown = false;
   private isHopeful = false;
 
   constructor(poller: SocketPoller) {
@@ -43,9 +46,10 @@ export class ReadableSockets {
   refresh(): void {
     this.isKnown = this.socketCount > 1;
     this.isHopeful = this.hasSent && !this.isHopeful && this.socketCount <= FEW_SOCKETS;
-    if (this.isKnown && !this.isHopeful) {
+    if (this.isKnown && !this.isHopeful && !this.hasWaited) {
       this.poller.wait(0);
     }
+    this.hasWaited = false;
   }
 
   /** Whether the receiver should try to read a socket. */

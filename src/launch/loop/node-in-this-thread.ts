@@ -1,11 +1,13 @@
+import { MILLISECOND_NS } from '../../agrona/internal.ts';
 import type { ScheduledCall, Scheduler } from '../../platform/mod.ts';
 import type { NodeFacts, NodeLoop, RunningNode } from '../node-loop.ts';
 
 /** The maximum number of consecutive duty cycles before the loop yields to the event loop. */
 const ROUNDS_PER_TURN = 50;
-/** The number of idle turns of the event loop before the loop sleeps. */
+/** A node that nothing can wake polls for this many idle turns of the event loop, and then once per millisecond. */
 const EAGER_TURNS = 50;
 const SLEEP_MS = 1;
+const KEEP_ALIVE = { keepAlive: true };
 
 /** A node that runs in the thread that launched it, driven either by the caller or by the event loop. */
 export class NodeInThisThread implements RunningNode {
@@ -17,6 +19,8 @@ export class NodeInThisThread implements RunningNode {
   #isToldToEnd = false;
   #next: ScheduledCall | undefined;
   #idleTurns = 0;
+  #scheduler!: Scheduler;
+  #isAsleep = false;
 
   constructor(loop: NodeLoop) {
     this.#loop = loop;
@@ -33,22 +37,8 @@ export class NodeInThisThread implements RunningNode {
   /** Runs the node on the event loop until it ends. */
   runOnEventLoop(scheduler: Scheduler): this {
     this.invoked = undefined;
-    const turn = () => {
-      let workCount = 0;
-      try {
-        for (let i = 0; i < ROUNDS_PER_TURN; i++) {
-          const work = this.#loop.doWork();
-          workCount += work;
-          if (work === 0) {
-            break;
-          }
-        }
-      } finally {
-        // An `errorHandler` may throw. As with a worker thread, this is an uncaught exception, and the node continues to run.
-        this.#afterTurn(workCount, turn, scheduler);
-      }
-    };
-    this.#next = scheduler.soon(turn);
+    this.#scheduler = scheduler;
+    this.#next = scheduler.soon(this.#turn);
     return this;
   }
 
@@ -57,10 +47,34 @@ export class NodeInThisThread implements RunningNode {
     if (this.invoked !== undefined || this.#isClosed || this.#loop.prepareToClose()) {
       this.#end(undefined);
     }
+    this.#wake();
     await this.ended.catch(() => {});
   }
 
-  #afterTurn(workCount: number, turn: () => void, scheduler: Scheduler): void {
+  readonly #turn = (): void => {
+    let workCount = 1;
+    this.#isAsleep = false;
+    this.#idleTurns++;
+    try {
+      for (let i = 0; i < ROUNDS_PER_TURN && workCount > 0; i++) {
+        workCount = this.#loop.doWork();
+        this.#idleTurns = workCount > 0 ? 0 : this.#idleTurns;
+      }
+    } finally {
+      // An `errorHandler` may throw. As with a worker thread, this is an uncaught exception, and the node continues to run.
+      this.#afterTurn(workCount === 0);
+    }
+  };
+
+  readonly #wake = (): void => {
+    if (this.#isAsleep && !this.#isClosed) {
+      this.#isAsleep = false;
+      this.#next?.cancel();
+      this.#next = this.#scheduler.soon(this.#turn);
+    }
+  };
+
+  #afterTurn(isIdle: boolean): void {
     if (this.#isToldToEnd && this.#loop.prepareToClose()) {
       this.#end(undefined);
       return;
@@ -69,9 +83,12 @@ export class NodeInThisThread implements RunningNode {
       this.#end(this.#loop.failure);
       return;
     }
-    this.#idleTurns = workCount > 0 ? 0 : this.#idleTurns + 1;
+    const sleepNs = isIdle && !this.#isToldToEnd ? (this.#loop.sleep?.(this.#wake) ?? 0) : 0;
+    this.#isAsleep = sleepNs > 0;
     this.#next =
-      this.#idleTurns < EAGER_TURNS ? scheduler.soon(turn) : scheduler.after(SLEEP_MS, turn, { keepAlive: true });
+      this.#isAsleep || this.#idleTurns >= EAGER_TURNS
+        ? this.#scheduler.after(Math.max(SLEEP_MS, Math.ceil(sleepNs / MILLISECOND_NS)), this.#turn, KEEP_ALIVE)
+        : this.#scheduler.soon(this.#turn);
   }
 
   #end(failure: Error | undefined): void {
