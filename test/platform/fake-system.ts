@@ -210,6 +210,8 @@ export function fakeSockets(test: TestContext, name: SystemName) {
   };
   pretend(test, name);
   replaceCalls(test, {
+    // Without epoll, the platform uses `poll`. wake-ups.test.ts and the contract cover epoll on the real kernel.
+    eventCalls: undefined,
     socket: (...given) => logged('socket', ...given) || nextFd++,
     fcntl: (...given) => logged('fcntl', ...given),
     close: (fd) => logged('close', fd),
