@@ -198,7 +198,13 @@
     <data name="payload" id="1" type="varDataEncoding"/>
   </sbe:message>
 
+  <sbe:message name="SnapshotPage" id="23" description="A piece of a page of a table. Bytes that no piece covers are zeros">
+    <field name="pageLength" id="1" type="uint32"/>
+    <field name="pageOffset" id="2" type="uint32" description="0 begins the next page"/>
+    <data name="payload" id="3" type="varDataEncoding"/>
+  </sbe:message>
+
   <sbe:message name="SnapshotEnd" id="22" description="The last message of a snapshot">
-    <field name="checksum" id="1" type="uint32" description="CRC-32C of the bytes in all chunks"/>
+    <field name="checksum" id="1" type="uint32" description="CRC-32C of the bytes in all chunks, and of all SnapshotPage messages"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -26,6 +26,7 @@ const KIT = [
   'cluster/client',
   'cluster/service',
   'kit/encoding',
+  'kit/table',
   'kit/state',
   'kit/codecs',
   'kit/code/definition',
@@ -99,8 +100,13 @@ const MODULES: Readonly<Record<string, Module>> = {
   // A program that only defines a service loads nothing but this.
   'kit/definition': { imports: ['platform', 'platform/options'] },
   'kit/encoding': { imports: KIT_BASE },
-  'kit/state': { imports: [...KIT_BASE, 'kit/encoding'] },
-  'kit/code/release': { imports: [...KIT_BASE, 'platform/guard', 'threads'], access: 'node', libraries: ['@stdlib'] },
+  'kit/table': { imports: [...KIT_BASE, 'platform/guard', 'kit/encoding'] },
+  'kit/state': { imports: [...KIT_BASE, 'kit/encoding', 'kit/table'] },
+  'kit/code/release': {
+    imports: [...KIT_BASE, 'platform/guard', 'threads', 'kit/table'],
+    access: 'node',
+    libraries: ['@stdlib'],
+  },
   'kit/code/definition': { imports: [...KIT_BASE, 'kit/encoding'] },
   'kit/codecs': { imports: ['sbe'] },
   'kit/host': {

@@ -6,6 +6,7 @@
  *
  *     definition/   the definition of a service, and the types of its handlers and clients
  *     encoding/     the binary encoding of plain data
+ *     table/        sorted, indexed rows outside the heap
  *     state/        transactions on the state
  *     codecs/       messages between clients and service
  *     code/         loads and identifies the code of a service: a release, or the module of a definition
@@ -80,3 +81,4 @@ export { serve } from './serve.ts';
 export { serviceModuleOf } from './service-module.ts';
 export type { ServiceStandby, StandbyOptions } from './standby/open-standby.ts';
 export { standby } from './standby.ts';
+export { type Table, type TableIndex, type TablePage, table } from './table/mod.ts';

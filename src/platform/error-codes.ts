@@ -452,6 +452,10 @@ export const ERROR_CODES = {
     'The body of a request is not JSON, is nested too deeply, or has a duplicate key, a number beyond 2^53 - 1 or a malformed tag.',
     'Correct what the message names. docs/build/http-gateway.md says how values are written.',
   ],
+  INVALID_KEY: [
+    'A key of a table has a missing field, NaN, an object, or more than 1024 bytes.',
+    'Validate the input. Use null for an indexed field that has no value.',
+  ],
   INVALID_LOG_BUFFER: [
     'The file of a stream does not have the layout of a log buffer.',
     'Use compatible versions of client and driver. Restart the driver if the file is damaged.',
@@ -474,6 +478,10 @@ export const ERROR_CODES = {
     'The recording or the stream has no such position, or no message begins there.',
     'Use a position that a header, a recording descriptor or the archive has given.',
   ],
+  INVALID_RANGE: [
+    'The options of a table range are wrong, or a loop over `scan()` added a row ahead of itself.',
+    'The message names the option. To write freely in a loop, use `range()`.',
+  ],
   INVALID_RECORDING_LOG: [
     'The file `recording.log` of a member is damaged, or does not have a snapshot of each service.',
     'Check `serviceCount`. If it is right, delete the file: the member then rebuilds it from its archive.',
@@ -493,6 +501,10 @@ export const ERROR_CODES = {
   INVALID_RESOLUTION_ENTRY: [
     'A name or address of the name resolution between drivers has an invalid length.',
     'Choose a shorter `aeron.driver.resolver.name`.',
+  ],
+  INVALID_ROW: [
+    'A row does not match the schema of its table, has more than 65,535 bytes, or changes its key.',
+    'Fix the field that the message names. Convert values in the validator of the input, not in the schema of the table.',
   ],
   INVALID_SERVICE_ID: [
     'The snapshot has no state for a service of this number.',

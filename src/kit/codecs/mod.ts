@@ -22,4 +22,5 @@ export * from './use-version.ts';
 export * from './release-step.ts';
 export * from './snapshot-begin.ts';
 export * from './snapshot-chunk.ts';
+export * from './snapshot-page.ts';
 export * from './snapshot-end.ts';

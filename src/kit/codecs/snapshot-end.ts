@@ -30,7 +30,7 @@ export class SnapshotEndEncoder {
     return this.limit - this.offset;
   }
 
-  /** CRC-32C of the bytes in all chunks */
+  /** CRC-32C of the bytes in all chunks, and of all SnapshotPage messages */
   checksum(value: number): SnapshotEndEncoder {
     this.buffer.view.setUint32(this.offset, value, true);
     return this;
@@ -70,7 +70,7 @@ export class SnapshotEndDecoder {
     return this.limit - this.offset;
   }
 
-  /** CRC-32C of the bytes in all chunks */
+  /** CRC-32C of the bytes in all chunks, and of all SnapshotPage messages */
   checksum(): number {
     return this.buffer.view.getUint32(this.offset, true);
   }

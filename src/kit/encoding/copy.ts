@@ -1,5 +1,5 @@
 import { setProperty } from './keys.ts';
-import { checkBigint, checkDepth, elementAt, kindOf, notPlain, propertiesOf } from './kinds.ts';
+import { checkBigint, checkDepth, elementAt, kindOf, misplacedTable, notPlain, propertiesOf } from './kinds.ts';
 import { keyStep, propertyStep, valueStep, within } from './not-plain.ts';
 
 /**
@@ -21,6 +21,8 @@ export function emptyCopy(value: object): object {
       return new Date(0);
     case 'bytes':
       return new Uint8Array((value as Uint8Array).length);
+    case 'table':
+      throw misplacedTable();
   }
 }
 

@@ -89,6 +89,40 @@ export function decode(data: Uint8Array, fromClient = false, format = NEWEST_FOR
 }
 
 /**
+ * Decodes the values that `encodeFields` has written.
+ * @param onObject called with each value that is an object
+ * @throws AeronError MALFORMED_DATA
+ */
+export function decodeFields(
+  data: Uint8Array,
+  start: number,
+  end: number,
+  fields: readonly string[],
+  onObject: (value: unknown) => void,
+): Record<string, unknown> {
+  bytes = data as Uint8Array<ArrayBuffer>;
+  isFromClient = false;
+  arrayIndexOf = arrayIndexIn(NEWEST_FORMAT);
+  position = start;
+  const object: Record<string, unknown> = {};
+  try {
+    for (const field of fields) {
+      const value = read(1);
+      setProperty(object, field, value);
+      if (typeof value === 'object') {
+        onObject(value);
+      }
+    }
+  } catch (error) {
+    throw error instanceof TypeError ? malformed('has text that is not UTF-8 before', error) : error;
+  }
+  if (position !== end) {
+    throw malformed('ends before');
+  }
+  return object;
+}
+
+/**
  * Checks whether `decode` would accept the data, in a fraction of the time and without allocating memory.
  * Duplicate keys are not detected.
  * @throws AeronError MALFORMED_DATA

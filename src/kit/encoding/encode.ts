@@ -21,7 +21,7 @@ import {
   UNDEFINED,
 } from './format.ts';
 import { isOwn } from './keys.ts';
-import { checkBigint, checkDepth, elementAt, kindOf, notPlain, propertiesOf } from './kinds.ts';
+import { checkBigint, checkDepth, elementAt, kindOf, misplacedTable, notPlain, propertiesOf } from './kinds.ts';
 import { explained, keyStep, NotPlain, propertyStep, valueStep, within } from './not-plain.ts';
 import { encodeWtf8, isWellFormed } from './wtf8.ts';
 
@@ -31,6 +31,8 @@ const KEPT_LENGTH = 1 << 20;
 /** Up to this length, copying character by character is faster than a TextEncoder. */
 const SHORT = 48;
 const MAX_HEAD_LENGTH = 9;
+/** Leaves room for the result that contains a row. */
+const FIELD_DEPTH = 16;
 
 const textEncoder = new TextEncoder();
 /** A 64-bit integer, and its lower and upper half. */
@@ -120,6 +122,31 @@ function encoded<Result>(
   }
 }
 
+/**
+ * Encodes one byte, followed by some fields of an object without their names.
+ * @throws as `encode`
+ */
+export function encodeFields(
+  first: number,
+  object: Readonly<Record<string, unknown>>,
+  fields: readonly string[],
+  name: string,
+): Uint8Array {
+  const start = position;
+  let i = 0;
+  try {
+    writeByte(first);
+    for (; i < fields.length; i++) {
+      write(object[fields[i]!], FIELD_DEPTH);
+    }
+    return bytes.slice(start, position);
+  } catch (error) {
+    throw explained(within(error, propertyStep(fields[i] ?? '')), name);
+  } finally {
+    position = start;
+  }
+}
+
 function releaseBuffer(): void {
   position = 0;
   bytes = new Uint8Array(INITIAL_LENGTH);
@@ -205,6 +232,8 @@ function writeObject(value: object, depth: number): void {
     case 'bytes':
       writeBytes(value as Uint8Array);
       return;
+    case 'table':
+      throw misplacedTable();
   }
 }
 

@@ -1,5 +1,5 @@
 import { isOwn } from './keys.ts';
-import { kindOf } from './kinds.ts';
+import { kindOf, summaryOf } from './kinds.ts';
 
 const FACTOR = 0x9e37_79b1;
 /** Tags that distinguish values of different kinds. They are chosen so that numbers in real programs do not cancel them out. */
@@ -18,6 +18,7 @@ const TAG = {
   SET: 0xc2b2_ae35,
   MAP: 0xd6e8_feb8,
   OBJECT: 0xe654_6b64,
+  TABLE: 0x0d2a_98b3,
   END: 0xf58e_1d27,
 };
 
@@ -110,6 +111,8 @@ function hashOfObject(value: object, hash: number): number {
       return hashOfElements(value as Set<unknown>, mix(hash, TAG.SET));
     case 'map':
       return hashOfEntries(value as Map<unknown, unknown>, mix(hash, TAG.MAP));
+    case 'table':
+      return mix(mix(mix(hash, TAG.TABLE), summaryOf(value)!.size), summaryOf(value)!.hash);
     case 'object':
       return hashOfProperties(value as Record<string, unknown>, mix(hash, TAG.OBJECT));
   }

@@ -1,8 +1,28 @@
 import { MAX_BIGINT_BYTES, MAX_DEPTH } from './format.ts';
 import { NotPlain } from './not-plain.ts';
 
-/** The kinds of objects that plain data may contain. */
-export type Kind = 'object' | 'array' | 'map' | 'set' | 'date' | 'bytes';
+/** The kinds of objects that plain data may contain, and tables, which only the top level of a state may. */
+export type Kind = 'object' | 'array' | 'map' | 'set' | 'date' | 'bytes' | 'table';
+
+/** The key under which a table has its rows. It is the same in all copies of this package. */
+export const TABLE = Symbol.for('aeron-ts.table');
+
+/** What a table keeps up to date, so that hashing and measuring it take no time. */
+export interface TableSummary {
+  readonly size: number;
+  readonly length: number;
+  readonly hash: number;
+}
+
+export function summaryOf(value: object): TableSummary | undefined {
+  return (value as { [TABLE]?: TableSummary })[TABLE];
+}
+
+export function misplacedTable(): NotPlain {
+  return new NotPlain(
+    'is a table, which must stay a top-level field of the state; use the rows of its page() or range()',
+  );
+}
 
 /** The key under which a stand-in for a Map or a Set has its kind. */
 export const KIND = Symbol('kind');
@@ -53,6 +73,9 @@ const KINDS: Readonly<Record<string, Kind>> = {
  * each file its own globals.
  */
 function unusualKindOf(value: object): Kind {
+  if (TABLE in value) {
+    return 'table';
+  }
   if (KIND in value) {
     return value[KIND] as Kind;
   }

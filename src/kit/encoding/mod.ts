@@ -26,7 +26,7 @@ export {
 export { clientNameIn, MAX_CLIENT_NAME_LENGTH, withClientName } from './client-name.ts';
 export { Collisions } from './collisions.ts';
 export { checkPrimitive, emptyCopy, fillCopy } from './copy.ts';
-export { checkEncoded, decode } from './decode.ts';
+export { checkEncoded, decode, decodeFields } from './decode.ts';
 export { decodeList } from './decode-list.ts';
 export {
   type AttemptEnd,
@@ -45,6 +45,7 @@ export {
   type BytesTarget,
   encode,
   encodeCall,
+  encodeFields,
   encodeJoined,
   encodeList,
   encodePair,
@@ -54,7 +55,7 @@ export {
 export { hashOf, hashOfBytes } from './hash.ts';
 export { keyDigest } from './key-digest.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
-export { KIND, kindOf, PROPERTIES } from './kinds.ts';
+export { KIND, kindOf, PROPERTIES, TABLE, type TableSummary } from './kinds.ts';
 export { type LogFormat, NEWEST_FORMAT } from './log-format.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
 export { requestsStamp, withStampRequest } from './query-stamp.ts';
@@ -72,6 +73,7 @@ export {
   subscriptionName,
   type TopicRefusal,
 } from './users.ts';
+export { ViewIterator } from './view-iterator.ts';
 export {
   bytesKey,
   MAX_WATCH_IDS,

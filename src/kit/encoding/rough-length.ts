@@ -1,4 +1,5 @@
 import { isOwn } from './keys.ts';
+import { summaryOf } from './kinds.ts';
 
 const SCALAR_LENGTH = 9;
 const TEXT_OVERHEAD = 3;
@@ -27,6 +28,10 @@ function lengthOfObject(value: object): number {
   }
   if (value instanceof Uint8Array) {
     return length + value.length;
+  }
+  const table = Array.isArray(value) ? undefined : summaryOf(value);
+  if (table !== undefined) {
+    return length + table.length;
   }
   if (Array.isArray(value) || value instanceof Set) {
     for (const element of value) {

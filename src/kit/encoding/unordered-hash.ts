@@ -4,7 +4,7 @@ import { kindOf } from './kinds.ts';
 /** Like `hashOf`, but the order of an object's properties does not count, as in JSON. That of arrays, Maps and Sets does. */
 export function unorderedHashOf(value: unknown, hash: number): number {
   const kind = typeof value === 'object' && value !== null ? kindOf(value) : undefined;
-  if (kind === undefined || kind === 'bytes' || kind === 'date') {
+  if (kind === undefined || kind === 'bytes' || kind === 'date' || kind === 'table') {
     return hashOf(value, hash);
   }
   let result = hashOf(kind, hash);

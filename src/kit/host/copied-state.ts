@@ -1,5 +1,6 @@
 import { AeronError, messageOf, type Procedure } from '../../agrona/internal.ts';
 import type { CopiedState } from '../../cluster/service/mod.ts';
+import type { Page } from '../table/mod.ts';
 import type { Proof } from './divergence/checks.ts';
 import type { Copy, CopyQuestion } from './leader/slow-queries.ts';
 import type { DeployFailure } from './machine/releases.ts';
@@ -34,6 +35,8 @@ export interface EncodedState {
   readonly bytes: Uint8Array;
   /** The hash of the state. Members compare it. */
   readonly hash: number;
+  /** The hash of what `bytes` say about tables. Their pages always come from the member itself. */
+  readonly tablesHash: number;
 }
 
 /**
@@ -68,11 +71,16 @@ export function* request<Asked extends CopyRequest>(
  * @param onState called with the state when it has arrived
  * @throws AeronError SNAPSHOT_FAILED
  */
-export function* copiedState(copy: Copy, position: number, onState: (state: EncodedState) => void): CopiedState {
+export function* copiedState(
+  copy: Copy,
+  position: number,
+  onState: (state: EncodedState) => void,
+  pages?: Page[],
+): CopiedState {
   try {
     const { answer } = (yield* request(copy, WHOLE_STATE, position))!;
     onState(answer);
-    return (publication) => writeSnapshot(answer.header, answer.bytes, publication);
+    return (publication) => writeSnapshot(answer.header, answer.bytes, publication, pages);
   } catch (cause) {
     throw new AeronError(
       'SNAPSHOT_FAILED',

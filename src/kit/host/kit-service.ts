@@ -148,8 +148,8 @@ export class KitService implements ClusteredService {
       this.upgrade.startEmpty();
       return;
     }
-    const { header, bytes } = readSnapshot(snapshotImage, cluster.idleStrategy);
-    this.upgrade.restore(header, bytes, (hasRelease) => this.#options.onSnapshotLoaded?.(header, hasRelease));
+    const { header, bytes, pages } = readSnapshot(snapshotImage, cluster.idleStrategy);
+    this.upgrade.restore(header, bytes, (hasRelease) => this.#options.onSnapshotLoaded?.(header, hasRelease), pages);
     this.#noteFormat();
     this.#coordinator.warnOfUnusedProgram();
     // In the pause of a switch, the cluster timer may have expired: it is set again at its end.

@@ -4,12 +4,16 @@ import { ClusterControlToggle, findClusterCounter } from '../../cluster/protocol
 import { ClusterRole, type CopiedState, continueDuringSnapshots } from '../../cluster/service/mod.ts';
 import { AeronCounters } from '../../protocol/internal.ts';
 import { checkEncoded, hashOf } from '../encoding/mod.ts';
+import { describeTables, holdPages, lengthOfTables, type Page } from '../table/mod.ts';
 import { copiedState, type EncodedState } from './copied-state.ts';
 import type { Checks } from './divergence/checks.ts';
 import type { Copy } from './leader/slow-queries.ts';
 import type { ServiceCore } from './machine/service-core.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
 import type { HostParts } from './parts.ts';
+
+/** The data besides tables that a member encodes itself, which takes some milliseconds. A copy would load all tables again. */
+const MAX_OWN_LENGTH = 4 * 1024 * 1024;
 
 /** Takes the snapshots of a member, or lets a copy take them. */
 export class Snapshots {
@@ -53,7 +57,7 @@ export class Snapshots {
     this.#begin();
     const state = this.#encode();
     this.#onTaken(logPosition, state);
-    block(writeSnapshot(state.header, state.bytes, publication), idleStrategy);
+    block(writeSnapshot(state.header, state.bytes, publication, this.#holdPages()), idleStrategy);
   }
 
   /** Returns undefined if the member has to take the snapshot itself. */
@@ -62,26 +66,52 @@ export class Snapshots {
     const { changedAt, provenAt } = this.#checks.proof;
     if (provenAt < changedAt) {
       this.#begin();
-      return this.#whenProven(cluster.logPosition, changedAt, this.#encode());
+      return this.#whenProven(cluster.logPosition, changedAt, this.#encode(), this.#holdPages());
     }
     upgrade.follow();
     // A copy could not prove that its migration had the same result.
     const isFreshlyMigrated = upgrade.isOrigin && upgrade.phase !== 'new';
-    if (!this.#canCopy || this.isUrgent || isFreshlyMigrated || !thread?.hasRoomForCopy) {
+    const { state, dataLength, keys } = upgrade.core;
+    const hasCopy = this.#canCopy && !this.isUrgent && !isFreshlyMigrated && thread?.hasRoomForCopy === true;
+    const isSmall = dataLength - lengthOfTables(state.tables) - keys.packed.length <= MAX_OWN_LENGTH;
+    if (state.tables.size > 0 && (isSmall || !hasCopy)) {
+      this.#begin();
+      return this.#byItself(cluster.logPosition, this.#encode(), this.#holdPages());
+    }
+    if (!hasCopy) {
       return undefined;
     }
     this.#begin();
-    return this.#byCopy(thread.openCopy(true), cluster.logPosition);
+    return this.#byCopy(
+      thread.openCopy(true),
+      cluster.logPosition,
+      hashOf(describeTables(state.tables), 0),
+      this.#holdPages(),
+    );
   }
 
-  *#byCopy(copy: Copy, position: number): CopiedState {
+  #holdPages(): Page[] {
+    return holdPages(this.#p.upgrade.core.state.tables.values());
+  }
+
+  *#byItself(position: number, state: EncodedState, pages: Page[]): CopiedState {
+    this.#onTaken(position, state);
+    yield;
+    return (publication) => writeSnapshot(state.header, state.bytes, publication, pages);
+  }
+
+  *#byCopy(copy: Copy, position: number, tablesHash: number, pages: Page[]): CopiedState {
     this.#canCopy = false;
+    const onState = (state: EncodedState): void => {
+      if (state.tablesHash !== tablesHash) {
+        throw new AeronError('COPY_DIFFERS', 'its tables differ from those of the member');
+      }
+      this.#canCopy = true;
+      this.#checkDoubt();
+      this.#onTaken(position, state);
+    };
     try {
-      return yield* copiedState(copy, position, (state) => {
-        this.#canCopy = true;
-        this.#checkDoubt();
-        this.#onTaken(position, state);
-      });
+      return yield* copiedState(copy, position, onState, pages);
     } catch (error) {
       this.begunAt = this.begunAt === position ? 0 : this.begunAt;
       this.#mustRepeat = AeronError.is(error) && AeronError.hasCode(error.cause, 'COPY_DIFFERS');
@@ -90,12 +120,12 @@ export class Snapshots {
   }
 
   /** On a standby: holds a snapshot back until a digest of the leader has confirmed its last change. */
-  *#whenProven(position: number, changedAt: number, { header, bytes, hash }: EncodedState): CopiedState {
+  *#whenProven(position: number, changedAt: number, { header, bytes, hash }: EncodedState, pages: Page[]): CopiedState {
     while (this.#checks.proof.provenAt < changedAt) {
       yield;
     }
     this.#checks.onSnapshot(position, hash);
-    return (publication) => writeSnapshot(header, bytes, publication);
+    return (publication) => writeSnapshot(header, bytes, publication, pages);
   }
 
   #onTaken(position: number, { header, hash }: EncodedState): void {
@@ -142,5 +172,5 @@ export function checkedState({ service, format, state }: ServiceCore, bytes: Uin
     );
   }
   const header = { format, service: service.name, serviceVersion: service.version };
-  return { header, bytes, hash: hashOf(state.raw, 0) >>> 0 };
+  return { header, bytes, hash: hashOf(state.raw, 0) >>> 0, tablesHash: hashOf(describeTables(state.tables), 0) };
 }

@@ -1,4 +1,4 @@
-import { ViewIterator } from './view-iterator.ts';
+import { ViewIterator } from '../encoding/mod.ts';
 
 /** An array of the state, as used by read-only methods. */
 export interface ArraySource {

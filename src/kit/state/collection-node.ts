@@ -1,6 +1,6 @@
+import { ViewIterator } from '../encoding/mod.ts';
 import { EntriesNode } from './entries-node.ts';
 import { ALL, KEYS } from './reads.ts';
-import { ViewIterator } from './view-iterator.ts';
 
 const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 

@@ -1,5 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import { arrayIndexIn, fillCopy, PROPERTIES, propertyStep, setProperty } from '../encoding/mod.ts';
+import { storeOf } from '../table/mod.ts';
 import { type Entries, EntriesNode } from './entries-node.ts';
 import { KEYS } from './reads.ts';
 import { NODE } from './transaction.ts';
@@ -125,14 +126,25 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
     if (typeof key === 'symbol') {
       throw new AeronError('NOT_PLAIN_DATA', `${this.path()} cannot have a symbol as a key; use text`);
     }
+    this.keepTable(key);
     this.write(key, value);
     return true;
   }
 
   deleteProperty(target: Target, key: string | symbol): boolean {
     this.transaction.check(this, target[CALL]);
+    this.keepTable(key);
     this.remove(key);
     return true;
+  }
+
+  private keepTable(key: string | symbol): void {
+    if (this.parent === undefined && storeOf(this.source[key as string]) !== undefined) {
+      throw new AeronError(
+        'READ_ONLY_STATE',
+        `state${this.step(key)} is a table, which only a migration can replace or remove; delete its rows instead`,
+      );
+    }
   }
 
   preventExtensions(): boolean {

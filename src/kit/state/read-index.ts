@@ -1,4 +1,7 @@
-import { ALL, FIELDS, type Fields, KEYS, type Reads } from './reads.ts';
+import type { Change } from '../table/mod.ts';
+import { ALL, FIELDS, type Fields, KEYS, type Reads, type SpanRead } from './reads.ts';
+import { SpanIndex } from './span-index.ts';
+import { TableNode } from './table-node.ts';
 import type { TrackedNode, Transaction } from './transaction.ts';
 
 /** Beyond this total number of reads, further readers are indexed by their top-level fields. */
@@ -12,8 +15,14 @@ export class ReadIndex<Reader extends object> {
   /** The keys and objects of each reader, alternating. */
   readonly #places = new Map<
     Reader,
-    { readonly pairs: unknown[]; readonly count: number; readonly hasFields: boolean }
+    {
+      readonly pairs: unknown[];
+      readonly spans: readonly SpanRead[];
+      readonly count: number;
+      readonly hasFields: boolean;
+    }
   >();
+  readonly #spans = new SpanIndex<Reader>();
   readonly #onChange: (reader: Reader) => void;
   #count = 0;
   #withFields = 0;
@@ -23,7 +32,8 @@ export class ReadIndex<Reader extends object> {
     this.#onChange = onChange;
   }
 
-  add(reader: Reader, { places, count, fields }: Reads): void {
+  add(reader: Reader, reads: Reads): void {
+    const { places, count, fields } = reads;
     const isExact = places !== undefined && this.#count + count <= MAX_INDEXED;
     const pairs: unknown[] = [];
     for (const [key, objects] of isExact
@@ -36,13 +46,17 @@ export class ReadIndex<Reader extends object> {
         pairs.push(key, object);
       }
     }
-    this.#places.set(reader, { pairs, count: isExact ? count : 0, hasFields: !isExact });
+    const spans = isExact ? reads.spans : [];
+    for (const read of spans) {
+      this.#spans.add(reader, read);
+    }
+    this.#places.set(reader, { pairs, spans, count: isExact ? count : 0, hasFields: !isExact });
     this.#count += isExact ? count : 0;
     this.#withFields += isExact ? 0 : 1;
   }
 
   delete(reader: Reader): void {
-    const { pairs = [], count = 0, hasFields = false } = this.#places.get(reader) ?? {};
+    const { pairs = [], spans = [], count = 0, hasFields = false } = this.#places.get(reader) ?? {};
     for (let i = 0; i < pairs.length; i += 2) {
       const byObject = this.#readers.get(pairs[i]);
       const readers = byObject?.get(pairs[i + 1] as object);
@@ -52,6 +66,9 @@ export class ReadIndex<Reader extends object> {
       if (byObject?.size === 0) {
         this.#readers.delete(pairs[i]);
       }
+    }
+    for (const read of spans) {
+      this.#spans.delete(read);
     }
     this.#places.delete(reader);
     this.#count -= count;
@@ -70,6 +87,9 @@ export class ReadIndex<Reader extends object> {
   onCommit({ lastNote, unfinished }: Transaction): void {
     for (let note = lastNote; note !== undefined; note = note.before) {
       const { node, key, old, stored } = note;
+      if (node instanceof TableNode) {
+        this.#spans.notify(node.store, old as Change, this.#onChange);
+      }
       // A new or deleted entry has no old or no new value.
       this.#onWrite(node, key, typeof old === 'symbol' || stored === undefined);
     }

@@ -1,3 +1,5 @@
+import type { Span } from '../table/mod.ts';
+
 /** In place of a key: all keys of an object and their values, but not the content of those values. */
 export const ALL = Symbol('all');
 /** In place of a key: which keys an object has, and their order. */
@@ -28,10 +30,19 @@ export class Fields {
   }
 }
 
+/** A range of a table that a query has read. */
+export interface SpanRead {
+  readonly span: Span;
+  /** False if the query depends only on which keys there are. */
+  readonly readsRows: boolean;
+}
+
 /** What a query has read. */
 export class Reads {
   /** The stored objects, by the key that was read; undefined if there were too many. A scan reads few keys of many objects. */
   places: Map<unknown, Set<object>> | undefined = new Map();
+  /** Incomplete if `places` is undefined. */
+  readonly spans: SpanRead[] = [];
   count = 0;
   readonly fields = new Fields();
 
@@ -49,6 +60,14 @@ export class Reads {
       if (this.count > MAX_READS) {
         this.places = undefined;
       }
+    }
+  }
+
+  addSpan(span: Span, readsRows: boolean): void {
+    if (this.places !== undefined) {
+      this.spans.push({ span, readsRows });
+      this.count += 1 + Math.floor(span.low.length / KEY_UNIT);
+      this.places = this.count > MAX_READS ? undefined : this.places;
     }
   }
 

@@ -1,4 +1,5 @@
-import { emptyCopy, explained, fillCopy, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
+import { explained, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
+import { copyState, storeOf, type Tables, tablesIn } from '../table/mod.ts';
 import { ArrayNode } from './array-node.ts';
 import { type CallNotes, mayChange, notesOf } from './call-notes.ts';
 import { CopyNode } from './copy-node.ts';
@@ -6,6 +7,7 @@ import { MapNode } from './map-node.ts';
 import { ObjectNode } from './object-node.ts';
 import type { Reads } from './reads.ts';
 import { SetNode } from './set-node.ts';
+import { TableNode } from './table-node.ts';
 import { type TrackedNode, Transaction } from './transaction.ts';
 
 /**
@@ -15,6 +17,8 @@ import { type TrackedNode, Transaction } from './transaction.ts';
 export class TrackedState<S> {
   /** The state as plain data, for snapshots. Do not modify it. Its content during a transaction is undefined. */
   readonly raw: S;
+  /** Handlers cannot add or replace any. */
+  readonly tables: Tables;
   /** A hash of all committed changes, and of the values that the service adds. Members compare it. */
   hash = 0;
   /** False in a copy that is compared with no member. It saves the time, and `hash` means nothing. */
@@ -34,6 +38,7 @@ export class TrackedState<S> {
     this.format = format;
     this.#transaction = new Transaction(createNode, format);
     this.raw = isDecoded ? state : (copyOf(state as object) as S);
+    this.tables = tablesIn(this.raw);
   }
 
   /** Records all reads from now on; undefined stops that. */
@@ -135,9 +140,7 @@ export class TrackedState<S> {
 /** @throws AeronError NOT_PLAIN_DATA */
 function copyOf(state: object): object {
   try {
-    const copy = emptyCopy(state);
-    fillCopy(copy, state, 1);
-    return copy;
+    return copyState(state) as object;
   } catch (error) {
     throw explained(error, 'state');
   }
@@ -159,6 +162,9 @@ function createNode(stored: object, transaction: Transaction, parent?: TrackedNo
   }
   if (stored instanceof Uint8Array || Object.prototype.isPrototypeOf.call(DATE, stored)) {
     return new CopyNode(transaction, stored, parent, key);
+  }
+  if (parent?.parent === undefined && storeOf(stored) !== undefined) {
+    return new TableNode(transaction, stored, parent, key);
   }
   return new ObjectNode(transaction, stored, parent, key);
 }

@@ -213,6 +213,8 @@ export class Transaction {
   private released: Set<object> | undefined;
   /** The number of bytes written, minus those removed. */
   private growth = 0;
+  /** Writes to tables that a stack overflow has interrupted. The handler may have caught it. */
+  unappliedWrites: number = 0;
 
   constructor(createNode: Transaction['createNode'], format: LogFormat) {
     this.format = format;
@@ -334,6 +336,11 @@ export class Transaction {
     }
   }
 
+  /** Accounts for bytes that were added to a table, or removed from it. */
+  grow(length: number): void {
+    this.growth += length;
+  }
+
   /** Accounts for a new key in the state. */
   addKey(stored: unknown): void {
     if (this.format === 1) {
@@ -414,6 +421,9 @@ export class Transaction {
    * @throws AeronError NOT_PLAIN_DATA, STATE_TOO_LARGE if it has grown by more than `room`. Call `rollback` after an error.
    */
   commit(room: number, hash: number, isHashed: boolean): { readonly growth: number; readonly hash: number } {
+    if (this.unappliedWrites > 0) {
+      throw new RangeError('a write to a table has run out of stack');
+    }
     for (const node of this.unfinished ?? []) {
       node.check();
     }
@@ -466,6 +476,7 @@ export class Transaction {
     this.unfinished = undefined;
     this.released = undefined;
     this.growth = 0;
+    this.unappliedWrites = 0;
     this.kept.limit();
   }
 

@@ -12,13 +12,25 @@ import {
   topicCursor,
   user,
 } from '../../definition/mod.ts';
+import { table } from '../../table/mod.ts';
 
 /** What a release can import from aeron-ts. Stored releases depend on these names, so none may ever be removed. */
 export const PACKAGE_MODULES: ReadonlyMap<string, object> = new Map<string, object>([
   ['aeron-ts', Object.freeze({ AeronError, unguarded })],
   [
     'aeron-ts/kit',
-    Object.freeze({ CallError, definePart, defineService, effect, mergeParts, Rejection, topic, topicCursor, user }),
+    Object.freeze({
+      CallError,
+      definePart,
+      defineService,
+      effect,
+      mergeParts,
+      Rejection,
+      table,
+      topic,
+      topicCursor,
+      user,
+    }),
   ],
 ]);
 

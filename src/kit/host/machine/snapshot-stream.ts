@@ -1,4 +1,4 @@
-import { AtomicBuffer, crc32c, type IdleStrategy, type Procedure } from '../../../agrona/internal.ts';
+import { AtomicBuffer, crc32c, type IdleStrategy, messageOf, type Procedure } from '../../../agrona/internal.ts';
 import { type ExclusivePublication, FragmentAssembler, type Image } from '../../../client/internal.ts';
 import {
   MessageHeaderDecoder,
@@ -9,19 +9,33 @@ import {
   SnapshotChunkEncoder,
   SnapshotEndDecoder,
   SnapshotEndEncoder,
+  SnapshotPageDecoder,
+  SnapshotPageEncoder,
 } from '../../codecs/mod.ts';
 import { decode, encode } from '../../encoding/mod.ts';
+import { MAX_PAGE_LENGTH, Page } from '../../table/mod.ts';
 import { damaged, type SnapshotHeader } from './snapshot.ts';
 
 const CHUNK_LENGTH = 32 * 1024;
 const MAX_OVERHEAD = 1024;
 const FRAGMENTS = 10;
+const PAGES_PER_STEP = 8;
 
-/** Writes a snapshot: a header, the state in chunks, and a checksum. */
+interface StoredSnapshot {
+  readonly header: SnapshotHeader;
+  readonly bytes: Uint8Array;
+  readonly pages: readonly Page[];
+}
+
+/**
+ * Writes a snapshot: a header, the state in chunks, the pages of its tables, and a checksum.
+ * @param pages from `holdPages`. Each is released and removed once it is written, so that the memory of replaced ones is freed.
+ */
 export function* writeSnapshot(
   { format, service, serviceVersion }: SnapshotHeader,
   bytes: Uint8Array,
   publication: ExclusivePublication,
+  pages: Page[] = [],
 ): Procedure<void> {
   const buffer = AtomicBuffer.allocate(CHUNK_LENGTH + MAX_OVERHEAD);
   const header = new MessageHeaderEncoder();
@@ -48,6 +62,29 @@ export function* writeSnapshot(
     yield* offer(chunk);
     yield 1;
   }
+  const piece = new SnapshotPageEncoder();
+  pages.reverse();
+  for (let page = pages.pop(); page !== undefined; page = pages.pop()) {
+    const { top, free, bytes: content } = page;
+    for (const [from, to] of [
+      [0, top - free],
+      [top, content.length],
+    ] as const) {
+      for (let start = from; start < to; start += chunkLength) {
+        piece
+          .wrapAndApplyHeader(buffer, 0, header)
+          .pageLength(content.length)
+          .pageOffset(start)
+          .putPayload(content, start, Math.min(chunkLength, to - start));
+        checksum = crc32c().compute(buffer, 0, piece.limit, checksum);
+        yield* offer(piece);
+      }
+    }
+    page.holders--;
+    if (pages.length % PAGES_PER_STEP === 0) {
+      yield 1;
+    }
+  }
   yield* offer(new SnapshotEndEncoder().wrapAndApplyHeader(buffer, 0, header).checksum(checksum >>> 0));
 }
 
@@ -55,10 +92,7 @@ export function* writeSnapshot(
  * Reads a snapshot that was written by `writeSnapshot`.
  * @throws AeronError INVALID_SNAPSHOT
  */
-export function readSnapshot(
-  image: Image,
-  idleStrategy: IdleStrategy,
-): { readonly header: SnapshotHeader; readonly bytes: Uint8Array } {
+export function readSnapshot(image: Image, idleStrategy: IdleStrategy): StoredSnapshot {
   const reader = new SnapshotReader();
   const assembler = new FragmentAssembler((buffer, offset, length) => reader.onMessage(buffer, offset, length));
   while (!image.isEndOfStream && !image.isClosed) {
@@ -82,12 +116,19 @@ export function snapshotOf(messages: readonly Uint8Array[]): ReturnType<typeof r
 class SnapshotReader {
   #header: SnapshotHeader | undefined;
   #bytes = new Uint8Array(0);
+  readonly #pages: Uint8Array[] = [];
+  readonly #piece = new SnapshotPageDecoder();
   #length = 0;
   #checksum = 0;
   #isComplete = false;
 
   onMessage(buffer: AtomicBuffer, offset: number, length: number): void {
     const header = new MessageHeaderDecoder();
+    if (this.#piece.wrapAndApplyHeader(buffer, offset, header)) {
+      this.#onPiece(this.#piece);
+      this.#checksum = crc32c().compute(buffer, offset, length, this.#checksum);
+      return;
+    }
     const begin = new SnapshotBeginDecoder();
     const chunk = new SnapshotChunkDecoder();
     const end = new SnapshotEndDecoder();
@@ -118,10 +159,26 @@ class SnapshotReader {
     }
   }
 
-  finish(): { readonly header: SnapshotHeader; readonly bytes: Uint8Array } {
+  #onPiece(piece: SnapshotPageDecoder): void {
+    const [length, offset] = [piece.pageLength(), piece.pageOffset()];
+    if (offset === 0 && length <= MAX_PAGE_LENGTH) {
+      this.#pages.push(new Uint8Array(length));
+    }
+    const page = this.#pages.at(-1);
+    if (page?.length !== length || offset + piece.payloadLength() > length) {
+      throw damaged(`page ${this.#pages.length} has no room for the piece at offset ${offset}`);
+    }
+    piece.getPayload(page, offset);
+  }
+
+  finish(): StoredSnapshot {
     if (this.#header === undefined || !this.#isComplete || this.#length < this.#bytes.length) {
       throw damaged(`it ends after ${this.#length} of ${this.#bytes.length} bytes`);
     }
-    return { header: this.#header, bytes: this.#bytes };
+    try {
+      return { header: this.#header, bytes: this.#bytes, pages: this.#pages.map(Page.load) };
+    } catch (cause) {
+      throw damaged(messageOf(cause), cause);
+    }
   }
 }

@@ -2,17 +2,20 @@ import { messageOf } from '../../../agrona/internal.ts';
 import { scoped, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
+import { decode, encode, encodeState, hashOf, type LogFormat, NEWEST_FORMAT, roughLength } from '../../encoding/mod.ts';
 import {
-  decode,
-  emptyCopy,
-  encode,
-  encodeState,
-  fillCopy,
-  hashOf,
-  type LogFormat,
-  NEWEST_FORMAT,
-  roughLength,
-} from '../../encoding/mod.ts';
+  copyState,
+  describeTables,
+  lengthOfTables,
+  loadTables,
+  mapTables,
+  type Page,
+  type StoredTable,
+  tablesIn,
+  viewOf,
+  withDeclaredTables,
+  withOpenTables,
+} from '../../table/mod.ts';
 import type { Client } from './clients.ts';
 import { initialStateOf, partOf } from './handlers.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
@@ -35,7 +38,9 @@ export interface SnapshotHeader {
 interface Snapshot {
   /** Set since the first deploy. It comes first, so that tools can detect it without reading the state. */
   readonly releases?: ReleaseTable;
+  /** It has null in place of each table. */
   readonly state: unknown;
+  readonly tables?: readonly StoredTable[];
   /** The fields of the initial state in the version of the definition that took the snapshot; missing in older snapshots. */
   readonly initialFields?: readonly string[];
   readonly clients: ReadonlyArray<Omit<Client, 'outcomes'> & { readonly outcomes: ReadonlyMap<number, Uint8Array> }>;
@@ -59,15 +64,18 @@ interface Snapshot {
   readonly topics: ReadonlyArray<readonly [name: string, newest: number, messages: readonly Uint8Array[]]>;
 }
 
+/** Encodes everything but the pages of tables. The result is the same on all members. */
 export function encodeSnapshot(core: ServiceCore): Uint8Array {
   return encodeState(snapshotOfCore(core));
 }
 
 function snapshotOfCore(core: ServiceCore): Snapshot {
   const outbox = core.outbox.snapshot();
+  const { raw, tables } = core.state;
   return {
     ...(core.releases.table.lastId > 0 && { releases: core.releases.table }),
-    state: core.state.raw,
+    state: mapTables(raw, () => null, tables),
+    ...(tables.size > 0 && { tables: describeTables(tables) }),
     initialFields: initialFieldsOf(core.service),
     clients: [...core.clients].map((client) => ({ ...client, outcomes: new Map(client.outcomes) })),
     ...(core.keys.size > core.keys.packed.size && {
@@ -93,7 +101,8 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
  * Restores a service from a snapshot. The state of an older version is migrated by the steps of `migrate`. Fields that
  * were added to the initial state since then get their initial value.
  * @param activeIn returns the code of the active release, which replaces `program`
- * @throws AeronError INVALID_SNAPSHOT; NOT_PLAIN_DATA if a step has not returned plain data
+ * @param pages those of its tables. The service takes over one hold of each.
+ * @throws AeronError INVALID_SNAPSHOT, STATE_MISMATCH; NOT_PLAIN_DATA if a step has not returned plain data
  */
 export function decodeSnapshot(
   program: AnyService,
@@ -101,9 +110,10 @@ export function decodeSnapshot(
   bytes: Uint8Array,
   report: (error: AeronError) => void,
   activeIn?: (releases: ReleaseTable | undefined) => AnyService | undefined,
+  pages: readonly Page[] = [],
 ): ServiceCore {
   checkFormat(header);
-  const snapshot = decoded(bytes);
+  const snapshot = decoded(bytes, pages);
   useTimeZone(snapshot.timeZone);
   const service = activeIn?.(snapshot.releases) ?? program;
   checkHeader(service, header);
@@ -115,12 +125,11 @@ export function decodeSnapshot(
         `Correct that step, or run version ${from} again`,
       { cause },
     );
-  const state = completed(
-    migrated(service, from, snapshot.state, failure),
-    initialStateOf(service),
-    snapshot.initialFields,
-  );
-  const length = from === service.version ? snapshot.stateLength : undefined;
+  const initial = initialStateOf(service);
+  const stored = completed(migrated(service, from, snapshot.state, failure), initial, snapshot.initialFields);
+  const isSameVersion = from === service.version;
+  const state = withDeclaredTables(stored, initial, isSameVersion);
+  const length = isSameVersion ? snapshot.stateLength + growthOfTables(stored, state) : undefined;
   return filled(new ServiceCore(service, state, report, header.format as LogFormat, length), snapshot);
 }
 
@@ -136,14 +145,14 @@ export function migratedCore(
   afterSteps = (state: unknown) => state,
 ): ServiceCore {
   useTimeZone(core.timeZone);
-  const copy = emptyCopy(core.state.raw as object);
-  fillCopy(copy, core.state.raw as object, 1);
+  const copy = copyState(core.state.raw);
   const failure = (step: number, cause: unknown) =>
     new AeronError('UPGRADE_FAILED', `migrate[${step}] has failed: ${messageOf(cause)}`, { cause });
   const state = afterSteps(migrated(next, core.service.version, copy, failure));
+  const initial = initialStateOf(next);
   return new ServiceCore(
     next,
-    completed(state, initialStateOf(next), initialFieldsOf(core.service)),
+    withDeclaredTables(completed(state, initial, initialFieldsOf(core.service)), initial),
     report,
     core.format,
   );
@@ -166,13 +175,20 @@ export function sharingCore(
   kept: unknown,
 ): ServiceCore {
   const stored = core.state.raw as Readonly<Record<string, unknown>>;
-  const state = completed(kept, initialStateOf(next), initialFieldsOf(core.service)) as typeof stored;
+  const initial = initialStateOf(next);
+  const state = completed(kept, initial, initialFieldsOf(core.service)) as typeof stored;
   const added =
     state === stored ? [] : Object.entries(state).filter(([field, value]) => !Object.is(value, stored[field]));
   const length = core.stateLength + (added.length === 0 ? 0 : roughLength(added));
-  const shared = new ServiceCore(next, state, report, core.format, length);
+  const declared = withDeclaredTables(state, initial);
+  const shared = new ServiceCore(next, declared, report, core.format, length + growthOfTables(state, declared));
   shared.state.hash = hashOf(added, next.version);
   return shared;
+}
+
+/** Returns the bytes of added indexes, minus those of dropped ones. */
+function growthOfTables(before: unknown, after: unknown): number {
+  return before === after ? 0 : lengthOfTables(tablesIn(after)) - lengthOfTables(tablesIn(before));
 }
 
 /** Gives a new version of a service everything but the state of the old one: its clients, timers, topics and so on. */
@@ -246,9 +262,10 @@ export function damaged(what: string, cause?: unknown): AeronError {
   );
 }
 
-function decoded(bytes: Uint8Array): Snapshot {
+function decoded(bytes: Uint8Array, pages: readonly Page[]): Snapshot {
   try {
-    return decode(bytes) as Snapshot;
+    const snapshot = decode(bytes) as Snapshot;
+    return { ...snapshot, state: loadTables(snapshot.state, snapshot.tables ?? [], pages) };
   } catch (cause) {
     throw damaged('it does not decode', cause);
   }
@@ -264,6 +281,7 @@ function migrated(
   let result = state;
   for (let step = from; step < version; step++) {
     try {
+      result = migrate[step] === undefined ? result : withOpenTables(result);
       result = partOf(service, `migrate[${step}]`, () => migrate[step]?.(result as never))() ?? result;
     } catch (cause) {
       throw failure(step, cause);
@@ -277,7 +295,15 @@ function completed(state: unknown, initial: unknown, known: readonly string[] = 
   const added = fieldsOf(initial).filter((field) => !known.includes(field) && !fieldsOf(state).includes(field));
   const fields = Object.fromEntries(added.map((field) => [field, (initial as Record<string, unknown>)[field]]));
   // The definition may share its initial values with others, so the state gets copies.
-  return added.length === 0 ? state : { ...(state as object), ...(decode(encode(fields, 'state')) as object) };
+  const tables = tablesIn(fields);
+  const plain = decode(
+    encode(
+      mapTables(fields, () => null, tables),
+      'state',
+    ),
+  );
+  const copies = mapTables(plain, (store, field) => viewOf(store.copyAs(field, undefined)), tables);
+  return added.length === 0 ? state : { ...(state as object), ...(copies as object) };
 }
 
 function initialFieldsOf(service: AnyService): string[] {

@@ -6,7 +6,15 @@ import { initialStateOf, partOf } from '../machine/handlers.ts';
 
 const MAX_PROBLEMS = 10;
 const MAX_PROBLEM_LENGTH = 400;
-const TYPES = { object: 'an object', array: 'an array', map: 'a Map', set: 'a Set', date: 'a Date', bytes: 'bytes' };
+const TYPES = {
+  object: 'an object',
+  array: 'an array',
+  map: 'a Map',
+  set: 'a Set',
+  date: 'a Date',
+  bytes: 'bytes',
+  table: 'a table',
+};
 
 type Fields = Readonly<Record<string, unknown>>;
 

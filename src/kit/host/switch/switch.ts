@@ -2,6 +2,7 @@ import { AeronError, AgentTerminationError, messageOf } from '../../../agrona/in
 import { guardedPart, inTimeZone, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
 import { hashOf, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import type { Page } from '../../table/mod.ts';
 import { fatal } from '../divergence/verifier.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { initialStateOf } from '../machine/handlers.ts';
@@ -128,14 +129,26 @@ export class Switch {
    * Loads a snapshot into its own version, or migrates it to the next one that the program has.
    * @throws AeronError INVALID_SNAPSHOT; as `ReleaseSource.load`
    */
-  restore(header: SnapshotHeader, bytes: Uint8Array, onDecoded?: (hasRelease: boolean) => void): void {
+  restore(
+    header: SnapshotHeader,
+    bytes: Uint8Array,
+    onDecoded?: (hasRelease: boolean) => void,
+    pages?: readonly Page[],
+  ): void {
     const service = versionsOf(this.#program).findLast(({ version }) => version >= header.serviceVersion);
     this.use(
-      decodeSnapshot(service ?? this.#program, header, bytes, this.#report, (releases) => {
-        const hash = releases?.activations[0]?.hash;
-        onDecoded?.(hash !== undefined);
-        return hash === undefined ? undefined : this.code.load(hash, releases?.files.get(hash));
-      }),
+      decodeSnapshot(
+        service ?? this.#program,
+        header,
+        bytes,
+        this.#report,
+        (releases) => {
+          const hash = releases?.activations[0]?.hash;
+          onDecoded?.(hash !== undefined);
+          return hash === undefined ? undefined : this.code.load(hash, releases?.files.get(hash));
+        },
+        pages,
+      ),
     );
     this.#phase = SERVING;
     this.#versionInLog = versionInLogOf(header.serviceVersion);

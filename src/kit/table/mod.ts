@@ -1,0 +1,34 @@
+/**
+ * # kit/table
+ *
+ * Tables: sorted, indexed rows in copy-on-write pages outside the heap.
+ *
+ *     table.ts, types.ts   what users declare
+ *     views.ts             the methods that handlers call, with range.ts and scan.ts
+ *     store.ts             rows and their indexes, with row-schema.ts, row-codec.ts and keys.ts
+ *     tree.ts, page.ts     sorted bytes
+ *     state-tables.ts      copying, storing and redefining the tables of a state
+ *
+ * `kit/state` adds transactions and live queries. Nothing that members compare or count depends on the layout of pages.
+ */
+export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
+export type { Span } from './range.ts';
+export type { TableAccess } from './scan.ts';
+export {
+  copyState,
+  describeTables,
+  holdPages,
+  lengthOfTables,
+  loadTables,
+  mapTables,
+  type StoredTable,
+  storeOf,
+  type Tables,
+  tablesIn,
+  withDeclaredTables,
+  withOpenTables,
+} from './state-tables.ts';
+export type { Change, Index, TableStore } from './store.ts';
+export { table } from './table.ts';
+export type { Table, TableIndex, TablePage } from './types.ts';
+export { TableView, viewOf } from './views.ts';

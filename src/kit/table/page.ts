@@ -1,0 +1,263 @@
+import { AeronError } from '../../platform/mod.ts';
+
+/*
+ * A page holds sorted entries. Snapshots store these bytes, so the layout can never change. Numbers are little-endian.
+ *
+ *     0       2     4                                top                         length
+ *     ┌───────┬─────┬────────────────────────┬───────┬───────────────────────────┐
+ *     │ count │ top │ offsets, in key order  │ zeros │ entries, without gaps     │
+ *     └───────┴─────┴────────────────────────┴───────┴───────────────────────────┘
+ *
+ *     entry:   length, key, length, value
+ *     length:  one byte below 255, or 255 and two bytes
+ *
+ * A page has `PAGE_LENGTH` bytes, or exactly as many more as its only entry needs.
+ */
+export const PAGE_LENGTH = 8192;
+export const MAX_VALUE_LENGTH = 0xffff;
+export const MAX_PAGE_LENGTH: number = PAGE_LENGTH + MAX_VALUE_LENGTH;
+
+const HEADER = 4;
+const SLOT = 2;
+const LONG = 255;
+
+/** A key in the encoding of `keys.ts`: one character for each byte. */
+export type Key = string;
+
+export class Page {
+  readonly bytes: Uint8Array;
+  /** The number of trees and snapshots that hold this page. It may be changed only while there is one. */
+  holders: number = 1;
+
+  constructor(bytes: Uint8Array) {
+    this.bytes = bytes;
+  }
+
+  /** Returns an empty page that has room for an entry of this length. */
+  static create(entryLength: number = 0): Page {
+    return new Page(new Uint8Array(Math.max(PAGE_LENGTH, HEADER + entryLength)));
+  }
+
+  /**
+   * Takes over stored bytes.
+   * @throws AeronError MALFORMED_DATA
+   */
+  static load(bytes: Uint8Array): Page {
+    const page = new Page(bytes);
+    const { count, top } = page;
+    let isValid =
+      bytes.length === PAGE_LENGTH
+        ? count > 0 && page.free >= 0
+        : bytes.length > PAGE_LENGTH && count === 1 && page.free === 0;
+    // Entries must tile the space exactly: `remove` relies on that.
+    starts.fill(0);
+    let end = top;
+    for (let i = 0; isValid && i < count; i++) {
+      starts[end] = 1;
+      end = after(bytes, after(bytes, end));
+    }
+    isValid &&= end === bytes.length;
+    for (let slot = 0, previous = 0; isValid && slot < count; slot++) {
+      const offset = page.offsetOf(slot);
+      isValid = starts[offset] === 1 && (slot === 0 || precedes(bytes, previous, offset));
+      previous = offset;
+    }
+    if (!isValid) {
+      throw new AeronError('MALFORMED_DATA', `a page of ${bytes.length} bytes does not hold ${count} sorted entries`);
+    }
+    return page;
+  }
+
+  get count(): number {
+    return uint16At(this.bytes, 0);
+  }
+
+  get top(): number {
+    return this.count === 0 ? this.bytes.length : uint16At(this.bytes, 2);
+  }
+
+  /** The number of zeros before `top`. */
+  get free(): number {
+    return this.top - HEADER - SLOT * this.count;
+  }
+
+  /** The sum of `entryLength` for all entries. */
+  get used(): number {
+    return this.bytes.length - HEADER - this.free;
+  }
+
+  /** Returns the slot of a key. If it is missing, the result is `~slot` for the place where it belongs. */
+  find(key: Key): number {
+    const { bytes } = this;
+    let low = 0;
+    let high = this.count;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      const order = compare(bytes, uint16At(bytes, HEADER + SLOT * middle), key);
+      if (order === 0) {
+        return middle;
+      }
+      if (order < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return ~low;
+  }
+
+  /** Returns the key of a slot, without its first `skipped` bytes. */
+  keyAt(slot: number, skipped: number = 0): Key {
+    const { bytes } = this;
+    const offset = this.offsetOf(slot);
+    const start = contentOf(bytes, offset) + skipped;
+    const length = Math.max(0, after(bytes, offset) - start);
+    const codes = CODES[length] ?? new Array<number>(length);
+    for (let i = 0; i < length; i++) {
+      codes[i] = bytes[start + i]!;
+    }
+    return String.fromCharCode.apply(undefined, codes);
+  }
+
+  valueStart(slot: number): number {
+    return contentOf(this.bytes, after(this.bytes, this.offsetOf(slot)));
+  }
+
+  valueEnd(slot: number): number {
+    return after(this.bytes, after(this.bytes, this.offsetOf(slot)));
+  }
+
+  /** Returns the `entryLength` of a slot. */
+  lengthAt(slot: number): number {
+    return SLOT + this.valueEnd(slot) - this.offsetOf(slot);
+  }
+
+  /** The entry must fit. Writing the count comes last, after which nothing can fail. */
+  insert(slot: number, key: Key, value: Uint8Array): void {
+    const { bytes, count } = this;
+    const top = this.top - entryLength(key, value) + SLOT;
+    const start = putLength(bytes, top, key.length);
+    for (let i = 0; i < key.length; i++) {
+      bytes[start + i] = key.charCodeAt(i);
+    }
+    bytes.set(value, putLength(bytes, start + key.length, value.length));
+    this.addSlot(slot, top, count);
+  }
+
+  /** Overwrites the entry, so that a snapshot has no trace of it. */
+  remove(slot: number): void {
+    const { bytes, top } = this;
+    const count = this.count - 1;
+    const offset = this.offsetOf(slot);
+    const length = this.valueEnd(slot) - offset;
+    const slotsEnd = HEADER + SLOT * count;
+    bytes.copyWithin(top + length, top, offset).fill(0, top, top + length);
+    bytes.copyWithin(HEADER + SLOT * slot, HEADER + SLOT * (slot + 1), slotsEnd + SLOT);
+    for (let at = HEADER; at < slotsEnd; at += SLOT) {
+      const other = bytes[at]! | (bytes[at + 1]! << 8);
+      const moved = other + (length & ((other - offset) >> 31));
+      bytes[at] = moved;
+      bytes[at + 1] = moved >> 8;
+    }
+    bytes[slotsEnd] = 0;
+    bytes[slotsEnd + 1] = 0;
+    bytes[0] = count;
+    bytes[1] = count >> 8;
+    bytes[2] = top + length;
+    bytes[3] = (top + length) >> 8;
+  }
+
+  /** Appends the entries of another page, from slot `from` up to `to`. They must fit. */
+  append(other: Page, from: number = 0, to: number = other.count): this {
+    const { bytes } = this;
+    const source = other.bytes;
+    for (let slot = from; slot < to; slot++) {
+      const offset = other.offsetOf(slot);
+      const length = other.valueEnd(slot) - offset;
+      const top = this.top - length;
+      for (let i = 0; i < length; i++) {
+        bytes[top + i] = source[offset + i]!;
+      }
+      this.addSlot(this.count, top, this.count);
+    }
+    return this;
+  }
+
+  private offsetOf(slot: number): number {
+    return uint16At(this.bytes, HEADER + SLOT * slot);
+  }
+
+  private addSlot(slot: number, top: number, count: number): void {
+    const { bytes } = this;
+    const at = HEADER + SLOT * slot;
+    if (slot < count) {
+      bytes.copyWithin(at + SLOT, at, HEADER + SLOT * count);
+    }
+    bytes[at] = top;
+    bytes[at + 1] = top >> 8;
+    bytes[0] = count + 1;
+    bytes[1] = (count + 1) >> 8;
+    bytes[2] = top;
+    bytes[3] = top >> 8;
+  }
+}
+
+/** Returns the number of bytes that an entry takes in a page. */
+export function entryLength(key: Key, value: Uint8Array): number {
+  return SLOT + (key.length < LONG ? 1 : 3) + key.length + (value.length < LONG ? 1 : 3) + value.length;
+}
+
+/** Marks the offsets at which `load` has found an entry. */
+const starts = new Uint8Array(PAGE_LENGTH);
+/** An array for the characters of each common key length. */
+const CODES: number[][] = Array.from({ length: 64 }, (_, length) => Array.from({ length }, () => 0));
+
+function uint16At(bytes: Uint8Array, at: number): number {
+  return bytes[at]! | (bytes[at + 1]! << 8);
+}
+
+/** Returns the start of the key or value whose length is at `at`. */
+function contentOf(bytes: Uint8Array, at: number): number {
+  return at + (bytes[at]! < LONG ? 1 : 3);
+}
+
+/** Returns the end of the key or value whose length is at `at`. */
+function after(bytes: Uint8Array, at: number): number {
+  const length = bytes[at]!;
+  return length < LONG ? at + 1 + length : at + 3 + uint16At(bytes, at + 1);
+}
+
+function putLength(bytes: Uint8Array, at: number, length: number): number {
+  if (length < LONG) {
+    bytes[at] = length;
+    return at + 1;
+  }
+  bytes[at] = LONG;
+  bytes[at + 1] = length;
+  bytes[at + 2] = length >> 8;
+  return at + 3;
+}
+
+function compare(bytes: Uint8Array, offset: number, key: Key): number {
+  const start = contentOf(bytes, offset);
+  const length = after(bytes, offset) - start;
+  for (let i = 0, common = Math.min(length, key.length); i < common; i++) {
+    const order = bytes[start + i]! - key.charCodeAt(i);
+    if (order !== 0) {
+      return order;
+    }
+  }
+  return length - key.length;
+}
+
+/** No key is a prefix of another one. */
+function precedes(bytes: Uint8Array, first: number, second: number): boolean {
+  const firstEnd = after(bytes, first);
+  const secondEnd = after(bytes, second);
+  for (let a = contentOf(bytes, first), b = contentOf(bytes, second); a < firstEnd && b < secondEnd; a++, b++) {
+    if (bytes[a] !== bytes[b]) {
+      return bytes[a]! < bytes[b]!;
+    }
+  }
+  return false;
+}

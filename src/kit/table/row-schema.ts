@@ -1,0 +1,89 @@
+import { ignoringRejections } from '../../platform/guard/mod.ts';
+import { AeronError } from '../../platform/mod.ts';
+import type { Validator } from '../definition/mod.ts';
+import { explained, unorderedHashOf } from '../encoding/mod.ts';
+import type { Row } from './row-codec.ts';
+
+const MAX_ISSUE_LENGTH = 250;
+
+/** A validator, or a function that returns the row to store or throws. */
+export type RowSchema = Validator | ((row: never) => unknown);
+
+/**
+ * Returns the row to store for the given one.
+ * @param title names the table in errors
+ * @throws AeronError INVALID_ROW, NOT_PLAIN_DATA
+ */
+export function checkedRow(schema: RowSchema | undefined, given: unknown, title: string): Row {
+  const row = outputOf(schema, given, title);
+  // An update checks the stored row again, so a transformation such as `price * 100` would be applied twice.
+  if (!isShallowCopy(row, given)) {
+    checkStoredRow(schema, row, title);
+  }
+  return row;
+}
+
+/**
+ * Checks that a schema accepts a row as it is.
+ * @throws AeronError INVALID_ROW, NOT_PLAIN_DATA
+ */
+export function checkStoredRow(schema: RowSchema | undefined, row: Row, title: string): void {
+  const output = outputOf(schema, { ...row }, title);
+  try {
+    const differs = (name: string): boolean =>
+      row[name] !== output[name] && unorderedHashOf(row[name], 0) !== unorderedHashOf(output[name], 0);
+    const field = Object.keys(row).find(differs) ?? Object.keys(output).find(differs);
+    if (field !== undefined) {
+      const verb = row[field] === undefined ? 'adds' : output[field] === undefined ? 'drops' : 'changes';
+      throw invalidRow(
+        title,
+        `its schema ${verb} field '${field}' of a stored row, but must accept such a row unchanged`,
+      );
+    }
+  } catch (error) {
+    throw explained(error, 'a field of the row');
+  }
+}
+
+export function invalidRow(title: string, problem: string): AeronError {
+  return new AeronError('INVALID_ROW', `invalid row for ${title}: ${problem.slice(0, MAX_ISSUE_LENGTH)}`);
+}
+
+export function isRow(value: unknown): value is Row {
+  const prototype = typeof value === 'object' && value !== null ? Object.getPrototypeOf(value) : undefined;
+  return prototype !== undefined && (prototype === null || Object.getPrototypeOf(prototype) === null);
+}
+
+function outputOf(schema: RowSchema | undefined, given: unknown, title: string): Row {
+  const row = schema === undefined ? given : ignoringRejections(validate, schema, given, title);
+  if (!isRow(row)) {
+    throw invalidRow(title, 'it is not a plain object');
+  }
+  return row;
+}
+
+function validate(schema: RowSchema, given: unknown, title: string): unknown {
+  if (!('~standard' in schema)) {
+    return schema(given as never);
+  }
+  const result = schema['~standard'].validate(given);
+  if (result instanceof Promise) {
+    result.catch(() => {});
+    throw invalidRow(title, 'its schema threw an error or is asynchronous');
+  }
+  if (result.issues === undefined) {
+    return result.value;
+  }
+  const { message, path = [] } = result.issues[0] ?? { message: 'refused' };
+  const field = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step)).join('.');
+  throw invalidRow(title, field === '' ? message : `field '${field}': ${message}`);
+}
+
+function isShallowCopy(row: Row, given: unknown): boolean {
+  for (const name in row) {
+    if (row[name] !== (given as Row | undefined)?.[name]) {
+      return false;
+    }
+  }
+  return true;
+}

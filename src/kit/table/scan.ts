@@ -1,0 +1,116 @@
+import { ViewIterator } from '../encoding/mod.ts';
+import type { Key } from './page.ts';
+import { continueAfter, invalidRange, type Range, type Span } from './range.ts';
+import type { Row } from './row-codec.ts';
+import type { Change, TableStore } from './store.ts';
+import { Place } from './tree.ts';
+
+/** Connects a table to the call that uses it. */
+export interface TableAccess {
+  /** Throws if the table must not be used any more. */
+  check(): void;
+  checkWritable(): void;
+  /**
+   * Records what a live query depends on. The span may still grow during the call.
+   * @param readsRows false if only the presence of keys counts
+   */
+  onRead(span: Span, readsRows: boolean): void;
+  apply(change: Change): void;
+}
+
+/** Reads a range row by row, while the table may change. */
+export class Scan extends ViewIterator<Row> {
+  /** The number of unread rows, whatever the limit. */
+  remaining: number = Infinity;
+  private readonly store: TableStore;
+  private readonly access: TableAccess;
+  /** What is left of it. */
+  private readonly range: Range;
+  private readonly read: Span;
+  private place: Place = new Place();
+  private rank: number = 0;
+  private taken: number = 0;
+  private revision: number = -1;
+  private lastKey: Key | undefined;
+
+  constructor(store: TableStore, access: TableAccess, range: Range) {
+    super();
+    this.store = store;
+    this.access = access;
+    this.range = range;
+    const start = range.isReverse ? range.high : range.low;
+    this.read = { index: range.index, low: start, high: start };
+    access.onRead(this.read, true);
+  }
+
+  next(): IteratorResult<Row, undefined> {
+    const value = this.take(1)[0];
+    return value === undefined ? { done: true, value } : { done: false, value };
+  }
+
+  /** Returns up to this number of further rows. */
+  take(most: number): Row[] {
+    const { store, range, read } = this;
+    const wanted = Math.min(most, range.limit - this.taken);
+    const rows: Row[] = [];
+    this.access.check();
+    if (wanted > 0 && this.revision !== store.revision) {
+      this.locate();
+    }
+    while (rows.length < wanted && this.remaining > 0) {
+      rows.push(store.rowAt(range.index, this.advance()));
+    }
+    this.taken += rows.length;
+    this.lastKey = rows.length > 0 ? this.place.page.keyAt(this.place.slot) : this.lastKey;
+    if (rows.length < wanted) {
+      read.low = range.isReverse ? range.low : read.low;
+      read.high = range.isReverse ? read.high : range.high;
+    } else if (rows.length > 0) {
+      read.low = range.isReverse ? this.lastKey! : read.low;
+      read.high = range.isReverse ? read.high : `${this.lastKey}\0`;
+    }
+    return rows;
+  }
+
+  /** Ends the scan after `take`. Returns the last key that was read if more rows follow it. */
+  finishPage(): Key | undefined {
+    const { index, low, high } = this.range;
+    if (this.remaining === 0) {
+      this.access.onRead({ index, low, high }, false);
+      return undefined;
+    }
+    const { page, slot } = this.advance();
+    const next = page.keyAt(slot);
+    this.access.onRead({ index, low: next, high: `${next}\0` }, false);
+    return this.lastKey;
+  }
+
+  private advance(): Place {
+    const { place, range } = this;
+    const step = range.isReverse ? -1 : 1;
+    this.rank += step;
+    this.remaining--;
+    place.slot += step;
+    return place.slot >= 0 && place.slot < place.page.count ? place : range.index.tree.seek(this.rank, place);
+  }
+
+  private locate(): void {
+    const { range } = this;
+    if (this.lastKey !== undefined) {
+      continueAfter(range, this.lastKey);
+    }
+    const first = range.index.tree.rankOf(range.low);
+    const end = Math.max(first, range.index.tree.rankOf(range.high));
+    // Such a loop might never end, and a command cannot be interrupted.
+    if (end - first > this.remaining) {
+      throw invalidRange(
+        this.store,
+        'a loop has added a row ahead of itself; loop over the array that range() returns',
+      );
+    }
+    this.remaining = end - first;
+    this.rank = range.isReverse ? end : first - 1;
+    this.place = new Place();
+    this.revision = this.store.revision;
+  }
+}

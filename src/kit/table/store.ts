@@ -1,0 +1,305 @@
+import { AeronError } from '../../platform/mod.ts';
+import { Rejection } from '../definition/mod.ts';
+import { hashOf, show, type TableSummary } from '../encoding/mod.ts';
+import { END, encodeField, MAX_KEY_LENGTH } from './keys.ts';
+import { type Key, MAX_VALUE_LENGTH } from './page.ts';
+import { type Row, RowCodec, type Shape } from './row-codec.ts';
+import { checkedRow, invalidRow, type RowSchema } from './row-schema.ts';
+import { Place, Tree } from './tree.ts';
+
+/** The definition of a primary key or an index. */
+export interface IndexSpec {
+  /** Empty for the primary key. */
+  readonly name: string;
+  readonly fields: readonly string[];
+  readonly isUnique: boolean;
+}
+
+/**
+ * The primary key has an entry of key and row for each row. In an index, the key is the indexed fields followed by the primary
+ * key, and the value is the length of the former: one byte, or two in little-endian order.
+ */
+export interface Index extends IndexSpec {
+  readonly tree: Tree;
+}
+
+/** One version of a row. Only `row` is ever given to a handler. */
+export interface Version {
+  readonly row: Row;
+  readonly bytes: Uint8Array;
+  /** Its key in each of `indexes`. */
+  readonly keys: readonly Key[];
+  readonly hash: number;
+}
+
+/** A write that has passed all checks, with what is needed to undo it. */
+export interface Change {
+  readonly before: Version | undefined;
+  readonly after: Version | undefined;
+  readonly oldHash: number;
+  readonly oldShapeCount: number;
+}
+
+const SHORT_OFFSET = new Uint8Array(1);
+
+/** The rows and indexes of a table. */
+export class TableStore implements TableSummary {
+  /** The field of the state; undefined for a table that is only declared. */
+  readonly field: string | undefined;
+  readonly title: string;
+  /** Undefined in a migration, whose rows are between two schemas. */
+  readonly schema: RowSchema | undefined;
+  /** The first one is the primary key. */
+  readonly indexes: readonly Index[];
+  readonly primary: Index;
+  readonly codec: RowCodec;
+  /** The sum of the hashes of all rows. */
+  hash: number;
+  /** Changes with each write, so that an iterator knows when to find its place again. */
+  revision: number = 0;
+
+  constructor(
+    field: string | undefined,
+    schema: RowSchema | undefined,
+    indexes: readonly Index[],
+    shapes?: readonly Shape[],
+    hash: number = 0,
+  ) {
+    this.field = field;
+    this.title = field === undefined ? 'a table' : `table '${field}'`;
+    this.schema = schema;
+    this.indexes = indexes;
+    this.primary = indexes[0]!;
+    this.codec = new RowCodec(shapes);
+    this.hash = hash;
+  }
+
+  get size(): number {
+    return this.primary.tree.size;
+  }
+
+  get length(): number {
+    return this.indexes.reduce((sum, { tree }) => sum + tree.length, 0);
+  }
+
+  /**
+   * Encodes the first fields of a key.
+   * @throws AeronError INVALID_KEY
+   */
+  encodeKey({ fields }: IndexSpec, values: readonly unknown[]): Key {
+    let key = '';
+    for (let i = 0; i < values.length; i++) {
+      key = this.extendKey(key, fields[i]!, values[i]);
+    }
+    return key;
+  }
+
+  /** @throws AeronError INVALID_KEY */
+  extendKey(key: Key, field: string, value: unknown): Key {
+    const encoded = encodeField(value);
+    if (encoded !== undefined && key.length + encoded.length <= MAX_KEY_LENGTH) {
+      return key + encoded;
+    }
+    const what =
+      typeof value === 'object' ? 'an object or invalid date' : typeof value === 'number' ? 'NaN' : typeof value;
+    const problem =
+      encoded === undefined
+        ? `is ${what}; use a string, number, bigint, boolean, date, bytes or null`
+        : `makes the key longer than ${MAX_KEY_LENGTH} bytes; use a shorter value, or a hash of it`;
+    throw new AeronError('INVALID_KEY', `key field '${field}' of ${this.title} ${problem}`);
+  }
+
+  /** Returns a key as handlers pass it: a value, or an array of several. */
+  keyIn(row: Row, { fields }: IndexSpec = this.primary): unknown {
+    return fields.length === 1 ? row[fields[0]!] : fields.map((field) => row[field]);
+  }
+
+  get(key: Key): Row | undefined {
+    const place = this.primary.tree.find(key);
+    return place.slot < 0 ? undefined : this.rowAt(this.primary, place);
+  }
+
+  /** @throws AeronError MALFORMED_DATA */
+  rowAt(index: Index, { page, slot }: Place): Row {
+    const { bytes } = page;
+    const start = page.valueStart(slot);
+    const end = page.valueEnd(slot);
+    if (index === this.primary) {
+      return this.codec.decode(bytes, start, end);
+    }
+    const row = this.get(page.keyAt(slot, bytes[start]! | (end - start > 1 ? bytes[start + 1]! << 8 : 0)));
+    if (row === undefined) {
+      throw new AeronError('MALFORMED_DATA', `index '${index.name}' of ${this.title} names a row that is missing`);
+    }
+    return row;
+  }
+
+  /** Yields the rows in key order, beginning at a rank. The table must not change meanwhile. */
+  *rows(from: number = 0): Generator<Row> {
+    const place = new Place();
+    for (let rank = from; rank < this.size; rank++) {
+      yield this.rowAt(this.primary, ++place.slot < place.page.count ? place : this.primary.tree.seek(rank, place));
+    }
+  }
+
+  versionAt(key: Key): Version | undefined {
+    const { page, slot } = this.primary.tree.find(key);
+    return slot < 0 ? undefined : this.versionOf(page.bytes.slice(page.valueStart(slot), page.valueEnd(slot)));
+  }
+
+  /**
+   * Checks a new row, or the replacement of one, and changes nothing.
+   * @throws AeronError INVALID_ROW, INVALID_KEY, NOT_PLAIN_DATA; Rejection DUPLICATE_KEY
+   */
+  prepare(before: Version | undefined, given: unknown): Change {
+    const { indexes, title, revision } = this;
+    const row = checkedRow(this.schema, given, title);
+    const shape = Object.keys(row);
+    const bytes = this.codec.encode(row, shape);
+    if (bytes.length > MAX_VALUE_LENGTH) {
+      throw invalidRow(
+        title,
+        `it has ${bytes.length} bytes, and the limit is ${MAX_VALUE_LENGTH}; split it into several rows`,
+      );
+    }
+    if (revision !== this.revision) {
+      throw invalidRow(title, 'a getter in it writes to the table');
+    }
+    const after = this.versionOf(bytes, shape);
+    if (before !== undefined && before.keys[0] !== after.keys[0]) {
+      throw invalidRow(title, 'an update cannot change the key; delete the row and insert a new one');
+    }
+    for (let i = 0; i < indexes.length; i++) {
+      if (after.keys[i] !== before?.keys[i]) {
+        this.checkUnique(indexes[i]!, after.row, after.keys[0]!);
+      }
+    }
+    return this.changeOf(before, after);
+  }
+
+  changeOf(before: Version | undefined, after: Version | undefined): Change {
+    return { before, after, oldHash: this.hash, oldShapeCount: this.codec.shapes.length };
+  }
+
+  apply({ before, after, oldHash }: Change): void {
+    if (after !== undefined && this.codec.lacksShapeOf(after.bytes)) {
+      this.codec.shapes.push(Object.keys(after.row));
+    }
+    this.replace(before, after);
+    this.hash = (oldHash - (before?.hash ?? 0) + (after?.hash ?? 0)) | 0;
+  }
+
+  /** Undoes the last change, even if `apply` did not finish. */
+  revert({ before, after, oldHash, oldShapeCount }: Change): void {
+    this.replace(after, before);
+    this.hash = oldHash;
+    this.codec.shapes.length = oldShapeCount;
+  }
+
+  /**
+   * Returns a copy, which shares the pages of the rows and of each index that it keeps. The rows are not checked by the schema.
+   * @throws as `prepare`, if the rows do not fit a new key or index
+   */
+  copyAs(field: string, schema: RowSchema | undefined, specs: readonly IndexSpec[] = this.indexes): TableStore {
+    if (!hasSameFields(specs[0]!, this.primary)) {
+      const rekeyed = new TableStore(field, undefined, emptyIndexes(specs));
+      for (const row of this.rows()) {
+        rekeyed.apply(rekeyed.prepare(undefined, row));
+      }
+      return new TableStore(field, schema, rekeyed.indexes, rekeyed.codec.shapes, rekeyed.hash);
+    }
+    const indexes = specs.map((spec) => {
+      const fits = (own: Index): boolean =>
+        (own.name === '') === (spec.name === '') && hasSameFields(own, spec) && (own.isUnique || !spec.isUnique);
+      return { ...spec, tree: this.indexes.find(fits)?.tree.copy() ?? new Tree() };
+    });
+    const copy = new TableStore(field, schema, indexes, this.codec.shapes, this.hash);
+    copy.fill(indexes.filter(({ tree }) => tree.size < this.size));
+    return copy;
+  }
+
+  private fill(added: readonly Index[]): void {
+    for (const row of added.length > 0 ? this.rows() : []) {
+      const key = this.fieldsOf(this.primary, row);
+      for (const index of added) {
+        this.checkUnique(index, row, key);
+        addEntry(index, this.fieldsOf(index, row) + key, key);
+      }
+    }
+  }
+
+  private replace(from: Version | undefined, to: Version | undefined): void {
+    const { indexes } = this;
+    this.revision++;
+    if (to === undefined) {
+      this.primary.tree.delete(from!.keys[0]!);
+    } else {
+      this.primary.tree.set(to.keys[0]!, to.bytes);
+    }
+    for (let i = 1; i < indexes.length; i++) {
+      const isMoved = from?.keys[i] !== to?.keys[i];
+      if (isMoved && from !== undefined) {
+        indexes[i]!.tree.delete(from.keys[i]!);
+      }
+      if (isMoved && to !== undefined) {
+        addEntry(indexes[i]!, to.keys[i]!, to.keys[0]!);
+      }
+    }
+  }
+
+  private versionOf(bytes: Uint8Array, shape?: Shape): Version {
+    const row = this.codec.decode(bytes, 0, bytes.length, shape);
+    const key = this.fieldsOf(this.primary, row);
+    const keys = this.indexes.map((index, i) => (i === 0 ? key : this.fieldsOf(index, row) + key));
+    const hash = hashOf(row, 0);
+    // Without this step, the sum would often miss that two rows have swapped a value.
+    return { row, bytes, keys, hash: Math.imul(hash ^ (hash >>> 15), 0x85eb_ca6b) ^ (hash >>> 7) };
+  }
+
+  private fieldsOf({ fields }: IndexSpec, row: Row): Key {
+    let key = '';
+    for (const field of fields) {
+      key = this.extendKey(key, field, row[field]);
+    }
+    return key;
+  }
+
+  private checkUnique(index: Index, row: Row, key: Key): void {
+    const { tree, fields, isUnique } = index;
+    if (index === this.primary) {
+      if (tree.find(key).slot < 0) {
+        return;
+      }
+    } else {
+      const start = isUnique && fields.every((field) => row[field] !== null) ? this.fieldsOf(index, row) : undefined;
+      if (start === undefined || tree.rankOf(start) === tree.rankOf(start + END)) {
+        return;
+      }
+    }
+    throw this.rejection(
+      'DUPLICATE_KEY',
+      index,
+      `already has a row with ${fields.join(', ')} = ${show(this.keyIn(row, index))}`,
+    );
+  }
+
+  /** The message may name values, because only the code and the details are sent to the caller. */
+  rejection(code: string, { fields }: IndexSpec, problem: string): Rejection {
+    const details = { table: this.field, fields: [...fields] };
+    return Object.assign(new Rejection(code, details), { message: `${this.title} ${problem}` });
+  }
+}
+
+export function emptyIndexes(specs: readonly IndexSpec[]): Index[] {
+  return specs.map((spec) => ({ ...spec, tree: new Tree() }));
+}
+
+function addEntry({ tree }: Index, key: Key, primaryKey: Key): void {
+  const offset = key.length - primaryKey.length;
+  SHORT_OFFSET[0] = offset;
+  tree.set(key, offset < 256 ? SHORT_OFFSET : Uint8Array.of(offset, offset >> 8));
+}
+
+function hasSameFields({ fields }: IndexSpec, other: IndexSpec): boolean {
+  return fields.length === other.fields.length && fields.every((field, i) => field === other.fields[i]);
+}

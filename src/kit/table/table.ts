@@ -1,0 +1,85 @@
+import { AeronError } from '../../platform/mod.ts';
+import { checkNames, type Validator } from '../definition/mod.ts';
+import { show } from '../encoding/mod.ts';
+import { isRow } from './row-schema.ts';
+import { emptyIndexes, type IndexSpec, TableStore } from './store.ts';
+import type { Fields, Table, TableIndex, ValuesOf } from './types.ts';
+import { TableView, viewOf } from './views.ts';
+
+type Indexes<Row> = Readonly<Record<string, Fields<Row>>>;
+type None = Record<never, never>;
+
+interface TableOptions<Key, Plain, Unique> {
+  /** The field or fields that identify a row. */
+  readonly key: Key;
+  /** The fields of each index, by its name. */
+  readonly indexes?: Plain;
+  /** Indexes in which no two rows may have the same values, unless one of the values is null. */
+  readonly unique?: Unique;
+}
+
+/**
+ * Declares a table: sorted, indexed rows that are stored outside the heap. It must be a top-level field of the state.
+ *
+ *     const orders = table(Order, { key: 'id', indexes: { byOwner: ['owner', 'at'] } });
+ *     defineService({ state: () => ({ orders }), ... });
+ *     state.orders.byOwner.page({ prefix: ['ada'], reverse: true, after });
+ *
+ * @param schema a Standard Schema that checks every write. Without a library, `(row: Order) => row` gives only the type.
+ * @throws AeronError INVALID_DEFINITION
+ */
+export function table<
+  Row extends object,
+  Input,
+  const Key extends Fields<Row>,
+  const Plain extends Indexes<Row> = None,
+  const Unique extends Indexes<Row> = None,
+>(
+  schema: Validator<Row, Input>,
+  options: TableOptions<Key, Plain, Unique>,
+): Table<Row, ValuesOf<Row, Key>, Input> & {
+  readonly [Name in keyof (Plain & Unique)]: TableIndex<Row, ValuesOf<Row, (Plain & Unique)[Name]>>;
+};
+export function table<
+  Row extends object,
+  const Key extends Fields<Row>,
+  const Plain extends Indexes<Row> = None,
+  const Unique extends Indexes<Row> = None,
+>(
+  schema: ((row: Row) => Row) | Validator<Row>,
+  options: TableOptions<Key, Plain, Unique>,
+): Table<Row, ValuesOf<Row, Key>> & {
+  readonly [Name in keyof (Plain & Unique)]: TableIndex<Row, ValuesOf<Row, (Plain & Unique)[Name]>>;
+};
+export function table(
+  schema: Validator | ((row: never) => unknown),
+  options: TableOptions<unknown, object, object>,
+): unknown {
+  const isSchema = typeof schema === 'function' || typeof schema?.['~standard']?.validate === 'function';
+  check(isSchema && isRow(options), "needs a schema and a key; write table(z.object({ ... }), { key: 'id' })");
+  checkNames('table()', options, { key: 0, indexes: 0, unique: 0 }, 'INVALID_DEFINITION');
+  const { key, indexes = {}, unique = {} } = options;
+  const specs = [specOf('', key, true)];
+  for (const named of [indexes, unique]) {
+    check(isRow(named), "needs a name for each index; write { byOwner: ['owner'] }");
+    for (const [name, fields] of Object.entries(named)) {
+      const isFree = !(name in TableView.prototype) && specs.every((spec) => spec.name !== name);
+      check(isFree, `cannot have an index '${name}', because that name is taken; rename it`);
+      specs.push(specOf(name, fields, named === unique));
+    }
+  }
+  return viewOf(new TableStore(undefined, schema, emptyIndexes(specs)));
+}
+
+function specOf(name: string, given: unknown, isUnique: boolean): IndexSpec {
+  const fields = [given].flat();
+  const isValid = fields.length > 0 && fields.every((field) => typeof field === 'string');
+  check(isValid, `has ${name || 'key'}: ${show(given)}; name a field, or several in an array`);
+  return { name, fields: fields as string[], isUnique };
+}
+
+function check(isValid: boolean, problem: string): void {
+  if (!isValid) {
+    throw new AeronError('INVALID_DEFINITION', `table() ${problem}`);
+  }
+}

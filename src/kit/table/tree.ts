@@ -1,0 +1,283 @@
+import { AeronError } from '../../platform/mod.ts';
+import { entryLength, type Key, PAGE_LENGTH, Page } from './page.ts';
+
+const MAX_PAGES = 256;
+/** Neighbors are merged if the result is no fuller than this. */
+const MERGED_FILL = 0.75;
+
+const EMPTY = Page.create();
+EMPTY.holders = Infinity;
+const scratch = Page.create();
+
+/** Consecutive pages, each with the lowest key that belongs in it and its number of entries. */
+interface Group {
+  readonly pages: Page[];
+  readonly bounds: Key[];
+  readonly counts: number[];
+  size: number;
+}
+
+/** The place of an entry. It is valid until the tree changes. */
+export class Place {
+  page: Page = EMPTY;
+  slot: number = 0;
+  groupIndex: number = 0;
+  pageIndex: number = 0;
+}
+
+/**
+ * Sorted entries in copy-on-write pages: a B+ tree of fixed height that also counts, so that an entry can be found by its rank.
+ *
+ *     groups ─▶ pages ─▶ entries
+ *     └─ in the heap ─┘  └─ outside
+ *
+ * A handler can run out of stack in any function here, and is then rolled back. So each step prepares its result first, and
+ * calls only built-in functions while the tree is inconsistent.
+ */
+export class Tree {
+  size: number = 0;
+  /** The bytes of all entries, which do not depend on how they are spread over pages. */
+  length: number = 0;
+  private groups: Group[] = [{ pages: [EMPTY], bounds: [''], counts: [0], size: 0 }];
+  private readonly place: Place = new Place();
+
+  /**
+   * Takes over the next pages, which must have `size` entries.
+   * @throws AeronError MALFORMED_DATA
+   */
+  static load(pages: Iterator<Page, undefined>, size: number): Tree {
+    const tree = new Tree();
+    const groups: Group[] = [];
+    for (let last = ''; tree.size < size; ) {
+      const page = pages.next().value;
+      const first = page?.keyAt(0) ?? '';
+      if (page === undefined || first <= last || tree.size + page.count > size) {
+        throw new AeronError('MALFORMED_DATA', `a page is missing or misplaced after ${tree.size} of ${size} rows`);
+      }
+      if ((groups.at(-1)?.pages.length ?? MAX_PAGES) >= MAX_PAGES * MERGED_FILL) {
+        groups.push({ pages: [], bounds: [], counts: [], size: 0 });
+      }
+      const group = groups.at(-1)!;
+      group.pages.push(page);
+      group.bounds.push(tree.size === 0 ? '' : first);
+      group.counts.push(page.count);
+      group.size += page.count;
+      tree.size += page.count;
+      tree.length += page.used;
+      tree.groups = groups;
+      last = page.keyAt(page.count - 1);
+    }
+    return tree;
+  }
+
+  /** Adds the pages to a list, and keeps them unchanged until their `holders` are counted down again. */
+  hold(held: Page[]): void {
+    for (const { pages, counts } of this.groups) {
+      for (let i = 0; i < pages.length; i++) {
+        if (counts[i]! > 0) {
+          pages[i]!.holders++;
+          held.push(pages[i]!);
+        }
+      }
+    }
+  }
+
+  /** Returns a copy that shares the pages until either tree changes them. */
+  copy(): Tree {
+    const copy = new Tree();
+    this.hold([]);
+    copy.groups = this.groups.map((group) => slice(group, 0));
+    copy.size = this.size;
+    copy.length = this.length;
+    return copy;
+  }
+
+  /** Returns the place of a key until the next use of the tree. Its slot is negative if the key is missing. */
+  find(key: Key): Place {
+    const { groups, place } = this;
+    let low = 0;
+    for (let high = groups.length; high - low > 1; ) {
+      const middle = (low + high) >> 1;
+      if (key < groups[middle]!.bounds[0]!) {
+        high = middle;
+      } else {
+        low = middle;
+      }
+    }
+    const { pages, bounds } = groups[low]!;
+    place.groupIndex = low;
+    low = 0;
+    for (let high = bounds.length; high - low > 1; ) {
+      const middle = (low + high) >> 1;
+      if (key < bounds[middle]!) {
+        high = middle;
+      } else {
+        low = middle;
+      }
+    }
+    place.pageIndex = low;
+    place.page = pages[low]!;
+    place.slot = place.page.find(key);
+    return place;
+  }
+
+  /** Returns the number of smaller keys. */
+  rankOf(key: Key): number {
+    const { groups } = this;
+    const { groupIndex, pageIndex, slot } = this.find(key);
+    const { counts } = groups[groupIndex]!;
+    let rank = slot < 0 ? ~slot : slot;
+    for (let i = 0; i < groupIndex; i++) {
+      rank += groups[i]!.size;
+    }
+    for (let i = 0; i < pageIndex; i++) {
+      rank += counts[i]!;
+    }
+    return rank;
+  }
+
+  /** Moves a place to the entry of a rank below `size`. */
+  seek(rank: number, place: Place): Place {
+    const { groups } = this;
+    let rest = rank;
+    let index = 0;
+    while (rest >= groups[index]!.size) {
+      rest -= groups[index++]!.size;
+    }
+    const { pages, counts } = groups[index]!;
+    for (index = 0; rest >= counts[index]!; index++) {
+      rest -= counts[index]!;
+    }
+    place.page = pages[index]!;
+    place.slot = rest;
+    return place;
+  }
+
+  set(key: Key, value: Uint8Array): void {
+    const length = entryLength(key, value);
+    for (;;) {
+      const place = this.find(key);
+      const { page, slot, pageIndex } = place;
+      const group = this.groups[place.groupIndex]!;
+      if (slot >= 0 && page.lengthAt(slot) === length) {
+        writable(group, pageIndex).bytes.set(value, page.valueStart(slot));
+        return;
+      }
+      if (slot >= 0) {
+        this.remove(place);
+      } else if (page !== EMPTY && length > page.free) {
+        this.split(place, key, length);
+      } else {
+        const target = page === EMPTY ? Page.create(length) : writable(group, pageIndex);
+        target.insert(~slot, key, value);
+        group.pages[pageIndex] = target;
+        group.counts[pageIndex]!++;
+        group.size++;
+        this.size++;
+        this.length += length;
+        return;
+      }
+    }
+  }
+
+  delete(key: Key): void {
+    const place = this.find(key);
+    if (place.slot >= 0) {
+      this.remove(place);
+    }
+  }
+
+  private remove({ page, slot, groupIndex, pageIndex }: Place): void {
+    const { groups } = this;
+    const group = groups[groupIndex]!;
+    const length = page.lengthAt(slot);
+    if (page.count === 1) {
+      group.pages[pageIndex] = EMPTY;
+    } else {
+      writable(group, pageIndex).remove(slot);
+    }
+    group.counts[pageIndex]!--;
+    group.size--;
+    this.size--;
+    this.length -= length;
+    const isSparse = group.pages[pageIndex]!.used < PAGE_LENGTH / 2;
+    if (isSparse && (mergePages(group, pageIndex - 1) || mergePages(group, pageIndex))) {
+      mergeGroups(groups, groupIndex);
+      mergeGroups(groups, groupIndex - 1);
+    }
+  }
+
+  /** Splits a page in which a new entry does not fit. A large entry may need a second split. */
+  private split({ page, slot, groupIndex, pageIndex }: Place, key: Key, length: number): void {
+    const { groups } = this;
+    const group = groups[groupIndex]!;
+    const { count } = page;
+    // Rising keys leave full pages behind.
+    const isLast = ~slot === count && groupIndex === groups.length - 1 && pageIndex === group.pages.length - 1;
+    const at = isLast || count === 1 || length > PAGE_LENGTH / 4 ? ~slot : count >> 1;
+    const bound = at === ~slot && at > 0 ? key : page.keyAt(at);
+    let left = at === 0 ? EMPTY : page;
+    let right = at === 0 ? page : EMPTY;
+    if (at > 0 && at < count) {
+      right = Page.create().append(page, at);
+      left = writable(group, pageIndex);
+      scratch.bytes.fill(0);
+      left.bytes.set(scratch.append(page, 0, at).bytes);
+    }
+    group.pages.splice(pageIndex, 1, left, right);
+    group.bounds.splice(pageIndex + 1, 0, bound);
+    group.counts.splice(pageIndex, 1, at, count - at);
+    if (group.pages.length > MAX_PAGES) {
+      groups.splice(groupIndex, 1, slice(group, 0, MAX_PAGES / 2), slice(group, MAX_PAGES / 2));
+    }
+  }
+}
+
+function writable({ pages }: Group, index: number): Page {
+  const page = pages[index]!;
+  if (page.holders > 1) {
+    pages[index] = new Page(page.bytes.slice());
+    page.holders--;
+  }
+  return pages[index]!;
+}
+
+/** Merges a page with the next one, if that is worthwhile. */
+function mergePages({ pages, bounds, counts }: Group, index: number): boolean {
+  if (index < 0 || index + 1 >= pages.length) {
+    return false;
+  }
+  const left = pages[index]!;
+  const right = pages[index + 1]!;
+  const only = left === EMPTY ? right : right === EMPTY ? left : undefined;
+  if (only === undefined && left.used + right.used > PAGE_LENGTH * MERGED_FILL) {
+    return false;
+  }
+  pages.splice(index, 2, only ?? Page.create().append(left).append(right));
+  bounds.splice(index + 1, 1);
+  counts.splice(index, 2, counts[index]! + counts[index + 1]!);
+  return true;
+}
+
+/** Merges a group with the next one, if that is worthwhile. A single page needs neighbors, or it could never be removed. */
+function mergeGroups(groups: Group[], index: number): void {
+  const [left, right] = [groups[index], groups[index + 1]];
+  if (left === undefined || right === undefined) {
+    return;
+  }
+  const lengths = [left.pages.length, right.pages.length] as const;
+  if (lengths.includes(1) || lengths[0] + lengths[1] <= MAX_PAGES * MERGED_FILL) {
+    groups.splice(index, 2, {
+      pages: left.pages.concat(right.pages),
+      bounds: left.bounds.concat(right.bounds),
+      counts: left.counts.concat(right.counts),
+      size: left.size + right.size,
+    });
+  }
+}
+
+function slice(group: Group, from: number, to?: number): Group {
+  const counts = group.counts.slice(from, to);
+  const size = counts.reduce((sum, count) => sum + count, 0);
+  return { pages: group.pages.slice(from, to), bounds: group.bounds.slice(from, to), counts, size };
+}

@@ -1,0 +1,70 @@
+type KeyValue = string | number | bigint | boolean | Date | Uint8Array | null;
+type KeyField<Row> = { [Name in keyof Row]-?: Row[Name] extends KeyValue ? Name : never }[keyof Row] & string;
+
+/** One field of a row, or several. They cannot be optional: use null for a missing value. */
+export type Fields<Row> = KeyField<Row> | readonly [KeyField<Row>, ...KeyField<Row>[]];
+
+export type ValuesOf<Row, Names> = Names extends readonly unknown[]
+  ? { -readonly [At in keyof Names]: Row[Names[At] & keyof Row] }
+  : [Row[Names & keyof Row]];
+
+type KeyOf<Values> = Values extends [infer Only] ? Only : Readonly<Values>;
+
+type Bounds<Value> = { readonly [Name in 'gt' | 'gte' | 'lt' | 'lte']?: Value | undefined };
+
+type Conditions<Rest, Prefix extends unknown[] = []> =
+  | ((Prefix extends [] ? { readonly prefix?: readonly [] } : { readonly prefix: Readonly<Prefix> }) &
+      Bounds<Rest extends [infer Next, ...unknown[]] ? Next : never>)
+  | (Rest extends [infer Next, ...infer Later] ? Conditions<Later, [...Prefix, Next]> : never);
+
+/** The rows whose first fields equal `prefix`, and whose next field is within `gt`, `gte`, `lt` and `lte`. */
+type RangeOptions<Values> = Conditions<Values> & {
+  /** Starts with the highest key. */
+  readonly reverse?: boolean | undefined;
+  /** The maximum number of rows. By default 50 for `page`, and unlimited otherwise. */
+  readonly limit?: number | undefined;
+  /** The `next` of the previous page. One from another prefix, index or direction rejects the call with INVALID_CURSOR. */
+  readonly after?: string | null | undefined;
+};
+
+export interface TablePage<Row> {
+  readonly rows: Readonly<Row>[];
+  /** The `after` for the next page; null if this is the last. It stays valid while rows change. */
+  readonly next: string | null;
+}
+
+/** The rows of a table, sorted by some fields and then by primary key. Rows are frozen copies. */
+export interface TableIndex<Row, Values> extends Iterable<Readonly<Row>> {
+  /** Returns the first row with this value, or with this array of values if there are several fields. */
+  get(key: KeyOf<Values>): Readonly<Row> | undefined;
+  range(options?: RangeOptions<Values>): Readonly<Row>[];
+  /** Like `range`, with a cursor for the rest. */
+  page(options?: RangeOptions<Values>): TablePage<Row>;
+  /** Like `range`, but reads each row when a loop asks for it. The loop may write, but not add rows ahead of itself. */
+  scan(options?: RangeOptions<Values>): IterableIterator<Readonly<Row>>;
+  /** Counts the rows of a range without reading them. */
+  count(options?: RangeOptions<Values>): number;
+}
+
+/** A table of the state, sorted by its primary key. Each of its indexes is a property. */
+// biome-ignore lint/suspicious/noExplicitAny: `Table<Row>` accepts any key, for the old state in a migration
+export interface Table<Row, Values = [any], Input = Row> extends TableIndex<Row, Values> {
+  readonly size: number;
+  has(key: KeyOf<Values>): boolean;
+  /**
+   * Stores the output of the schema, and returns it.
+   * @throws Rejection DUPLICATE_KEY; AeronError INVALID_ROW, INVALID_KEY
+   */
+  insert(row: Input): Readonly<Row>;
+  /**
+   * Replaces some fields, other than those of the primary key, and returns the new row.
+   * @throws Rejection ROW_NOT_FOUND; as `insert`
+   */
+  update(key: KeyOf<Values>, changes: Partial<Row>): Readonly<Row>;
+  /** Returns whether the row existed. */
+  delete(key: KeyOf<Values>): boolean;
+  /** Returns a new table of this definition with the given rows or values of a Map, for `state()` and migrations. */
+  from(rows: ReadonlyMap<unknown, Input> | Iterable<Input>): this;
+  from<Key, Value>(source: ReadonlyMap<Key, Value>, convert: (value: Value, key: Key) => Input): this;
+  from<Value>(source: Iterable<Value>, convert: (value: Value, index: number) => Input): this;
+}

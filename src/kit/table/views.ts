@@ -1,0 +1,176 @@
+import { AeronError } from '../../platform/mod.ts';
+import { show, TABLE } from '../encoding/mod.ts';
+import { END } from './keys.ts';
+import type { Key } from './page.ts';
+import { cursorAt, invalidRange, rangeOf } from './range.ts';
+import type { Row } from './row-codec.ts';
+import { invalidRow, isRow } from './row-schema.ts';
+import { Scan, type TableAccess } from './scan.ts';
+import { emptyIndexes, type Index, TableStore } from './store.ts';
+import type { TablePage } from './types.ts';
+
+const DEFAULT_PAGE_LIMIT = 50;
+const ROWS = Symbol.for('aeron-ts.rows');
+
+/** Implements `TableIndex`. */
+class IndexView {
+  readonly #store: TableStore;
+  readonly #index: Index;
+  readonly #access: TableAccess;
+
+  constructor(store: TableStore, index: Index, access: TableAccess) {
+    this.#store = store;
+    this.#index = index;
+    this.#access = access;
+  }
+
+  get(key: unknown): Row | undefined {
+    return this.range({ prefix: valuesOf(this.#store, this.#index, key), limit: 1 })[0];
+  }
+
+  range(options?: unknown): Row[] {
+    return this.scan(options).take(Infinity);
+  }
+
+  scan(options?: unknown): Scan {
+    return new Scan(this.#store, this.#access, rangeOf(this.#store, this.#index, options));
+  }
+
+  page(options?: unknown): TablePage<Row> {
+    const range = rangeOf(this.#store, this.#index, options, DEFAULT_PAGE_LIMIT);
+    if (range.limit === 0) {
+      throw invalidRange(this.#store, 'limit is 0; a page needs at least 1');
+    }
+    const scan = new Scan(this.#store, this.#access, range);
+    const rows = scan.take(Infinity);
+    const key = scan.finishPage();
+    return { rows, next: key === undefined ? null : cursorAt(this.#store, range, key) };
+  }
+
+  count(options?: unknown): number {
+    this.#access.check();
+    const range = rangeOf(this.#store, this.#index, options);
+    const { tree } = this.#index;
+    this.#access.onRead(range, false);
+    return Math.min(range.limit, Math.max(0, tree.rankOf(range.high) - tree.rankOf(range.low)));
+  }
+
+  [Symbol.iterator](): Scan {
+    return this.scan();
+  }
+}
+
+/** Implements `Table`. The state has one for each table, and each call gets its own. */
+export class TableView extends IndexView {
+  readonly #store: TableStore;
+  readonly #access: TableAccess;
+
+  constructor(store: TableStore, access: TableAccess) {
+    super(store, store.primary, access);
+    this.#store = store;
+    this.#access = access;
+    for (let i = 1; i < store.indexes.length; i++) {
+      const index = store.indexes[i]!;
+      (this as Record<string, unknown>)[index.name] = new IndexView(store, index, access);
+    }
+  }
+
+  get [TABLE](): TableStore {
+    return this.#store;
+  }
+
+  get size(): number {
+    this.#access.check();
+    this.#access.onRead({ index: this.#store.primary, low: '', high: END }, false);
+    return this.#store.size;
+  }
+
+  override get(key: unknown): Row | undefined {
+    return this.#store.get(this.#read(key, true));
+  }
+
+  has(key: unknown): boolean {
+    return this.#store.primary.tree.find(this.#read(key, false)).slot >= 0;
+  }
+
+  insert(row: unknown): Row {
+    this.#access.checkWritable();
+    const change = this.#store.prepare(undefined, row);
+    this.#access.apply(change);
+    return change.after!.row;
+  }
+
+  update(key: unknown, changes: unknown): Row {
+    const store = this.#store;
+    this.#access.checkWritable();
+    if (!isRow(changes)) {
+      throw invalidRow(store.title, 'update() needs the key and an object with the changed fields');
+    }
+    const fields = { ...changes };
+    const before = store.versionAt(this.#read(key, true));
+    if (before === undefined) {
+      throw store.rejection('ROW_NOT_FOUND', store.primary, `has no row with the key ${show(key)}`);
+    }
+    const change = store.prepare(before, { ...before.row, ...fields });
+    this.#access.apply(change);
+    return change.after!.row;
+  }
+
+  delete(key: unknown): boolean {
+    this.#access.checkWritable();
+    const before = this.#store.versionAt(this.#read(key, true));
+    if (before !== undefined) {
+      this.#access.apply(this.#store.changeOf(before, undefined));
+    }
+    return before !== undefined;
+  }
+
+  from(source: Iterable<unknown>, convert = (value: unknown, _key: unknown): unknown => value): TableView {
+    const store = new TableStore(undefined, this.#store.schema, emptyIndexes(this.#store.indexes));
+    const isMap = Object.prototype.toString.call(source) === '[object Map]';
+    for (const each of source) {
+      const [key, value] = isMap ? (each as unknown[]) : [store.size, each];
+      store.apply(store.prepare(undefined, convert(value, key)));
+    }
+    return viewOf(store);
+  }
+
+  [Symbol.for('nodejs.util.inspect.custom')](): unknown {
+    return { size: this.size, firstRows: this.range({ limit: 10 }) };
+  }
+
+  #read(given: unknown, readsRow: boolean): Key {
+    const { primary } = this.#store;
+    this.#access.check();
+    const key = this.#store.encodeKey(primary, valuesOf(this.#store, primary, given));
+    this.#access.onRead({ index: primary, low: key, high: `${key}\0` }, readsRow);
+    return key;
+  }
+}
+
+/** Returns a table for use outside of calls. One that is only declared cannot be changed, because modules may share it. */
+export function viewOf(store: TableStore): TableView {
+  const view = new TableView(store, {
+    check() {},
+    onRead() {},
+    apply: (change) => store.apply(change),
+    checkWritable() {
+      if (store.field === undefined) {
+        throw new AeronError(
+          'READ_ONLY_STATE',
+          'this table is only a declaration; write to the one in `state`, or create one with rows by its from(rows)',
+        );
+      }
+    },
+  });
+  // Otherwise, `assert.deepEqual` would find all tables equal.
+  return Object.defineProperty(view, ROWS, { enumerable: true, get: () => view.range() });
+}
+
+function valuesOf({ title }: TableStore, { fields }: Index, key: unknown): readonly unknown[] {
+  const values = Array.isArray(key) ? key : [key];
+  if (values.length !== fields.length) {
+    throw new AeronError('INVALID_KEY', `a key of ${title} has ${values.length} values; pass [${fields.join(', ')}]`);
+  }
+  return values;
+}
