@@ -1,4 +1,5 @@
 import { encode } from './encode.ts';
+import { summaryOf } from './kinds.ts';
 
 /** The maximum number of characters of a printed value. */
 const MAX_LENGTH = 160;
@@ -22,6 +23,10 @@ function written(value: unknown): string {
   if (value instanceof Date) {
     return Number.isNaN(value.getTime()) ? 'an invalid date' : value.toISOString();
   }
+  const table = summaryOf(value);
+  if (table !== undefined) {
+    return `Table(${table.size}) [${firstRows(value as Iterable<unknown>)}]`;
+  }
   if (value instanceof Map) {
     return `Map {${[...value].map(([key, entry]) => `${written(key)} => ${written(entry)}`).join(', ')}}`;
   }
@@ -34,7 +39,19 @@ function written(value: unknown): string {
     .join(', ')}}`;
 }
 
-/** Describes the first difference between two values; undefined if they are equal. */
+/** Reads only the rows that `show` has room for. */
+function firstRows(rows: Iterable<unknown>): string {
+  let text = '';
+  for (const row of rows) {
+    text += `${text && ', '}${written(row)}`;
+    if (text.length > MAX_LENGTH) {
+      break;
+    }
+  }
+  return text;
+}
+
+/** Describes the first difference between two values; undefined if they are equal. For tables, see `snapshotDifference`. */
 export function difference(mine: unknown, other: unknown, path: string): string | undefined {
   const mineBytes = encode(mine);
   const otherBytes = encode(other);

@@ -21,6 +21,7 @@ import {
   type Timer,
 } from '../host/mod.ts';
 import type { CallNotes } from '../state/mod.ts';
+import { holdPages } from '../table/mod.ts';
 import { AppliedCall, type Detail, type EncodedOutput } from './applied-call.ts';
 import type { Code } from './code.ts';
 import { changesOf, type OnDifference } from './differences.ts';
@@ -104,7 +105,8 @@ export class WatchedService implements CallObserver {
     };
     this.#isOriginal = false;
     this.onStart(other.#cluster, undefined);
-    const core = decodeSnapshot(this.#code.service, header, encodeSnapshot(other.kit.core), () => {});
+    const pages = holdPages(other.kit.core.state.tables.values());
+    const core = decodeSnapshot(this.#code.service, header, encodeSnapshot(other.kit.core), () => {}, undefined, pages);
     // A placeholder has no state to continue with.
     this.kit.upgrade.use(other.#isAbsent ? continueIn(this.kit.core, core) : core);
   }

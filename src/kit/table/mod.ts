@@ -7,10 +7,12 @@
  *     views.ts             the methods that handlers call, with range.ts and scan.ts
  *     store.ts             rows and their indexes, with row-schema.ts, row-codec.ts and keys.ts
  *     tree.ts, page.ts     sorted bytes
+ *     differences.ts       the rows in which two tables differ
  *     state-tables.ts      copying, storing and redefining the tables of a state
  *
  * `kit/state` adds transactions and live queries. Nothing that members compare or count depends on the layout of pages.
  */
+export { type ComparedSnapshot, differingRows, snapshotDifference } from './differences.ts';
 export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
 export type { Span } from './range.ts';
 export type { TableAccess } from './scan.ts';

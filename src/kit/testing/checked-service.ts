@@ -1,8 +1,9 @@
 import { type ClientSession, type Cluster, type ClusteredService, guardedService } from '../../cluster/service/mod.ts';
 import { type Draw, InvariantError } from '../../simulation/internal.ts';
 import type { AnyService } from '../definition/mod.ts';
-import { areEqual, decode, difference } from '../encoding/mod.ts';
+import { areEqual } from '../encoding/mod.ts';
 import { CHECK_TIMER_ID, decodeMessage, KitService, type ReleaseSource, WHOLE_STATE } from '../host/mod.ts';
+import { holdPages, snapshotDifference } from '../table/mod.ts';
 import type { Entry, Reference } from './reference.ts';
 import { withPrincipal } from './simulated-deploy.ts';
 import { SimulatedThread } from './simulated-thread.ts';
@@ -60,10 +61,11 @@ export function checkedService(
     try {
       const expected = reference.after(cluster.logPosition, Number(timestamp), message, session);
       const { replicated } = kit;
-      if (!areEqual(replicated, expected)) {
-        const where = difference(decode(replicated), decode(expected), '');
+      if (!areEqual(replicated, expected.bytes)) {
+        const pages = holdPages(kit.core.state.tables.values());
+        const where = snapshotDifference({ bytes: replicated, pages }, expected);
         throw new InvariantError(
-          `member ${member} has a different state than its log entries produce: ${where?.slice(1)}. Handlers may depend only on ` +
+          `member ${member} has a different state than its log entries produce: ${where}. Handlers may depend only on ` +
             'state, input and context: any other data is lost when a member restarts, and differs between members',
         );
       }

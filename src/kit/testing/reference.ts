@@ -16,6 +16,7 @@ import {
   Switch,
   switchEventOf,
 } from '../host/mod.ts';
+import { type ComparedSnapshot, holdPages, type Page } from '../table/mod.ts';
 import { releaseOf } from './simulated-deploy.ts';
 
 /** A permissible answer to a call, and its position in the log. */
@@ -32,7 +33,8 @@ export type Entry = ClientMessage | { readonly kind: 'timers' | 'check' | 'term'
 /** The service after a log entry. */
 interface Known {
   /** The encoded replicated state. */
-  readonly state: Uint8Array;
+  readonly bytes: Uint8Array;
+  readonly pages: readonly Page[];
   readonly format: LogFormat;
   readonly service: AnyService;
   /** The order of the last answer. */
@@ -98,10 +100,10 @@ export class Reference {
    * Applies a log entry, and returns the resulting replicated state.
    * @throws errors of the invariant, and unexpected errors of handlers
    */
-  after(position: number, nowMs: number, message: Entry, sender?: Sender): Uint8Array {
+  after(position: number, nowMs: number, message: Entry, sender?: Sender): ComparedSnapshot {
     const known = this.#known.get(position);
     if (known !== undefined) {
-      return known.state;
+      return known;
     }
     const entry = { position, nowMs, isLeader: true };
     if (message.kind === 'timers') {
@@ -127,7 +129,7 @@ export class Reference {
     }
     this.#check();
     this.#throwFailure();
-    return this.#note(position).state;
+    return this.#note(position);
   }
 
   /** Adds the answer to a query that takes long: a member gives it later, from its state at `position`. */
@@ -190,8 +192,9 @@ export class Reference {
   }
 
   #note(position: number): Known {
-    const { format, service } = this.#core;
-    const known = { state: encodeSnapshot(this.#core), format, service, order: this.#order };
+    const { format, service, state } = this.#core;
+    const pages = holdPages(state.tables.values());
+    const known = { bytes: encodeSnapshot(this.#core), pages, format, service, order: this.#order };
     this.#known.set(position, known);
     return known;
   }
@@ -200,9 +203,12 @@ export class Reference {
     return this.#known.get(Math.max(...[...this.#known.keys()].filter((known) => known <= position)))!;
   }
 
-  #coreAfter({ state, format, service: { name, version } }: Known, service: AnyService): ServiceCore {
+  #coreAfter({ bytes, pages, format, service: { name, version } }: Known, service: AnyService): ServiceCore {
     const header = { format, service: name, serviceVersion: version };
-    return decodeSnapshot(service, header, state, this.#report);
+    for (const page of pages) {
+      page.holders++;
+    }
+    return decodeSnapshot(service, header, bytes, this.#report, undefined, pages);
   }
 
   #addAnswer(clientId: number, sequence: number, answer: Answer): void {

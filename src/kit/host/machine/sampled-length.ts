@@ -1,4 +1,5 @@
 import { roughLength } from '../../encoding/mod.ts';
+import { storeOf } from '../../table/mod.ts';
 
 /** The number of values that an estimate looks at, roughly. */
 const BUDGET = 2000;
@@ -10,7 +11,13 @@ const SAMPLE = 32;
  * the number of entries. Only the keys of a plain object have to be listed completely.
  */
 export function sampledLength(value: unknown, budget = BUDGET): number {
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array || value instanceof Date) {
+  if (
+    typeof value !== 'object' ||
+    value === null ||
+    value instanceof Uint8Array ||
+    value instanceof Date ||
+    storeOf(value)
+  ) {
     return roughLength(value);
   }
   const own = roughLength([]);
