@@ -10,6 +10,7 @@ import type { OutcomeList } from './outcome-list.ts';
 import { validated } from './validation.ts';
 
 const LIBRARY_CLOCK_FORMAT: LogFormat = 6;
+const FROZEN = /read.?only property|not extensible|Cannot delete property/;
 
 /** A handler with its validator, ready to be called. */
 export interface Run {
@@ -138,7 +139,11 @@ export function outcomeOfError(what: string, error: unknown, report: (error: Aer
     }
   }
   const message = messageOf(cause);
-  const failure = new AeronError('HANDLER_FAILED', `${what} has failed, and changed nothing: ${message}`, { cause });
+  const advice =
+    cause instanceof TypeError && FROZEN.test(message) ? '. If this is a row of a table, use update(key, changes)' : '';
+  const failure = new AeronError('HANDLER_FAILED', `${what} has failed, and changed nothing: ${message}${advice}`, {
+    cause,
+  });
   failure.stack = ''; // The stack of the cause shows where it happened.
   report(failure);
   return AeronError.is(cause)
