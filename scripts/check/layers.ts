@@ -80,7 +80,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   threads: { imports: ['platform', 'agrona', 'platform/native', 'cluster/service'], access: 'node' },
   replay: { imports: [...BASE, 'client', 'archive/server', 'cluster/codecs', 'cluster/files', 'cluster/service'] },
   'replay/worker': { imports: REPLAY_TOOL, access: 'node' },
-  'replay/determinism': { imports: REPLAY_TOOL },
+  'replay/determinism': { imports: [...REPLAY_TOOL, 'kit/codecs'] },
   observe: {
     imports: [
       'platform',

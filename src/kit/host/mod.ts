@@ -53,7 +53,7 @@ export {
 export { ServiceCore } from './machine/service-core.ts';
 export { placeOf, SKIPPED_CALLS_FILE } from './machine/skipped-calls.ts';
 export { continueIn, decodeSnapshot, encodeSnapshot, migratedCore, type SnapshotHeader } from './machine/snapshot.ts';
-export { snapshotOf } from './machine/snapshot-stream.ts';
+export { encodedStateOf, snapshotOf } from './machine/snapshot-stream.ts';
 export type { Timer } from './machine/timers.ts';
 export { guardedPage } from './machine/topic-access.ts';
 export type { PageQuestion, TopicPage } from './machine/topics.ts';

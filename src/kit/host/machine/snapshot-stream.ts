@@ -113,6 +113,21 @@ export function snapshotOf(messages: readonly Uint8Array[]): ReturnType<typeof r
   return reader.finish();
 }
 
+/**
+ * Returns the encoded state from the first messages of a snapshot. If pages follow, they and the checksum are not read.
+ * @throws AeronError INVALID_SNAPSHOT
+ */
+export function encodedStateOf(messages: readonly Uint8Array[]): Uint8Array {
+  const reader = new SnapshotReader();
+  for (const message of messages) {
+    reader.onMessage(AtomicBuffer.copyOf(message), 0, message.length);
+    if (reader.stateBeforePages !== undefined) {
+      return reader.stateBeforePages;
+    }
+  }
+  return reader.finish().bytes;
+}
+
 class SnapshotReader {
   #header: SnapshotHeader | undefined;
   #bytes = new Uint8Array(0);
@@ -121,6 +136,10 @@ class SnapshotReader {
   #length = 0;
   #checksum = 0;
   #isComplete = false;
+
+  get stateBeforePages(): Uint8Array | undefined {
+    return this.#pages.length > 0 && this.#length === this.#bytes.length ? this.#bytes : undefined;
+  }
 
   onMessage(buffer: AtomicBuffer, offset: number, length: number): void {
     const header = new MessageHeaderDecoder();
