@@ -6,7 +6,8 @@ import { heading, type Result, rows } from './table.ts';
 
 /** A host that takes a fifth of the processor time makes the round trips of a cluster four times as long. */
 const MAX_STOLEN_SHARE = 0.04;
-const ATTEMPTS = 3;
+/** For all sides and rounds of a row together, so that a busy host cannot multiply the length of a run. */
+const MAX_REPEATS: number = 2;
 
 /** What the options of the command line say. */
 export interface Settings {
@@ -64,26 +65,32 @@ export async function inTurn<Name extends string>(
   run: (stage: Stage, side: Name) => Promise<Measure>,
 ): Promise<Result['sides']> {
   const sides = new Map<Name, Measure[]>(sideNames.map((side) => [side, []]));
+  let repeatsLeft = rounds > 1 ? MAX_REPEATS : 0;
+  const takeRepeat = (): boolean => repeatsLeft-- > 0;
   for (let round = 0; round < rounds; round++) {
     for (const [side, measures] of round % 2 === 0 ? sides : [...sides].reverse()) {
-      const attempts = rounds > 1 ? ATTEMPTS : 1;
-      measures.push(await undisturbed(`${name} (${side})`, attempts, (stage) => run(stage, side)));
+      measures.push(await undisturbed(`${name} (${side})`, takeRepeat, (stage) => run(stage, side)));
     }
   }
   return Object.fromEntries(sides);
 }
 
 /** Measures again, whatever the result, when the host of a virtual machine has taken its cores away. The last attempt counts. */
-async function undisturbed(what: string, attempts: number, run: (stage: Stage) => Promise<Measure>): Promise<Measure> {
+async function undisturbed(
+  what: string,
+  takeRepeat: () => boolean,
+  run: (stage: Stage) => Promise<Measure>,
+): Promise<Measure> {
   const [stolenNs, startMs] = [stolenTimeNs(), performance.now()];
   const measure = await onStage(run);
   const share = (stolenTimeNs() - stolenNs) / ((performance.now() - startMs) * 1e6 * cpus().length);
   if (share <= MAX_STOLEN_SHARE) {
     return measure;
   }
-  const outcome = attempts > 1 ? 'it is measured again' : 'the result counts all the same';
+  const isRepeated = takeRepeat();
+  const outcome = isRepeated ? 'it is measured again' : 'the result counts all the same';
   console.error(`The host took ${Math.round(share * 100)} % of the processor time during ${what}; ${outcome}.`);
-  return attempts > 1 ? undisturbed(what, attempts - 1, run) : measure;
+  return isRepeated ? undisturbed(what, takeRepeat, run) : measure;
 }
 
 /** Measures the rows that are wanted. One that fails does not end a long run. Returns how many have failed. */

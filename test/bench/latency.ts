@@ -1,5 +1,6 @@
 import { equal } from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Stage } from '../interop/stage.ts';
 import { type Calls, type Phase, runPhase } from './calls/phase.ts';
 import { floor, kits, type Processes, startEcho } from './calls/processes.ts';
 import { request } from './calls/requests.ts';
@@ -18,6 +19,8 @@ const NAME = 'latency';
 const MEMBERS = 3;
 const COLD_COMMANDS = 2000;
 const LIGHT_RATE = 100;
+/** For the start of a system and its first commands. */
+const START_LIMIT_SECONDS: number = 100;
 
 /** `base` is the floor's value that a row is divided by. The floor does nothing when idle, so shares have no ratio. */
 const ROWS: readonly { readonly title: string; readonly key: string; readonly base?: string }[] = [
@@ -60,8 +63,7 @@ export const latency: Benchmark = {
     let failed = 0;
     const measures = await inTurn(NAME, [...systems.keys()], rounds, async (stage, name) => {
       try {
-        const target = await systems.get(name)!.start(stage);
-        return await measure(target, seconds).finally(() => target.close?.());
+        return await withinLimit(takeTurn(systems.get(name)!, stage, seconds), seconds);
       } catch (error) {
         failed++;
         console.error(`a round of ${name} failed:`, error);
@@ -132,6 +134,20 @@ function candidateOf({ name, program, start }: Peer<CounterCluster>): Candidate 
       };
     },
   };
+}
+
+async function takeTurn({ start }: Candidate, stage: Stage, seconds: number): Promise<Measure> {
+  const target = await start(stage);
+  return measure(target, seconds).finally(() => target.close?.());
+}
+
+/** A client in this process can wait forever, as that of Postgres does without a standby. */
+function withinLimit(turn: Promise<Measure>, seconds: number): Promise<Measure> {
+  const limitSeconds = START_LIMIT_SECONDS + 10 * seconds;
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error(`it took more than ${limitSeconds} s`)), limitSeconds * 1000);
+    turn.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
 }
 
 async function measure({ run, pids, hasQueries }: Target, seconds: number): Promise<Measure> {
