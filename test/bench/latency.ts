@@ -18,6 +18,8 @@ import { headingOf, median, rowOf, sortedValues, spread } from './table.ts';
 const NAME = 'latency';
 const MEMBERS = 3;
 const COLD_COMMANDS = 2000;
+/** A count, because compilers optimize a function after a number of calls, however slow the machine is. */
+const WARM_UP_CALLS: number = 3000;
 const LIGHT_RATE = 100;
 /** For the start of a system and its first commands. */
 const START_LIMIT_SECONDS: number = 100;
@@ -160,9 +162,9 @@ async function measure({ run, pids, hasQueries }: Target, seconds: number): Prom
   result['cold-p99'] = (await run({ kind: 'command', count: COLD_COMMANDS }))['p99']!;
   // Both kinds warm up first: the first queries make V8 recompile code that commands use too.
   if (hasQueries) {
-    await run({ kind: 'query', seconds });
+    await run({ kind: 'query', count: WARM_UP_CALLS });
   }
-  await run({ kind: 'command', seconds });
+  await run({ kind: 'command', count: WARM_UP_CALLS });
   const cpuNs = trackCpuTime(pids());
   const { p50, p99, calls } = await run({ kind: 'command', seconds });
   Object.assign(result, { p50, p99, cpu: cpuNs() / calls! });

@@ -51,7 +51,7 @@ benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which t
                     in counts and latency: the floor, and the systems whose names contain any of the texts
   --rounds <count>  how often each side has its turn; 3 by default, 5 in latency, 1 in overview, counts, peers, commits and reads
   --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default, 1 in the overview, 2 in latency,
-                    3 in rates, 12 in commits and reads
+                    3 in rates, 12 in commits and reads; latency warms up with a fixed number of calls
   --side <side>     one side alone: typescript, java or baseline
   --profile         our side alone, in one round, with the share of each component in its time
 AERONMD=<path> names upstream's C driver
