@@ -1,12 +1,13 @@
 import { type AnyService, CallError, defineService, Rejection, topic } from '../../src/kit/definition/mod.ts';
 import { encode } from '../../src/kit/encoding/mod.ts';
+import { mapTables, table } from '../../src/kit/table/mod.ts';
 import type { Draw } from '../../src/simulation/draw.ts';
 import type { Problem } from '../report.ts';
 
 /** The name of the edited module in stack traces. */
 const FILE = 'service.ts';
 const MAX_PROBLEM_LENGTH = 600;
-const KIT = { CallError, defineService, Rejection, topic };
+const KIT = { CallError, defineService, Rejection, table, topic };
 
 export interface UserCode {
   readonly service: AnyService;
@@ -42,7 +43,7 @@ export function compile(script: string): () => UserCode {
       throw new Error('The code must export what the client does: export async function workload(client, draw) {}');
     }
     // A member with an initial state that is not plain data would end at its start.
-    encode(service.state());
+    encode(mapTables(service.state(), () => null));
     return { service, workload: workload as UserCode['workload'] };
   };
 }

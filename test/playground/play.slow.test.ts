@@ -44,6 +44,15 @@ describe('A story of the playground', () => {
     checkCounts(recording, 12);
   });
 
+  it('runs code with a table, and shows its rows', async () => {
+    const source = counterSource('state.rows.insert({ id: state.rows.size }).id')
+      .replace('{ defineService }', '{ defineService, table }')
+      .replace('count: 0', "rows: table((row) => row, { key: 'id' })");
+    for (const { state } of (await played('at=1200', source)).sceneAt(1200)!.members) {
+      assert.match(state, /^\{rows: Table\(\d\) \[\{id: 0\}, \{id: 1\}/);
+    }
+  });
+
   it('shows the entries of a leader that is cut off as not committed, until it drops them', async () => {
     const links = ['0-1', '0-2', '1-2'].filter((link) => link.includes(String(leader)));
     const actions = [...links.map((link) => `cut.${link}@900`), ...links.map((link) => `mend.${link}@2600`)];

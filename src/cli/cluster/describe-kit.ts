@@ -1,6 +1,7 @@
 import { AtomicBuffer } from '../../agrona/internal.ts';
-import { decode, difference, isKeyedName, isUserName, show } from '../../kit/encoding/mod.ts';
-import { decodeMessage, snapshotOf } from '../../kit/host/mod.ts';
+import { isKeyedName, isUserName, show } from '../../kit/encoding/mod.ts';
+import { decodeMessage, encodedStateOf, snapshotOf } from '../../kit/host/mod.ts';
+import { type ComparedSnapshot, snapshotDifference } from '../../kit/table/mod.ts';
 
 /** Formats the calls in a message to an aeron-ts/kit service as source code; undefined if there are none. */
 export function callsIn(message: Uint8Array): string | undefined {
@@ -15,10 +16,19 @@ export function callsIn(message: Uint8Array): string | undefined {
     : undefined;
 }
 
+function keptOf(messages: readonly Uint8Array[]): ComparedSnapshot {
+  try {
+    return snapshotOf(messages);
+  } catch {
+    // A replay keeps only the first pages of large tables.
+    return { bytes: encodedStateOf(messages) };
+  }
+}
+
 /** Describes the difference between two states of an aeron-ts/kit service; undefined if they are not available completely. */
 export function stateDifference(mine: readonly Uint8Array[], other: readonly Uint8Array[]): string | undefined {
   try {
-    return difference(decode(snapshotOf(mine).bytes), decode(snapshotOf(other).bytes), '')?.slice(1);
+    return snapshotDifference(keptOf(mine), keptOf(other));
   } catch {
     // Long states are truncated.
     return undefined;

@@ -34,7 +34,7 @@ function linesOf({ at, path, value, children }: Page): string[] {
   if (value.size === undefined || value.size === 0) {
     return [`${head}: ${value.text}`];
   }
-  const unit = { map: 'entries', array: 'elements', set: 'elements' }[value.type as string] ?? 'fields';
+  const unit = { map: 'entries', array: 'elements', set: 'elements', table: 'rows' }[value.type as string] ?? 'fields';
   const lines = children.map(
     (child) =>
       `    ${child.key}${value.type === 'set' && child.value.type === 'boolean' ? '' : `: ${child.value.text}`}`,

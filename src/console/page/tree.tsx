@@ -5,7 +5,7 @@ import { countText, type Level, type Shown } from '../view/mod.ts';
 const FEW = 10;
 /** The pause in typing after which a search starts. */
 const TYPING_MS = 200;
-const TYPES: Readonly<Record<string, string>> = { map: 'Map', set: 'Set', array: 'Array' };
+const TYPES: Readonly<Record<string, string>> = { map: 'Map', set: 'Set', array: 'Array', table: 'Table' };
 
 /** What the user wants to see of an open value. */
 export interface Opened {
@@ -37,7 +37,12 @@ export function Tree(props: TreeProps) {
   return (
     <>
       {(value.size! > FEW || search !== '') && (
-        <KeySearch name={name} search={search} onSearch={(typed) => onChange(path, { search: typed, offsets: [] })} />
+        <KeySearch
+          name={name}
+          hint={value.type === 'table' ? 'Key begins with' : 'Search keys'}
+          search={search}
+          onSearch={(typed) => onChange(path, { search: typed, offsets: [] })}
+        />
       )}
       {children.length === 0 && <p class="nothing">{search === '' ? 'Empty.' : 'No matching keys.'}</p>}
       <ul>
@@ -102,7 +107,8 @@ function Value({ value: { type, text, size }, isOpen }: { readonly value: Shown;
   if (size === undefined || (!isOpen && size <= FEW)) {
     return <code class={type === 'hidden' ? 'value kind' : 'value'}>{text}</code>;
   }
-  const [one, many] = type === 'object' ? ['field', 'fields'] : ['entry', 'entries'];
+  const [one, many] =
+    type === 'object' ? ['field', 'fields'] : type === 'table' ? ['row', 'rows'] : ['entry', 'entries'];
   return (
     <span class="value kind">
       {type !== 'object' && `${TYPES[type]}, `}
@@ -113,11 +119,12 @@ function Value({ value: { type, text, size }, isOpen }: { readonly value: Shown;
 
 interface KeySearchProps {
   readonly name: string;
+  readonly hint: string;
   readonly search: string;
   readonly onSearch: (text: string) => void;
 }
 
-function KeySearch({ name, search, onSearch }: KeySearchProps) {
+function KeySearch({ name, hint, search, onSearch }: KeySearchProps) {
   const [typed, setTyped] = useState<string>();
   useEffect(() => {
     const timer = typed === undefined ? undefined : setTimeout(() => onSearch(typed), TYPING_MS);
@@ -127,7 +134,7 @@ function KeySearch({ name, search, onSearch }: KeySearchProps) {
     <input
       type="search"
       aria-label={`Search the keys of ${name}`}
-      placeholder="Search keys"
+      placeholder={hint}
       value={typed ?? search}
       maxLength={200}
       onInput={({ currentTarget }) => setTyped(currentTarget.value)}

@@ -1,6 +1,8 @@
 import { areEqual } from '../encoding/mod.ts';
 import { type CallNotes, NO_VALUE, type Places } from '../state/mod.ts';
+import { differingRows, type Key, storeOf } from '../table/mod.ts';
 import { type Path, pathTo } from './path.ts';
+import { storedKey } from './table-rows.ts';
 import { containerOf, Hidden, isObject, keyIn, typeOf, Values } from './values.ts';
 
 /** Receives a value that differs. A side on which it does not exist is NO_VALUE. */
@@ -13,7 +15,12 @@ const EVERYTHING = new Values();
 /** Reports the smallest parts in which two values differ. The order of keys does not count. */
 export function compare(values: Values, path: string, before: unknown, after: unknown, report: OnDifference): void {
   const type = typeOf(before);
-  if (type !== typeOf(after) || !(type === 'array' || type === 'object' || type === 'map' || type === 'set')) {
+  if (type === 'table' && typeOf(after) === 'table') {
+    compareRows(values, path, [], after, changedRows(before, after), report);
+    return;
+  }
+  const isComparable = type === typeOf(after) || (type === 'map' && typeOf(after) === 'table');
+  if (!isComparable || !(type === 'array' || type === 'object' || type === 'map' || type === 'set')) {
     if (!isSame(before, after)) {
       report(path, before, after);
     }
@@ -33,6 +40,50 @@ export function compare(values: Values, path: string, before: unknown, after: un
     if (values.child(before, key) === NO_VALUE) {
       report(pathTo(path, after, key), NO_VALUE, values.child(after, key));
     }
+  }
+}
+
+type RowChange = readonly [key: unknown, before: unknown, after: unknown];
+
+function* changedRows(before: unknown, after: unknown): Generator<RowChange> {
+  const [a, b] = [storeOf(before)!, storeOf(after)!];
+  for (const [old, now] of differingRows(a, b)) {
+    if (!isSame(old, now)) {
+      yield [old ? a.keyIn(old) : b.keyIn(now!), old ?? NO_VALUE, now ?? NO_VALUE];
+    }
+  }
+}
+
+/** Yields the rows of a table that a call has changed, in key order; only one of them if the rest of a path names it. */
+function* writtenRows(table: unknown, notes: CallNotes, rest: Path): Generator<RowChange> {
+  const store = storeOf(table)!;
+  const replaced = notes.replaced.get(table as object)!;
+  const keys = rest.length === 0 ? [...replaced.keys()].sort() : [storedKey(store, rest[0])];
+  for (const key of keys.filter((each) => replaced.has(each))) {
+    const [old, now] = [replaced.get(key), store.get(key as Key)];
+    if (!isSame(old, now ?? NO_VALUE)) {
+      yield [store.keyIn(now ?? (old as Record<string, unknown>)), old, now ?? NO_VALUE];
+    }
+  }
+}
+
+function compareRows(
+  values: Values,
+  text: string,
+  rest: Path,
+  table: unknown,
+  rows: Iterable<RowChange>,
+  report: OnDifference,
+): void {
+  for (const [key, old, now] of rows) {
+    compareAt(
+      values,
+      pathTo(text, table, key),
+      rest,
+      values.asChild(table, key, old),
+      values.asChild(table, key, now),
+      report,
+    );
   }
 }
 
@@ -94,6 +145,8 @@ function isSame(a: unknown, b: unknown): boolean {
   switch (type) {
     case 'hidden':
       return isSame((a as Hidden).value, (b as Hidden).value);
+    case 'table':
+      return changedRows(a, b).next().done === true;
     case 'date':
       return Object.is((a as Date).getTime(), (b as Date).getTime());
     case 'bytes':
@@ -116,6 +169,17 @@ function isSame(a: unknown, b: unknown): boolean {
  */
 export function changesOf(values: Values, state: unknown, notes: CallNotes, path: Path, report: OnDifference): void {
   const visit = ({ below }: Places, text: string, depth: number, old: unknown, now: unknown): void => {
+    if (storeOf(now) !== undefined) {
+      compareRows(values, text, path.slice(depth + 1), now, writtenRows(now, notes, path.slice(depth)), report);
+      return;
+    }
+    if (now instanceof Hidden && storeOf(now.value) !== undefined) {
+      const rows = [...writtenRows(now.value, notes, [])];
+      const side = (index: 1 | 2): Hidden =>
+        new Hidden(rows.map((row) => (row[index] === NO_VALUE ? row[0] : row[index])));
+      compareAt(values, text, path.slice(depth), side(1), side(2), report);
+      return;
+    }
     if (below === undefined || now instanceof Hidden) {
       compareAt(values, text, path.slice(depth), earlier(old, notes), now, report);
       return;

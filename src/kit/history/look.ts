@@ -1,9 +1,11 @@
 import { AeronError } from '../../platform/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
+import { storeOf } from '../table/mod.ts';
 import { describeMoment } from './member-log.ts';
 import { isName, literalOf, OBJECT_KEYS, type Path, parsePath, pathTo } from './path.ts';
 import type { LookOptions, Moment, Page } from './results.ts';
 import { LONG, SHORT, showValue } from './show-value.ts';
+import { keysFrom } from './table-rows.ts';
 import { Hidden, keyIn, sizeOf, typeOf, type Values } from './values.ts';
 
 /** Parses a path. It may begin with `state`, as those in error messages of the kit do, unless the state has such a field. */
@@ -44,22 +46,15 @@ export function find(values: Values, state: unknown, path: Path, at: Moment): re
 export function look(values: Values, state: unknown, given: string, at: Moment, options: LookOptions): Page {
   const { offset = 0, limit = 100, search = '' } = options;
   const [value, path] = find(values, state, pathIn(values, state, given), at);
-  const exact = search === '' ? undefined : exactKey(values, value, search);
-  const keys: unknown[] = exact === undefined || offset > 0 ? [] : [exact];
-  const pattern = new RegExp(search.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&'), 'i');
-  let index = 0;
+  const store = storeOf(value);
+  const keys: unknown[] = [];
   let next: number | undefined;
-  for (const key of values.keys(value)) {
-    // With a search, the exact key has the index 0.
-    index++;
-    const place = exact === undefined ? index - 1 : index;
-    if (place >= offset && (search === '' || (key !== exact && key !== OBJECT_KEYS && pattern.test(String(key))))) {
-      if (keys.length === limit) {
-        next = place;
-        break;
-      }
-      keys.push(key);
+  for (const [place, key] of store ? keysFrom(store, offset, search) : matchingKeys(values, value, offset, search)) {
+    if (keys.length === limit) {
+      next = place;
+      break;
     }
+    keys.push(key);
   }
   const children = keys.map((key) => ({
     key: labelOf(value, key),
@@ -68,6 +63,27 @@ export function look(values: Values, state: unknown, given: string, at: Moment, 
   }));
   const shown = showValue(values, value, sizeOf(value) === undefined || values.withData ? LONG : SHORT);
   return { at, path, value: shown, children, ...(next !== undefined && { next }) };
+}
+
+/** Yields the keys from an offset on, each with its own offset. With a search, the exact key has the offset 0. */
+function* matchingKeys(
+  values: Values,
+  container: unknown,
+  offset: number,
+  search: string,
+): Generator<[number, unknown]> {
+  const exact = search === '' ? undefined : exactKey(values, container, search);
+  if (exact !== undefined && offset === 0) {
+    yield [0, exact];
+  }
+  const pattern = new RegExp(search.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&'), 'i');
+  let place = exact === undefined ? 0 : 1;
+  for (const key of values.keys(container)) {
+    if (place >= offset && (search === '' || (key !== exact && key !== OBJECT_KEYS && pattern.test(String(key))))) {
+      yield [place, key];
+    }
+    place++;
+  }
 }
 
 /** Returns the key of a container that a user means by a text, without a pass over all of them. */

@@ -21,7 +21,7 @@
  *                                replay.ts, watched-service.ts              a copy of the service that reports each `AppliedCall`
  *                                member-log.ts                              moments, snapshots, the committed end
  *                                differences.ts, show-value.ts              what has changed, as text
- *                                  values.ts, path.ts                       the state as a tree; the only place that hides
+ *                                  values.ts, path.ts, table-rows.ts        the state as a tree; the only place that hides
  *
  * `messagesOf` (messages.ts, sbe-message.ts) lists the messages of any clustered service, without its code.
  */

@@ -1,5 +1,6 @@
 import { printable } from '../../agrona/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
+import { storeOf } from '../table/mod.ts';
 
 /** The step `.entries()`, which leads to a list of those entries of a Map or a Set whose keys are objects. */
 export const OBJECT_KEYS = Symbol('entries');
@@ -10,8 +11,11 @@ export type Path = readonly unknown[];
 const MAX_PATH_LENGTH = 10_000;
 const NAME = String.raw`[\p{ID_Start}$_][\p{ID_Continue}$]*`;
 const LITERAL = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|-?\d+n|-?\d+(?:\.\d+)?(?:e[-+]?\d+)?|-?Infinity|NaN|true|false|null|undefined`;
+const KEY_FIELD = String.raw`(?:${LITERAL}|Date\([-+\d]+(?:T[\d:.]+Z)?\)|Bytes\((?:[\da-f]{2})*\))`;
+const KEY_FIELDS = new RegExp(KEY_FIELD, 'gu');
+const KEY = String.raw`${KEY_FIELD}|\[\s*${KEY_FIELD}(?:\s*,\s*${KEY_FIELD})*\s*\]`;
 const STEP = new RegExp(
-  String.raw`\.(?:get|has)\(\s*(${LITERAL})\s*\)|\[\s*(${LITERAL})\s*\]|\.(entries\(\))|\.(${NAME})(?![\p{ID_Continue}$(])`,
+  String.raw`\.(?:get|has)\(\s*(${KEY})\s*\)|\[\s*(${LITERAL})\s*\]|\.(entries\(\))|\.(${NAME})(?![\p{ID_Continue}$(])`,
   'uy',
 );
 const IS_NAME = new RegExp(`^${NAME}$`, 'u');
@@ -40,7 +44,7 @@ export function parsePath(given: string): Path {
       throw new AeronError(
         'INVALID_STATE_PATH',
         `the path cannot be read at ${printable(text.slice(start, start + 40))}: it is not code, and can only have the steps ` +
-          '.field, ["field"], [3], .get("key") and .has("element"), as in accounts.get("ada").balance',
+          '.field, ["field"], [3], .get("key"), .get(["compound", "key"]) and .has("element"), as in accounts.get("ada").balance',
       );
     }
     const [, key, index, entries, field] = match;
@@ -50,6 +54,15 @@ export function parsePath(given: string): Path {
 }
 
 function valueOfLiteral(literal: string): unknown {
+  if (literal.startsWith('[')) {
+    return literal.match(KEY_FIELDS)!.map(valueOfLiteral);
+  }
+  const [, type, content = ''] = /^(Date|Bytes)\((.*)\)$/.exec(literal) ?? [];
+  if (type !== undefined) {
+    return type === 'Date'
+      ? new Date(content)
+      : Uint8Array.from(content.match(/../g) ?? [], (hex) => Number.parseInt(hex, 16));
+  }
   if (/^["']/.test(literal)) {
     return literal
       .slice(1, -1)
@@ -63,12 +76,25 @@ function valueOfLiteral(literal: string): unknown {
   return literal.endsWith('n') ? BigInt(literal.slice(0, -1)) : Number(literal);
 }
 
-/** Formats a primitive value as source code without control characters. `parsePath` reads it again. */
+/** Formats a primitive value or a key of a table as source code without control characters. `parsePath` reads it again. */
 export function literalOf(value: unknown): string {
   if (typeof value === 'string') {
     return PLAIN_TEXT.test(value) ? `"${value}"` : printable(JSON.stringify(value));
   }
+  if (Array.isArray(value)) {
+    return `[${value.map(literalOf).join(', ')}]`;
+  }
+  if (value instanceof Uint8Array) {
+    return `Bytes(${hexOf(value)})`;
+  }
+  if (typeof value === 'object' && value !== null) {
+    return `Date(${(value as Date).toJSON() ?? 'invalid'})`;
+  }
   return typeof value === 'bigint' ? `${value}n` : String(value);
+}
+
+export function hexOf(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 export function isName(key: unknown): key is string {
@@ -81,8 +107,8 @@ export function pathTo(path: string, container: unknown, key: unknown): string {
   if (key === OBJECT_KEYS) {
     return `${path}${dot}entries()`;
   }
-  if (container instanceof Map || container instanceof Set) {
-    return `${path}${dot}${container instanceof Map ? 'get' : 'has'}(${literalOf(key)})`;
+  if (container instanceof Map || container instanceof Set || storeOf(container) !== undefined) {
+    return `${path}${dot}${container instanceof Set ? 'has' : 'get'}(${literalOf(key)})`;
   }
   return isName(key) ? `${path}${dot}${key}` : `${path}[${literalOf(key)}]`;
 }

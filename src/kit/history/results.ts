@@ -46,10 +46,11 @@ export interface Shown {
     | 'object'
     | 'map'
     | 'set'
+    | 'table'
     | 'hidden';
   /** The value as source code in one line, such as `{ balance: 37n }`. What does not fit is replaced by `…`. */
   readonly text: string;
-  /** The number of children of an array, an object, a Map or a Set. */
+  /** The number of children of an array, an object, a Map, a Set or a table. */
   readonly size?: number;
   /** A copy of the value, in which hidden ones are '(hidden)'. It is missing without `withData`, or if the value is too large. */
   readonly data?: unknown;
@@ -60,7 +61,7 @@ export interface LookOptions {
   readonly offset?: number | undefined;
   /** The maximum number of children; 100 by default. */
   readonly limit?: number | undefined;
-  /** Text that the keys must contain, ignoring case. A key that equals it comes first. */
+  /** Text that the keys must contain, ignoring case. A key that equals it comes first. In a table: their exact beginning. */
   readonly search?: string | undefined;
 }
 

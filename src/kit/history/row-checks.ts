@@ -1,7 +1,10 @@
 import { kindOf, propertyStep } from '../encoding/mod.ts';
 import { Reads } from '../state/mod.ts';
+import { differingRows, storeOf, type TableStore } from '../table/mod.ts';
 
 const MAX_PROBLEMS = 10;
+/** The number of rows at each end of a table that stand for its unchanged part. */
+const SAMPLE = 1000;
 
 /** The words in the source of a version. Only these count as fields; other keys are data. */
 type Words = ReadonlySet<string>;
@@ -54,7 +57,26 @@ interface Shape {
   readonly blanks: Set<string>;
 }
 
-function shapeOf(state: unknown, words: Words): Shape {
+/** Yields a sample of a table, and the rows that are different in other versions of it. */
+function* checkedRows(store: TableStore, versions: readonly unknown[]): Generator<unknown> {
+  const isConverted = versions.some((version) => version !== undefined && storeOf(version) === undefined);
+  if (isConverted || store.size <= 2 * SAMPLE) {
+    yield* store.rows();
+    return;
+  }
+  for (let i = 0, rows = store.rows(); i < SAMPLE; i++) {
+    yield rows.next().value;
+  }
+  yield* store.rows(store.size - SAMPLE);
+  for (const version of versions) {
+    for (const [row] of differingRows(store, storeOf(version) ?? store)) {
+      yield row;
+    }
+  }
+}
+
+/** @param others the states with which the result is compared */
+function shapeOf(state: unknown, words: Words, others: readonly unknown[]): Shape {
   const shape: Shape = { fields: new Map(), notNumbers: new Set(), blanks: new Set() };
   for (const [top, content] of entriesOf(state)) {
     const hasValues = new Map<string, boolean>();
@@ -70,7 +92,11 @@ function shapeOf(state: unknown, words: Words): Shape {
         visit(child, isField ? key : field);
       }
     };
-    visit(content);
+    const store = storeOf(content);
+    const versions = others.map((other) => (other as Record<string, unknown>)[top as string]);
+    for (const part of store ? checkedRows(store, versions) : [content]) {
+      visit(part);
+    }
     for (const [field, hasValue] of hasValues) {
       if (!hasValue) {
         shape.blanks.add(nameOf(top, field, words));
@@ -109,8 +135,8 @@ export class RowChecks {
    * @param isDeclared whether a `stateSchema` has checked the fields
    */
   findProblems(stored: unknown, inherited: unknown, replayed: unknown, isDeclared: boolean): string[] {
-    const before = shapeOf(stored, this.#words);
-    const { fields, notNumbers, blanks } = inherited === stored ? before : shapeOf(inherited, this.#words);
+    const before = shapeOf(stored, this.#words, [inherited, replayed]);
+    const { fields, notNumbers, blanks } = inherited === stored ? before : shapeOf(inherited, this.#words, [stored]);
     const collectionOf = (name: string): string => name.slice(name.indexOf(' in '));
     const withRows = new Set([...fields.keys()].map(collectionOf));
     const missing = [...this.newReads.names].filter(
@@ -120,7 +146,7 @@ export class RowChecks {
         (before.fields.has(name) || !this.oldReads.names.has(name)),
     );
     const unused = [...fields].filter(([, field]) => !this.#newWords.has(field));
-    const invalid = new Set([...notNumbers, ...shapeOf(replayed, this.#words).notNumbers]);
+    const invalid = new Set([...notNumbers, ...shapeOf(replayed, this.#words, [inherited]).notNumbers]);
     return [
       ...[...invalid].filter((name) => !before.notNumbers.has(name)).map((name) => `The new code stores NaN: ${name}.`),
       ...[...blanks]

@@ -1,4 +1,4 @@
-import { isName, literalOf, OBJECT_KEYS } from './path.ts';
+import { hexOf, isName, literalOf, OBJECT_KEYS } from './path.ts';
 import type { Shown } from './results.ts';
 import { containerOf, sizeOf, typeOf, type Values } from './values.ts';
 
@@ -11,6 +11,7 @@ const BRACKETS = {
   object: ['{ ', ' }'],
   map: ['Map { ', ' }'],
   set: ['Set { ', ' }'],
+  table: ['Table [', ']'],
 } as const;
 
 /** The data of a value may have this many parts for each character that its text may have. */
@@ -47,6 +48,9 @@ function copyOf(values: Values, value: unknown, room: { parts: number }): unknow
   const entries: Array<readonly [unknown, unknown]> = [];
   for (const key of values.keys(value)) {
     const child = copyOf(values, values.child(value, key), room);
+    if (room.parts < 0) {
+      break;
+    }
     if (key !== OBJECT_KEYS) {
       entries.push([key, child]);
     } else {
@@ -67,17 +71,15 @@ function textOf(values: Values, value: unknown, room: number): string {
       const length = Math.max(room, 20);
       return (value as string).length > length ? `${literalOf((value as string).slice(0, length))}…` : literalOf(value);
     }
-    case 'date':
-      return `Date(${(value as Date).toJSON() ?? 'invalid'})`;
     case 'bytes': {
       const shown = (value as Uint8Array).subarray(0, Math.max(room / 2, 8));
-      const hex = Array.from(shown, (byte) => byte.toString(16).padStart(2, '0')).join('');
-      return `Bytes(${hex}${shown.length < (value as Uint8Array).length ? '…' : ''})`;
+      return `Bytes(${hexOf(shown)}${shown.length < (value as Uint8Array).length ? '…' : ''})`;
     }
     case 'array':
     case 'object':
     case 'map':
     case 'set':
+    case 'table':
       return containerText(values, value, type, room);
     default:
       return Object.is(value, -0) ? '-0' : literalOf(value);
@@ -114,6 +116,6 @@ function entryText(
     return textOf(values, key, room);
   }
   const label = type === 'object' && isName(key) && key.length <= room ? key : textOf(values, key, room);
-  const prefix = type === 'array' ? '' : `${label}${type === 'map' ? ' => ' : ': '}`;
+  const prefix = type === 'array' || type === 'table' ? '' : `${label}${type === 'map' ? ' => ' : ': '}`;
   return prefix + textOf(values, values.child(container, key), room - prefix.length);
 }

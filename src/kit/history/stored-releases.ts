@@ -3,15 +3,15 @@ import { FragmentAssembler } from '../../client/internal.ts';
 import { MessageHeaderDecoder, SessionMessageHeaderDecoder } from '../../cluster/codecs/mod.ts';
 import { type MemberFiles, RecordedStream } from '../../replay/mod.ts';
 import { parseRelease, type Release } from '../code/release/mod.ts';
-import { MessageHeaderDecoder as KitHeaderDecoder, SnapshotChunkDecoder } from '../codecs/mod.ts';
+import { MessageHeaderDecoder as KitHeaderDecoder, SnapshotChunkDecoder, SnapshotPageDecoder } from '../codecs/mod.ts';
 import { areEqual, decode, encode } from '../encoding/mod.ts';
 import {
   type ClientMessage,
+  encodedStateOf,
   joined,
   RELEASE_CALL,
   type ReleaseChunk,
   type ReleaseTable,
-  snapshotOf,
 } from '../host/mod.ts';
 import { readKitMessages } from './kit-messages.ts';
 
@@ -141,15 +141,17 @@ export class StoredReleases {
   }
 }
 
-/** Reads no further than the first chunk of a snapshot without releases. */
+/** Reads no further than the first chunk of a snapshot without releases, and never the pages of tables. */
 function snapshotWithReleases(member: MemberFiles, recordingId: number): StoredSnapshot | undefined {
   const key = encode('releases');
   const [header, chunk] = [new KitHeaderDecoder(), new SnapshotChunkDecoder()];
   const messages: Uint8Array[] = [];
   let hasReleases: boolean | undefined;
+  let isAtPages = false;
   const { onFragment } = new FragmentAssembler((buffer, offset, length) => {
     const schemaId = length < HEADER_LENGTH ? undefined : header.wrap(buffer, offset).schemaId();
     if (schemaId === SnapshotChunkDecoder.SCHEMA_ID) {
+      isAtPages ||= header.templateId() === SnapshotPageDecoder.TEMPLATE_ID;
       messages.push(buffer.copyBytes(offset, length));
       if (hasReleases === undefined && chunk.wrapAndApplyHeader(buffer, offset, header)) {
         // The first key follows the length of the payload and the head of the object.
@@ -161,7 +163,7 @@ function snapshotWithReleases(member: MemberFiles, recordingId: number): StoredS
   });
   const stream = new RecordedStream(member, recordingId, NULL_POSITION, rethrowingErrorHandler);
   try {
-    while (hasReleases !== false && stream.feed(FRAGMENTS) > 0) {
+    while (hasReleases !== false && !isAtPages && stream.feed(FRAGMENTS) > 0) {
       for (let position = -1; position !== stream.image.position; ) {
         position = stream.image.position;
         stream.image.poll(onFragment, FRAGMENTS);
@@ -170,5 +172,5 @@ function snapshotWithReleases(member: MemberFiles, recordingId: number): StoredS
   } finally {
     stream.close();
   }
-  return hasReleases ? (decode(snapshotOf(messages).bytes) as StoredSnapshot) : undefined;
+  return hasReleases ? (decode(encodedStateOf(messages)) as StoredSnapshot) : undefined;
 }

@@ -1,7 +1,9 @@
 import { type AnyService, isHidden } from '../definition/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
+import { storeOf } from '../table/mod.ts';
 import { OBJECT_KEYS } from './path.ts';
 import type { Shown } from './results.ts';
+import { storedKey } from './table-rows.ts';
 
 /** A value that the definition hides. It has no children and no text, but can be compared. */
 export class Hidden {
@@ -31,6 +33,9 @@ export function typeOf(value: unknown): Shown['type'] {
   if (value instanceof Hidden) {
     return 'hidden';
   }
+  if (storeOf(value) !== undefined) {
+    return 'table';
+  }
   return value instanceof Uint8Array ? 'bytes' : 'date';
 }
 
@@ -43,18 +48,20 @@ export function sizeOf(value: unknown): number | undefined {
       return (value as unknown[]).length;
     case 'map':
     case 'set':
+    case 'table':
       return (value as Set<unknown>).size;
     default:
       return undefined;
   }
 }
 
-/** Creates an array, an object, a Map or a Set from its keys and their values. */
+/** Creates an array, an object, a Map or a Set from its keys and their values. A table becomes an array of rows. */
 export function containerOf(type: Shown['type'], entries: ReadonlyArray<readonly [unknown, unknown]>): unknown {
   switch (type) {
     case 'object':
       return Object.fromEntries(entries as Array<[string, unknown]>);
     case 'array':
+    case 'table':
       return entries.map(([, element]) => element);
     case 'set':
       return new Set(entries.map(([element]) => element));
@@ -109,7 +116,9 @@ export class Values {
     if (container instanceof Set && key !== OBJECT_KEYS) {
       return true;
     }
-    return isHidden(this.#service, key) ? new Hidden(value) : value;
+    // Paths, searches and the order of rows would all reveal a hidden primary key.
+    const hasHiddenKey = storeOf(value)?.primary.fields.some((field) => isHidden(this.#service, field));
+    return hasHiddenKey || isHidden(this.#service, key) ? new Hidden(value) : value;
   }
 
   /** Returns the keys of the children, in their order. */
@@ -117,6 +126,11 @@ export class Values {
     const type = typeOf(container);
     if (type === 'object' || type === 'array') {
       yield* type === 'object' ? Object.keys(container as object) : (container as unknown[]).keys();
+    } else if (type === 'table') {
+      const store = storeOf(container)!;
+      for (const row of store.rows()) {
+        yield store.keyIn(row);
+      }
     } else if (type === 'map' || type === 'set') {
       let hasObjectKeys = false;
       for (const key of (container as Set<unknown>).keys()) {
@@ -144,6 +158,11 @@ function storedChild(container: unknown, key: unknown): unknown {
     case 'map':
     case 'set':
       return childOfCollection(container as Set<unknown>, key);
+    case 'table': {
+      const store = storeOf(container)!;
+      const stored = storedKey(store, key);
+      return stored === undefined ? NO_VALUE : (store.get(stored) ?? NO_VALUE);
+    }
     default:
       return NO_VALUE;
   }

@@ -1,6 +1,8 @@
+import type { Change } from '../table/mod.ts';
 import { ArrayNode } from './array-node.ts';
 import { CopyNode } from './copy-node.ts';
 import type { EntriesNode } from './entries-node.ts';
+import { TableNode } from './table-node.ts';
 import { KEPT, type Note, type TrackedNode, type Transaction } from './transaction.ts';
 
 /** The earlier value of a key that did not exist. */
@@ -17,7 +19,7 @@ export interface CallNotes {
   readonly places: Places;
   /** The stored objects in which anything has changed, at any depth. */
   readonly changed: ReadonlySet<object>;
-  /** The earlier values of the keys that have changed in a stored object. */
+  /** The earlier values of the keys that have changed in a stored object. For a table, rows by their encoded keys. */
   readonly replaced: ReadonlyMap<object, ReadonlyMap<unknown, unknown>>;
   /** Shallow copies of the earlier content of dates, bytes, and arrays whose elements have moved. */
   readonly copies: ReadonlyMap<object, object>;
@@ -65,7 +67,8 @@ export function notesOf(transaction: Transaction): CallNotes {
   const moved = new Set<TrackedNode>();
   // The list begins with the last note, so the first one of a key is what remains.
   for (let note = transaction.lastNote; note !== undefined; note = note.before) {
-    const { node, key } = note;
+    const { node } = note;
+    const key = node instanceof TableNode ? rowKeyOf(note.old as Change) : note.key;
     placeBelow(placeOf(node), node, key).below = undefined;
     const values = replaced.get(node.source) ?? new Map();
     replaced.set(node.source, values.set(key, earlierValue(note)));
@@ -104,7 +107,14 @@ function placeBelow(place: Places, node: TrackedNode, key: unknown): Places {
   return below;
 }
 
+function rowKeyOf({ before, after }: Change): unknown {
+  return (before ?? after)!.keys[0];
+}
+
 function earlierValue({ node, key, old }: Note): unknown {
+  if (node instanceof TableNode) {
+    return (old as Change).before?.row ?? NO_VALUE;
+  }
   if (old === KEPT) {
     return (node as EntriesNode).storedAt(key, NO_VALUE);
   }

@@ -1,10 +1,12 @@
 import { AeronError, AgentTerminationError, AtomicBuffer, crc32c, findOption } from '../../agrona/internal.ts';
 import { type GivenServiceOptions, SERVICE_OPTIONS } from '../../cluster/service/mod.ts';
+import { MessageHeaderDecoder, SnapshotPageDecoder } from '../../kit/codecs/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { loadService, type ServiceModule } from '../../threads/mod.ts';
 import { LogCopy, MemberFiles } from '../mod.ts';
 
 const MAX_KEPT_LENGTH = 64 * 1024;
+const MAX_KEPT_PAGES_LENGTH = 32 * 1024 * 1024;
 
 export interface ReplayRequest {
   readonly service: ServiceModule;
@@ -39,7 +41,7 @@ export interface ReplayReport {
   /** The last frame, and the messages and errors of the service after it. */
   readonly lastInput: Uint8Array;
   readonly lastOutputs: readonly Uint8Array[];
-  /** The final snapshot, up to 64 KB. */
+  /** The final snapshot, up to 64 KB, and up to 32 MB of the pages of tables. */
   readonly lastState: readonly Uint8Array[];
 }
 
@@ -76,6 +78,29 @@ class Digest {
   };
 }
 
+/**
+ * The digest of a snapshot. Its checksum ends at the pages of the kit's tables, whose layout depends on when a member has
+ * restarted. What precedes them has a hash of their rows.
+ */
+class StateDigest extends Digest {
+  readonly #header = new MessageHeaderDecoder();
+  readonly #page = new SnapshotPageDecoder();
+  #pagesLength = 0;
+
+  readonly onMessage = (buffer: AtomicBuffer, offset: number, length: number): void => {
+    const isPage =
+      length >= MessageHeaderDecoder.ENCODED_LENGTH && this.#page.wrapAndApplyHeader(buffer, offset, this.#header);
+    if (!isPage && this.#pagesLength === 0) {
+      this.add(buffer, offset, length);
+      return;
+    }
+    this.#pagesLength += length;
+    if (this.#pagesLength <= MAX_KEPT_PAGES_LENGTH) {
+      this.kept.push(buffer.copyBytes(offset, length));
+    }
+  };
+}
+
 function replay(
   platform: Platform,
   member: MemberFiles,
@@ -95,8 +120,8 @@ function replay(
     output.add(text, 0, text.capacity);
   };
   const onSnapshot = (logPosition: number) => {
-    const digest = new Digest();
-    copy.writeState(digest.add);
+    const digest = new StateDigest();
+    copy.writeState(digest.onMessage);
     states.push({ logPosition, checksum: digest.checksum });
     return digest.kept;
   };
@@ -118,8 +143,8 @@ function replay(
     const recordedStates = snapshots
       .filter(({ logPosition }) => logPosition > startPosition && logPosition <= copy.position)
       .map(({ recordingId, logPosition }) => {
-        const digest = new Digest();
-        copy.readState(member, recordingId, digest.add);
+        const digest = new StateDigest();
+        copy.readState(member, recordingId, digest.onMessage);
         return { logPosition, checksum: digest.checksum };
       });
     return {
