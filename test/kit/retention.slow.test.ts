@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { SECOND_NS } from '../../src/agrona/internal.ts';
 import type { AnyService, Service } from '../../src/kit/definition/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
-import { connect, defineService, topic } from '../../src/kit/mod.ts';
+import { connect, defineService, table, topic } from '../../src/kit/mod.ts';
 import '../../src/kit/connection/open-client.ts';
 import { retentionOf } from '../../src/launch/member/retention.ts';
 import { ARCHIVE_DIRECTORY, CLUSTER_DIRECTORY } from '../../src/simulation/member-components.ts';
@@ -19,20 +19,26 @@ import { IDLE_NS } from '../idle-time.ts';
 const SECONDS = 16;
 const [ERIKA, OTHER] = ['erika@example.org', 'other@example.org'];
 
+const accounts = table((row: { email: string; contact: string }) => row, {
+  key: 'email',
+  indexes: { byContact: 'contact' },
+});
+
 const users = defineService({
   name: 'users',
-  state: () => ({ emails: new Set<string>() }),
+  state: () => ({ emails: new Set<string>(), accounts }),
   topics: { joined: topic<string>() },
   commands: {
     register(state, email: string, ctx) {
       state.emails.add(email);
+      state.accounts.insert({ email, contact: email });
       ctx.publish('joined', email);
       return email;
     },
-    erase: (state, email: string) => state.emails.delete(email) && email,
+    erase: (state, email: string) => state.emails.delete(email) && state.accounts.delete(email) && email,
     ignore(_state, _text: string) {},
   },
-  queries: { all: (state) => [...state.emails] },
+  queries: { all: (state) => [...state.emails].map((email) => state.accounts.byContact.get(email)?.email) },
 });
 
 function has(host: SimulatedHost, text: string): boolean {
@@ -45,7 +51,7 @@ function has(host: SimulatedHost, text: string): boolean {
   });
 }
 
-/** Starts members and a standby, and gets an address into their log, snapshots, topic and results before it is deleted. */
+/** Starts members and a standby, and gets an address into their log, snapshots, table, topic and results before it is deleted. */
 async function afterDeletion(memberCount: number, standbyHasService: boolean) {
   const variablesOf = () => ({ AERON_TIMEOUTS: 'local-network' });
   const world = new SimulatedWorld({ seed: 1, cycleNs: 500_000, idleNs: IDLE_NS, variablesOf });

@@ -20,14 +20,27 @@ interface TrialQuestion {
   readonly trialOf: number | undefined;
 }
 
-export type CopyRequest = typeof PROOF | typeof WHOLE_STATE | TrialQuestion | CopyQuestion | PageQuestion;
+/** After a trial, asks the same copy to check further rows. It answers with a failure, or with whether it has finished. */
+interface RowsQuestion {
+  readonly pagesToCheck: number;
+}
+
+export type CopyRequest =
+  | typeof PROOF
+  | typeof WHOLE_STATE
+  | TrialQuestion
+  | RowsQuestion
+  | CopyQuestion
+  | PageQuestion;
 export type AnswerTo<Asked> = Asked extends typeof WHOLE_STATE
   ? EncodedState
   : Asked extends typeof PROOF
     ? Proof
     : Asked extends TrialQuestion
       ? DeployFailure | undefined
-      : Uint8Array;
+      : Asked extends RowsQuestion
+        ? DeployFailure | boolean
+        : Uint8Array;
 
 /** The encoded state of a service, as in a snapshot. */
 export interface EncodedState {

@@ -109,11 +109,11 @@ export class KitService implements ClusteredService {
       this.doBackgroundWork = (nowNs) => {
         const workCount = this.#checks.poll(nowNs);
         this.#statistics?.poll(nowNs, this.core, this.#leader.followers);
-        this.#coordinator.poll(nowNs);
+        const trialWork = this.#coordinator.poll(nowNs);
         this.#snapshots.poll();
         this.#stop?.poll(nowNs);
         this.#expiry?.poll(nowNs);
-        return workCount + this.#leader.poll(nowNs);
+        return workCount + trialWork + this.#leader.poll(nowNs);
       };
     }
   }
@@ -269,6 +269,9 @@ export class KitService implements ClusteredService {
     }
     if ('trialOf' in asked) {
       return guarded('migrate', () => this.upgrade.try(asked.trialOf))();
+    }
+    if ('pagesToCheck' in asked) {
+      return this.upgrade.checkRows(asked.pagesToCheck);
     }
     if ('topic' in asked) {
       const entry = this.#entry(this.#cluster.time);

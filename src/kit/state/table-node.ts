@@ -55,6 +55,9 @@ class CallAccess implements TableAccess {
     const { node } = this;
     const { store, transaction } = node;
     const { length } = store;
+    if (change.after !== undefined) {
+      store.written?.add(change.after.keys[0]!);
+    }
     transaction.unappliedWrites++;
     transaction.note(node, store.keyIn((change.after ?? change.before)!.row), change, change.after?.hash);
     store.apply(change);

@@ -15,6 +15,8 @@
 export { type ComparedSnapshot, differingRows, snapshotDifference } from './differences.ts';
 export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
 export type { Span } from './range.ts';
+export type { Row } from './row-codec.ts';
+export { checkStoredRow } from './row-schema.ts';
 export type { TableAccess } from './scan.ts';
 export {
   copyState,

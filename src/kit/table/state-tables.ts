@@ -1,4 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
+import { Rejection } from '../definition/mod.ts';
 import { emptyCopy, fillCopy, TABLE } from '../encoding/mod.ts';
 import type { Page } from './page.ts';
 import type { Shape } from './row-codec.ts';
@@ -65,9 +66,15 @@ export function withOpenTables(state: unknown): unknown {
 /**
  * Gives the tables of a state the schemas, keys and indexes that an initial state declares.
  * @param isOwned whether nothing else uses the tables of `state`, so that their pages need no copy at the next write
+ * @param hidden the fields whose values no error may name
  * @throws AeronError STATE_MISMATCH
  */
-export function withDeclaredTables(state: unknown, initial: unknown, isOwned: boolean = false): unknown {
+export function withDeclaredTables(
+  state: unknown,
+  initial: unknown,
+  isOwned: boolean = false,
+  hidden: readonly string[] = [],
+): unknown {
   const declared = tablesIn(initial);
   return mapTables(state, (store, field) => {
     const { schema, indexes } = declared.get(field) ?? { schema: undefined, indexes: store.indexes };
@@ -78,8 +85,13 @@ export function withDeclaredTables(state: unknown, initial: unknown, isOwned: bo
       }
       return viewOf(copy);
     } catch (cause) {
-      const message = `a new key or index does not fit the stored rows: ${(cause as Error).message}. Fix the rows first, with a command or a migration`;
-      throw new AeronError('STATE_MISMATCH', message, { cause });
+      const fields = Rejection.is(cause) ? (cause.details as { fields: string[] }).fields : undefined;
+      const problem =
+        fields && [field, ...fields].some((name) => hidden.includes(name))
+          ? `table '${field}' has several rows with the same ${fields.join(', ')}`
+          : (cause as Error).message;
+      const message = `a new key or index does not fit the stored rows: ${problem}. Fix the rows first, with a command or a migration`;
+      throw new AeronError('STATE_MISMATCH', message);
     }
   });
 }

@@ -55,6 +55,8 @@ export class TableStore implements TableSummary {
   readonly codec: RowCodec;
   /** The sum of the hashes of all rows. */
   hash: number;
+  /** While a deploy checks the rows: collects the primary keys that calls write. */
+  written: Set<Key> | undefined;
   /** Changes with each write, so that an iterator knows when to find its place again. */
   revision: number = 0;
 

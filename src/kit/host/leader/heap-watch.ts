@@ -1,4 +1,5 @@
 import { KIB, SECOND_NS } from '../../../agrona/internal.ts';
+import { lengthOfTables, type Tables } from '../../table/mod.ts';
 
 const INTERVAL_NS = SECOND_NS / 20;
 /** The used share of the heap, garbage included, from which on it may be full of data. */
@@ -19,6 +20,8 @@ export interface Heap {
   readonly share: number;
   /** The size of the heap in bytes. A simulated one has none. */
   readonly limit?: number;
+  /** The bytes of tables, which `HeapWatch` keeps up to date. */
+  streamedLength?: number;
   collect(): void;
 }
 
@@ -26,6 +29,7 @@ export interface Heap {
 interface Data {
   readonly dataLength: number;
   readonly snapshotReserve?: number;
+  readonly state?: { readonly tables: Tables };
 }
 
 /**
@@ -51,6 +55,7 @@ export class HeapWatch {
       return;
     }
     this.#polledNs = nowNs;
+    this.#heap.streamedLength = data.state === undefined ? 0 : lengthOfTables(data.state.tables);
     // An estimate can be 0 or less, of which each change would be a large share.
     const length = Math.max(1, data.dataLength);
     const change = Math.abs(length - this.#collectedLength);

@@ -13,7 +13,6 @@ import {
   type StoredTable,
   tablesIn,
   viewOf,
-  withDeclaredTables,
   withOpenTables,
 } from '../../table/mod.ts';
 import type { Client } from './clients.ts';
@@ -23,6 +22,7 @@ import type { OutboxSnapshot } from './outbox.ts';
 import { PackedKeys, type PackedKeysSnapshot } from './packed-keys.ts';
 import type { ReleaseTable } from './releases.ts';
 import { ServiceCore } from './service-core.ts';
+import { tablesFor } from './table-changes.ts';
 import type { Timer } from './timers.ts';
 import { History, type TopicMark } from './topics.ts';
 
@@ -128,7 +128,7 @@ export function decodeSnapshot(
   const initial = initialStateOf(service);
   const stored = completed(migrated(service, from, snapshot.state, failure), initial, snapshot.initialFields);
   const isSameVersion = from === service.version;
-  const state = withDeclaredTables(stored, initial, isSameVersion);
+  const state = tablesFor(service, { version: from, hidden: [] }, stored, initial, isSameVersion);
   const length = isSameVersion ? snapshot.stateLength + growthOfTables(stored, state) : undefined;
   return filled(new ServiceCore(service, state, report, header.format as LogFormat, length), snapshot);
 }
@@ -152,7 +152,7 @@ export function migratedCore(
   const initial = initialStateOf(next);
   return new ServiceCore(
     next,
-    withDeclaredTables(completed(state, initial, initialFieldsOf(core.service)), initial),
+    tablesFor(next, core.service, completed(state, initial, initialFieldsOf(core.service)), initial),
     report,
     core.format,
   );
@@ -180,7 +180,7 @@ export function sharingCore(
   const added =
     state === stored ? [] : Object.entries(state).filter(([field, value]) => !Object.is(value, stored[field]));
   const length = core.stateLength + (added.length === 0 ? 0 : roughLength(added));
-  const declared = withDeclaredTables(state, initial);
+  const declared = tablesFor(next, core.service, state, initial);
   const shared = new ServiceCore(next, declared, report, core.format, length + growthOfTables(state, declared));
   shared.state.hash = hashOf(added, next.version);
   return shared;

@@ -100,8 +100,8 @@ export class Coordinator {
     }
   }
 
-  poll(nowNs: number): void {
-    this.#trial?.poll(nowNs);
+  poll(nowNs: number): number {
+    const workCount = this.#trial?.poll(nowNs) ?? 0;
     const result = this.#trial?.deploy ? undefined : this.#trial?.result;
     if (result?.failure !== undefined) {
       this.endTrial();
@@ -109,6 +109,7 @@ export class Coordinator {
         `${result.elapsedMs === undefined ? '' : 'on a copy of the state, '}${result.failure.message}`,
       );
     }
+    return workCount;
   }
 
   endTrial(): void {
@@ -146,7 +147,9 @@ export class Coordinator {
   /** Offers the newest format when all members are ready for it. */
   chooseFormat({ isLeader, nowMs }: LogEntry, others: { readonly knownFormat: number } | undefined): void {
     const isOld = isLeader && this.#p.upgrade.core.format !== NEWEST_FORMAT;
-    if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, this.needsFormats(nowMs))) {
+    // An earlier aeron-ts cannot read tables, so there is no downgrade to wait for.
+    const isNeeded = isOld && (this.needsFormats(nowMs) || this.#p.upgrade.core.state.tables.size > 0);
+    if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, isNeeded)) {
       this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
     }
   }
@@ -207,6 +210,7 @@ export class Coordinator {
     }
     const { prepared } = upgrade;
     if (isForDefinition && !(prepared instanceof ServiceCore) && prepared !== INTERRUPTED) {
+      this.endTrial();
       this.agreement?.fail(prepared.message);
     } else if (event.kind === 'step' && event.step.kind === 'end' && event.step.id === pending?.id) {
       this.reset();
@@ -292,7 +296,7 @@ export class Coordinator {
     return result.failure || deploy.dryRun || isActive ? { kind: 'end', id, ...result } : { kind: 'prepare', id, hash };
   }
 
-  /** Returns undefined while a copy is at work. */
+  /** Returns undefined while the trial is under way. */
   #try(deploy: Deploy | undefined, position: number): Trial['result'] {
     if (this.#trial === undefined || this.#trial.deploy?.id !== deploy?.id) {
       this.endTrial();
@@ -325,12 +329,13 @@ export class Coordinator {
     const { role, upgrade } = this.#p;
     const { core, prepared } = upgrade;
     const deploy = core.releases.prepared;
-    const failure = role.isMember ? upgrade.judge() : undefined;
+    const failure = role.isMember ? upgrade.judge(this.#trial?.writtenSince) : undefined;
     if (failure !== undefined && deploy !== undefined) {
       this.#leader.messages.releaseStep(nowMs, { kind: 'end', id: deploy.id, failure });
       return;
     }
     if (failure !== undefined && failure !== INTERRUPTED) {
+      this.endTrial();
       this.agreement?.fail(failure.message);
     }
     const version = failure === undefined && prepared instanceof ServiceCore ? prepared.service.version : 0;

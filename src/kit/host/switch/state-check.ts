@@ -1,10 +1,12 @@
 import { AeronError, messageOf } from '../../../agrona/internal.ts';
 import type { AnyService } from '../../definition/mod.ts';
 import { TrackedState } from '../../state/mod.ts';
+import { lengthOfTables } from '../../table/mod.ts';
 import type { Deploy, DeployFailure } from '../machine/releases.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
 import { isTimerSuspended } from '../machine/suspension.ts';
 import { sharesState } from './release-code.ts';
+import { rowProblems, type WrittenRows } from './row-check.ts';
 import { declaredShapeProblems, migrationProblems, shapeProblems } from './state-shape.ts';
 
 /** A failure has to fit into one message of a service. */
@@ -19,7 +21,7 @@ const OWN_CODES = new Set([
 
 /**
  * Returns why the next code must not take over. Only leaders ask, so stricter checks in a later aeron-ts do not affect replays.
- * @param deploy undefined for a definition with `previous`, which is held only to the `stateSchema` that it declares
+ * @param deploy undefined for a definition with `previous`, which is held only to the schemas that it declares
  * @param checksRows whether `stateSchema` runs even if there is no migration
  */
 export function checkState(
@@ -27,6 +29,7 @@ export function checkState(
   next: ServiceCore,
   deploy: Deploy | undefined,
   checksRows = true,
+  written?: WrittenRows,
 ): DeployFailure | undefined {
   if (deploy !== undefined && next.service.name !== old.service.name) {
     return switchFailure(
@@ -39,7 +42,21 @@ export function checkState(
   const problems = deploy
     ? releaseProblems(old, sharesState(old, next.service, deploy) ? forSharedState(next, checksRows) : next)
     : declaredShapeProblems(old.service, next.service, next.state.raw);
+  if (problems.length === 0) {
+    problems.push(...lengthProblems(old, next), ...rowProblems(old, next, written));
+  }
   return problems.length === 0 ? undefined : switchFailure(new AeronError('STATE_MISMATCH', problems.join('\n')));
+}
+
+/** A new index must not leave a service that refuses every insert. */
+function lengthProblems(old: ServiceCore, { service, state, stateLength }: ServiceCore): string[] {
+  const { maxStateLength } = service.limits;
+  const hasGrown = lengthOfTables(state.tables) > lengthOfTables(old.state.tables) && stateLength > old.stateLength;
+  return hasGrown && stateLength > maxStateLength
+    ? [
+        `its tables and indexes bring the state to ${stateLength} bytes, and limits.maxStateLength is ${maxStateLength}; raise that limit`,
+      ]
+    : [];
 }
 
 interface Candidate {

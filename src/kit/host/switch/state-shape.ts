@@ -2,6 +2,7 @@ import { messageOf } from '../../../agrona/internal.ts';
 import { ignoringRejections } from '../../../platform/guard/mod.ts';
 import type { AnyService, ValidationIssue, Validator } from '../../definition/mod.ts';
 import { areEqual, decode, encode, kindOf, propertyStep, valueStep } from '../../encoding/mod.ts';
+import { storeOf } from '../../table/mod.ts';
 import { initialStateOf, partOf } from '../machine/handlers.ts';
 
 const MAX_PROBLEMS = 10;
@@ -45,7 +46,7 @@ export function declaredShapeProblems(old: AnyService, next: AnyService, state: 
   return next.stateSchema ? withRemedy(old, next, schemaProblems(next, next.stateSchema, state)) : [];
 }
 
-function withRemedy(old: AnyService, next: AnyService, problems: readonly string[]): string[] {
+export function withRemedy(old: AnyService, next: AnyService, problems: readonly string[]): string[] {
   const remedy =
     next.version > old.version
       ? `convert the data in migrate[${next.version - 1}]`
@@ -82,12 +83,18 @@ export function withoutUnusedFields(old: AnyService, next: AnyService, state: un
   }
   const entries = Object.entries(state).flatMap(([field, value]) => {
     const isChanged = Object.hasOwn(before, field) && fieldProblem(field, before, after, value) !== undefined;
-    if (!isChanged || !areEqual(encode(value), encode(before[field]))) {
+    if (!isChanged || !hasSameData(value, before[field])) {
       return [[field, value]];
     }
-    return Object.hasOwn(after, field) ? [[field, decode(encode(after[field], 'state'))]] : [];
+    const initial = after[field];
+    return Object.hasOwn(after, field) ? [[field, storeOf(initial) ? initial : decode(encode(initial, 'state'))]] : [];
   });
   return Object.fromEntries(entries);
+}
+
+function hasSameData(a: unknown, b: unknown): boolean {
+  const [left, right] = [storeOf(a), storeOf(b)];
+  return left || right ? left?.size === right?.size && left?.hash === right?.hash : areEqual(encode(a), encode(b));
 }
 
 function fieldProblems(before: unknown, after: unknown, state: unknown): string[] {

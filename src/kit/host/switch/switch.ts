@@ -2,7 +2,7 @@ import { AeronError, AgentTerminationError, messageOf } from '../../../agrona/in
 import { guardedPart, inTimeZone, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
 import { hashOf, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
-import type { Page } from '../../table/mod.ts';
+import { lengthOfTables, type Page } from '../../table/mod.ts';
 import { fatal } from '../divergence/verifier.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { initialStateOf } from '../machine/handlers.ts';
@@ -12,6 +12,7 @@ import { ServiceCore } from '../machine/service-core.ts';
 import { continueIn, decodeSnapshot, migratedCore, type SnapshotHeader } from '../machine/snapshot.ts';
 import type { SwitchEvent } from './entries.ts';
 import { ReleaseCode, sharesState } from './release-code.ts';
+import { hasLargeTable, RowScan, type WrittenRows } from './row-check.ts';
 import { checkState, switchFailure } from './state-check.ts';
 import {
   answeredByOther,
@@ -67,6 +68,8 @@ export class Switch {
   isHashUnknown = false;
   /** Whether the state came from `state()` or such a migration, and no digest covers it yet. */
   isOrigin = true;
+  /** The rows that the last successful `try` has left to `checkRows`. */
+  rowScan: RowScan | undefined;
   readonly #program: AnyService;
   readonly #report: (error: AeronError) => void;
   readonly #options: SwitchOptions;
@@ -256,23 +259,42 @@ export class Switch {
   /** Tries the deploy with this id, or else the next definition. Changes nothing. */
   try(deployId: number | undefined): DeployFailure | undefined {
     const deploy = deployId === undefined ? undefined : this.core.releases.pending;
+    if (deploy?.id !== deployId) {
+      return INTERRUPTED;
+    }
     try {
-      return deploy?.id === deployId
-        ? checkState(this.core, this.#migrate(deploy, TRIAL_LOAD_MS), deploy)
-        : INTERRUPTED;
+      const next = this.#migrate(deploy, TRIAL_LOAD_MS);
+      const failure = checkState(this.core, next, deploy);
+      this.rowScan = failure === undefined && hasLargeTable(this.core) ? new RowScan(this.core, next) : undefined;
+      return failure;
     } catch (error) {
       return switchFailure(error);
     }
   }
 
-  /** In a pause: returns why the members must not use the next code. The state may have changed since the trial. */
-  judge(): DeployFailure | undefined {
+  /** Continues a trial with further pages of large tables. Returns a failure, or else whether all rows are checked. */
+  checkRows(pageCount: number): DeployFailure | boolean {
+    const problem = this.rowScan?.step(pageCount);
+    if (problem !== undefined || this.rowScan?.isDone) {
+      this.rowScan = undefined;
+    }
+    return problem === undefined ? this.rowScan === undefined : { code: 'STATE_MISMATCH', message: problem };
+  }
+
+  /**
+   * In a pause: returns why the members must not use the next code. The state may have changed since the trial.
+   * @param written undefined if this member has run no trial. With large tables, the switch then has to begin again.
+   */
+  judge(written: WrittenRows | undefined): DeployFailure | undefined {
     const { core, prepared } = this;
     if (!(prepared instanceof ServiceCore)) {
       return prepared;
     }
+    const deploy = core.releases.prepared;
+    const isSmall = core.stateLength - lengthOfTables(core.state.tables) <= MAX_RECHECKED_LENGTH;
+    const lacksTrial = written === undefined && !deploy?.isFirst && hasLargeTable(core);
     this.#prepared!.verdict ??= {
-      failure: checkState(core, prepared, core.releases.prepared, core.stateLength <= MAX_RECHECKED_LENGTH),
+      failure: lacksTrial ? INTERRUPTED : checkState(core, prepared, deploy, isSmall, written),
     };
     return this.#prepared!.verdict.failure;
   }

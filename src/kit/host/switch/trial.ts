@@ -1,15 +1,29 @@
 import { AeronError, messageOf, type Procedure } from '../../../agrona/internal.ts';
-import { unguarded } from '../../../platform/guard/mod.ts';
+import { guarded, inTimeZone, unguarded } from '../../../platform/guard/mod.ts';
 import { request } from '../copied-state.ts';
 import type { Copy } from '../leader/slow-queries.ts';
 import type { Deploy, DeployFailure } from '../machine/releases.ts';
 import type { HostParts } from '../parts.ts';
+import { hasLargeTable, WrittenRows } from './row-check.ts';
 import { switchFailure } from './state-check.ts';
 
 /** Half of the time for which the others wait for a member that is busy. */
 const ON_COPY_MS = 30_000;
 /** Calls wait during a trial in the leader's own thread. */
 const IN_THREAD_MS = 8000;
+/** The pages whose rows are checked in one step. The limits above apply to each step, and not to their sum. */
+const PAGES_ON_COPY = 500;
+const PAGES_IN_THREAD = 2;
+const SLOW_SCHEMA: DeployFailure = {
+  code: 'UPGRADE_FAILED',
+  message: 'the schema of a table did not finish checking a batch of stored rows; look for an endless loop in it',
+};
+/** Their keys are in the heap of the leader. */
+const MAX_WRITTEN_ROWS = 2_000_000;
+const TOO_MANY_WRITES: DeployFailure = {
+  code: 'UPGRADE_FAILED',
+  message: `more than ${MAX_WRITTEN_ROWS} rows were written during the trial and await their check; try again under less load`,
+};
 
 interface TrialResult {
   readonly failure: DeployFailure | undefined;
@@ -21,65 +35,119 @@ interface TrialResult {
 export class Trial {
   /** Undefined for the next definition of the program. */
   readonly deploy: Deploy | undefined;
-  /** Undefined while a copy is at work, or until `runHere`. */
+  /** Undefined while the trial is under way, or until `runHere`. */
   result: TrialResult | undefined;
   readonly #p: HostParts;
-  #running: { readonly copy: Copy; readonly procedure: Procedure } | undefined;
+  readonly #written: WrittenRows;
+  #copy: Copy | undefined;
+  #procedure: Procedure | undefined;
+  /** Whether the next code has passed all checks but those of large tables. */
+  #isTried: boolean = false;
   #nowNs = 0;
 
   constructor(parts: HostParts, deploy: Deploy | undefined, position: number) {
     this.#p = parts;
     this.deploy = deploy;
-    const { thread } = parts;
+    const { thread, upgrade } = parts;
+    const { code, core } = upgrade;
+    this.#written = new WrittenRows(core, () =>
+      deploy ? code.load(deploy.hash, core.releases.bytesOf(deploy)) : upgrade.nextDefinition!,
+    );
     if (thread === undefined || deploy?.onCopy === false) {
       return;
     }
     unguarded(() => {
       if (thread.hasRoomForCopy) {
-        const copy = thread.openCopy();
-        this.#running = { copy, procedure: this.#runOnCopy(copy, position) };
+        this.#written.open();
+        this.#copy = thread.openCopy();
+        this.#procedure = this.#runOnCopy(this.#copy, position);
       } else {
         this.result = this.#overLimit('the leader has no memory for a copy of the state; give it more');
       }
     });
   }
 
-  poll(nowNs: number): void {
-    this.#nowNs = nowNs;
-    if (this.#running?.procedure.next().done) {
-      this.close();
-    }
+  /** The rows that the pause has yet to check. Undefined unless the trial has succeeded. */
+  get writtenSince(): WrittenRows | undefined {
+    return this.result !== undefined && this.result.failure === undefined ? this.#written : undefined;
   }
 
-  /** Returns the result, after running the trial in this thread if no copy can. Call it only for a log entry. */
+  /** Returns 1 if this thread has checked rows. */
+  poll(nowNs: number): number {
+    this.#nowNs = nowNs;
+    if (this.#written.size > MAX_WRITTEN_ROWS) {
+      this.result = { failure: TOO_MANY_WRITES };
+      this.close();
+    }
+    const isBehind = this.#isTried && this.result?.failure === undefined && this.#written.isBehind;
+    if (isBehind) {
+      this.#catchUp();
+    }
+    if (this.result !== undefined || this.#procedure?.next().done) {
+      this.#stop();
+    }
+    return isBehind || (this.#procedure !== undefined && this.#copy === undefined) ? 1 : 0;
+  }
+
+  /** Returns the result, after working on the trial in this thread if no copy can. Call it only for a log entry. */
   runHere(): TrialResult | undefined {
-    const { upgrade } = this.#p;
-    if (this.#running !== undefined || this.result !== undefined) {
+    if (this.#copy !== undefined || this.result !== undefined) {
       return this.result;
     }
-    if (this.deploy === undefined) {
-      // Without a copy, a definition has no time limit. The pause checks it, so a trial would only double the wait.
-      return { failure: undefined };
+    if (this.#procedure === undefined) {
+      if (this.deploy === undefined && !hasLargeTable(this.#p.upgrade.core)) {
+        // The pause checks a definition, so a trial would only double the wait.
+        return { failure: undefined };
+      }
+      this.#procedure = this.#runInThread();
+    } else if (this.#nowNs !== 0) {
+      return undefined; // Background work continues it, so that the calls of one duty cycle wait for only one step.
     }
-    const { id } = this.deploy;
-    this.result = this.#tooSlow(IN_THREAD_MS);
-    upgrade.code.source?.runWithin(IN_THREAD_MS, () => {
-      this.result = { failure: upgrade.try(id) };
-    });
+    this.poll(this.#nowNs);
     return this.result;
   }
 
   close(): void {
-    unguarded(() => this.#running?.copy.close());
-    this.#running = undefined;
+    this.#stop();
+    this.#written.close();
+    this.#p.upgrade.rowScan = undefined;
+  }
+
+  #stop(): void {
+    unguarded(() => this.#copy?.close());
+    this.#copy = undefined;
+    this.#procedure = undefined;
+  }
+
+  *#runInThread(): Procedure {
+    const { upgrade } = this.#p;
+    this.#written.open();
+    const tried = this.#within(() => ({ failure: upgrade.try(this.deploy?.id) })) ?? this.#tooSlow(IN_THREAD_MS);
+    this.#isTried = tried.failure === undefined;
+    let verdict = tried.failure ?? upgrade.rowScan === undefined;
+    while (verdict === false) {
+      yield;
+      verdict = this.#within(() => upgrade.checkRows(PAGES_IN_THREAD)) ?? SLOW_SCHEMA;
+    }
+    yield* this.#finish({ failure: verdict === true ? undefined : verdict });
   }
 
   *#runOnCopy(copy: Copy, position: number): Procedure {
     try {
-      const question = { trialOf: this.deploy?.id };
-      const reply = yield* request(copy, question, position, { ms: ON_COPY_MS, nowNs: () => this.#nowNs });
-      this.result = reply ? { failure: reply.answer, elapsedMs: reply.elapsedMs } : this.#tooSlow(ON_COPY_MS);
+      const limit = { ms: ON_COPY_MS, nowNs: () => this.#nowNs };
+      const reply = yield* request(copy, { trialOf: this.deploy?.id }, position, limit);
+      if (reply === undefined) {
+        this.result = this.#tooSlow(ON_COPY_MS);
+        return;
+      }
+      this.#isTried = reply.answer === undefined;
+      let verdict = reply.answer ?? this.#p.upgrade.core.state.tables.size === 0;
+      while (verdict === false) {
+        verdict = (yield* request(copy, { pagesToCheck: PAGES_ON_COPY }, position, limit))?.answer ?? SLOW_SCHEMA;
+      }
+      yield* this.#finish({ failure: verdict === true ? undefined : verdict, elapsedMs: reply.elapsedMs });
     } catch (error) {
+      this.#written.close();
       if (!AeronError.hasCode(error, 'COPY_DIFFERS')) {
         this.result = { failure: switchFailure(`the copy that tried it has exited: ${messageOf(error)}`) };
       } else if (this.deploy === undefined) {
@@ -89,9 +157,46 @@ export class Trial {
     }
   }
 
+  *#finish(result: TrialResult): Procedure {
+    while (result.failure === undefined && this.#written.isBehind) {
+      yield;
+    }
+    this.result = result;
+  }
+
+  #catchUp(): void {
+    try {
+      const isInTime = this.#within(() => {
+        this.#written.catchUp();
+        return true;
+      });
+      this.result = isInTime ? this.result : { failure: SLOW_SCHEMA };
+    } catch (error) {
+      this.result = { failure: switchFailure(error) };
+    }
+  }
+
+  /** Runs the next code in this thread. Returns undefined if it was interrupted. A definition has no time limit. */
+  #within<Result>(task: () => Result): Result | undefined {
+    if (this.deploy === undefined) {
+      return task();
+    }
+    let result: Result | undefined;
+    // An interruption skips the cleanup of the guards inside, so this one restores the state of the thread.
+    guarded('migrate', () =>
+      this.#p.upgrade.code.source?.runWithin(IN_THREAD_MS, () => {
+        result = inTimeZone(this.#p.upgrade.core.timeZone, task);
+      }),
+    )();
+    return result;
+  }
+
   #tooSlow(limitMs: number): TrialResult {
+    const tooLong = `takes more than ${limitMs / 1000} s, for which all calls would wait`;
     return this.#overLimit(
-      `the migration takes more than ${limitMs / 1000} s, for which all calls would wait; let the handlers convert each entry when they use it`,
+      hasLargeTable(this.#p.upgrade.core)
+        ? `migrating and building new indexes ${tooLong}; add one index at a time, or declare a second table and move the rows to it in batches, with a command`
+        : `the migration ${tooLong}; let the handlers convert each entry when they use it`,
     );
   }
 
