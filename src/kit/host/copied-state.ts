@@ -93,7 +93,7 @@ export function* copiedState(
   try {
     const { answer } = (yield* request(copy, WHOLE_STATE, position))!;
     onState(answer);
-    return (publication) => writeSnapshot(answer.header, answer.bytes, publication, pages);
+    return (publication, check) => writeSnapshot(answer.header, answer.bytes, publication, pages, check);
   } catch (cause) {
     throw new AeronError(
       'SNAPSHOT_FAILED',

@@ -12,8 +12,14 @@ import type { ServiceCore } from './machine/service-core.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
 import type { HostParts } from './parts.ts';
 
-/** The data besides tables that a member encodes itself, which takes some milliseconds. A copy would load all tables again. */
-const MAX_OWN_LENGTH = 4 * 1024 * 1024;
+/**
+ * The data besides tables that a member encodes itself while calls wait, at about 30 ms per MiB. A copy would load all tables
+ * again, so large ones justify a longer pause.
+ */
+const MAX_OWN_LENGTH = 512 * 1024;
+const MAX_OWN_SHARE = 1 / 256;
+/** Packed keys are only copied, which costs this share of encoding. */
+const PACKED_COST = 1 / 32;
 
 /** Takes the snapshots of a member, or lets a copy take them. */
 export class Snapshots {
@@ -73,7 +79,9 @@ export class Snapshots {
     const isFreshlyMigrated = upgrade.isOrigin && upgrade.phase !== 'new';
     const { state, dataLength, keys } = upgrade.core;
     const hasCopy = this.#canCopy && !this.isUrgent && !isFreshlyMigrated && thread?.hasRoomForCopy === true;
-    const isSmall = dataLength - lengthOfTables(state.tables) - keys.packed.length <= MAX_OWN_LENGTH;
+    const tablesLength = lengthOfTables(state.tables);
+    const ownLength = dataLength - tablesLength - (1 - PACKED_COST) * keys.packed.length;
+    const isSmall = ownLength <= Math.max(MAX_OWN_LENGTH, MAX_OWN_SHARE * tablesLength);
     if (state.tables.size > 0 && (isSmall || !hasCopy)) {
       this.#begin();
       return this.#byItself(cluster.logPosition, this.#encode(), this.#holdPages());
@@ -97,7 +105,7 @@ export class Snapshots {
   *#byItself(position: number, state: EncodedState, pages: Page[]): CopiedState {
     this.#onTaken(position, state);
     yield;
-    return (publication) => writeSnapshot(state.header, state.bytes, publication, pages);
+    return (publication, check) => writeSnapshot(state.header, state.bytes, publication, pages, check);
   }
 
   *#byCopy(copy: Copy, position: number, tablesHash: number, pages: Page[]): CopiedState {
@@ -125,7 +133,7 @@ export class Snapshots {
       yield;
     }
     this.#checks.onSnapshot(position, hash);
-    return (publication) => writeSnapshot(header, bytes, publication, pages);
+    return (publication, check) => writeSnapshot(header, bytes, publication, pages, check);
   }
 
   #onTaken(position: number, { header, hash }: EncodedState): void {

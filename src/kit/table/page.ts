@@ -59,7 +59,7 @@ export class Page {
     isValid &&= end === bytes.length;
     for (let slot = 0, previous = 0; isValid && slot < count; slot++) {
       const offset = page.offsetOf(slot);
-      isValid = starts[offset] === 1 && (slot === 0 || precedes(bytes, previous, offset));
+      isValid = starts[offset] === 1 && (slot === 0 || precedes(bytes, previous, bytes, offset));
       previous = offset;
     }
     if (!isValid) {
@@ -117,6 +117,11 @@ export class Page {
       codes[i] = bytes[start + i]!;
     }
     return String.fromCharCode.apply(undefined, codes);
+  }
+
+  /** Whether the key of a slot is lower than one of another page. */
+  precedes(slot: number, other: Page, otherSlot: number): boolean {
+    return precedes(this.bytes, this.offsetOf(slot), other.bytes, other.offsetOf(otherSlot));
   }
 
   valueStart(slot: number): number {
@@ -251,12 +256,12 @@ function compare(bytes: Uint8Array, offset: number, key: Key): number {
 }
 
 /** No key is a prefix of another one. */
-function precedes(bytes: Uint8Array, first: number, second: number): boolean {
+function precedes(bytes: Uint8Array, first: number, other: Uint8Array, second: number): boolean {
   const firstEnd = after(bytes, first);
-  const secondEnd = after(bytes, second);
-  for (let a = contentOf(bytes, first), b = contentOf(bytes, second); a < firstEnd && b < secondEnd; a++, b++) {
-    if (bytes[a] !== bytes[b]) {
-      return bytes[a]! < bytes[b]!;
+  const secondEnd = after(other, second);
+  for (let a = contentOf(bytes, first), b = contentOf(other, second); a < firstEnd && b < secondEnd; a++, b++) {
+    if (bytes[a] !== other[b]) {
+      return bytes[a]! < other[b]!;
     }
   }
   return false;

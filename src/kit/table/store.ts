@@ -1,6 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
 import { hashOf, show, type TableSummary } from '../encoding/mod.ts';
+import { fieldsLengthAt, IndexBuilder, indexValue } from './index-builder.ts';
 import { END, encodeField, MAX_KEY_LENGTH } from './keys.ts';
 import { type Key, MAX_VALUE_LENGTH } from './page.ts';
 import { type Row, RowCodec, type Shape } from './row-codec.ts';
@@ -39,8 +40,6 @@ export interface Change {
   readonly oldHash: number;
   readonly oldShapeCount: number;
 }
-
-const SHORT_OFFSET = new Uint8Array(1);
 
 /** The rows and indexes of a table. */
 export class TableStore implements TableSummary {
@@ -123,13 +122,10 @@ export class TableStore implements TableSummary {
 
   /** @throws AeronError MALFORMED_DATA */
   rowAt(index: Index, { page, slot }: Place): Row {
-    const { bytes } = page;
-    const start = page.valueStart(slot);
-    const end = page.valueEnd(slot);
     if (index === this.primary) {
-      return this.codec.decode(bytes, start, end);
+      return this.codec.decode(page.bytes, page.valueStart(slot), page.valueEnd(slot));
     }
-    const row = this.get(page.keyAt(slot, bytes[start]! | (end - start > 1 ? bytes[start + 1]! << 8 : 0)));
+    const row = this.get(page.keyAt(slot, fieldsLengthAt(page, slot)));
     if (row === undefined) {
       throw new AeronError('MALFORMED_DATA', `index '${index.name}' of ${this.title} names a row that is missing`);
     }
@@ -204,29 +200,58 @@ export class TableStore implements TableSummary {
    */
   copyAs(field: string, schema: RowSchema | undefined, specs: readonly IndexSpec[] = this.indexes): TableStore {
     if (!hasSameFields(specs[0]!, this.primary)) {
-      const rekeyed = new TableStore(field, undefined, emptyIndexes(specs));
+      const rekeyed = new TableStore(field, undefined, emptyIndexes(specs.slice(0, 1)));
       for (const row of this.rows()) {
         rekeyed.apply(rekeyed.prepare(undefined, row));
       }
-      return new TableStore(field, schema, rekeyed.indexes, rekeyed.codec.shapes, rekeyed.hash);
+      return rekeyed.withIndexes(schema, specs);
     }
     const indexes = specs.map((spec) => {
       const fits = (own: Index): boolean =>
         (own.name === '') === (spec.name === '') && hasSameFields(own, spec) && (own.isUnique || !spec.isUnique);
       return { ...spec, tree: this.indexes.find(fits)?.tree.copy() ?? new Tree() };
     });
-    const copy = new TableStore(field, schema, indexes, this.codec.shapes, this.hash);
-    copy.fill(indexes.filter(({ tree }) => tree.size < this.size));
-    return copy;
+    return new TableStore(field, schema, indexes, this.codec.shapes, this.hash).filled();
   }
 
-  private fill(added: readonly Index[]): void {
+  /**
+   * Hands the rows over to a table with the same key, and builds its indexes. That is faster than maintaining them row by row.
+   * @throws as `copyAs`
+   */
+  withIndexes(schema: RowSchema | undefined, specs: readonly IndexSpec[]): TableStore {
+    const indexes = [this.primary, ...emptyIndexes(specs.slice(1))];
+    return new TableStore(this.field, schema, indexes, this.codec.shapes, this.hash).filled();
+  }
+
+  /** Returns a replacement for this table in which the empty indexes are built. */
+  private filled(): TableStore {
+    const added = this.indexes.filter(({ tree }) => tree.size < this.size);
+    const builders = added.map(() => new IndexBuilder());
     for (const row of added.length > 0 ? this.rows() : []) {
       const key = this.fieldsOf(this.primary, row);
-      for (const index of added) {
-        this.checkUnique(index, row, key);
-        addEntry(index, this.fieldsOf(index, row) + key, key);
+      for (let i = 0; i < added.length; i++) {
+        builders[i]!.add(this.fieldsOf(added[i]!, row), key);
       }
+    }
+    const indexes = this.indexes.map((index) => {
+      const tree = builders[added.indexOf(index)]?.finish();
+      if (tree !== undefined && index.isUnique) {
+        this.checkAllUnique({ ...index, tree });
+      }
+      return { ...index, tree: tree ?? index.tree };
+    });
+    return new TableStore(this.field, this.schema, indexes, this.codec.shapes, this.hash);
+  }
+
+  private checkAllUnique(index: Index): void {
+    const place = new Place();
+    for (let rank = 0, previous = ''; rank < this.size; rank++) {
+      const { page, slot } = ++place.slot < place.page.count ? place : index.tree.seek(rank, place);
+      const fields = page.keyAt(slot).slice(0, fieldsLengthAt(page, slot));
+      if (fields === previous) {
+        this.checkUnique(index, this.rowAt(index, place), page.keyAt(slot, fields.length));
+      }
+      previous = fields;
     }
   }
 
@@ -244,7 +269,7 @@ export class TableStore implements TableSummary {
         indexes[i]!.tree.delete(from.keys[i]!);
       }
       if (isMoved && to !== undefined) {
-        addEntry(indexes[i]!, to.keys[i]!, to.keys[0]!);
+        indexes[i]!.tree.set(to.keys[i]!, indexValue(to.keys[i]!.length - to.keys[0]!.length));
       }
     }
   }
@@ -294,12 +319,6 @@ export class TableStore implements TableSummary {
 
 export function emptyIndexes(specs: readonly IndexSpec[]): Index[] {
   return specs.map((spec) => ({ ...spec, tree: new Tree() }));
-}
-
-function addEntry({ tree }: Index, key: Key, primaryKey: Key): void {
-  const offset = key.length - primaryKey.length;
-  SHORT_OFFSET[0] = offset;
-  tree.set(key, offset < 256 ? SHORT_OFFSET : Uint8Array.of(offset, offset >> 8));
 }
 
 function hasSameFields({ fields }: IndexSpec, other: IndexSpec): boolean {

@@ -1,4 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
+import { Guide } from './guide.ts';
 import { entryLength, type Key, PAGE_LENGTH, Page } from './page.ts';
 
 const MAX_PAGES = 256;
@@ -15,6 +16,8 @@ interface Group {
   readonly bounds: Key[];
   readonly counts: number[];
   size: number;
+  /** Undefined after `bounds` have changed. */
+  guide: Guide | undefined;
 }
 
 /** The place of an entry. It is valid until the tree changes. */
@@ -38,7 +41,9 @@ export class Tree {
   size: number = 0;
   /** The bytes of all entries, which do not depend on how they are spread over pages. */
   length: number = 0;
-  private groups: Group[] = [{ pages: [EMPTY], bounds: [''], counts: [0], size: 0 }];
+  private groups: Group[] = [{ pages: [EMPTY], bounds: [''], counts: [0], size: 0, guide: undefined }];
+  /** Undefined after `groups` have changed. */
+  private guide: Guide | undefined = undefined;
   private readonly place: Place = new Place();
 
   /**
@@ -55,7 +60,7 @@ export class Tree {
         throw new AeronError('MALFORMED_DATA', `a page is missing or misplaced after ${tree.size} of ${size} rows`);
       }
       if ((groups.at(-1)?.pages.length ?? MAX_PAGES) >= MAX_PAGES * MERGED_FILL) {
-        groups.push({ pages: [], bounds: [], counts: [], size: 0 });
+        groups.push({ pages: [], bounds: [], counts: [], size: 0, guide: undefined });
       }
       const group = groups.at(-1)!;
       group.pages.push(page);
@@ -95,28 +100,12 @@ export class Tree {
   /** Returns the place of a key until the next use of the tree. Its slot is negative if the key is missing. */
   find(key: Key): Place {
     const { groups, place } = this;
-    let low = 0;
-    for (let high = groups.length; high - low > 1; ) {
-      const middle = (low + high) >> 1;
-      if (key < groups[middle]!.bounds[0]!) {
-        high = middle;
-      } else {
-        low = middle;
-      }
-    }
-    const { pages, bounds } = groups[low]!;
-    place.groupIndex = low;
-    low = 0;
-    for (let high = bounds.length; high - low > 1; ) {
-      const middle = (low + high) >> 1;
-      if (key < bounds[middle]!) {
-        high = middle;
-      } else {
-        low = middle;
-      }
-    }
-    place.pageIndex = low;
-    place.page = pages[low]!;
+    this.guide ??= new Guide(groups.map(({ bounds }) => bounds[0]!));
+    place.groupIndex = this.guide.find(key);
+    const group = groups[place.groupIndex]!;
+    group.guide ??= new Guide(group.bounds);
+    place.pageIndex = group.guide.find(key);
+    place.page = group.pages[place.pageIndex]!;
     place.slot = place.page.find(key);
     return place;
   }
@@ -202,8 +191,12 @@ export class Tree {
     this.length -= length;
     const isSparse = group.pages[pageIndex]!.used < PAGE_LENGTH / 2;
     if (isSparse && (mergePages(group, pageIndex - 1) || mergePages(group, pageIndex))) {
+      const { guide } = this;
+      const groupCount = groups.length;
+      this.guide = undefined;
       mergeGroups(groups, groupIndex);
       mergeGroups(groups, groupIndex - 1);
+      this.guide = groups.length === groupCount ? guide : undefined;
     }
   }
 
@@ -224,10 +217,12 @@ export class Tree {
       scratch.bytes.fill(0);
       left.bytes.set(scratch.append(page, 0, at).bytes);
     }
+    group.guide = undefined;
     group.pages.splice(pageIndex, 1, left, right);
     group.bounds.splice(pageIndex + 1, 0, bound);
     group.counts.splice(pageIndex, 1, at, count - at);
     if (group.pages.length > MAX_PAGES) {
+      this.guide = undefined;
       groups.splice(groupIndex, 1, slice(group, 0, MAX_PAGES / 2), slice(group, MAX_PAGES / 2));
     }
   }
@@ -243,7 +238,8 @@ function writable({ pages }: Group, index: number): Page {
 }
 
 /** Merges a page with the next one, if that is worthwhile. */
-function mergePages({ pages, bounds, counts }: Group, index: number): boolean {
+function mergePages(group: Group, index: number): boolean {
+  const { pages, bounds, counts } = group;
   if (index < 0 || index + 1 >= pages.length) {
     return false;
   }
@@ -253,6 +249,7 @@ function mergePages({ pages, bounds, counts }: Group, index: number): boolean {
   if (only === undefined && left.used + right.used > PAGE_LENGTH * MERGED_FILL) {
     return false;
   }
+  group.guide = undefined;
   pages.splice(index, 2, only ?? Page.create().append(left).append(right));
   bounds.splice(index + 1, 1);
   counts.splice(index, 2, counts[index]! + counts[index + 1]!);
@@ -272,6 +269,7 @@ function mergeGroups(groups: Group[], index: number): void {
       bounds: left.bounds.concat(right.bounds),
       counts: left.counts.concat(right.counts),
       size: left.size + right.size,
+      guide: undefined,
     });
   }
 }
@@ -279,5 +277,5 @@ function mergeGroups(groups: Group[], index: number): void {
 function slice(group: Group, from: number, to?: number): Group {
   const counts = group.counts.slice(from, to);
   const size = counts.reduce((sum, count) => sum + count, 0);
-  return { pages: group.pages.slice(from, to), bounds: group.bounds.slice(from, to), counts, size };
+  return { pages: group.pages.slice(from, to), bounds: group.bounds.slice(from, to), counts, size, guide: undefined };
 }

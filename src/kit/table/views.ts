@@ -126,13 +126,13 @@ export class TableView extends IndexView {
   }
 
   from(source: Iterable<unknown>, convert = (value: unknown, _key: unknown): unknown => value): TableView {
-    const store = new TableStore(undefined, this.#store.schema, emptyIndexes(this.#store.indexes));
+    const store = new TableStore(undefined, this.#store.schema, emptyIndexes([this.#store.primary]));
     const isMap = Object.prototype.toString.call(source) === '[object Map]';
     for (const each of source) {
       const [key, value] = isMap ? (each as unknown[]) : [store.size, each];
       store.apply(store.prepare(undefined, convert(value, key)));
     }
-    return viewOf(store);
+    return viewOf(store.withIndexes(store.schema, this.#store.indexes));
   }
 
   [Symbol.for('nodejs.util.inspect.custom')](): unknown {

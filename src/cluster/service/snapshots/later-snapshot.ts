@@ -4,13 +4,16 @@ import type { ContainerState, ServiceSnapshots } from './service-snapshots.ts';
 
 /** The interval at which the container asks whether the copy has finished. */
 const WAITING_INTERVAL_NS = 4 * MILLISECOND_NS;
+/** Long duty cycles earn further steps of writing. Otherwise, a busy service would need minutes for a large snapshot. */
+const TIME_PER_STEP_NS = MILLISECOND_NS / 2;
+const MAX_STEPS = 64;
 
 /** A snapshot for which a copy of the service provides the state, while the service continues. */
 export class LaterSnapshot {
   readonly logPosition: number;
   readonly #steps: Procedure<number>;
   #isWriting = false;
-  #nextNs = 0;
+  #polledNs: number = -WAITING_INTERVAL_NS;
 
   constructor(snapshots: ServiceSnapshots, state: ContainerState, copied: CopiedState) {
     this.logPosition = state.marks.logPosition;
@@ -26,14 +29,18 @@ export class LaterSnapshot {
     if (nowNs < this.nextDeadlineNs) {
       return undefined;
     }
-    this.#nextNs = nowNs + WAITING_INTERVAL_NS;
-    const step = this.#steps.next();
+    const earned = Math.min(MAX_STEPS, (nowNs - this.#polledNs) / TIME_PER_STEP_NS);
+    this.#polledNs = nowNs;
+    let step = this.#steps.next();
+    for (let count = 1; count < earned && step.done !== true && step.value; count++) {
+      step = this.#steps.next();
+    }
     return step.done === true ? step.value : undefined;
   }
 
   /** The time of the next step. */
   get nextDeadlineNs(): number {
-    return this.#isWriting ? NULL_VALUE : this.#nextNs;
+    return this.#isWriting ? NULL_VALUE : this.#polledNs + WAITING_INTERVAL_NS;
   }
 
   /** Gives the snapshot up. */

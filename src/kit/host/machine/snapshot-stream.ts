@@ -30,17 +30,20 @@ interface StoredSnapshot {
 /**
  * Writes a snapshot: a header, the state in chunks, the pages of its tables, and a checksum.
  * @param pages from `holdPages`. Each is released and removed once it is written, so that the memory of replaced ones is freed.
+ * @param check throws when the archive has stopped recording, after which no offer would ever succeed
  */
 export function* writeSnapshot(
   { format, service, serviceVersion }: SnapshotHeader,
   bytes: Uint8Array,
   publication: ExclusivePublication,
   pages: Page[] = [],
+  check?: () => void,
 ): Procedure<void> {
   const buffer = AtomicBuffer.allocate(CHUNK_LENGTH + MAX_OVERHEAD);
   const header = new MessageHeaderEncoder();
   const offer = function* ({ limit }: { readonly limit: number }): Procedure<void> {
     while (publication.offer(buffer, 0, limit) < 0) {
+      check?.();
       yield;
     }
   };
@@ -107,8 +110,10 @@ export function readSnapshot(image: Image, idleStrategy: IdleStrategy): StoredSn
  */
 export function snapshotOf(messages: readonly Uint8Array[]): ReturnType<typeof readSnapshot> {
   const reader = new SnapshotReader();
+  const buffer = AtomicBuffer.allocate(messages.reduce((most, { length }) => Math.max(most, length), MAX_OVERHEAD));
   for (const message of messages) {
-    reader.onMessage(AtomicBuffer.copyOf(message), 0, message.length);
+    buffer.u8.set(message);
+    reader.onMessage(buffer, 0, message.length);
   }
   return reader.finish();
 }
