@@ -70,6 +70,56 @@ function Form() {
 }
 createRoot(document.querySelector('p')).render(h(Form));`;
 
+/** Pages through the letters of a word, two at a time. Each commit is recorded. */
+const LIST = `
+import { createElement as h, StrictMode, useLayoutEffect } from 'react';
+import { createRoot } from 'react-dom/client';
+import { useCommand, usePages } from 'aeron-ts/kit/react';
+
+const server = (globalThis.server = { words: ['bcdefgh', 'xyz'], watches: 0, commits: [] });
+const client = {
+  prepend: async (letter) => void (server.words[0] = letter + server.words[0]),
+  async *[Symbol.for('aeron-ts.watch')](name, { word, after = '' }, { signal }) {
+    server.watches++;
+    signal.onabort = () => server.watches--;
+    await new Promise((resolve) => setTimeout(resolve));
+    const rest = [...server.words[word]].filter((letter) => letter > after);
+    yield { rows: rest.slice(0, 2), next: rest.length > 2 ? rest[1] : null };
+  },
+};
+function List({ word }) {
+  const list = (globalThis.list = usePages(client, 'letters', { word }, { enabled: word !== undefined }));
+  const { isPending } = (globalThis.prepend = useCommand(client, 'prepend'));
+  const rows = list.isLoading ? 'loading' : (list.data?.join('') ?? 'off');
+  const text = rows + (list.isLoadingMore ? '…' : list.hasMore ? '+' : '') + (isPending ? ' pending' : '');
+  useLayoutEffect(() => void server.commits.push(text), [text]);
+}
+const root = createRoot(document.querySelector('p'));
+globalThis.show = (word) => root.render(h(StrictMode, {}, h(List, { word })));`;
+
+describe('usePages', { timeout: 200_000 }, () => {
+  it('pages in strict mode, includes a command when it ends, and starts again for another input', async () => {
+    const { outputFiles } = await build({ stdin: { contents: LIST, resolveDir: ROOT }, bundle: true, write: false });
+    await using browser = await chromium.launch({ executablePath: findChromium() });
+    const page = await browser.newPage();
+    await page.setContent('<p></p>');
+    await page.addScriptTag({ content: outputFiles[0]!.text });
+    for (const [action, watches, ...expected] of [
+      ['show(0)', 1, 'loading', 'loading', 'bc+'],
+      ['list.loadMore()', 2, 'bc…', 'bcde+'],
+      ['prepend.run("a")', 2, 'bcde+ pending', 'abcd+ pending', 'abcd+'],
+      ['show(1)', 1, 'loading', 'xy+'],
+      ['list.loadMore()', 2, 'xy…', 'xyz'],
+      ['list.restart()', 1, 'loading', 'xy+'],
+      ['show()', 0, 'off'],
+    ] as const) {
+      await page.evaluate(action);
+      await page.waitForFunction(`server.commits.at(-1) === '${expected.at(-1)}' && server.watches === ${watches}`);
+      assert.deepEqual(await page.evaluate('server.commits.splice(0)'), expected, action);
+    }
+  });
+});
+
 describe('useQuery with useCommand', { timeout: 200_000 }, () => {
   it('shares equal queries, is pending in a form action until the data is current, and recovers from an error', async () => {
     const { outputFiles } = await build({ stdin: { contents: FORM, resolveDir: ROOT }, bundle: true, write: false });

@@ -11,6 +11,7 @@
  */
 import { useCallback, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import type { ClientMembers, QueryName } from '../definition/mod.ts';
+import { catchUpLists, type Page, PagedQuery } from './paged-query.ts';
 import { catchUp, findQuery, queryKey, viewQuery } from './shared-query.ts';
 import { Store } from './store.ts';
 
@@ -20,6 +21,21 @@ type QueryParameters<Input> = undefined extends Input
   ? [input?: Input, options?: QueryOptions]
   : [input: Input, options?: QueryOptions];
 type CallName<Client> = Exclude<keyof Client & string, keyof ClientMembers<unknown>>;
+type InputOf<Method> = NonNullable<ParametersOf<Method>[0]>;
+type RowOf<Method> = ResultOf<Method> extends Page<infer Row> ? Row : never;
+/** The queries that take an optional `after`, and return a page. */
+type PagedName<Client> = {
+  [Name in QueryName<Client>]: [ResultOf<Client[Name]>, 'after', string | undefined] extends [
+    Page,
+    keyof InputOf<Client[Name]>,
+    InputOf<Client[Name]>['after' & keyof InputOf<Client[Name]>],
+  ]
+    ? Name
+    : never;
+}[QueryName<Client>];
+type PagedInput<Input> = Input extends unknown
+  ? (Omit<Input, 'after'> & { readonly after?: never }) | ({ after: string } extends Input ? undefined : never)
+  : never;
 
 export interface QueryOptions {
   /** False suspends the query, for example until the user has logged in. */
@@ -33,6 +49,18 @@ export interface QueryState<Data> {
   readonly error: Error | undefined;
   readonly isLoading: boolean;
   /** Starts the watch again at once. */
+  restart(): void;
+}
+
+export interface PagesState<Row> extends QueryState<Row[]> {
+  /** The rows of the loaded pages. After an error, those before the page that has failed; undefined if there is no such page. */
+  readonly data: Row[] | undefined;
+  /** Whether `loadMore` can add a page. False during an error. */
+  readonly hasMore: boolean;
+  readonly isLoadingMore: boolean;
+  /** Adds one page. It does nothing while one is loading. */
+  loadMore(): void;
+  /** Starts again at once, with only the first page. */
   restart(): void;
 }
 
@@ -78,6 +106,31 @@ export function useQuery<Client extends object, Name extends QueryName<Client>>(
   };
 }
 
+/**
+ * Watches the first pages of a query as one list. The query takes an optional `after` beside the given input, and returns the
+ * `page()` of a table. Each page is one watch. Another input, or a cursor that has become invalid, returns to the first page.
+ */
+export function usePages<Client extends object, Name extends QueryName<Client> & PagedName<Client>>(
+  client: Client,
+  name: Name,
+  ...[input, options]: QueryParameters<PagedInput<InputOf<Client[Name]>>>
+): PagesState<RowOf<Client[Name]>> {
+  const key = options?.enabled === false ? undefined : queryKey(name, input ?? {});
+  const query = useMemo(() => new PagedQuery(client, key), [client, key]);
+  const list = useSyncExternalStore(query.subscribe, query.shown.get, query.shown.get);
+  const latest = useRef(query);
+  latest.current = query;
+  return {
+    data: list?.rows as RowOf<Client[Name]>[] | undefined,
+    error: list?.error,
+    isLoading: key !== undefined && list === undefined,
+    hasMore: list?.hasMore ?? false,
+    isLoadingMore: list?.isLoadingMore ?? false,
+    loadMore: useCallback(() => latest.current.loadMore(), []),
+    restart: useCallback(() => latest.current.restart(), []),
+  };
+}
+
 interface Calls<Data> {
   readonly count: number;
   readonly pendingCount: number;
@@ -99,7 +152,7 @@ export function useCommand<Client extends object, Name extends CallName<Client>>
       let outcome: CommandOutcome<Data>;
       try {
         outcome = { data: await (client[name] as (...given: unknown[]) => Promise<Data>)(...parameters) };
-        await catchUp(client);
+        await catchUpLists(client, catchUp(client));
       } catch (error) {
         outcome = { error: error as Error };
       }

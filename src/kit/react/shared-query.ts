@@ -8,7 +8,7 @@ type Shown = { readonly data?: unknown; readonly error?: Error } | undefined;
 const MIN_RETRY_MS = 1000;
 const MAX_RETRY_MS = 10_000;
 /** How long a command waits for a query. After that, the query shows that it is loading instead of older data. */
-const CATCH_UP_MS = 5000;
+export const CATCH_UP_MS = 5000;
 
 /** The mounted queries of each client, by their `queryKey`. */
 const mounted = new WeakMap<object, Map<string, SharedQuery>>();
