@@ -11,6 +11,7 @@ const SAMPLES: Readonly<Record<string, string>> = {
   'examples/order-book.md': 'order-book',
   'examples/lobby.md': 'lobby',
   'build/scaling.md': 'lobby',
+  'build/data-modeling.md': 'help-desk',
   'examples/scheduler.md': 'scheduler',
   'examples/feature-flags.md': 'feature-flags',
 };

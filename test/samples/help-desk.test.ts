@@ -1,0 +1,1 @@
+import '../../samples/help-desk/help-desk.test.ts';
