@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { mockCluster, simulate } from 'aeron-ts/kit/testing';
-import { orderBook, type Side } from './order-book.js';
+import { orderBook, type Side, type Trade } from './order-book.js';
 
 describe('The order book', () => {
   it('trades at the best price first, and at the same price with the oldest order', () => {
@@ -16,6 +16,17 @@ describe('The order book', () => {
       { price: 102, quantity: 2, buyer: 'dan', seller: 'ada' },
     ]);
     assert.deepEqual(book.quote(), { bid: undefined, ask: { price: 102, quantity: 3 } });
+  });
+
+  it('sells to the highest bid first, and at the same price to the oldest', () => {
+    const book = mockCluster(orderBook);
+    book.place({ trader: 'ada', side: 'buy', price: 99, quantity: 1 });
+    book.place({ trader: 'eve', side: 'buy', price: 100, quantity: 1 });
+    book.place({ trader: 'bob', side: 'buy', price: 100, quantity: 1 });
+    assert.deepEqual(book.quote().bid, { price: 100, quantity: 2 });
+    book.place({ trader: 'dan', side: 'sell', price: 99, quantity: 3 });
+    const buyers = book.published('trades').map((trade) => (trade as Trade).buyer);
+    assert.deepEqual(buyers, ['eve', 'bob', 'ada']);
   });
 
   it('keeps what did not trade, until it is cancelled', () => {
@@ -82,12 +93,13 @@ describe('The order book', () => {
         });
         if (traded === 0 && draw.chance(0.3)) await book.cancel({ trader, order });
       },
-      invariant: ({ orders, buy, sell, positions }) => {
-        assert((buy[0]?.price ?? 0) < (sell[0]?.price ?? Infinity), 'the book is crossed');
+      invariant: ({ orders, levels, positions }) => {
+        const [ask] = levels.range({ prefix: ['sell'], limit: 1 });
+        assert.equal(levels.count({ prefix: ['buy'], gte: ask?.price ?? Infinity }), 0, 'the book is crossed');
         assert.equal(sum(positions.values()), 0, 'more was bought than sold');
         assert.equal(
-          sum([...buy, ...sell].map(({ quantity }) => quantity)),
-          sum([...orders.values()].map(({ quantity }) => quantity)),
+          sum([...levels].map(({ quantity }) => quantity)),
+          sum([...orders].map(({ quantity }) => quantity)),
         );
       },
     }));

@@ -1,4 +1,4 @@
-import { type Context, defineService, Rejection, topic } from 'aeron-ts/kit';
+import { type Context, defineService, Rejection, table, topic } from 'aeron-ts/kit';
 
 export type Side = 'buy' | 'sell';
 
@@ -23,26 +23,26 @@ export interface Quote {
   ask: { price: number; quantity: number } | undefined;
 }
 
-/** What rests in the book for one price. */
+interface Order extends NewOrder {
+  id: number;
+}
+
+/** The total of the orders at one price, so that a quote need not read them all. */
 interface Level {
+  side: Side;
   price: number;
   quantity: number;
-  /** Numbers of orders, the oldest first. */
-  orders: number[];
 }
 
-interface Book {
-  lastOrder: number;
-  orders: Map<number, NewOrder>;
-  /** Levels with the best price first: the highest to buy, the lowest to sell. */
-  buy: Level[];
-  sell: Level[];
+const emptyBook = () => ({
+  lastOrder: 0,
+  orders: table((order: Order) => order, { key: 'id', indexes: { byPrice: ['side', 'price'], byTrader: 'trader' } }),
+  levels: table((level: Level) => level, { key: ['side', 'price'] }),
   /** Pieces that a trader has bought, less those that were sold. */
-  positions: Map<string, number>;
-  /** The number of orders that a trader has in the book. */
-  resting: Map<string, number>;
-}
+  positions: new Map<string, number>(),
+});
 
+type Book = ReturnType<typeof emptyBook>;
 type BookContext = Context<unknown, { trades: Trade; quotes: Quote }>;
 
 /** The highest price, and the largest quantity. */
@@ -55,7 +55,7 @@ const MAX_TRADES_OF_ORDER = 100;
 /** A limit order book: the best price trades first, and at the same price the oldest order. */
 export const orderBook = defineService({
   name: 'order-book',
-  state: (): Book => ({ lastOrder: 0, orders: new Map(), buy: [], sell: [], positions: new Map(), resting: new Map() }),
+  state: emptyBook,
   commands: {
     /** Trades what it can at once. The rest stays in the book, until others trade with it, or it is cancelled. */
     place: {
@@ -68,7 +68,7 @@ export const orderBook = defineService({
         const before = quoteOf(book);
         const order = ++book.lastOrder;
         const left = match(book, { trader, side, price, quantity }, ctx);
-        if (left > 0) rest(book, order, { trader, side, price, quantity: left });
+        if (left > 0) rest(book, { id: order, trader, side, price, quantity: left });
         publishQuote(before, book, ctx);
         return { order, traded: quantity - left };
       },
@@ -77,11 +77,11 @@ export const orderBook = defineService({
       access: 'client',
       handle(book, input: { trader: string; order: number }, ctx) {
         const { trader, order } = { ...input };
-        const found = book.orders.get(order);
+        const found = Number.isInteger(order) ? book.orders.get(order) : undefined;
         if (found === undefined || found.trader !== trader) throw new Rejection('UNKNOWN_ORDER');
         const { quantity } = found;
         const before = quoteOf(book);
-        take(book, order, quantity);
+        take(book, found, quantity);
         publishQuote(before, book, ctx);
         return { quantity };
       },
@@ -100,71 +100,59 @@ export const orderBook = defineService({
 
 /** Trades with the other side of the book as far as prices allow. Returns how many pieces are left. */
 function match(book: Book, { trader, side, price, quantity }: NewOrder, ctx: BookContext): number {
-  const levels = book[side === 'buy' ? 'sell' : 'buy'];
   let left = quantity;
-  for (let trades = 0; left > 0 && levels[0] !== undefined && isWithin(price, side, levels[0].price); trades++) {
+  for (let trades = 0; left > 0; trades++) {
+    const level = bestLevel(book, side === 'buy' ? 'sell' : 'buy');
+    if (level === undefined || (side === 'buy' ? level.price > price : level.price < price)) break;
     if (trades === MAX_TRADES_OF_ORDER) throw new Rejection('TOO_MANY_TRADES', { maxQuantity: quantity - left });
-    const [level] = levels;
-    const order = level.orders[0]!;
-    const resting = book.orders.get(order)!;
+    // Equal values of an index are sorted by primary key, so this is the oldest order.
+    const resting = book.orders.byPrice.get([level.side, level.price])!;
     // Nobody trades with themselves. The Rejection also undoes the trades that came before.
-    if (resting.trader === trader) throw new Rejection('SELF_TRADE', { order });
+    if (resting.trader === trader) throw new Rejection('SELF_TRADE', { order: resting.id });
     const traded = Math.min(left, resting.quantity);
     const [buyer, seller] = side === 'buy' ? [trader, resting.trader] : [resting.trader, trader];
-    add(book.positions, buyer, traded);
-    add(book.positions, seller, -traded);
+    addToPosition(book, buyer, traded);
+    addToPosition(book, seller, -traded);
     ctx.publish('trades', { price: level.price, quantity: traded, buyer, seller });
-    take(book, order, traded);
+    take(book, resting, traded);
     left -= traded;
   }
   return left;
 }
 
-/** Puts an order into the book, after those with the same or a better price. */
-function rest(book: Book, number: number, order: NewOrder): void {
+/** The highest price to buy, or the lowest to sell. */
+function bestLevel(book: Book, side: Side): Level | undefined {
+  return book.levels.range({ prefix: [side], reverse: side === 'buy', limit: 1 })[0];
+}
+
+/** Puts an order into the book. */
+function rest(book: Book, order: Order): void {
   if (book.orders.size >= MAX_ORDERS) throw new Rejection('BOOK_FULL', { max: MAX_ORDERS });
-  if (add(book.resting, order.trader, 1) > MAX_ORDERS_OF_TRADER) {
+  if (book.orders.byTrader.count({ prefix: [order.trader] }) >= MAX_ORDERS_OF_TRADER) {
     throw new Rejection('TOO_MANY_ORDERS', { max: MAX_ORDERS_OF_TRADER });
   }
-  const levels = book[order.side];
-  const found = levels.findIndex(({ price }) => isWithin(order.price, order.side, price));
-  const index = found < 0 ? levels.length : found;
-  if (levels[index]?.price !== order.price) {
-    levels.splice(index, 0, { price: order.price, quantity: 0, orders: [] });
-  }
-  const level = levels[index]!;
-  level.quantity += order.quantity;
-  level.orders.push(number);
-  book.orders.set(number, order);
+  book.orders.insert(order);
+  addToLevel(book, order, order.quantity);
 }
 
 /** Takes pieces out of an order, and the order out of the book when it has none left. */
-function take(book: Book, number: number, quantity: number): void {
-  const order = book.orders.get(number)!;
-  const levels = book[order.side];
-  const index = levels.findIndex(({ price }) => price === order.price);
-  const level = levels[index]!;
-  order.quantity -= quantity;
-  level.quantity -= quantity;
-  if (order.quantity === 0) {
-    add(book.resting, order.trader, -1);
-    book.orders.delete(number);
-    level.orders.splice(level.orders.indexOf(number), 1);
-    if (level.orders.length === 0) levels.splice(index, 1);
-  }
+function take(book: Book, order: Order, quantity: number): void {
+  if (quantity === order.quantity) book.orders.delete(order.id);
+  else book.orders.update(order.id, { quantity: order.quantity - quantity });
+  addToLevel(book, order, -quantity);
 }
 
-/** Whether somebody with the limit `limit` would trade at `price`. */
-function isWithin(limit: number, side: Side, price: number): boolean {
-  return side === 'buy' ? price <= limit : price >= limit;
+function addToLevel({ levels }: Book, { side, price }: Order, change: number): void {
+  const level = levels.get([side, price]);
+  if (level === undefined) levels.insert({ side, price, quantity: change });
+  else if (level.quantity + change === 0) levels.delete([side, price]);
+  else levels.update([side, price], { quantity: level.quantity + change });
 }
 
-/** Changes the number of a trader, and returns it. A zero takes no room. */
-function add(numbers: Map<string, number>, trader: string, change: number): number {
-  const number = (numbers.get(trader) ?? 0) + change;
-  if (number === 0) numbers.delete(trader);
-  else numbers.set(trader, number);
-  return number;
+function addToPosition({ positions }: Book, trader: string, change: number): void {
+  const position = (positions.get(trader) ?? 0) + change;
+  if (position === 0) positions.delete(trader);
+  else positions.set(trader, position);
 }
 
 function isName(value: string): boolean {
@@ -175,9 +163,9 @@ function isWhole(value: number): boolean {
   return Number.isInteger(value) && value > 0 && value <= MAX;
 }
 
-function quoteOf({ buy, sell }: Book): Quote {
-  const best = (level: Level | undefined) => level && { price: level.price, quantity: level.quantity };
-  return { bid: best(buy[0]), ask: best(sell[0]) };
+function quoteOf(book: Book): Quote {
+  const shown = (level: Level | undefined) => level && { price: level.price, quantity: level.quantity };
+  return { bid: shown(bestLevel(book, 'buy')), ask: shown(bestLevel(book, 'sell')) };
 }
 
 /** Tells followers the best prices, if they are not the same as before. */

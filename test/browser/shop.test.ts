@@ -117,6 +117,34 @@ describe('The shop of `aeron new`', { timeout: 400_000 }, () => {
     await Promise.all(tabs.map((tab) => tab.close()));
   });
 
+  it('keeps older orders live, and returns to the first page when a deploy changes their index', async () => {
+    const [tab] = (await logIn('Eve', 1)) as [Page];
+    const untilListed = (seats: string) =>
+      tab.waitForFunction(
+        `[...document.querySelectorAll('.order b')].map((b) => b.textContent).join(' ') === '${seats}'`,
+      );
+    const buy = async (id: string) => {
+      await seat(tab, id).click();
+      await pay(tab);
+      await tab.locator('.order', { hasText: id }).waitFor();
+    };
+    const showOlder = () => tab.getByRole('button', { name: 'Show older orders' }).click();
+    for (const id of ['C1', 'F2', 'F3', 'F4', 'F5', 'F6']) {
+      await buy(id);
+    }
+    await untilListed('F6 F5 F4 F3 F2');
+    await showOlder();
+    await buy('F7');
+    await untilListed('F7 F6 F5 F4 F3 F2 C1');
+
+    project.edit('tickets/src/shop.ts', { "byUser: 'user'": "byUser: ['user', 'amount']" });
+    await untilListed('C1 F7 F6 F5 F4');
+    await showOlder();
+    await untilListed('C1 F7 F6 F5 F4 F3 F2');
+    assert.deepEqual([await tab.getByRole('alert').count(), errors], [0, []]);
+    await tab.close();
+  });
+
   it('does not hold a seat for the next user if the login changes while a tab is offline with a call pending', async () => {
     const [other] = (await logIn('Cleo', 1)) as [Page];
     const tab = await other.context().newPage();

@@ -108,7 +108,10 @@ describe('The shop', { skip: WITHOUT_POSTGRES }, () => {
     }
     await following;
 
-    const pages = await Promise.all(Array.from({ length: ORDERS / 100 }, (_, page) => tickets.orderPage(100 * page)));
+    const pages = [await tickets.orderPage()];
+    while (pages.at(-1)!.next !== null) {
+      pages.push(await tickets.orderPage({ after: pages.at(-1)!.next }));
+    }
     const orders = pages.flatMap(({ rows }) => rows);
     const paid = orders.filter(({ status }) => status === 'paid');
     assert.deepEqual(
@@ -129,10 +132,10 @@ describe('The shop', { skip: WITHOUT_POSTGRES }, () => {
     const login = await fetch(`${site}/login`, { method: 'POST', body: '{"name":"X2"}' });
     const cookie = login.headers.get('Set-Cookie')!.split(';')[0]!;
     const withCookie: typeof fetch = (url, init) => fetch(url, { ...init, headers: { ...init?.headers, cookie } });
-    assert.deepEqual(
-      await httpClient<typeof shop>(`${site}/api`, { fetch: withCookie }).myOrders(),
-      orders.filter(({ user }) => user === 'X2'),
-    );
+    assert.deepEqual(await httpClient<typeof shop>(`${site}/api`, { fetch: withCookie }).myOrders(), {
+      rows: orders.filter(({ user }) => user === 'X2'),
+      next: null,
+    });
 
     const sql = `SELECT id, customer AS "user", seats, amount, status, charge_id AS "chargeId" FROM orders WHERE status <> 'paying' ORDER BY id`;
     const hasTable = async () =>

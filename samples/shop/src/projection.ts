@@ -11,7 +11,7 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, client
 
 await project(client, {
   topic: 'orders',
-  load: (after?: number) => client.orderPage(after),
+  load: (after?: string) => client.orderPage({ after }),
   store: postgresStore(pool, 'orders'),
   clear: (db) =>
     db.query(`CREATE TABLE IF NOT EXISTS orders

@@ -38,6 +38,20 @@ describe('The shop', () => {
     assert.deepEqual(statuses(), ['sold', 'free']);
   });
 
+  it('lists the orders of a user in pages, newest first', () => {
+    const tickets = mockCluster(shop);
+    for (let number = 1; number <= 8; number++) {
+      const buyer = number === 4 ? bob : ada;
+      tickets.hold(`A${number}`, buyer);
+      tickets.buy({ card: 'visa' }, buyer);
+    }
+    const first = tickets.myOrders({}, ada);
+    const second = tickets.myOrders({ after: first.next }, ada);
+    const ids = [...first.rows, ...second.rows].map(({ id }) => id);
+    assert.deepEqual([ids, second.next], [[8, 7, 6, 5, 3, 2, 1], null]);
+    assert.throws(() => tickets.myOrders({ after: first.next }, bob), { code: 'INVALID_CURSOR' });
+  });
+
   it('sells no seat twice when the leader fails', () =>
     simulate(shop, {
       // More seeds, steps and kinds of faults find more, and take longer.
@@ -51,7 +65,7 @@ describe('The shop', () => {
         await tickets.buy({ card: draw.pick(['visa', 'declined']) }, buyer);
       },
       invariant({ orders }) {
-        const seats = [...orders.values()].flatMap((order) => (order.status === 'declined' ? [] : order.seats));
+        const seats = [...orders].flatMap((order) => (order.status === 'declined' ? [] : order.seats));
         return new Set(seats).size === seats.length;
       },
     }));

@@ -1,11 +1,10 @@
-import { defineService, effect, Rejection, topic, topicCursor, user } from 'aeron-ts/kit';
+import { defineService, effect, Rejection, table, topic, topicCursor, user } from 'aeron-ts/kit';
 import { z } from 'zod';
 
 const HOLD_MS = 120_000;
 const MAX_HOLDS = 6;
 /** Keeps the result of `seats` below the limit for one result. */
 const MAX_SEATS = 1500;
-const PAGE_SIZE = 100;
 
 const seatSchema = z.object({
   id: z.string(),
@@ -35,29 +34,27 @@ export interface Charge {
   card: string;
 }
 
-/** A deploy is refused if the stored data does not match. */
-const stateSchema = z.object({
-  seats: z.map(z.string(), seatSchema),
-  /** The seats that each user holds, and until when. */
-  holds: z.map(z.string(), z.map(z.string(), z.number())),
-  orders: z.map(z.number(), orderSchema),
-  orderIds: z.map(z.string(), z.array(z.number())),
+const holdSchema = z.object({ seat: z.string(), user: z.string(), until: z.number() });
+
+const initialState = () => ({
+  // The seats are few, and every visitor reads all of them, so a Map suits them better than a table.
+  seats: new Map([...'ABCDEFGH'].flatMap((row, index) => seatsOf(row, 12, index < 3 ? 6500 : 4000))),
+  holds: table(holdSchema, { key: 'seat', indexes: { byUser: ['user', 'until'] } }),
+  orders: table(orderSchema, { key: 'id', indexes: { byUser: 'user' } }),
+  lastOrder: 0,
 });
-type State = z.infer<typeof stateSchema>;
+type State = ReturnType<typeof initialState>;
 
 const seatId = z.string().max(10);
+const pageInput = z.object({ after: z.string().nullish() }).default({});
 
 export const shop = defineService({
   name: 'shop',
   user: user<{ id: string }>(),
   hidden: ['card'],
-  stateSchema,
-  state: (): State => ({
-    seats: new Map([...'ABCDEFGH'].flatMap((row, index) => seatsOf(row, 12, index < 3 ? 6500 : 4000))),
-    holds: new Map(),
-    orders: new Map(),
-    orderIds: new Map(),
-  }),
+  // A deploy is refused if the stored data does not match this, or the schemas of the tables.
+  stateSchema: z.object({ seats: z.map(z.string(), seatSchema), lastOrder: z.number() }),
+  state: initialState,
   topics: { orders: topic<Order>({ access: 'client', history: 10_000 }) },
   effects: {
     charge: effect<Charge, { chargeId: string }>({
@@ -69,7 +66,7 @@ export const shop = defineService({
     }),
   },
   timers: {
-    expire: (state, { holder, seat }: { holder: string; seat: string }) => free(state, holder, seat),
+    expire: (state, seat: string) => free(state, seat),
   },
   commands: {
     hold: {
@@ -79,21 +76,20 @@ export const shop = defineService({
         const seat = state.seats.get(id);
         if (seat === undefined) throw new Rejection('NO_SUCH_SEAT');
         if (seat.status !== 'free') throw new Rejection('SEAT_TAKEN');
-        if (!state.holds.has(ctx.user.id)) state.holds.set(ctx.user.id, new Map());
-        const holds = state.holds.get(ctx.user.id)!;
-        if (holds.size >= MAX_HOLDS) throw new Rejection('TOO_MANY_HOLDS', { max: MAX_HOLDS });
+        const held = state.holds.byUser.count({ prefix: [ctx.user.id] });
+        if (held >= MAX_HOLDS) throw new Rejection('TOO_MANY_HOLDS', { max: MAX_HOLDS });
         seat.status = 'held';
-        holds.set(id, ctx.now + HOLD_MS);
-        ctx.after(HOLD_MS, 'expire', { holder: ctx.user.id, seat: id }, { key: id });
+        state.holds.insert({ seat: id, user: ctx.user.id, until: ctx.now + HOLD_MS });
+        ctx.after(HOLD_MS, 'expire', id, { key: id });
       },
     },
     release: {
       access: 'user',
       input: seatId,
       handle(state, id, ctx) {
-        if (!state.holds.get(ctx.user.id)?.has(id)) throw new Rejection('NOT_HELD');
+        if (state.holds.get(id)?.user !== ctx.user.id) throw new Rejection('NOT_HELD');
         ctx.cancel(id);
-        free(state, ctx.user.id, id);
+        free(state, id);
       },
     },
     /** Orders all seats that the user holds. They stay held until the payment has an outcome, however long that takes. */
@@ -101,23 +97,16 @@ export const shop = defineService({
       access: 'user',
       input: z.object({ card: z.string().min(1).max(100) }),
       handle(state, { card }, ctx): Order {
-        const buyer = ctx.user.id;
-        const seats = [...(state.holds.get(buyer)?.keys() ?? [])];
+        const seats = state.holds.byUser.range({ prefix: [ctx.user.id] }).map(({ seat }) => seat);
         if (seats.length === 0) throw new Rejection('NOT_HELD');
-        state.holds.delete(buyer);
-        for (const seat of seats) ctx.cancel(seat);
+        for (const seat of seats) {
+          state.holds.delete(seat);
+          ctx.cancel(seat);
+        }
         const amount = seats.reduce((sum, seat) => sum + state.seats.get(seat)!.price, 0);
-        const order: Order = {
-          id: state.orders.size + 1,
-          user: buyer,
-          seats,
-          amount,
-          status: 'paying',
-          chargeId: null,
-        };
-        state.orders.set(order.id, order);
-        state.orderIds.set(buyer, [order.id, ...(state.orderIds.get(buyer) ?? [])].slice(0, PAGE_SIZE));
-        ctx.effect('charge', { order: order.id, amount, card });
+        const id = ++state.lastOrder;
+        const order = state.orders.insert({ id, user: ctx.user.id, seats, amount, status: 'paying', chargeId: null });
+        ctx.effect('charge', { order: id, amount, card });
         ctx.publish('orders', order);
         return order;
       },
@@ -134,9 +123,10 @@ export const shop = defineService({
   },
   outcomes: {
     charge(state, outcome, ctx) {
-      const order = state.orders.get(outcome.input.order)!;
-      order.status = outcome.ok ? 'paid' : 'declined';
-      order.chargeId = outcome.ok ? outcome.result.chargeId : null;
+      const order = state.orders.update(outcome.input.order, {
+        status: outcome.ok ? 'paid' : 'declined',
+        chargeId: outcome.ok ? outcome.result.chargeId : null,
+      });
       for (const seat of order.seats) state.seats.get(seat)!.status = outcome.ok ? 'sold' : 'free';
       ctx.publish('orders', order);
     },
@@ -145,24 +135,20 @@ export const shop = defineService({
     seats: { access: 'anyone', handle: (state) => [...state.seats.values()] },
     myHolds: {
       access: 'user',
-      handle: (state, _input: undefined, ctx) =>
-        [...(state.holds.get(ctx.user.id) ?? [])].map(([seat, until]) => ({ seat, until })),
+      handle: (state, _input: undefined, ctx) => state.holds.byUser.range({ prefix: [ctx.user.id] }),
     },
-    /** The latest orders of the user, newest first. */
+    /** The orders of the user, newest first. */
     myOrders: {
       access: 'user',
-      handle: (state, _input: undefined, ctx) =>
-        (state.orderIds.get(ctx.user.id) ?? []).map((id) => state.orders.get(id)!),
+      input: pageInput,
+      handle: (state, { after }, ctx) =>
+        state.orders.byUser.page({ prefix: [ctx.user.id], reverse: true, after, limit: 5 }),
     },
-    /** The orders after an id, for the projection. */
+    /** All orders, for the projection. */
     orderPage: {
       access: 'client',
-      input: z.int().min(0).default(0),
-      handle(state, after, ctx) {
-        const last = Math.min(after + PAGE_SIZE, state.orders.size);
-        const rows = Array.from({ length: last - after }, (_, index) => state.orders.get(after + index + 1)!);
-        return { rows, next: last < state.orders.size ? last : undefined, cursor: topicCursor(ctx, 'orders') };
-      },
+      input: pageInput,
+      handle: (state, { after }, ctx) => ({ ...state.orders.page({ after }), cursor: topicCursor(ctx, 'orders') }),
     },
   },
 });
@@ -174,9 +160,7 @@ function seatsOf(row: string, count: number, price: number): [string, Seat][] {
   });
 }
 
-function free(state: State, holder: string, seat: string): void {
-  const holds = state.holds.get(holder)!;
-  holds.delete(seat);
-  if (holds.size === 0) state.holds.delete(holder);
+function free(state: State, seat: string): void {
+  state.holds.delete(seat);
   state.seats.get(seat)!.status = 'free';
 }

@@ -22,8 +22,8 @@ export interface ProjectionPage<Row, Key> {
   readonly rows: Iterable<Row>;
   /** `topicCursor(ctx, topic)` of the query. */
   readonly cursor: string;
-  /** The input for the next page; undefined after the last one. */
-  readonly next?: Key | undefined;
+  /** The input for the next page; undefined or null after the last one. */
+  readonly next?: Key | null | undefined;
 }
 
 export interface ProjectionOptions<Row, Db, Key, Topic extends string = string> {

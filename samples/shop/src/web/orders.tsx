@@ -1,8 +1,8 @@
-import { useQuery } from 'aeron-ts/kit/react';
+import { usePages } from 'aeron-ts/kit/react';
 import { client, messageOf, money } from './client.js';
 
 export function Orders() {
-  const { data: orders, error } = useQuery(client, 'myOrders');
+  const { data: orders, error, hasMore, isLoadingMore, loadMore } = usePages(client, 'myOrders');
   return (
     <section className="card">
       <h2>Your orders</h2>
@@ -17,6 +17,11 @@ export function Orders() {
           </li>
         ))}
       </ul>
+      {hasMore && (
+        <button type="button" disabled={isLoadingMore} onClick={loadMore}>
+          Show older orders
+        </button>
+      )}
     </section>
   );
 }
