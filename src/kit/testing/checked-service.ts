@@ -1,4 +1,11 @@
-import { type ClientSession, type Cluster, type ClusteredService, guardedService } from '../../cluster/service/mod.ts';
+import {
+  type ClientSession,
+  type Cluster,
+  type ClusteredService,
+  type CopiedState,
+  continueDuringSnapshots,
+  guardedService,
+} from '../../cluster/service/mod.ts';
 import { type Draw, InvariantError } from '../../simulation/internal.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { areEqual } from '../encoding/mod.ts';
@@ -78,6 +85,16 @@ export function checkedService(
     onStart(started, snapshotImage) {
       cluster = started;
       kit.onStart(cluster, snapshotImage);
+      // With tables, a member may write its snapshot in the background without asking a copy.
+      const { copyState } = cluster as Cluster & { readonly copyState?: () => CopiedState | undefined };
+      if (copyState !== undefined) {
+        continueDuringSnapshots(cluster, () => {
+          if (kit.core.state.tables.size > 0) {
+            inspection.onSnapshot(member, cluster.logPosition);
+          }
+          return copyState();
+        });
+      }
     },
     onSessionMessage(given, timestamp, buffer, offset, length) {
       const session = withPrincipal(given);

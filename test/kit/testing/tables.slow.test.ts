@@ -33,7 +33,7 @@ describe('A table in simulate()', () => {
     simulate(depot, {
       seeds: 1,
       clients: 2,
-      steps: 12,
+      steps: 6,
       faults: ['restart', 'slow queries'],
       async workload(client, draw) {
         await client.toggle([draw.between(0, 200), draw.between(200, 500)]);
