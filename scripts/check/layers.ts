@@ -114,9 +114,11 @@ const MODULES: Readonly<Record<string, Module>> = {
     folders: 'machine leader divergence switch statistics',
   },
   'kit/client': { imports: KIT },
+  'kit/transfer': { imports: [...KIT_BASE, 'kit/table', 'kit/host', 'kit/wire'] },
   'kit/history': {
     imports: [
       ...KIT,
+      'kit/transfer',
       'cluster/codecs',
       'cluster/files',
       'cluster/protocol',
@@ -160,7 +162,12 @@ const MODULES: Readonly<Record<string, Module>> = {
   operations: { imports: 'all', folders: 'backup', access: 'node', libraries: ['acorn', 'esbuild'] },
   dev: { imports: 'all', access: 'node', libraries: ['esbuild'] },
   simulation: { imports: 'all', folders: 'transport archive cluster standby testing' },
-  cli: { imports: 'all', folders: 'output doctor streams components cluster service', access: 'node' },
+  cli: {
+    imports: 'all',
+    folders: 'output doctor streams components cluster service transfer',
+    access: 'node',
+    libraries: ['csv-parse'],
+  },
   '': { imports: 'all', access: 'node' },
 };
 

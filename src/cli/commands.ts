@@ -14,6 +14,7 @@ import {
 } from './flags.ts';
 import { printVersion } from './help.ts';
 import { RELEASE_COMMANDS } from './release-commands.ts';
+import { TRANSFER_COMMANDS } from './transfer-commands.ts';
 
 const SHOW_FLAGS = {
   json: toggle('prints one line of JSON; docs/reference/tools.md lists its fields'),
@@ -72,6 +73,7 @@ export const COMMANDS: readonly Command[] = [
     run: async (line) => (await import('./service/new-project.ts')).newProject(line),
   }),
   ...RELEASE_COMMANDS,
+  ...TRANSFER_COMMANDS,
   command({
     names: ['media-driver'],
     group: 'components',

@@ -1,4 +1,4 @@
-export { backupsIn } from './backup-folder.ts';
+export { backupsIn, withTemporaryDirectory } from './backup-folder.ts';
 export { packageRootOf } from './build-release.ts';
 export { ClusterHealth } from './cluster-health.ts';
 export { parseAddresses } from './connection.ts';
@@ -10,4 +10,4 @@ export { RestartSteps } from './restart-steps.ts';
 export { runEsbuild } from './run-esbuild.ts';
 export { definitionIn, kitServiceIn, serviceOf } from './service-module.ts';
 export { skipCall } from './skip-call.ts';
-export { hasWrongClock } from './take-backup.ts';
+export { backUp, hasWrongClock } from './take-backup.ts';

@@ -64,7 +64,7 @@ export async function call(line: Line): Promise<number> {
   }
 }
 
-async function connectionOf(line: Line) {
+export async function connectionOf(line: AdminLine<{ members: string[] }>) {
   const { members, credentials } = line.flags;
   const dev = members === undefined ? findDevCluster() : undefined;
   const target = members ?? dev?.members;

@@ -45,6 +45,7 @@
  * - A failed attempt of an effect can delay the next one.
  * - Libraries may read the clock and local time in handlers: see `platform/guard/substitutes.ts`.
  * - A switch to a release without a migration neither copies, measures nor hashes the state.
+ * - The call 'aeron:import' is built in, and snapshots contain the progress of imports.
  * - The state may have tables, whose pages follow it in a snapshot.
  */
 export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6;

@@ -1,5 +1,6 @@
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { type Report, serveTasks } from '../../threads/mod.ts';
+import type { TextChunk, TextOptions } from '../transfer/mod.ts';
 import { loadCode, loadModule } from './code.ts';
 import { CallSearch, findCall } from './find-calls.ts';
 import { MemberLog } from './member-log.ts';
@@ -18,6 +19,7 @@ import { compareVersions } from './what-if.ts';
 
 const platform = nativePlatform();
 let reader: StateReader | undefined;
+let chunks: Iterator<TextChunk> | undefined;
 
 const tasks = {
   async history([source, options]: readonly [Source, HistoryOptions], report: Report<HistoryProgress>) {
@@ -43,6 +45,10 @@ const tasks = {
   },
   look: ([path, options]: readonly [string, LookOptions], report: Report<Progress>) =>
     reader!.look(path, options, report),
+  nextChunk(options: TextOptions): TextChunk {
+    chunks ??= reader!.tableText(options);
+    return chunks.next().value;
+  },
   follow(_: undefined, report: Report<Progress>) {
     reader!.follow(report);
     return reader!.at;

@@ -1,5 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import { TaskProcess } from '../../threads/mod.ts';
+import type { TextChunk, TextOptions } from '../transfer/mod.ts';
 import type { HistoryTasks } from './history-thread.ts';
 import { parsePath } from './path.ts';
 import type {
@@ -112,6 +113,27 @@ export async function whatIf(
   { onProgress, signal, ...options }: WhatIfOptions & Watch<WhatIfProgress>,
 ): Promise<WhatIf> {
   return replaying(signal, (replayer) => replayer.run('whatIf', [source, checked(options)], onProgress));
+}
+
+/**
+ * Passes a table at one moment to `onChunk` as text, and waits for it before it reads on. Returns the last chunk.
+ * @throws as `openState`
+ */
+export async function readTable(
+  source: Source,
+  options: TextOptions,
+  watch: Watch & { readonly at: When | undefined; onChunk(chunk: TextChunk): Promise<void> },
+): Promise<TextChunk & Pick<StateView, 'at' | 'warnings'>> {
+  return replaying(watch.signal, async (replayer) => {
+    const opened = await replayer.run('open', [source, watch.at], watch.onProgress);
+    for (;;) {
+      const chunk = await replayer.run('nextChunk', options);
+      await watch.onChunk(chunk);
+      if (chunk.done === chunk.total) {
+        return { ...chunk, ...opened };
+      }
+    }
+  });
 }
 
 function newReplayer(signal: AbortSignal | undefined): Replayer {

@@ -1,5 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import type { Report } from '../../threads/mod.ts';
+import { type TextChunk, type TextOptions, tableText } from '../transfer/mod.ts';
 import type { Code } from './code.ts';
 import { look } from './look.ts';
 import { MemberLog } from './member-log.ts';
@@ -26,6 +27,10 @@ export class StateReader implements Disposable {
   look(path: string, options: LookOptions, report: Report<Progress>): Page {
     const { service } = this.#replay ?? this.#moveTo(this.at, report);
     return look(this.#code.values, service.state, path, this.at, options);
+  }
+
+  tableText(options: TextOptions): Iterator<TextChunk> {
+    return tableText(this.#replay!.service.state, this.#code.values.hidden, options);
   }
 
   /**

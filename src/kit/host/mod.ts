@@ -34,9 +34,11 @@ export { type ClientMessage, decodeMessage } from './machine/client-messages.ts'
 export type { Client } from './machine/clients.ts';
 export { HandlerContext, type LogEntry } from './machine/handler-context.ts';
 export { initialStateOf, run } from './machine/handlers.ts';
+export { IMPORT_CALL, type ImportMark, type ImportRequest, type ImportStatus } from './machine/imports.ts';
 export { keyOf } from './machine/outbox.ts';
 export { isResult, rejectionOf, resultOf } from './machine/outcome-encoding.ts';
 export type { OutcomeList } from './machine/outcome-list.ts';
+export { chooseReadings } from './machine/readings.ts';
 export {
   type Activation,
   changeOfRules,

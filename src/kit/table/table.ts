@@ -55,7 +55,8 @@ export function table(
   schema: Validator | ((row: never) => unknown),
   options: TableOptions<unknown, object, object>,
 ): unknown {
-  const isSchema = typeof schema === 'function' || typeof schema?.['~standard']?.validate === 'function';
+  // ArkType's schemas are functions, and the first read of `~standard` does what handlers may not do.
+  const isSchema = typeof (schema as Validator)?.['~standard']?.validate === 'function' || typeof schema === 'function';
   check(isSchema && isRow(options), "needs a schema and a key; write table(z.object({ ... }), { key: 'id' })");
   checkNames('table()', options, { key: 0, indexes: 0, unique: 0 }, 'INVALID_DEFINITION');
   const { key, indexes = {}, unique = {} } = options;

@@ -28,8 +28,9 @@ import type { LogEntry } from './handler-context.ts';
 import { HandlerRunner, type Machine } from './handler-runner.ts';
 import { type Run, runsOf } from './handlers.ts';
 import { IdempotencyKeys } from './idempotency-keys.ts';
+import { IMPORT_CALL, IMPORT_FORMAT, type ImportRequest, Imports } from './imports.ts';
 import { EFFECT_OVERHEAD, Outbox } from './outbox.ts';
-import { failureOf, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
+import { failureOf, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import { QueryTrace } from './query-trace.ts';
 import { RELEASE_CALL, Releases } from './releases.ts';
@@ -58,6 +59,7 @@ export class ServiceCore implements Machine {
   readonly releases = new Releases();
   readonly topics: Topics;
   readonly outbox: Outbox;
+  readonly imports: Imports;
   lastTimerId = 0;
   readonly state: TrackedState<unknown>;
   /** The estimated length of the state in bytes: the last measurement, plus everything written since. */
@@ -103,6 +105,7 @@ export class ServiceCore implements Machine {
     this.outbox = new Outbox(service.effects, () => this.topics.publish(EFFECTS, WAKE_UP));
     this.state = new TrackedState(state, format, decodedLength !== undefined);
     this.stateLength = decodedLength ?? roughLength(state);
+    this.imports = new Imports(service, () => this.state.tables);
     this.#report = report;
     this.#runner = new HandlerRunner(this, report);
     this.#commands = runsOf('command', service.commands, service);
@@ -354,7 +357,12 @@ export class ServiceCore implements Machine {
       this.clients.keep(client, sequence, outcomes);
       return true;
     }
-    if (command === undefined) {
+    if (command === undefined && name === IMPORT_CALL && this.format >= IMPORT_FORMAT) {
+      this.#runner.change(this.imports.run, input, caller, entry, outcomes);
+      if (isResult(outcomes.at(outcomes.length - 1))) {
+        this.imports.commit(input as ImportRequest);
+      }
+    } else if (command === undefined) {
       const ofReleases = name === RELEASE_CALL && this.releases.answer(input, caller, entry.nowMs, this.format);
       outcomes.add(ofReleases || this.#runner.bounded(unknownCall(this.service, call, name)));
     } else if (watchId !== undefined) {

@@ -17,6 +17,7 @@ import {
 } from '../../table/mod.ts';
 import type { Client } from './clients.ts';
 import { initialStateOf, partOf } from './handlers.ts';
+import type { ImportMark } from './imports.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
 import type { OutboxSnapshot } from './outbox.ts';
 import { PackedKeys, type PackedKeysSnapshot } from './packed-keys.ts';
@@ -49,6 +50,7 @@ interface Snapshot {
   readonly packedKeys?: PackedKeysSnapshot;
   readonly timers: readonly Timer[];
   readonly lastTimerId: number;
+  readonly imports?: readonly ImportMark[];
   readonly outbox?: OutboxSnapshot;
   readonly stateLength: number;
   readonly measuredMs: number;
@@ -84,6 +86,7 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
     ...(core.keys.packed.size > 0 && { packedKeys: core.keys.packed.snapshot() }),
     timers: [...core.timers],
     lastTimerId: core.lastTimerId,
+    ...(core.imports.marks.length > 0 && { imports: core.imports.marks }),
     ...(outbox && { outbox }),
     stateLength: core.stateLength,
     measuredMs: core.measuredMs,
@@ -214,6 +217,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   if (snapshot.outbox !== undefined) {
     core.outbox.restore(snapshot.outbox);
   }
+  core.imports.marks = snapshot.imports ?? [];
   core.measuredMs = snapshot.measuredMs;
   core.isGrowthLimited = snapshot.isGrowthLimited === true;
   core.keyReserveEnd = snapshot.keyReserveEnd;

@@ -1,0 +1,43 @@
+import { type Command, command } from './command.ts';
+import { credentials, list, modulePath, moment, text, toggle } from './flags.ts';
+
+const members = list('the members of the cluster; by default those of `aeron dev` in this project', 'addresses');
+const SEE = 'See docs/operate/export-and-import.md.';
+
+/** The commands that move rows between tables and files. */
+export const TRANSFER_COMMANDS: readonly Command[] = [
+  command({
+    names: ['export'],
+    group: 'service',
+    words: '<table> <file>',
+    flags: {
+      members,
+      credentials,
+      dir: text('reads the directory of a member, a standby or a backup instead of a cluster', 'dir'),
+      at: moment('with --dir, the point in time; the latest state by default'),
+      service: modulePath('the module that exports the service, if the cluster has no release'),
+      'with-hidden': toggle('includes the fields that the service hides'),
+    },
+    summary: 'writes a table, as of one log position, to a CSV or JSON Lines file',
+    example: 'export orders orders.csv --members a:9000,b:9000,c:9000',
+    details: `The file name ends in .csv or .jsonl. The code of the service runs on this machine. ${SEE}`,
+    interrupted: 'Interrupted. No file was written.',
+    run: async (line) => (await import('./transfer/export.ts')).exportTable(line),
+  }),
+  command({
+    names: ['import'],
+    group: 'service',
+    words: '<table> <file>',
+    flags: {
+      members,
+      credentials,
+      decimal: text('the decimal mark of numbers in CSV: comma or point', 'mark'),
+      again: toggle('starts at the first row, even if the file was imported before'),
+    },
+    summary: 'inserts the rows of a CSV or JSON Lines file into a table',
+    example: 'import orders orders.csv --members a:9000,b:9000,c:9000',
+    details: `Requires a secured cluster and an operator's credential. If it stops, run it again to resume. ${SEE}`,
+    interrupted: 'Interrupted.',
+    run: async (line) => (await import('./transfer/import.ts')).importTable(line),
+  }),
+];
