@@ -5,7 +5,7 @@ import { LONG_AGO_NS } from './core-state.ts';
 import { type ElectionRecord, enter, fail, type Transition } from './election-record.ts';
 import type { Invariants } from './invariants.ts';
 import type { LeaderElection } from './leader-election.ts';
-import type { CanvassPosition, RequestVote, Vote } from './messages.ts';
+import type { CanvassPosition, NewLeadershipTerm, RequestVote, Vote } from './messages.ts';
 import {
   becomeCandidate,
   hasVeto,
@@ -19,7 +19,7 @@ import {
 /** The maximum number of times that the range of nomination delays is doubled. */
 const MOST_DOUBLINGS = 4;
 /**
- * The number of times that a member asks for votes against a leader of an earlier term before it follows that leader.
+ * The number of times that a member asks for votes against a leader of an earlier term that may ignore them.
  */
 const MOST_CHALLENGES = 4;
 /** How long an unhealthy member waits for a fitter one to win, in multiples of `healthUnitNs`. */
@@ -198,11 +198,10 @@ export class Ballot {
    * entries that the older leader appends: they would be committed with the help of this member, and then lost.
    * Upstream's members follow anyway.
    */
-  isAwaitingTerm(leadershipTermId: number): boolean {
+  isAwaitingTerm(message: NewLeadershipTerm): boolean {
     const { candidateTermId, isUndecided, state } = this.#record;
-    return (
-      isUndecided && (leadershipTermId >= candidateTermId || (state === ElectionState.CANVASS && this.#mustGiveIn))
-    );
+    const isCurrent = message.leadershipTermId >= candidateTermId;
+    return isUndecided && (isCurrent || (state === ElectionState.CANVASS && this.#mustGiveIn(message)));
   }
 
   /** Begins a newer term, which all members can join, because this member must not follow the current leader. */
@@ -213,12 +212,14 @@ export class Ballot {
   }
 
   /**
-   * Whether this member must follow a leader of an earlier term after all. Upstream's members ignore requests for votes
-   * while they are about to lead, and wait for a quorum forever. With an appointed leader, there is no other member to
-   * follow.
+   * Whether this member must follow a leader of an earlier term after all, because no challenge may ever end that term.
+   * With an appointed leader, there is no other member to follow.
+   *
+   * Unanswered challenges alone are no reason: they may have been lost, and giving in can lose committed entries.
+   * `#isNewerLog` prevents that only if the newer leader hears this member before this member hears it.
    */
-  get #mustGiveIn(): boolean {
-    return this.#challenges >= MOST_CHALLENGES || this.#isOtherAppointed;
+  #mustGiveIn({ mayIgnoreChallenges }: NewLeadershipTerm): boolean {
+    return (mayIgnoreChallenges === true && this.#challenges >= MOST_CHALLENGES) || this.#isOtherAppointed;
   }
 
   /** Whether another member is the appointed leader, so that this one never becomes a candidate. */

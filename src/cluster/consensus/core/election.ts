@@ -170,7 +170,7 @@ export class Election {
       this.#fail(`new leader detected: ${describeTerm(message)}, this.leadershipTermId=${record.electionTermId}`);
       return;
     }
-    if (this.#ballot.isAwaitingTerm(message.leadershipTermId)) {
+    if (this.#ballot.isAwaitingTerm(message)) {
       if (!this.#isAboutOwnLog(message)) {
         // The message is about a log that differs from that of this member. The canvass reports to the leader which one
         // this member has.

@@ -65,6 +65,8 @@ export interface NewLeadershipTerm {
   /** The session id of the live log. */
   readonly logSessionId: number;
   readonly isStartup: boolean;
+  /** Set by the receiver when the leader may stay in its term although it gets a request for a vote in a newer one. */
+  readonly mayIgnoreChallenges?: boolean;
 }
 
 /**

@@ -220,6 +220,12 @@ export class Admission {
         return message.type === 'canvassPosition' ? { ...message, isNonVoter: true } : undefined;
       }
       case 'newLeadershipTerm':
+        if (isRefused || !this.#acceptLeader(message, stamp)) {
+          return undefined;
+        }
+        return this.right.canChallenge(stamp, this.identity.record, this.#isEmpty)
+          ? message
+          : { ...message, mayIgnoreChallenges: true };
       case 'logPurged':
         return !isRefused && this.#acceptLeader(message, stamp) ? message : undefined;
       case 'appendPosition':

@@ -52,15 +52,16 @@ describe('a member that canvasses', () => {
     assert.equal(failed().msInState(canvass(1, { logPosition: 0 })), 10);
   });
 
-  it('challenges a leader of a term before its last vote four times, and then follows it', () => {
+  it('challenges a leader of a term before its last vote four times, and then follows it if it may ignore that', () => {
+    const ignoring = announce({ mayIgnoreChallenges: true });
     const member = new LoneMember({ candidateTermId: 5 });
     for (let challenge = 0; challenge < 4; challenge++) {
-      assert.equal(member.step(announce()).state, 'NOMINATE');
+      assert.equal(member.step(ignoring).state, 'NOMINATE');
       member.msInState();
-      assert.equal(member.step(announce()).state, 'CANDIDATE_BALLOT');
+      assert.equal(member.step(ignoring).state, 'CANDIDATE_BALLOT');
       member.msInState();
     }
-    assert.equal(member.step(announce()).state, 'FOLLOWER_REPLAY');
+    assert.equal(member.step(ignoring).state, 'FOLLOWER_REPLAY');
     assert.equal(
       new LoneMember({ candidateTermId: 5, config: { appointedLeaderId: 1 } }).step(announce()).state,
       'FOLLOWER_REPLAY',

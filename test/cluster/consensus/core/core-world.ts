@@ -49,6 +49,14 @@ interface Flight {
   readonly dueNs: number;
 }
 
+/** A message of one of upstream's members, as the receiver passes it to its core. */
+function fromUpstream(message: ConsensusMessage): ConsensusMessage {
+  if (message.type === 'newLeadershipTerm') {
+    return { ...message, mayIgnoreChallenges: true };
+  }
+  return message.type === 'appendPosition' ? { ...message, isStatic: true } : message;
+}
+
 /** Several cores with their disks and a network between them, in one thread and under virtual time. */
 export class CoreWorld implements NodeWorld {
   nowNs = 0;
@@ -255,8 +263,7 @@ export class CoreWorld implements NodeWorld {
         ? undefined
         : this.#flights.findLast((flight) => flight.from === from && flight.to === to);
       const dueNs = Math.max(this.nowNs + rounds * ROUND_NS, previous?.dueNs ?? 0);
-      const isStatic = message.type === 'appendPosition' && this.staticIds.has(from);
-      this.#flights.push({ from, to, message: isStatic ? { ...message, isStatic } : message, dueNs });
+      this.#flights.push({ from, to, message: this.staticIds.has(from) ? fromUpstream(message) : message, dueNs });
     }
     return true;
   }

@@ -67,6 +67,7 @@ describe("A member that behaves as upstream's in an election", () => {
   it('may ignore requests for votes while it becomes leader: in the end, the others follow it', () => {
     let isIgnoring = false;
     const world = startedWorld([0, 0.5, 0.8], ({ type }) => (isIgnoring && type === 'requestVote' ? undefined : 1));
+    world.staticIds.add(0);
     reach(world, 0, ElectionState.LEADER_LOG_REPLICATION);
     world.cut(0, 1);
     world.cut(0, 2);
