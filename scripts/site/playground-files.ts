@@ -24,7 +24,8 @@ const withoutDescriptions: Plugin = {
 
 /**
  * Exports, by file, that return undefined or are never called unless an option is set. Neither a story nor edited code can set
- * those options: credentials, event logs, name resolvers, loss injection, custom flow control and extensions.
+ * those options: credentials, event logs, name resolvers, loss injection, custom flow and congestion control and extensions.
+ * Nor does the playground run effects or history tools, or switch to a second version.
  */
 const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'security/sealed-socket.ts': ['SealedSocket'],
@@ -39,6 +40,12 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'loss-injection/debug-receive-channel-endpoint.ts': ['DebugReceiveChannelEndpoint'],
   'flow-control/custom-flow-control.ts': ['newCustomFlowControl'],
   'extension/extension-host.ts': ['ExtensionHost'],
+  'media/transport-security.ts': ['TransportSecurity'],
+  'congestion-control/cubic-congestion-control.ts': ['CubicCongestionControl'],
+  'client/effect-runner.ts': ['EffectRunner'],
+  'state/call-notes.ts': ['mayChange', 'notesOf'],
+  'switch/state-check.ts': ['checkState'],
+  'switch/row-check.ts': ['RowScan'],
 };
 
 const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, names]) => ({
@@ -55,6 +62,16 @@ const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, nam
   },
 }));
 
+/** Members use only a static method of this class. */
+const withoutReplayMerge: Plugin = {
+  name: 'without-replay-merge',
+  transform: {
+    filter: { id: /\/replay-merge\.ts$/ },
+    handler: (code) =>
+      code.replace(/^(export class ReplayMerge)\b.*?(static liveAddWindow.*?\}).*?^\}$/ms, '$1 { $2 }'),
+  },
+};
+
 /** The code with which the playground begins. */
 export function exampleSource(): string {
   return readFileSync(join(ROOT, 'playground', 'example.ts'), 'utf8');
@@ -68,14 +85,14 @@ export async function playgroundFiles(): Promise<Files> {
     REPOSITORY: JSON.stringify(homepage.replace('#readme', '')),
   };
   const transform = { define, target: 'es2022' };
-  const treeshake = { moduleSideEffects: false };
+  const treeshake = { moduleSideEffects: false, manualPureFunctions: ['defineEvents'] };
   const [page, worker, stripper] = await Promise.all([
     bundle({ input: join(PAGE, 'main.tsx'), transform, tsconfig: join(PAGE, 'tsconfig.json') }),
     bundle({
       input: join(SIMULATION, 'worker.ts'),
       transform,
       treeshake,
-      plugins: [withoutDescriptions, withoutUnreachable],
+      plugins: [withoutDescriptions, withoutUnreachable, withoutReplayMerge],
     }),
     bundle({ input: join(SIMULATION, 'strip-types.ts'), transform }, 'stripper'),
   ]);
