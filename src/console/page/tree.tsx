@@ -37,12 +37,7 @@ export function Tree(props: TreeProps) {
   return (
     <>
       {(value.size! > FEW || search !== '') && (
-        <KeySearch
-          name={name}
-          hint={value.type === 'table' ? 'Key begins with' : 'Search keys'}
-          search={search}
-          onSearch={(typed) => onChange(path, { search: typed, offsets: [] })}
-        />
+        <KeySearch name={name} search={search} onSearch={(typed) => onChange(path, { search: typed, offsets: [] })} />
       )}
       {children.length === 0 && <p class="nothing">{search === '' ? 'Empty.' : 'No matching keys.'}</p>}
       <ul>
@@ -119,12 +114,11 @@ function Value({ value: { type, text, size }, isOpen }: { readonly value: Shown;
 
 interface KeySearchProps {
   readonly name: string;
-  readonly hint: string;
   readonly search: string;
   readonly onSearch: (text: string) => void;
 }
 
-function KeySearch({ name, hint, search, onSearch }: KeySearchProps) {
+function KeySearch({ name, search, onSearch }: KeySearchProps) {
   const [typed, setTyped] = useState<string>();
   useEffect(() => {
     const timer = typed === undefined ? undefined : setTimeout(() => onSearch(typed), TYPING_MS);
@@ -134,7 +128,7 @@ function KeySearch({ name, hint, search, onSearch }: KeySearchProps) {
     <input
       type="search"
       aria-label={`Search the keys of ${name}`}
-      placeholder={hint}
+      placeholder="Search keys"
       value={typed ?? search}
       maxLength={200}
       onInput={({ currentTarget }) => setTyped(currentTarget.value)}

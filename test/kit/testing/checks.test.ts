@@ -123,7 +123,7 @@ describe('the checks of a simulation', () => {
     const state = call(10, 1, 1, ['add', 1], ['count'], ['add', 2], ['later', 4]);
     reference.after(20, 4, { kind: 'timers' });
     assert.deepEqual(call(10, 1, 1), state);
-    assert.equal((decode(reference.after(30, 4, { kind: 'check' })) as { hash: number }).hash, 0);
+    assert.equal((decode(reference.after(30, 4, { kind: 'check' }).bytes) as { hash: number }).hash, 0);
     assert.deepEqual(seen, [1, 3, 3, 7]);
     const cause = new Error('too many');
     assert.throws(() => referenceOf({ invariant: () => assert.fail(cause) }).call(10, 1, 1, ['add', 1]), {

@@ -36,9 +36,9 @@ describe('A table in simulate()', () => {
       steps: 6,
       faults: ['restart', 'slow queries'],
       async workload(client, draw) {
-        await client.toggle([draw.between(0, 200), draw.between(200, 500)]);
+        await client.toggle([draw.between(0, 20), draw.between(20, 50)]);
         await client.top();
-        await client.add(draw.between(0, 500));
+        await client.add(draw.between(0, 50));
       },
       invariant: (state) => state.items.byCount.count() === state.items.size,
     }));
