@@ -20,9 +20,15 @@ import { PATIENCE_MS } from './site.ts';
 
 const MIB = 1024 ** 2;
 const ROUNDS = 8;
-/** The allowed growth from the first half of the rounds to the second: a share, and garbage that is not collected yet. */
-const MAX_GROWTH = 0.05;
-const GARBAGE_MIB = 64;
+/** The allowed growth from the first half of the rounds to the second. Peaks depend on when garbage is collected. */
+const MAX_GROWTH = { live: { share: 0.05, mib: 8 }, peak: { share: 0.15, mib: 128 } };
+
+/** The memory of the largest member in MiB. */
+interface Memory {
+  /** The heap and the array buffers. */
+  readonly used: number;
+  readonly anonymous: number;
+}
 
 const rows = parseRows(process.argv[2] ?? '10000000');
 const rowsInRound = parseRows(process.argv[3] ?? '250000');
@@ -31,6 +37,7 @@ const cluster = new MemberProcesses(place, 3);
 const admin = new ClusterAdmin({ members: cluster.members });
 const client = await startOrders(cluster);
 let replaced = 0;
+let steps = 0;
 
 try {
   console.log(
@@ -38,8 +45,8 @@ try {
       `${rows} rows`,
       'Time, s',
       'Longest call, ms',
-      "Leader's heap, MiB",
-      'Its array buffers, MiB',
+      'Heap, MiB',
+      'Array buffers, MiB',
       'RSS, MiB',
       'Anonymous RSS, MiB',
     ]),
@@ -52,30 +59,43 @@ try {
   await step('Kill the leader, and restart it', () => underLoad(restart(cluster.leader, false)));
   await step('Replace a disk', () => underLoad(restart((cluster.leader + 1) % 3, true)));
   await step('Check all rows on each member', audit);
-  await checkFlatMemory();
+  const [early, late] = [await churn(), await churn()];
   await step('Check all rows on each member', audit);
+  for (const kind of ['live', 'peak'] as const) {
+    const { share, mib } = MAX_GROWTH[kind];
+    assert(
+      late[kind] <= early[kind] * (1 + share) + mib,
+      `${kind} memory grew from ${early[kind]} to ${late[kind]} MiB`,
+    );
+  }
   console.log(`\nAll members have the expected rows after ${replaced} replacements, and their memory is flat.`);
 } catch (error) {
   console.error(cluster.processes.map(({ lastOutput }) => lastOutput).join('\n\n'));
   throw error;
 } finally {
+  await client.close();
   await place.clear();
 }
 process.exit();
 
-/** Prints a row, and returns the anonymous memory of each member. The work may return the time of its longest call. */
-async function step(title: string, work: () => Promise<unknown>): Promise<number[]> {
+/** Prints a row. The work may return the time of its longest call. */
+async function step(title: string, work: () => Promise<unknown>, collects: boolean = false): Promise<Memory> {
   const startMs = performance.now();
   const longestMs = await work();
   const seconds = (performance.now() - startMs) / 1000;
-  const { heapUsed, arrayBuffers } = await client.memory();
+  await client.printMemory({ id: ++steps, collects });
+  const lines = await Promise.all(
+    cluster.processes.map((member) => member.line(new RegExp(`^MEMORY-${steps} `), PATIENCE_MS)),
+  );
+  const column = (index: number): number[] => lines.map((line) => Number(line.split(' ')[index]) / MIB);
+  const [heaps, buffers] = [column(1), column(2)];
   const footprints = await Promise.all(cluster.processes.map((member) => request<Footprint>(member, 'footprint')));
   const anonymous = footprints.map((each) => each.anonymous);
-  const sizes = [[heapUsed / MIB], [arrayBuffers / MIB], footprints.map(({ rss }) => rss), anonymous];
+  const sizes = [heaps, buffers, footprints.map(({ rss }) => rss), anonymous];
   console.log(
     rowOf([title, seconds.toFixed(1), `${longestMs ?? ''}`, ...sizes.map((each) => each.map(Math.round).join(', '))]),
   );
-  return anonymous;
+  return { used: Math.max(...heaps.map((heap, i) => heap + buffers[i]!)), anonymous: Math.max(...anonymous) };
 }
 
 async function underLoad(work: Promise<unknown>): Promise<number> {
@@ -125,9 +145,9 @@ async function audit(): Promise<void> {
   }
 }
 
-async function checkFlatMemory(): Promise<void> {
-  const rounds: number[][] = [];
-  for (let round = 0; round < ROUNDS; round++) {
+async function churn(): Promise<{ live: number; peak: number }> {
+  const rounds: Memory[] = [];
+  for (let round = 0; round < ROUNDS / 2; round++) {
     const hasSnapshot = round % 2 === 0;
     const work = async (): Promise<void> => {
       await Promise.all([inBatches(rowsInRound, (count) => client.replace(count)), hasSnapshot && admin.snapshot()]);
@@ -135,7 +155,6 @@ async function checkFlatMemory(): Promise<void> {
     };
     rounds.push(await step(`Replace ${rowsInRound} rows${hasSnapshot ? ', with a snapshot' : ''}`, work));
   }
-  const early = Math.max(...rounds.slice(0, ROUNDS / 2).flat());
-  const late = Math.max(...rounds.slice(ROUNDS / 2).flat());
-  assert(late <= early * (1 + MAX_GROWTH) + GARBAGE_MIB, `the peak memory has grown from ${early} to ${late} MiB`);
+  const { used } = await step('Collect garbage', untilHealthy, true);
+  return { live: used, peak: Math.max(...rounds.map(({ anonymous }) => anonymous)) };
 }

@@ -1,5 +1,7 @@
+import { writeSync } from 'node:fs';
 import { defineService, table } from 'aeron-ts/kit';
 import { unguarded } from '../../../src/platform/guard/mod.ts';
+import { heap } from '../../../src/threads/heap.ts';
 import { addOrder, KEYS, type Order, orderOf, scrambled } from './orders.ts';
 
 const ROWS_IN_AUDIT = 2000;
@@ -33,13 +35,22 @@ export const orderService = defineService({
       state.auditSum = rows.reduce(addOrder, after === null ? 0 : state.auditSum);
       return next;
     },
+    /** Prints the bytes of the heap and of the array buffers in the service's thread. */
+    printMemory(_state, { id, collects }: { id: number; collects: boolean }): void {
+      unguarded(() => {
+        if (collects) {
+          heap.collect();
+          heap.collect(); // It waits until the first one has freed its array buffers.
+        }
+        const { heapUsed, arrayBuffers } = process.memoryUsage();
+        writeSync(1, `MEMORY-${id} ${heapUsed} ${arrayBuffers}\n`);
+      });
+    },
   },
   queries: {
     summary: ({ orders, auditSum }) => ({
       counts: [orders.size, orders.byOwner.count(), orders.byPrice.count()],
       auditSum,
     }),
-    /** Of the leader's service thread, with garbage. */
-    memory: () => unguarded(() => ({ ...process.memoryUsage() })),
   },
 });

@@ -21,8 +21,8 @@ function written(maxMessageLength = 1 << 20): Uint8Array[] {
 
 describe('the snapshot of a service', () => {
   it('is read as it was written, also through the shortest terms', () => {
-    assert.deepEqual(snapshotOf(written()), { header, bytes });
-    assert.deepEqual(snapshotOf(written(8192)), { header, bytes });
+    assert.deepEqual(snapshotOf(written()), { header, bytes, pages: [] });
+    assert.deepEqual(snapshotOf(written(8192)), { header, bytes, pages: [] });
   });
 
   it('is refused when a message is missing, repeated, changed or foreign', () => {
@@ -42,6 +42,12 @@ describe('the snapshot of a service', () => {
 });
 
 describe('the writer of a snapshot', () => {
+  it('gives up when the archive has stopped recording', () => {
+    const publication = { maxMessageLength: 1 << 20, offer: () => -1 };
+    const steps = writeSnapshot(header, bytes, publication as never, [], () => assert.fail('recording stopped'));
+    assert.throws(() => steps.next(), /recording stopped/);
+  });
+
   it('lets the service continue after each chunk of 32 KiB, and under back pressure', () => {
     let offers = 0;
     const publication = { maxMessageLength: 1 << 20, offer: () => (++offers === 2 ? -2 : 32 * offers) };

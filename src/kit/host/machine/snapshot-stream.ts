@@ -136,7 +136,8 @@ export function encodedStateOf(messages: readonly Uint8Array[]): Uint8Array {
 class SnapshotReader {
   #header: SnapshotHeader | undefined;
   #bytes = new Uint8Array(0);
-  readonly #pages: Uint8Array[] = [];
+  readonly #pages: Page[] = [];
+  #page: Uint8Array | undefined;
   readonly #piece = new SnapshotPageDecoder();
   #length = 0;
   #checksum = 0;
@@ -186,23 +187,30 @@ class SnapshotReader {
   #onPiece(piece: SnapshotPageDecoder): void {
     const [length, offset] = [piece.pageLength(), piece.pageOffset()];
     if (offset === 0 && length <= MAX_PAGE_LENGTH) {
-      this.#pages.push(new Uint8Array(length));
+      this.#page = new Uint8Array(length);
     }
-    const page = this.#pages.at(-1);
+    const page = this.#page;
     if (page?.length !== length || offset + piece.payloadLength() > length) {
       throw damaged(`page ${this.#pages.length} has no room for the piece at offset ${offset}`);
     }
-    piece.getPayload(page, offset);
+    // Checking all pages at the end would block the thread for seconds.
+    if (offset + piece.getPayload(page, offset) === length) {
+      this.#page = undefined;
+      try {
+        this.#pages.push(Page.load(page));
+      } catch (cause) {
+        throw damaged(messageOf(cause), cause);
+      }
+    }
   }
 
   finish(): StoredSnapshot {
+    if (!this.#isComplete && this.#pages.length > 0) {
+      throw damaged(`its tables are incomplete or fail their checksum; ${this.#pages.length} pages were read`);
+    }
     if (this.#header === undefined || !this.#isComplete || this.#length < this.#bytes.length) {
       throw damaged(`it ends after ${this.#length} of ${this.#bytes.length} bytes`);
     }
-    try {
-      return { header: this.#header, bytes: this.#bytes, pages: this.#pages.map(Page.load) };
-    } catch (cause) {
-      throw damaged(messageOf(cause), cause);
-    }
+    return { header: this.#header, bytes: this.#bytes, pages: this.#pages };
   }
 }
