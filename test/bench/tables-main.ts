@@ -20,6 +20,7 @@ import type { Figures } from './tables/store-main.ts';
 const STORES: readonly string[] = ['table', 'Map', 'SQLite'];
 /** Ten million rows in a Map need more than the default heap. */
 const NODE_OPTIONS = '--expose-gc --max-old-space-size=12000';
+const FILL_TIMEOUT_MS = 1_800_000;
 const CALM_MS = 2000;
 
 assert(Number.parseInt(process.versions.node, 10) >= 26, `this is Node.js ${process.version}; use 26 or later`);
@@ -41,7 +42,7 @@ async function compare(place: Place, rows: number): Promise<void> {
   );
   await Promise.all([
     inBatches(rows, (count) => client.insert({ count, rows })),
-    ...stores.map((store) => request(store, 'fill')),
+    ...stores.map((store) => store.line(/^filled/, FILL_TIMEOUT_MS)),
   ]);
   const results: Figures[] = [];
   for (const store of stores) {

@@ -6,7 +6,7 @@
  *     table.ts, types.ts   what users declare
  *     views.ts             the methods that handlers call, with range.ts and scan.ts
  *     store.ts             rows and their indexes, with row-schema.ts, row-codec.ts and keys.ts
- *     tree.ts, page.ts     sorted bytes
+ *     tree.ts, page.ts     sorted bytes, with guide.ts and index-builder.ts
  *     differences.ts       the rows in which two tables differ
  *     state-tables.ts      copying, storing and redefining the tables of a state
  *

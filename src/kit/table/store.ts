@@ -163,7 +163,7 @@ export class TableStore implements TableSummary {
     if (revision !== this.revision) {
       throw invalidRow(title, 'a getter in it writes to the table');
     }
-    const after = this.versionOf(bytes, shape);
+    const after = this.versionOf(bytes, shape, before);
     if (before !== undefined && before.keys[0] !== after.keys[0]) {
       throw invalidRow(title, 'an update cannot change the key; delete the row and insert a new one');
     }
@@ -274,10 +274,15 @@ export class TableStore implements TableSummary {
     }
   }
 
-  private versionOf(bytes: Uint8Array, shape?: Shape): Version {
+  /** @param before lends the keys whose fields are unchanged */
+  private versionOf(bytes: Uint8Array, shape?: Shape, before?: Version): Version {
     const row = this.codec.decode(bytes, 0, bytes.length, shape);
-    const key = this.fieldsOf(this.primary, row);
-    const keys = this.indexes.map((index, i) => (i === 0 ? key : this.fieldsOf(index, row) + key));
+    const keys = new Array<Key>(this.indexes.length);
+    for (let i = 0; i < keys.length; i++) {
+      const index = this.indexes[i]!;
+      const isKept = before !== undefined && index.fields.every((field) => row[field] === before.row[field]);
+      keys[i] = isKept ? before.keys[i]! : this.fieldsOf(index, row) + (i === 0 ? '' : keys[0]!);
+    }
     const hash = hashOf(row, 0);
     // Without this step, the sum would often miss that two rows have swapped a value.
     return { row, bytes, keys, hash: Math.imul(hash ^ (hash >>> 15), 0x85eb_ca6b) ^ (hash >>> 7) };

@@ -1,4 +1,4 @@
-/** Fills and measures one store on request: `node --expose-gc store-main.js <store> <rows>`. */
+/** Fills one store, and measures it on request: `node --expose-gc store-main.js <store> <rows>`. */
 import { answerRequests } from '../../soak/requests.ts';
 import { median } from '../table.ts';
 import { mapStore, tableStore } from './kit-stores.ts';
@@ -24,7 +24,9 @@ const figures: Figures = {};
 let store: Store;
 let draws = 0;
 
-await answerRequests({ fill, measure });
+fill();
+console.log('filled');
+await answerRequests({ measure });
 
 function fill(): void {
   gc!();
