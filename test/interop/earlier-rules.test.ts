@@ -58,6 +58,14 @@ it('A running cluster of 65bcaec4 is upgraded member by member, and its release 
     await upgrade(0);
     await upgrade(1);
     await assert.rejects(admin.deploy(rebuilt, { compare: false }), /upgrade aeron-ts|runs an earlier aeron-ts/);
+    const parts = "state: () => ({ rows: table((row) => row, { key: 'id' }) }), commands: {}";
+    const withTable = await buildBank(
+      join(dir, 'table.release'),
+      parts,
+      undefined,
+      "import { table } from 'aeron-ts/kit';",
+    );
+    await assert.rejects(admin.deploy(withTable, { compare: false }), /upgrade aeron-ts|runs an earlier aeron-ts/);
     await upgrade(2);
     assert.equal(await client['noon']!(), 11);
     const notes: string[] = [];

@@ -4,7 +4,7 @@ import { AeronError, SECOND_NS } from '../../../src/agrona/internal.ts';
 import { versionsOf } from '../../../src/kit/definition/mod.ts';
 import { snapshotPositions } from '../../../src/kit/host/divergence/evidence.ts';
 import { KitService, StopPhase } from '../../../src/kit/host/mod.ts';
-import { defineService, Rejection } from '../../../src/kit/mod.ts';
+import { defineService, Rejection, table } from '../../../src/kit/mod.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
 import { SimulatedService } from '../simulated-service.ts';
@@ -130,6 +130,26 @@ class Members {
     }
   }
 }
+
+describe('A replay that differs only in the rows of a table', () => {
+  const shopAt = (price: number): Shop => {
+    const sales = table((row: { count: number; price: number }) => row, { key: 'count' });
+    const buy = (state: object, count: number): number => Reflect.get(state, 'sales').insert({ count, price }).count;
+    return { ...shopOf(6, { sales }), commands: { buy } };
+  };
+
+  it('is refused', async () => {
+    const members = new Members(1);
+    members.restart(shopAt(1));
+    const client = await members.simulated.connect<Shop>();
+    await members.simulated.settled(client.buy(2));
+    await members.simulated.settled(client.close());
+    members.restart(shopAt(1));
+    assert.deepEqual(await members.orders(), []);
+    members.restart(shopAt(2));
+    assert.match(await members.refusal(), /ANSWERS_CHANGED/);
+  });
+});
 
 describe('A member that cannot write its digests', () => {
   it('stops, and serves all calls after the advised repair and restart', async (t) => {

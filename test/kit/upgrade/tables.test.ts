@@ -62,7 +62,8 @@ describe('Tables in an upgrade with previous', () => {
 
   it('need not be named by stateSchema', () => {
     const versionWith = (shape: z.ZodRawShape) => finish(filled({ ...after({}), stateSchema: z.object(shape) }));
-    assert.deepEqual([{ count: z.number() }, { orders: z.any() }, { count: z.string() }].map(versionWith), [2, 2, 1]);
+    const shapes: z.ZodRawShape[] = [{ count: z.number() }, { orders: z.any() }, { count: z.string() }];
+    assert.deepEqual(shapes.map(versionWith), [2, 2, 1]);
   });
 
   it('are scanned outside the time limit and the pause, even under many writes', () => {
@@ -146,6 +147,18 @@ describe('Tables at a restart with an edited definition', () => {
     assert.deepEqual(indexed.service.replicated, replayed.service.replicated);
     assert.deepEqual(restart(indexed, {}).service.replicated, member.service.replicated);
     assert.equal(indexed.result('run', ['orders.byOwner.count', { prefix: ['user1'] }]), SIZE / 2);
+  });
+
+  it('end the hour in which the log keeps an earlier format', () => {
+    const member = host(define({ fields: '' })).begin();
+    member.service.core.useFormat(5);
+    const formats = ['', 'orders'].map((fields) => {
+      const restarted = restart(member, { fields });
+      restarted.call(['fill', [0, 0]]);
+      restarted.commit();
+      return restarted.service.format;
+    });
+    assert.deepEqual(formats, [5, 6]);
   });
 
   it('refuse duplicates in a unique index, and another type without a migration', () => {
