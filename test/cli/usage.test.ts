@@ -30,6 +30,8 @@ const FLAGS: Readonly<Record<string, string>> = {
   deploy: 'credentials dry-run yes no-compare service name',
   releases: 'credentials json',
   rollback: 'credentials to dry-run',
+  export: 'members credentials dir at service with-hidden',
+  import: 'members credentials decimal again',
   effects: 'json credentials',
   console: 'listen join tls-cert tls-key service',
   metrics: 'listen',
