@@ -24,7 +24,7 @@ const withoutDescriptions: Plugin = {
 
 /**
  * Exports, by file, that return undefined or are never called unless an option is set. Neither a story nor edited code can set
- * those options: credentials, event logs, name resolvers, loss injection, custom flow and congestion control and extensions.
+ * those options: credentials, event logs, name resolvers, loss injection, other flow and congestion control and extensions.
  * Nor does the playground run effects or history tools, or switch to a second version.
  */
 const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
@@ -42,6 +42,8 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'extension/extension-host.ts': ['ExtensionHost'],
   'media/transport-security.ts': ['TransportSecurity'],
   'congestion-control/cubic-congestion-control.ts': ['CubicCongestionControl'],
+  'flow-control/min-multicast-flow-control.ts': ['MinMulticastFlowControl'],
+  'flow-control/tagged-multicast-flow-control.ts': ['TaggedMulticastFlowControl'],
   'client/effect-runner.ts': ['EffectRunner'],
   'state/call-notes.ts': ['mayChange', 'notesOf'],
   'switch/state-check.ts': ['checkState'],
@@ -56,6 +58,10 @@ const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, nam
       const declaration = new RegExp(`^export (?:class|function) (${names.join('|')})\\b.*?^\\}$`, 'gms');
       if (code.match(declaration)?.length !== names.length) {
         throw new Error(`${file} does not declare ${names.join(', ')}; update UNREACHABLE`);
+      }
+      // Without other exports, the module's tables go too.
+      if (code.match(/^export (?!type|interface)/gm)?.length === names.length) {
+        return names.map((name) => `export const ${name} = () => undefined;`).join('\n');
       }
       return code.replace(declaration, 'export const $1 = () => undefined;');
     },
