@@ -114,7 +114,7 @@ export function decodeFields(
       }
     }
   } catch (error) {
-    throw error instanceof TypeError ? malformed('has text that is not UTF-8 before', error) : error;
+    throw AeronError.is(error) ? error : malformed('cannot be read at', error);
   }
   if (position !== end) {
     throw malformed('ends before');

@@ -1,6 +1,6 @@
 import { ignoringRejections } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
-import type { Validator } from '../definition/mod.ts';
+import type { ValidationIssue, Validator } from '../definition/mod.ts';
 import { explained, unorderedHashOf } from '../encoding/mod.ts';
 import type { Row } from './row-codec.ts';
 
@@ -8,6 +8,13 @@ const MAX_ISSUE_LENGTH = 250;
 
 /** A validator, or a function that returns the row to store or throws. */
 export type RowSchema = Validator | ((row: never) => unknown);
+
+interface ZodSchema extends Validator {
+  safeParse(value: unknown): {
+    readonly data?: unknown;
+    readonly error?: { readonly issues: readonly ValidationIssue[] };
+  };
+}
 
 /**
  * Returns the row to store for the given one.
@@ -66,7 +73,7 @@ function validate(schema: RowSchema, given: unknown, title: string): unknown {
   if (!('~standard' in schema)) {
     return schema(given as never);
   }
-  const result = schema['~standard'].validate(given);
+  const result = isZod(schema) ? parseWithZod(schema, given) : schema['~standard'].validate(given);
   if (result instanceof Promise) {
     result.catch(() => {});
     throw invalidRow(title, 'its schema threw an error or is asynchronous');
@@ -77,6 +84,18 @@ function validate(schema: RowSchema, given: unknown, title: string): unknown {
   const { message, path = [] } = result.issues[0] ?? { message: 'refused' };
   const field = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step)).join('.');
   throw invalidRow(title, field === '' ? message : `field '${field}': ${message}`);
+}
+
+function isZod(schema: Validator): schema is ZodSchema {
+  return schema['~standard'].vendor === 'zod' && 'safeParse' in schema;
+}
+
+/**
+ * Zod's `validate` turns any error into a promise. After a stack overflow, the promise hook overflows too, which ends the process.
+ */
+function parseWithZod(schema: ZodSchema, given: unknown): ReturnType<Validator['~standard']['validate']> {
+  const { data, error } = schema.safeParse(given);
+  return error === undefined ? { value: data } : { issues: error.issues };
 }
 
 function isShallowCopy(row: Row, given: unknown): boolean {

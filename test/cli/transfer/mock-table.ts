@@ -7,7 +7,7 @@ import { tableText } from '../../../src/kit/transfer/mod.ts';
 
 type Row = { id: string; paid?: boolean } & { [Field in 'price' | 'b' | 'c' | 'n' | 'pin' | 'cards']?: unknown };
 
-export const Order = z.object({
+const Order = z.object({
   id: z.string(),
   ownerName: z.string(),
   price: z.number().min(-100),

@@ -85,7 +85,7 @@ describe('The rows of a table', () => {
       Order.refine(() => Promise.reject(new Error('late'))),
       { key: 'id' },
     );
-    assert.throws(() => late.from([{ id: 1, owner: 'ada' }]), /asynchronous/);
+    assert.throws(() => late.from([{ id: 1, owner: 'ada' }]), /Promise during synchronous parse/);
   });
 
   it('are frozen copies, and the error log says how to change them', () => {
@@ -177,6 +177,15 @@ describe('A table in the state', () => {
     ]) {
       assert.throws(() => table(Order, options as never), { code: 'INVALID_DEFINITION' });
     }
+  });
+
+  it('refuses to read a damaged row', () => {
+    const state = new TrackedState({ orders: orders.from([{ id: 1, owner: '\ud800' }]) });
+    const { raw } = capture(
+      state,
+      state.raw,
+    )((pages) => pages.map((page) => page.map((byte, at) => (at > 8 && byte === 0xed ? 0xfd : byte))));
+    assert.throws(() => raw.orders.get(1), { code: 'MALFORMED_DATA' });
   });
 
   it('refuses a missing, misplaced or damaged page', () => {
