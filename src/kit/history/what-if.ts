@@ -22,6 +22,8 @@ interface Effect {
 }
 
 const OUT_OF_TIME = Symbol('out of time');
+/** The shares of the log after which a review tries again to start. */
+const LATER_STARTS: readonly number[] = [0.5, 0.9, 1];
 
 /**
  * Applies a part of a log to two versions of a service side by side. The other one starts from the state that the original
@@ -35,7 +37,8 @@ export function compareVersions(
   report: Report<WhatIfProgress>,
 ): WhatIf {
   const { limit = 100, answersOnly = false, reviewMs } = options;
-  const { from, to, warnings } = log.resolve(options);
+  const { from: earliest, to, warnings } = log.resolve(options);
+  let from = earliest;
   const { values } = original;
   values.add(other.values);
   using replay = new Replay(log, original, from.position);
@@ -51,7 +54,19 @@ export function compareVersions(
   replay.advance(from.position, onStep);
 
   const second = new WatchedService({ ...other, service: { ...other.service, previous: undefined }, values });
-  second.takeOver(replay.service);
+  // The cluster's trial has accepted the present state. A recent call may have fixed it for a migration or a unique index.
+  const laterStarts = reviewMs === undefined ? [] : [...LATER_STARTS];
+  while (!takesOver(second, replay.service, laterStarts.length > 0)) {
+    from = log.momentAt({
+      position: Math.round(earliest.position + laterStarts.shift()! * (to.position - earliest.position)),
+    });
+    replay.advance(from.position, onStep);
+  }
+  if (from !== earliest) {
+    warnings.push(
+      `Calls up to position ${from.position} are not compared, because the release does not accept the earlier state.`,
+    );
+  }
   const { migrate } = replay.service.kit.core.service;
   const step = Object.keys(migrate).find((version) => Number(version) >= other.service.version);
   if (step !== undefined) {
@@ -132,6 +147,18 @@ export function compareVersions(
     ...(rowProblems && { rowProblems }),
     warnings: [...original.warnings, ...warnings],
   };
+}
+
+function takesOver(second: WatchedService, original: WatchedService, mayFail: boolean): boolean {
+  try {
+    second.takeOver(original);
+    return true;
+  } catch (error) {
+    if (mayFail) {
+      return false;
+    }
+    throw error;
+  }
 }
 
 function rowChecksOf(original: WatchedService, second: WatchedService, file: string, log: MemberLog): RowChecks {

@@ -229,24 +229,41 @@ describe('The changes to a table', () => {
       ...depot,
       commands: { add: (state: State, id: number) => void state.items.update(id, { count: 1 }) },
     };
-    const simulated = new SimulatedService(original, { seed: 1, memberCount: 1 });
-    const client = await simulated.connect<typeof depot>();
-    await simulated.settled(Promise.all([client.add(7), client.add(7), client.add(8)]));
-    const { platform } = simulated.cluster.leader!.host.process('tool');
-    writeMemberCount('/', { members: 1, format: 6 }, platform);
-    using log = new MemberLog(platform, '/');
-    const codeOf = (service: object) => ({
-      service: service as AnyService,
-      module: '',
-      determinismGuard: false,
-      values,
-      warnings: [],
-    });
-    const found = compareVersions(log, [codeOf(original), codeOf(other)], { other: '' }, () => {});
+    const found = await compared(original, other, [7, 7, 8]);
     assert.deepEqual([found.callCount, found.differentCallCount], [3, 1]);
     assert.deepEqual(
       found.values.map(({ path, before, after }) => [path, before?.text, after?.text]),
       [['items.get(7).count', '2', '1']],
     );
   });
+
+  it('are reviewed from a later position if a recent call has made them fit a unique index', async () => {
+    const original = { ...depot, state: () => ({ items: items.from([item(1), item(2)]) }) };
+    const other = {
+      ...depot,
+      state: () => ({ items: table((row: Item) => row, { key: 'id', unique: { byCount: 'count' } }) }),
+    };
+    const found = await compared(original, other, Array(30).fill(1), { reviewMs: 20_000 });
+    assert(found.callCount > 0 && found.callCount < 30, `${found.callCount} calls`);
+    assert.match(found.warnings.join(), /does not accept the earlier state/);
+  });
 });
+
+async function compared(original: typeof depot, other: object, added: number[], options = {}) {
+  const simulated = new SimulatedService(original, { seed: 1, memberCount: 1 });
+  const client = await simulated.connect<typeof depot>();
+  for (const id of added) {
+    await simulated.settled(client.add(id));
+  }
+  const { platform } = simulated.cluster.leader!.host.process('tool');
+  writeMemberCount('/', { members: 1, format: 6 }, platform);
+  using log = new MemberLog(platform, '/');
+  const codeOf = (service: object) => ({
+    service: service as AnyService,
+    module: '',
+    determinismGuard: false,
+    values,
+    warnings: [],
+  });
+  return compareVersions(log, [codeOf(original), codeOf(other)], { other: '', ...options }, () => {});
+}
