@@ -12,7 +12,8 @@ export class TableNode extends TrackedNode {
   }
 
   protected newView(): object {
-    return new TableView(this.store, new CallAccess(this));
+    // Otherwise, `table[key] = row` would be lost without an error.
+    return Object.preventExtensions(new TableView(this.store, new CallAccess(this)));
   }
 
   undo(_key: unknown, change: Change): void {

@@ -105,7 +105,7 @@ export class TableStore implements TableSummary {
       typeof value === 'object' ? 'an object or invalid date' : typeof value === 'number' ? 'NaN' : typeof value;
     const problem =
       encoded === undefined
-        ? `is ${what}; use a string, number, bigint, boolean, date, bytes or null`
+        ? `is ${what}; use a string, number, bigint, boolean, date, bytes or null. Indexed fields may be nullable, but not optional`
         : `makes the key longer than ${MAX_KEY_LENGTH} bytes; use a shorter value, or a hash of it`;
     throw new AeronError('INVALID_KEY', `key field '${field}' of ${this.title} ${problem}`);
   }

@@ -57,10 +57,10 @@ export interface Table<Row, Values = [any], Input = Row> extends TableIndex<Row,
    */
   insert(row: Input): Readonly<Row>;
   /**
-   * Replaces some fields, other than those of the primary key, and returns the new row.
+   * Replaces some fields, other than those of the primary key, and returns the new row. Undefined leaves a field as it is.
    * @throws Rejection ROW_NOT_FOUND; as `insert`
    */
-  update(key: KeyOf<Values>, changes: Partial<Row>): Readonly<Row>;
+  update(key: KeyOf<Values>, changes: { readonly [Name in keyof Row]?: Row[Name] | undefined }): Readonly<Row>;
   /** Returns whether the row existed. */
   delete(key: KeyOf<Values>): boolean;
   /** Returns a new table of this definition with the given rows or values of a Map, for `state()` and migrations. */

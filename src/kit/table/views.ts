@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import { show, TABLE } from '../encoding/mod.ts';
+import { setProperty, show, TABLE } from '../encoding/mod.ts';
 import { END } from './keys.ts';
 import type { Key } from './page.ts';
 import { cursorAt, invalidRange, rangeOf } from './range.ts';
@@ -106,12 +106,21 @@ export class TableView extends IndexView {
     if (!isRow(changes)) {
       throw invalidRow(store.title, 'update() needs the key and an object with the changed fields');
     }
-    const fields = { ...changes };
+    // An optional input that is passed on must not reset its field to the default.
+    const fields = Object.entries(changes).filter(([, value]) => value !== undefined);
     const before = store.versionAt(this.#read(key, true));
     if (before === undefined) {
       throw store.rejection('ROW_NOT_FOUND', store.primary, `has no row with the key ${show(key)}`);
     }
-    const change = store.prepare(before, { ...before.row, ...fields });
+    const merged = { ...before.row };
+    for (const [name, value] of fields) {
+      setProperty(merged, name, value);
+    }
+    const change = store.prepare(before, merged);
+    const dropped = fields.find(([name]) => !Object.hasOwn(change.after!.row, name));
+    if (dropped !== undefined) {
+      throw invalidRow(store.title, `its schema has no field '${dropped[0]}'`);
+    }
     this.#access.apply(change);
     return change.after!.row;
   }
@@ -133,6 +142,10 @@ export class TableView extends IndexView {
       store.apply(store.prepare(undefined, convert(value, key)));
     }
     return viewOf(store.withIndexes(store.schema, this.#store.indexes));
+  }
+
+  toJSON(): Row[] {
+    return this.range();
   }
 
   [Symbol.for('nodejs.util.inspect.custom')](): unknown {
@@ -167,10 +180,13 @@ export function viewOf(store: TableStore): TableView {
   return Object.defineProperty(view, ROWS, { enumerable: true, get: () => view.range() });
 }
 
-function valuesOf({ title }: TableStore, { fields }: Index, key: unknown): readonly unknown[] {
+function valuesOf({ title }: TableStore, { fields, name }: Index, key: unknown): readonly unknown[] {
   const values = Array.isArray(key) ? key : [key];
   if (values.length !== fields.length) {
-    throw new AeronError('INVALID_KEY', `a key of ${title} has ${values.length} values; pass [${fields.join(', ')}]`);
+    throw new AeronError(
+      'INVALID_KEY',
+      `${name || 'the key'} of ${title} needs a value for each field; pass [${fields.join(', ')}], or use range({ prefix })`,
+    );
   }
   return values;
 }

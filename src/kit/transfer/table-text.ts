@@ -56,7 +56,7 @@ export function* tableText(state: unknown, hiddenNames: readonly string[], optio
 }
 
 export function unknownTable(name: string, known: readonly string[]): AeronError {
-  const advice = didYouMean(name, known) || `; it has ${known.join(', ') || 'none. Declare one with table()'}`;
+  const advice = didYouMean(name, known) || `; it has ${known.join(', ') || 'none at this position of the log'}`;
   return new AeronError('CONFIGURATION', printable(`the service has no table '${name}'${advice}`));
 }
 

@@ -59,6 +59,20 @@ describe('The rows of a table', () => {
     assert.deepEqual([rows.range(), hashOf(state.raw, 0), rows.byOwner.count({ prefix: ['eve'] })], [before, hash, 0]);
   });
 
+  it('keep the fields that an update leaves undefined, and lose no write silently', () => {
+    const rows = shop().writable.orders;
+    rows.update(1, { tags: ['kept'], due: new Date(5) });
+    assert.deepEqual(rows.update(1, { tags: undefined, due: null }), {
+      id: 1,
+      owner: 'bob',
+      due: null,
+      tags: ['kept'],
+    });
+    assert.throws(() => rows.update(1, { onwer: 'eve' } as never), /has no field 'onwer'/);
+    assert.throws(() => Object.assign(rows, { 11: {} }), /not extensible/);
+    assert.deepEqual(JSON.parse(JSON.stringify(rows)), rows.range());
+  });
+
   it('need a key that can be sorted, and plain data', () => {
     for (const id of [Number.NaN, undefined, {}, [1], new Date(Number.NaN), 2n ** 9000n, new Uint8Array(2000)]) {
       assert.throws(() => untyped.from([{ id } as never]), { code: 'INVALID_KEY', message: /field 'id'/ });

@@ -140,7 +140,9 @@ export function outcomeOfError(what: string, error: unknown, report: (error: Aer
   }
   const message = messageOf(cause);
   const advice =
-    cause instanceof TypeError && FROZEN.test(message) ? '. If this is a row of a table, use update(key, changes)' : '';
+    cause instanceof TypeError && FROZEN.test(message)
+      ? '. If this is a table or its row, use insert(row) or update(key, changes)'
+      : '';
   const failure = new AeronError('HANDLER_FAILED', `${what} has failed, and changed nothing: ${message}${advice}`, {
     cause,
   });
