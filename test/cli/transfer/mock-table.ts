@@ -16,11 +16,12 @@ const Order = z.object({
 });
 
 /** A mock cluster with the table 'rows'. */
-export function mockTable(schema: object = Order) {
+export function mockTable(schema: object = Order, limits = {}) {
   const rows = table(schema as (row: Row) => Row, { key: 'id' });
   const mock = mockCluster(
     defineService({
       name: 'rows',
+      limits,
       state: () => ({ rows }),
       commands: {
         add: (state, row: Row) => void state.rows.insert(row),

@@ -73,3 +73,17 @@ describe('An import', () => {
     await assert.rejects(send({ table: 'rows', rows: [] }), { code: 'INVALID_INPUT' });
   });
 });
+
+describe('An import into a full state', () => {
+  it('stops with the limit, and resumes when there is room', async () => {
+    const { mock, load, rows } = mockTable((row: object) => row, { maxStateLength: 100_000 });
+    const file = `id,b\n${Array.from({ length: 1000 }, (_, n) => `r${n},${'x'.repeat(100)}\n`).join('')}`;
+    await assert.rejects(load(file), /maxStateLength/);
+    const first = rows();
+    for (const { id } of first) {
+      mock.call('remove', id);
+    }
+    await load(file);
+    assert.deepEqual([first.length > 500, first.length + rows().length], [true, 1000]);
+  });
+});
