@@ -27,7 +27,7 @@ const known = { limit: 0, uses: 0 };
 
 /** The heap of this thread. V8 terminates the process when it is full. */
 export const heap = {
-  /** The bytes in the pages of tables. They are byte arrays, which a snapshot writes without a second copy. */
+  /** The bytes in the pages of tables. A copy loads them, but does not encode them. */
   streamedLength: 0,
   /**
    * The used share of the heap, or that of the machine or container if it is greater. It includes uncollected garbage. Byte
@@ -38,8 +38,8 @@ export const heap = {
     const newSpace = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
     youngLength = Math.max(youngLength, 1.5 * (newSpace?.space_size ?? 0));
     const { used_heap_size } = getHeapStatistics();
-    // A snapshot needs the other byte arrays once more, and a fraction of the heap.
-    const needed = BASE_LENGTH + 1.25 * used_heap_size + 2 * process.memoryUsage().arrayBuffers - heap.streamedLength;
+    // A snapshot needs a fraction of the heap, and the byte arrays once more: those of tables if calls change them meanwhile.
+    const needed = BASE_LENGTH + 1.25 * used_heap_size + 2 * process.memoryUsage().arrayBuffers;
     return Math.max(used_heap_size / heap.limit, needed / memoryLimit());
   },
   /** The size of the heap for long-lived objects, in bytes. */

@@ -7,18 +7,22 @@ import { heap } from '../../../src/threads/mod.ts';
 
 const MIB = 1024 ** 2;
 
-it('The memory watch counts tables once, and other byte arrays twice', (test) => {
+it('The memory watch leaves room for the pages that change during a snapshot, and notices when they are freed', (test) => {
   let arrayBuffers = 0;
   const usage = test.mock.method(process, 'memoryUsage', () => ({ arrayBuffers, heapUsed: 0 }));
   Object.assign(usage, { rss: () => arrayBuffers });
   test.mock.method(process, 'constrainedMemory', () => 1024 * MIB);
-  const isFull = (inTablesMib: number, otherMib: number): boolean => {
-    const tables = tablesIn({ rows: table((row: { id: number }) => row, { key: 'id' }) });
-    tables.get('rows')!.primary.tree.length = inTablesMib * MIB;
-    arrayBuffers = (inTablesMib + otherMib) * MIB;
-    const watch = new HeapWatch(heap);
-    watch.poll(0, { dataLength: arrayBuffers, state: { tables } });
+  const tables = tablesIn({ rows: table((row: { id: number }) => row, { key: 'id' }).from([{ id: 1 }]) });
+  const watch = new HeapWatch({
+    get share() {
+      return heap.share;
+    },
+    collect() {},
+  });
+  const isFull = (seconds: number, pagesMib: number): boolean => {
+    arrayBuffers = pagesMib * MIB;
+    watch.poll(seconds * 1e9, { dataLength: 200 * MIB, state: { tables } });
     return watch.isFull;
   };
-  assert.deepEqual([isFull(600, 0), isFull(0, 600), isFull(850, 0)], [false, true, true]);
+  assert.deepEqual([isFull(0, 450), isFull(5, 450), isFull(10, 230), isFull(15, 230)], [true, true, true, false]);
 });

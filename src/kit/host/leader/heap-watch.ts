@@ -14,6 +14,8 @@ const CRITICAL_CHANGE = 0.01;
 /** Below this share, the heap is measured once per second, or when the data has grown by `UNMEASURED_LENGTH` bytes. */
 const ROOMY = 0.5;
 const UNMEASURED_LENGTH = 64 * KIB;
+/** The pages that a snapshot holds are freed without a change of the data. The interval doubles with each check. */
+const FIRST_RECHECK_NS = 5 * SECOND_NS;
 
 /** The heap of a member: see `heap` of 'aeron-ts/launch'. */
 export interface Heap {
@@ -44,6 +46,8 @@ export class HeapWatch {
   #collectedLength = 0;
   #roomyUntilNs: number = -Infinity;
   #measuredLength: number = 0;
+  #collectedNs: number = 0;
+  #recheckNs: number = FIRST_RECHECK_NS;
 
   constructor(heap: Heap) {
     this.#heap = heap;
@@ -60,7 +64,8 @@ export class HeapWatch {
     const length = Math.max(1, data.dataLength);
     const change = Math.abs(length - this.#collectedLength);
     const isRoomy = nowNs < this.#roomyUntilNs && length - this.#measuredLength < UNMEASURED_LENGTH;
-    if (isRoomy || change <= CRITICAL_CHANGE * this.#collectedLength) {
+    const isRecheck = this.isFull && this.#heap.streamedLength > 0 && nowNs - this.#collectedNs >= this.#recheckNs;
+    if (!isRecheck && (isRoomy || change <= CRITICAL_CHANGE * this.#collectedLength)) {
       return;
     }
     const reserve = (data.snapshotReserve ?? 0) / (this.#heap.limit ?? Infinity);
@@ -68,11 +73,13 @@ export class HeapWatch {
     this.#measuredLength = length;
     this.#roomyUntilNs = !this.isFull && share + reserve < ROOMY ? nowNs + SECOND_NS : nowNs;
     if (
-      change > CHANGE * this.#collectedLength
+      isRecheck || change > CHANGE * this.#collectedLength
         ? this.isFull || share + reserve > SUSPECT
         : !this.isFull && share > CRITICAL
     ) {
       this.#heap.collect();
+      this.#collectedNs = nowNs;
+      this.#recheckNs = isRecheck ? 2 * this.#recheckNs : FIRST_RECHECK_NS;
       this.#collectedLength = length;
       this.isFull = this.#heap.share + reserve > FULL;
     }
