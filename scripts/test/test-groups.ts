@@ -17,7 +17,7 @@ const OWN_PROCESS: Readonly<Record<string, string>> = {
   console: 'requests',
   driver: 'receive-buffer',
   events: 'shared-file',
-  kit: 'defaults host/snapshot-memory http/node-listener shared-driver smoke state/later-calls testing/mock-cluster',
+  kit: 'defaults host/snapshot-memory host/table-memory http/node-listener shared-driver smoke state/later-calls testing/mock-cluster',
   launch: 'node-loop',
   observe: 'liveness',
   platform: 'determinism-guard doorbell guard-advice memory native time-slice',

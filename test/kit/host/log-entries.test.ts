@@ -599,6 +599,7 @@ describe('a copy of a service', () => {
       header: { format: NEWEST_FORMAT, service: 'sum', serviceVersion: 2 },
       bytes: service.replicated,
       hash: hashOf({ sum: 200, notes: [] }, 0) >>> 0,
+      tablesHash: hashOf([], 0),
     });
   });
 });
