@@ -111,6 +111,7 @@ for (const commit of commitsWith('counter')) {
         ingressChannel: 'aeron:udp',
         ingressEndpoints: `0=${endpoints[0]}`,
         egressChannel: 'aeron:udp?endpoint=localhost:0',
+        messageTimeoutNs: 30e9,
       });
       assert.equal(answers, 'to: 3, be: 3, continued: 1');
       await client.send('to be continued');
