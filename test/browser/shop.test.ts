@@ -117,7 +117,7 @@ describe('The shop of `aeron new`', { timeout: 400_000 }, () => {
     await Promise.all(tabs.map((tab) => tab.close()));
   });
 
-  it('keeps older orders live, and returns to the first page when a deploy changes their index', async () => {
+  it('keeps older orders live, and reloads them when a deploy changes their index', async () => {
     const [tab] = (await logIn('Eve', 1)) as [Page];
     const untilListed = (seats: string) =>
       tab.waitForFunction(
@@ -138,8 +138,6 @@ describe('The shop of `aeron new`', { timeout: 400_000 }, () => {
     await untilListed('F7 F6 F5 F4 F3 F2 C1');
 
     project.edit('tickets/src/shop.ts', { "byUser: 'user'": "byUser: ['user', 'amount']" });
-    await untilListed('C1 F7 F6 F5 F4');
-    await showOlder();
     await untilListed('C1 F7 F6 F5 F4 F3 F2');
     assert.deepEqual([await tab.getByRole('alert').count(), errors], [0, []]);
     await tab.close();

@@ -108,7 +108,7 @@ export function useQuery<Client extends object, Name extends QueryName<Client>>(
 
 /**
  * Watches the first pages of a query as one list. The query takes an optional `after` beside the given input, and returns the
- * `page()` of a table. Each page is one watch. Another input, or a cursor that has become invalid, returns to the first page.
+ * `page()` of a table. Each page is one watch. Another input returns to the first page. An invalid cursor reloads the pages.
  */
 export function usePages<Client extends object, Name extends QueryName<Client> & PagedName<Client>>(
   client: Client,

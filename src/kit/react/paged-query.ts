@@ -120,7 +120,9 @@ export class PagedQuery {
     );
     if (outdated !== undefined && outdated.after !== this.#rejected) {
       this.#rejected = outdated.after;
-      this.restart();
+      // Keeps the number of pages, as a pass does that replaces the cursor before its error arrives.
+      this.#closeFrom(0);
+      this.#hide();
     }
     if (this.#pass.some((_, at) => this.#watches[at]!.get()?.data === undefined)) {
       this.#pass = [];

@@ -14,6 +14,7 @@ import { Draw } from '../../../src/simulation/internal.ts';
 import { feed, PAGE_SIZE, type Post } from './feed.ts';
 
 const ADA: readonly number[] = [10, 20, 30, 40, 50, 60, 70, 80, 90, 100, 110, 120];
+const BOB = ADA.map((id) => 1000 + id);
 
 /** A list whose watches read the service only when the test delivers to them, in any order. */
 class Scene {
@@ -146,11 +147,19 @@ describe('usePages', () => {
         scene.user = { id };
         await scene.deliver([...scene.watches][order]());
         await scene.settle();
-        assert.deepEqual(scene.history, [undefined, id === 'bob' ? [1010, 1020, 1030] : [10, 20, 30]]);
-        await scene.load(1);
+        assert.deepEqual(scene.history, [undefined, (id === 'bob' ? BOB : ADA).slice(0, 2 * PAGE_SIZE)]);
+        scene.history.length = 0;
       }
     });
   }
+
+  it('shows the same pages if the error of an outdated cursor never arrives', async (t) => {
+    const scene = await new Scene(t).load(2);
+    scene.user = { id: 'bob' };
+    await scene.deliver([...scene.watches].slice(0, 1));
+    await scene.deliver([...scene.watches].slice(-1));
+    assert.deepEqual(scene.history, [BOB.slice(0, 2 * PAGE_SIZE)]);
+  });
 
   it('hides the rows at a logout, even during a pass, and recovers after a login', async (t) => {
     t.mock.timers.enable({ apis: ['setTimeout'] });
