@@ -166,9 +166,7 @@ export class Ballot {
       return undefined;
     }
     // The member's log has a newer term than the one that this member is about to lead.
-    const isLeaderInDoubt =
-      record.state === ElectionState.LEADER_LOG_REPLICATION || record.state === ElectionState.LEADER_READY;
-    return isLeaderInDoubt ? fail('potential new election in progress') : undefined;
+    return core.isLeader ? fail('potential new election in progress') : undefined;
   }
 
   /**

@@ -175,10 +175,11 @@ export class Election {
         // The message is about a log that differs from that of this member. The canvass reports to the leader which one
         // this member has.
         this.#enter(ElectionState.CANVASS);
-      } else if (this.#hasUncommittedTail(message)) {
-        this.#truncate(message);
-      } else {
+      } else if (!this.#hasUncommittedTail(message)) {
         this.#switch(this.#asFollower.follow(leader, message));
+      } else if (message.leadershipTermId > record.logTermId) {
+        // A log that has entered the term is a part of the leader's. The message is then a late answer about a shorter one.
+        this.#truncate(message);
       }
     } else if (this.state === ElectionState.CANVASS) {
       this.#switch(this.#ballot.challenge());
@@ -264,7 +265,12 @@ export class Election {
     if (this.state === ElectionState.INIT) {
       return;
     }
-    if (record.leader?.id === message.leaderMemberId) {
+    // Until Java 1.47 leads, it names the last term that it has applied.
+    if (
+      record.isFollowing &&
+      record.leader?.id === message.leaderMemberId &&
+      message.leadershipTermId <= record.electionTermId
+    ) {
       record.notifiedCommitPosition = Math.max(record.notifiedCommitPosition, message.logPosition);
       this.#asFollower.onLeaderActivity();
     } else if (this.#isOvertaken(message.leadershipTermId)) {
@@ -501,6 +507,8 @@ export class Election {
     thisMember.logTermId = record.logTermId;
     thisMember.logPosition = record.appendPosition;
     record.leader = undefined;
+    record.logSessionId = undefined;
+    record.notifiedCommitPosition = 0;
   }
 
   toString(): string {

@@ -32,11 +32,8 @@ export class LeaderElection {
       // The others may enter the term as soon as it is announced.
       this.#enterTermAlone();
     }
-    // Applied entries were committed. When all members have voted for this log, none of them can win without the rest
-    // of it.
-    // But once members change, one that is not listed here may.
-    const isUnanimous = core.membership.latest === undefined && core.members.every(({ vote }) => vote === true);
-    this.#isTailSafe = logPosition >= appendPosition || this.#isOnlyCandidate || isUnanimous;
+    // Applied entries were committed.
+    this.#isTailSafe = logPosition >= appendPosition || this.#isOnlyCandidate;
     core.actions.push({ type: 'addLogPublication', position: appendPosition });
   }
 
@@ -241,7 +238,7 @@ export class LeaderElection {
   #letReplicate(member: ClusterMember): void {
     const { appendPosition, core, electionTermId } = this.#record;
     const { isHeard, logPosition } = member;
-    if (!this.#isTailSafe && isHeard && logPosition < appendPosition) {
+    if (!this.#isTailSafe && member.isStatic === true && isHeard && logPosition < appendPosition) {
       const leaderMemberId = core.thisMember.id;
       core.send(member, { type: 'commitPosition', leadershipTermId: electionTermId, logPosition, leaderMemberId });
     }

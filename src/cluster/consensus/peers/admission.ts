@@ -1,6 +1,7 @@
-import { NULL_VALUE, printable, SECOND_NS } from '../../../agrona/internal.ts';
-import { addSkippedCalls, type IdentityRecord, identityMismatch } from '../../files/mod.ts';
+import { type ErrorHandler, NULL_VALUE, printable, SECOND_NS } from '../../../agrona/internal.ts';
+import { addSkippedCalls, type IdentityRecord, identityMismatch, type NodeStateFile } from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
+import type { ConsensusModuleContext } from '../context.ts';
 import { NO_ORIGIN } from '../core/member-list.ts';
 import { areForeign, lacksTimelineOf, type MemberStamp } from '../core/member-stamp.ts';
 import {
@@ -11,16 +12,37 @@ import {
   senderOf,
 } from '../core/messages.ts';
 import { quorumThreshold } from '../core/quorum.ts';
+import type { Standing } from '../core/read-quorum.ts';
 import { VotingRight } from '../core/voting-right.ts';
-import type { MemberBase } from '../member/member-base.ts';
-import type { Resources } from '../resources.ts';
-import { MemberIdentity } from './member-identity.ts';
+import type { Roster } from '../member/roster.ts';
+import { type IdSource, MemberIdentity } from './member-identity.ts';
 
 /** A member that cannot vote and finds no leader says so after the first of these times, and repeats it after the second. */
 const FIRST_REPORT_NS = 5 * SECOND_NS;
 const REPORT_INTERVAL_NS = 60 * SECOND_NS;
 /** Keeps an announcement within one message of the shortest term. A copy from the leader has all skipped calls. */
 const MAX_ANNOUNCED_SKIPS = 200;
+
+/** The part of `MemberBase` that admission depends on. */
+interface Member {
+  readonly context: Pick<
+    ConsensusModuleContext,
+    'clusterDir' | 'directory' | 'leaderHeartbeatTimeoutNs' | 'members' | 'thisMember'
+  > & { readonly platform: { readonly random: IdSource } };
+  readonly report: ErrorHandler;
+  readonly roster: Pick<Roster, 'find' | 'hasChanged' | 'invited' | 'peers' | 'voters'>;
+  readonly view: Standing & { readonly nowNs: number };
+}
+
+/** The part of `Resources` that admission depends on. */
+interface Storage {
+  readonly counters: { readonly commitPosition: { getPlain(): number } };
+  readonly nodeState: Pick<NodeStateFile, 'candidateTermId' | 'commitPosition' | 'setCommitPosition'>;
+  readonly recordingLog: {
+    readonly entries: readonly unknown[];
+    findLastTerm(): { readonly leadershipTermId: number } | undefined;
+  };
+}
 
 /**
  * Stands between the consensus channel and the core, which assumes that all members share one history and never forget
@@ -35,8 +57,8 @@ const MAX_ANNOUNCED_SKIPS = 200;
 export class Admission {
   readonly identity: MemberIdentity;
   readonly right: VotingRight;
-  readonly #base: MemberBase;
-  readonly #resources: Resources;
+  readonly #base: Member;
+  readonly #resources: Storage;
   /** The latest stamp of each member that is not refused. */
   readonly #stamps = new Map<number, MemberStamp>();
   readonly #unstamped = new Set<number>();
@@ -46,7 +68,7 @@ export class Admission {
   #skippedCalls: string | undefined;
   #reportNs: number | undefined;
 
-  constructor(base: MemberBase, resources: Resources) {
+  constructor(base: Member, resources: Storage) {
     const { directory, platform } = base.context;
     this.#base = base;
     this.#resources = resources;
@@ -55,24 +77,24 @@ export class Admission {
     this.right.isCopying = directory.has('joining');
   }
 
-  /** The stamp of this member. */
+  /** The stamp of this member, as it is sent. */
   get text(): string {
-    return this.#stampWith(undefined);
+    return JSON.stringify(this.stamp);
   }
 
   /** The stamp with which this member announces its term. */
   get leaderText(): string {
-    return this.#stampWith(this.#skippedCalls);
+    return JSON.stringify({ ...this.stamp, skippedCalls: this.#skippedCalls } satisfies MemberStamp);
   }
 
-  #stampWith(skippedCalls: string | undefined): string {
+  get stamp(): MemberStamp {
     const { context, roster, view } = this.#base;
     const { nodeState, recordingLog } = this.#resources;
     const newestTermId = Math.max(
       nodeState.candidateTermId(),
       recordingLog.findLastTerm()?.leadershipTermId ?? NULL_VALUE,
     );
-    return JSON.stringify({
+    return {
       ...this.identity.record,
       memberId: view.memberId,
       endpoint: context.thisMember.endpoints.consensus,
@@ -82,8 +104,7 @@ export class Admission {
       termId: view.isInElection ? newestTermId : view.leadershipTermId,
       voters: roster.voters.map(({ id }) => id),
       unstamped: [...this.#unstamped],
-      skippedCalls,
-    } satisfies MemberStamp);
+    };
   }
 
   /** Whether another member counts this one among the voters. */

@@ -8,6 +8,8 @@ import {
   writeIdentity,
 } from '../../files/mod.ts';
 
+export type IdSource = Pick<RandomSource, 'nextInt32'>;
+
 /**
  * The identity file of a member, and its part in agreeing on the ids. That is single-decree Paxos, with the ballot of
  * the election as its first phase, so that the log stays as upstream writes it:
@@ -20,9 +22,9 @@ export class MemberIdentity {
   /** Replaced by another object at each change. */
   record: IdentityRecord;
   readonly #directory: MemberDirectory;
-  readonly #random: RandomSource;
+  readonly #random: IdSource;
 
-  constructor(directory: MemberDirectory, random: RandomSource) {
+  constructor(directory: MemberDirectory, random: IdSource) {
     this.#directory = directory;
     this.#random = random;
     this.record = readIdentityRecord(directory);

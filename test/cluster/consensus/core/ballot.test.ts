@@ -184,7 +184,7 @@ describe('a voter', () => {
   it('that has just failed to lead has no veto', () => {
     const member = LoneMember.in('LEADER_INIT').step({ type: 'failed', reason: 'an error' }).reach('CANVASS');
     assert.deepEqual(votesOf(member.step(requestVote({ candidateTermId: 2, logPosition: 0 }))), []);
-    assert.deepEqual(votesOf(member.step(requestVote({ candidateTermId: 2 }))), ['-> 1 true']);
+    assert.deepEqual(votesOf(member.step(requestVote({ candidateTermId: 2, logLeadershipTermId: 1 }))), ['-> 1 true']);
   });
 });
 
@@ -197,10 +197,7 @@ describe('the winner of a ballot', () => {
       assert.equal(stateAfter(state, announce({ leadershipTermId: 2 })), 'INIT');
       assert.equal(stateAfter(state, commit({ leadershipTermId: 2 })), 'INIT');
       assert.equal(stateAfter(state, requestVote({ candidateTermId: 2 })), 'INIT');
-      assert.equal(
-        stateAfter(state, canvass(1, { logLeadershipTermId: 2 })),
-        state === 'LEADER_REPLAY' ? state : 'INIT',
-      );
+      assert.equal(stateAfter(state, canvass(1, { logLeadershipTermId: 2 })), 'INIT');
       assert.equal(
         stateAfter(state, announce({ leaderMemberId: 0 }), announce(), commit(), requestVote(), canvass(1)),
         state,

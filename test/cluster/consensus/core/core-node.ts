@@ -5,17 +5,34 @@ import { parseClusterMembers } from '../../../../src/cluster/consensus/core/clus
 import { ConsensusCore } from '../../../../src/cluster/consensus/core/consensus-core.ts';
 import type { ConsensusConfig } from '../../../../src/cluster/consensus/core/core-state.ts';
 import type { ConsensusEvent, Tick } from '../../../../src/cluster/consensus/core/events.ts';
-import type { ConsensusMessage } from '../../../../src/cluster/consensus/core/messages.ts';
+import type { MemberStamp } from '../../../../src/cluster/consensus/core/member-stamp.ts';
 import type { TermEntry } from '../../../../src/cluster/consensus/core/term-log.ts';
-import { ClusterRole, ConsensusModuleState } from '../../../../src/cluster/protocol/mod.ts';
+import { ClusterRole, ConsensusModuleState, ElectionState } from '../../../../src/cluster/protocol/mod.ts';
+import type { Packet, Port } from './core-network.ts';
+import { Peers } from './core-peers.ts';
 import { ENTRY_LENGTH, endpointsOf, idsOf, type LogEntry, listsIn } from './log-entry.ts';
 import { MemberState } from './member-state.ts';
+import type { RaftRules } from './raft-rules.ts';
 
 /** How many entries are sent, applied or replayed in one round. */
 const ENTRIES_A_ROUND = 3;
 /** How many rounds an image stays without a sender. */
 const IMAGE_LIVENESS_ROUNDS = 100;
 const RECORDING_ID = 7;
+const DISK_FULL = new Error('no space left on device');
+const SYNCS = new Set(['persistCandidateTerm', 'forceRecordingLog']);
+const WRITES = new Set([...SYNCS, 'appendTerm', 'commitTerm', 'removeTerm', 'truncateLog']);
+/** The actions that `LogActions` queues, because they wait for the archive, the driver or the services. */
+const PROCEDURES = new Set([
+  'prepareForNewLeadership',
+  'addLogPublication',
+  'joinLogAsLeader',
+  'joinLogAsFollower',
+  'addLogSubscription',
+  'startReplay',
+  'startReplication',
+  'truncateLog',
+]);
 
 /** The files of a member, which survive a crash. */
 export class Disk {
@@ -23,7 +40,13 @@ export class Disk {
   hasRecording = false;
   terms: TermEntry[] = [];
   candidateTermId = -1;
+  commitPosition = 0;
+  readonly files = new Map<string, string>();
   snapshot: { readonly leadershipTermId: number; readonly applied: readonly LogEntry[] } | undefined = undefined;
+
+  get lastTermId(): number {
+    return this.terms.at(-1)?.leadershipTermId ?? -1;
+  }
 
   appendTerm(entry: TermEntry): void {
     assert.ok(!this.terms.some(({ leadershipTermId }) => leadershipTermId === entry.leadershipTermId), 'term twice');
@@ -56,15 +79,16 @@ export interface NodeWorld {
   nodes: readonly Node[];
   /** The members with which the cluster has begun. */
   readonly founders: readonly number[];
+  /** Whether members exchange stamps, health reports and the checks for reads. */
+  readonly hasPeers: boolean;
+  readonly rules: RaftRules;
   isRunning(id: number): boolean;
-  areLinked(a: number, b: number): boolean;
-  /** Sends a message. Returns whether that was possible. */
-  send(from: number, to: number, message: ConsensusMessage): boolean;
+  areLinked(from: number, to: number, port: Port): boolean;
+  /** Sends a packet. Returns whether that was possible. */
+  send(from: number, to: number, packet: Packet, stamp?: MemberStamp): boolean;
+  crash(id: number): void;
   onAction(node: Node, action: ConsensusAction): void;
-  onApplied(node: Node, index: number, entry: LogEntry): void;
-  /** A leader that serves clients has committed the log up to this index. */
-  onCommitted(node: Node, log: readonly LogEntry[], index: number): void;
-  nextSessionId(): number;
+  nextUniqueId(): number;
 }
 
 /**
@@ -89,7 +113,17 @@ export class Node implements ActionExecutor {
   };
   readonly applied: LogEntry[];
   readonly state: MemberState;
+  readonly peers: Peers | undefined;
   isTerminated = false;
+  /** The number of writes after which this member crashes. */
+  writesToCrash = Infinity;
+  /** The number of terms that it appends before that fails once, as on a full disk. */
+  writesToError = Infinity;
+  /** The time for which a sync blocks this member, and the end of the last one. */
+  syncNs = 0;
+  blockedUntilNs = 0;
+  /** The time that each of the `PROCEDURES` takes. */
+  procedureNs = 0;
   /** Whether the archive records nothing for now. */
   isRecordingStalled = false;
   /** Whether the archive cannot read what it has recorded. */
@@ -98,6 +132,8 @@ export class Node implements ActionExecutor {
   publication: { readonly sessionId: number; readonly log: LogEntry[] } | undefined = undefined;
   /** The members to which this leader replays its log, and the next index for each. */
   readonly catchups = new Map<number, number>();
+  #hasCrashed = false;
+  #procedures: { readonly action: ConsensusAction; readonly dueNs: number }[] = [];
   #isRecording = false;
   #subscription: { readonly sessionId: number; readonly destinations: Set<LogDestination> } | undefined;
   #image: LogImage | undefined;
@@ -140,17 +176,38 @@ export class Node implements ActionExecutor {
         memberLists: [...listsIn(this.applied).slice(-1), ...listsIn(disk.log.slice(this.applied.length))],
       },
     );
+    this.peers = world.hasPeers ? new Peers(this, world, { ...config, memberId: id, members }) : undefined;
+  }
+
+  send(to: number, packet: Packet): boolean {
+    return this.peers?.send(to, packet) ?? this.#world.send(this.id, to, packet);
   }
 
   step(event: ConsensusEvent): void {
-    if (!this.isTerminated) {
+    if (!this.isTerminated && !this.#hasCrashed) {
       this.core.step(this.#world.nowNs, event);
+      this.#performActions();
+    }
+  }
+
+  #performActions(): void {
+    try {
       this.core.perform(this);
+    } catch (error) {
+      if (error !== DISK_FULL) {
+        throw error;
+      }
+      this.#procedures = [];
+      this.step({ type: 'failed', reason: DISK_FULL.message });
     }
   }
 
   /** Runs one round of the duty cycle. */
   doWork(): void {
+    this.peers?.poll();
+    if (this.#procedures.length > 0 && this.#procedures[0]!.dueNs <= this.#world.nowNs) {
+      this.#perform(this.#procedures.shift()!.action);
+    }
     this.#record();
     this.#receive();
     this.#replicate();
@@ -167,7 +224,7 @@ export class Node implements ActionExecutor {
   }
 
   get isLeading(): boolean {
-    return this.isElectedLeader && !this.core.isInElection;
+    return this.isElectedLeader && !this.core.isInElection && !this.#hasCrashed;
   }
 
   /** Whether this member leads, and has not stopped its log for a successor. */
@@ -216,14 +273,21 @@ export class Node implements ActionExecutor {
     const leader = this.#world.nodes.find(
       (node) => node.publication?.sessionId === subscription.sessionId && !node.isTerminated,
     );
-    const source = leader !== undefined && this.#world.areLinked(leader.id, this.id) ? leader : undefined;
-    const from = source === undefined ? undefined : this.#availableFrom(source, subscription.destinations);
-    if (this.#image === undefined) {
-      if (from !== undefined) {
-        this.#image = { joinIndex: from, entries: [], silentRounds: 0 };
-      }
+    const isLinked = (port: Port) => leader !== undefined && this.#world.areLinked(leader.id, this.id, port);
+    const sources = leader === undefined ? [] : this.#sourcesAt(leader, subscription.destinations);
+    const source = sources.find(({ port }) => isLinked(port));
+    const image = this.#image;
+    if (image === undefined) {
+      this.#image = source && { joinIndex: source.index, entries: [], silentRounds: 0 };
+    } else if (source !== undefined) {
+      image.silentRounds = 0;
+      const next = image.joinIndex + image.entries.length;
+      image.entries.push(...leader!.publication!.log.slice(next, next + ENTRIES_A_ROUND));
+    } else if (sources.length === 0 && isLinked('catchup')) {
+      // The leader has ended its replay, and an image ends with the last of its sources.
+      image.silentRounds = IMAGE_LIVENESS_ROUNDS;
     } else {
-      this.#fill(this.#image, source, from);
+      image.silentRounds++;
     }
     this.#announce();
   }
@@ -236,26 +300,12 @@ export class Node implements ActionExecutor {
     }
   }
 
-  #availableFrom(leader: Node, destinations: ReadonlySet<LogDestination>): number | undefined {
+  /** The ports to which a leader sends its log, with the index at which a new image would begin. */
+  #sourcesAt(leader: Node, destinations: ReadonlySet<LogDestination>): { port: Port; index: number }[] {
     const replayed = destinations.has('catchup') ? leader.catchups.get(this.id) : undefined;
-    const isReceiver = leader.core.membership.logReceivers.some(({ id }) => id === this.id);
-    const live = isReceiver && destinations.has('live') ? leader.publication!.log.length : undefined;
-    return replayed ?? live;
-  }
-
-  #fill(image: LogImage, source: Node | undefined, from: number | undefined): void {
-    if (source === undefined) {
-      image.silentRounds++;
-      return;
-    }
-    if (from === undefined) {
-      // The leader has ended its replay, and an image ends with the last of its sources.
-      image.silentRounds = IMAGE_LIVENESS_ROUNDS;
-      return;
-    }
-    image.silentRounds = 0;
-    const next = image.joinIndex + image.entries.length;
-    image.entries.push(...source.publication!.log.slice(next, next + ENTRIES_A_ROUND));
+    const isLive = destinations.has('live') && leader.core.membership.logReceivers.some(({ id }) => id === this.id);
+    const live = isLive ? [{ port: 'log' as const, index: leader.publication!.log.length }] : [];
+    return replayed === undefined ? live : [{ port: 'catchup', index: replayed }, ...live];
   }
 
   #announce(): void {
@@ -291,13 +341,15 @@ export class Node implements ActionExecutor {
     }
     const { leaderId, stopIndex } = replication;
     const leader = this.#world.nodes[leaderId];
-    if (leader === undefined || leader.isTerminated || !this.#world.areLinked(leaderId, this.id)) {
+    const from = this.disk.log.length;
+    const isLinked =
+      this.#world.areLinked(this.id, leaderId, 'archive') && this.#world.areLinked(leaderId, this.id, 'archive');
+    if (leader === undefined || !isLinked || (from < stopIndex && leader.disk.log.length <= from)) {
       if (++replication.silentRounds >= IMAGE_LIVENESS_ROUNDS) {
         this.step({ type: 'failed', reason: 'replication failed' });
       }
       return;
     }
-    const from = this.disk.log.length;
     this.disk.hasRecording = true;
     this.disk.log.push(...leader.disk.log.slice(from, Math.min(stopIndex, from + ENTRIES_A_ROUND)));
     const position = this.disk.log.length * ENTRY_LENGTH;
@@ -324,10 +376,10 @@ export class Node implements ActionExecutor {
   }
 
   #applyTo(index: number): void {
-    while (this.applied.length < index) {
+    while (this.applied.length < index && !this.#hasCrashed) {
       const entry = this.disk.log[this.applied.length];
       assert.ok(entry, `member ${this.id} applies what it has not: ${this.applied.length} of ${this.disk.log.length}`);
-      this.#world.onApplied(this, this.applied.length, entry);
+      this.#world.rules.onCommitted(this, this.applied.length + 1);
       this.applied.push(entry);
       this.state.apply(entry, this.applied.length * ENTRY_LENGTH, this.isElectedLeader);
       if (entry.list !== undefined && !this.isElectedLeader) {
@@ -341,14 +393,41 @@ export class Node implements ActionExecutor {
   }
 
   execute(action: ConsensusAction): boolean {
+    if (!this.#hasCrashed && WRITES.has(action.type) && this.writesToCrash-- <= 0) {
+      this.#hasCrashed = true;
+      this.#world.crash(this.id);
+    }
+    if (this.#hasCrashed) {
+      return false;
+    }
+    if (action.type === 'appendTerm' && this.writesToError-- <= 0) {
+      this.writesToError = Infinity;
+      throw DISK_FULL;
+    }
+    const { nowNs } = this.#world;
     this.#world.onAction(this, action);
+    this.peers?.onAction(action);
+    if (action.type === 'send') {
+      return this.send(action.to, { ...action.message });
+    }
+    if (SYNCS.has(action.type) && this.syncNs > 0) {
+      this.blockedUntilNs = Math.max(this.blockedUntilNs, nowNs) + this.syncNs;
+    } else if (action.type === 'electionStateChanged' && action.to === ElectionState.INIT) {
+      this.#procedures = [];
+    }
+    if (PROCEDURES.has(action.type) && (this.procedureNs > 0 || this.#procedures.length > 0)) {
+      this.#procedures.push({ action, dueNs: nowNs + this.procedureNs });
+    } else {
+      this.#perform(action);
+    }
+    return true;
+  }
+
+  #perform(action: ConsensusAction): void {
     const { disk } = this;
     switch (action.type) {
-      case 'send':
-        return this.#world.send(this.id, action.to, { ...action.message });
       case 'setCommitPosition':
         if (this.isElectedLeader) {
-          this.#world.onCommitted(this, this.publication!.log, action.position / ENTRY_LENGTH);
           this.state.replicated.onCommitted(action.position);
           this.#applyTo(action.position / ENTRY_LENGTH);
         }
@@ -377,7 +456,7 @@ export class Node implements ActionExecutor {
         break;
       case 'addLogPublication': {
         assert.equal(action.position, disk.log.length * ENTRY_LENGTH);
-        this.publication = { sessionId: this.#world.nextSessionId(), log: [...disk.log] };
+        this.publication = { sessionId: this.#world.nextUniqueId(), log: [...disk.log] };
         this.step({ type: 'logPublicationAdded', sessionId: this.publication.sessionId });
         break;
       }
@@ -461,7 +540,6 @@ export class Node implements ActionExecutor {
         this.step({ type: 'clientsPaused' });
         break;
     }
-    return true;
   }
 
   #searchLists(): void {

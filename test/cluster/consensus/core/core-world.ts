@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
 import type { ConsensusAction } from '../../../../src/cluster/consensus/core/actions.ts';
+import type { MemberStamp } from '../../../../src/cluster/consensus/core/member-stamp.ts';
 import type { ConsensusMessage } from '../../../../src/cluster/consensus/core/messages.ts';
 import { senderOf } from '../../../../src/cluster/consensus/core/messages.ts';
-import { electionStateName } from '../../../../src/cluster/protocol/mod.ts';
+import { ClusterRole, electionStateName } from '../../../../src/cluster/protocol/mod.ts';
+import { CoreNetwork, type Flight, type Packet, type Port } from './core-network.ts';
 import { Disk, Node, type NodeWorld } from './core-node.ts';
 import type { LogEntry } from './log-entry.ts';
-import { ENTRY_LENGTH, endpointsOf, idsOf } from './log-entry.ts';
+import { ENTRY_LENGTH, endpointsOf, idsOf, listsIn } from './log-entry.ts';
+import { RaftRules } from './raft-rules.ts';
 
 const MILLISECOND = 1_000_000;
 /** The time of one round of all members. */
@@ -39,18 +42,19 @@ export interface CoreWorldOptions {
   readonly roundsToReceive?: number;
   /** Whether messages between two members may change places, as when a publication takes the place of another one. */
   readonly isReordering?: boolean;
+  /** See `NodeWorld.hasPeers`. */
+  readonly hasPeers?: boolean;
   readonly onAction?: (node: Node, action: ConsensusAction) => void;
 }
 
-interface Flight {
-  readonly from: number;
-  readonly to: number;
-  readonly message: ConsensusMessage;
-  readonly dueNs: number;
+type Slowness = Partial<Pick<Node, 'procedureNs' | 'syncNs'>>;
+
+function isMessage(packet: Packet): packet is ConsensusMessage {
+  return packet.type !== 'healthReport' && packet.type !== 'leaderCheck' && packet.type !== 'stamp';
 }
 
 /** A message of one of upstream's members, as the receiver passes it to its core. */
-function fromUpstream(message: ConsensusMessage): ConsensusMessage {
+function fromUpstream(message: Packet): Packet {
   if (message.type === 'newLeadershipTerm') {
     return { ...message, mayIgnoreChallenges: true };
   }
@@ -63,9 +67,11 @@ export class CoreWorld implements NodeWorld {
   readonly nodes: Node[] = [];
   readonly disks: Disk[];
   readonly founders: readonly number[];
-  /** The entries that leaders have committed. */
-  readonly committed: LogEntry[] = [];
-  readonly leadersOfTerms = new Map<number, number>();
+  readonly hasPeers: boolean;
+  readonly network: CoreNetwork;
+  readonly rules = new RaftRules(this);
+  /** The time that each packet takes in addition to its round. */
+  latencyNs = 0;
   /** The members that behave like those of upstream: they ignore the messages that only this project has. */
   readonly staticIds = new Set<number>();
   readonly roundsToReceive: number;
@@ -74,16 +80,17 @@ export class CoreWorld implements NodeWorld {
   readonly #paused = new Set<number>();
   /** The members without data that wait until they are added, with the leader that has invited each. */
   readonly #joining = new Map<number, number | undefined>();
-  readonly #cuts = new Set<string>();
-  #flights: Flight[] = [];
+  /** The members that have lost their disks. */
+  readonly #wiped = new Set<number>();
   /** What has come to members that stand still. */
   #unread: Flight[] = [];
-  #sessionId = 0;
-  /** The entries that any member has applied, by their index. */
-  readonly applied: LogEntry[] = [];
+  #uniqueId = 0;
+  readonly #slowness: Slowness[] = [];
 
   constructor(options: CoreWorldOptions) {
     this.#options = options;
+    this.hasPeers = options.hasPeers ?? false;
+    this.network = new CoreNetwork(options.size);
     this.roundsToReceive = options.roundsToReceive ?? 0;
     this.founders = Array.from({ length: options.founders ?? options.size }, (_, id) => id);
     for (let id = this.founders.length; id < options.size; id++) {
@@ -100,16 +107,55 @@ export class CoreWorld implements NodeWorld {
 
   #create(id: number): Node {
     const { random, appointedLeaderId, times } = this.#options;
-    return new Node(this, id, this.disks[id]!, {
+    const node = new Node(this, id, this.disks[id]!, {
       ...TIMES,
       ...times,
       appointedLeaderId: appointedLeaderId ?? -1,
       random: () => random?.(id) ?? 0,
     });
+    return Object.assign(node, this.#slowness[id]);
+  }
+
+  /** Makes machines slow, also for the processes that start on them later. */
+  slowDown(ids: readonly number[], slowness: Slowness): void {
+    for (const id of ids) {
+      this.#slowness[id] = { ...this.#slowness[id], ...slowness };
+      Object.assign(this.nodes[id]!, slowness);
+    }
+  }
+
+  /**
+   * Whether the guarantees cover the loss of a disk now. All members must have data, since an empty majority founds a new
+   * cluster. With more than three, no ballot may be open in which the member has voted.
+   */
+  mayLoseDisk(id: number): boolean {
+    const { candidateTermId } = this.disks[id]!;
+    const isOpen = ({ core, disk }: Node) =>
+      core.role === ClusterRole.CANDIDATE && disk.candidateTermId <= candidateTermId;
+    return (
+      this.nodes.every(
+        (node) => this.hasData(node.id) && node.peers?.admission.identity.record.timeline !== undefined,
+      ) &&
+      this.founders.length === this.nodes.length &&
+      (this.nodes.length <= 3 || !this.#alive().some(isOpen))
+    );
   }
 
   isRunning(id: number): boolean {
     return this.#running.has(id) && !this.nodes[id]!.isTerminated;
+  }
+
+  isPaused(id: number): boolean {
+    return this.#paused.has(id);
+  }
+
+  /** False for a member that waits to be added, or has lost its disk and not caught up since. */
+  hasData(id: number): boolean {
+    return !this.#joining.has(id) && !this.#wiped.has(id);
+  }
+
+  get committed(): readonly LogEntry[] {
+    return this.rules.committed;
   }
 
   /** Starts a member from its files. */
@@ -129,6 +175,25 @@ export class CoreWorld implements NodeWorld {
     this.start(id);
   }
 
+  /** Asks the leader to add a member, which starts with the data that it has, or without any. */
+  add(id: number, isNew: boolean): void {
+    // Its data may be deleted when its removal is committed, and no later list has it.
+    const committed = listsIn(this.committed).at(-1);
+    const logs = this.nodes.map(({ disk, publication }) => publication?.log ?? disk.log);
+    const isListed = logs
+      .flatMap(listsIn)
+      .some((list) => list.logPosition >= (committed?.logPosition ?? 0) && idsOf(list).includes(id));
+    const isAdmitted = this.nodes.some(({ core }) => core.membership.newcomer?.member.id === id);
+    if (isNew && committed !== undefined && !isListed && !isAdmitted) {
+      this.crash(id);
+      this.renew(id);
+    } else if (!this.isRunning(id)) {
+      this.start(id);
+    }
+    this.leader?.step({ type: 'changeAbandoned', reason: 'the next one comes' });
+    this.leader?.step({ type: 'addMember', memberId: id, endpoints: endpointsOf(id) });
+  }
+
   isJoining(id: number): boolean {
     return this.#joining.has(id);
   }
@@ -140,23 +205,28 @@ export class CoreWorld implements NodeWorld {
   }
 
   /** Passes a message to a member as its consensus module does, which ignores unknown senders. */
-  #deliver(to: number, message: ConsensusMessage): void {
-    const node = this.nodes[to]!;
-    const sender = senderOf(message);
-    if (this.#joining.has(to)) {
-      this.#join(to, message);
-    } else if (message.type === 'hello' || sender === undefined || node.core.membership.find(sender) !== undefined) {
-      node.step(message);
+  #deliver(flight: Flight): void {
+    const { packet, stream } = flight;
+    const node = this.nodes[stream.to]!;
+    if (this.#joining.has(node.id)) {
+      this.#join(node.id, packet);
+    } else if (node.peers !== undefined) {
+      node.peers.receive(flight);
+    } else if (isMessage(packet)) {
+      const sender = senderOf(packet);
+      if (packet.type === 'hello' || sender === undefined || node.core.membership.find(sender) !== undefined) {
+        node.step(packet);
+      }
     }
   }
 
   /** A new member answers an invitation, copies the log of that leader, and starts. */
-  #join(id: number, message: ConsensusMessage): void {
+  #join(id: number, message: Packet): void {
     if (message.type === 'hello' && message.kind === 'INVITATION') {
       const { memberId } = message;
       const nothing = { leadershipTermId: -1, logPosition: 0 };
       this.#joining.set(id, memberId);
-      this.send(id, memberId, {
+      this.nodes[id]!.send(memberId, {
         ...message,
         ...nothing,
         kind: 'JOINING',
@@ -166,7 +236,12 @@ export class CoreWorld implements NodeWorld {
         origin: 0,
         members: '',
       });
-      this.send(id, memberId, { type: 'canvassPosition', ...nothing, logLeadershipTermId: -1, followerMemberId: id });
+      this.nodes[id]!.send(memberId, {
+        type: 'canvassPosition',
+        ...nothing,
+        logLeadershipTermId: -1,
+        followerMemberId: id,
+      });
     } else if (message.type === 'newLeadershipTerm' && message.leaderMemberId === this.#joining.get(id)) {
       const { core, disk } = this.nodes[message.leaderMemberId]!;
       const log = disk.log.slice(0, message.logPosition / ENTRY_LENGTH);
@@ -181,6 +256,10 @@ export class CoreWorld implements NodeWorld {
           hasRecording: true,
           candidateTermId: message.leadershipTermId,
         });
+        for (const [name, text] of disk.files) {
+          this.disks[id]!.files.set(name, text);
+        }
+        this.#wiped.delete(id);
         this.#joining.delete(id);
         this.#running.delete(id);
         this.start(id);
@@ -193,8 +272,8 @@ export class CoreWorld implements NodeWorld {
     this.#running.delete(id);
     this.#paused.delete(id);
     this.nodes[id]!.publication = undefined;
-    this.#flights = this.#flights.filter(({ to }) => to !== id);
-    this.#unread = this.#unread.filter(({ to }) => to !== id);
+    this.network.disconnect(id);
+    this.#unread = this.#unread.filter(({ stream }) => stream.to !== id);
   }
 
   /** Closes a member gracefully: its followers see the end of the log. */
@@ -216,21 +295,27 @@ export class CoreWorld implements NodeWorld {
   /** The member goes on, and looks at the time before it reads what has come in. */
   continue(id: number): void {
     this.#paused.delete(id);
-    this.#flights = [...this.#unread.filter(({ to }) => to === id), ...this.#flights];
-    this.#unread = this.#unread.filter(({ to }) => to !== id);
+    this.#putBackUnread(id);
     if (!this.#joining.has(id)) {
       this.nodes[id]!.doWork();
     }
   }
 
+  #putBackUnread(id: number): void {
+    this.network.putBack(this.#unread.filter(({ stream }) => stream.to === id));
+    this.#unread = this.#unread.filter(({ stream }) => stream.to !== id);
+  }
+
   wipe(id: number): void {
     assert.ok(!this.isRunning(id), `member ${id} is running`);
+    this.rules.onDiskLost(id, this.disks[id]!);
+    this.#wiped.add(id);
     this.disks[id] = new Disk();
   }
 
   cut(a: number, b: number): void {
-    this.#cuts.add(`${a}-${b}`);
-    this.#cuts.add(`${b}-${a}`);
+    this.network.block(a, b);
+    this.network.block(b, a);
   }
 
   /** Splits the members into two groups without a connection between them. */
@@ -245,77 +330,64 @@ export class CoreWorld implements NodeWorld {
   }
 
   heal(): void {
-    this.#cuts.clear();
+    this.network.heal();
   }
 
-  areLinked(a: number, b: number): boolean {
-    return this.isRunning(a) && this.isRunning(b) && !this.#cuts.has(`${a}-${b}`);
+  areLinked(from: number, to: number, port: Port = 'consensus'): boolean {
+    return this.isRunning(from) && this.isRunning(to) && this.network.isOpen(from, to, port);
   }
 
-  send(from: number, to: number, message: ConsensusMessage): boolean {
+  send(from: number, to: number, packet: Packet, stamp?: MemberStamp): boolean {
     if (!this.areLinked(from, to)) {
       return false;
     }
-    const rounds = this.#options.delay === undefined ? 1 : this.#options.delay(message, to);
-    if (rounds !== undefined && !(message.type === 'takeOver' && this.staticIds.has(to))) {
-      // A member sends to another one through one publication, which keeps their order.
-      const previous = this.#options.isReordering
-        ? undefined
-        : this.#flights.findLast((flight) => flight.from === from && flight.to === to);
-      const dueNs = Math.max(this.nowNs + rounds * ROUND_NS, previous?.dueNs ?? 0);
-      this.#flights.push({ from, to, message: this.staticIds.has(from) ? fromUpstream(message) : message, dueNs });
+    const { delay, isReordering } = this.#options;
+    const rounds = delay !== undefined && isMessage(packet) ? delay(packet, to) : 1;
+    if (rounds !== undefined && !(packet.type === 'takeOver' && this.staticIds.has(to))) {
+      const stream = this.network.stream(from, to);
+      const sentNs = Math.max(this.nowNs, this.nodes[from]!.blockedUntilNs);
+      const dueNs = Math.max(sentNs + this.latencyNs + rounds * ROUND_NS, isReordering ? 0 : stream.lastDueNs);
+      this.network.add({ stream, packet: this.staticIds.has(from) ? fromUpstream(packet) : packet, stamp, dueNs });
     }
     return true;
   }
 
   onAction(node: Node, action: ConsensusAction): void {
     this.#options.onAction?.(node, action);
-    if (action.type === 'joinLogAsLeader') {
-      const other = this.leadersOfTerms.get(action.leadershipTermId);
-      assert.ok(other === undefined || other === node.id, `two leaders of term ${action.leadershipTermId}`);
-      this.leadersOfTerms.set(action.leadershipTermId, node.id);
+    this.rules.onAction(node, action);
+    if (action.type === 'electionComplete') {
+      this.#wiped.delete(node.id);
     }
   }
 
-  onApplied(node: Node, index: number, entry: LogEntry): void {
-    const known = (this.applied[index] ??= entry);
-    assert.equal(entry.id, known.id, `member ${node.id} applies another entry at ${index}`);
-  }
-
-  onCommitted(node: Node, log: readonly LogEntry[], index: number): void {
-    // What the leader has applied before is compared there.
-    for (let i = Math.min(this.committed.length, node.applied.length); i < index; i++) {
-      if (this.committed[i] === undefined) {
-        const voters = this.votersOf(log);
-        const owners = voters.filter((id) => this.disks[id]!.log[i]?.id === log[i]!.id).length;
-        assert.ok(owners > voters.length / 2, `leader ${node.id} commits entry ${i}, which ${owners} have recorded`);
-      }
-      const known = (this.committed[i] ??= log[i]!);
-      assert.equal(log[i]!.id, known.id, `leader ${node.id} has another entry at ${i} than was committed`);
-    }
-  }
-
-  nextSessionId(): number {
-    return ++this.#sessionId;
+  nextUniqueId(): number {
+    return ++this.#uniqueId;
   }
 
   round(): void {
     this.nowNs += ROUND_NS;
-    const flights = this.#flights;
-    this.#flights = flights.filter(({ dueNs }) => dueNs > this.nowNs);
-    for (const flight of flights) {
-      const { dueNs, from, message, to } = flight;
-      if (dueNs <= this.nowNs && this.#paused.has(to)) {
-        this.#unread.push(flight);
-      } else if (dueNs <= this.nowNs && (this.areLinked(from, to) || this.#isLastWord(from, to))) {
-        this.#deliver(to, message);
+    for (const { blockedUntilNs, id } of this.nodes) {
+      if (blockedUntilNs > this.nowNs - ROUND_NS && !this.#isStill(id)) {
+        this.#putBackUnread(id);
       }
     }
-    for (const node of this.#alive()) {
-      if (!this.#paused.has(node.id)) {
+    for (const flight of this.network.takeDue(this.nowNs)) {
+      const { from, to } = flight.stream;
+      if (this.#isStill(to)) {
+        this.#unread.push(flight);
+      } else if (this.areLinked(from, to) || this.#isLastWord(flight)) {
+        this.#deliver(flight);
+      }
+    }
+    for (const node of this.nodes) {
+      if (this.isRunning(node.id) && !this.#joining.has(node.id) && !this.#isStill(node.id)) {
         node.doWork();
       }
     }
+  }
+
+  #isStill(id: number): boolean {
+    return this.#paused.has(id) || this.nodes[id]!.blockedUntilNs > this.nowNs;
   }
 
   /** Runs until a condition holds. Returns whether it did within the limit. */
@@ -340,8 +412,9 @@ export class CoreWorld implements NodeWorld {
   }
 
   /** Whether a message was sent by a member that has ended since then. */
-  #isLastWord(from: number, to: number): boolean {
-    return this.nodes[from]!.isTerminated && this.isRunning(to) && !this.#cuts.has(`${from}-${to}`);
+  #isLastWord({ isLate, stream: { from, to } }: Flight): boolean {
+    const hasEnded = isLate === true || this.nodes[from]!.isTerminated;
+    return hasEnded && this.isRunning(to) && this.network.isOpen(from, to, 'consensus');
   }
 
   #alive(): Node[] {

@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { AtomicBuffer } from '../../../../src/agrona/mod.ts';
 import type { ConsensusAction } from '../../../../src/cluster/consensus/core/actions.ts';
-import { compareLog } from '../../../../src/cluster/consensus/core/cluster-member.ts';
 import { ClusterRole, ElectionState, electionStateName } from '../../../../src/cluster/protocol/mod.ts';
 import { Draw } from '../../../../src/simulation/mod.ts';
 import { Story } from '../../../../src/simulation/story.ts';
 import type { Node } from './core-node.ts';
 import { CoreWorld, ROUND_NS } from './core-world.ts';
 import { missingEffects, openSessions } from './log-effects.ts';
-import { ENTRY_LENGTH, endpointsOf, idsOf, listsIn } from './log-entry.ts';
+import { ENTRY_LENGTH } from './log-entry.ts';
 
 const SECOND_NS = 1_000_000_000;
 /** Enough time for a canvass at the start, a few ballots, and catching up. */
@@ -95,8 +94,6 @@ export class ElectionRun {
   #isCalm = false;
   #offered = 0;
   #awaited = 0;
-  /** The last entry that was found to be safe. */
-  #lastKept = -1;
   /** The member that was deposed last. */
   #deposed: number | undefined = undefined;
   /** What members have come to on their way to lead, since the last one was deposed. */
@@ -203,7 +200,7 @@ export class ElectionRun {
         break;
       case 'add':
       case 'add again':
-        this.#add(step.id, step.what === 'add');
+        world.add(step.id, step.what === 'add');
         break;
       case 'remove':
         world.leader?.step({ type: 'changeAbandoned', reason: 'the next one comes' });
@@ -238,25 +235,6 @@ export class ElectionRun {
         }
       }
     }
-  }
-
-  #add(id: number, isNew: boolean): void {
-    const { world } = this;
-    // Its data may be deleted when its removal is committed, and no later list has it.
-    const committed = listsIn(world.committed).at(-1);
-    const logs = world.nodes.map(({ disk, publication }) => publication?.log ?? disk.log);
-    const isListed = logs
-      .flatMap(listsIn)
-      .some((list) => list.logPosition >= (committed?.logPosition ?? 0) && idsOf(list).includes(id));
-    const isAdmitted = world.nodes.some(({ core }) => core.membership.newcomer?.member.id === id);
-    if (isNew && committed !== undefined && !isListed && !isAdmitted) {
-      world.crash(id);
-      world.renew(id);
-    } else if (!world.isRunning(id)) {
-      world.start(id);
-    }
-    world.leader?.step({ type: 'changeAbandoned', reason: 'the next one comes' });
-    world.leader?.step({ type: 'addMember', memberId: id, endpoints: endpointsOf(id) });
   }
 
   #depose({ once, afterRounds, meanwhile, heard }: Deposition): void {
@@ -320,28 +298,6 @@ export class ElectionRun {
   #run(rounds: number, isDone: () => boolean): void {
     for (let i = 0; i < rounds && !isDone(); i++) {
       this.world.round();
-      this.#checkKept();
-    }
-  }
-
-  /** What a member has applied must stay: no member that lacks it could be elected now, whichever members vote. */
-  #checkKept(): void {
-    const { applied, disks } = this.world;
-    const last = applied.length - 1;
-    if (last <= this.#lastKept) {
-      return;
-    }
-    this.#lastKept = last;
-    const logs = disks.map(({ log, terms }) => ({ log, lastTermId: terms.at(-1)?.leadershipTermId ?? -1 }));
-    for (const [id, own] of logs.entries()) {
-      const members = this.world.votersOf(own.log);
-      const voters = members.filter(
-        (voter) =>
-          !this.world.isJoining(voter) &&
-          compareLog(logs[voter]!.lastTermId, logs[voter]!.log.length, own.lastTermId, own.log.length) <= 0,
-      );
-      const isKept = own.log[last]?.id === applied[last]!.id || voters.length <= members.length / 2;
-      assert.ok(isKept, `member ${id} lacks entry ${last}, which is applied elsewhere, and could be elected`);
     }
   }
 

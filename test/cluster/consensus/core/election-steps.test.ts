@@ -221,7 +221,7 @@ describe('a member that is about to lead', () => {
   }
 
   it('answers a member that canvasses in its new term, but counts it only when it has joined', () => {
-    const member = winner()
+    const member = winner({ commitPosition: END })
       .reach('LEADER_READY')
       .run(20, canvass(1, { logLeadershipTermId: 1 }));
     assert.deepEqual(
@@ -231,10 +231,10 @@ describe('a member that is about to lead', () => {
     assert.equal(member.run(10, append(1, END)).state, 'CLOSED');
   });
 
-  it('commits earlier terms before a quorum has entered its own only if all have voted, or they are applied', () => {
+  it('commits earlier terms before a quorum has entered its own only if they are applied, even when all have voted', () => {
     const commits = (member: LoneMember) => member.run().did(/-> 1 commitPosition .*logPosition=640/).length > 0;
     assert.deepEqual([winner(), winner({ commitPosition: END }, [1]), winner({}, [1])].map(commits), [
-      true,
+      false,
       true,
       false,
     ]);

@@ -146,7 +146,7 @@ describe('a member whose election fails', () => {
         member.refused = undefined;
         return member;
       };
-      const logLeadershipTermId = /FOLLOWER_REPLAY|CATCHUP|LOG_AWAIT|READY/.test(state) ? 1 : 0;
+      const logLeadershipTermId = /REPLAY|LEADER_INIT|CATCHUP|LOG_AWAIT|READY/.test(state) ? 1 : 0;
       const follower = again();
       follower.answers = [];
       follower.step(announce({ leadershipTermId: 2, logLeadershipTermId, leaderMemberId: 2 })).reach('CLOSED');

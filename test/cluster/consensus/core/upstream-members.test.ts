@@ -32,6 +32,7 @@ describe("A member that behaves as upstream's in an election", () => {
   for (const isOlderLeaderBack of [true, false]) {
     it(`may follow an older leader after its vote: the candidate notices that ${isOlderLeaderBack ? 'and gives up' : 'alone'}`, () => {
       const world = startedWorld([0, 0, 0.9]);
+      world.rules.isStrict = false;
       settle(world);
       world.cut(0, 1);
       world.pause(0);
@@ -102,6 +103,7 @@ describe("A member that behaves as upstream's in an election", () => {
     world.crash(0);
 
     // Member 2 has the first entry. What it does is told here.
+    world.rules.isStrict = false;
     world.start(0);
     const { core } = world.nodes[0]!;
     const tell = (message: ConsensusMessage) => world.nodes[0]!.step(message);
@@ -110,7 +112,13 @@ describe("A member that behaves as upstream's in an election", () => {
     reach(world, 0, ElectionState.CANDIDATE_BALLOT);
     tell({ type: 'vote', ...log, candidateTermId: 1, candidateMemberId: 0, followerMemberId: 2, vote: true });
     reach(world, 0, ElectionState.LEADER_LOG_REPLICATION);
-    const append = { type: 'appendPosition', leadershipTermId: 1, followerMemberId: 2, isCatchup: false } as const;
+    const append = {
+      type: 'appendPosition',
+      leadershipTermId: 1,
+      followerMemberId: 2,
+      isCatchup: false,
+      isStatic: true,
+    } as const;
     tell({ ...append, logPosition: 64 });
     world.runUntil(() => false, SECOND_NS);
     assert.equal(core.electionState, ElectionState.LEADER_LOG_REPLICATION);
