@@ -433,7 +433,7 @@
     <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
     <field name="logPosition" id="2" type="logPosition_t"/>
     <field name="followerMemberId" id="3" type="int32"/>
-    <field name="flags" id="4" type="uint8" sinceVersion="8" description="1: the follower is catching up; 2: its disk has little room left, which upstream's members neither say nor read"/>
+    <field name="flags" id="4" type="uint8" sinceVersion="8" description="1: the follower is catching up; 2: its disk has little room left; 4: it can follow changes of members; 8: it replays its log. Upstream's members know only the first"/>
   </sbe:message>
 
   <sbe:message name="CommitPosition" id="55" description="Announces the log position that a quorum has recorded">

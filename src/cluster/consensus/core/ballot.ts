@@ -1,4 +1,4 @@
-import { NULL_VALUE } from '../../../agrona/internal.ts';
+import { formatDuration, NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import { ElectionState } from '../../protocol/mod.ts';
 import { type ClusterMember, compareLog } from './cluster-member.ts';
 import { LONG_AGO_NS } from './core-state.ts';
@@ -16,12 +16,14 @@ import {
   isUnanimousLeader,
 } from './quorum.ts';
 
-/** The maximum number of times that the range of nomination delays is doubled. */
-const MOST_DOUBLINGS = 4;
+/** The range of nomination delays stops doubling at this, or at four election timeouts if those are longer. */
+const MAX_NOMINATION_RANGE_NS = 4 * SECOND_NS;
 /**
  * The number of times that a member asks for votes against a leader of an earlier term that may ignore them.
  */
 const MOST_CHALLENGES = 4;
+/** The first lost ballot that is reported. After it, each one whose number is a power of two is. */
+const FIRST_REPORTED_BALLOT = 4;
 /** How long an unhealthy member waits for a fitter one to win, in multiples of `healthUnitNs`. */
 const MAX_DEFERENCE = 3;
 
@@ -58,8 +60,6 @@ export class Ballot {
         return this.#nominate();
       case ElectionState.CANDIDATE_BALLOT:
         return this.#candidateBallot();
-      case ElectionState.FOLLOWER_BALLOT:
-        return this.#followerBallot();
     }
     return undefined;
   }
@@ -130,6 +130,8 @@ export class Ballot {
     }
     // The leader that this member follows is looking for a leader itself, so it no longer leads.
     if (follower === record.leader && message.leadershipTermId >= record.electionTermId) {
+      // It may have waited for this member in vain.
+      record.patience.onExpiry('joinTimeoutNs');
       return fail(`leader has begun another election: leaderMemberId=${follower.id}`);
     }
     if (core.isLeader && !core.members.includes(follower)) {
@@ -160,6 +162,7 @@ export class Ballot {
       }
       if (core.isLeader) {
         // The member has not joined the live log yet, even if it has already entered the term.
+        follower.isLive = false;
         follower.logTermId = Math.min(follower.logTermId, record.electedLogTermId);
         this.#asLeader.answerCanvass(follower, message);
       }
@@ -350,17 +353,19 @@ export class Ballot {
    * found a leader.
    */
   #nominationDelayNs(): number {
-    const { appendPosition, core, logTermId } = this.#record;
+    const { appendPosition, core, logTermId, patience } = this.#record;
     const { config, members, thisMember } = core;
-    const shortestNs = config.electionTimeoutNs / 4;
+    const shortestNs = config.electionTimeoutNs / 4 + patience.forSyncsNs;
+    const rangeNs = Math.min(
+      shortestNs * 2 ** this.#lostBallots,
+      Math.max(MAX_NOMINATION_RANGE_NS, 4 * config.electionTimeoutNs),
+    );
     const hasJustBegun = this.#isExtendedCanvass || !this.#record.isStateOlderThan(shortestNs);
     const isFirst =
       this.#successorId === NULL_VALUE
         ? isFirstChoice(members, thisMember, logTermId, appendPosition)
         : this.#isSuccessor;
-    return hasJustBegun && this.#lostBallots === 0 && isFirst
-      ? 0
-      : Math.floor(shortestNs * (1 + config.random() * 2 ** Math.min(this.#lostBallots, MOST_DOUBLINGS)));
+    return hasJustBegun && this.#lostBallots === 0 && isFirst ? 0 : Math.floor(shortestNs + config.random() * rangeNs);
   }
 
   #canvassOnInterval(): void {
@@ -406,9 +411,8 @@ export class Ballot {
     if (this.#mayLead && isOver && isQuorumLeader(core.members, candidateTermId)) {
       return this.win('quorum leader');
     }
-    if (isOver || hasVeto(core.members, candidateTermId)) {
-      this.#lostBallots++;
-      return enter(ElectionState.CANVASS);
+    if (hasVeto(core.members, candidateTermId)) {
+      return this.#lose();
     }
     this.#requestVotes();
     return undefined;
@@ -430,9 +434,27 @@ export class Ballot {
     }
   }
 
-  /** Begins a new canvass when the candidate has not become the leader in time. */
-  #followerBallot(): Transition | undefined {
-    const record = this.#record;
-    return record.isStateOlderThan(record.core.config.electionTimeoutNs) ? enter(ElectionState.CANVASS) : undefined;
+  /** Called when a ballot has had no winner in time. */
+  onTimeout(): Transition {
+    const { patience, state } = this.#record;
+    const transition = state === ElectionState.CANDIDATE_BALLOT ? this.#lose() : enter(ElectionState.CANVASS);
+    patience.onExpiry('electionTimeoutNs');
+    return transition;
+  }
+
+  #lose(): Transition {
+    const { core, timeOfLastStateChangeNs } = this.#record;
+    const count = ++this.#lostBallots;
+    if (count >= FIRST_REPORTED_BALLOT && Number.isInteger(Math.log2(count))) {
+      const idsOf = (vote: boolean | undefined) =>
+        core.members.flatMap((member) => (member.vote === vote ? [member.id] : [])).join(', ');
+      const why =
+        idsOf(false) === ''
+          ? `member ${idsOf(undefined)} did not answer within ${formatDuration(core.nowNs - timeOfLastStateChangeNs)}: check the ` +
+            'network, and the time that a sync takes on each disk'
+          : `member ${idsOf(false)} refused, for having a longer log or another candidate`;
+      core.report(`this member has lost ${count} ballots in a row. In the last one, ${why}`);
+    }
+    return enter(ElectionState.CANVASS);
   }
 }

@@ -26,6 +26,8 @@ export class ClusterMember {
   logPosition = NULL_VALUE;
   /** The time at which the member last sent its position; the lowest safe integer before the first one. */
   timeOfLastAppendPositionNs = Number.MIN_SAFE_INTEGER;
+  /** The time at which the member has last reported that it follows this leader, or that its copy of the log has grown. */
+  timeOfLastProgressNs = Number.MIN_SAFE_INTEGER;
   /** Whether the disk of the member has space for more of the log, as far as this member knows. */
   hasRoom = true;
   /** Whether the member receives the live log of this leader. */

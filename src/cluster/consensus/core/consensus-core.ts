@@ -99,6 +99,8 @@ export class ConsensusCore {
   #logSessionId = 0;
   #timeOfLastStepNs: number | undefined = undefined;
   #pausedNs = 0;
+  /** Whether a vote was written since the last step. */
+  #hasSynced = false;
 
   /** @throws AeronError when `memberId` is not among the members */
   constructor(config: ConsensusConfig, recovered: RecoveredState) {
@@ -296,7 +298,12 @@ export class ConsensusCore {
   #withoutPauses(nowNs: number): number {
     const gapNs = nowNs - (this.#timeOfLastStepNs ?? nowNs);
     this.#timeOfLastStepNs = nowNs;
-    this.#pausedNs += Math.max(0, gapNs - this.#state.config.leaderHeartbeatIntervalNs);
+    const pauseNs = Math.max(0, gapNs - this.#state.config.leaderHeartbeatIntervalNs);
+    this.#pausedNs += pauseNs;
+    if (this.#hasSynced) {
+      this.#hasSynced = false;
+      this.#state.syncNs = pauseNs;
+    }
     return nowNs - this.#pausedNs;
   }
 
@@ -381,6 +388,8 @@ export class ConsensusCore {
       this.#onSent(action.to, action.message, isTaken);
     } else if (action.type === 'appendNewLeadershipTermEvent' && isTaken) {
       this.#election?.onTermEventAppended();
+    } else if (action.type === 'persistCandidateTerm') {
+      this.#hasSynced = true;
     }
   };
 
@@ -620,8 +629,13 @@ export class ConsensusCore {
     if (tick.appendPosition !== NULL_VALUE) {
       this.#leadership.updatePosition(tick.appendPosition, state.boundedQuorumPosition(tick.appendPosition));
     }
-    if (this.#needsQuorum && !this.#leadership.hasActiveQuorum()) {
+    if (this.#needsQuorum && !this.#leadership.isFollowed()) {
+      // Members that are heard, but cannot follow, may be able to follow another one.
+      const isHeard = this.#leadership.hasActiveQuorum();
       this.#enterElection('inactive follower quorum');
+      if (isHeard) {
+        this.#election?.abstain();
+      }
     } else if (this.#handOver.onTick()) {
       this.#enterElection('this leader hands over');
       this.#election?.abstain();

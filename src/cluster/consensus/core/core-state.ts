@@ -81,6 +81,8 @@ export class CoreState {
   readonly terms: TermLog;
   readonly health: Health;
   nowNs = 0;
+  /** The time for which this member was blocked when it last wrote a vote to its disk. */
+  syncNs = 0;
   role: ClusterRole = ClusterRole.FOLLOWER;
   /** The leader of the last completed election; undefined before the first. */
   leader: ClusterMember | undefined = undefined;

@@ -2,6 +2,7 @@ import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ElectionState, electionStateName } from '../../protocol/mod.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { type CoreState, LONG_AGO_NS } from './core-state.ts';
+import { Patience } from './patience.ts';
 
 /** The state with which an election begins. */
 export interface ElectionStart {
@@ -38,6 +39,7 @@ export function fail(reason: string): Transition {
 export class ElectionRecord {
   readonly core: CoreState;
   readonly isNodeStartup: boolean;
+  readonly patience: Patience;
   /** The first term of the known log. It stands for earlier terms, which are unknown. */
   readonly initial: { readonly leadershipTermId: number; readonly termBaseLogPosition: number };
   state: ElectionState = ElectionState.INIT;
@@ -60,6 +62,8 @@ export class ElectionRecord {
   notifiedCommitPosition = 0;
   isLeaderStartup = false;
   timeOfLastStateChangeNs: number;
+  /** See `WAITS`. A change of the state is progress too. */
+  timeOfLastProgressNs: number;
   /** The time at which this member last sent its periodic messages. */
   timeOfLastUpdateNs = LONG_AGO_NS;
   #gracefulClosedLeaderId: number;
@@ -73,7 +77,9 @@ export class ElectionRecord {
     this.candidateTermId = start.leadershipTermId;
     this.logPosition = start.logPosition;
     this.appendPosition = start.appendPosition;
+    this.patience = new Patience(core);
     this.timeOfLastStateChangeNs = core.nowNs;
+    this.timeOfLastProgressNs = core.nowNs;
     this.#gracefulClosedLeaderId = start.gracefulClosedLeaderId;
   }
 
@@ -101,6 +107,10 @@ export class ElectionRecord {
 
   isStateOlderThan(timeoutNs: number): boolean {
     return this.core.nowNs - this.timeOfLastStateChangeNs >= timeoutNs;
+  }
+
+  noteProgress(): void {
+    this.timeOfLastProgressNs = this.core.nowNs;
   }
 
   isUpdateDue(intervalNs: number): boolean {

@@ -19,6 +19,8 @@ import type {
   TakeOver,
   Vote,
 } from './messages.ts';
+import type { Limit } from './patience.ts';
+import { WAITS, type Wait } from './waits.ts';
 
 export interface ElectionParts {
   readonly core: CoreState;
@@ -92,7 +94,34 @@ export class Election {
       this.#init();
     } else {
       this.#switch(this.#ballot.onTick() ?? this.#asLeader.onTick() ?? this.#asFollower.onTick(tick));
+      this.#checkProgress();
     }
+  }
+
+  #checkProgress(): void {
+    const { core, patience, state, timeOfLastProgressNs } = this.#record;
+    const wait = WAITS[state];
+    const stalledNs = core.nowNs - timeOfLastProgressNs;
+    if (wait === undefined || stalledNs === 0) {
+      return;
+    }
+    if (wait.limit !== undefined && stalledNs >= patience.of(wait.limit)) {
+      this.#onStall(wait, wait.limit);
+    } else if (wait.needsLeader && this.#p.followership.isLeaderSilent(patience.of('leaderHeartbeatTimeoutNs'))) {
+      this.#onStall(wait, 'leaderHeartbeatTimeoutNs');
+    }
+  }
+
+  #onStall({ outcome, reason }: Wait, limit: Limit): void {
+    if (outcome === 'lose the ballot') {
+      this.#switch(this.#ballot.onTimeout());
+      return;
+    }
+    this.#record.patience.onExpiry(limit);
+    if (outcome === 'step down') {
+      this.abstain();
+    }
+    this.#fail(reason);
   }
 
   /**
@@ -472,6 +501,7 @@ export class Election {
     });
     record.state = state;
     record.timeOfLastStateChangeNs = core.nowNs;
+    record.noteProgress();
     record.timeOfLastUpdateNs = LONG_AGO_NS;
     this.#asLeader.onStateChange();
   }

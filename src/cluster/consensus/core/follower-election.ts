@@ -36,6 +36,7 @@ export class FollowerElection {
   #isJoining = false;
   /** Whether the live log is received in addition to the leader's replay. */
   #isLive = false;
+  #isLeaderForeign = false;
 
   constructor(record: ElectionRecord, followership: Followership) {
     this.#record = record;
@@ -54,17 +55,19 @@ export class FollowerElection {
       case ElectionState.FOLLOWER_REPLAY:
         return this.#replay();
       case ElectionState.FOLLOWER_CATCHUP_INIT:
-        return this.#catchupInit();
+        this.#catchupInit();
+        return undefined;
       case ElectionState.FOLLOWER_CATCHUP_AWAIT:
-        return this.#awaitImage('catchup log');
+        return this.#awaitImage();
       case ElectionState.FOLLOWER_CATCHUP:
         return this.#catchup(tick);
       case ElectionState.FOLLOWER_LOG_INIT:
         return this.#logInit();
       case ElectionState.FOLLOWER_LOG_AWAIT:
-        return this.#awaitImage('live log');
+        return this.#awaitImage();
       case ElectionState.FOLLOWER_READY:
-        return this.#ready();
+        this.#sendAppendPosition(this.#record.logPosition);
+        return undefined;
     }
     return undefined;
   }
@@ -124,6 +127,7 @@ export class FollowerElection {
     record.logSessionId = message.logSessionId;
     record.notifiedCommitPosition = Math.max(record.notifiedCommitPosition, message.commitPosition);
     this.#leaderRecordingId = message.leaderRecordingId;
+    this.#isLeaderForeign = message.mayIgnoreChallenges === true;
     this.#termBaseLogPosition = message.termBaseLogPosition;
     this.catchupJoinPosition = record.appendPosition < message.logPosition ? message.logPosition : NULL_VALUE;
     this.onLeaderActivity();
@@ -192,6 +196,9 @@ export class FollowerElection {
       return undefined;
     }
     const isDone = this.#isReplicationDone;
+    if (this.#replicatedPosition > record.appendPosition || this.#replicatedPosition >= stopPosition) {
+      record.noteProgress();
+    }
     this.#sendReplicatedPosition();
     if (!isDone) {
       return undefined;
@@ -265,6 +272,7 @@ export class FollowerElection {
    */
   #replay(): Transition | undefined {
     if (this.#isReplaying) {
+      this.#onReplayRunning();
       return undefined;
     }
     const { appendPosition, core, logPosition, notifiedCommitPosition } = this.#record;
@@ -272,7 +280,8 @@ export class FollowerElection {
       return this.#joinLog('nothing to replay');
     }
     if (notifiedCommitPosition === 0 || notifiedCommitPosition < this.#termBaseLogPosition) {
-      return this.#awaitCommitPosition();
+      this.#reportReplayOnInterval();
+      return undefined;
     }
     if (logPosition >= notifiedCommitPosition) {
       const relation = logPosition > notifiedCommitPosition ? 'greater than' : 'equal to';
@@ -280,18 +289,19 @@ export class FollowerElection {
       return enter(ElectionState.CANVASS, reason);
     }
     this.#isReplaying = true;
+    this.#record.noteProgress();
+    this.#record.timeOfLastUpdateNs = core.nowNs;
     const stopPosition = Math.min(appendPosition, notifiedCommitPosition);
     core.actions.push({ type: 'startReplay', position: logPosition, stopPosition });
     return undefined;
   }
 
-  /** Waits for the commit position, with a timeout: the leader may end before it has announced one. */
-  #awaitCommitPosition(): Transition | undefined {
-    if (this.#followership.isLeaderSilent()) {
-      return fail('timeout awaiting commit position to replay to');
+  /** Keeps the leader waiting during a long replay. One of Java's would take the report for that of a member that has joined. */
+  #onReplayRunning(): void {
+    this.#record.noteProgress();
+    if (!this.#isLeaderForeign) {
+      this.#reportReplayOnInterval();
     }
-    this.#sendAppendPositionOnInterval();
-    return undefined;
   }
 
   #onReplayDone(position: number): Transition {
@@ -316,7 +326,7 @@ export class FollowerElection {
     }
   }
 
-  #sendAppendPositionOnInterval(): void {
+  #reportReplayOnInterval(): void {
     const record = this.#record;
     const { core, appendPosition } = record;
     if (record.isUpdateDue(core.config.leaderHeartbeatIntervalNs)) {
@@ -331,24 +341,24 @@ export class FollowerElection {
    * restart, they vote for a candidate that does not know that term, and two logs diverge after the same position.
    */
   #sendAppendPosition(logPosition: number): void {
-    const { core, leader, logTermId } = this.#record;
+    const { core, leader, logTermId, state } = this.#record;
     core.send(leader!, {
       type: 'appendPosition',
       leadershipTermId: logTermId,
       logPosition,
       followerMemberId: core.thisMember.id,
       isCatchup: false,
+      ...(state === ElectionState.FOLLOWER_REPLAY && { isReplaying: true }),
       ...(!core.thisMember.hasRoom && { lacksRoom: true }),
     });
   }
 
-  #catchupInit(): Transition | undefined {
+  #catchupInit(): void {
     const { core, leader, electionTermId, logPosition } = this.#record;
     if (!this.#hasSubscription) {
       this.#subscribe('catchup');
     }
-    const failure = this.#timeout('failed to send catchup position');
-    if (failure === undefined && this.#catchupEndpoint !== undefined) {
+    if (this.#catchupEndpoint !== undefined) {
       core.send(leader!, {
         type: 'catchupPosition',
         leadershipTermId: electionTermId,
@@ -357,7 +367,6 @@ export class FollowerElection {
         catchupEndpoint: this.#catchupEndpoint,
       });
     }
-    return failure;
   }
 
   #subscribe(destination: 'catchup' | 'live'): void {
@@ -368,13 +377,6 @@ export class FollowerElection {
     core.hasCatchupDestination = destination === 'catchup';
     core.hasLiveDestination = destination === 'live';
     core.actions.push({ type: 'addLogSubscription', logSessionId: logSessionId!, destination });
-  }
-
-  /** Fails the election when the leader is silent, or when the election has been in its state for too long. */
-  #timeout(reason: string): Transition | undefined {
-    const record = this.#record;
-    const isOver = this.#followership.isLeaderSilent() || record.isStateOlderThan(record.core.config.joinTimeoutNs);
-    return isOver ? fail(reason) : undefined;
   }
 
   onSent(type: 'catchupPosition' | 'appendPosition'): Transition | undefined {
@@ -388,10 +390,11 @@ export class FollowerElection {
       : undefined;
   }
 
-  #awaitImage(what: string): Transition | undefined {
+  #awaitImage(): Transition | undefined {
     if (this.#image === undefined) {
-      return this.#timeout(`failed to join ${what}`);
+      return undefined;
     }
+    this.#record.noteProgress();
     return this.#isJoining ? undefined : this.#join(this.#image.joinPosition);
   }
 
@@ -423,18 +426,15 @@ export class FollowerElection {
   #catchup(tick: Tick): Transition | undefined {
     const record = this.#record;
     const { core } = record;
+    const reportedPosition = this.#followership.lastAppendPosition;
     if (core.isActiveOrSuspended) {
       if (tick.appendPosition === NULL_VALUE) {
         return fail(`unexpected recording stop during catchup: position=${core.commitPosition}`);
       }
       this.#catchUpTo(tick.appendPosition);
     }
-    if (this.#isCatchupStuck()) {
-      return fail(
-        `no catchup progress: commitPosition=${core.commitPosition}` +
-          ` notifiedCommitPosition=${record.notifiedCommitPosition}` +
-          ` appendPosition=${core.appendPosition} logPosition=${record.logPosition}`,
-      );
+    if (this.#followership.lastAppendPosition > reportedPosition || core.moduleState !== ConsensusModuleState.ACTIVE) {
+      record.noteProgress();
     }
     const position = core.commitPosition;
     if (
@@ -448,12 +448,6 @@ export class FollowerElection {
       return enter(ElectionState.FOLLOWER_LOG_INIT);
     }
     return undefined;
-  }
-
-  #isCatchupStuck(): boolean {
-    const { core } = this.#record;
-    const sinceNs = core.nowNs - this.#followership.timeOfLastAppendPositionNs;
-    return sinceNs > core.config.joinTimeoutNs && core.moduleState === ConsensusModuleState.ACTIVE;
   }
 
   /**
@@ -482,14 +476,6 @@ export class FollowerElection {
     }
     this.#subscribe('live');
     return enter(ElectionState.FOLLOWER_LOG_AWAIT);
-  }
-
-  #ready(): Transition | undefined {
-    const failure = this.#timeout('ready follower failed to notify leader');
-    if (failure === undefined) {
-      this.#sendAppendPosition(this.#record.logPosition);
-    }
-    return failure;
   }
 
   /** Cancels everything that an attempt to follow a leader has left running. */

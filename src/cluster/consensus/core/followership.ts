@@ -19,8 +19,6 @@ export class Followership {
   notifiedCommitPosition = 0;
   /** The position that was last sent to the leader, or at which the log was joined. */
   lastAppendPosition = NULL_VALUE;
-  /** The time at which `lastAppendPosition` last increased. */
-  timeOfLastAppendPositionNs = LONG_AGO_NS;
   #timeOfLastSendNs = LONG_AGO_NS;
   /** The value of `hasRoom` that was last sent to the leader. */
   #hadRoom = true;
@@ -41,7 +39,6 @@ export class Followership {
   /** Called when this member joins the log at a position. */
   onLogJoined(position: number): void {
     this.lastAppendPosition = position;
-    this.timeOfLastAppendPositionNs = this.#state.nowNs;
   }
 
   onCatchupInitiated(): void {
@@ -66,9 +63,8 @@ export class Followership {
     return this.#timeOfLastLeaderActivityNs + 2 * this.#state.config.leaderHeartbeatIntervalNs;
   }
 
-  isLeaderSilent(): boolean {
-    const { nowNs, config } = this.#state;
-    return nowNs - this.#timeOfLastLeaderActivityNs >= config.leaderHeartbeatTimeoutNs;
+  isLeaderSilent(timeoutNs = this.#state.config.leaderHeartbeatTimeoutNs): boolean {
+    return this.#state.nowNs - this.#timeOfLastLeaderActivityNs >= timeoutNs;
   }
 
   /**
@@ -97,10 +93,7 @@ export class Followership {
       return;
     }
     this.#sendPosition(leader, leadershipTermId, position, isCatchup);
-    if (position > this.lastAppendPosition) {
-      this.lastAppendPosition = position;
-      this.timeOfLastAppendPositionNs = nowNs;
-    }
+    this.lastAppendPosition = position;
     this.#timeOfLastSendNs = nowNs;
   }
 

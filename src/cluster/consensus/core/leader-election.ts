@@ -6,7 +6,7 @@ import { type ElectionRecord, enter, type Transition } from './election-record.t
 import type { LocalEvent } from './events.ts';
 import type { Leadership } from './leadership.ts';
 import type { CanvassPosition } from './messages.ts';
-import { hasQuorumAtPosition } from './quorum.ts';
+import { hasQuorumAtPosition, quorumThreshold } from './quorum.ts';
 
 /** The second half of an election for the winner of the ballot, up to the first entry of its term in the log. */
 export class LeaderElection {
@@ -28,6 +28,9 @@ export class LeaderElection {
     const { core, appendPosition, logPosition } = this.#record;
     this.#lastPublishedCommitPosition = 0;
     this.#isJoining = false;
+    for (const member of core.members) {
+      member.timeOfLastProgressNs = core.nowNs;
+    }
     if (!core.membership.isAlone) {
       // The others may enter the term as soon as it is announced.
       this.#enterTermAlone();
@@ -43,6 +46,9 @@ export class LeaderElection {
   }
 
   onTick(): Transition | undefined {
+    if (this.#record.core.isLeader && this.#leadership.isFollowed()) {
+      this.#record.noteProgress();
+    }
     switch (this.#record.state) {
       case ElectionState.LEADER_LOG_REPLICATION:
         return this.#logReplication();
@@ -144,7 +150,11 @@ export class LeaderElection {
     this.#leadership.updatePosition(appendPosition, quorumPosition);
     this.#sendNewLeadershipTermOnInterval();
     const timeoutNs = core.config.leaderHeartbeatTimeoutNs;
-    if (hasQuorumAtPosition(core.members, electionTermId, logPosition, core.nowNs, timeoutNs)) {
+    const joined = core.members.filter((member) => member === core.thisMember || member.isLive);
+    if (
+      joined.length >= quorumThreshold(core.members.length) &&
+      hasQuorumAtPosition(core.members, electionTermId, logPosition, core.nowNs, timeoutNs)
+    ) {
       this.#record.enterTerm(logPosition);
       core.actions.push({
         type: 'appendNewLeadershipTermEvent',

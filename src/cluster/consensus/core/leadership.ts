@@ -3,7 +3,7 @@ import type { Send } from './actions.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { type CoreState, LONG_AGO_NS } from './core-state.ts';
 import type { AppendPosition, CanvassPosition, CatchupPosition, CommitPosition } from './messages.ts';
-import { hasActiveQuorum } from './quorum.ts';
+import { hasActiveQuorum, quorumThreshold } from './quorum.ts';
 
 /** Advice for members whose logs have diverged. */
 export const OTHER_HISTORY =
@@ -118,6 +118,16 @@ export class Leadership {
   hasActiveQuorum(): boolean {
     const { members, membership, nowNs, config } = this.#state;
     return membership.isAlone || hasActiveQuorum(members, nowNs, config.leaderHeartbeatTimeoutNs);
+  }
+
+  /** Whether a quorum follows this leader, or has come closer to that within the heartbeat timeout. A canvass does not count. */
+  isFollowed(): boolean {
+    const { config, members, nowNs, thisMember } = this.#state;
+    let count = 0;
+    for (const member of members) {
+      count += member === thisMember || nowNs - member.timeOfLastProgressNs < config.leaderHeartbeatTimeoutNs ? 1 : 0;
+    }
+    return count >= quorumThreshold(members.length);
   }
 
   /**
@@ -243,9 +253,12 @@ export class Leadership {
     // A member that catches up sends the term of its applied log. But it has recorded the replay of this leader, so its
     // log is that of the newest term.
     const termId = message.isCatchup && follower.isLogReplayed ? newestTermId : message.leadershipTermId;
+    if (termId === newestTermId || message.logPosition > follower.logPosition) {
+      follower.timeOfLastProgressNs = this.#state.nowNs;
+    }
     follower.updateLogPosition(termId, message.logPosition, this.#state.nowNs);
     follower.hasRoom = message.lacksRoom !== true;
-    follower.isLive = !message.isCatchup && message.leadershipTermId === newestTermId;
+    follower.isLive = !message.isCatchup && message.isReplaying !== true && message.leadershipTermId === newestTermId;
     follower.isStatic = message.isStatic === true;
     if (this.#referred.size > 0 && !message.isCatchup && message.logPosition >= this.#state.commitPosition) {
       this.#referred.delete(follower);

@@ -92,6 +92,8 @@ export interface AppendPosition {
   readonly followerMemberId: number;
   /** Whether the follower records a replay to catch up. */
   readonly isCatchup: boolean;
+  /** Whether the follower has yet to apply its log, before it can join the live one. Upstream's members never report that. */
+  readonly isReplaying?: boolean;
   /** Whether the disk of the follower is almost full. Upstream's members never report that. */
   readonly lacksRoom?: boolean;
   /** Whether the follower knows neither `TakeOver` nor changes of members: it is one of upstream, or of an earlier release. */

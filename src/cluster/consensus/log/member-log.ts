@@ -11,6 +11,7 @@ import { ChannelUri } from '../../../protocol/internal.ts';
 import { ClusterEvent, ClusterRole } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ConsensusEvent } from '../core/events.ts';
+import { MAX_PATIENCE_NS } from '../core/patience.ts';
 import { putControlEndpoint } from '../member/channels.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import type { Roster } from '../member/roster.ts';
@@ -229,7 +230,7 @@ export class MemberLog {
     }
     const { channel, streamId } = this.#subscription;
     const { clock } = context.platform;
-    const deadlineNs = clock.nanoTime() + context.joinTimeoutNs;
+    const deadlineNs = clock.nanoTime() + this.#timeoutNs;
     yield* within(
       this.recording.start(channel, streamId, image.sessionId, SourceLocation.REMOTE),
       () => image.isClosed || clock.nanoTime() - deadlineNs >= 0,
@@ -238,7 +239,7 @@ export class MemberLog {
           image.isClosed
             ? 'failed to join log as follower: the leader has ended it, or cannot be reached'
             : 'failed to join log as follower: the archive of this member has not begun to record it within' +
-                ` ${formatDuration(context.joinTimeoutNs)}; the machine may be overloaded`,
+                ` ${formatDuration(this.#timeoutNs)}; the machine may be overloaded`,
         ),
     );
     const join = {
@@ -316,7 +317,7 @@ export class MemberLog {
         replicationChannel: channel,
         replicationSessionId: aeron.nextCorrelationId() | 0,
       },
-      progressTimeoutNs: context.joinTimeoutNs,
+      progressTimeoutNs: this.#timeoutNs,
       progressIntervalNs: context.leaderHeartbeatIntervalNs,
     });
     yield* this.#replication.start(nowNs);
@@ -341,6 +342,11 @@ export class MemberLog {
     this.adapter.disconnect();
     this.#subscription.disconnect();
     this.#replay?.source.closeSubscription();
+  }
+
+  /** The limit for the archive of this member. The core has the shorter one for other members, which adapts. */
+  get #timeoutNs(): number {
+    return Math.max(this.#p.context.joinTimeoutNs, MAX_PATIENCE_NS);
   }
 
   #sendToFollowers(): void {

@@ -50,6 +50,7 @@ const SCHEMA_ID = CanvassPositionDecoder.SCHEMA_ID;
 const CATCHUP_FLAG = 1;
 const LACKS_ROOM_FLAG = 2;
 const CHANGES_FLAG = 4;
+const REPLAYING_FLAG = 8;
 /** The first schema version with a log position in backup queries. */
 const BACKUP_LOG_POSITION_SINCE = 16;
 
@@ -176,10 +177,11 @@ export class ConsensusAdapter {
             logPosition: message.logPosition(),
             followerMemberId: message.followerMemberId(),
             isCatchup: (flags & CATCHUP_FLAG) !== 0,
+            ...((flags & REPLAYING_FLAG) !== 0 && { isReplaying: true }),
             ...((flags & LACKS_ROOM_FLAG) !== 0 && { lacksRoom: true }),
             ...((flags & CHANGES_FLAG) === 0 && { isStatic: true }),
           },
-          flags & ~CHANGES_FLAG,
+          flags & ~(CHANGES_FLAG | REPLAYING_FLAG),
         );
       }
       case CommitPositionDecoder.TEMPLATE_ID: {

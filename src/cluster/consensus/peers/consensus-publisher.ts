@@ -38,6 +38,7 @@ const CATCHUP_FLAG = 1;
 const LACKS_ROOM_FLAG = 2;
 /** Set by all members that are not static, see `AppendPosition.isStatic`. */
 const CHANGES_FLAG = 4;
+const REPLAYING_FLAG = 8;
 const attempts = new SendAttempts({
   CLOSED: () => new ClusterError('CONSENSUS_CHANNEL', 'the publication to another member is closed'),
   MAX_POSITION_EXCEEDED: ({ termBufferLength }) =>
@@ -226,6 +227,7 @@ export class ConsensusPublisher {
           .followerMemberId(message.followerMemberId)
           .flags(
             (message.isCatchup ? CATCHUP_FLAG : 0) |
+              (message.isReplaying === true ? REPLAYING_FLAG : 0) |
               (message.lacksRoom === true ? LACKS_ROOM_FLAG : 0) |
               (message.isStatic === true ? 0 : CHANGES_FLAG),
           )

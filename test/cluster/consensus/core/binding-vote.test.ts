@@ -36,9 +36,9 @@ describe('Voters whose challenges of an older leader are lost', () => {
       world.continue(0);
       world.runUntil(() => voters.every(({ core }) => !core.isInElection), MINUTE_NS);
 
-      // It gets an entry, and crashes before it can tell anyone whether that is committed.
+      // If it still leads, it gets an entry, and crashes before it can tell anyone whether that is committed.
       lost = ['requestVote', 'commitPosition'];
-      assert.ok(world.nodes[0]!.offer('entry'), world.describe());
+      world.nodes[0]!.offer('entry');
       world.runUntil(() => has(world.committed), MINUTE_NS / 60);
       world.crash(0);
 

@@ -36,7 +36,7 @@ import { ENTRY_LENGTH, endpointsOf } from './log-entry.ts';
  *             | full ID... | free ID...                          the disk of a member is full, or has space again
  *             | intake                                           how leaders treat new work
  *             | voted ID TERM                                    a member that is down has voted in that term
- *             | snapshot ID... | show
+ *             | snapshot ID... | show | terms                    terms: like show, without the logs
  *             | terminate ID [SECONDS]                           a leader ends the cluster; its last snapshot takes that long
  *             | announce ID                                      a leader tells where the cluster ends: an entry further on
  *             | transfer [ID]                                    the leader is asked to hand over, to that member or to any
@@ -202,7 +202,8 @@ export class Story {
         }
         break;
       case 'show':
-        this.#show();
+      case 'terms':
+        this.#show(command === 'show');
         break;
       case 'quiet':
       case 'tell':
@@ -275,7 +276,7 @@ export class Story {
     node.step({ type: 'terminateCluster', logPosition: (node.publication!.log.length + 1) * ENTRY_LENGTH });
   }
 
-  #show(): void {
+  #show(hasLogs: boolean): void {
     for (const { id, core, disk, applied, isTerminated } of this.world.nodes) {
       const state = isTerminated ? 'terminated' : this.world.isRunning(id) ? '' : 'down';
       const terms = disk.terms.map((term) => {
@@ -289,7 +290,9 @@ export class Story {
           : `${clusterRoleName(core.role)} ${electionStateName(core.electionState)} term=${core.leadershipTermId}` +
             ` leader=${core.leaderMemberId} commit=${core.commitPosition}`;
       this.#say(`${id}: ${facts} candidate=${disk.candidateTermId} terms=${terms.join('')}`);
-      this.#say(`   log: ${log} | applied: ${applied.length}`);
+      if (hasLogs) {
+        this.#say(`   log: ${log} | applied: ${applied.length}`);
+      }
     }
   }
 

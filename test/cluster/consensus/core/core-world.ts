@@ -110,6 +110,8 @@ export class CoreWorld implements NodeWorld {
     const node = new Node(this, id, this.disks[id]!, {
       ...TIMES,
       ...times,
+      // Upstream's winner waits for a quorum forever.
+      ...(this.staticIds.has(id) && { joinTimeoutNs: Number.MAX_SAFE_INTEGER }),
       appointedLeaderId: appointedLeaderId ?? -1,
       random: () => random?.(id) ?? 0,
     });

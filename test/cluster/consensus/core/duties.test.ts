@@ -96,7 +96,6 @@ describe('what a member assumes', () => {
     assertHas(followership, {
       notifiedCommitPosition: 0,
       lastAppendPosition: -1,
-      timeOfLastAppendPositionNs: LONG_AGO_NS,
     });
     assert.deepEqual(
       [state.appendPosition, followership.isLeaderSilent(), new Termination(state).isRequested],
@@ -274,7 +273,13 @@ describe('the duties of a leader', () => {
   it('report shorter and newer logs again in the next term', () => {
     const member = LoneMember.in('LEADING', { config: { leaderHeartbeatTimeoutNs: 100e6 } });
     const reports = () =>
-      member.run(250, append(1, 64), canvass(2, { logLeadershipTermId: 9 })).did(/went backwards|cannot follow/).length;
+      member
+        .run(
+          250,
+          append(1, 64, { leadershipTermId: member.core.leadershipTermId }),
+          canvass(2, { logLeadershipTermId: 9 }),
+        )
+        .did(/went backwards|cannot follow/).length;
     assert.deepEqual([reports(), reports()], [2, 0]);
     member.step(commit({ leadershipTermId: 2 })).reach('CLOSED');
     assert.equal(reports(), 2);

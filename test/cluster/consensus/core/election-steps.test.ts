@@ -368,7 +368,7 @@ describe('a member that knows its leader', () => {
       return LoneMember.in('CANVASS', { commitPosition: 128 }).step(message).run().did().at(-1);
     };
     assert.deepEqual([0, 64, 128, 192].map(next), [
-      '-> 1 appendPosition leadershipTermId=0 logPosition=640 followerMemberId=0 isCatchup=false',
+      '-> 1 appendPosition leadershipTermId=0 logPosition=640 followerMemberId=0 isCatchup=false isReplaying=true',
       'FOLLOWER_REPLAY => CANVASS "log replay rejected: logPosition=128 is greater than quorumPosition=64"',
       'FOLLOWER_REPLAY => CANVASS "log replay rejected: logPosition=128 is equal to quorumPosition=128"',
       'startReplay position=128 stopPosition=192',
@@ -404,7 +404,7 @@ describe('a member that catches up', () => {
 
   it('has the whole timeout for progress after it has joined', () => {
     const member = LoneMember.in('FOLLOWER_CATCHUP_AWAIT', { config: { joinTimeoutNs: 100e6 } });
-    assert.equal(member.run(50).reach('FOLLOWER_CATCHUP').msInState(), 110);
+    assert.equal(member.run(50).reach('FOLLOWER_CATCHUP').msInState(), 100);
   });
 
   it('enters a term that it finds in the log with the time of that entry', () => {

@@ -247,10 +247,10 @@ describe('a member on its way to follow', () => {
   });
 
   it('gives up a catch-up that makes no progress, unless it takes a snapshot', () => {
-    assert.equal(stuckIn('FOLLOWER_CATCHUP').msInState(commit()), 10_000);
+    assert.equal(stuckIn('FOLLOWER_CATCHUP').msInState(commit()), 9990);
     const member = stuckIn('FOLLOWER_CATCHUP').run(9000);
     member.tick.appendPosition += 64;
-    assert.equal(member.msInState(), 10_020);
+    assert.equal(member.msInState(), 10_010);
     const busy = stuckIn('FOLLOWER_CATCHUP');
     busy.tick.moduleState = ConsensusModuleState.SNAPSHOT;
     assert.equal(busy.msInState(), Infinity);

@@ -8,8 +8,9 @@ const SECOND_NS = 1_000_000_000;
 const MINUTE_NS = 60 * SECOND_NS;
 
 /** Three members, of which the first with the lowest number asks for votes first. */
-function startedWorld(random: readonly number[], delay?: CoreWorldOptions['delay']): CoreWorld {
+function startedWorld(random: readonly number[], delay?: CoreWorldOptions['delay'], staticId = -1): CoreWorld {
   const world = new CoreWorld({ size: 3, random: (id) => random[id]!, ...(delay !== undefined && { delay }) });
+  world.staticIds.add(staticId);
   for (const { id } of world.nodes) {
     world.start(id);
   }
@@ -67,8 +68,7 @@ describe("A member that behaves as upstream's in an election", () => {
 
   it('may ignore requests for votes while it becomes leader: in the end, the others follow it', () => {
     let isIgnoring = false;
-    const world = startedWorld([0, 0.5, 0.8], ({ type }) => (isIgnoring && type === 'requestVote' ? undefined : 1));
-    world.staticIds.add(0);
+    const world = startedWorld([0, 0.5, 0.8], ({ type }) => (isIgnoring && type === 'requestVote' ? undefined : 1), 0);
     reach(world, 0, ElectionState.LEADER_LOG_REPLICATION);
     world.cut(0, 1);
     world.cut(0, 2);
