@@ -165,6 +165,7 @@ export class Member {
         nodeControlToggle,
         log,
         planner,
+        recordingLog,
         replicated,
         sessions: clients.sessions,
         ingress: clients.ingress,

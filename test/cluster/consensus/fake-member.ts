@@ -1,4 +1,5 @@
 import { type ConsensusModuleContext, createContext } from '../../../src/cluster/consensus/context.ts';
+import type { LogReport } from '../../../src/cluster/consensus/core/consensus-core.ts';
 import type { MemberView } from '../../../src/cluster/consensus/member/member-view.ts';
 import type { ModuleState } from '../../../src/cluster/consensus/member/module-state.ts';
 import type { ConsensusModuleOptions } from '../../../src/cluster/consensus/mod.ts';
@@ -42,6 +43,10 @@ export class FakeView implements MemberView {
 
   get state(): ConsensusModuleState {
     return this.#state?.value ?? ConsensusModuleState.ACTIVE;
+  }
+
+  reportOf(): LogReport {
+    return { logTermId: -1, logPosition: -1 };
   }
 
   get nowNs(): number {

@@ -1,4 +1,5 @@
 import { AeronError, type AtomicCounter, messageOf, NULL_VALUE, type Procedure } from '../../../agrona/internal.ts';
+import { EntryType, type RecordingLog } from '../../files/mod.ts';
 import {
   ClusterControlToggle,
   ClusterEvent,
@@ -48,6 +49,7 @@ export interface LogActionsParts {
   readonly nodeControlToggle: AtomicCounter;
   readonly log: MemberLog;
   readonly planner: RecoveryPlanner;
+  readonly recordingLog: Pick<RecordingLog, 'entries'>;
   readonly replicated: ReplicatedState;
   readonly sessions: ClientSessions;
   readonly ingress: IngressChannels;
@@ -138,7 +140,13 @@ export class LogActions {
       state.set(restored, 'rollback');
     }
     const isUnread = appendPosition !== NULL_VALUE && !(yield* this.#searchLists(appliedPosition, appendPosition));
-    step({ type: 'prepared', logPosition: appliedPosition, appendPosition, isUnread });
+    step({
+      type: 'prepared',
+      logPosition: appliedPosition,
+      appendPosition,
+      isUnread,
+      terms: this.#p.recordingLog.entries.filter(({ type, isValid }) => isValid && type === EntryType.TERM),
+    });
   }
 
   /** Returns whether the log could be read. A member that cannot read it still votes. */

@@ -3,9 +3,7 @@ import { ElectionState } from '../../protocol/mod.ts';
 import { type ClusterMember, compareLog } from './cluster-member.ts';
 import { LONG_AGO_NS } from './core-state.ts';
 import { type ElectionRecord, enter, fail, type Transition } from './election-record.ts';
-import type { Invariants } from './invariants.ts';
-import type { LeaderElection } from './leader-election.ts';
-import type { CanvassPosition, NewLeadershipTerm, RequestVote, Vote } from './messages.ts';
+import type { CanvassPosition, LogPurged, NewLeadershipTerm, RequestVote, Vote } from './messages.ts';
 import {
   becomeCandidate,
   hasVeto,
@@ -30,8 +28,6 @@ const MAX_DEFERENCE = 3;
 /** The first half of an election: the members compare their logs, one becomes a candidate, and the others vote. */
 export class Ballot {
   readonly #record: ElectionRecord;
-  readonly #asLeader: LeaderElection;
-  readonly #invariants: Invariants;
   /** Whether the canvass lasts longer: at the start of a node, the other nodes may still be starting. */
   #isExtendedCanvass: boolean;
   #nominationDeadlineNs = 0;
@@ -45,10 +41,8 @@ export class Ballot {
   /** The member that the last leader has named as its successor, until that has asked for votes; -1 for none. */
   #successorId = NULL_VALUE;
 
-  constructor(record: ElectionRecord, asLeader: LeaderElection, invariants: Invariants) {
+  constructor(record: ElectionRecord) {
     this.#record = record;
-    this.#asLeader = asLeader;
-    this.#invariants = invariants;
     this.#isExtendedCanvass = record.isNodeStartup;
   }
 
@@ -93,7 +87,7 @@ export class Ballot {
     return this.#record.core.nowNs < this.#abstentionDeadlineNs || !this.#mayLead;
   }
 
-  /** Whether this member is unhealthy, and a fitter one can win, or may be able to once all that are running have canvassed. */
+  /** Whether this member is unhealthy, and a fitter one could win. */
   get #defersToFitter(): boolean {
     const { config, health, members } = this.#record.core;
     const fitter = members.filter((other) => health.isFitter(other) && !other.isNonVoter);
@@ -101,8 +95,16 @@ export class Ballot {
       fitter.length > 0 &&
       config.appointedLeaderId === NULL_VALUE &&
       !this.#record.isStateOlderThan(MAX_DEFERENCE * health.reports.unitNs) &&
-      (fitter.some((other) => isQuorumCandidate(members, other)) ||
-        members.some(({ id, isHeard }) => !isHeard && health.reports.of(id) !== undefined))
+      this.#couldWin(fitter)
+    );
+  }
+
+  /** Whether one of these members can win, or may be able to once all that are running have canvassed. */
+  #couldWin(candidates: readonly ClusterMember[]): boolean {
+    const { health, members } = this.#record.core;
+    return (
+      candidates.some((other) => isQuorumCandidate(members, other)) ||
+      members.some(({ id, isHeard, isNonVoter }) => !isHeard && !isNonVoter && health.reports.of(id) !== undefined)
     );
   }
 
@@ -114,95 +116,39 @@ export class Ballot {
   /** Called when this member has won the ballot, or is the only member. */
   win(reason: string): Transition {
     const record = this.#record;
-    record.leader = record.core.thisMember;
-    record.electionTermId = record.candidateTermId;
+    const { appendPosition, core } = record;
+    record.beginTenure({ leader: core.thisMember, termId: core.candidateTermId, termBaseLogPosition: appendPosition });
     record.electedLogTermId = record.logTermId;
     return enter(ElectionState.LEADER_LOG_REPLICATION, reason);
   }
 
-  /** Called when another member that is in an election reports the end of its log. */
-  onCanvassPosition(message: CanvassPosition): Transition | undefined {
-    const record = this.#record;
-    const { core } = record;
-    const follower = core.member(message.followerMemberId);
-    if (follower === undefined || follower === core.thisMember) {
+  /** Called when another member that is in an election reports the end of its log, unless this one has won. */
+  onCanvassPosition(member: ClusterMember, message: CanvassPosition): Transition | undefined {
+    const { core, state } = this.#record;
+    member.isNonVoter = message.isNonVoter === true;
+    if (member.isNonVoter) {
+      member.updateLogPosition(NULL_VALUE, NULL_VALUE);
       return undefined;
     }
-    // The leader that this member follows is looking for a leader itself, so it no longer leads.
-    if (follower === record.leader && message.leadershipTermId >= record.electionTermId) {
-      // It may have waited for this member in vain.
-      record.patience.onExpiry('joinTimeoutNs');
-      return fail(`leader has begun another election: leaderMemberId=${follower.id}`);
-    }
-    if (core.isLeader && !core.members.includes(follower)) {
-      return undefined;
-    }
-    follower.isNonVoter = message.isNonVoter === true;
-    if (follower.isNonVoter) {
-      follower.discount();
-      if (core.isLeader && message.logLeadershipTermId <= record.electionTermId) {
-        this.#asLeader.answerCanvass(follower, message);
-      }
-      return undefined;
-    }
-    const isLooking = record.state === ElectionState.CANVASS || record.state === ElectionState.NOMINATE;
-    if (isLooking && !follower.isHeard) {
+    if ((state === ElectionState.CANVASS || state === ElectionState.NOMINATE) && !member.isHeard) {
       // The member may have begun its election after this one sent its position, and may have missed it.
-      core.send(follower, this.#canvassPosition());
+      core.send(member, this.#canvassPosition());
     }
-    follower.updateLogPosition(message.logLeadershipTermId, message.logPosition, core.nowNs);
-    if (record.state === ElectionState.FOLLOWER_BALLOT && follower === this.#votedFor) {
-      return enter(ElectionState.CANVASS, 'the candidate has lost');
-    }
-    if (message.logLeadershipTermId <= record.electionTermId) {
-      if (core.isLeader && this.#isNewerLog(follower, message)) {
-        return fail(
-          `member ${message.followerMemberId} has a newer log, up to ${message.logPosition}, which it must not drop`,
-        );
-      }
-      if (core.isLeader) {
-        // The member has not joined the live log yet, even if it has already entered the term.
-        follower.isLive = false;
-        follower.logTermId = Math.min(follower.logTermId, record.electedLogTermId);
-        this.#asLeader.answerCanvass(follower, message);
-      }
-      return undefined;
-    }
-    // The member's log has a newer term than the one that this member is about to lead.
-    return core.isLeader ? fail('potential new election in progress') : undefined;
+    member.updateLogPosition(message.logLeadershipTermId, message.logPosition);
+    core.noteCanvassedTerm(message.leadershipTermId);
+    const hasLost = state === ElectionState.FOLLOWER_BALLOT && member === this.#votedFor;
+    return hasLost ? enter(ElectionState.CANVASS, 'the candidate has lost') : undefined;
   }
 
   /**
-   * Whether a member would have to drop entries that may be committed if it followed this leader.
+   * Whether this member follows a leader of a term before its last vote after all, because no challenge may ever end that term.
+   * With an appointed leader, no other member can have won. One of Java's ignores candidates while it is about to lead, and
+   * waits for a quorum forever: following it is as unsafe as in a cluster of Java members.
    *
-   * In upstream, the member drops them. That is safe only if every leader knows every earlier one. When not all members
-   * are connected to each other, a term may have had a leader that is unknown here.
+   * Other leaders step down as soon as they hear this member, however many messages are lost before that.
    */
-  #isNewerLog(follower: ClusterMember, { logLeadershipTermId, logPosition }: CanvassPosition): boolean {
-    const { appendPosition, core, electedLogTermId, electionTermId } = this.#record;
-    const end = core.terms.endOf(logLeadershipTermId);
-    return (
-      // The entries belong to a later term than the last one in the log with which this member was elected. Or they
-      // belong to that same term and are in the log of a voter, which has followed an older leader since then ...
-      (logLeadershipTermId > electedLogTermId ||
-        (logLeadershipTermId === electedLogTermId && follower.vote === true)) &&
-      // ... and they belong to an earlier term than the one that it leads, so another member led that term.
-      logLeadershipTermId < electionTermId &&
-      // The log continues after the end that this leader knows for the term: the member would drop those entries.
-      logPosition > (end === NULL_VALUE ? appendPosition : end)
-    );
-  }
-
-  /**
-   * Whether this member would follow a leader of the given term. That term must not be earlier than the newest one in
-   * which this member has voted, because the candidate of the newer term may have won unnoticed. Its log lacks the
-   * entries that the older leader appends: they would be committed with the help of this member, and then lost.
-   * Upstream's members follow anyway.
-   */
-  isAwaitingTerm(message: NewLeadershipTerm): boolean {
-    const { candidateTermId, isUndecided, state } = this.#record;
-    const isCurrent = message.leadershipTermId >= candidateTermId;
-    return isUndecided && (isCurrent || (state === ElectionState.CANVASS && this.#mustGiveIn(message)));
+  givesInTo({ isUnstamped }: NewLeadershipTerm | LogPurged): boolean {
+    return (isUnstamped === true && this.#challenges >= MOST_CHALLENGES) || this.#isOtherAppointed;
   }
 
   /** Begins a newer term, which all members can join, because this member must not follow the current leader. */
@@ -212,37 +158,16 @@ export class Ballot {
     return enter(ElectionState.NOMINATE, 'the leader is of an earlier term than the last vote');
   }
 
-  /**
-   * Whether this member must follow a leader of an earlier term after all, because no challenge may ever end that term.
-   * With an appointed leader, there is no other member to follow.
-   *
-   * Unanswered challenges alone are no reason: they may have been lost, and giving in can lose committed entries.
-   * `#isNewerLog` prevents that only if the newer leader hears this member before this member hears it.
-   */
-  #mustGiveIn({ mayIgnoreChallenges }: NewLeadershipTerm): boolean {
-    return (mayIgnoreChallenges === true && this.#challenges >= MOST_CHALLENGES) || this.#isOtherAppointed;
-  }
-
   /** Whether another member is the appointed leader, so that this one never becomes a candidate. */
   get #isOtherAppointed(): boolean {
     const { config, thisMember } = this.#record.core;
     return config.appointedLeaderId !== NULL_VALUE && config.appointedLeaderId !== thisMember.id;
   }
 
-  /** Called when a candidate asks for the vote of this member. */
+  /** Called when a candidate of a newer term asks for the vote of this member, which has no tenure. */
   onRequestVote(request: RequestVote): Transition | undefined {
     const record = this.#record;
     const { core } = record;
-    const candidate = core.member(request.candidateMemberId);
-    if (candidate === core.thisMember) {
-      return undefined;
-    }
-    // This member has already voted in that term, or knows a newer one. It never votes twice in a term: two leaders of
-    // one term could commit different entries at the same position.
-    if (request.candidateTermId <= record.candidateTermId) {
-      this.#placeVote(request, candidate, false);
-      return undefined;
-    }
     const isOwnLogLonger =
       compareLog(record.logTermId, record.appendPosition, request.logLeadershipTermId, request.logPosition) > 0;
     if (isOwnLogLonger && (this.#isAbstaining || this.#defersToFitter)) {
@@ -251,30 +176,24 @@ export class Ballot {
       // them has all committed entries.
       return undefined;
     }
-    if (!isOwnLogLonger && !record.isUndecided && !core.isLeader) {
-      // A member that already follows a leader does not answer.
-      return undefined;
-    }
     // The term is on the disk before the vote is sent: after a restart, this member must not vote in that term again.
     // Entries that only this member has may be committed, so it does not vote for a leader that lacks them.
-    record.candidateTermId = core.proposeCandidateTermId(request.candidateTermId, record.logPosition);
-    this.#placeVote(request, candidate, !isOwnLogLonger);
-    if (core.isLeader) {
-      // The candidate does not follow a leader of an earlier term, so a quorum may never join this one.
-      return fail(`member ${request.candidateMemberId} asks for votes in term ${request.candidateTermId}`);
-    }
+    core.proposeCandidateTermId(request.candidateTermId, record.logPosition);
+    this.placeVote(request, !isOwnLogLonger);
     if (isOwnLogLonger) {
-      return undefined;
+      // This member can no longer lead or follow the term of its last ballot.
+      return record.state === ElectionState.NOMINATE ? undefined : enter(ElectionState.CANVASS);
     }
-    this.#votedFor = candidate;
+    this.#votedFor = core.member(request.candidateMemberId);
     return enter(ElectionState.FOLLOWER_BALLOT);
   }
 
-  #placeVote(request: RequestVote, candidate: ClusterMember | undefined, vote: boolean): void {
+  placeVote(request: RequestVote, vote: boolean): void {
     const { appendPosition, core, logTermId } = this.#record;
+    const candidate = core.member(request.candidateMemberId);
     if (candidate !== undefined) {
       if (vote) {
-        this.#invariants.onVote(request.candidateTermId);
+        core.invariants.onVote(request.candidateTermId);
       }
       core.send(candidate, {
         type: 'vote',
@@ -289,16 +208,14 @@ export class Ballot {
   }
 
   onVote(message: Vote): void {
-    const { candidateTermId, core, state } = this.#record;
+    const { core, state } = this.#record;
     const voter = core.member(message.followerMemberId);
     const isForThisBallot =
-      state === ElectionState.CANDIDATE_BALLOT &&
-      message.candidateTermId === candidateTermId &&
-      message.candidateMemberId === core.thisMember.id;
+      state === ElectionState.CANDIDATE_BALLOT && message.candidateMemberId === core.thisMember.id;
     if (isForThisBallot && voter !== undefined) {
       voter.candidateTermId = message.candidateTermId;
       voter.vote = message.vote;
-      voter.updateLogPosition(message.logLeadershipTermId, message.logPosition, core.nowNs);
+      voter.updateLogPosition(message.logLeadershipTermId, message.logPosition);
     }
   }
 
@@ -319,11 +236,7 @@ export class Ballot {
     }
     // A member that has failed to lead would probably fail again. It waits as long as another member could win.
     const mayOthersLead = config.appointedLeaderId === NULL_VALUE;
-    if (
-      this.#isAbstaining &&
-      mayOthersLead &&
-      members.some((other) => other !== thisMember && isQuorumCandidate(members, other))
-    ) {
+    if (this.#isAbstaining && mayOthersLead && this.#couldWin(members.filter((other) => other !== thisMember))) {
       return undefined;
     }
     // Not all members have answered in time, so a quorum must suffice. As long as the messages of other members show
@@ -378,12 +291,12 @@ export class Ballot {
   }
 
   #canvassPosition(): CanvassPosition {
-    const { appendPosition, core, electionTermId, logTermId } = this.#record;
+    const { appendPosition, core, logTermId } = this.#record;
     return {
       type: 'canvassPosition',
       logLeadershipTermId: logTermId,
       logPosition: appendPosition,
-      leadershipTermId: electionTermId,
+      leadershipTermId: core.candidateTermId,
       followerMemberId: core.thisMember.id,
     };
   }
@@ -395,14 +308,15 @@ export class Ballot {
       this.#canvassOnInterval();
       return undefined;
     }
-    record.candidateTermId = core.proposeCandidateTermId(record.candidateTermId + 1, record.logPosition);
-    becomeCandidate([core.thisMember, ...core.membership.peers], record.candidateTermId, core.thisMember.id);
+    core.proposeCandidateTermId(Math.max(core.candidateTermId, core.canvassedTermId) + 1, record.logPosition);
+    becomeCandidate([core.thisMember, ...core.membership.peers], core.candidateTermId, core.thisMember.id);
     return enter(ElectionState.CANDIDATE_BALLOT);
   }
 
   #candidateBallot(): Transition | undefined {
     const record = this.#record;
-    const { candidateTermId, core } = record;
+    const { core } = record;
+    const { candidateTermId } = core;
     // A member that may not lead asks for votes only to bring the others into a newer term: see `challenge`.
     if (this.#mayLead && isUnanimousLeader(core.members, candidateTermId)) {
       return this.win('unanimous leader');
@@ -419,7 +333,7 @@ export class Ballot {
   }
 
   #requestVotes(): void {
-    const { appendPosition, candidateTermId, core, logTermId } = this.#record;
+    const { appendPosition, core, logTermId } = this.#record;
     for (const member of core.membership.peers) {
       if (!member.isBallotSent) {
         member.isBallotSent = true;
@@ -427,7 +341,7 @@ export class Ballot {
           type: 'requestVote',
           logLeadershipTermId: logTermId,
           logPosition: appendPosition,
-          candidateTermId,
+          candidateTermId: core.candidateTermId,
           candidateMemberId: core.thisMember.id,
         });
       }

@@ -4,7 +4,7 @@ import type { MemberEndpoints } from '../../protocol/mod.ts';
 export type { MemberEndpoints };
 
 /**
- * One member of a cluster: its endpoints, and its state as far as this member knows it. Upstream:
+ * One member of a cluster: its endpoints, and its part in the ballots. A leader keeps the rest in its `Tenure`. Upstream:
  * `io.aeron.cluster.ClusterMember`.
  */
 export class ClusterMember {
@@ -24,25 +24,10 @@ export class ClusterMember {
   /** The last term of the member's log; -1 when it is unknown. `logPosition` is the end of that log. */
   logTermId = NULL_VALUE;
   logPosition = NULL_VALUE;
-  /** The time at which the member last sent its position; the lowest safe integer before the first one. */
-  timeOfLastAppendPositionNs = Number.MIN_SAFE_INTEGER;
-  /** The time at which the member has last reported that it follows this leader, or that its copy of the log has grown. */
-  timeOfLastProgressNs = Number.MIN_SAFE_INTEGER;
   /** Whether the disk of the member has space for more of the log, as far as this member knows. */
   hasRoom = true;
-  /** Whether the member receives the live log of this leader. */
-  isLive = false;
   /** See `AppendPosition.isStatic`; undefined until the member has followed this one. */
   isStatic: boolean | undefined = undefined;
-  /** Whether the member receives the log from a replay, or has not yet been told that it no longer needs one. */
-  isCatchingUp = false;
-  /**
-   * Whether the member records a replay that it has requested from this leader. Its log is then the same as the
-   * leader's.
-   */
-  isLogReplayed = false;
-  /** Whether the archive of this leader replays the log to the member. */
-  hasCatchupReplay = false;
 
   constructor(id: number, endpoints: MemberEndpoints) {
     this.id = id;
@@ -53,8 +38,6 @@ export class ClusterMember {
   reset(): void {
     this.isLeader = false;
     this.hasTerminated = false;
-    this.isLive = false;
-    this.isLogReplayed = false;
     this.vote = undefined;
     this.isNonVoter = false;
     this.candidateTermId = NULL_VALUE;
@@ -63,24 +46,14 @@ export class ClusterMember {
   }
 
   /** Updates the end of the member's log. */
-  updateLogPosition(leadershipTermId: number, logPosition: number, nowNs: number): void {
+  updateLogPosition(leadershipTermId: number, logPosition: number): void {
     this.logTermId = leadershipTermId;
     this.logPosition = logPosition;
-    this.timeOfLastAppendPositionNs = nowNs;
-  }
-
-  /** Called when the member must not count for any quorum until it reports a position again. */
-  discount(): void {
-    this.updateLogPosition(NULL_VALUE, NULL_VALUE, Number.MIN_SAFE_INTEGER);
   }
 
   /** Whether the member has reported the end of its log in this election. */
   get isHeard(): boolean {
     return this.logPosition !== NULL_VALUE;
-  }
-
-  isActive(nowNs: number, timeoutNs: number): boolean {
-    return nowNs - this.timeOfLastAppendPositionNs < timeoutNs;
   }
 
   /**
@@ -89,10 +62,6 @@ export class ClusterMember {
    */
   willVoteFor(candidate: ClusterMember): boolean {
     return this.isHeard && compareLogs(this, candidate) <= 0;
-  }
-
-  hasReached(leadershipTermId: number, position: number, nowNs: number, timeoutNs: number): boolean {
-    return this.isActive(nowNs, timeoutNs) && this.logTermId === leadershipTermId && this.logPosition >= position;
   }
 }
 

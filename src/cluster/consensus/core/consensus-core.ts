@@ -2,6 +2,7 @@ import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ClusterRole, ConsensusModuleState, ElectionState } from '../../protocol/mod.ts';
 import type { ActionExecutor } from './action-queue.ts';
 import type { ConsensusAction } from './actions.ts';
+import type { ClusterMember } from './cluster-member.ts';
 import { type ConsensusConfig, CoreState, type RecoveredState } from './core-state.ts';
 import { Election } from './election.ts';
 import type { ElectionRecord } from './election-record.ts';
@@ -10,30 +11,46 @@ import { Followership } from './followership.ts';
 import { HandOver } from './hand-over.ts';
 import type { Health, HealthCheck } from './health.ts';
 import { Introductions } from './introductions.ts';
-import { Invariants } from './invariants.ts';
 import { Leadership } from './leadership.ts';
 import { MemberChange } from './member-change.ts';
 import type { Membership } from './membership.ts';
-import type { TakeOver } from './messages.ts';
 import {
   type AppendPosition,
   type CanvassPosition,
   type CommitPosition,
   type ConsensusMessage,
+  type LogPurged,
   MAX_MISSED_TERMS,
   type NewLeadershipTerm,
   newestTermOf,
-  type RequestVote,
+  senderOf,
+  type TakeOver,
 } from './messages.ts';
 import { hasQuorumRoom } from './quorum.ts';
 import { Resignation } from './resignation.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
+import { judgeTerm, termOf } from './term-gate.ts';
 import { Termination } from './termination.ts';
 
 const LEFT_ALONE = 'this leader has become the only member';
+/** The reasons for leaving a term, in upstream's words where it has them. */
+const NEWER_TERM: Partial<Record<ConsensusMessage['type'], string>> = {
+  canvassPosition: 'a member has taken part in a newer term',
+  commitPosition: 'unexpected commit position from new leader',
+  newLeadershipTerm: 'unexpected new leadership term event',
+  requestVote: 'unexpected vote request',
+};
 
 /** How a leader treats new work. */
 export type Intake = 'take' | 'hold' | 'refuse';
+
+/** The end of a member's log, as far as this member knows it. */
+export interface LogReport {
+  readonly logTermId: number;
+  readonly logPosition: number;
+  /** The time since the member has reported it to this leader; undefined if it has not. */
+  readonly ageNs?: number;
+}
 
 /**
  * # The consensus core
@@ -82,7 +99,6 @@ export class ConsensusCore {
   readonly #leadership: Leadership;
   readonly #followership: Followership;
   readonly #state: CoreState;
-  readonly #invariants: Invariants;
   readonly #recovered: RecoveredState;
   readonly #termination: Termination;
   readonly #snapshots: SnapshotSchedule;
@@ -95,8 +111,6 @@ export class ConsensusCore {
   /** The last message of a leader that steps down, until this follower has applied its log. */
   #takeOver: TakeOver | undefined = undefined;
   #election: Election | undefined = undefined;
-  /** The session id of the log that this member publishes as leader. */
-  #logSessionId = 0;
   #timeOfLastStepNs: number | undefined = undefined;
   #pausedNs = 0;
   /** Whether a vote was written since the last step. */
@@ -106,7 +120,6 @@ export class ConsensusCore {
   constructor(config: ConsensusConfig, recovered: RecoveredState) {
     this.#recovered = recovered;
     this.#state = new CoreState(config, recovered);
-    this.#invariants = new Invariants(this.#state);
     this.#leadership = new Leadership(this.#state);
     this.#followership = new Followership(this.#state);
     this.#termination = new Termination(this.#state);
@@ -133,8 +146,7 @@ export class ConsensusCore {
 
   /** The leader whose log this member has, or is about to receive in an election; -1 when there is none. */
   get followedMemberId(): number {
-    const leader = this.#election === undefined ? this.#state.leader : this.#election.leader;
-    return leader?.id ?? NULL_VALUE;
+    return this.#state.tenure?.leader.id ?? NULL_VALUE;
   }
 
   get health(): Health {
@@ -193,8 +205,8 @@ export class ConsensusCore {
   }
 
   get #intakeByRoom(): Intake {
-    const { config, members, nowNs, thisMember } = this.#state;
-    if (!hasQuorumRoom(members, nowNs, config.leaderHeartbeatTimeoutNs)) {
+    const { isActive, members, thisMember } = this.#state;
+    if (!hasQuorumRoom(members, isActive)) {
       return 'refuse';
     }
     return thisMember.hasRoom ? 'take' : 'hold';
@@ -228,8 +240,18 @@ export class ConsensusCore {
    * leader, or to check whether the leader has sent one.
    */
   get nextDeadlineNs(): number {
-    const { isLeader } = this.#state;
-    return this.#pausedNs + (isLeader ? this.#leadership.heartbeatDeadlineNs : this.#followership.heartbeatDeadlineNs);
+    const { isLeading } = this.#state;
+    return this.#pausedNs + (isLeading ? this.#leadership.heartbeatDeadlineNs : this.#followership.heartbeatDeadlineNs);
+  }
+
+  reportOf(member: ClusterMember): LogReport {
+    const { isLeading, nowNs, tenure } = this.#state;
+    const follower = isLeading ? tenure!.follower(member) : undefined;
+    if (follower === undefined || follower.logPosition === NULL_VALUE) {
+      return member;
+    }
+    const { logPosition, logTermId, timeOfLastReportNs } = follower;
+    return { logTermId, logPosition, ageNs: nowNs - timeOfLastReportNs };
   }
 
   /**
@@ -240,7 +262,7 @@ export class ConsensusCore {
     const recorded = appendPosition !== NULL_VALUE ? appendPosition : this.#state.recordingStopPosition;
     return this.#election !== undefined
       ? this.#election.logLimit(recorded)
-      : Math.min(recorded, this.#followership.notifiedCommitPosition);
+      : Math.min(recorded, this.#state.tenure?.commitPosition ?? 0);
   }
 
   /**
@@ -252,7 +274,7 @@ export class ConsensusCore {
     this.#state.nowNs = this.#withoutPauses(nowNs);
     this.#take(event);
     if (this.#election === undefined) {
-      this.#invariants.check(undefined);
+      this.#state.invariants.check(undefined);
     } else {
       this.#election.check();
     }
@@ -280,7 +302,7 @@ export class ConsensusCore {
       case 'terminationPosition':
       case 'terminationAck':
         if (this.#isOfPossibleTerm(event)) {
-          this.#onMessage(event);
+          this.#gate(event);
         }
         return;
       default:
@@ -312,8 +334,7 @@ export class ConsensusCore {
    * never vote in an earlier one again: a single forged message could exclude it from all elections.
    */
   #isOfPossibleTerm(message: ConsensusMessage): boolean {
-    const { candidateTermId, appliedTermId } = this.#state;
-    const newestTermId = Math.max(candidateTermId, appliedTermId);
+    const newestTermId = this.#state.candidateTermId;
     const termId = newestTermOf(message);
     if (termId <= newestTermId + MAX_MISSED_TERMS) {
       return true;
@@ -325,37 +346,68 @@ export class ConsensusCore {
     return false;
   }
 
-  #onMessage(event: ConsensusMessage): void {
-    if (
-      (event.type === 'commitPosition' || event.type === 'newLeadershipTerm') &&
-      this.#rejects(event.leaderMemberId)
-    ) {
+  /** Acts on the verdict of the term gate. */
+  readonly #gate = (message: ConsensusMessage): void => {
+    const state = this.#state;
+    const isOfLeader = message.type === 'commitPosition' || message.type === 'newLeadershipTerm';
+    if (senderOf(message) === state.thisMember.id || (isOfLeader && this.#rejects(message.leaderMemberId))) {
       return;
     }
+    const verdict = judgeTerm(message, state);
+    if (verdict === 'pass') {
+      this.#onMessage(message);
+    } else if (verdict === 'refuse' && message.type === 'requestVote') {
+      this.#election?.refuseVote(message);
+    } else if (verdict === 'challenge' && (message.type === 'newLeadershipTerm' || message.type === 'logPurged')) {
+      this.#election?.onOlderLeader(message);
+    } else if (verdict === 'leave') {
+      this.#leaveFor(message);
+    } else if (verdict === 'step down' && message.type === 'canvassPosition') {
+      if (this.#leadership.yieldsTo(message, this.isInElection)) {
+        state.noteCanvassedTerm(message.leadershipTermId);
+        this.#leaveFor(message);
+      }
+    }
+  };
+
+  /** Leaves the tenure because of a message of a newer term, and then takes that. */
+  #leaveFor(message: ConsensusMessage): void {
+    const { leader, termId } = this.#state.tenure!;
+    const reason =
+      `${NEWER_TERM[message.type] ?? message.type}: this.leadershipTermId=${termId} leaderMemberId=${leader.id}` +
+      ` newLeadershipTermId=${termOf(message)} memberId=${senderOf(message)}`;
+    if (this.#election === undefined) {
+      this.#enterElection(reason);
+    } else {
+      this.#election.leaveTenure(reason);
+    }
+    this.#gate(message);
+  }
+
+  /** Called with the messages that have passed the term gate. */
+  #onMessage(event: ConsensusMessage): void {
     switch (event.type) {
       case 'canvassPosition':
         this.#onCanvassPosition(event);
         return;
       case 'requestVote':
-        this.#onRequestVote(event);
+        this.#election?.onRequestVote(event);
         return;
       case 'vote':
         this.#election?.onVote(event);
         return;
       case 'newLeadershipTerm':
-        this.#onNewLeadershipTerm(event);
-        return;
+      case 'commitPosition':
       case 'logPurged':
-        this.#election?.onLogPurged(event);
+        this.#onLeaderMessage(event);
         return;
       case 'appendPosition':
         this.#onAppendPosition(event);
         return;
-      case 'commitPosition':
-        this.#onCommitPosition(event);
-        return;
       case 'catchupPosition':
-        this.#leadership.onCatchupPosition(event);
+        if (this.#state.isLeading && this.#election === undefined) {
+          this.#leadership.onCatchupPosition(event);
+        }
         return;
       case 'stopCatchup':
         this.#followership.onStopCatchup(event);
@@ -432,16 +484,12 @@ export class ConsensusCore {
       case 'healthReport':
         this.health.reports.add(event);
         return;
-      case 'logPublicationAdded':
-        this.#logSessionId = event.sessionId;
-        this.#election?.onEvent(event);
-        return;
       case 'termReplayed':
         this.#state.setLeadershipTermId(event.leadershipTermId);
         this.#election?.onEvent(event);
         return;
       case 'replayDone':
-        this.#state.proposeCommitPosition(event.position);
+        this.#state.commit.advanceTo(event.position);
         this.#election?.onEvent(event);
         return;
       case 'logImageClosed':
@@ -469,7 +517,7 @@ export class ConsensusCore {
         return;
       case 'memberList':
         if (this.#state.isLeader && this.#election === undefined) {
-          this.#invariants.onOwnList(event.list);
+          this.#state.invariants.onOwnList(event.list);
         }
         this.membership.add(event.list, this.#state.nowNs);
         return;
@@ -516,7 +564,7 @@ export class ConsensusCore {
   #onTakeOver(message: TakeOver): void {
     if (this.#election !== undefined) {
       this.#election.onTakeOver(message);
-    } else if (message.leadershipTermId === this.#state.appliedTermId && this.#isLeader(message.leaderMemberId)) {
+    } else if (message.leaderMemberId === this.followedMemberId) {
       this.#takeOver = message;
     }
   }
@@ -557,6 +605,7 @@ export class ConsensusCore {
     this.#handOver.onElectionStarted();
     this.#resignation.onElectionStarted();
     this.#memberChange.end('NOT_LEADER', 'an election has begun meanwhile');
+    state.tenure = undefined;
     state.setRole(ClusterRole.FOLLOWER);
     state.actions.push({
       type: 'electionStarted',
@@ -572,7 +621,7 @@ export class ConsensusCore {
         core: state,
         leadership: this.#leadership,
         followership: this.#followership,
-        invariants: this.#invariants,
+        retake: this.#gate,
         onComplete: (record) => this.#onElectionComplete(record),
       },
       { isNodeStartup, gracefulClosedLeaderId, leadershipTermId, termBaseLogPosition, logPosition, appendPosition },
@@ -583,37 +632,41 @@ export class ConsensusCore {
     this.#election.begin();
   }
 
-  #onElectionComplete({ isLeaderStartup, leader, electionTermId, logPosition }: ElectionRecord): void {
+  #onElectionComplete({ electionTermId, logPosition, tenure }: ElectionRecord): void {
     const state = this.#state;
+    const { isStartup, leader } = tenure;
     state.setLeadershipTermId(electionTermId);
-    state.setLeader(leader!);
+    state.setLeader(leader);
     this.#wasElectedAlone = state.membership.isAlone;
     state.membership.onElectionComplete(state.nowNs);
     if (state.membership.latest === undefined) {
       // The log of the leader has no list, so this member has missed none.
       state.membership.expire(Number.POSITIVE_INFINITY, leader);
     }
-    state.proposeCommitPosition(logPosition);
+    state.commit.advanceTo(logPosition);
+    tenure.timeOfLastHeartbeatNs = state.nowNs;
+    // Members that join later find a running cluster.
+    tenure.isStartup = false;
     this.#leadership.onElectionComplete();
-    this.#followership.onElectionComplete(logPosition);
+    this.#followership.onElectionComplete();
     this.#termination.onElectionComplete(electionTermId);
     state.actions.push({
       type: 'electionComplete',
       role: state.role,
-      leaderMemberId: leader!.id,
+      leaderMemberId: leader.id,
       leadershipTermId: electionTermId,
       logPosition,
-      isStartup: isLeaderStartup,
+      isStartup,
     });
     this.#election = undefined;
-    this.#handOver.onElectionComplete(leader!);
+    this.#handOver.onElectionComplete(leader);
   }
 
   #onTick(tick: Tick): void {
     const state = this.#state;
     state.observe(tick);
     if (this.#election !== undefined) {
-      state.proposeCommitPosition(tick.logPosition);
+      state.commit.advanceTo(tick.logPosition);
       this.#election.onTick(tick);
     } else if (state.isLeader) {
       this.#lead(tick);
@@ -625,9 +678,8 @@ export class ConsensusCore {
   }
 
   #lead(tick: Tick): void {
-    const state = this.#state;
     if (tick.appendPosition !== NULL_VALUE) {
-      this.#leadership.updatePosition(tick.appendPosition, state.boundedQuorumPosition(tick.appendPosition));
+      this.#leadership.updatePosition(tick.appendPosition);
     }
     if (this.#needsQuorum && !this.#leadership.isFollowed()) {
       // Members that are heard, but cannot follow, may be able to follow another one.
@@ -684,7 +736,7 @@ export class ConsensusCore {
     if (this.#election === undefined) {
       this.#enterElection(reason, true);
     } else {
-      this.#election.leaveLeader(reason);
+      this.#election.leaveTenure(reason);
     }
   }
 
@@ -708,8 +760,8 @@ export class ConsensusCore {
 
   #follow(tick: Tick): void {
     const state = this.#state;
-    this.#followership.updatePosition(state.leader!, state.appliedTermId, state.appendPosition, false);
-    state.proposeCommitPosition(tick.logPosition);
+    this.#followership.updatePosition(state.appendPosition, false);
+    state.commit.advanceTo(tick.logPosition);
     if (!state.isActiveOrSuspended) {
       return;
     }
@@ -733,74 +785,38 @@ export class ConsensusCore {
     this.health.reports.forgetIfOutdated(message.followerMemberId);
     if (this.#election !== undefined) {
       this.#election.onCanvassPosition(message);
-    } else if (this.#state.isLeader) {
-      this.#leadership.onCanvassPosition(message, this.#logSessionId);
+    } else if (this.#state.isLeading) {
+      const { commitPosition, publicationPosition } = this.#state;
+      this.#leadership.onCanvassPosition(message, Math.max(publicationPosition, commitPosition));
     }
   }
 
-  #onRequestVote(message: RequestVote): void {
-    const { appliedTermId } = this.#state;
-    if (this.#election !== undefined) {
-      this.#election.onRequestVote(message);
-    } else if (message.candidateTermId > appliedTermId) {
-      this.#enterElection(
-        `unexpected vote request: this.leadershipTermId=${appliedTermId} candidateTermId=${message.candidateTermId}`,
+  #onLeaderMessage(message: NewLeadershipTerm | CommitPosition | LogPurged): void {
+    const state = this.#state;
+    state.timeOfLastLeaderUpdateNs = state.nowNs;
+    if (message.type === 'logPurged') {
+      this.#election?.onLeader(message);
+    } else if (message.leaderMemberId === this.followedMemberId) {
+      this.#followership.onLeaderActivity(
+        message.type === 'commitPosition' ? message.logPosition : message.commitPosition,
       );
-      this.#election!.onRequestVote(message);
+    } else if (message.type === 'newLeadershipTerm') {
+      this.#election?.onLeader(message);
     }
-  }
-
-  #onNewLeadershipTerm(message: NewLeadershipTerm): void {
-    const { appliedTermId } = this.#state;
-    this.#noteLeader(message.leadershipTermId);
-    if (this.#election !== undefined) {
-      this.#election.onNewLeadershipTerm(message);
-    } else if (message.leadershipTermId > appliedTermId) {
-      this.#enterElection(
-        'unexpected new leadership term event:' +
-          ` this.leadershipTermId=${appliedTermId} newLeadershipTermId=${message.leadershipTermId}`,
-      );
-    } else if (message.leadershipTermId === appliedTermId && this.#isLeader(message.leaderMemberId)) {
-      this.#followership.onLeaderActivity(message.commitPosition);
-    }
-  }
-
-  #isLeader(memberId: number): boolean {
-    return !this.#state.isLeader && memberId === this.leaderMemberId;
   }
 
   #onAppendPosition(message: AppendPosition): void {
-    const election = this.#election;
-    if (election !== undefined) {
-      if (election.state !== ElectionState.INIT) {
-        this.#leadership.onAppendPosition(message, election.leadershipTermId);
-      }
-    } else if (this.#state.isLeader) {
-      this.#leadership.onAppendPosition(message, this.#state.appliedTermId);
+    const member = this.#state.member(message.followerMemberId);
+    if (member === undefined) {
+      return;
     }
-  }
-
-  #onCommitPosition(message: CommitPosition): void {
-    const state = this.#state;
-    this.#noteLeader(message.leadershipTermId);
-    if (this.#election !== undefined) {
-      this.#election.onCommitPosition(message);
-    } else if (message.leadershipTermId > state.appliedTermId) {
-      this.#enterElection(
-        `unexpected commit position from new leader: memberId=${state.thisMember.id}` +
-          ` leadershipTermId=${state.appliedTermId} leaderMemberId=${this.leaderMemberId}` +
-          ` commitPosition=${state.commitPosition} appendPosition=${state.appendPosition}` +
-          ` newLeadershipTermId=${message.leadershipTermId} newLeaderMemberId=${message.leaderMemberId}` +
-          ` newCommitPosition=${message.logPosition}`,
-      );
-    } else if (message.leadershipTermId === state.appliedTermId && this.#isLeader(message.leaderMemberId)) {
-      this.#followership.onLeaderActivity(message.logPosition);
-    }
-  }
-
-  #noteLeader(leadershipTermId: number): void {
-    if (leadershipTermId >= this.#state.appliedTermId) {
-      this.#state.timeOfLastLeaderUpdateNs = this.#state.nowNs;
+    member.hasRoom = message.lacksRoom !== true;
+    member.isStatic = message.isStatic === true;
+    if (this.#state.isLeading) {
+      this.#leadership.onAppendPosition(member, message);
+    } else if (this.electionState === ElectionState.CANVASS) {
+      // The sender has not noticed yet that this member no longer leads. The position is as good as that of a canvass.
+      member.updateLogPosition(message.leadershipTermId, message.logPosition);
     }
   }
 

@@ -4,13 +4,15 @@ import { ActionQueue } from './action-queue.ts';
 import type { ChangeEnded } from './actions.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { determineMember } from './cluster-members.ts';
+import { Commit } from './commit.ts';
 import type { Tick } from './events.ts';
 import { Health } from './health.ts';
 import { healthUnitNs } from './health-reports.ts';
+import { Invariants } from './invariants.ts';
 import type { MemberList } from './member-list.ts';
 import { Membership } from './membership.ts';
 import type { ConsensusMessage, Hello } from './messages.ts';
-import { quorumPosition, quorumThreshold } from './quorum.ts';
+import { Tenure, type TenureStart } from './tenure.ts';
 import { type TermEntry, TermLog } from './term-log.ts';
 
 /** The options of the core, named like those of the consensus module. All times are in nanoseconds. */
@@ -80,6 +82,10 @@ export class CoreState {
   readonly actions = new ActionQueue();
   readonly terms: TermLog;
   readonly health: Health;
+  readonly commit: Commit;
+  readonly invariants: Invariants;
+  /** The leader and term that this member follows or is about to; undefined while it looks for a leader. */
+  tenure: Tenure | undefined = undefined;
   nowNs = 0;
   /** The time for which this member was blocked when it last wrote a vote to its disk. */
   syncNs = 0;
@@ -88,10 +94,11 @@ export class CoreState {
   leader: ClusterMember | undefined = undefined;
   appliedTermId: number;
   /** The position at which the last term began. It is used when the recording log does not have that term. */
-  recoveredTermBaseLogPosition: number;
-  /** The newest term in which this member has voted, as stored on the disk. */
+  readonly recoveredTermBaseLogPosition: number;
+  /** The newest term in which this member has voted or followed, as stored on the disk. */
   candidateTermId: number;
-  commitPosition: number;
+  /** The newest term that a canvass has named. A candidate must stand in a later one, or that member would not follow it. */
+  canvassedTermId = NULL_VALUE;
   /** The part of the recovered log that is committed, although it may not be applied yet. */
   readonly recoveredCommitPosition: number;
   logRecordingId: number;
@@ -111,9 +118,6 @@ export class CoreState {
   hasLiveDestination = false;
   /** The timestamp for terms that are being added to the recording log. */
   #termTimestamp: bigint | undefined = undefined;
-  #ranked: number[] = [];
-  /** Reused for all steps: the commit position changes too often for a new object each time. */
-  readonly #setCommitPosition = { type: 'setCommitPosition' as const, position: 0 };
 
   constructor(config: ConsensusConfig, recovered: RecoveredState) {
     this.config = config;
@@ -127,8 +131,9 @@ export class CoreState {
     this.membership.isUncertain = recovered.isUnread === true;
     this.appliedTermId = recovered.snapshotLeadershipTermId;
     this.recoveredTermBaseLogPosition = recovered.termBaseLogPosition;
-    this.candidateTermId = recovered.candidateTermId;
-    this.commitPosition = recovered.commitPosition;
+    // Java's members and earlier versions store only the terms in which they vote.
+    this.candidateTermId = Math.max(recovered.candidateTermId, recovered.logLeadershipTermId, this.appliedTermId);
+    this.commit = new Commit(this, recovered.commitPosition);
     this.recoveredCommitPosition = Math.min(recovered.knownCommitPosition ?? 0, recovered.appendPosition);
     this.logRecordingId = recovered.logRecordingId;
     this.recordingStopPosition = recovered.appendPosition;
@@ -144,6 +149,11 @@ export class CoreState {
       commitTerm: (leadershipTermId, logPosition) =>
         this.actions.push({ type: 'commitTerm', leadershipTermId, logPosition }),
     });
+    this.invariants = new Invariants(this);
+  }
+
+  get commitPosition(): number {
+    return this.commit.position;
   }
 
   /** The members that count for a quorum. This one need not be among them. */
@@ -163,6 +173,49 @@ export class CoreState {
 
   get isLeader(): boolean {
     return this.role === ClusterRole.LEADER;
+  }
+
+  /** Whether this member has won the term of its tenure. Its role changes a little later than this when it steps down. */
+  get isLeading(): boolean {
+    return this.tenure?.leader === this.thisMember;
+  }
+
+  /** On a leader: whether a member has reported its position within the heartbeat timeout. */
+  readonly isActive = (member: ClusterMember): boolean =>
+    this.isLeading && this.#isRecent(this.tenure!.follower(member).timeOfLastReportNs);
+
+  /** On a leader: whether a member receives the live log. */
+  readonly isLive = (member: ClusterMember): boolean => this.isActive(member) && this.tenure!.follower(member).isLive;
+
+  /** On a leader: whether a member follows, or has come closer to that within the heartbeat timeout. A canvass is neither. */
+  readonly isProgressing = (member: ClusterMember): boolean =>
+    this.#isRecent(this.tenure!.follower(member).timeOfLastProgressNs);
+
+  #isRecent(timeNs: number): boolean {
+    return this.nowNs - timeNs < this.config.leaderHeartbeatTimeoutNs;
+  }
+
+  /** On a leader: the end of a member's log; -1 if it has not reported that in this term. */
+  logPositionOf(member: ClusterMember): number {
+    return this.tenure?.follower(member).logPosition ?? NULL_VALUE;
+  }
+
+  /** Whether the log of this member is a part of the leader's, with all of the earlier terms. */
+  hasEntered({ termBaseLogPosition, termId }: Tenure): boolean {
+    return termBaseLogPosition === 0 || this.terms.last?.leadershipTermId === termId;
+  }
+
+  /** Begins to lead or to follow. The term is written first, so that this member never returns to an earlier leader. */
+  beginTenure(start: TenureStart, logPosition: number): Tenure {
+    this.invariants.hold(
+      start.termId >= this.candidateTermId ||
+        start.isUnstamped === true ||
+        this.config.appointedLeaderId !== NULL_VALUE,
+      'a member follows no leader before its last vote',
+    );
+    this.proposeCandidateTermId(start.termId, logPosition);
+    this.tenure = new Tenure(start, this.nowNs);
+    return this.tenure;
   }
 
   /** Whether the log may be applied. Followers continue to apply it while the cluster is suspended. */
@@ -246,20 +299,6 @@ export class CoreState {
     }
   }
 
-  /** Raises the commit position. Changes nothing when the given one is not higher: committed entries stay committed. */
-  proposeCommitPosition(position: number): void {
-    if (position <= this.commitPosition) {
-      return;
-    }
-    this.commitPosition = position;
-    if (this.actions.isPerforming) {
-      this.actions.push({ type: 'setCommitPosition', position });
-    } else {
-      this.#setCommitPosition.position = position;
-      this.actions.push(this.#setCommitPosition);
-    }
-  }
-
   /**
    * Records that this member takes part in the ballot of a term. The action that writes the term to the disk is queued
    * before any message about it. Returns the newest known term.
@@ -270,6 +309,10 @@ export class CoreState {
       this.actions.push({ type: 'persistCandidateTerm', candidateTermId, logPosition });
     }
     return this.candidateTermId;
+  }
+
+  noteCanvassedTerm(termId: number): void {
+    this.canvassedTermId = Math.max(this.canvassedTermId, termId);
   }
 
   /** Adds the terms up to this one to the recording log. Does nothing while there is no recording of the log. */
@@ -288,39 +331,4 @@ export class CoreState {
     this.terms.ensureCoherent(initial, leadershipTermId, base, logPosition);
     this.actions.push({ type: 'forceRecordingLog' });
   }
-
-  /**
-   * The position that a quorum has recorded and that can be committed.
-   *
-   * It is never beyond the leader's own recording. The archive of the leader may be slower than those of its followers;
-   * if the leader committed entries that it has not recorded itself, it would lack them after a restart.
-   */
-  boundedQuorumPosition(leaderAppendPosition: number): number {
-    const { leaderHeartbeatTimeoutNs } = this.config;
-    const quorum = quorumThreshold(this.members.length);
-    if (this.#ranked.length !== quorum) {
-      this.#ranked = new Array<number>(quorum).fill(0);
-    }
-    const position = quorumPosition(
-      this.members,
-      this.#ranked,
-      this.#matchingPosition,
-      this.nowNs,
-      leaderHeartbeatTimeoutNs,
-    );
-    return Math.min(position, leaderAppendPosition);
-  }
-
-  /**
-   * The position up to which the log of a member is the same as that of this leader. Upstream uses the position that
-   * the member has sent. But a member that has not reached the newest term yet may have entries at the end of its last
-   * term that this leader does not have. It will drop them, so they must not count for a quorum.
-   */
-  readonly #matchingPosition = (member: ClusterMember): number => {
-    const newest = this.terms.last;
-    if (newest === undefined || member.logTermId >= newest.leadershipTermId) {
-      return member.logPosition;
-    }
-    return Math.min(member.logPosition, this.terms.endOf(member.logTermId));
-  };
 }

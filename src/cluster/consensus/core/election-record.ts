@@ -3,6 +3,7 @@ import { ElectionState, electionStateName } from '../../protocol/mod.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { type CoreState, LONG_AGO_NS } from './core-state.ts';
 import { Patience } from './patience.ts';
+import type { Tenure, TenureStart } from './tenure.ts';
 
 /** The state with which an election begins. */
 export interface ElectionStart {
@@ -43,24 +44,16 @@ export class ElectionRecord {
   /** The first term of the known log. It stands for earlier terms, which are unknown. */
   readonly initial: { readonly leadershipTermId: number; readonly termBaseLogPosition: number };
   state: ElectionState = ElectionState.INIT;
-  leader: ClusterMember | undefined = undefined;
   /** The newest term whose leader this member knows, or for which it has won the ballot. */
   electionTermId: number;
   /** The last term in the recording log of this member. Members compare their logs by it. */
   logTermId: number;
   /** The value of `logTermId` when this member was elected. */
   electedLogTermId = NULL_VALUE;
-  /** The newest term in which this member has voted. */
-  candidateTermId: number;
   /** The position up to which the log is applied. */
   logPosition: number;
   /** The position up to which the log is recorded. */
   appendPosition: number;
-  /** The session id of the leader's live log; undefined until it exists. */
-  logSessionId: number | undefined = undefined;
-  /** The commit position that the leader has announced in this election. */
-  notifiedCommitPosition = 0;
-  isLeaderStartup = false;
   timeOfLastStateChangeNs: number;
   /** See `WAITS`. A change of the state is progress too. */
   timeOfLastProgressNs: number;
@@ -74,13 +67,26 @@ export class ElectionRecord {
     this.initial = start;
     this.electionTermId = start.leadershipTermId;
     this.logTermId = start.leadershipTermId;
-    this.candidateTermId = start.leadershipTermId;
     this.logPosition = start.logPosition;
     this.appendPosition = start.appendPosition;
     this.patience = new Patience(core);
     this.timeOfLastStateChangeNs = core.nowNs;
     this.timeOfLastProgressNs = core.nowNs;
     this.#gracefulClosedLeaderId = start.gracefulClosedLeaderId;
+  }
+
+  get leader(): ClusterMember | undefined {
+    return this.core.tenure?.leader;
+  }
+
+  /** Only for the states in which this member is about to lead or to follow. */
+  get tenure(): Tenure {
+    return this.core.tenure!;
+  }
+
+  beginTenure(start: TenureStart): Tenure {
+    this.electionTermId = start.termId;
+    return this.core.beginTenure(start, this.logPosition);
   }
 
   /** The leader that has closed gracefully, until it sends a message again; -1 when there is none. */
@@ -132,7 +138,7 @@ export class ElectionRecord {
   /** Formats the state in one line, for logs and test failures. */
   toString(): string {
     return (
-      `${electionStateName(this.state)} term=${this.electionTermId} candidate=${this.candidateTermId}` +
+      `${electionStateName(this.state)} term=${this.electionTermId} candidate=${this.core.candidateTermId}` +
       ` log=${this.logTermId}:${this.appendPosition} applied=${this.logPosition}` +
       ` leader=${this.leader?.id ?? NULL_VALUE}`
     );

@@ -1,34 +1,26 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ClusterRole, ElectionState } from '../../protocol/mod.ts';
 import { Ballot } from './ballot.ts';
-import type { ClusterMember } from './cluster-member.ts';
 import { type CoreState, LONG_AGO_NS } from './core-state.ts';
 import { ElectionRecord, type ElectionStart, type Transition } from './election-record.ts';
 import type { LocalEvent, Prepared, Tick } from './events.ts';
 import { FollowerElection } from './follower-election.ts';
 import type { Followership } from './followership.ts';
-import type { Invariants } from './invariants.ts';
 import { LeaderElection } from './leader-election.ts';
-import { type Leadership, OTHER_HISTORY } from './leadership.ts';
-import type {
-  CanvassPosition,
-  CommitPosition,
-  LogPurged,
-  NewLeadershipTerm,
-  RequestVote,
-  TakeOver,
-  Vote,
-} from './messages.ts';
+import type { Leadership } from './leadership.ts';
+import type { CanvassPosition, LogPurged, NewLeadershipTerm, RequestVote, TakeOver, Vote } from './messages.ts';
 import type { Limit } from './patience.ts';
+import { hasTail, truncateTail } from './truncation.ts';
 import { WAITS, type Wait } from './waits.ts';
 
 export interface ElectionParts {
   readonly core: CoreState;
   readonly leadership: Leadership;
   readonly followership: Followership;
-  readonly invariants: Invariants;
   /** Called when this member has become the leader or a follower of a term. */
   readonly onComplete: (record: ElectionRecord) => void;
+  /** Passes a message through the term gate again. */
+  readonly retake: (request: RequestVote) => void;
 }
 
 /**
@@ -60,12 +52,12 @@ export class Election {
     this.#record = new ElectionRecord(parts.core, start);
     this.#asLeader = new LeaderElection(this.#record, parts.leadership);
     this.#asFollower = new FollowerElection(this.#record, parts.followership);
-    this.#ballot = new Ballot(this.#record, this.#asLeader, parts.invariants);
+    this.#ballot = new Ballot(this.#record);
   }
 
   /** Checks the invariants of this election. @throws AgentTerminationError */
   check(): void {
-    this.#p.invariants.check(this.#record);
+    this.#p.core.invariants.check(this.#record);
   }
 
   get state(): ElectionState {
@@ -74,14 +66,6 @@ export class Election {
 
   get isAwaitingRoom(): boolean {
     return this.#awaitsRoom && this.#isPrepared;
-  }
-
-  get leader(): ClusterMember | undefined {
-    return this.#record.leader;
-  }
-
-  get leadershipTermId(): number {
-    return this.#record.electionTermId;
   }
 
   /** Takes the first step at once: an election that is in INIT ignores messages. */
@@ -152,19 +136,32 @@ export class Election {
 
   /** The position up to which the log may be applied now. */
   logLimit(appendPosition: number): number {
-    const { logPosition, notifiedCommitPosition } = this.#record;
+    const record = this.#record;
     return this.state === ElectionState.FOLLOWER_CATCHUP
-      ? Math.min(appendPosition, notifiedCommitPosition)
-      : logPosition;
+      ? Math.min(appendPosition, record.tenure.commitPosition)
+      : record.logPosition;
   }
 
   onCanvassPosition(message: CanvassPosition): void {
-    if (this.state !== ElectionState.INIT) {
-      this.#record.noteAlive(message.followerMemberId);
-      this.#switch(this.#ballot.onCanvassPosition(message));
+    const record = this.#record;
+    const { core } = record;
+    const member = core.member(message.followerMemberId);
+    if (this.state === ElectionState.INIT || member === undefined || member === core.thisMember) {
+      return;
+    }
+    record.noteAlive(member.id);
+    if (core.isLeading) {
+      this.#switch(this.#asLeader.onCanvassPosition(member, message));
+    } else if (member === record.leader && message.leadershipTermId >= record.electionTermId) {
+      // It may have waited for this member in vain.
+      record.patience.onExpiry('joinTimeoutNs');
+      this.#fail(`leader has begun another election: leaderMemberId=${member.id}`);
+    } else {
+      this.#switch(this.#ballot.onCanvassPosition(member, message));
     }
   }
 
+  /** Called with a request of a newer term, while this member has no tenure. */
   onRequestVote(message: RequestVote): void {
     if (this.state === ElectionState.INIT) {
       this.#waitingRequest = message;
@@ -173,11 +170,16 @@ export class Election {
     }
   }
 
+  /** Called with a request of a term in which this member has taken part, or of an earlier one. */
+  refuseVote(message: RequestVote): void {
+    if (this.state !== ElectionState.INIT) {
+      this.#ballot.placeVote(message, false);
+    }
+  }
+
   /** Called when the last leader has named its successor. That counts only before the first ballot. */
-  onTakeOver({ leadershipTermId, successorMemberId }: TakeOver): void {
-    const { candidateTermId, core, isNodeStartup } = this.#record;
-    const isCurrent = leadershipTermId === candidateTermId && leadershipTermId >= core.candidateTermId;
-    if (isCurrent && !isNodeStartup && this.state <= ElectionState.NOMINATE) {
+  onTakeOver({ successorMemberId }: TakeOver): void {
+    if (!this.#record.isNodeStartup && this.state <= ElectionState.NOMINATE) {
       this.#ballot.prefer(successorMemberId);
     }
   }
@@ -186,34 +188,45 @@ export class Election {
     this.#ballot.onVote(message);
   }
 
-  onNewLeadershipTerm(message: NewLeadershipTerm): void {
-    const record = this.#record;
-    const { core } = record;
-    const leader = core.member(message.leaderMemberId);
-    const isOwn = leader === core.thisMember && message.leadershipTermId === record.electionTermId;
-    if (this.state === ElectionState.INIT || leader === undefined || isOwn) {
+  /** Called when a leader of a term before the last vote offers its log. */
+  onOlderLeader(message: NewLeadershipTerm | LogPurged): void {
+    if (!this.#hears(message) || this.state !== ElectionState.CANVASS) {
       return;
     }
-    record.noteAlive(message.leaderMemberId);
-    if (this.#isOvertaken(message.leadershipTermId)) {
-      this.#fail(`new leader detected: ${describeTerm(message)}, this.leadershipTermId=${record.electionTermId}`);
-      return;
-    }
-    if (this.#ballot.isAwaitingTerm(message)) {
-      if (!this.#isAboutOwnLog(message)) {
-        // The message is about a log that differs from that of this member. The canvass reports to the leader which one
-        // this member has.
-        this.#enter(ElectionState.CANVASS);
-      } else if (!this.#hasUncommittedTail(message)) {
-        this.#switch(this.#asFollower.follow(leader, message));
-      } else if (message.leadershipTermId > record.logTermId) {
-        // A log that has entered the term is a part of the leader's. The message is then a late answer about a shorter one.
-        this.#truncate(message);
-      }
-    } else if (this.state === ElectionState.CANVASS) {
+    if (this.#ballot.givesInTo(message)) {
+      this.onLeader(message);
+    } else if (message.isNonVoter !== true) {
       this.#switch(this.#ballot.challenge());
     }
-    this.#asFollower.onNewLeadershipTerm(message);
+  }
+
+  /** Called when a leader that this member may follow offers its log. */
+  onLeader(message: NewLeadershipTerm | LogPurged): void {
+    const record = this.#record;
+    if (!this.#hears(message) || !record.isUndecided) {
+      return;
+    }
+    if (message.type === 'logPurged') {
+      this.#onLogPurged(message);
+    } else if (!this.#isAboutOwnLog(message)) {
+      // The canvass reports to the leader which log this member has.
+      this.#enter(ElectionState.CANVASS);
+    } else if (hasTail(record, message)) {
+      truncateTail(record, message, (reason, pauseNs) => this.#fail(reason, pauseNs));
+    } else {
+      this.#switch(this.#asFollower.follow(record.core.member(message.leaderMemberId)!, message));
+    }
+  }
+
+  /** Returns whether a message is from another member, and this one has left its last term. */
+  #hears({ leaderMemberId }: NewLeadershipTerm | LogPurged): boolean {
+    const { core } = this.#record;
+    const isOfOther = ![undefined, core.thisMember].includes(core.member(leaderMemberId));
+    if (isOfOther && this.state !== ElectionState.INIT) {
+      this.#record.noteAlive(leaderMemberId);
+      return true;
+    }
+    return false;
   }
 
   /**
@@ -229,90 +242,14 @@ export class Election {
   }
 
   /**
-   * Whether the next term begins before the end of this member's log. The entries after that position were never
-   * committed.
-   */
-  #hasUncommittedTail({ nextTermBaseLogPosition }: NewLeadershipTerm): boolean {
-    return nextTermBaseLogPosition !== NULL_VALUE && nextTermBaseLogPosition < this.#record.appendPosition;
-  }
-
-  #truncate(message: NewLeadershipTerm): void {
-    const record = this.#record;
-    const { appendPosition, candidateTermId, core, electionTermId, logPosition, state } = record;
-    const commitPosition = Math.max(core.commitPosition, core.recoveredCommitPosition);
-    const { logLeadershipTermId, nextTermBaseLogPosition: newPosition } = message;
-    const positions =
-      `commitPosition=${commitPosition} appendPosition=${appendPosition}` +
-      ` nextTermBaseLogPosition=${newPosition} logLeadershipTermId=${logLeadershipTermId}` +
-      ` leaderMemberId=${message.leaderMemberId}`;
-    if (newPosition < commitPosition) {
-      // Committed entries are never dropped, whatever a leader sends; upstream would drop them.
-      const reason = `the log of the leader lacks what is committed here: ${positions}. ${OTHER_HISTORY}`;
-      core.report(reason);
-      // This may repeat until an operator intervenes.
-      this.#retryNs = core.nowNs + core.config.leaderHeartbeatTimeoutNs;
-      this.#beginAgain(reason);
-      return;
-    }
-    this.#fail(`truncating the log: ${positions}`);
-    // The truncation must happen, so it is queued after the failure, which cancels everything that the election has
-    // begun.
-    core.actions.push({
-      type: 'truncateLog',
-      oldPosition: appendPosition,
-      newPosition,
-      state,
-      logLeadershipTermId,
-      leadershipTermId: electionTermId,
-      candidateTermId,
-      commitPosition,
-      logPosition,
-    });
-    for (const removedTermId of core.terms.truncate(newPosition)) {
-      core.actions.push({ type: 'removeTerm', leadershipTermId: removedTermId });
-    }
-    core.actions.push({ type: 'forceRecordingLog' });
-    core.recordingStopPosition = newPosition;
-    record.appendPosition = newPosition;
-  }
-
-  /**
    * Called when a leader cannot continue the log of this member. The message may be the answer to an earlier log, which this
    * member has replaced since then.
    */
-  onLogPurged(message: LogPurged): void {
-    const { appendPosition, core, isUndecided, logTermId } = this.#record;
-    const isAboutOwnLog = message.followerLogPosition === appendPosition && message.leadershipTermId >= logTermId;
-    const isOfOther = ![undefined, core.thisMember].includes(core.member(message.leaderMemberId));
-    if (this.state !== ElectionState.INIT && isUndecided && isAboutOwnLog && isOfOther) {
+  #onLogPurged(message: LogPurged): void {
+    const { appendPosition, core } = this.#record;
+    if (message.followerLogPosition === appendPosition) {
       core.actions.push({ type: 'restartFromSnapshot', message });
     }
-  }
-
-  onCommitPosition(message: CommitPosition): void {
-    const record = this.#record;
-    if (this.state === ElectionState.INIT) {
-      return;
-    }
-    // Until Java 1.47 leads, it names the last term that it has applied.
-    if (
-      record.isFollowing &&
-      record.leader?.id === message.leaderMemberId &&
-      message.leadershipTermId <= record.electionTermId
-    ) {
-      record.notifiedCommitPosition = Math.max(record.notifiedCommitPosition, message.logPosition);
-      this.#asFollower.onLeaderActivity();
-    } else if (this.#isOvertaken(message.leadershipTermId)) {
-      this.#fail(
-        `new leader detected due to commit position: ${describeTerm(message)}` +
-          `, this.leadershipTermId=${record.electionTermId}`,
-      );
-    }
-  }
-
-  /** Whether the others have elected a leader of a newer term while this member was about to lead an older one. */
-  #isOvertaken(leadershipTermId: number): boolean {
-    return this.#record.core.isLeader && leadershipTermId > this.#record.electionTermId;
   }
 
   /**
@@ -347,20 +284,22 @@ export class Election {
     this.abstain();
   }
 
-  /** Lets the others lead, if one of them can be elected in time. */
+  /** Lets the others lead, if one of them can be elected in time. That time grows with each attempt that nobody joins. */
   abstain(): void {
-    this.#ballot.abstain(2 * this.#record.core.config.leaderHeartbeatTimeoutNs);
+    this.#ballot.abstain(2 * this.#record.patience.of('joinTimeoutNs'));
   }
 
-  /** Starts over if this member is about to follow a leader. */
-  leaveLeader(reason: string): void {
-    if (this.#record.isFollowing) {
+  /** Starts over if this member is about to lead or to follow. */
+  leaveTenure(reason: string): void {
+    if (this.#record.core.tenure !== undefined) {
       this.#fail(reason);
     }
   }
 
-  #fail(reason: string): void {
-    this.#record.core.report(reason);
+  #fail(reason: string, pauseNs = 0): void {
+    const { core } = this.#record;
+    core.report(reason);
+    this.#retryNs = core.nowNs + pauseNs;
     this.#beginAgain(reason);
   }
 
@@ -383,7 +322,6 @@ export class Election {
     this.#isFirstInit = false;
     if (isRestart) {
       this.#asFollower.stopReplication();
-      this.#p.leadership.stopAllCatchups();
     }
     if (isRestart || !this.#record.isNodeStartup) {
       this.#prepareForNewLeadership();
@@ -393,22 +331,21 @@ export class Election {
   }
 
   #prepareForNewLeadership(): void {
-    const { core, followership, leadership } = this.#p;
+    const { core, followership } = this.#p;
     this.#isPreparing = true;
     core.setRole(ClusterRole.FOLLOWER);
     followership.removeDestinations();
-    leadership.onPrepareForNewLeadership();
     core.actions.push({ type: 'prepareForNewLeadership', logPosition: this.#record.logPosition });
   }
 
-  #onPrepared({ appendPosition, isUnread, logPosition }: Prepared): void {
+  #onPrepared({ appendPosition, isUnread, logPosition, terms }: Prepared): void {
     if (!this.#isPreparing) {
       return;
     }
     const record = this.#record;
     const { core, followership } = this.#p;
     this.#isPreparing = false;
-    core.proposeCommitPosition(logPosition);
+    core.commit.advanceTo(logPosition);
     record.logPosition = core.commitPosition;
     if (appendPosition !== NULL_VALUE) {
       record.appendPosition = appendPosition;
@@ -417,7 +354,9 @@ export class Election {
       core.membership.truncate(appendPosition, core.nowNs);
     }
     core.membership.isUncertain = isUnread === true;
-    record.logSessionId = undefined;
+    if (terms !== undefined) {
+      core.terms.load(terms);
+    }
     this.#asLeader.stopReplay();
     this.#asFollower.closeSubscription();
     this.#isPrepared = true;
@@ -436,11 +375,9 @@ export class Election {
   #proceed(): void {
     const record = this.#record;
     const { core } = record;
-    record.notifiedCommitPosition = 0;
-    record.logTermId = core.terms.last?.leadershipTermId ?? record.logTermId;
-    record.candidateTermId = Math.max(core.candidateTermId, record.electionTermId);
+    record.logTermId = core.terms.last?.leadershipTermId ?? record.initial.leadershipTermId;
     if (core.membership.isAlone) {
-      record.candidateTermId = core.proposeCandidateTermId(record.candidateTermId + 1, record.logPosition);
+      core.proposeCandidateTermId(core.candidateTermId + 1, record.logPosition);
       this.#switch(this.#ballot.win('single-node cluster leader'));
     } else {
       this.#enter(ElectionState.CANVASS);
@@ -452,7 +389,7 @@ export class Election {
     const request = this.#waitingRequest;
     if (request !== undefined) {
       this.#waitingRequest = undefined;
-      this.#switch(this.#ballot.onRequestVote(request));
+      this.#p.retake(request);
     }
   }
 
@@ -478,7 +415,7 @@ export class Election {
     if (state === from) {
       return;
     }
-    this.#p.invariants.onTransition(from, state);
+    core.invariants.onTransition(from, state);
     if (from === ElectionState.CANVASS) {
       this.#ballot.onCanvassEnd();
     }
@@ -491,7 +428,7 @@ export class Election {
       from,
       to: state,
       leaderMemberId: record.leader?.id ?? NULL_VALUE,
-      candidateTermId: record.candidateTermId,
+      candidateTermId: core.candidateTermId,
       leadershipTermId: record.electionTermId,
       logPosition: record.logPosition,
       logLeadershipTermId: record.logTermId,
@@ -503,13 +440,19 @@ export class Election {
     record.timeOfLastStateChangeNs = core.nowNs;
     record.noteProgress();
     record.timeOfLastUpdateNs = LONG_AGO_NS;
-    this.#asLeader.onStateChange();
+    if (state === ElectionState.INIT) {
+      core.tenure = undefined;
+    } else if (core.isLeading) {
+      // All periodic messages are due at once.
+      record.tenure.timeOfLastHeartbeatNs = LONG_AGO_NS;
+    }
   }
 
   #onEnter(state: ElectionState): void {
     const { core } = this.#record;
     switch (state) {
       case ElectionState.CANVASS:
+        core.tenure = undefined;
         this.#forgetMembers();
         core.setRole(ClusterRole.FOLLOWER);
         break;
@@ -536,16 +479,9 @@ export class Election {
     }
     thisMember.logTermId = record.logTermId;
     thisMember.logPosition = record.appendPosition;
-    record.leader = undefined;
-    record.logSessionId = undefined;
-    record.notifiedCommitPosition = 0;
   }
 
   toString(): string {
     return this.#record.toString();
   }
-}
-
-function describeTerm({ leadershipTermId, leaderMemberId, logPosition }: NewLeadershipTerm | CommitPosition): string {
-  return `leadershipTermId=${leadershipTermId} leaderMemberId=${leaderMemberId} logPosition=${logPosition}`;
 }

@@ -3,6 +3,7 @@ import type { HealthCheck } from './health.ts';
 import type { HealthReport } from './health-reports.ts';
 import type { MemberList } from './member-list.ts';
 import type { ConsensusMessage } from './messages.ts';
+import type { TermEntry } from './term-log.ts';
 
 /**
  * Time has passed. The agent passes this event in every duty cycle, with the positions of its log. It uses one object
@@ -48,6 +49,8 @@ export interface Prepared {
   readonly appendPosition: number;
   /** Set when the log after `logPosition` could not be searched for lists of members. */
   readonly isUnread?: boolean;
+  /** The valid terms of the recording log; undefined if no write can have failed. */
+  readonly terms?: readonly TermEntry[];
 }
 
 /** Answers the action `addLogPublication`. */

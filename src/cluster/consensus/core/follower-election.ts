@@ -24,7 +24,6 @@ export class FollowerElection {
    */
   catchupJoinPosition = NULL_VALUE;
   #leaderRecordingId = NULL_VALUE;
-  #termBaseLogPosition = NULL_VALUE;
   #replication: Replication | undefined = undefined;
   #isReplicating = false;
   #replicatedPosition = NULL_VALUE;
@@ -36,7 +35,6 @@ export class FollowerElection {
   #isJoining = false;
   /** Whether the live log is received in addition to the leader's replay. */
   #isLive = false;
-  #isLeaderForeign = false;
 
   constructor(record: ElectionRecord, followership: Followership) {
     this.#record = record;
@@ -120,39 +118,39 @@ export class FollowerElection {
   /** Follows a leader. Its log either continues at the end of this member's log, or has a part that is missing here. */
   follow(leader: ClusterMember, message: NewLeadershipTerm): Transition | undefined {
     const record = this.#record;
-    record.leader = leader;
-    record.isLeaderStartup = message.isStartup;
-    record.electionTermId = message.leadershipTermId;
-    record.candidateTermId = Math.max(message.leadershipTermId, record.candidateTermId);
-    record.logSessionId = message.logSessionId;
-    record.notifiedCommitPosition = Math.max(record.notifiedCommitPosition, message.commitPosition);
-    this.#leaderRecordingId = message.leaderRecordingId;
-    this.#isLeaderForeign = message.mayIgnoreChallenges === true;
-    this.#termBaseLogPosition = message.termBaseLogPosition;
-    this.catchupJoinPosition = record.appendPosition < message.logPosition ? message.logPosition : NULL_VALUE;
-    this.onLeaderActivity();
-
     const { appendPosition } = record;
-    if (appendPosition >= message.termBaseLogPosition) {
+    const { isUnstamped, leadershipTermId: termId, termBaseLogPosition } = message;
+    const hasEarlierTerms = appendPosition >= termBaseLogPosition;
+    const transition = hasEarlierTerms ? enter(ElectionState.FOLLOWER_REPLAY) : this.#replicate(message);
+    if (transition === undefined || transition.to === ElectionState.INIT) {
+      return transition;
+    }
+    const tenure = record.beginTenure({ isUnstamped, leader, termBaseLogPosition, termId });
+    tenure.isStartup = message.isStartup;
+    tenure.logSessionId = message.logSessionId;
+    this.#leaderRecordingId = message.leaderRecordingId;
+    this.catchupJoinPosition = appendPosition < message.logPosition ? message.logPosition : NULL_VALUE;
+    if (hasEarlierTerms) {
       // The term must be entered before this member reports to the leader that it has everything, and before it applies
       // any of that.
-      record.enterTerm(message.termBaseLogPosition);
-      return enter(ElectionState.FOLLOWER_REPLAY);
+      record.enterTerm(termBaseLogPosition);
     }
-    if (message.nextLeadershipTermId === NULL_VALUE) {
-      return fail(
-        `invalid new leadership term: appendPosition=${appendPosition} is less than` +
-          ` termBaseLogPosition=${message.termBaseLogPosition}, and no next term is given`,
-      );
-    }
-    return this.#replicate(message);
+    this.#followership.onLeaderActivity(message.commitPosition);
+    return transition;
   }
 
   /**
    * Replicates the rest of the last term in this log. When that is complete, replicates the next terms, one at a time.
    */
   #replicate(message: NewLeadershipTerm): Transition | undefined {
-    if (this.#record.appendPosition < message.nextTermBaseLogPosition) {
+    const { appendPosition } = this.#record;
+    if (message.nextLeadershipTermId === NULL_VALUE) {
+      return fail(
+        `invalid new leadership term: appendPosition=${appendPosition} is less than` +
+          ` termBaseLogPosition=${message.termBaseLogPosition}, and no next term is given`,
+      );
+    }
+    if (appendPosition < message.nextTermBaseLogPosition) {
       this.#replication = {
         leadershipTermId: message.logLeadershipTermId,
         termBaseLogPosition: NULL_VALUE,
@@ -168,20 +166,6 @@ export class FollowerElection {
       return undefined;
     }
     return enter(ElectionState.FOLLOWER_LOG_REPLICATION);
-  }
-
-  /**
-   * Called when a leader announces its term. If it is the leader that this member follows, that counts as a heartbeat.
-   */
-  onNewLeadershipTerm(message: NewLeadershipTerm): void {
-    const { leader, electionTermId } = this.#record;
-    if (leader?.id === message.leaderMemberId && message.leadershipTermId === electionTermId) {
-      this.onLeaderActivity();
-    }
-  }
-
-  onLeaderActivity(): void {
-    this.#followership.onLeaderActivity(0);
   }
 
   #logReplication(): Transition | undefined {
@@ -266,20 +250,18 @@ export class FollowerElection {
     }
   }
 
-  /**
-   * Applies the recorded log up to the commit position, because the rest could still be dropped. Entries of earlier
-   * terms are committed all at once, see `LeaderElection`: a lower commit position shows how many members have them.
-   */
+  /** Applies the recorded log up to the commit position, because the rest could still be dropped. */
   #replay(): Transition | undefined {
     if (this.#isReplaying) {
       this.#onReplayRunning();
       return undefined;
     }
-    const { appendPosition, core, logPosition, notifiedCommitPosition } = this.#record;
+    const { appendPosition, core, logPosition, tenure } = this.#record;
+    const notifiedCommitPosition = tenure.commitPosition;
     if (logPosition >= appendPosition) {
       return this.#joinLog('nothing to replay');
     }
-    if (notifiedCommitPosition === 0 || notifiedCommitPosition < this.#termBaseLogPosition) {
+    if (notifiedCommitPosition === 0) {
       this.#reportReplayOnInterval();
       return undefined;
     }
@@ -299,7 +281,7 @@ export class FollowerElection {
   /** Keeps the leader waiting during a long replay. One of Java's would take the report for that of a member that has joined. */
   #onReplayRunning(): void {
     this.#record.noteProgress();
-    if (!this.#isLeaderForeign) {
+    if (!this.#record.tenure.isUnstamped) {
       this.#reportReplayOnInterval();
     }
   }
@@ -370,13 +352,13 @@ export class FollowerElection {
   }
 
   #subscribe(destination: 'catchup' | 'live'): void {
-    const { core, logSessionId } = this.#record;
+    const { core, tenure } = this.#record;
     this.#hasSubscription = true;
     this.#catchupEndpoint = undefined;
     this.#isLive = false;
     core.hasCatchupDestination = destination === 'catchup';
     core.hasLiveDestination = destination === 'live';
-    core.actions.push({ type: 'addLogSubscription', logSessionId: logSessionId!, destination });
+    core.actions.push({ type: 'addLogSubscription', logSessionId: tenure.logSessionId!, destination });
   }
 
   onSent(type: 'catchupPosition' | 'appendPosition'): Transition | undefined {
@@ -399,7 +381,7 @@ export class FollowerElection {
   }
 
   #join(joinPosition: number): Transition | undefined {
-    const { core, isLeaderStartup, logPosition } = this.#record;
+    const { core, logPosition, tenure } = this.#record;
     if (joinPosition !== logPosition) {
       const relation = joinPosition < logPosition ? 'less than' : 'greater than';
       const failure = fail(`log joined at joinPosition=${joinPosition}, ${relation} logPosition=${logPosition}`);
@@ -408,7 +390,7 @@ export class FollowerElection {
       return { ...failure, isExpected: isLate };
     }
     this.#isJoining = true;
-    core.actions.push({ type: 'joinLogAsFollower', joinPosition, isStartup: isLeaderStartup });
+    core.actions.push({ type: 'joinLogAsFollower', joinPosition, isStartup: tenure.isStartup });
     return undefined;
   }
 
@@ -418,7 +400,7 @@ export class FollowerElection {
     record.core.logRecordingId = recordingId;
     this.#followership.onLogJoined(record.logPosition);
     // When this is the first log of a member, there was no recording before.
-    record.enterTerm(this.#termBaseLogPosition);
+    record.enterTerm(record.tenure.termBaseLogPosition);
     const isCatchup = record.state === ElectionState.FOLLOWER_CATCHUP_AWAIT;
     return enter(isCatchup ? ElectionState.FOLLOWER_CATCHUP : ElectionState.FOLLOWER_READY);
   }
@@ -439,7 +421,7 @@ export class FollowerElection {
     const position = core.commitPosition;
     if (
       position >= this.catchupJoinPosition &&
-      position >= record.notifiedCommitPosition &&
+      position >= record.tenure.commitPosition &&
       !core.hasCatchupDestination &&
       core.moduleState !== ConsensusModuleState.SNAPSHOT
     ) {
@@ -456,23 +438,20 @@ export class FollowerElection {
    * member requests the live log at the same time, and may lose its image when its driver is slow.
    */
   #catchUpTo(recordedPosition: number): void {
-    const { core, leader, notifiedCommitPosition } = this.#record;
-    const endPosition = Math.max(this.catchupJoinPosition, notifiedCommitPosition);
+    const { core, tenure } = this.#record;
+    const endPosition = Math.max(this.catchupJoinPosition, tenure.commitPosition);
     if (!core.hasLiveDestination && recordedPosition >= endPosition - (this.#image?.liveAddWindow ?? 0)) {
       core.hasLiveDestination = true;
       core.actions.push({ type: 'addLogDestination', destination: 'live' });
     }
     const mayEnd = this.#isLive || recordedPosition < endPosition;
     const position = mayEnd ? recordedPosition : this.#followership.lastAppendPosition;
-    this.#followership.updatePosition(leader!, core.appliedTermId, position, true);
+    this.#followership.updatePosition(position, true);
   }
 
-  #logInit(): Transition | undefined {
+  #logInit(): Transition {
     if (this.#hasSubscription) {
       return enter(ElectionState.FOLLOWER_READY);
-    }
-    if (this.#record.logSessionId === undefined) {
-      return undefined;
     }
     this.#subscribe('live');
     return enter(ElectionState.FOLLOWER_LOG_AWAIT);

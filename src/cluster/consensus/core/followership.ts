@@ -1,6 +1,5 @@
 import { NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import type { Send } from './actions.ts';
-import type { ClusterMember } from './cluster-member.ts';
 import { type CoreState, LONG_AGO_NS } from './core-state.ts';
 import type { Tick } from './events.ts';
 import type { AppendPosition, StopCatchup } from './messages.ts';
@@ -15,14 +14,11 @@ export class Followership {
   readonly #state: CoreState;
   readonly #message: Mutable<AppendPosition>;
   readonly #send: Mutable<Send>;
-  /** The commit position that the leader has announced. */
-  notifiedCommitPosition = 0;
   /** The position that was last sent to the leader, or at which the log was joined. */
   lastAppendPosition = NULL_VALUE;
   #timeOfLastSendNs = LONG_AGO_NS;
   /** The value of `hasRoom` that was last sent to the leader. */
   #hadRoom = true;
-  #timeOfLastLeaderActivityNs = LONG_AGO_NS;
 
   constructor(state: CoreState) {
     this.#state = state;
@@ -45,17 +41,24 @@ export class Followership {
     this.#timeOfLastSendNs = this.#state.nowNs;
   }
 
-  onElectionComplete(logPosition: number): void {
-    const { nowNs } = this.#state;
-    this.#timeOfLastLeaderActivityNs = nowNs;
-    this.#timeOfLastSendNs = nowNs;
-    this.notifiedCommitPosition = Math.max(this.notifiedCommitPosition, logPosition);
+  onElectionComplete(): void {
+    this.#timeOfLastSendNs = this.#state.nowNs;
   }
 
-  /** Called for each message of the leader, which counts as a heartbeat. */
+  /**
+   * Called for each message of the leader of the tenure, which counts as a heartbeat.
+   * @param commitPosition 0 or -1 if it announces none
+   */
   onLeaderActivity(commitPosition: number): void {
-    this.#timeOfLastLeaderActivityNs = this.#state.nowNs;
-    this.notifiedCommitPosition = Math.max(this.notifiedCommitPosition, commitPosition);
+    const { commit, nowNs, tenure } = this.#state;
+    if (tenure !== undefined) {
+      tenure.timeOfLastHeartbeatNs = nowNs;
+      commit.takeAnnouncement(tenure, commitPosition);
+    }
+  }
+
+  get #timeOfLastLeaderActivityNs(): number {
+    return this.#state.tenure?.timeOfLastHeartbeatNs ?? LONG_AGO_NS;
   }
 
   /** The time at which a heartbeat of the leader is overdue by a whole interval. */
@@ -84,7 +87,7 @@ export class Followership {
    * Called in every duty cycle. Sends the recorded position to the leader when it has increased, when an interval has
    * passed, or when the disk of this member has become full or has space again.
    */
-  updatePosition(leader: ClusterMember, leadershipTermId: number, recordedPosition: number, isCatchup: boolean): void {
+  updatePosition(recordedPosition: number, isCatchup: boolean): void {
     const state = this.#state;
     const { nowNs } = state;
     const position = Math.max(recordedPosition, this.lastAppendPosition);
@@ -92,13 +95,14 @@ export class Followership {
     if (position === this.lastAppendPosition && !isDue && state.thisMember.hasRoom === this.#hadRoom) {
       return;
     }
-    this.#sendPosition(leader, leadershipTermId, position, isCatchup);
+    this.#sendPosition(position, isCatchup);
     this.lastAppendPosition = position;
     this.#timeOfLastSendNs = nowNs;
   }
 
-  #sendPosition(leader: ClusterMember, leadershipTermId: number, logPosition: number, isCatchup: boolean): void {
-    const { actions, thisMember } = this.#state;
+  #sendPosition(logPosition: number, isCatchup: boolean): void {
+    const { actions, tenure, thisMember } = this.#state;
+    const { leader, termId: leadershipTermId } = tenure!;
     const lacksRoom = !thisMember.hasRoom;
     this.#hadRoom = thisMember.hasRoom;
     if (!actions.isIdle || lacksRoom) {
@@ -120,10 +124,7 @@ export class Followership {
 
   /** Called when the leader has stopped its replay. This member now receives only the live log. */
   onStopCatchup(message: StopCatchup): void {
-    const state = this.#state;
-    const isForThis =
-      message.leadershipTermId === state.appliedTermId && message.followerMemberId === state.thisMember.id;
-    if (isForThis) {
+    if (message.followerMemberId === this.#state.thisMember.id) {
       this.removeDestination('catchup');
     }
   }

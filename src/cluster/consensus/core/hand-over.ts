@@ -134,18 +134,14 @@ export class HandOver {
    * elect one of them when the log ends, which takes longer.
    */
   #successorAt(position: number): ClusterMember | undefined {
-    const { config, health, members, nowNs, thisMember } = this.#state;
+    const { health, isLive, members, thisMember } = this.#state;
     const ready = (this.#named === undefined ? members : [this.#named]).filter(
-      (member) =>
-        member !== thisMember &&
-        member.isLive &&
-        member.hasRoom &&
-        member.isActive(nowNs, config.leaderHeartbeatTimeoutNs),
+      (member) => member !== thisMember && isLive(member) && member.hasRoom,
     );
     const bestFitness = Math.max(...ready.map((member) => health.fitnessOf(member)));
     const fittest = ready.filter((member) => health.fitnessOf(member) === bestFitness);
     const preferred = fittest.filter(({ isStatic }) => isStatic !== true);
-    return (preferred.length > 0 ? preferred : fittest).find(({ logPosition }) => logPosition >= position);
+    return (preferred.length > 0 ? preferred : fittest).find((each) => this.#state.logPositionOf(each) >= position);
   }
 
   #giveUp(isActive: boolean): void {

@@ -57,6 +57,7 @@ interface MemberState {
   readonly commitPosition: number;
   readonly publicationPosition: number;
   readonly recordedPosition: number;
+  logPositionOf(member: ClusterMember): number;
 }
 
 /** The health of this member, and what it knows about that of the others. */
@@ -181,7 +182,7 @@ export class Health {
       excessNs > 0 &&
       this.#couldTakeOver((member, report) =>
         report === undefined
-          ? isLeader && reports.ageNs(member.id) === NULL_VALUE && member.logPosition > recordedPosition
+          ? isLeader && reports.ageNs(member.id) === NULL_VALUE && this.#state.logPositionOf(member) > recordedPosition
           : DISK_FACTOR * report.diskDelayNs < excessNs,
       );
     const limitNs = MAX_SLOW_DISK * reports.unitNs;

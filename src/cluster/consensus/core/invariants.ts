@@ -63,14 +63,14 @@ export class Invariants {
   check(election: ElectionRecord | undefined): void {
     const { candidateTermId, commitPosition } = this.#core;
     if (commitPosition !== this.#commitPosition) {
-      this.#hold(commitPosition > this.#commitPosition, 'the commit position never goes back');
+      this.hold(commitPosition > this.#commitPosition, 'the commit position never goes back');
       this.#commitPosition = commitPosition;
       if (election === undefined) {
         this.#checkQuorum(commitPosition);
       }
     }
     if (candidateTermId !== this.#candidateTermId) {
-      this.#hold(candidateTermId > this.#candidateTermId, 'the term of the last vote never goes back');
+      this.hold(candidateTermId > this.#candidateTermId, 'the term of the last vote never goes back');
       this.#candidateTermId = candidateTermId;
     }
     this.#checkTerms();
@@ -83,8 +83,8 @@ export class Invariants {
 
   /** Called before this member votes for a candidate. */
   onVote(candidateTermId: number): void {
-    this.#hold(candidateTermId > this.#votedTermId, 'a member votes for one candidate in a term');
-    this.#hold(candidateTermId <= this.#core.candidateTermId, 'a vote is on the disk before it is sent');
+    this.hold(candidateTermId > this.#votedTermId, 'a member votes for one candidate in a term');
+    this.hold(candidateTermId <= this.#core.candidateTermId, 'a vote is on the disk before it is sent');
     this.#votedTermId = candidateTermId;
   }
 
@@ -94,17 +94,14 @@ export class Invariants {
     const before = members.map(({ id }) => id);
     const after = parseClusterMembers(list.members).map(({ id }) => id);
     const changed = [...before, ...after].filter((id) => before.includes(id) !== after.includes(id));
-    this.#hold(changed.length <= 1, 'one member is added or removed at a time');
-    this.#hold(!changed.includes(thisMember.id), 'a leader hands over before it is removed');
-    this.#hold(
-      membership.isCommitted(commitPosition),
-      'a list of members is committed before the next one is appended',
-    );
-    this.#hold(hasCommittedOwnTerm, 'a leader commits an entry of its term before it changes the members');
+    this.hold(changed.length <= 1, 'one member is added or removed at a time');
+    this.hold(!changed.includes(thisMember.id), 'a leader hands over before it is removed');
+    this.hold(membership.isCommitted(commitPosition), 'a list of members is committed before the next one is appended');
+    this.hold(hasCommittedOwnTerm, 'a leader commits an entry of its term before it changes the members');
   }
 
   onTransition(from: ElectionState, to: ElectionState): void {
-    this.#hold(
+    this.hold(
       to === S.INIT || NEXT[from]?.includes(to) === true,
       `an election does not go from ${electionStateName(from)} to ${electionStateName(to)}`,
     );
@@ -112,14 +109,14 @@ export class Invariants {
 
   /** Called when the commit position of a leader has increased. */
   #checkQuorum(position: number): void {
-    const { appendPosition, isLeader, members } = this.#core;
+    const { appendPosition, isLeader, members, tenure } = this.#core;
     if (isLeader) {
       let reached = 0;
       for (const member of members) {
-        reached += member.logPosition >= position ? 1 : 0;
+        reached += tenure!.follower(member).matchPosition >= position ? 1 : 0;
       }
-      this.#hold(reached >= quorumThreshold(members.length), 'a leader commits what a quorum has recorded');
-      this.#hold(position <= appendPosition, 'a leader commits no more than it has recorded itself');
+      this.hold(reached >= quorumThreshold(members.length), 'a leader commits what a quorum has recorded');
+      this.hold(position <= appendPosition, 'a leader commits no more than it has recorded itself');
     }
   }
 
@@ -127,7 +124,7 @@ export class Invariants {
     const { last } = this.#core.terms;
     if (last !== undefined && last.leadershipTermId !== this.#newestTermId) {
       const before = this.#core.terms.find(last.leadershipTermId - 1);
-      this.#hold(
+      this.hold(
         before === undefined || before.termBaseLogPosition <= last.termBaseLogPosition,
         'a term begins after the one before it',
       );
@@ -140,43 +137,44 @@ export class Invariants {
     const { isLeader, leader, appliedTermId, role, thisMember } = this.#core;
     if (leader === undefined) {
       // The first election has not begun.
-      this.#hold(role === ClusterRole.FOLLOWER, 'nobody leads without an election');
+      this.hold(role === ClusterRole.FOLLOWER, 'nobody leads without an election');
       return;
     }
-    this.#hold(isLeader === (leader === thisMember), 'the leader of the term is the member that leads');
-    this.#hold(role !== ClusterRole.CANDIDATE, 'candidates are in an election');
-    this.#hold(leader.isLeader, 'the leader is marked as such');
+    this.hold(isLeader === (leader === thisMember), 'the leader of the term is the member that leads');
+    this.hold(role !== ClusterRole.CANDIDATE, 'candidates are in an election');
+    this.hold(leader.isLeader, 'the leader is marked as such');
     if (appliedTermId !== this.#termId) {
-      this.#hold(appliedTermId > this.#termId, 'the term of a member never goes back');
+      this.hold(appliedTermId > this.#termId, 'the term of a member never goes back');
       this.#termId = appliedTermId;
       this.#leader = leader;
     }
-    this.#hold(leader === this.#leader, 'a term has one leader');
+    this.hold(leader === this.#leader, 'a term has one leader');
   }
 
   #checkElection(election: ElectionRecord): void {
-    const { commitPosition, role, thisMember } = this.#core;
-    const { candidateTermId, leader, electionTermId, state } = election;
-    this.#hold(electionTermId <= candidateTermId, 'a member has taken part in each term that it knows');
+    const { candidateTermId, commitPosition, role, thisMember } = this.#core;
+    const { leader, electionTermId, state } = election;
+    this.hold(electionTermId <= candidateTermId, 'a member has taken part in each term that it knows');
     if (state === S.CANVASS) {
-      this.#hold(leader === undefined, 'a canvass has no leader');
-      this.#hold(role === ClusterRole.FOLLOWER, 'a canvass has no candidate');
+      this.hold(leader === undefined, 'a canvass has no leader');
+      this.hold(role === ClusterRole.FOLLOWER, 'a canvass has no candidate');
     } else if (state === S.CANDIDATE_BALLOT) {
-      this.#hold(role === ClusterRole.CANDIDATE, 'a member in a ballot has the role CANDIDATE');
-      this.#hold(thisMember.vote === true, 'a candidate votes for itself');
-      this.#hold(candidateTermId === this.#core.candidateTermId, 'the term of a candidate is on the disk');
+      this.hold(role === ClusterRole.CANDIDATE, 'a member in a ballot has the role CANDIDATE');
+      this.hold(thisMember.vote === true, 'a candidate votes for itself');
+      this.hold(thisMember.candidateTermId === candidateTermId, 'the term of a candidate is on the disk');
     } else if (state >= S.LEADER_LOG_REPLICATION && state <= S.LEADER_READY) {
-      this.#hold(leader === thisMember, 'the winner of the ballot is the leader');
-      this.#hold(role === ClusterRole.LEADER, 'a leader has the role LEADER');
-      this.#hold(electionTermId === candidateTermId, 'a leader leads the newest term in which it has voted');
-      this.#hold(election.appendPosition >= commitPosition, 'the log of a leader has all that is committed');
+      this.hold(leader === thisMember, 'the winner of the ballot is the leader');
+      this.hold(role === ClusterRole.LEADER, 'a leader has the role LEADER');
+      this.hold(electionTermId === candidateTermId, 'a leader leads the newest term in which it has voted');
+      this.hold(election.appendPosition >= commitPosition, 'the log of a leader has all that is committed');
     } else if (election.isFollowing) {
-      this.#hold(leader !== undefined && leader !== thisMember, 'a follower has another member as its leader');
-      this.#hold(role === ClusterRole.FOLLOWER, 'a follower has the role FOLLOWER');
+      this.hold(leader !== undefined && leader !== thisMember, 'a follower has another member as its leader');
+      this.hold(role === ClusterRole.FOLLOWER, 'a follower has the role FOLLOWER');
     }
   }
 
-  #hold(isTrue: boolean, rule: string): void {
+  /** @throws AgentTerminationError if the rule is broken */
+  hold(isTrue: boolean, rule: string): void {
     if (!isTrue) {
       const { candidateTermId, commitPosition, leader, appliedTermId, thisMember } = this.#core;
       throw new AgentTerminationError(

@@ -2,22 +2,18 @@ import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ElectionState } from '../../protocol/mod.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { LONG_AGO_NS } from './core-state.ts';
-import { type ElectionRecord, enter, type Transition } from './election-record.ts';
+import { type ElectionRecord, enter, fail, type Transition } from './election-record.ts';
 import type { LocalEvent } from './events.ts';
 import type { Leadership } from './leadership.ts';
 import type { CanvassPosition } from './messages.ts';
-import { hasQuorumAtPosition, quorumThreshold } from './quorum.ts';
+import { isQuorum } from './quorum.ts';
 
 /** The second half of an election for the winner of the ballot, up to the first entry of its term in the log. */
 export class LeaderElection {
   readonly #record: ElectionRecord;
   readonly #leadership: Leadership;
-  #lastPublishedCommitPosition = 0;
-  #timeOfLastCommitPositionNs = LONG_AGO_NS;
   #isReplaying = false;
   #isJoining = false;
-  /** Whether entries of earlier terms are committed as soon as a quorum has recorded them. */
-  #isTailSafe = false;
 
   constructor(record: ElectionRecord, leadership: Leadership) {
     this.#record = record;
@@ -25,28 +21,21 @@ export class LeaderElection {
   }
 
   begin(): void {
-    const { core, appendPosition, logPosition } = this.#record;
-    this.#lastPublishedCommitPosition = 0;
+    const { core, appendPosition } = this.#record;
     this.#isJoining = false;
-    for (const member of core.members) {
-      member.timeOfLastProgressNs = core.nowNs;
-    }
     if (!core.membership.isAlone) {
       // The others may enter the term as soon as it is announced.
       this.#enterTermAlone();
     }
-    // Applied entries were committed.
-    this.#isTailSafe = logPosition >= appendPosition || this.#isOnlyCandidate;
     core.actions.push({ type: 'addLogPublication', position: appendPosition });
   }
 
-  /** Called when the election has entered another state. All periodic messages are then due at once. */
-  onStateChange(): void {
-    this.#timeOfLastCommitPositionNs = LONG_AGO_NS;
-  }
-
   onTick(): Transition | undefined {
-    if (this.#record.core.isLeader && this.#leadership.isFollowed()) {
+    if (!this.#record.core.isLeading) {
+      return undefined;
+    }
+    this.#publish();
+    if (this.#leadership.isFollowed()) {
       this.#record.noteProgress();
     }
     switch (this.#record.state) {
@@ -68,7 +57,7 @@ export class LeaderElection {
     const record = this.#record;
     const { state } = record;
     if (event.type === 'logPublicationAdded' && state === ElectionState.LEADER_LOG_REPLICATION) {
-      record.logSessionId = event.sessionId;
+      record.tenure.logSessionId = event.sessionId;
       record.timeOfLastUpdateNs = LONG_AGO_NS;
     } else if (event.type === 'replayDone' && state === ElectionState.LEADER_REPLAY && this.#isReplaying) {
       this.stopReplay();
@@ -85,31 +74,55 @@ export class LeaderElection {
     return this.#record.state === ElectionState.LEADER_READY ? enter(ElectionState.CLOSED) : undefined;
   }
 
+  /** Called when a member that does not follow yet reports the end of its log. */
+  onCanvassPosition(member: ClusterMember, message: CanvassPosition): Transition | undefined {
+    if (
+      message.isNonVoter !== true &&
+      this.#record.core.members.includes(member) &&
+      this.#isNewerLog(member, message)
+    ) {
+      return fail(`member ${member.id} has a newer log, up to ${message.logPosition}, which it must not drop`);
+    }
+    this.#leadership.onCanvassPosition(message, this.#record.appendPosition);
+    return undefined;
+  }
+
   /**
-   * Waits until a quorum has replicated the log of this member up to its end. Then the entries of earlier leaders are
-   * committed before any new ones.
+   * Whether a member would have to drop entries that may be committed if it followed this leader. That can happen when a voter
+   * has followed an older leader after its vote, as Java's members do. In upstream, the member drops them.
    */
+  #isNewerLog(member: ClusterMember, { logLeadershipTermId, logPosition }: CanvassPosition): boolean {
+    const { appendPosition, core, electedLogTermId, electionTermId } = this.#record;
+    const end = core.terms.endOf(logLeadershipTermId);
+    return (
+      // The entries belong to a later term than the last one in the log with which this member was elected. Or they
+      // belong to that same term and are in the log of a voter, which has followed an older leader since then ...
+      (logLeadershipTermId > electedLogTermId || (logLeadershipTermId === electedLogTermId && member.vote === true)) &&
+      // ... and they belong to an earlier term than the one that it leads, so another member led that term.
+      logLeadershipTermId < electionTermId &&
+      // The log continues after the end that this leader knows for the term: the member would drop those entries.
+      logPosition > (end === NULL_VALUE ? appendPosition : end)
+    );
+  }
+
+  /** Waits until the entries of earlier leaders are committed. */
   #logReplication(): Transition | undefined {
-    const { appendPosition, logSessionId } = this.#record;
-    this.#noteOwnPosition();
-    const quorumPosition = this.#publish();
-    const isReplicated = quorumPosition >= appendPosition && logSessionId !== undefined;
+    const { appendPosition, tenure } = this.#record;
+    const isReplicated = tenure.commitPosition >= appendPosition && tenure.logSessionId !== undefined;
     return isReplicated ? enter(ElectionState.LEADER_REPLAY) : undefined;
   }
 
   #replay(): Transition | undefined {
-    const record = this.#record;
-    const { appendPosition, core, isNodeStartup, logPosition } = record;
-    if (!this.#isReplaying) {
-      record.isLeaderStartup = isNodeStartup;
-      this.#noteOwnPosition();
-      if (logPosition >= appendPosition) {
-        return enter(ElectionState.LEADER_INIT);
-      }
-      this.#isReplaying = true;
-      core.actions.push({ type: 'startReplay', position: logPosition, stopPosition: appendPosition });
+    const { appendPosition, core, isNodeStartup, logPosition, tenure } = this.#record;
+    if (this.#isReplaying) {
+      return undefined;
     }
-    this.#publish();
+    tenure.isStartup = isNodeStartup;
+    if (logPosition >= appendPosition) {
+      return enter(ElectionState.LEADER_INIT);
+    }
+    this.#isReplaying = true;
+    core.actions.push({ type: 'startReplay', position: logPosition, stopPosition: appendPosition });
     return undefined;
   }
 
@@ -121,8 +134,7 @@ export class LeaderElection {
   }
 
   #joinLog(): void {
-    const { core, isLeaderStartup, electionTermId, logPosition, logSessionId } = this.#record;
-    this.#noteOwnPosition();
+    const { core, electionTermId, logPosition, tenure } = this.#record;
     if (!this.#isJoining) {
       this.#isJoining = true;
       core.setLeadershipTermId(electionTermId);
@@ -130,11 +142,10 @@ export class LeaderElection {
         type: 'joinLogAsLeader',
         leadershipTermId: electionTermId,
         logPosition,
-        logSessionId: logSessionId!,
-        isStartup: isLeaderStartup,
+        logSessionId: tenure.logSessionId!,
+        isStartup: tenure.isStartup,
       });
     }
-    this.#publish();
   }
 
   #onJoined(recordingId: number): Transition {
@@ -145,16 +156,8 @@ export class LeaderElection {
   }
 
   #ready(): void {
-    const { appendPosition, core, electionTermId, logPosition } = this.#record;
-    const quorumPosition = core.boundedQuorumPosition(appendPosition);
-    this.#leadership.updatePosition(appendPosition, quorumPosition);
-    this.#sendNewLeadershipTermOnInterval();
-    const timeoutNs = core.config.leaderHeartbeatTimeoutNs;
-    const joined = core.members.filter((member) => member === core.thisMember || member.isLive);
-    if (
-      joined.length >= quorumThreshold(core.members.length) &&
-      hasQuorumAtPosition(core.members, electionTermId, logPosition, core.nowNs, timeoutNs)
-    ) {
+    const { core, electionTermId, logPosition } = this.#record;
+    if (isQuorum(core.members, core.isLive)) {
       this.#record.enterTerm(logPosition);
       core.actions.push({
         type: 'appendNewLeadershipTermEvent',
@@ -175,135 +178,54 @@ export class LeaderElection {
    * for it again.
    */
   #enterTermAlone(): void {
-    if (this.#isOnlyCandidate) {
+    const { config, membership, thisMember } = this.#record.core;
+    if (membership.isAlone || config.appointedLeaderId === thisMember.id) {
       this.#record.enterTerm(this.#record.appendPosition);
     }
   }
 
-  get #isOnlyCandidate(): boolean {
-    const { config, membership, thisMember } = this.#record.core;
-    return membership.isAlone || config.appointedLeaderId === thisMember.id;
-  }
-
-  #noteOwnPosition(): void {
-    const { core, appendPosition, electionTermId } = this.#record;
-    core.thisMember.logTermId = electionTermId;
-    core.thisMember.logPosition = appendPosition;
-    core.thisMember.timeOfLastAppendPositionNs = core.nowNs;
-  }
-
-  /**
-   * The position that can be committed; 0 while that is uncertain.
-   *
-   * Entries of earlier terms are not committed as soon as a quorum has them (Raft paper, figure 8): a member that lacks
-   * them, but has entered a term in between, could still win. That is impossible as soon as a quorum has entered this
-   * term after them. Upstream only looks at the positions.
-   */
-  #quorumPosition(): number {
-    this.#isTailSafe ||= this.#enterTermWithQuorum();
-    return this.#isTailSafe ? this.#record.core.boundedQuorumPosition(this.#record.appendPosition) : 0;
-  }
-
-  #enterTermWithQuorum(): boolean {
+  /** Announces the term and the commit position, when they are due. */
+  #publish(): void {
     const record = this.#record;
-    const { appendPosition, core, electedLogTermId, electionTermId } = record;
-    const { config, members, nowNs } = core;
-    if (!hasQuorumAtPosition(members, electionTermId, appendPosition, nowNs, config.leaderHeartbeatTimeoutNs)) {
-      return false;
+    const { appendPosition, core, tenure } = record;
+    this.#leadership.noteOwnPosition(appendPosition);
+    if (core.commitPosition < appendPosition && tenure.commitPosition < appendPosition) {
+      this.#enterTermWithQuorum();
+    }
+    this.#leadership.announceCommitPosition(appendPosition);
+    if (record.isUpdateDue(core.config.leaderHeartbeatIntervalNs)) {
+      record.timeOfLastUpdateNs = core.nowNs;
+      for (const member of core.members) {
+        this.#leadership.announceTerm(member, record.electedLogTermId, appendPosition);
+        this.#letReplicate(member);
+      }
+    }
+  }
+
+  /** The entries of earlier terms are about to be committed. This member is a part of that quorum, so it enters the term first. */
+  #enterTermWithQuorum(): void {
+    const record = this.#record;
+    const { appendPosition, core, tenure } = record;
+    if (core.membership.isAlone || core.commit.quorumPosition(appendPosition) < appendPosition) {
+      return;
     }
     record.enterTerm(appendPosition);
-    for (const member of members) {
-      // They must apply the rest of the log before they join the live log, and then report again that they are in this
-      // term.
-      member.logTermId = Math.min(member.logTermId, electedLogTermId);
-    }
-    return true;
-  }
-
-  /** Announces the term and the commit position. Returns the position that a quorum has recorded. */
-  #publish(): number {
-    const quorumPosition = this.#quorumPosition();
-    this.#sendNewLeadershipTermOnInterval();
-    this.#publishCommitPositionOnInterval(quorumPosition);
-    return quorumPosition;
-  }
-
-  #sendNewLeadershipTermOnInterval(): void {
-    const record = this.#record;
-    const { core } = record;
-    if (!record.isUpdateDue(core.config.leaderHeartbeatIntervalNs)) {
-      return;
-    }
-    record.timeOfLastUpdateNs = core.nowNs;
-    for (const member of core.members) {
-      this.#sendNewLeadershipTerm(member, record.electedLogTermId);
-      this.#letReplicate(member);
+    for (const member of core.members.filter(({ isStatic }) => isStatic === true)) {
+      // Its reports do not show whether it has joined the live log, or has yet to apply the rest of its own.
+      tenure.follower(member).isLive = false;
     }
   }
 
   /**
-   * Lets a member continue its replication. Upstream's members replicate one term after the other, and wait until each
-   * is committed. That is safe, because they apply nothing before they have the whole log.
+   * Lets one of Java's members continue its replication. They replicate one term after the other, and wait until each is
+   * committed. That is safe, because they apply nothing before they have the whole log.
    */
   #letReplicate(member: ClusterMember): void {
-    const { appendPosition, core, electionTermId } = this.#record;
-    const { isHeard, logPosition } = member;
-    if (!this.#isTailSafe && member.isStatic === true && isHeard && logPosition < appendPosition) {
+    const { appendPosition, core, electionTermId, tenure } = this.#record;
+    const { logPosition } = tenure.follower(member);
+    if (member.isStatic === true && tenure.commitPosition === 0 && logPosition >= 0 && logPosition < appendPosition) {
       const leaderMemberId = core.thisMember.id;
       core.send(member, { type: 'commitPosition', leadershipTermId: electionTermId, logPosition, leaderMemberId });
-    }
-  }
-
-  /** Tells a member how to get the log of this leader. */
-  answerCanvass(member: ClusterMember, canvass: CanvassPosition): void {
-    const { appendPosition, electionTermId } = this.#record;
-    if (!this.#leadership.refersToSnapshot(member, canvass, electionTermId, appendPosition)) {
-      this.#sendNewLeadershipTerm(member, canvass.logLeadershipTermId);
-    }
-  }
-
-  /**
-   * Announces this leader to a member whose log ends in the term `logLeadershipTermId`, with the next term of the log.
-   */
-  #sendNewLeadershipTerm(member: ClusterMember, logLeadershipTermId: number): void {
-    const record = this.#record;
-    const { core, electionTermId, appendPosition, logSessionId } = record;
-    if (member === core.thisMember || logSessionId === undefined) {
-      return;
-    }
-    const next = core.terms.after(logLeadershipTermId);
-    const nextLogPosition = next === undefined || next.logPosition !== NULL_VALUE ? next?.logPosition : appendPosition;
-    core.send(member, {
-      type: 'newLeadershipTerm',
-      logLeadershipTermId,
-      nextLeadershipTermId: next?.leadershipTermId ?? electionTermId,
-      nextTermBaseLogPosition: next?.termBaseLogPosition ?? appendPosition,
-      nextLogPosition: nextLogPosition ?? NULL_VALUE,
-      leadershipTermId: electionTermId,
-      termBaseLogPosition: appendPosition,
-      logPosition: appendPosition,
-      commitPosition: this.#quorumPosition(),
-      leaderRecordingId: core.logRecordingId,
-      leaderMemberId: core.thisMember.id,
-      logSessionId,
-      isStartup: record.isLeaderStartup,
-    });
-  }
-
-  /**
-   * Sends the commit position when it is due. A position that is lower than the last one is not sent: the announcement
-   * of the term is a sufficient heartbeat.
-   */
-  #publishCommitPositionOnInterval(quorumPosition: number): void {
-    const record = this.#record;
-    const { core } = record;
-    const isAgain =
-      this.#lastPublishedCommitPosition === quorumPosition &&
-      core.nowNs - this.#timeOfLastCommitPositionNs >= core.config.leaderHeartbeatIntervalNs;
-    if (this.#lastPublishedCommitPosition < quorumPosition || isAgain) {
-      this.#timeOfLastCommitPositionNs = core.nowNs;
-      this.#lastPublishedCommitPosition = quorumPosition;
-      this.#leadership.publishCommitPosition(quorumPosition, record.electionTermId);
     }
   }
 }

@@ -1,14 +1,11 @@
 import { NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import type { Send } from './actions.ts';
 import type { ClusterMember } from './cluster-member.ts';
-import { type CoreState, LONG_AGO_NS } from './core-state.ts';
+import type { CoreState } from './core-state.ts';
 import type { AppendPosition, CanvassPosition, CatchupPosition, CommitPosition } from './messages.ts';
-import { hasActiveQuorum, quorumThreshold } from './quorum.ts';
-
-/** Advice for members whose logs have diverged. */
-export const OTHER_HISTORY =
-  'Most members were probably started with empty or wrong directories. Before clients write more, stop all members, and start ' +
-  'them with their right directories, or with copies of those that have the data';
+import { isQuorum } from './quorum.ts';
+import type { Follower, Tenure } from './tenure.ts';
+import { adviceForDiverged } from './truncation.ts';
 
 /** The longest time for which a leader keeps its log for a member that copies a snapshot. That member may never come back. */
 const KEEP_LOG_NS = 600 * SECOND_NS;
@@ -24,13 +21,6 @@ export class Leadership {
   #peers: readonly ClusterMember[] | undefined;
   /** The members that were told to copy a snapshot and have not caught up since, with the time of that. */
   readonly #referred = new Map<ClusterMember, number>();
-  #timeOfLastCommitPositionNs = LONG_AGO_NS;
-  #backtrackedPosition = NULL_VALUE;
-  /**
-   * The time at which a member with a newer log first asked for the log of this leader; Infinity after that was
-   * reported.
-   */
-  #timeOfNewerLogNs: number | undefined;
 
   constructor(state: CoreState) {
     this.#state = state;
@@ -42,39 +32,49 @@ export class Leadership {
     };
   }
 
-  /** The time at which the next commit position is due if nothing new is committed. */
-  get heartbeatDeadlineNs(): number {
-    return this.#timeOfLastCommitPositionNs + this.#state.config.leaderHeartbeatIntervalNs;
+  /** Only while this member leads. */
+  get #tenure(): Tenure {
+    return this.#state.tenure!;
   }
 
-  /** Called when a new election begins. After that, a lower quorum position may be reported again. */
-  onPrepareForNewLeadership(): void {
-    this.#backtrackedPosition = NULL_VALUE;
-    this.#timeOfNewerLogNs = undefined;
+  /** The time at which the next commit position is due if nothing new is committed. */
+  get heartbeatDeadlineNs(): number {
+    return this.#tenure.timeOfLastHeartbeatNs + this.#state.config.leaderHeartbeatIntervalNs;
   }
 
   onElectionComplete(): void {
     this.#referred.clear();
-    this.#timeOfLastCommitPositionNs = LONG_AGO_NS;
+  }
+
+  /** Counts the leader itself for its quorum. */
+  noteOwnPosition(appendPosition: number): void {
+    const { nowNs, thisMember } = this.#state;
+    const tenure = this.#tenure;
+    tenure.follower(thisMember).onAppend(tenure.termId, appendPosition, true, nowNs);
   }
 
   /**
-   * Called in every duty cycle. Commits the entries that a quorum has recorded, and sends the commit position when it
-   * has changed, or when an interval has passed.
+   * Called in every duty cycle. Sends the position that a quorum has recorded when it has grown, or when an interval has
+   * passed. Returns that position, whether it was sent or not.
    */
-  updatePosition(appendPosition: number, quorumPosition: number): void {
-    const state = this.#state;
-    const { nowNs, thisMember } = state;
-    thisMember.logPosition = appendPosition;
-    thisMember.timeOfLastAppendPositionNs = nowNs;
-    const isDue = nowNs >= this.heartbeatDeadlineNs;
-    if (quorumPosition <= state.commitPosition && !isDue) {
-      return;
+  announceCommitPosition(appendPosition: number): number {
+    const { commit, nowNs } = this.#state;
+    const tenure = this.#tenure;
+    const before = tenure.commitPosition;
+    const quorumPosition = commit.takeQuorum(tenure, appendPosition);
+    if (tenure.commitPosition > before || nowNs >= this.heartbeatDeadlineNs) {
+      tenure.timeOfLastHeartbeatNs = nowNs;
+      this.#publish(tenure.commitPosition, tenure.termId);
     }
+    return quorumPosition;
+  }
+
+  /** Called in every duty cycle after the election. Commits the entries that a quorum has recorded. */
+  updatePosition(appendPosition: number): void {
+    this.noteOwnPosition(appendPosition);
+    const quorumPosition = this.announceCommitPosition(appendPosition);
+    this.#state.commit.advanceTo(this.#tenure.commitPosition);
     this.#reportBacktrack(quorumPosition);
-    this.publishCommitPosition(quorumPosition, state.appliedTermId);
-    state.proposeCommitPosition(quorumPosition);
-    this.#timeOfLastCommitPositionNs = nowNs;
   }
 
   /**
@@ -82,9 +82,11 @@ export class Leadership {
    * not go back.
    */
   #reportBacktrack(quorumPosition: number): void {
-    const { commitPosition, config } = this.#state;
-    if (quorumPosition < commitPosition && commitPosition > this.#backtrackedPosition) {
-      this.#backtrackedPosition = commitPosition;
+    const { commitPosition, config, nowNs } = this.#state;
+    const tenure = this.#tenure;
+    const isHeartbeat = tenure.timeOfLastHeartbeatNs === nowNs;
+    if (isHeartbeat && quorumPosition < commitPosition && commitPosition > tenure.backtrackedPosition) {
+      tenure.backtrackedPosition = commitPosition;
       const why = this.hasActiveQuorum()
         ? 'a member has come back with a shorter log'
         : `fewer than a quorum were heard of within leaderHeartbeatTimeoutNs=${config.leaderHeartbeatTimeoutNs}, as` +
@@ -96,7 +98,7 @@ export class Leadership {
     }
   }
 
-  publishCommitPosition(logPosition: number, leadershipTermId: number): void {
+  #publish(logPosition: number, leadershipTermId: number): void {
     const state = this.#state;
     if (!state.actions.isIdle) {
       const leaderMemberId = state.thisMember.id;
@@ -116,77 +118,85 @@ export class Leadership {
 
   /** Whether a quorum of members has sent its position within the heartbeat timeout. */
   hasActiveQuorum(): boolean {
-    const { members, membership, nowNs, config } = this.#state;
-    return membership.isAlone || hasActiveQuorum(members, nowNs, config.leaderHeartbeatTimeoutNs);
+    return isQuorum(this.#state.members, this.#state.isActive);
   }
 
-  /** Whether a quorum follows this leader, or has come closer to that within the heartbeat timeout. A canvass does not count. */
+  /** Whether a quorum follows this leader, or is on its way to that. */
   isFollowed(): boolean {
-    const { config, members, nowNs, thisMember } = this.#state;
-    let count = 0;
-    for (const member of members) {
-      count += member === thisMember || nowNs - member.timeOfLastProgressNs < config.leaderHeartbeatTimeoutNs ? 1 : 0;
+    const { isProgressing, members, membership } = this.#state;
+    return membership.isAlone || isQuorum(members, isProgressing);
+  }
+
+  /**
+   * Whether this leader steps down for a canvass of a newer term. It does not for a member that it would not lead, nor for a
+   * newer log that may be of another history: that log must neither win nor be truncated. If a newer leader has written the
+   * log, this one loses its quorum anyway.
+   */
+  yieldsTo(message: CanvassPosition, isInElection: boolean): boolean {
+    if (this.#state.membership.findFollower(message.followerMemberId) === undefined) {
+      return false;
     }
-    return count >= quorumThreshold(members.length);
+    if (message.logLeadershipTermId <= this.#tenure.termId || (isInElection && message.isNonVoter !== true)) {
+      return true;
+    }
+    this.#reportNewerLog(message);
+    return false;
   }
 
   /**
    * Called when a member is in an election while this one leads. Sends that member the term, and how to get its log.
+   * @param logPosition the end of the log of this leader
    */
-  onCanvassPosition(message: CanvassPosition, logSessionId: number): void {
+  onCanvassPosition(message: CanvassPosition, logPosition: number): void {
     const state = this.#state;
-    const follower = state.membership.findFollower(message.followerMemberId);
-    if (follower === undefined) {
+    const member = state.membership.findFollower(message.followerMemberId);
+    if (member === undefined || member === state.thisMember) {
       return;
     }
-    if (message.logLeadershipTermId > state.appliedTermId) {
-      this.#reportNewerLog(message);
-      return;
+    const follower = this.#tenure.follower(member);
+    this.#endCatchup(member, follower);
+    follower.onCanvass(message.logLeadershipTermId, message.logPosition, logPosition, state.nowNs);
+    if (message.isNonVoter === true && state.members.includes(member)) {
+      this.#tenure.forget(member);
     }
-    follower.updateLogPosition(message.logLeadershipTermId, message.logPosition, state.nowNs);
-    if (message.isNonVoter === true && state.members.includes(follower)) {
-      follower.discount();
+    if (!this.#refersToSnapshot(member, message, logPosition)) {
+      this.announceTerm(member, message.logLeadershipTermId, logPosition);
     }
-    follower.isLive = false;
-    this.#stopCatchupReplay(follower);
-    follower.isCatchingUp = false;
-    follower.isLogReplayed = false;
-
-    const { appliedTermId } = state;
-    const logPosition = Math.max(state.publicationPosition, state.commitPosition);
-    if (this.refersToSnapshot(follower, message, appliedTermId, logPosition)) {
-      return;
-    }
-    const termBaseLogPosition = this.#termBaseLogPosition();
-    const isBehind = message.logLeadershipTermId < appliedTermId;
-    const next = isBehind ? state.terms.after(message.logLeadershipTermId) : undefined;
-    state.send(follower, {
-      type: 'newLeadershipTerm',
-      logLeadershipTermId: message.logLeadershipTermId,
-      nextLeadershipTermId: isBehind ? (next?.leadershipTermId ?? appliedTermId) : NULL_VALUE,
-      nextTermBaseLogPosition: isBehind ? (next?.termBaseLogPosition ?? termBaseLogPosition) : NULL_VALUE,
-      nextLogPosition: next?.logPosition ?? NULL_VALUE,
-      leadershipTermId: appliedTermId,
-      termBaseLogPosition,
-      logPosition,
-      commitPosition: state.commitPosition,
-      leaderRecordingId: state.logRecordingId,
-      leaderMemberId: state.thisMember.id,
-      logSessionId,
-      isStartup: false,
-    });
   }
 
   /**
-   * Tells a member to copy a snapshot if the log that it needs is purged. Returns whether it is.
-   * @param leadershipTermId the term of this leader, whose log ends at `logPosition`
+   * Announces this leader to a member whose log ends in the term `logLeadershipTermId`, with the next term of the log. Does
+   * nothing until there is a live log to join.
    */
-  refersToSnapshot(
-    follower: ClusterMember,
-    canvass: CanvassPosition,
-    leadershipTermId: number,
-    logPosition: number,
-  ): boolean {
+  announceTerm(member: ClusterMember, logLeadershipTermId: number, logPosition: number): void {
+    const state = this.#state;
+    const { commitPosition, isStartup, logSessionId, termBaseLogPosition, termId } = this.#tenure;
+    if (member === state.thisMember || logSessionId === undefined) {
+      return;
+    }
+    const ownTerm = { leadershipTermId: termId, termBaseLogPosition, logPosition: NULL_VALUE };
+    const next = logLeadershipTermId === termId ? undefined : (state.terms.after(logLeadershipTermId) ?? ownTerm);
+    // The last term of a winner is open until it has entered its own.
+    const isOpen = next?.logPosition === NULL_VALUE && next.leadershipTermId !== termId;
+    state.send(member, {
+      type: 'newLeadershipTerm',
+      logLeadershipTermId,
+      nextLeadershipTermId: next?.leadershipTermId ?? NULL_VALUE,
+      nextTermBaseLogPosition: next?.termBaseLogPosition ?? NULL_VALUE,
+      nextLogPosition: isOpen ? termBaseLogPosition : (next?.logPosition ?? NULL_VALUE),
+      leadershipTermId: termId,
+      termBaseLogPosition,
+      logPosition,
+      commitPosition,
+      leaderRecordingId: state.logRecordingId,
+      leaderMemberId: state.thisMember.id,
+      logSessionId,
+      isStartup,
+    });
+  }
+
+  /** Tells a member to copy a snapshot if the log that it needs is purged. Returns whether it is. */
+  #refersToSnapshot(follower: ClusterMember, canvass: CanvassPosition, logPosition: number): boolean {
     const state = this.#state;
     const { logStartPosition, terms, thisMember } = state;
     if (terms.canContinue(logStartPosition, canvass.logLeadershipTermId, canvass.logPosition)) {
@@ -201,7 +211,7 @@ export class Leadership {
     this.#referred.set(follower, state.nowNs);
     state.send(follower, {
       type: 'logPurged',
-      leadershipTermId,
+      leadershipTermId: this.#tenure.termId,
       logPosition,
       logStartPosition,
       followerLogPosition: canvass.logPosition,
@@ -225,116 +235,85 @@ export class Leadership {
    * before that. Upstream does not report it.
    */
   #reportNewerLog({ followerMemberId, logLeadershipTermId }: CanvassPosition): void {
-    const { config, appliedTermId, nowNs } = this.#state;
-    this.#timeOfNewerLogNs ??= nowNs;
-    if (nowNs - this.#timeOfNewerLogNs >= 2 * config.leaderHeartbeatTimeoutNs) {
-      this.#timeOfNewerLogNs = Number.POSITIVE_INFINITY;
+    const { config, nowNs } = this.#state;
+    const tenure = this.#tenure;
+    tenure.timeOfNewerLogNs ??= nowNs;
+    if (nowNs - tenure.timeOfNewerLogNs >= 2 * config.leaderHeartbeatTimeoutNs) {
+      tenure.timeOfNewerLogNs = Number.POSITIVE_INFINITY;
       this.#state.report(
         `member ${followerMemberId} cannot follow: its log is of term ${logLeadershipTermId}, and this leader is of term ` +
-          `${appliedTermId}. ${OTHER_HISTORY}`,
+          `${tenure.termId}. ${adviceForDiverged(followerMemberId)}`,
       );
     }
   }
 
-  #termBaseLogPosition(): number {
-    const { terms, appliedTermId, recoveredTermBaseLogPosition } = this.#state;
-    return terms.find(appliedTermId)?.termBaseLogPosition ?? recoveredTermBaseLogPosition;
+  /** Called when a member has recorded the log up to a position. */
+  onAppendPosition(member: ClusterMember, message: AppendPosition): void {
+    const { commitPosition, nowNs, publicationPosition } = this.#state;
+    const { isCatchup, leadershipTermId, logPosition } = message;
+    const follower = this.#tenure.follower(member);
+    follower.onAppend(leadershipTermId, logPosition, !isCatchup && message.isReplaying !== true, nowNs);
+    if (this.#referred.size > 0 && !isCatchup && logPosition >= commitPosition) {
+      this.#referred.delete(member);
+    }
+    if ((follower.isCatchingUp || isCatchup) && publicationPosition >= 0 && logPosition >= publicationPosition) {
+      this.#stopCatchupReplay(member, follower);
+      this.#state.send(member, { type: 'stopCatchup', leadershipTermId, followerMemberId: member.id });
+    }
   }
 
-  /**
-   * Called when a member has recorded the log up to a position.
-   * @param newestTermId the term of this leader; in an election, the term for which it was elected
-   */
-  onAppendPosition(message: AppendPosition, newestTermId: number): void {
-    const follower = this.#state.member(message.followerMemberId);
-    if (follower === undefined || message.leadershipTermId > newestTermId) {
-      return;
+  onStopCatchupSent(member: ClusterMember): void {
+    if (this.#state.isLeading) {
+      this.#tenure.follower(member).isCatchingUp = false;
     }
-    // A member that catches up sends the term of its applied log. But it has recorded the replay of this leader, so its
-    // log is that of the newest term.
-    const termId = message.isCatchup && follower.isLogReplayed ? newestTermId : message.leadershipTermId;
-    if (termId === newestTermId || message.logPosition > follower.logPosition) {
-      follower.timeOfLastProgressNs = this.#state.nowNs;
-    }
-    follower.updateLogPosition(termId, message.logPosition, this.#state.nowNs);
-    follower.hasRoom = message.lacksRoom !== true;
-    follower.isLive = !message.isCatchup && message.isReplaying !== true && message.leadershipTermId === newestTermId;
-    follower.isStatic = message.isStatic === true;
-    if (this.#referred.size > 0 && !message.isCatchup && message.logPosition >= this.#state.commitPosition) {
-      this.#referred.delete(follower);
-    }
-    this.#trackCatchup(follower, message.leadershipTermId, message.isCatchup);
-  }
-
-  #trackCatchup(follower: ClusterMember, leadershipTermId: number, isCatchup: boolean): void {
-    const { isLeader, publicationPosition } = this.#state;
-    const isCatchingUp = follower.isCatchingUp || isCatchup;
-    if (!isLeader || !isCatchingUp || publicationPosition < 0 || follower.logPosition < publicationPosition) {
-      return;
-    }
-    this.#stopCatchupReplay(follower);
-    this.#state.send(follower, { type: 'stopCatchup', leadershipTermId, followerMemberId: follower.id });
-  }
-
-  onStopCatchupSent(follower: ClusterMember): void {
-    follower.isCatchingUp = false;
   }
 
   /** Called when a follower requests a replay of the missing part of its log. */
   onCatchupPosition(message: CatchupPosition): void {
     const state = this.#state;
-    const follower = state.membership.findFollower(message.followerMemberId);
-    if (
-      follower === undefined ||
-      follower.isCatchingUp ||
-      !state.isLeader ||
-      message.leadershipTermId > state.appliedTermId
-    ) {
+    const member = state.membership.findFollower(message.followerMemberId);
+    const follower = member && this.#tenure.follower(member);
+    if (member === undefined || follower?.isCatchingUp !== false) {
       return;
     }
     follower.isCatchingUp = true;
-    follower.isLogReplayed = true;
     follower.hasCatchupReplay = true;
     state.actions.push({
       type: 'startCatchupReplay',
-      memberId: follower.id,
+      memberId: member.id,
       position: message.logPosition,
-      endpoint: atHostOf(follower.endpoints.catchup, message.catchupEndpoint),
+      endpoint: atHostOf(member.endpoints.catchup, message.catchupEndpoint),
     });
   }
 
   onCatchupReplayFailed(memberId: number): void {
-    const follower = this.#state.member(memberId);
-    if (follower !== undefined) {
+    const member = this.#state.member(memberId);
+    if (member !== undefined && this.#state.isLeading) {
+      const follower = this.#tenure.follower(member);
       follower.isCatchingUp = false;
-      follower.isLogReplayed = false;
       follower.hasCatchupReplay = false;
     }
   }
 
-  /** Ends the replay to a member that no longer follows. */
+  /** Ends the replay to a member that no longer follows. All replays end with the action `prepareForNewLeadership`. */
   stopCatchup(memberId: number): void {
     for (const member of this.#state.membership.known) {
       if (member.id === memberId) {
-        this.#stopCatchupReplay(member);
-        member.isCatchingUp = false;
+        this.#endCatchup(member, this.#tenure.follower(member));
         this.#referred.delete(member);
       }
     }
   }
 
-  stopAllCatchups(): void {
-    for (const member of this.#state.membership.known) {
-      this.#stopCatchupReplay(member);
-      member.isCatchingUp = false;
-      member.isLogReplayed = false;
-    }
+  #endCatchup(member: ClusterMember, follower: Follower): void {
+    this.#stopCatchupReplay(member, follower);
+    follower.isCatchingUp = false;
   }
 
-  #stopCatchupReplay(follower: ClusterMember): void {
+  #stopCatchupReplay(member: ClusterMember, follower: Follower): void {
     if (follower.hasCatchupReplay) {
       follower.hasCatchupReplay = false;
-      this.#state.actions.push({ type: 'stopCatchupReplay', memberId: follower.id });
+      this.#state.actions.push({ type: 'stopCatchupReplay', memberId: member.id });
     }
   }
 }

@@ -185,7 +185,7 @@ export class MemberChange {
       listed !== undefined &&
       listed !== thisMember &&
       membership.latest === this.#listAtBegin &&
-      !this.#isFollowing(listed)
+      !this.#state.isLive(listed)
     ) {
       this.progress = `member ${memberId} is already listed, and has to be started and catch up`;
       return;
@@ -202,7 +202,7 @@ export class MemberChange {
   #add(member: ClusterMember): void {
     const state = this.#state;
     const { commitPosition, config, members, membership, nowNs } = state;
-    if (!member.isLive && nowNs - this.#timeOfInvitationNs >= config.leaderHeartbeatIntervalNs) {
+    if (!state.isLive(member) && nowNs - this.#timeOfInvitationNs >= config.leaderHeartbeatIntervalNs) {
       this.#timeOfInvitationNs = nowNs;
       state.sendHello(member, 'INVITATION');
     }
@@ -210,9 +210,11 @@ export class MemberChange {
       this.progress = `member ${member.id} has to be started at ${member.endpoints.ingress}, with the option to join`;
     } else if (this.#hasFirstList(member.id)) {
       membership.admit();
-      this.progress = member.isHeard
-        ? `member ${member.id} has to catch up: it has ${member.logPosition} of ${commitPosition} bytes of the log`
-        : `member ${member.id} has to ask for the log`;
+      const logPosition = state.logPositionOf(member);
+      this.progress =
+        logPosition >= 0
+          ? `member ${member.id} has to catch up: it has ${logPosition} of ${commitPosition} bytes of the log`
+          : `member ${member.id} has to ask for the log`;
       if (this.#keepsUp(member)) {
         this.#append([...members, member].sort((a, b) => a.id - b.id));
       }
@@ -224,17 +226,17 @@ export class MemberChange {
     if (nowNs >= this.#round.endNs) {
       this.#round = { logPosition: commitPosition, endNs: nowNs + config.electionTimeoutNs };
     }
-    if (!this.#isFollowing(member)) {
+    if (!this.#state.isLive(member)) {
       this.#absentNs = nowNs;
     }
     const hasFollowed = nowNs - this.#absentNs >= TRIAL_INTERVALS * config.leaderHeartbeatIntervalNs;
-    return hasFollowed && member.logPosition >= this.#round.logPosition;
+    return hasFollowed && this.#state.logPositionOf(member) >= this.#round.logPosition;
   }
 
   #remove(memberId: number): void {
     const { config, members, nowNs, thisMember } = this.#state;
     const rest = members.filter(({ id }) => id !== memberId);
-    const away = rest.filter((member) => member !== thisMember && !this.#isFollowing(member));
+    const away = rest.filter((member) => member !== thisMember && !this.#state.isLive(member));
     if (rest.length - away.length < quorumThreshold(rest.length)) {
       this.progress = `member ${away.map(({ id }) => id).join(' or ')} has to follow the leader`;
       if (nowNs - this.#beginNs >= config.leaderHeartbeatTimeoutNs) {
@@ -275,10 +277,5 @@ export class MemberChange {
 
   #isListed(memberId: number): boolean {
     return this.#state.members.some(({ id }) => id === memberId);
-  }
-
-  #isFollowing(member: ClusterMember): boolean {
-    const { config, nowNs } = this.#state;
-    return member.isLive && member.isActive(nowNs, config.leaderHeartbeatTimeoutNs);
   }
 }

@@ -14,7 +14,7 @@ export interface CanvassPosition {
   /** The last term in the log of the sender. `logPosition` is the end of that log. */
   readonly logLeadershipTermId: number;
   readonly logPosition: number;
-  /** The newest term whose leader the sender knows. */
+  /** The newest term in which the sender has taken part. Java's members name the newest whose leader they know. */
   readonly leadershipTermId: number;
   readonly followerMemberId: number;
   /** Set by the receiver when the two must not vote for each other. The sender may still follow a leader. */
@@ -65,8 +65,10 @@ export interface NewLeadershipTerm {
   /** The session id of the live log. */
   readonly logSessionId: number;
   readonly isStartup: boolean;
-  /** Set by the receiver when the leader may stay in its term although it gets a request for a vote in a newer one. */
-  readonly mayIgnoreChallenges?: boolean;
+  /** Set by the receiver when the leader sends no stamp: it is one of Java's, or of an early version, and has their rules. */
+  readonly isUnstamped?: boolean;
+  /** Set by the receiver when the two must not vote for each other. */
+  readonly isNonVoter?: boolean;
 }
 
 /**
@@ -82,11 +84,15 @@ export interface LogPurged {
   /** The end of the log that the receiver has reported. */
   readonly followerLogPosition: number;
   readonly leaderMemberId: number;
+  /** As in `NewLeadershipTerm`. */
+  readonly isUnstamped?: boolean;
+  readonly isNonVoter?: boolean;
 }
 
 /** Reports the position up to which a follower has recorded the log. */
 export interface AppendPosition {
   readonly type: 'appendPosition';
+  /** The last term in the log of the sender. While they catch up, Java's members name the last one that they have applied. */
   readonly leadershipTermId: number;
   readonly logPosition: number;
   readonly followerMemberId: number;

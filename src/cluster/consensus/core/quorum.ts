@@ -5,50 +5,48 @@ export function quorumThreshold(memberCount: number): number {
   return (memberCount >> 1) + 1;
 }
 
-/** Whether a quorum of members has sent its position within the timeout. */
-export function hasActiveQuorum(members: readonly ClusterMember[], nowNs: number, timeoutNs: number): boolean {
-  let active = 0;
+/** Whether the members that match are a quorum. */
+export function isQuorum(members: readonly ClusterMember[], matches: (member: ClusterMember) => boolean): boolean {
+  let count = 0;
   for (const member of members) {
-    active += member.isActive(nowNs, timeoutNs) ? 1 : 0;
+    count += matches(member) ? 1 : 0;
   }
-  return active >= quorumThreshold(members.length);
+  return count >= quorumThreshold(members.length);
 }
 
 /**
- * Whether a quorum of members has space for more of the log. As soon as one of them has none, those without a message
- * within the timeout do not count either: they cannot take its place.
+ * Whether a quorum of members has space for more of the log. As soon as one of them has none, those that are not active do not
+ * count either: they cannot take its place.
  */
-export function hasQuorumRoom(members: readonly ClusterMember[], nowNs: number, timeoutNs: number): boolean {
+export function hasQuorumRoom(
+  members: readonly ClusterMember[],
+  isActive: (member: ClusterMember) => boolean,
+): boolean {
   let withRoom = 0;
   let ready = 0;
   for (const member of members) {
     if (member.hasRoom) {
       withRoom++;
-      ready += member.isActive(nowNs, timeoutNs) ? 1 : 0;
+      ready += isActive(member) ? 1 : 0;
     }
   }
   return withRoom === members.length || ready >= quorumThreshold(members.length);
 }
 
 /**
- * The highest position that a quorum has reached; 0 when there is none. Members without a message within the timeout
- * are ignored.
+ * The highest position that a quorum has reached; 0 when there is none.
  * @param ranked scratch space with the length of a quorum
  */
 export function quorumPosition(
   members: readonly ClusterMember[],
   ranked: number[],
   positionOf: (member: ClusterMember) => number,
-  nowNs: number,
-  timeoutNs: number,
 ): number {
   for (let i = 0; i < ranked.length; i++) {
     ranked[i] = 0; // `fill` is a call into the runtime.
   }
   for (const member of members) {
-    if (member.isActive(nowNs, timeoutNs)) {
-      insertRanked(ranked, positionOf(member));
-    }
+    insertRanked(ranked, positionOf(member));
   }
   return ranked[ranked.length - 1]!;
 }
@@ -63,21 +61,6 @@ function insertRanked(ranked: number[], position: number): void {
       carried = held;
     }
   }
-}
-
-/** Whether a quorum has joined the term and reached the position. */
-export function hasQuorumAtPosition(
-  members: readonly ClusterMember[],
-  leadershipTermId: number,
-  position: number,
-  nowNs: number,
-  timeoutNs: number,
-): boolean {
-  let reached = 0;
-  for (const member of members) {
-    reached += member.hasReached(leadershipTermId, position, nowNs, timeoutNs) ? 1 : 0;
-  }
-  return reached >= quorumThreshold(members.length);
 }
 
 /** Whether all members would vote for the candidate. Non-voters and a leader that has closed gracefully are ignored. */

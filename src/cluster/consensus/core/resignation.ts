@@ -40,8 +40,8 @@ export class Resignation {
 
   /** Whether to begin a leadership transfer now. A leader whose service is unavailable still replicates, so one successor is enough. */
   isHandOverDue(): boolean {
-    const { health, members, nowNs } = this.#state;
-    if (health.ailment !== 'unavailable service' || !members.some((each) => each.isLive && health.isFitter(each))) {
+    const { health, isLive, members, nowNs } = this.#state;
+    if (health.ailment !== 'unavailable service' || !members.some((each) => isLive(each) && health.isFitter(each))) {
       this.#handOverAtNs = undefined;
       return false;
     }

@@ -23,12 +23,17 @@ interface TermWriter {
 
 /** The terms of the recording log, in memory. Only this class adds terms. */
 export class TermLog {
-  readonly #entries: TermEntry[];
+  #entries: TermEntry[] = [];
   readonly #writer: TermWriter;
 
   constructor(entries: readonly TermEntry[], writer: TermWriter) {
-    this.#entries = entries.toSorted((a, b) => a.leadershipTermId - b.leadershipTermId);
     this.#writer = writer;
+    this.load(entries);
+  }
+
+  /** Takes the terms that the recording log has. After a failed write, it lacks some that were added here. */
+  load(entries: readonly TermEntry[]): void {
+    this.#entries = entries.toSorted((a, b) => a.leadershipTermId - b.leadershipTermId);
   }
 
   find(leadershipTermId: number): TermEntry | undefined {

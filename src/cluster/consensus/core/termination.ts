@@ -79,8 +79,7 @@ export class Termination {
   onTerminationAck(message: TerminationAck): void {
     const state = this.#state;
     const member = state.member(message.memberId);
-    const isForThis =
-      state.isLeader && message.leadershipTermId === state.appliedTermId && message.logPosition >= this.position;
+    const isForThis = state.isLeader && message.logPosition >= this.position;
     if (isForThis && this.#cluster !== undefined && member !== undefined) {
       member.hasTerminated = true;
       this.unconfirmedIds = this.unconfirmedIds.filter((id) => id !== member.id);

@@ -97,15 +97,6 @@ export class VotingRight {
     return !(stamp.isNonVoter || isSuperseded || isOtherTimeline || wouldIgnoreRestore);
   }
 
-  /**
-   * Whether a leader steps down when this member asks for votes in a newer term. One without a stamp may be upstream's, which
-   * ignores the request while it is about to lead, and waits for a quorum forever. Lost storage counts even in a pair, because
-   * the leader's options may list more members.
-   */
-  canChallenge(leader: MemberStamp | undefined, own: IdentityRecord, isEmpty: boolean): boolean {
-    return leader !== undefined && !this.hasLostStorage && this.mayBallotWith(leader, own, isEmpty);
-  }
-
   /** What to do about a leader whose log ends at a position. To 'copy', set `isCopying` first. */
   judgeLeader(
     stamp: MemberStamp | undefined,

@@ -108,7 +108,7 @@ export class ServiceHandler implements ServiceListener {
 
   onClusterMembersQuery(correlationId: bigint, isExtended: boolean): void {
     const { context, proxy, view } = this.#p;
-    const { leaderMemberId, memberId, nowNs } = view;
+    const { leaderMemberId, memberId } = view;
     const { platform } = context;
     const members = this.#p.roster.voters;
     if (!isExtended) {
@@ -121,20 +121,21 @@ export class ServiceHandler implements ServiceListener {
       epochNs,
       leaderMemberId,
       memberId,
-      members.map(({ id, logTermId, logPosition, timeOfLastAppendPositionNs, endpoints }) => ({
-        id,
-        leadershipTermId: logTermId,
-        logPosition,
-        timeOfLastAppendNs:
-          timeOfLastAppendPositionNs === Number.MIN_SAFE_INTEGER
-            ? -1n
-            : epochNs - BigInt(nowNs - timeOfLastAppendPositionNs),
-        ingressEndpoint: endpoints.ingress,
-        consensusEndpoint: endpoints.consensus,
-        logEndpoint: endpoints.log,
-        catchupEndpoint: endpoints.catchup,
-        archiveEndpoint: endpoints.archive,
-      })),
+      members.map((member) => {
+        const { id, endpoints } = member;
+        const { ageNs, logPosition, logTermId } = view.reportOf(member);
+        return {
+          id,
+          leadershipTermId: logTermId,
+          logPosition,
+          timeOfLastAppendNs: ageNs === undefined ? -1n : epochNs - BigInt(ageNs),
+          ingressEndpoint: endpoints.ingress,
+          consensusEndpoint: endpoints.consensus,
+          logEndpoint: endpoints.log,
+          catchupEndpoint: endpoints.catchup,
+          archiveEndpoint: endpoints.archive,
+        };
+      }),
     );
   }
 }

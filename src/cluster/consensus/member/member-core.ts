@@ -3,7 +3,8 @@ import type { ConsensusModuleState } from '../../protocol/mod.ts';
 import { ClusterRole } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionExecutor } from '../core/action-queue.ts';
-import type { ConsensusCore, Intake } from '../core/consensus-core.ts';
+import type { ClusterMember } from '../core/cluster-member.ts';
+import type { ConsensusCore, Intake, LogReport } from '../core/consensus-core.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { Health } from '../core/health.ts';
 import type { MemberView } from './member-view.ts';
@@ -55,6 +56,10 @@ export class MemberCore implements MemberView {
    */
   logLimit(appendPosition: number): number {
     return this.#core!.logLimit(appendPosition);
+  }
+
+  reportOf(member: ClusterMember): LogReport {
+    return this.#core?.reportOf(member) ?? member;
   }
 
   /** See `ConsensusCore.nextDeadlineNs`. */

@@ -1,5 +1,6 @@
 import type { ClusterRole, ConsensusModuleState } from '../../protocol/mod.ts';
-import type { Intake } from '../core/consensus-core.ts';
+import type { ClusterMember } from '../core/cluster-member.ts';
+import type { Intake, LogReport } from '../core/consensus-core.ts';
 
 /** A read-only view of the member, for all of its components. */
 export interface MemberView {
@@ -28,4 +29,5 @@ export interface MemberView {
   readonly nowNs: number;
   /** The cluster time, in the unit of `clusterClock`. */
   readonly time: bigint;
+  reportOf(member: ClusterMember): LogReport;
 }

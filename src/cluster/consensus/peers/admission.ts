@@ -94,8 +94,7 @@ export class Admission {
       nodeState.candidateTermId(),
       recordingLog.findLastTerm()?.leadershipTermId ?? NULL_VALUE,
     );
-    return {
-      ...this.identity.record,
+    const standing = {
       memberId: view.memberId,
       endpoint: context.thisMember.endpoints.consensus,
       isEmpty: this.#isEmpty,
@@ -105,6 +104,7 @@ export class Admission {
       voters: roster.voters.map(({ id }) => id),
       unstamped: [...this.#unstamped],
     };
+    return Object.assign(standing, this.identity.record);
   }
 
   /** Whether another member counts this one among the voters. */
@@ -241,14 +241,16 @@ export class Admission {
         return message.type === 'canvassPosition' ? { ...message, isNonVoter: true } : undefined;
       }
       case 'newLeadershipTerm':
+      case 'logPurged':
         if (isRefused || !this.#acceptLeader(message, stamp)) {
           return undefined;
         }
-        return this.right.canChallenge(stamp, this.identity.record, this.#isEmpty)
+        if (stamp === undefined) {
+          return { ...message, isUnstamped: true };
+        }
+        return this.right.mayBallotWith(stamp, this.identity.record, this.#isEmpty)
           ? message
-          : { ...message, mayIgnoreChallenges: true };
-      case 'logPurged':
-        return !isRefused && this.#acceptLeader(message, stamp) ? message : undefined;
+          : { ...message, isNonVoter: true };
       case 'appendPosition':
         if (stamp === undefined && !this.#stamps.has(message.followerMemberId)) {
           this.#unstamped.add(message.followerMemberId);

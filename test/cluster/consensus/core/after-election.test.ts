@@ -140,13 +140,34 @@ describe('a leader', () => {
     assert.equal(member.core.commitPosition, END);
   });
 
-  it('counts a member that catches up only if that records its own replay', () => {
-    const caughtUp = append(1, END + 64, { leadershipTermId: 0, isCatchup: true });
-    const commitAfter = (...events: ConsensusEvent[]) => leading().run(10, ...events, caughtUp).core.commitPosition;
-    assert.equal(commitAfter(), END);
-    assert.equal(commitAfter(catchUp()), END + 64);
-    assert.equal(commitAfter(catchUp(), canvass(1)), END);
-    assert.equal(commitAfter(catchUp(), { type: 'catchupReplayFailed', memberId: 1 }), END);
+  it('counts a member that catches up only by reports of its own term', () => {
+    const commitAfter = (leadershipTermId: number) =>
+      leading().run(10, catchUp(), append(1, END + 64, { leadershipTermId, isCatchup: true })).core.commitPosition;
+    assert.deepEqual([0, 1].map(commitAfter), [END, END + 64]);
+  });
+
+  it('counts no member that has lost its storage since its report', () => {
+    const commitAfter = (...events: ConsensusEvent[]) =>
+      leading()
+        .step(append(1, 2 * END), ...events)
+        .run().core.commitPosition;
+    const lost = [
+      canvass(1, { logLeadershipTermId: -1, logPosition: 0 }),
+      canvass(1, { logLeadershipTermId: 1, logPosition: 2 * END, isNonVoter: true }),
+    ];
+    assert.deepEqual([commitAfter(), ...lost.map((each) => commitAfter(each))], [2 * END, END, END]);
+  });
+
+  it('steps down for a member that has taken part in a newer term, even without a vote, and stands after that term', () => {
+    const member = leading().step(canvass(1, { leadershipTermId: 7, isNonVoter: true }));
+    assert.match(
+      member
+        .reach('CANDIDATE_BALLOT')
+        .did(/^persist/)
+        .join(),
+      /candidateTermId=8 /,
+    );
+    assert.equal(leading().step(canvass(7, { leadershipTermId: 7 })).core.isInElection, false);
   });
 
   it('replays its log once to a member that asks, until that has all of it and has been told so', () => {
@@ -160,7 +181,7 @@ describe('a leader', () => {
     assert.deepEqual(replays(member, append(1, 2 * END, { isCatchup: true })), ['stopCatchup']);
   });
 
-  it('replays again after the replay has failed, or the member has begun another election, and ends all replays in an election', () => {
+  it('replays again after the replay has failed, or the member has begun another election, or in its next term', () => {
     const member = leading();
     const failed = { type: 'catchupReplayFailed', memberId: 1 } as const;
     assert.deepEqual(
@@ -169,7 +190,8 @@ describe('a leader', () => {
     );
     assert.deepEqual(replays(member, canvass(1), catchUp()), ['stopCatchupReplay', 'startCatchupReplay']);
     member.step(commit({ leadershipTermId: 2 }), { type: 'failed', reason: 'an error' }).reach('CLOSED');
-    assert.deepEqual(replays(member, catchUp()), ['stopCatchupReplay', 'startCatchupReplay']);
+    assert.deepEqual(replays(member, catchUp()), []);
+    assert.deepEqual(replays(member, catchUp(1, 2)), ['startCatchupReplay']);
   });
 
   it('tells a member that canvasses where its log continues', () => {
@@ -245,7 +267,7 @@ describe('the end of a cluster', () => {
   });
 
   it('comes for a follower when it has applied the log up to there, also if the leader is silent then', () => {
-    const member = LoneMember.in('FOLLOWING').step(terminateAt(END + 64));
+    const member = LoneMember.in('FOLLOWING').step(terminateAt(END + 64), commit({ logPosition: END + 64 }));
     assert.deepEqual(member.run(100).did(/^terminate/), []);
     member.tick.logPosition = END + 64;
     assert.deepEqual(member.run(20_000).did(/^terminate|^election/), ['terminateServices logPosition=704']);

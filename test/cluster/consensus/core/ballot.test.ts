@@ -53,7 +53,7 @@ describe('a member that canvasses', () => {
   });
 
   it('challenges a leader of a term before its last vote four times, and then follows it if it may ignore that', () => {
-    const ignoring = announce({ mayIgnoreChallenges: true });
+    const ignoring = announce({ isUnstamped: true });
     const member = new LoneMember({ candidateTermId: 5 });
     for (let challenge = 0; challenge < 4; challenge++) {
       assert.equal(member.step(ignoring).state, 'NOMINATE');
@@ -65,6 +65,30 @@ describe('a member that canvasses', () => {
     assert.equal(
       new LoneMember({ candidateTermId: 5, config: { appointedLeaderId: 1 } }).step(announce()).state,
       'FOLLOWER_REPLAY',
+    );
+  });
+
+  it('never follows another leader of a term before its last vote, and challenges only one that would vote', () => {
+    const member = new LoneMember({ candidateTermId: 5 });
+    for (let challenge = 0; challenge < 8; challenge++) {
+      assert.equal(member.step(announce({ isNonVoter: true })).state, 'CANVASS');
+      assert.equal(member.step(announce()).state, 'NOMINATE');
+      member.msInState();
+      member.msInState();
+    }
+  });
+
+  it('stores the term of a leader before it follows, and names it in its canvass after a restart', () => {
+    const written = LoneMember.in('CANVASS')
+      .step(announce({ leadershipTermId: 3 }))
+      .did(/^persist|^appendTerm/);
+    assert.match(written[0]!, /^persistCandidateTerm candidateTermId=3 /);
+    assert.match(
+      new LoneMember({ candidateTermId: 3 })
+        .run()
+        .did(/-> 1 canvass/)
+        .join(),
+      / leadershipTermId=3 /,
     );
   });
 
@@ -147,6 +171,24 @@ describe('a candidate', () => {
     assert.equal(outcome(vote(1, { candidateTermId: 0 }), vote(2, { candidateMemberId: 1 }), vote(7)), '1000 CANVASS');
   });
 
+  it('waits twice as long after each ballot without answers, up to 8 s, and says why it has lost the fourth and eighth', () => {
+    const member = new LoneMember();
+    const durations = Array.from({ length: 9 }, () => {
+      member.run(10, ...OTHERS).msInState();
+      return member.msInState();
+    });
+    assert.deepEqual(durations.slice(0, 5), [1000, 2000, 4000, 8000, 8000]);
+    const reports = member.did(/^report/);
+    assert.equal(reports.length, 2);
+    assert.match(reports[0]!, /lost 4 ballots in a row\. In the last one, member 1, 2 did not answer within 8s: check/);
+  });
+
+  it('allows the voters twice the time that its own sync has taken', () => {
+    const member = LoneMember.in('CANDIDATE_BALLOT');
+    member.nowMs += 690;
+    assert.equal(member.msInState(), 1810);
+  });
+
   it('has its term on the disk before it asks', () => {
     const member = LoneMember.in('NOMINATE').run(20);
     assert.match(
@@ -173,12 +215,14 @@ describe('a voter', () => {
     assert.equal(LoneMember.in('FOLLOWER_BALLOT').step(canvass(1)).state, 'CANVASS');
   });
 
-  it('that already follows a leader only answers with a veto', () => {
-    const votes = (logPosition: number) =>
-      votesOf(
-        LoneMember.in('FOLLOWER_REPLAY').step(requestVote({ candidateTermId: 2, logLeadershipTermId: 1, logPosition })),
-      );
-    assert.deepEqual([votes(END), votes(0)], [[], ['-> 1 false']]);
+  it('leaves its leader before it answers a candidate of a newer term', () => {
+    const votes = (logPosition: number) => {
+      const member = LoneMember.in('FOLLOWER_REPLAY');
+      member.step(requestVote({ candidateTermId: 2, logLeadershipTermId: 1, logPosition }));
+      assert.deepEqual([member.state, votesOf(member)], ['INIT', []]);
+      return votesOf(member.run().step(...member.answers.splice(0)));
+    };
+    assert.deepEqual([votes(END), votes(0)], [['-> 1 true'], ['-> 1 false']]);
   });
 
   it('that has just failed to lead has no veto', () => {
@@ -226,7 +270,7 @@ describe('the winner of a ballot', () => {
       .run(1000)
       .did(/-> 2/)
       .map((line) => line.split(' ')[2]);
-    assert.deepEqual(lines, Array(5).fill(['newLeadershipTerm', 'commitPosition']).flat());
+    assert.deepEqual(lines, Array(5).fill(['commitPosition', 'newLeadershipTerm']).flat());
     assert.equal(member.step(canvass(1)).did(/-> 1 newLeadershipTerm/).length, 1);
   });
 

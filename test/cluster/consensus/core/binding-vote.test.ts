@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { VotingRight } from '../../../../src/cluster/consensus/core/voting-right.ts';
 import { ElectionState } from '../../../../src/cluster/protocol/mod.ts';
 import { CoreWorld } from './core-world.ts';
 
@@ -55,26 +54,5 @@ describe('Voters whose challenges of an older leader are lost', () => {
       until(() => world.isSettled);
       assert.deepEqual(world.leader!.disk.log, world.committed);
     });
-  }
-});
-
-it('a member can challenge only a leader that sends stamps and exchanges ballots with it', () => {
-  const members = [0, 1, 2].map((id) => ({ id }));
-  const voter = {
-    view: { memberId: 0, nowNs: 0 },
-    roster: { voters: members, peers: members.slice(1) },
-    context: { members, leaderHeartbeatTimeoutNs: 1 },
-  };
-  const own = { timeline: 'a', ancestors: [] };
-  const standing = { memberId: 1, leaderId: 1, termId: 0, isEmpty: false, isNonVoter: false };
-  const leader = { ...own, ...standing, endpoint: '', voters: [0, 1, 2], unstamped: [] };
-  const right = () => new VotingRight(voter, new Map([[1, leader]]));
-
-  assert.equal(right().canChallenge(leader, own, false), true);
-  assert.equal(right().canChallenge(undefined, own, false), false);
-  assert.equal(right().canChallenge({ ...leader, isNonVoter: true }, own, false), false);
-  assert.equal(right().canChallenge(leader, { ancestors: [] }, false), false);
-  for (const loss of ['isNew', 'isCopying', 'isSuperseded', 'isShortened']) {
-    assert.equal(Object.assign(right(), { [loss]: true }).canChallenge(leader, own, false), false, loss);
   }
 });

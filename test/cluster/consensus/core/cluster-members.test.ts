@@ -11,8 +11,6 @@ import {
   parseMemberEndpoints,
 } from '../../../../src/cluster/consensus/core/cluster-members.ts';
 import {
-  hasActiveQuorum,
-  hasQuorumAtPosition,
   isFirstChoice,
   isQuorumCandidate,
   isQuorumLeader,
@@ -26,13 +24,11 @@ const THREE =
   '0,localhost:20110,localhost:20220,localhost:20330,localhost:0,localhost:8010|' +
   '1,localhost:20111,localhost:20221,localhost:20331,localhost:0,localhost:8011|' +
   '2,localhost:20112,localhost:20222,localhost:20332,localhost:0,localhost:8012';
-const NOW = 1_000;
-const TIMEOUT = 100;
 
 function membersAt(...positions: number[]): ClusterMember[] {
   return positions.map((position, id) => {
     const member = new ClusterMember(id, parseMemberEndpoints('a,b,c,d,e'));
-    member.updateLogPosition(1, position, NOW);
+    member.updateLogPosition(1, position);
     return member;
   });
 }
@@ -109,21 +105,9 @@ describe('the quorum', () => {
         const members = membersAt(...positions);
         const threshold = quorumThreshold(members.length);
         const expected = positions.toSorted((a, b) => b - a)[threshold - 1];
-        assert.equal(quorumPosition(members, new Array<number>(threshold).fill(9), plain, NOW, TIMEOUT), expected);
+        assert.equal(quorumPosition(members, new Array<number>(threshold).fill(9), plain), expected);
       }),
     );
-  });
-
-  it('counts only members that were heard from within the heartbeat timeout', () => {
-    const members = membersAt(30, 20, 10);
-    members[1]!.timeOfLastAppendPositionNs = NOW - TIMEOUT;
-    assert.equal(quorumPosition(members, [0, 0], plain, NOW, TIMEOUT), 10);
-    assert.ok(hasActiveQuorum(members, NOW, TIMEOUT));
-    assert.ok(!hasQuorumAtPosition(members, 1, 20, NOW, TIMEOUT));
-    assert.ok(hasQuorumAtPosition(members, 1, 10, NOW, TIMEOUT));
-    assert.ok(!hasQuorumAtPosition(members, 2, 10, NOW, TIMEOUT));
-    members[2]!.timeOfLastAppendPositionNs = NOW - TIMEOUT;
-    assert.ok(!hasActiveQuorum(members, NOW, TIMEOUT));
   });
 
   it('elects only a candidate with the longest log of the newest term', () => {
@@ -131,7 +115,7 @@ describe('the quorum', () => {
     assert.ok(isUnanimousCandidate(members, members[0]!, -1));
     assert.ok(!isUnanimousCandidate(members, members[1]!, -1));
     assert.ok(isQuorumCandidate(members, members[1]!));
-    members[2]!.updateLogPosition(2, 0, NOW);
+    members[2]!.updateLogPosition(2, 0);
     assert.ok(isUnanimousCandidate(members, members[2]!, -1));
     assert.ok(!isUnanimousCandidate(members, members[0]!, -1));
     members[1]!.reset();

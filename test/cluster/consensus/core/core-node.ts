@@ -502,7 +502,7 @@ export class Node implements ActionExecutor {
         this.#awaitLiveLog(this.#world.roundsToReceive);
         break;
       case 'removeLogDestination':
-        this.#subscription!.destinations.delete(action.destination);
+        this.#subscription?.destinations.delete(action.destination);
         break;
       case 'closeLogSubscription':
         this.#closeSubscription();
@@ -572,6 +572,6 @@ export class Node implements ActionExecutor {
     this.state.replicated.restoreUncommitted(logPosition);
     const appendPosition = this.disk.hasRecording ? this.disk.log.length * ENTRY_LENGTH : -1;
     this.#searchLists();
-    this.step({ type: 'prepared', logPosition, appendPosition });
+    this.step({ type: 'prepared', logPosition, appendPosition, terms: this.disk.terms });
   }
 }

@@ -39,7 +39,8 @@ export function recover(world: CoreWorld): void {
  */
 export function serveWithout(world: CoreWorld, how: string, ids: readonly number[]): void {
   // A member without data cannot be a part of the remaining quorum.
-  (world.nodes.every(({ id }) => world.hasData(id)) ? repair : recover)(world);
+  const haveData = world.nodes.every(({ id, peers }) => world.hasData(id) && !peers?.admission.right.hasLostStorage);
+  (haveData ? repair : recover)(world);
   for (const id of ids) {
     breakMember(world, id, how);
   }

@@ -56,9 +56,14 @@ function isMessage(packet: Packet): packet is ConsensusMessage {
 /** A message of one of upstream's members, as the receiver passes it to its core. */
 function fromUpstream(message: Packet): Packet {
   if (message.type === 'newLeadershipTerm') {
-    return { ...message, mayIgnoreChallenges: true };
+    return { ...message, isUnstamped: true };
   }
   return message.type === 'appendPosition' ? { ...message, isStatic: true } : message;
+}
+
+/** Upstream's members do not read the term of a canvass. */
+function toUpstream(packet: Packet): Packet {
+  return packet.type === 'canvassPosition' ? { ...packet, leadershipTermId: packet.logLeadershipTermId } : packet;
 }
 
 /** Several cores with their disks and a network between them, in one thread and under virtual time. */
@@ -349,7 +354,8 @@ export class CoreWorld implements NodeWorld {
       const stream = this.network.stream(from, to);
       const sentNs = Math.max(this.nowNs, this.nodes[from]!.blockedUntilNs);
       const dueNs = Math.max(sentNs + this.latencyNs + rounds * ROUND_NS, isReordering ? 0 : stream.lastDueNs);
-      this.network.add({ stream, packet: this.staticIds.has(from) ? fromUpstream(packet) : packet, stamp, dueNs });
+      const sent = this.staticIds.has(from) ? fromUpstream(packet) : packet;
+      this.network.add({ stream, packet: this.staticIds.has(to) ? toUpstream(sent) : sent, stamp, dueNs });
     }
     return true;
   }

@@ -31,7 +31,16 @@ function partsOf(options?: LoneOptions) {
 
 function leading(options?: LoneOptions) {
   const parts = partsOf({ commitPosition: END, ...options });
-  parts.state.role = ClusterRole.LEADER;
+  const { state } = parts;
+  const { appliedTermId: termId, thisMember: leader } = state;
+  state.role = ClusterRole.LEADER;
+  state.beginTenure({ leader, termId, termBaseLogPosition: options?.termBaseLogPosition ?? 0 }, 0).logSessionId = 5;
+  return parts;
+}
+
+function following(options?: LoneOptions) {
+  const parts = partsOf(options);
+  parts.state.beginTenure({ leader: parts.other, termId: 1, termBaseLogPosition: 0 }, 0);
   return parts;
 }
 
@@ -43,8 +52,6 @@ describe('what a member assumes', () => {
   const UNHEARD = {
     isLeader: false,
     hasTerminated: false,
-    isLive: false,
-    isLogReplayed: false,
     vote: undefined,
     candidateTermId: -1,
     logTermId: -1,
@@ -56,10 +63,7 @@ describe('what a member assumes', () => {
       ...UNHEARD,
       hasRoom: true,
       isBallotSent: false,
-      isCatchingUp: false,
-      hasCatchupReplay: false,
       isStatic: undefined,
-      timeOfLastAppendPositionNs: LONG_AGO_NS,
     });
   });
 
@@ -68,12 +72,10 @@ describe('what a member assumes', () => {
     Object.assign(other, {
       isLeader: true,
       hasTerminated: true,
-      isLive: true,
-      isLogReplayed: true,
       vote: true,
       candidateTermId: 1,
     });
-    other.updateLogPosition(1, END, 0);
+    other.updateLogPosition(1, END);
     other.reset();
     assertHas(other, UNHEARD);
     becomeCandidate([other], 2, 0);
@@ -94,7 +96,6 @@ describe('what a member assumes', () => {
       hasLiveDestination: false,
     });
     assertHas(followership, {
-      notifiedCommitPosition: 0,
       lastAppendPosition: -1,
     });
     assert.deepEqual(
@@ -114,14 +115,8 @@ describe('what a member assumes', () => {
       logPosition: 64,
       appendPosition: END,
     });
-    assert.equal(String(record), 'INIT term=3 candidate=3 log=3:640 applied=64 leader=-1');
-    assertHas(record, {
-      leader: undefined,
-      electedLogTermId: -1,
-      logSessionId: undefined,
-      notifiedCommitPosition: 0,
-      isLeaderStartup: false,
-    });
+    assert.equal(String(record), 'INIT term=3 candidate=1 log=3:640 applied=64 leader=-1');
+    assert.deepEqual([record.leader, record.electedLogTermId], [undefined, -1]);
     assert.deepEqual(
       [record.isUpdateDue(1e9), record.isStateOlderThan(0), record.isStateOlderThan(1)],
       [true, true, false],
@@ -139,12 +134,12 @@ describe('what a member assumes', () => {
 
 describe('the actions of the core', () => {
   it('keep their positions when later ones are queued while they are performed', () => {
-    const { state, leadership, followership, other } = partsOf({ size: 2 });
+    const { state, leadership, followership, other } = leading({ size: 2, commitPosition: 0 });
     const positions: string[] = [];
     const advanceTo = (position: number) => {
-      leadership.publishCommitPosition(position, 1);
-      followership.updatePosition(other, 1, position, false);
-      state.proposeCommitPosition(position);
+      leadership.onAppendPosition(other, append(1, position));
+      leadership.updatePosition(position);
+      followership.updatePosition(position, false);
     };
     advanceTo(64);
     state.actions.perform({ execute: () => true }, (action) => {
@@ -179,7 +174,7 @@ describe('the duties of a leader', () => {
   function referring(logPosition = 64) {
     const parts = leading();
     Object.assign(parts.state, { logStartPosition: 256, nowNs: 5e9 });
-    parts.leadership.onCanvassPosition(canvass(1, { logPosition }), 5);
+    parts.leadership.onCanvassPosition(canvass(1, { logPosition }), END);
     return parts;
   }
 
@@ -187,7 +182,7 @@ describe('the duties of a leader', () => {
     const { leadership, did } = referring();
     const message =
       '-> 1 logPurged leadershipTermId=1 logPosition=640 logStartPosition=256 followerLogPosition=64 leaderMemberId=0';
-    leadership.onCanvassPosition(canvass(1, { logPosition: 64 }), 5);
+    leadership.onCanvassPosition(canvass(1, { logPosition: 64 }), END);
     assert.deepEqual(did(), [
       'report reason="member 1 has to copy the latest snapshot: its log ends at position 64 of term 0, and that of the leader is purged up to 256"',
       message,
@@ -201,9 +196,9 @@ describe('the duties of a leader', () => {
 
   it('keep the log for that member until it follows or leaves, an election ends, or ten minutes have passed', () => {
     const cases: [keepsLog: boolean, (leadership: Leadership, state: CoreState) => unknown][] = [
-      [true, (leader) => leader.onAppendPosition(append(1, END - 32), 1)],
-      [true, (leader) => leader.onAppendPosition(append(1, END, { isCatchup: true }), 1)],
-      [false, (leader) => leader.onAppendPosition(append(1, END), 1)],
+      [true, (leader, state) => leader.onAppendPosition(state.member(1)!, append(1, END - 32))],
+      [true, (leader, state) => leader.onAppendPosition(state.member(1)!, append(1, END, { isCatchup: true }))],
+      [false, (leader, state) => leader.onAppendPosition(state.member(1)!, append(1, END))],
       [true, (leader) => leader.stopCatchup(2)],
       [false, (leader) => leader.stopCatchup(1)],
       [false, (leader) => leader.onElectionComplete()],
@@ -231,13 +226,13 @@ describe('the duties of a leader', () => {
   });
 
   it('count a member as live only while it reports positions of the live log of this term', () => {
-    const { leadership, other } = leading();
-    const isLive = [{ isCatchup: true }, { leadershipTermId: 0 }, {}].map((rest) => {
-      leadership.onAppendPosition(append(1, END, rest), 1);
-      return other.isLive;
+    const { leadership, other, state } = leading();
+    const isLive = [{ isCatchup: true }, { isReplaying: true }, { leadershipTermId: 0 }, {}].map((rest) => {
+      leadership.onAppendPosition(other, append(1, END, rest));
+      return state.isLive(other);
     });
-    leadership.onCanvassPosition(canvass(1), 5);
-    assert.deepEqual([...isLive, other.isLive], [false, false, true, false]);
+    leadership.onCanvassPosition(canvass(1), END);
+    assert.deepEqual([...isLive, state.isLive(other)], [false, false, false, true, false]);
   });
 
   it('end the replay to one member, which may ask again', () => {
@@ -252,19 +247,11 @@ describe('the duties of a leader', () => {
     assert.deepEqual(ask(), ['stopCatchupReplay memberId=1', 'startCatchupReplay memberId=1 position=0 endpoint=u1:1']);
   });
 
-  it('no longer take the log of a member for a copy of this one after all replays were ended', () => {
-    const { leadership, other } = leading();
-    leadership.onCatchupPosition(catchUp(1));
-    leadership.stopAllCatchups();
-    leadership.onAppendPosition(append(1, END, { leadershipTermId: 0, isCatchup: true }), 1);
-    assert.equal(other.logTermId, 0);
-  });
-
   it('end a catch-up only when the log is published, even if that is empty', () => {
     const stops = [-1, 0].map((publicationPosition) => {
-      const { state, leadership, did } = leading();
+      const { state, leadership, did, other } = leading();
       state.publicationPosition = publicationPosition;
-      leadership.onAppendPosition(append(1, 0, { isCatchup: true }), 1);
+      leadership.onAppendPosition(other, append(1, 0, { isCatchup: true }));
       return did(/stopCatchup/).length;
     });
     assert.deepEqual(stops, [0, 1]);
@@ -272,16 +259,19 @@ describe('the duties of a leader', () => {
 
   it('report shorter and newer logs again in the next term', () => {
     const member = LoneMember.in('LEADING', { config: { leaderHeartbeatTimeoutNs: 100e6 } });
+    const report = (logPosition: number) => append(1, logPosition, { leadershipTermId: member.core.leadershipTermId });
+    const commitMore = () => {
+      member.tick.appendPosition = member.core.commitPosition + 64;
+      member.run(10, report(member.tick.appendPosition));
+    };
     const reports = () =>
       member
-        .run(
-          250,
-          append(1, 64, { leadershipTermId: member.core.leadershipTermId }),
-          canvass(2, { logLeadershipTermId: 9 }),
-        )
+        .run(250, report(member.core.commitPosition - 64), canvass(2, { logLeadershipTermId: 9 }))
         .did(/went backwards|cannot follow/).length;
+    commitMore();
     assert.deepEqual([reports(), reports()], [2, 0]);
     member.step(commit({ leadershipTermId: 2 })).reach('CLOSED');
+    commitMore();
     assert.equal(reports(), 2);
   });
 
@@ -296,9 +286,12 @@ describe('the duties of a leader', () => {
       const { members } = partsOf().state;
       for (const [id, disk] of disks.split(' ').entries()) {
         members[id]!.hasRoom = disk !== 'full';
-        members[id]!.updateLogPosition(1, END, disk === 'silent' ? 0 : 100);
       }
-      assert.equal(hasQuorumRoom(members, 100, 50), expected, disks);
+      assert.equal(
+        hasQuorumRoom(members, ({ id }) => disks.split(' ')[id] !== 'silent'),
+        expected,
+        disks,
+      );
     }
   });
 
@@ -330,16 +323,16 @@ describe('the duties of a leader', () => {
 
 describe('the duties of a follower', () => {
   it('never report less than where it has joined the log', () => {
-    const { followership, other, did } = partsOf();
+    const { followership, did } = following();
     followership.onLogJoined(END);
-    followership.updatePosition(other, 1, 64, false);
+    followership.updatePosition(64, false);
     assert.deepEqual(did(), [
       '-> 1 appendPosition leadershipTermId=1 logPosition=640 followerMemberId=0 isCatchup=false',
     ]);
   });
 
   it('take a closed port for the end of the leader for 25 heartbeat intervals after a heartbeat is overdue', () => {
-    const { state, followership } = partsOf({ config: { leaderHeartbeatIntervalNs: 10 } });
+    const { state, followership } = following({ config: { leaderHeartbeatIntervalNs: 10 } });
     followership.onLeaderActivity(0);
     const endedAt = [19, 20, 269, 270].filter((nowNs) => {
       state.nowNs = nowNs;

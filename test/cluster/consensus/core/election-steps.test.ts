@@ -413,11 +413,11 @@ describe('a member that catches up', () => {
       'appendTerm recordingId=7 leadershipTermId=2 termBaseLogPosition=704 timestamp=77',
     ]);
     assert.match(
-      member
-        .step(requestVote({ candidateTermId: 3 }))
-        .did()
+      again(member)
+        .run()
+        .did(/-> 1 canvass/)
         .join(),
-      /^persistCandidateTerm candidateTermId=3 logPosition=768,.* logLeadershipTermId=2 /,
+      / logLeadershipTermId=2 /,
     );
   });
 
@@ -452,7 +452,7 @@ describe('a member whose own components report the impossible', () => {
   it('terminates, in an election and after it', () => {
     assert.throws(
       () => LoneMember.in('LEADER_INIT').step({ type: 'replayDone', position: 1280 }),
-      /has all that is committed/,
+      /nothing is applied before a quorum has it/,
     );
     assert.throws(
       () => LoneMember.in('FOLLOWING').run().step(termReplayed(0, 0)),

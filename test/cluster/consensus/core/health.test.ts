@@ -13,6 +13,7 @@ function ailmentAfterSnapshotOf(durationMs: number) {
     members,
     thisMember: members[0]!,
     isLeader: true,
+    logPositionOf: () => 64,
     moduleState: 0 as ConsensusModuleState,
   };
   const health = new Health(state, 1e9);

@@ -5,6 +5,7 @@ import { parseClusterMembers } from '../../../../src/cluster/consensus/core/clus
 import type { CoreState } from '../../../../src/cluster/consensus/core/core-state.ts';
 import type { ElectionRecord } from '../../../../src/cluster/consensus/core/election-record.ts';
 import { Invariants } from '../../../../src/cluster/consensus/core/invariants.ts';
+import { Tenure } from '../../../../src/cluster/consensus/core/tenure.ts';
 import { TermLog } from '../../../../src/cluster/consensus/core/term-log.ts';
 import { ClusterRole, ElectionState } from '../../../../src/cluster/protocol/mod.ts';
 
@@ -24,6 +25,7 @@ type Core = Changeable<
     | 'leader'
     | 'members'
     | 'role'
+    | 'tenure'
     | 'terms'
     | 'thisMember'
   >
@@ -38,8 +40,9 @@ class MemberUnderTest {
   constructor() {
     const members = parseClusterMembers([0, 1, 2].map((id) => `${id},i,c,l,u,a`).join('|'));
     const [first, ...others] = members;
+    const tenure = new Tenure({ leader: first!, termId: 5, termBaseLogPosition: 64 }, 0);
     for (const member of members) {
-      member.updateLogPosition(5, 640, 0);
+      tenure.follower(member).onAppend(5, 640, true, 0);
     }
     first!.isLeader = true;
     this.others = others;
@@ -52,6 +55,7 @@ class MemberUnderTest {
       leader: first,
       members,
       role: LEADER,
+      tenure,
       terms: new TermLog([{ leadershipTermId: 5, termBaseLogPosition: 64, logPosition: -1 }], NO_WRITER),
       thisMember: first!,
     };
@@ -70,7 +74,7 @@ class MemberUnderTest {
     this.core.role = role;
     const isFollowing = state >= S.FOLLOWER_LOG_REPLICATION && state <= S.FOLLOWER_READY;
     const leader = isFollowing ? this.others[0] : role === LEADER ? this.core.thisMember : undefined;
-    const record = { appendPosition: 640, candidateTermId: 5, electionTermId: 5, isFollowing, leader, state };
+    const record = { appendPosition: 640, electionTermId: 5, isFollowing, leader, state };
     this.invariants.check({ ...record, ...changes } as ElectionRecord);
   }
 }
@@ -94,7 +98,7 @@ function isBroken(rule: string, change: (member: MemberUnderTest) => void): void
 
 describe('a member that checks its own state', () => {
   isSound('a quorum has what it commits', ({ core, invariants, others }) => {
-    others[0]!.logPosition = 0;
+    core.tenure!.forget(others[0]!);
     core.commitPosition = 640;
     invariants.check(undefined);
   });
@@ -106,10 +110,10 @@ describe('a member that checks its own state', () => {
   isSound('it goes through elections', (member) => {
     member.elect(S.CANVASS, FOLLOWER);
     member.core.thisMember.vote = true;
-    member.core.candidateTermId = 6;
+    member.core.candidateTermId = member.core.thisMember.candidateTermId = 6;
     member.invariants.onVote(6);
-    member.elect(S.CANDIDATE_BALLOT, CANDIDATE, { candidateTermId: 6 });
-    member.elect(S.LEADER_READY, LEADER, { candidateTermId: 6, electionTermId: 6 });
+    member.elect(S.CANDIDATE_BALLOT, CANDIDATE);
+    member.elect(S.LEADER_READY, LEADER, { electionTermId: 6 });
     member.elect(S.FOLLOWER_READY, FOLLOWER);
   });
   isSound('an election fails in any state', ({ invariants }) => {
@@ -125,8 +129,8 @@ describe('a member that checks its own state', () => {
     core.candidateTermId = 4;
   });
   isBroken('a leader commits what a quorum has recorded', ({ core, others }) => {
-    others[0]!.logPosition = 320;
-    others[1]!.logPosition = 639;
+    core.tenure!.follower(others[0]!).onAppend(5, 320, true, 0);
+    core.tenure!.follower(others[1]!).onAppend(5, 639, true, 0);
     core.commitPosition = 640;
   });
   isBroken('a leader commits no more than it has recorded itself', ({ core }) => {
@@ -174,8 +178,8 @@ describe('a member that checks its own state', () => {
   isBroken('a member in a ballot has the role CANDIDATE', (member) => member.elect(S.CANDIDATE_BALLOT, FOLLOWER));
   isBroken('a candidate votes for itself', (member) => member.elect(S.CANDIDATE_BALLOT, CANDIDATE));
   isBroken('the term of a candidate is on the disk', (member) => {
-    member.core.thisMember.vote = true;
-    member.elect(S.CANDIDATE_BALLOT, CANDIDATE, { candidateTermId: 6 });
+    Object.assign(member.core.thisMember, { vote: true, candidateTermId: 6 });
+    member.elect(S.CANDIDATE_BALLOT, CANDIDATE);
   });
   for (const state of [S.LEADER_LOG_REPLICATION, S.LEADER_READY]) {
     isBroken('the winner of the ballot is the leader', (member) =>
@@ -186,7 +190,7 @@ describe('a member that checks its own state', () => {
     );
   }
   isBroken('a leader leads the newest term in which it has voted', (member) =>
-    member.elect(S.LEADER_INIT, LEADER, { candidateTermId: 6 }),
+    member.elect(S.LEADER_INIT, LEADER, { electionTermId: 4 }),
   );
   isBroken('the log of a leader has all that is committed', (member) =>
     member.elect(S.LEADER_INIT, LEADER, { appendPosition: 256 }),

@@ -19,7 +19,7 @@ export const canvass = (followerMemberId: number, rest: Partial<Messages.Canvass
     type: 'canvassPosition',
     logLeadershipTermId: 0,
     logPosition: END,
-    leadershipTermId: 0,
+    leadershipTermId: rest.logLeadershipTermId ?? 0,
     followerMemberId,
     ...rest,
   }) as const;

@@ -35,7 +35,7 @@ describe('a member whose log differs from the others, as after most were started
     assert.equal(said.length, 1);
     assert.match(
       said[0]!,
-      /^member \d cannot follow: its log is of term 7, and this leader is of term 0\. Most members .* empty or wrong directories/,
+      /^member \d cannot follow: its log is of term 7, and this leader is of term 0\. If most members .* empty or wrong directories.* stop member \d,/,
     );
   });
 
@@ -68,7 +68,7 @@ describe('a member whose log differs from the others, as after most were started
       25,
     );
     assert.equal(core.commitPosition, commitPosition);
-    assert.match(said[0]!, /^the log of the leader lacks what is committed here: .*Most members/);
+    assert.match(said[0]!, /^the log of the leader lacks what is committed here: .*If most members/);
     assert(said.length <= 3, `${said.length} reports`);
   });
 });

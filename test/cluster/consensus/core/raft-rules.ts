@@ -78,6 +78,7 @@ export class RaftRules {
     if (message.type === 'vote' && message.vote) {
       this.#onVote(node, message.candidateTermId);
     } else if (message.type === 'newLeadershipTerm') {
+      assert.equal(message.logSessionId, node.logSessionId, `member ${node.id} announces the log of another leader`);
       this.onCommitted(node, message.commitPosition / ENTRY_LENGTH);
     } else if (message.type === 'commitPosition' && !this.#world.staticIds.has(to)) {
       this.onCommitted(node, message.logPosition / ENTRY_LENGTH);

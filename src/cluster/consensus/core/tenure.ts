@@ -1,0 +1,134 @@
+import { NULL_VALUE } from '../../../agrona/internal.ts';
+import { type ClusterMember, compareLog } from './cluster-member.ts';
+import { LONG_AGO_NS } from './core-state.ts';
+
+/** A member that has joined the live log this often in vain no longer counts as following, although it catches up in between. */
+const MAX_FRUITLESS_JOINS = 2;
+
+/** What is fixed when a member wins a term, or begins to follow its leader. */
+export interface TenureStart {
+  readonly leader: ClusterMember;
+  readonly termId: number;
+  readonly termBaseLogPosition: number;
+  /** See `NewLeadershipTerm.isUnstamped`. */
+  readonly isUnstamped?: boolean | undefined;
+}
+
+/**
+ * Everything that a member has learned under one leader in one term, as that leader or as its follower. None of it is valid
+ * under another, so the whole object is dropped when the member leaves either.
+ */
+export class Tenure {
+  readonly leader: ClusterMember;
+  readonly termId: number;
+  readonly termBaseLogPosition: number;
+  readonly isUnstamped: boolean;
+  /** The session id of the live log; undefined until it exists. */
+  logSessionId: number | undefined = undefined;
+  /** Whether the term is the first after the start of the leader. */
+  isStartup = false;
+  /** The position that the leader has announced as committed. Only `Commit` changes it. */
+  commitPosition = 0;
+  /** The time at which the leader has last sent a heartbeat, or this follower has received one. */
+  timeOfLastHeartbeatNs = LONG_AGO_NS;
+  /** On a leader: the commit position of which it has last reported that no quorum has it. */
+  backtrackedPosition = NULL_VALUE;
+  /** On a leader: the time at which a member with a newer log first canvassed; Infinity after that was reported. */
+  timeOfNewerLogNs: number | undefined = undefined;
+  readonly #followers = new Map<ClusterMember, Follower>();
+  readonly #startNs: number;
+
+  constructor({ isUnstamped, leader, termBaseLogPosition, termId }: TenureStart, nowNs: number) {
+    this.leader = leader;
+    this.termId = termId;
+    this.termBaseLogPosition = termBaseLogPosition;
+    this.isUnstamped = isUnstamped === true;
+    this.#startNs = nowNs;
+  }
+
+  /** On a leader: what it knows of a member, which may be itself. */
+  follower(member: ClusterMember): Follower {
+    let follower = this.#followers.get(member);
+    if (follower === undefined) {
+      follower = new Follower(this, this.#startNs);
+      this.#followers.set(member, follower);
+    }
+    return follower;
+  }
+
+  /** Called when a member may have lost what it has reported. */
+  forget(member: ClusterMember): void {
+    this.#followers.delete(member);
+  }
+}
+
+/** What a leader knows of one member in its term. */
+export class Follower {
+  /** The end of the member's log, as it has last reported it; -1 before the first report. */
+  logTermId = NULL_VALUE;
+  logPosition = NULL_VALUE;
+  /** The position up to which it certainly has the log of the leader; -1 until it has entered the term. */
+  matchPosition = NULL_VALUE;
+  timeOfLastReportNs = LONG_AGO_NS;
+  /** The time at which it has last shown that it follows, or that its log has grown. */
+  timeOfLastProgressNs: number;
+  /** Whether it receives the live log. */
+  isLive = false;
+  /** Whether it receives the log from a replay, or has not yet been told that it no longer needs one. */
+  isCatchingUp = false;
+  /** Whether the archive of the leader replays the log to it. */
+  hasCatchupReplay = false;
+  /** How often in a row it has joined the live log, got nothing of it, and begun another election. */
+  #fruitlessJoins = 0;
+  readonly #tenure: Tenure;
+
+  constructor(tenure: Tenure, startNs: number) {
+    this.#tenure = tenure;
+    this.timeOfLastProgressNs = startNs;
+  }
+
+  /** Called when the member reports the end of its log while it follows. */
+  onAppend(logTermId: number, logPosition: number, hasJoined: boolean, nowNs: number): void {
+    if (this.isLive && hasJoined && logPosition > this.logPosition) {
+      this.#fruitlessJoins = 0;
+    }
+    this.#onReport(logTermId, logPosition, nowNs);
+    const hasEntered = logTermId === this.#tenure.termId && this.matchPosition !== NULL_VALUE;
+    this.isLive = hasJoined && hasEntered;
+    if (hasEntered) {
+      this.#noteProgress(nowNs);
+    }
+  }
+
+  /** Called when the member reports the end of its log while it looks for a leader. */
+  onCanvass(logTermId: number, logPosition: number, leaderPosition: number, nowNs: number): void {
+    if (this.isLive && logPosition < leaderPosition) {
+      this.#fruitlessJoins++;
+    }
+    this.isLive = false;
+    this.#onReport(logTermId, logPosition, nowNs);
+  }
+
+  #noteProgress(nowNs: number): void {
+    if (this.#fruitlessJoins < MAX_FRUITLESS_JOINS) {
+      this.timeOfLastProgressNs = nowNs;
+    }
+  }
+
+  /**
+   * Only a position in the leader's term can raise the match. A log of an earlier term may have other entries there, and
+   * even equal ones could still be replaced (Raft paper, figure 8). Such a report does not undo a match, though: Java's
+   * members name the leader's term while they copy, and their own in the canvass after that.
+   */
+  #onReport(logTermId: number, logPosition: number, nowNs: number): void {
+    const { termBaseLogPosition, termId } = this.#tenure;
+    const position = logTermId === termId ? logPosition : Math.min(logPosition, this.matchPosition);
+    this.matchPosition = position >= termBaseLogPosition ? position : NULL_VALUE;
+    if (logPosition >= this.logPosition && compareLog(logTermId, logPosition, this.logTermId, this.logPosition) > 0) {
+      this.#noteProgress(nowNs);
+    }
+    this.logTermId = logTermId;
+    this.logPosition = logPosition;
+    this.timeOfLastReportNs = nowNs;
+  }
+}
