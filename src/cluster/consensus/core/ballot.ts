@@ -1,4 +1,4 @@
-import { formatDuration, NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
+import { MILLISECOND_NS, NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import { ElectionState } from '../../protocol/mod.ts';
 import { type ClusterMember, compareLog } from './cluster-member.ts';
 import { LONG_AGO_NS } from './core-state.ts';
@@ -34,8 +34,8 @@ export class Ballot {
   /** The number of ballots that this member has lost in this election. */
   #lostBallots = 0;
   #challenges = 0;
-  /** The candidate for which this member has last voted. */
-  #votedFor: ClusterMember | undefined;
+  /** The last vote of this member for a candidate. */
+  #vote: Vote | undefined;
   /** The time until which this member does not become a candidate, because it has failed to lead. */
   #abstentionDeadlineNs = LONG_AGO_NS;
   /** The member that the last leader has named as its successor, until that has asked for votes; -1 for none. */
@@ -54,6 +54,8 @@ export class Ballot {
         return this.#nominate();
       case ElectionState.CANDIDATE_BALLOT:
         return this.#candidateBallot();
+      case ElectionState.FOLLOWER_BALLOT:
+        this.#repeatVote();
     }
     return undefined;
   }
@@ -136,7 +138,7 @@ export class Ballot {
     }
     member.updateLogPosition(message.logLeadershipTermId, message.logPosition);
     core.noteCanvassedTerm(message.leadershipTermId);
-    const hasLost = state === ElectionState.FOLLOWER_BALLOT && member === this.#votedFor;
+    const hasLost = state === ElectionState.FOLLOWER_BALLOT && member.id === this.#vote?.candidateMemberId;
     return hasLost ? enter(ElectionState.CANVASS, 'the candidate has lost') : undefined;
   }
 
@@ -184,26 +186,41 @@ export class Ballot {
       // This member can no longer lead or follow the term of its last ballot.
       return record.state === ElectionState.NOMINATE ? undefined : enter(ElectionState.CANVASS);
     }
-    this.#votedFor = core.member(request.candidateMemberId);
+    record.noteProgress();
     return enter(ElectionState.FOLLOWER_BALLOT);
   }
 
   placeVote(request: RequestVote, vote: boolean): void {
     const { appendPosition, core, logTermId } = this.#record;
     const candidate = core.member(request.candidateMemberId);
-    if (candidate !== undefined) {
-      if (vote) {
-        core.invariants.onVote(request.candidateTermId);
-      }
-      core.send(candidate, {
-        type: 'vote',
-        candidateTermId: request.candidateTermId,
-        logLeadershipTermId: logTermId,
-        logPosition: appendPosition,
-        candidateMemberId: request.candidateMemberId,
-        followerMemberId: core.thisMember.id,
-        vote,
-      });
+    if (candidate === undefined) {
+      return;
+    }
+    const message: Vote = {
+      type: 'vote',
+      candidateTermId: request.candidateTermId,
+      logLeadershipTermId: logTermId,
+      logPosition: appendPosition,
+      candidateMemberId: request.candidateMemberId,
+      followerMemberId: core.thisMember.id,
+      vote,
+    };
+    if (vote) {
+      core.invariants.onVote(request.candidateTermId);
+      this.#vote = message;
+    }
+    core.send(candidate, message);
+  }
+
+  /** The sync before a vote may block this member for so long that its connection to the candidate has to be made again. */
+  #repeatVote(): void {
+    const record = this.#record;
+    const { config, nowNs } = record.core;
+    const candidate = this.#vote && record.core.member(this.#vote.candidateMemberId);
+    const intervalNs = config.electionStatusIntervalNs;
+    if (candidate !== undefined && record.isStateOlderThan(intervalNs) && record.isUpdateDue(intervalNs)) {
+      record.timeOfLastUpdateNs = nowNs;
+      record.core.send(candidate, this.#vote!);
     }
   }
 
@@ -361,12 +378,13 @@ export class Ballot {
     const count = ++this.#lostBallots;
     if (count >= FIRST_REPORTED_BALLOT && Number.isInteger(Math.log2(count))) {
       const idsOf = (vote: boolean | undefined) =>
-        core.members.flatMap((member) => (member.vote === vote ? [member.id] : [])).join(', ');
+        core.members.filter((each) => each.vote === vote).map(({ id }) => id);
+      const waitedMs = Math.round((core.nowNs - timeOfLastStateChangeNs) / MILLISECOND_NS);
       const why =
-        idsOf(false) === ''
-          ? `member ${idsOf(undefined)} did not answer within ${formatDuration(core.nowNs - timeOfLastStateChangeNs)}: check the ` +
-            'network, and the time that a sync takes on each disk'
-          : `member ${idsOf(false)} refused, for having a longer log or another candidate`;
+        idsOf(false).length === 0
+          ? `no answer came from member ${idsOf(undefined).join(' or ')} within ${waitedMs} ms: check the network, and the ` +
+            'time that a sync takes on each disk'
+          : `member ${idsOf(false)[0]} refused, because it has a longer log or has voted for another candidate`;
       core.report(`this member has lost ${count} ballots in a row. In the last one, ${why}`);
     }
     return enter(ElectionState.CANVASS);

@@ -3,6 +3,8 @@ import type { CoreState } from './core-state.ts';
 import { quorumPosition, quorumThreshold } from './quorum.ts';
 import type { Tenure } from './tenure.ts';
 
+type Core = Pick<CoreState, 'actions' | 'hasEntered' | 'invariants' | 'isActive' | 'members' | 'tenure'>;
+
 /**
  * Decides what is committed. A position needs one of two proofs before `advanceTo` takes it:
  *
@@ -10,7 +12,7 @@ import type { Tenure } from './tenure.ts';
  *     a follower    its log has entered the term, whose leader has announced the position   takeAnnouncement
  */
 export class Commit {
-  readonly #core: CoreState;
+  readonly #core: Core;
   #position: number;
   /** The highest position for which there was a proof. Services may still be on their way there when the tenure ends. */
   #provenPosition: number;
@@ -19,7 +21,7 @@ export class Commit {
   readonly #action = { type: 'setCommitPosition' as const, position: 0 };
 
   /** @param position that of the loaded snapshot */
-  constructor(core: CoreState, position: number) {
+  constructor(core: Core, position: number) {
     this.#core = core;
     this.#position = position;
     this.#provenPosition = position;

@@ -7,6 +7,8 @@ import type { ElectionRecord } from './election-record.ts';
 import type { MemberList } from './member-list.ts';
 import { quorumThreshold } from './quorum.ts';
 
+type Core = Omit<CoreState, 'commit' | 'invariants'>;
+
 const S = ElectionState;
 /** The possible transitions between the states of an election. A failure leads from every state to INIT. */
 const NEXT: Readonly<Record<number, readonly ElectionState[]>> = {
@@ -40,7 +42,7 @@ const NEXT: Readonly<Record<number, readonly ElectionState[]>> = {
  * terminates before it harms the others: after a restart, it continues from the state on its disk.
  */
 export class Invariants {
-  readonly #core: CoreState;
+  readonly #core: Core;
   #commitPosition: number;
   #candidateTermId: number;
   #newestTermId = -1;
@@ -49,7 +51,7 @@ export class Invariants {
   #leader: ClusterMember | undefined;
   #votedTermId = -1;
 
-  constructor(core: CoreState) {
+  constructor(core: Core) {
     this.#core = core;
     this.#commitPosition = core.commitPosition;
     this.#candidateTermId = core.candidateTermId;

@@ -12,9 +12,9 @@ export type Limit = keyof Pick<ConsensusConfig, 'electionTimeoutNs' | 'joinTimeo
 /**
  * Adapts the timeouts of one election to slow networks and disks, on which each attempt would otherwise end too early:
  *
- *     limit = configured × 2 ^ (times it has expired in this election) + 2 × (this member's last sync of a vote)
+ *     limit = configured × 2 ^ (times it has expired in this election) + 3 × (this member's last sync of a vote)
  *
- * With 100 ms configured and syncs of 150 ms, ballots last 400, 500 and 700 ms. The sync stands for those of the other members.
+ * With 100 ms configured and syncs of 150 ms, ballots last 550, 650 and 850 ms. The sync stands for those of the other members.
  */
 export class Patience {
   readonly #member: { readonly config: ConsensusConfig; readonly syncNs: number };
@@ -26,7 +26,7 @@ export class Patience {
 
   /** The time to allow for the syncs of another member. */
   get forSyncsNs(): number {
-    return 2 * Math.min(this.#member.syncNs, MAX_SYNC_NS);
+    return 3 * Math.min(this.#member.syncNs, MAX_SYNC_NS);
   }
 
   of(limit: Limit): number {

@@ -180,13 +180,16 @@ describe('a candidate', () => {
     assert.deepEqual(durations.slice(0, 5), [1000, 2000, 4000, 8000, 8000]);
     const reports = member.did(/^report/);
     assert.equal(reports.length, 2);
-    assert.match(reports[0]!, /lost 4 ballots in a row\. In the last one, member 1, 2 did not answer within 8s: check/);
+    assert.match(
+      reports[0]!,
+      /lost 4 ballots in a row\. In the last one, no answer came from member 1 or 2 within 8000 ms: check/,
+    );
   });
 
-  it('allows the voters twice the time that its own sync has taken', () => {
+  it('allows the voters three times the time that its own sync has taken', () => {
     const member = LoneMember.in('CANDIDATE_BALLOT');
     member.nowMs += 690;
-    assert.equal(member.msInState(), 1810);
+    assert.equal(member.msInState(), 2310);
   });
 
   it('has its term on the disk before it asks', () => {
@@ -208,6 +211,10 @@ describe('a voter', () => {
       requestVote({ candidateTermId: 1, candidateMemberId: 7 }),
     );
     assert.deepEqual(votesOf(member), ['-> 1 false', '-> 2 false', '-> 2 true', '-> 1 false']);
+  });
+
+  it('repeats its vote at each status interval, in case its connection was lost during the sync', () => {
+    assert.deepEqual(votesOf(LoneMember.in('FOLLOWER_BALLOT').run(350)), Array(3).fill('-> 1 true'));
   });
 
   it('waits for its candidate until that canvasses again, or the ballot is over', () => {

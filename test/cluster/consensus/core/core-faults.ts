@@ -1,5 +1,6 @@
 import type { Port } from './core-network.ts';
 import type { Node } from './core-node.ts';
+import { endFaults } from './core-progress.ts';
 import type { CoreWorld } from './core-world.ts';
 
 const SECOND_NS = 1_000_000_000;
@@ -43,6 +44,8 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   cut: (world, [a, b]) => world.cut(a!, b!),
   isolate: (world, ids) => world.part((id) => ids.includes(id)),
   block: ({ network }, [from, to], [, , ports]) => network.block(from!, to!, ports?.split(',') as Port[] | undefined),
+  drop: ({ network }, [from], [, type]) => network.drop(from!, type!),
+  'end-faults': (world) => endFaults(world),
   hold: ({ network }, [from, to]) => network.hold(from!, to!),
   release: ({ network }, [from, to, count]) =>
     network.release((stream) => from === undefined || (stream.from === from && stream.to === to), count),

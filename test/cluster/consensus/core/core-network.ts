@@ -42,6 +42,8 @@ export class CoreNetwork {
   /** They include streams of processes that have ended, which those of their successors overtake. */
   #heldStreams: Stream[] = [];
   #flights: Flight[] = [];
+  /** The type of packets that is lost, for each sender. */
+  readonly #lost = new Map<number, string>();
 
   constructor(size: number) {
     this.#size = size;
@@ -53,7 +55,7 @@ export class CoreNetwork {
   }
 
   get hasBlocks(): boolean {
-    return this.#blocked.some((ports) => ports !== 0);
+    return this.#lost.size > 0 || this.#blocked.some((ports) => ports !== 0);
   }
 
   block(from: number, to: number, ports: readonly Port[] = PORTS): void {
@@ -62,7 +64,13 @@ export class CoreNetwork {
     }
   }
 
+  /** Loses all packets of one type that a member sends, without its knowledge. */
+  drop(from: number, type: string): void {
+    this.#lost.set(from, type);
+  }
+
   heal(): void {
+    this.#lost.clear();
     this.#blocked.fill(0);
   }
 
@@ -97,8 +105,10 @@ export class CoreNetwork {
   }
 
   add(flight: Flight): void {
-    flight.stream.lastDueNs = flight.dueNs;
-    this.#flights.push(flight);
+    if (this.#lost.get(flight.stream.from) !== flight.packet.type) {
+      flight.stream.lastDueNs = flight.dueNs;
+      this.#flights.push(flight);
+    }
   }
 
   /** Makes packets the next ones to arrive. */

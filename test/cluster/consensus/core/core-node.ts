@@ -14,9 +14,11 @@ import { ENTRY_LENGTH, endpointsOf, idsOf, type LogEntry, listsIn } from './log-
 import { MemberState } from './member-state.ts';
 import type { RaftRules } from './raft-rules.ts';
 
+/** The time of one round of all members. */
+export const ROUND_NS = 10_000_000;
 /** How many entries are sent, applied or replayed in one round. */
 const ENTRIES_A_ROUND = 3;
-/** How many rounds an image stays without a sender. */
+/** How many rounds an image stays without a sender, unless the heartbeat timeout is shorter. */
 const IMAGE_LIVENESS_ROUNDS = 100;
 const RECORDING_ID = 7;
 const DISK_FULL = new Error('no space left on device');
@@ -132,6 +134,7 @@ export class Node implements ActionExecutor {
   publication: { readonly sessionId: number; readonly log: LogEntry[] } | undefined = undefined;
   /** The members to which this leader replays its log, and the next index for each. */
   readonly catchups = new Map<number, number>();
+  readonly #imageRounds: number;
   #hasCrashed = false;
   #procedures: { readonly action: ConsensusAction; readonly dueNs: number }[] = [];
   #isRecording = false;
@@ -148,6 +151,7 @@ export class Node implements ActionExecutor {
     this.#world = world;
     this.id = id;
     this.disk = disk;
+    this.#imageRounds = Math.min(IMAGE_LIVENESS_ROUNDS, config.leaderHeartbeatTimeoutNs / ROUND_NS);
     this.applied = [...(disk.snapshot?.applied ?? [])];
     this.state = new MemberState(
       id,
@@ -186,6 +190,7 @@ export class Node implements ActionExecutor {
   step(event: ConsensusEvent): void {
     if (!this.isTerminated && !this.#hasCrashed) {
       this.core.step(this.#world.nowNs, event);
+      this.#world.rules.onStep(this, event);
       this.#performActions();
     }
   }
@@ -285,7 +290,7 @@ export class Node implements ActionExecutor {
       image.entries.push(...leader!.publication!.log.slice(next, next + ENTRIES_A_ROUND));
     } else if (sources.length === 0 && isLinked('catchup')) {
       // The leader has ended its replay, and an image ends with the last of its sources.
-      image.silentRounds = IMAGE_LIVENESS_ROUNDS;
+      image.silentRounds = this.#imageRounds;
     } else {
       image.silentRounds++;
     }
@@ -317,7 +322,7 @@ export class Node implements ActionExecutor {
       this.#isImageAnnounced = true;
       const joinPosition = image.joinIndex * ENTRY_LENGTH;
       this.step({ type: 'logImageAvailable', joinPosition, liveAddWindow: 2 * ENTRY_LENGTH });
-    } else if (image.silentRounds >= IMAGE_LIVENESS_ROUNDS) {
+    } else if (image.silentRounds >= this.#imageRounds) {
       image.silentRounds = 0;
       this.step({ type: 'logImageClosed', isEndOfStream: false });
     }

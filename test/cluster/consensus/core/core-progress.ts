@@ -3,13 +3,16 @@ import { PORTS, type Port } from './core-network.ts';
 import type { CoreWorld } from './core-world.ts';
 
 const SECOND_NS = 1_000_000_000;
-const LIMIT_NS = 120 * SECOND_NS;
+const RECOVERY_NS = 120 * SECOND_NS;
+/** The time that a majority has until it serves, and the part of it that depends on the delays of links and disks. */
+const OUTAGE_NS = 30 * SECOND_NS;
+const DELAYS_PER_OUTAGE = 200;
 /** A cluster serves when it commits this many entries in a row, each in time. That takes longer than any timeout of a follower. */
 const STREAK = 12;
 const PAUSE_NS = SECOND_NS / 5;
 
 /** Ends all faults. Slow links and disks stay slow. */
-function repair(world: CoreWorld): void {
+export function endFaults(world: CoreWorld): void {
   world.heal();
   world.network.release();
   for (const node of world.nodes) {
@@ -28,8 +31,8 @@ function repair(world: CoreWorld): void {
 
 /** Ends all faults. Then all members must follow one leader, and apply all that it has. */
 export function recover(world: CoreWorld): void {
-  repair(world);
-  const isSettled = world.runUntil(() => world.isSettled, LIMIT_NS);
+  endFaults(world);
+  const isSettled = world.runUntil(() => world.isSettled, RECOVERY_NS);
   assert.ok(isSettled, `the members do not recover after the faults\n${world.describe()}`);
 }
 
@@ -39,14 +42,13 @@ export function recover(world: CoreWorld): void {
  */
 export function serveWithout(world: CoreWorld, how: string, ids: readonly number[]): void {
   // A member without data cannot be a part of the remaining quorum.
-  const haveData = world.nodes.every(({ id, peers }) => world.hasData(id) && !peers?.admission.right.hasLostStorage);
-  (haveData ? repair : recover)(world);
+  (world.nodes.every(({ id }) => world.hasData(id)) ? endFaults : recover)(world);
   for (const id of ids) {
     breakMember(world, id, how);
   }
   const slowestNs = Math.max(...world.nodes.map(({ procedureNs, syncNs }) => procedureNs + syncNs));
   const inTimeNs = SECOND_NS / 2 + 2 * (world.latencyNs + slowestNs);
-  const endNs = world.nowNs + LIMIT_NS;
+  const endNs = world.nowNs + OUTAGE_NS + DELAYS_PER_OUTAGE * (world.latencyNs + slowestNs);
   for (let streak = 0; streak < STREAK; ) {
     assert.ok(world.nowNs < endNs, `a healthy majority does not serve\n${world.describe()}`);
     const id = `at${world.nowNs / 1e6}`;

@@ -24,9 +24,11 @@ import { ENTRY_LENGTH, endpointsOf } from './log-entry.ts';
  *             | cut A B | isolate ID... | heal
  *             | block FROM TO [PORT,...]                         consensus, log, catchup, archive; all by default
  *             | hold FROM TO | release [FROM TO [COUNT]]         consensus messages are delayed, and arrive at last
+ *             | drop FROM TYPE                                   messages of that type are lost, until `heal`
  *             | latency SECONDS                                  of all consensus messages
  *             | sync SECONDS ID... | lag SECONDS ID...           the time of a sync; of a request to archive, driver or services
  *             | until ID STATE                                   runs until a member enters that state, for at most 5 s
+ *             | end-faults                                       repairs and starts everything
  *             | recover                                          ends all faults, after which the members must settle
  *             | outage HOW ID...                                 ends all faults but this one, with which the others must serve
  *             | run SECONDS | settle [SECONDS]                   settle: until all follow one leader and have applied all

@@ -5,14 +5,12 @@ import type { ConsensusMessage } from '../../../../src/cluster/consensus/core/me
 import { senderOf } from '../../../../src/cluster/consensus/core/messages.ts';
 import { ClusterRole, electionStateName } from '../../../../src/cluster/protocol/mod.ts';
 import { CoreNetwork, type Flight, type Packet, type Port } from './core-network.ts';
-import { Disk, Node, type NodeWorld } from './core-node.ts';
+import { Disk, Node, type NodeWorld, ROUND_NS } from './core-node.ts';
 import type { LogEntry } from './log-entry.ts';
 import { ENTRY_LENGTH, endpointsOf, idsOf, listsIn } from './log-entry.ts';
 import { RaftRules } from './raft-rules.ts';
 
 const MILLISECOND = 1_000_000;
-/** The time of one round of all members. */
-export const ROUND_NS = 10 * MILLISECOND;
 
 /** The timeouts and intervals that upstream has by default. */
 export const TIMES = {
@@ -73,6 +71,7 @@ export class CoreWorld implements NodeWorld {
   readonly disks: Disk[];
   readonly founders: readonly number[];
   readonly hasPeers: boolean;
+  readonly heartbeatTimeoutNs: number;
   readonly network: CoreNetwork;
   readonly rules = new RaftRules(this);
   /** The time that each packet takes in addition to its round. */
@@ -94,6 +93,7 @@ export class CoreWorld implements NodeWorld {
 
   constructor(options: CoreWorldOptions) {
     this.#options = options;
+    this.heartbeatTimeoutNs = options.times?.leaderHeartbeatTimeoutNs ?? TIMES.leaderHeartbeatTimeoutNs;
     this.hasPeers = options.hasPeers ?? false;
     this.network = new CoreNetwork(options.size);
     this.roundsToReceive = options.roundsToReceive ?? 0;
@@ -156,9 +156,9 @@ export class CoreWorld implements NodeWorld {
     return this.#paused.has(id);
   }
 
-  /** False for a member that waits to be added, or has lost its disk and not caught up since. */
+  /** False for a member that waits to be added, or has started without data and not caught up since. */
   hasData(id: number): boolean {
-    return !this.#joining.has(id) && !this.#wiped.has(id);
+    return !this.#joining.has(id) && !this.#wiped.has(id) && !this.nodes[id]!.peers?.admission.right.hasLostStorage;
   }
 
   get committed(): readonly LogEntry[] {

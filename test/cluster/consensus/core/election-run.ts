@@ -4,8 +4,8 @@ import type { ConsensusAction } from '../../../../src/cluster/consensus/core/act
 import { ClusterRole, ElectionState, electionStateName } from '../../../../src/cluster/protocol/mod.ts';
 import { Draw } from '../../../../src/simulation/mod.ts';
 import { Story } from '../../../../src/simulation/story.ts';
-import type { Node } from './core-node.ts';
-import { CoreWorld, ROUND_NS } from './core-world.ts';
+import { type Node, ROUND_NS } from './core-node.ts';
+import { CoreWorld } from './core-world.ts';
 import { missingEffects, openSessions } from './log-effects.ts';
 import { ENTRY_LENGTH } from './log-entry.ts';
 

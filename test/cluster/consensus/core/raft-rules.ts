@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import type { ActionOf, ConsensusAction } from '../../../../src/cluster/consensus/core/actions.ts';
 import { compareLog } from '../../../../src/cluster/consensus/core/cluster-member.ts';
+import type { ConsensusEvent } from '../../../../src/cluster/consensus/core/events.ts';
+import type { CanvassPosition } from '../../../../src/cluster/consensus/core/messages.ts';
 import { ElectionState } from '../../../../src/cluster/protocol/mod.ts';
 import type { Disk, Node } from './core-node.ts';
 import type { CoreWorld } from './core-world.ts';
@@ -15,12 +17,12 @@ export class RaftRules {
   readonly committed: LogEntry[] = [];
   /** False for tests in which a member breaks the rules of elections, as Java's do. Commits must still agree. */
   isStrict = true;
-  /** The term in which each of them was committed. */
+  /** The earliest term in which each of them was committed. */
   readonly #commitTermIds: number[] = [];
   /** The winner of each term, with its log at that time. */
   readonly #winners = new Map<number, { readonly id: number; readonly log: readonly LogEntry[] }>();
-  /** The term of the last vote for a candidate that each disk has stored. */
-  readonly #votes = new WeakMap<Disk, number>();
+  /** The last vote for a candidate that each disk has stored. */
+  readonly #votes = new WeakMap<Disk, { readonly termId: number; readonly candidateId: number }>();
   /** The term that each member has last won or followed. */
   readonly #termIds = new WeakMap<Node, number>();
   /** The number of entries of each member that are known to be the committed ones. */
@@ -50,6 +52,30 @@ export class RaftRules {
     }
   }
 
+  /** Called when a member has taken an event, before its actions. A newer term must have ended its part in an older one. */
+  onStep(node: Node, event: ConsensusEvent): void {
+    const { core, id } = node;
+    const termId = this.#termIds.get(node) ?? Infinity;
+    const isNewer =
+      (event.type === 'requestVote' && event.candidateTermId > termId) ||
+      (event.type === 'commitPosition' &&
+        event.leadershipTermId > termId &&
+        !core.health.rejects(event.leaderMemberId)) ||
+      (event.type === 'canvassPosition' && event.logLeadershipTermId > termId && this.#isWinnerFor(node, event));
+    if (isNewer) {
+      assert.ok(
+        core.followedMemberId === -1,
+        `member ${id} stays in term ${termId} after a ${event.type} of a newer one`,
+      );
+    }
+  }
+
+  /** A complete leader does not yield to a newer log, which may be of another cluster. */
+  #isWinnerFor({ core, id }: Node, { followerMemberId, isNonVoter }: CanvassPosition): boolean {
+    const isOfVoter = isNonVoter !== true && core.membership.voters.some((each) => each.id === followerMemberId);
+    return isOfVoter && core.isInElection && core.followedMemberId === id;
+  }
+
   onDiskLost(id: number, { log }: Disk): void {
     this.#lostLogs.set(id, log);
   }
@@ -63,20 +89,22 @@ export class RaftRules {
   /** Called when a member treats the first entries of its log as committed. */
   onCommitted(node: Node, count: number): void {
     const { disk, id } = node;
+    const termId = this.#termIds.get(node) ?? -1;
     for (let index = this.#checked.get(node) ?? 0; index < count; index++) {
       const entry = disk.log[index];
       assert.ok(entry !== undefined, `member ${id} commits entry ${index}, which it has not recorded`);
-      if (index === this.committed.length) {
-        this.#onFirstCommit(node, index, entry);
-      }
+      this.committed[index] ??= entry;
       assert.ok(this.#has(disk.log, index), `member ${id} commits another entry at ${index} than was committed`);
+      if (termId < (this.#commitTermIds[index] ?? Infinity)) {
+        this.#onFirstCommit(node, index, termId);
+      }
       this.#checked.set(node, index + 1);
     }
   }
 
   #onSend(node: Node, { message, to }: ActionOf<'send'>): void {
     if (message.type === 'vote' && message.vote) {
-      this.#onVote(node, message.candidateTermId);
+      this.#onVote(node, message.candidateTermId, to);
     } else if (message.type === 'newLeadershipTerm') {
       assert.equal(message.logSessionId, node.logSessionId, `member ${node.id} announces the log of another leader`);
       this.onCommitted(node, message.commitPosition / ENTRY_LENGTH);
@@ -87,11 +115,11 @@ export class RaftRules {
 
   #onState(node: Node, { candidateTermId, leaderMemberId, leadershipTermId, to }: ActionOf<'electionStateChanged'>) {
     if (to === ElectionState.CANDIDATE_BALLOT) {
-      this.#onVote(node, candidateTermId);
+      this.#onVote(node, candidateTermId, node.id);
     } else if (to === ElectionState.LEADER_LOG_REPLICATION) {
       this.#onWin(node, leadershipTermId);
     } else if (to === ElectionState.FOLLOWER_LOG_REPLICATION || to === ElectionState.FOLLOWER_REPLAY) {
-      const votedTermId = this.#votes.get(node.disk) ?? -1;
+      const votedTermId = this.#votes.get(node.disk)?.termId ?? -1;
       this.#holdIfStrict(
         leadershipTermId >= votedTermId || this.#world.staticIds.has(leaderMemberId),
         `member ${node.id} follows the leader of term ${leadershipTermId} after its vote in term ${votedTermId}`,
@@ -100,10 +128,12 @@ export class RaftRules {
     }
   }
 
-  #onVote({ disk, id }: Node, termId: number): void {
-    this.#holdIfStrict(termId > (this.#votes.get(disk) ?? -1), `member ${id} votes again in term ${termId}`);
+  #onVote({ disk, id }: Node, termId: number, candidateId: number): void {
+    const last = this.#votes.get(disk) ?? { termId: -1, candidateId };
+    const isRepeated = termId === last.termId && candidateId === last.candidateId;
+    this.#holdIfStrict(termId > last.termId || isRepeated, `member ${id} votes again in term ${termId}`);
     assert.ok(termId <= disk.candidateTermId, `member ${id} votes in term ${termId} before that is on its disk`);
-    this.#votes.set(disk, termId);
+    this.#votes.set(disk, { termId, candidateId });
   }
 
   #onWin(node: Node, termId: number): void {
@@ -115,12 +145,12 @@ export class RaftRules {
     this.#termIds.set(node, termId);
   }
 
-  #onFirstCommit(node: Node, index: number, entry: LogEntry): void {
+  /** Called when no leader has committed an entry in this term or an earlier one yet. */
+  #onFirstCommit(node: Node, index: number, termId: number): void {
     const { disks } = this.#world;
-    const termId = this.#termIds.get(node) ?? -1;
     const commits = `member ${node.id} commits entry ${index} in term ${termId}`;
-    this.committed.push(entry);
-    this.#commitTermIds.push(termId);
+    this.#commitTermIds[index] = termId;
+    assert.ok(this.#winners.get(termId)?.id === node.id, `${commits} without the word of its leader`);
     const voters = this.#world.votersOf(node.publication?.log ?? node.disk.log);
     const owners = voters.filter((id) => this.#has(disks[id]!.log, index) || this.#has(this.#lostLogs.get(id), index));
     this.#holdIfStrict(owners.length > voters.length / 2, `${commits} without a quorum`);
