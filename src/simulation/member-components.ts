@@ -10,8 +10,8 @@ export const ARCHIVE_DIRECTORY = '/archive';
 export const CLUSTER_DIRECTORY = '/cluster';
 const INGRESS_PORT = 9002;
 export const CONSENSUS_PORT = 9003;
-const LOG_PORT = 9004;
-const CATCHUP_PORT = 9005;
+export const LOG_PORT = 9004;
+export const CATCHUP_PORT = 9005;
 export const ARCHIVE_PORT = 9001;
 
 /** The settings that all members of a cluster share. */

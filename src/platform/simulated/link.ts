@@ -28,6 +28,8 @@ export interface LinkFaults {
   readonly queueLength: number;
   /** Whether all datagrams in this direction are lost. */
   readonly isDown: boolean;
+  /** Datagrams to these ports are lost, as behind a firewall. */
+  readonly blockedPorts?: readonly number[];
 }
 
 export const CLEAN_LINK: LinkFaults = {
@@ -105,9 +107,10 @@ export class Link {
     return damaged;
   }
 
-  transmit(nowNs: number, length: number): Fate {
-    const { isDown, loss, duplicate, reorder, reorderDelayNs, latencyNs } = this.#faults;
-    if (isDown) {
+  /** @param port the destination */
+  transmit(nowNs: number, length: number, port = 0): Fate {
+    const { blockedPorts, isDown, loss, duplicate, reorder, reorderDelayNs, latencyNs } = this.#faults;
+    if (isDown || blockedPorts?.includes(port) === true) {
       return DOWN;
     }
     const departureNs = this.#depart(nowNs, length + HEADER_LENGTH);

@@ -117,7 +117,7 @@ export class NetworkFabric {
 
   #transmit(from: HostNetwork, target: HostNetwork, datagram: Datagram, on: NetworkInterface | undefined): void {
     const link = this.link(from.name, target.name);
-    const fate = link.transmit(this.#loop.now, datagram.bytes.length);
+    const fate = link.transmit(this.#loop.now, datagram.bytes.length, datagram.to.port);
     if (fate.lostTo !== undefined) {
       this.counts.lost++;
       this.#record(`lose by ${fate.lostTo}`, from, datagram);

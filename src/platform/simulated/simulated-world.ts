@@ -160,7 +160,7 @@ export class SimulatedWorld {
 
   /** Restores all links that were cut. Their other faults remain. */
   heal(): void {
-    this.setLinks({ isDown: false });
+    this.setLinks({ isDown: false, blockedPorts: [] });
   }
 
   /** Calls back after a time, to script faults. */

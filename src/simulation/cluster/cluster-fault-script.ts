@@ -6,6 +6,7 @@ import { endpointsOf } from '../member-components.ts';
 import type { ClusterClientProgram } from './cluster-client-program.ts';
 import type { ClusterStage } from './cluster-stage.ts';
 import { describeClusterFault } from './describe-cluster-scenario.ts';
+import { raiseFirewall } from './firewall.ts';
 import { ForeignVolume } from './foreign-volume.ts';
 import type { OperatedMember } from './operated-member.ts';
 import type { ClusterFault, Edge, LeftOut, Whom } from './scenario.ts';
@@ -89,8 +90,15 @@ export class ClusterFaultScript {
           member.pause();
         }
         break;
-      default:
+      case 'cut off':
+      case 'not heard':
+      case 'deaf':
         setDown(this.#linksBetween(out, others, how === 'deaf' ? 'to' : how === 'not heard' ? 'from' : 'both'), true);
+        break;
+      default:
+        for (const member of out) {
+          raiseFirewall(this.#stage.world, member, others, how);
+        }
     }
   }
 
@@ -199,6 +207,9 @@ export class ClusterFaultScript {
       }
       case 'partition':
         this.#cut(fault, atEdge);
+        break;
+      case 'firewall':
+        this.#for(fault.forNs, raiseFirewall(world, this.#member(fault.member, atEdge), this.#members, fault.firewall));
         break;
       case 'maze':
         this.#changeMaze(fault, world.now + fault.forNs);

@@ -15,6 +15,7 @@ import { onMemberEvent } from './member-events.ts';
 import { OperatedMember, USUAL_CAPACITY } from './operated-member.ts';
 import { checkRegisterHistory } from './register-model.ts';
 import type { ClusterScenario, Edge } from './scenario.ts';
+import { slowDown } from './slowness.ts';
 
 const CHECK_INTERVAL_NS = 20 * MILLISECOND_NS;
 /** The mark file of a killed member delays its successor by 10 s. The successor may then have to catch up. */
@@ -51,6 +52,7 @@ export class ClusterRun implements ClusterStage {
   readonly #script: ClusterFaultScript;
   #nextSnapshotNs: number;
   #snapshots = 0;
+  #isSlow = false;
   #nextCheckNs = 0;
   #failure: InvariantError | undefined;
 
@@ -148,6 +150,7 @@ export class ClusterRun implements ClusterStage {
     }
     this.#becomeCalm();
     this.#awaitProgress();
+    this.#failOverSlowly();
     this.#sufferGrayFailures();
     this.#awaitOneEnd();
     this.#awaitLastSnapshot();
@@ -183,15 +186,54 @@ export class ClusterRun implements ClusterStage {
       this.story.tell(describeLeftOut(leftOut));
       this.#script.leaveOut(leftOut);
     }
-    const wanted = this.clients.map(({ acknowledged }) => acknowledged.length + PROGRESS_ANSWERS);
-    const unanswered = () => this.clients.find(({ acknowledged }, i) => acknowledged.length < wanted[i]!);
-    if (!this.#runUntil(() => unanswered() === undefined, RECOVERY_NS)) {
-      this.fail(`the cluster does not answer ${unanswered()!.scenario.name} after the faults have stopped`);
-    }
-    this.story.tell('the cluster answers again');
+    this.#awaitAnswers('after the faults have stopped');
     if (leftOut !== undefined) {
       this.#script.bringBack(leftOut);
     }
+  }
+
+  #awaitAnswers(when: string): void {
+    const wanted = this.clients.map(({ acknowledged }) => acknowledged.length + PROGRESS_ANSWERS);
+    const unanswered = () => this.clients.find(({ acknowledged }, i) => acknowledged.length < wanted[i]!);
+    if (!this.#runUntil(() => unanswered() === undefined, RECOVERY_NS)) {
+      this.fail(`the cluster does not answer ${unanswered()!.scenario.name} ${when}`);
+    }
+    this.story.tell('the cluster answers again');
+  }
+
+  /** Checks that distant members, and those with slow disks, replace a dead leader. */
+  #failOverSlowly(): void {
+    const { grayFailures, slowness } = this.scenario;
+    if (slowness === undefined || grayFailures !== undefined) {
+      return;
+    }
+    this.#awaitLeaderOf(this.members, 'after the faults have stopped');
+    const leader = this.#leader!;
+    const dead = { members: [this.members.indexOf(leader)], how: 'dead' } as const;
+    const end = slowDown(this, this.members, slowness);
+    this.story.tell(describeLeftOut(dead));
+    this.#script.leaveOut(dead);
+    this.#isSlow = true;
+    this.#awaitLeaderOf(
+      this.members.filter((member) => member !== leader),
+      'with slow links or disks',
+    );
+    // On a slow disk, snapshots that are only seconds apart take all the time.
+    if (slowness.syncLatencyNs === 0 || this.scenario.ownSnapshots === undefined) {
+      this.#awaitAnswers('with slow links or disks');
+    }
+    this.#isSlow = false;
+    end();
+    this.#script.bringBack(dead);
+  }
+
+  #awaitLeaderOf(members: readonly OperatedMember[], when: string): void {
+    const isInTerm = ({ hasData, isFollower, isLeader, leadershipTermId }: OperatedMember) =>
+      hasData && (isFollower || isLeader) && leadershipTermId === this.#leader?.leadershipTermId;
+    if (!this.#runUntil(() => members.every(isInTerm), RECOVERY_NS)) {
+      this.fail(`the members do not follow one leader ${when}`);
+    }
+    this.story.tell('the members follow one leader');
   }
 
   #sufferGrayFailures(): void {
@@ -323,7 +365,7 @@ export class ClusterRun implements ClusterStage {
       member.check();
     }
     this.#checkQuorum();
-    if (this.world.now >= this.#nextSnapshotNs && !this.isEnding) {
+    if (this.world.now >= this.#nextSnapshotNs && !this.isEnding && !this.#isSlow) {
       this.#askForSnapshot();
     }
   }

@@ -20,6 +20,7 @@ const FAULTS = new Set<ClusterFault['kind']>([
   'restore',
   'hand-over',
   'replace',
+  'firewall',
 ]);
 const REQUESTS = [...REQUEST_KINDS, 'snapshot', 'goodbye', 'get', 'put', 'swap'];
 /** All election states except INIT, in which elections start and to which they never return. */
@@ -31,6 +32,7 @@ export const clusterSuite: Suite = newSuite({
   description: 'clusters of three and five: one leader per term, equal logs and services, nothing lost, linearizable',
   visitable: [
     ...[...FAULTS].map((kind) => `fault: ${kind}`),
+    'fault: slowness',
     ...REQUESTS.map((kind) => `request: ${kind}`),
     ...['COMMIT', ...STATES].map((edge) => `edge: ${edge}`),
     ...STATES.map((state) => `election: ${state}`),
@@ -60,6 +62,7 @@ function simpler(scenario: ClusterScenario): ClusterScenario[] {
         ]),
     ...(rarely.some(({ thinkNs }) => thinkNs > SECOND_NS) ? [] : [{ ...scenario, clients: rarely }]),
     ...(leftOut === undefined ? [] : [{ ...scenario, leftOut: undefined }]),
+    ...(scenario.slowness === undefined ? [] : [{ ...scenario, slowness: undefined }]),
     ...(scenario.lastWork === undefined ? [] : [{ ...scenario, lastWork: undefined }]),
     ...(longQuestions === 0 ? [] : [{ ...scenario, longQuestions: 0 }]),
     ...REQUEST_KINDS.filter((kind) => requests[kind] > 0).map((kind) => ({

@@ -1,5 +1,6 @@
 import { formatDuration } from '../../agrona/internal.ts';
 import type { DiskFaults, LinkFaults } from '../../platform/simulated/mod.ts';
+import { describeFirewall } from './firewall.ts';
 import {
   type ClusterFault,
   type ClusterScenario,
@@ -9,6 +10,7 @@ import {
   type When,
   type Whom,
 } from './scenario.ts';
+import { describeSlowness } from './slowness.ts';
 
 /** Describes a scenario in words, for the investigation of a failure. */
 export function describeClusterScenario(scenario: ClusterScenario): string[] {
@@ -32,6 +34,7 @@ export function describeClusterScenario(scenario: ClusterScenario): string[] {
     ...scenario.clients.map(({ name, thinkNs }) => `client ${name} thinks for ${time(thinkNs)}`),
     ...scenario.faults.map((fault) => `${when(fault)}: ${describeClusterFault(fault)}`),
     ...(scenario.leftOut === undefined ? [] : [`afterwards ${describeLeftOut(scenario.leftOut)}`]),
+    ...(scenario.slowness === undefined ? [] : [`then ${describeSlowness(scenario.slowness)}`]),
     ...(scenario.silenceNs === 0 ? [] : [`at the end, clients are silent for ${time(scenario.silenceNs)}`]),
     ...(scenario.lastWork === undefined ? [] : [`then ${describeLastWork(scenario.lastWork)}`]),
   ];
@@ -39,7 +42,7 @@ export function describeClusterScenario(scenario: ClusterScenario): string[] {
 
 /** Describes the members that stay broken: 'm1 and m2 stay deaf'. */
 export function describeLeftOut({ members, how }: LeftOut): string {
-  return `${members.map((id) => `m${id}`).join(' and ')} ${members.length === 1 ? 'stays' : 'stay'} ${how}`;
+  return `${members.map((id) => `m${id}`).join(' and ')} ${members.length === 1 ? 'stays' : 'stay'} ${typeof how === 'string' ? how : describeFirewall(how)}`;
 }
 
 export function describeLastWork({ isOfAll, forNs }: NonNullable<ClusterScenario['lastWork']>): string {
@@ -88,6 +91,8 @@ export function describeClusterFault(fault: ClusterFault): string {
       return `${whom(fault.member)} is slow for ${time(fault.forNs)}: it runs for ${time(fault.runsNs)}, then is paused for ${time(fault.standsNs)}`;
     case 'partition':
       return `${whom(fault.member)} and ${fault.companions} others are cut off (${fault.direction}) for ${time(fault.forNs)}`;
+    case 'firewall':
+      return `${whom(fault.member)} is ${describeFirewall(fault.firewall)} for ${time(fault.forNs)}`;
     case 'weather':
       return `links ${links(fault.links)} for ${time(fault.forNs)}`;
     case 'busy':

@@ -2,6 +2,7 @@ import { KIB, MIB, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import type { DiskFaults } from '../../platform/simulated/mod.ts';
 import type { Draw } from '../draw.ts';
 import { drawLinks } from '../transport/draw-links.ts';
+import { drawFirewall } from './firewall.ts';
 import {
   type ClusterFault,
   type ClusterScenario,
@@ -110,6 +111,16 @@ export function drawBusyServices(draw: Draw, range: FaultRange): ClusterFault[] 
   }));
 }
 
+/** Draws blocked ports. Half of them strike a member in the middle of an election. */
+export function drawFirewalls(draw: Draw, range: FaultRange): ClusterFault[] {
+  return Array.from({ length: draw.chance(0.4) ? draw.between(1, 4) : 0 }, () => {
+    const edge = draw.chance(0.5) ? draw.pick(EDGES) : undefined;
+    const member = edge === undefined ? drawWhom(draw, range) : 'at edge';
+    const atNs = draw.between(2 * SECOND_NS, range.faultsNs);
+    return { kind: 'firewall', atNs, edge, member, forNs: outageNs(draw), firewall: drawFirewall(draw) };
+  });
+}
+
 /** Draws changes that an operator asks for. Half of them come just before one of the faults. */
 export function drawChanges(draw: Draw, range: FaultRange, faults: readonly ClusterFault[]): ClusterFault[] {
   const at = () =>
@@ -201,7 +212,8 @@ export function drawLeftOut(draw: Draw, memberCount: number): LeftOut | undefine
   }
   const ids = Array.from({ length: memberCount }, (_, id) => id);
   const how = draw.pick(['dead', 'paused', 'cut off', 'not heard', 'deaf'] as const);
-  return { members: draw.some(ids, draw.between(1, (memberCount - 1) / 2)), how };
+  const members = draw.some(ids, draw.between(1, (memberCount - 1) / 2));
+  return { members, how: draw.chance(0.35) ? drawFirewall(draw) : how };
 }
 
 /** Draws faults for successive leaders, each of which is hit when it has something to commit. */

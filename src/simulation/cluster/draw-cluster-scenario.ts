@@ -5,6 +5,7 @@ import {
   drawChanges,
   drawClusterFaults,
   drawDiskTrouble,
+  drawFirewalls,
   drawLastWork,
   drawLeftOut,
   drawStorageLoss,
@@ -17,6 +18,7 @@ import {
   REQUEST_KINDS,
   type RequestKind,
 } from './scenario.ts';
+import { drawSlowness } from './slowness.ts';
 
 /** The session timeout for local networks, plus one second. */
 const USUAL_SILENCE_NS = 6 * SECOND_NS;
@@ -50,8 +52,10 @@ export function drawClusterScenario(seed: number): ClusterScenario {
       ...drawDiskTrouble(draw.fork('disk trouble'), range),
       ...drawChanges(draw.fork('changes'), range, faults),
       ...drawStorageLoss(draw.fork('storage loss'), range),
+      ...drawFirewalls(draw.fork('firewalls'), range),
     ],
     leftOut: drawLeftOut(draw.fork('left out'), memberCount),
+    slowness: timeouts === undefined ? drawSlowness(draw.fork('slowness')) : undefined,
     timeouts,
     snapshotIntervalNs: draw.chance(0.7) ? draw.magnitude(SECOND_NS, 12 * SECOND_NS) : Number.POSITIVE_INFINITY,
     ownSnapshots: drawOwnSnapshots(draw.fork('own snapshots')),

@@ -1,13 +1,18 @@
 import { formatDuration, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import type { ClusterClientProgram } from './cluster-client-program.ts';
 import type { ClusterStage } from './cluster-stage.ts';
+import { raiseFirewall } from './firewall.ts';
 import type { OperatedMember } from './operated-member.ts';
 import type { GrayFailure } from './scenario.ts';
+import { slowDown } from './slowness.ts';
 
 /** The time for which the cluster is observed after the last failure. It outlasts the memory of an ailment. */
 const OBSERVED_NS = 20 * SECOND_NS;
 /** The longest time without an answer. It includes the 4 s for which a client waits for the answer to a lost request. */
 const MAX_OUTAGE_NS = 10 * SECOND_NS;
+/** On slow links and disks, a failover may take this many latencies and syncs more. */
+const LATENCIES_PER_OUTAGE = 100;
+const SYNCS_PER_OUTAGE = 40;
 const SAMPLE_NS = 50 * MILLISECOND_NS;
 const FOREVER_NS = 3600 * SECOND_NS;
 
@@ -23,20 +28,26 @@ export class GrayFailures {
   readonly #members: readonly OperatedMember[];
   readonly #clients: readonly ClusterClientProgram[];
   readonly #sick: OperatedMember[] = [];
+  readonly #maxOutageNs: number;
   #longestOutageNs = 0;
+  #endSlowness: (() => void) | undefined;
 
   constructor(stage: ClusterStage, members: readonly OperatedMember[], clients: readonly ClusterClientProgram[]) {
     this.#stage = stage;
     this.#members = members;
     this.#clients = clients;
+    const { latencyNs = 0, syncLatencyNs = 0 } = stage.scenario.slowness ?? {};
+    this.#maxOutageNs = MAX_OUTAGE_NS + LATENCIES_PER_OUTAGE * latencyNs + SYNCS_PER_OUTAGE * syncLatencyNs;
   }
 
   begin(failures: readonly GrayFailure[]): void {
-    const { world } = this.#stage;
+    const { scenario, world } = this.#stage;
+    const observedNs = (OBSERVED_NS / MAX_OUTAGE_NS) * this.#maxOutageNs;
+    this.#endSlowness = scenario.slowness && slowDown(this.#stage, this.#members, scenario.slowness);
     failures.forEach((failure, index) => {
-      world.after((index * OBSERVED_NS) / 2, () => this.#inject(failure));
+      world.after((index * observedNs) / 2, () => this.#inject(failure));
     });
-    world.after(((failures.length + 1) * OBSERVED_NS) / 2, () => this.#end());
+    world.after(((failures.length + 1) * observedNs) / 2, () => this.#end());
     for (const client of this.#clients) {
       this.#observe(client, client.acknowledged.length, world.now);
     }
@@ -46,8 +57,8 @@ export class GrayFailures {
     const { world } = this.#stage;
     const outageNs = world.now - answeredNs;
     this.#longestOutageNs = Math.max(this.#longestOutageNs, outageNs);
-    if (outageNs > MAX_OUTAGE_NS) {
-      this.violation ??= `${client.scenario.name} has had no answer for ${formatDuration(MAX_OUTAGE_NS)}, although a quorum is healthy`;
+    if (outageNs > this.#maxOutageNs) {
+      this.violation ??= `${client.scenario.name} has had no answer for ${formatDuration(this.#maxOutageNs)}, although a quorum is healthy`;
     } else if (!this.isOver) {
       const { length } = client.acknowledged;
       const lastNs = length > answers ? world.now : answeredNs;
@@ -55,7 +66,7 @@ export class GrayFailures {
     }
   }
 
-  #inject({ kind, isOfLeader, severity }: GrayFailure): void {
+  #inject({ firewall, kind, isOfLeader, severity }: GrayFailure): void {
     const { story, world } = this.#stage;
     const healthy = this.#members.filter((each) => !this.#sick.includes(each));
     const member = healthy.find(({ isLeader }) => isLeader === isOfLeader) ?? healthy[0]!;
@@ -84,6 +95,9 @@ export class GrayFailures {
       case 'cannot receive':
         world.partitionOneWay(someOthers, [name]);
         return;
+      case 'blocked ports':
+        raiseFirewall(world, member, this.#members, firewall!);
+        return;
       case 'starved':
         this.#starve(member, Math.round(100 * MILLISECOND_NS * 30 ** severity));
         return;
@@ -107,7 +121,8 @@ export class GrayFailures {
     this.isOver = true;
     story.tell(`the longest outage was ${formatDuration(this.#longestOutageNs)}`);
     story.visit(`longest outage: up to ${Math.ceil(this.#longestOutageNs / SECOND_NS)} s`);
-    world.setLinks({ loss: 0, isDown: false });
+    world.setLinks({ loss: 0, isDown: false, blockedPorts: [] });
+    this.#endSlowness?.();
     for (const member of this.#sick) {
       member.repairDisk();
       member.kill(SECOND_NS);

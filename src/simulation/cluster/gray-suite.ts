@@ -4,37 +4,39 @@ import { newSuite, type Suite, withoutOne } from '../suite.ts';
 import { ClusterRun } from './cluster-run.ts';
 import { describeClusterScenario } from './describe-cluster-scenario.ts';
 import { drawClusterScenario } from './draw-cluster-scenario.ts';
-import { type ClusterScenario, GRAY_KINDS } from './scenario.ts';
+import { drawFirewall } from './firewall.ts';
+import { type ClusterScenario, GRAY_KINDS, type GrayFailure } from './scenario.ts';
 
 /** Clusters with the kit's timeouts, in which a minority is sick but not dead. */
 export const graySuite: Suite = newSuite({
   name: 'gray',
-  description: 'a minority with hung or slow disks, bad links or no CPU is not repaired: the cluster keeps answering',
-  visitable: GRAY_KINDS.map((kind) => `fault: ${kind}`),
+  description:
+    'a minority with hung or slow disks, bad links, blocked ports or no CPU is not repaired: the cluster keeps answering',
+  visitable: [...GRAY_KINDS, 'blocked ports', 'slowness'].map((kind) => `fault: ${kind}`),
   draw: drawGrayScenario,
   describe: (scenario) => [...describeClusterScenario(scenario), JSON.stringify(scenario.grayFailures)],
   newRun: (scenario, options) => new ClusterRun(scenario, options),
   simpler: (scenario) => withoutOne(scenario.grayFailures!).map((grayFailures) => ({ ...scenario, grayFailures })),
 });
 
-function drawGrayScenario(seed: number): ClusterScenario {
+/** Every fourth seed begins with blocked ports. */
+export function drawGrayScenario(seed: number): ClusterScenario {
   const base = drawClusterScenario(seed);
   const draw = Draw.seeded(seed, 'gray');
-  const grayFailures = Array.from({ length: base.members.length >> 1 }, () => ({
-    kind: draw.pick(GRAY_KINDS),
-    isOfLeader: draw.chance(0.75),
-    severity: draw.real(1),
-  }));
+  const grayFailures = Array.from({ length: base.members.length >> 1 }, (_, index): GrayFailure => {
+    const failure = { kind: draw.pick(GRAY_KINDS), isOfLeader: draw.chance(0.75), severity: draw.real(1) };
+    const isFirewall = index === 0 && seed % 4 === 1;
+    return isFirewall ? { ...failure, kind: 'blocked ports', firewall: drawFirewall(draw.fork('firewall')) } : failure;
+  });
   // All members share one call stack. A healthy one must not be waiting, in a sync or a snapshot, when a sick one blocks.
   const canBlock = grayFailures.some(({ kind }) => ['hung syncs', 'slow syncs', 'stuck service'].includes(kind));
+  const hasSlowDisks = (base.slowness?.syncLatencyNs ?? 0) > 0;
   return {
     ...base,
-    ...(canBlock && {
-      members: base.members.map((member) => ({ ...member, syncLatencyNs: 0 })),
-      snapshotIntervalNs: Number.POSITIVE_INFINITY,
-      ownSnapshots: undefined,
-    }),
+    ...(canBlock && { members: base.members.map((member) => ({ ...member, syncLatencyNs: 0 })) }),
+    ...((canBlock || hasSlowDisks) && { snapshotIntervalNs: Number.POSITIVE_INFINITY, ownSnapshots: undefined }),
     grayFailures,
+    slowness: canBlock && hasSlowDisks ? undefined : base.slowness,
     cycleNs: MILLISECOND_NS,
     idleNs: 10 * MILLISECOND_NS,
     clients: base.clients.slice(0, 1).map((client) => ({ ...client, thinkNs: 200 * MILLISECOND_NS })),

@@ -17,6 +17,8 @@ export interface ClusterScenario {
   readonly faults: readonly ClusterFault[];
   /** Members that stay broken when the faults have stopped: the others must answer without them. */
   readonly leftOut: LeftOut | undefined;
+  /** What the members suffer at the end, while their leader dies or during the gray failures. Only with default timeouts. */
+  readonly slowness?: Slowness | undefined;
   /** Failures that begin when the cluster answers again, each on another member. */
   readonly grayFailures?: readonly GrayFailure[];
   /** undefined for the default timeouts of a local network, which drivers and clients then also use. */
@@ -82,6 +84,20 @@ export interface ClusterTimeouts {
   readonly sessionTimeoutNs: number;
 }
 
+/** All members are equally far apart, or have equally slow disks. */
+export interface Slowness {
+  /** Of one direction. */
+  readonly latencyNs: number;
+  readonly syncLatencyNs: number;
+}
+
+/** The ports that a firewall closes between one member and the others. */
+export interface Firewall {
+  readonly ports: readonly number[];
+  /** Whether it drops what the member sends to those ports of the others, or what they send to its own. */
+  readonly direction: 'from' | 'to';
+}
+
 export const GRAY_KINDS = [
   'hung syncs',
   'slow syncs',
@@ -94,18 +110,21 @@ export const GRAY_KINDS = [
 
 /** A failure after which a member still runs. */
 export interface GrayFailure {
-  readonly kind: (typeof GRAY_KINDS)[number];
+  readonly kind: (typeof GRAY_KINDS)[number] | 'blocked ports';
   readonly isOfLeader: boolean;
   /** From 0 to 1. */
   readonly severity: number;
+  /** For 'blocked ports'. */
+  readonly firewall?: Firewall;
 }
 
 export interface LeftOut {
   readonly members: readonly number[];
   /**
-   * Dead, paused, or disconnected from the others: in both directions, or only for sending ('not heard') or receiving ('deaf').
+   * Dead, paused, or disconnected from the others: in both directions, or only for sending ('not heard') or receiving ('deaf'),
+   * or only at some ports.
    */
-  readonly how: 'dead' | 'paused' | 'cut off' | 'not heard' | 'deaf';
+  readonly how: 'dead' | 'paused' | 'cut off' | 'not heard' | 'deaf' | Firewall;
 }
 
 /**
@@ -209,6 +228,7 @@ type What =
       readonly companions: number;
       readonly direction: 'both' | 'from' | 'to';
     }
+  | { readonly kind: 'firewall'; readonly member: Whom; readonly forNs: number; readonly firewall: Firewall }
   /** Individual links between members are down in one direction, and different ones after a while. */
   | {
       readonly kind: 'maze';
