@@ -89,7 +89,7 @@ export class Ballot {
     return this.#record.core.nowNs < this.#abstentionDeadlineNs || !this.#mayLead;
   }
 
-  /** Whether this member is unhealthy, and a fitter one could win. */
+  /** Whether this member is unhealthy, and a fitter one can win, or may be able to once all that are running have canvassed. */
   get #defersToFitter(): boolean {
     const { config, health, members } = this.#record.core;
     const fitter = members.filter((other) => health.isFitter(other) && !other.isNonVoter);
@@ -97,16 +97,21 @@ export class Ballot {
       fitter.length > 0 &&
       config.appointedLeaderId === NULL_VALUE &&
       !this.#record.isStateOlderThan(MAX_DEFERENCE * health.reports.unitNs) &&
-      this.#couldWin(fitter)
+      (fitter.some((other) => isQuorumCandidate(members, other)) ||
+        members.some(({ id, isHeard }) => !isHeard && health.reports.of(id) !== undefined))
     );
   }
 
-  /** Whether one of these members can win, or may be able to once all that are running have canvassed. */
-  #couldWin(candidates: readonly ClusterMember[]): boolean {
-    const { health, members } = this.#record.core;
+  /** Whether another member can win, or may be able to once the rest have noticed the election. */
+  get #couldOtherWin(): boolean {
+    const { config, members, thisMember } = this.#record.core;
+    const isEarly = !this.#record.isStateOlderThan(config.leaderHeartbeatTimeoutNs);
     return (
-      candidates.some((other) => isQuorumCandidate(members, other)) ||
-      members.some(({ id, isHeard, isNonVoter }) => !isHeard && !isNonVoter && health.reports.of(id) !== undefined)
+      config.appointedLeaderId === NULL_VALUE &&
+      members.some(
+        (other) =>
+          other !== thisMember && (other.isHeard || other.isNonVoter ? isQuorumCandidate(members, other) : isEarly),
+      )
     );
   }
 
@@ -252,8 +257,7 @@ export class Ballot {
       return undefined;
     }
     // A member that has failed to lead would probably fail again. It waits as long as another member could win.
-    const mayOthersLead = config.appointedLeaderId === NULL_VALUE;
-    if (this.#isAbstaining && mayOthersLead && this.#couldWin(members.filter((other) => other !== thisMember))) {
+    if (this.#isAbstaining && this.#couldOtherWin) {
       return undefined;
     }
     // Not all members have answered in time, so a quorum must suffice. As long as the messages of other members show

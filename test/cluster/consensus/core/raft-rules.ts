@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import type { ActionOf, ConsensusAction } from '../../../../src/cluster/consensus/core/actions.ts';
 import { compareLog } from '../../../../src/cluster/consensus/core/cluster-member.ts';
 import type { ConsensusEvent } from '../../../../src/cluster/consensus/core/events.ts';
-import type { CanvassPosition } from '../../../../src/cluster/consensus/core/messages.ts';
+import {
+  type CanvassPosition,
+  type ConsensusMessage,
+  MAX_MISSED_TERMS,
+  newestTermOf,
+} from '../../../../src/cluster/consensus/core/messages.ts';
 import { ElectionState } from '../../../../src/cluster/protocol/mod.ts';
 import type { Disk, Node } from './core-node.ts';
 import type { CoreWorld } from './core-world.ts';
@@ -56,13 +61,14 @@ export class RaftRules {
   onStep(node: Node, event: ConsensusEvent): void {
     const { core, id } = node;
     const termId = this.#termIds.get(node) ?? Infinity;
-    const isNewer =
-      (event.type === 'requestVote' && event.candidateTermId > termId) ||
+    const isNewer = (other: number) => other > termId && newestTermOf(event as ConsensusMessage) < MAX_MISSED_TERMS;
+    if (
+      (event.type === 'requestVote' && event.candidateMemberId !== id && isNewer(event.candidateTermId)) ||
       (event.type === 'commitPosition' &&
-        event.leadershipTermId > termId &&
+        isNewer(event.leadershipTermId) &&
         !core.health.rejects(event.leaderMemberId)) ||
-      (event.type === 'canvassPosition' && event.logLeadershipTermId > termId && this.#isWinnerFor(node, event));
-    if (isNewer) {
+      (event.type === 'canvassPosition' && isNewer(event.logLeadershipTermId) && this.#isWinnerFor(node, event))
+    ) {
       assert.ok(
         core.followedMemberId === -1,
         `member ${id} stays in term ${termId} after a ${event.type} of a newer one`,
