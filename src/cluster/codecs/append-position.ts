@@ -50,7 +50,7 @@ export class AppendPositionEncoder {
   /** The null value. */
   static readonly FLAGS_NULL = 255;
 
-  /** 1: the follower is catching up; 2: its disk has little room left, which upstream's members neither say nor read */
+  /** 1: the follower is catching up; 2: its disk has little room left; 4: it can follow changes of members; 8: it replays its log. Upstream's members know only the first */
   flags(value: number): AppendPositionEncoder {
     this.buffer.view.setUint8(this.offset + 20, value);
     return this;
@@ -107,7 +107,7 @@ export class AppendPositionDecoder {
   /** The null value. */
   static readonly FLAGS_NULL = 255;
 
-  /** 1: the follower is catching up; 2: its disk has little room left, which upstream's members neither say nor read */
+  /** 1: the follower is catching up; 2: its disk has little room left; 4: it can follow changes of members; 8: it replays its log. Upstream's members know only the first */
   flags(): number {
     if (this.actingVersion < 8) {
       return AppendPositionDecoder.FLAGS_NULL;

@@ -275,7 +275,7 @@ it('A follower whose archive is slow to record the log reports that, and follows
   const follower = slow.others.find(joins)!;
   follower.archive.pause();
   const said = () => follower.errors.join();
-  slow.until(() => said().includes('failed to join log as follower'), 'it gives up');
+  slow.until(() => said().includes('still joining the log as follower'), 'it reports that');
   assert.match(
     said(),
     /the archive of this member has not begun to record it within 1s; the machine may be overloaded/,

@@ -1,4 +1,4 @@
-import { formatDuration, NULL_VALUE, type Procedure, within } from '../../../agrona/internal.ts';
+import { type ErrorHandler, formatDuration, NULL_VALUE, type Procedure, within } from '../../../agrona/internal.ts';
 import {
   type AeronArchive,
   type RecordingSignalEvent,
@@ -46,6 +46,7 @@ export interface MemberLogParameters {
   readonly procedures: ProcedureQueue;
   /** undefined when events are not logged. */
   readonly events: ClusterEventLog | undefined;
+  readonly report: ErrorHandler;
   /** Passes an event to the core. */
   readonly step: (event: ConsensusEvent) => void;
 }
@@ -223,23 +224,30 @@ export class MemberLog {
    * @throws ClusterEvent when the log has gone
    */
   *joinAsFollower(joinPosition: number, isStartup: boolean): Procedure<void> {
-    const { context, services } = this.#p;
+    const { context, report, services } = this.#p;
     const image = this.#subscription.image;
     if (image === undefined) {
       throw new ClusterEvent('the leader has ended its log before this member could join it');
     }
     const { channel, streamId } = this.#subscription;
     const { clock } = context.platform;
-    const deadlineNs = clock.nanoTime() + this.#timeoutNs;
+    const startNs = clock.nanoTime();
+    const late = (limitNs: number) =>
+      `the archive of this member has not begun to record it within ${formatDuration(limitNs)}; the machine may be overloaded`;
+    let isReported = false;
     yield* within(
       this.recording.start(channel, streamId, image.sessionId, SourceLocation.REMOTE),
-      () => image.isClosed || clock.nanoTime() - deadlineNs >= 0,
+      () => {
+        const waitedNs = clock.nanoTime() - startNs;
+        if (waitedNs >= context.joinTimeoutNs && waitedNs < this.#timeoutNs && !isReported) {
+          isReported = true;
+          report(new ClusterEvent(`still joining the log as follower: ${late(context.joinTimeoutNs)}`));
+        }
+        return image.isClosed || waitedNs >= this.#timeoutNs;
+      },
       () =>
         new ClusterEvent(
-          image.isClosed
-            ? 'failed to join log as follower: the leader has ended it, or cannot be reached'
-            : 'failed to join log as follower: the archive of this member has not begun to record it within' +
-                ` ${formatDuration(this.#timeoutNs)}; the machine may be overloaded`,
+          `failed to join log as follower: ${image.isClosed ? 'the leader has ended it, or cannot be reached' : late(this.#timeoutNs)}`,
         ),
     );
     const join = {
