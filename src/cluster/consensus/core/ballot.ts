@@ -1,8 +1,8 @@
 import { MILLISECOND_NS, NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import { ElectionState } from '../../protocol/mod.ts';
 import { type ClusterMember, compareLog } from './cluster-member.ts';
-import { LONG_AGO_NS } from './core-state.ts';
 import { type ElectionRecord, enter, fail, type Transition } from './election-record.ts';
+import { LONG_AGO_NS } from './long-ago.ts';
 import type { CanvassPosition, LogPurged, NewLeadershipTerm, RequestVote, Vote } from './messages.ts';
 import {
   becomeCandidate,

@@ -1,9 +1,18 @@
+import type { ActionQueue } from './action-queue.ts';
 import type { ClusterMember } from './cluster-member.ts';
-import type { CoreState } from './core-state.ts';
+import type { Invariants } from './invariants.ts';
 import { quorumPosition, quorumThreshold } from './quorum.ts';
 import type { Tenure } from './tenure.ts';
 
-type Core = Pick<CoreState, 'actions' | 'hasEntered' | 'invariants' | 'isActive' | 'members' | 'tenure'>;
+/** The part of `CoreState` that commits depend on. */
+interface Core {
+  readonly actions: ActionQueue;
+  readonly invariants: Invariants;
+  readonly members: readonly ClusterMember[];
+  readonly tenure: Tenure | undefined;
+  hasEntered(tenure: Tenure): boolean;
+  isActive(member: ClusterMember): boolean;
+}
 
 /**
  * Decides what is committed. A position needs one of two proofs before `advanceTo` takes it:

@@ -9,6 +9,7 @@ import type { Tick } from './events.ts';
 import { Health } from './health.ts';
 import { healthUnitNs } from './health-reports.ts';
 import { Invariants } from './invariants.ts';
+import { LONG_AGO_NS } from './long-ago.ts';
 import type { MemberList } from './member-list.ts';
 import { Membership } from './membership.ts';
 import type { ConsensusMessage, Hello } from './messages.ts';
@@ -70,9 +71,6 @@ export interface RecoveredState {
   /** The last term of the cluster from which the files were restored. Its lists of members do not count. */
   readonly restoredTermId?: number | undefined;
 }
-
-/** A time before all others. With it, periodic work is due at once. */
-export const LONG_AGO_NS = Number.MIN_SAFE_INTEGER;
 
 /** The state that elections, leaders and followers share, and the queue of their actions. */
 export class CoreState {

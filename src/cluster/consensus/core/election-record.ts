@@ -1,7 +1,8 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ElectionState, electionStateName } from '../../protocol/mod.ts';
 import type { ClusterMember } from './cluster-member.ts';
-import { type CoreState, LONG_AGO_NS } from './core-state.ts';
+import type { CoreState } from './core-state.ts';
+import { LONG_AGO_NS } from './long-ago.ts';
 import { Patience } from './patience.ts';
 import type { Tenure, TenureStart } from './tenure.ts';
 

@@ -1,13 +1,14 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ClusterRole, ElectionState } from '../../protocol/mod.ts';
 import { Ballot } from './ballot.ts';
-import { type CoreState, LONG_AGO_NS } from './core-state.ts';
+import type { CoreState } from './core-state.ts';
 import { ElectionRecord, type ElectionStart, type Transition } from './election-record.ts';
 import type { LocalEvent, Prepared, Tick } from './events.ts';
 import { FollowerElection } from './follower-election.ts';
 import type { Followership } from './followership.ts';
 import { LeaderElection } from './leader-election.ts';
 import type { Leadership } from './leadership.ts';
+import { LONG_AGO_NS } from './long-ago.ts';
 import type { CanvassPosition, LogPurged, NewLeadershipTerm, RequestVote, TakeOver, Vote } from './messages.ts';
 import type { Limit } from './patience.ts';
 import { hasTail, truncateTail } from './truncation.ts';

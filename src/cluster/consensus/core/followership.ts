@@ -1,7 +1,8 @@
 import { NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import type { Send } from './actions.ts';
-import { type CoreState, LONG_AGO_NS } from './core-state.ts';
+import type { CoreState } from './core-state.ts';
 import type { Tick } from './events.ts';
+import { LONG_AGO_NS } from './long-ago.ts';
 import type { AppendPosition, StopCatchup } from './messages.ts';
 
 /** The number of heartbeat intervals within which a lost connection means a closed port. */

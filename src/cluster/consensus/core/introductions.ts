@@ -1,5 +1,6 @@
 import { parseMemberEndpoints } from './cluster-members.ts';
-import { type CoreState, LONG_AGO_NS } from './core-state.ts';
+import type { CoreState } from './core-state.ts';
+import { LONG_AGO_NS } from './long-ago.ts';
 import { NO_ORIGIN } from './member-list.ts';
 import { memberIn } from './membership.ts';
 import type { Hello } from './messages.ts';

@@ -2,12 +2,37 @@ import { AgentTerminationError } from '../../../agrona/internal.ts';
 import { ClusterRole, ElectionState, electionStateName } from '../../protocol/mod.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { parseClusterMembers } from './cluster-members.ts';
-import type { CoreState } from './core-state.ts';
-import type { ElectionRecord } from './election-record.ts';
 import type { MemberList } from './member-list.ts';
+import type { Membership } from './membership.ts';
 import { quorumThreshold } from './quorum.ts';
+import type { Tenure } from './tenure.ts';
+import type { TermLog } from './term-log.ts';
 
-type Core = Omit<CoreState, 'commit' | 'invariants'>;
+/** The part of `CoreState` that the rules are about. */
+interface Core {
+  readonly appendPosition: number;
+  readonly appliedTermId: number;
+  readonly candidateTermId: number;
+  readonly commitPosition: number;
+  readonly hasCommittedOwnTerm: boolean;
+  readonly isLeader: boolean;
+  readonly leader: ClusterMember | undefined;
+  readonly members: readonly ClusterMember[];
+  readonly membership: Membership;
+  readonly role: ClusterRole;
+  readonly tenure: Tenure | undefined;
+  readonly terms: TermLog;
+  readonly thisMember: ClusterMember;
+}
+
+/** The same for `ElectionRecord`. */
+interface Election {
+  readonly appendPosition: number;
+  readonly electionTermId: number;
+  readonly isFollowing: boolean;
+  readonly leader: ClusterMember | undefined;
+  readonly state: ElectionState;
+}
 
 const S = ElectionState;
 /** The possible transitions between the states of an election. A failure leads from every state to INIT. */
@@ -62,7 +87,7 @@ export class Invariants {
    * @param election the current election of this member, if there is one
    * @throws AgentTerminationError
    */
-  check(election: ElectionRecord | undefined): void {
+  check(election: Election | undefined): void {
     const { candidateTermId, commitPosition } = this.#core;
     if (commitPosition !== this.#commitPosition) {
       this.hold(commitPosition > this.#commitPosition, 'the commit position never goes back');
@@ -153,7 +178,7 @@ export class Invariants {
     this.hold(leader === this.#leader, 'a term has one leader');
   }
 
-  #checkElection(election: ElectionRecord): void {
+  #checkElection(election: Election): void {
     const { candidateTermId, commitPosition, role, thisMember } = this.#core;
     const { leader, electionTermId, state } = election;
     this.hold(electionTermId <= candidateTermId, 'a member has taken part in each term that it knows');

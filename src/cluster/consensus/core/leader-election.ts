@@ -1,10 +1,10 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ElectionState } from '../../protocol/mod.ts';
 import type { ClusterMember } from './cluster-member.ts';
-import { LONG_AGO_NS } from './core-state.ts';
 import { type ElectionRecord, enter, fail, type Transition } from './election-record.ts';
 import type { LocalEvent } from './events.ts';
 import type { Leadership } from './leadership.ts';
+import { LONG_AGO_NS } from './long-ago.ts';
 import type { CanvassPosition } from './messages.ts';
 import { isQuorum } from './quorum.ts';
 

@@ -1,5 +1,6 @@
 import { NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
-import { type ConsensusConfig, LONG_AGO_NS } from './core-state.ts';
+import type { ConsensusConfig } from './core-state.ts';
+import { LONG_AGO_NS } from './long-ago.ts';
 
 /** The delay before the next attempt after a failed snapshot. It doubles with each further failure. */
 const RETRY_NS = 60 * SECOND_NS;

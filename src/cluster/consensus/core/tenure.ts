@@ -1,6 +1,6 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { type ClusterMember, compareLog } from './cluster-member.ts';
-import { LONG_AGO_NS } from './core-state.ts';
+import { LONG_AGO_NS } from './long-ago.ts';
 
 /** A member that has joined the live log this often in vain no longer counts as following, although it catches up in between. */
 const MAX_FRUITLESS_JOINS = 2;

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CoreState, LONG_AGO_NS } from '../../../../src/cluster/consensus/core/core-state.ts';
+import { CoreState } from '../../../../src/cluster/consensus/core/core-state.ts';
 import { ElectionRecord } from '../../../../src/cluster/consensus/core/election-record.ts';
 import type { Tick } from '../../../../src/cluster/consensus/core/events.ts';
 import { Followership } from '../../../../src/cluster/consensus/core/followership.ts';
 import { Leadership } from '../../../../src/cluster/consensus/core/leadership.ts';
+import { LONG_AGO_NS } from '../../../../src/cluster/consensus/core/long-ago.ts';
 import { becomeCandidate, hasQuorumRoom } from '../../../../src/cluster/consensus/core/quorum.ts';
 import { Termination } from '../../../../src/cluster/consensus/core/termination.ts';
 import { ClusterRole, ConsensusModuleState, ElectionState } from '../../../../src/cluster/protocol/mod.ts';
