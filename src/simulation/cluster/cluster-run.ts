@@ -292,11 +292,16 @@ export class ClusterRun implements ClusterStage {
 
   /** Lets services compute for a while. No member may be considered dead. */
   #stayBusy(): void {
-    const { lastWork } = this.scenario;
+    const { lastWork: drawn, timeouts } = this.scenario;
     const leader = this.#leader;
-    if (lastWork === undefined || leader === undefined) {
+    if (drawn === undefined || leader === undefined) {
       return;
     }
+    // Only members with one loop block. If the others are a quorum, they rightly replace a leader that blocks for long.
+    const unblocked = this.members.filter(({ scenario }) => !scenario.isOneLoop);
+    const isAlone = leader.scenario.isOneLoop && unblocked.length > this.members.length / 2;
+    const limitNs = isAlone ? 2 * (timeouts?.leaderHeartbeatTimeoutNs ?? SECOND_NS) : Number.POSITIVE_INFINITY;
+    const lastWork = { ...drawn, forNs: Math.min(drawn.forNs, limitNs) };
     this.story.tell(describeLastWork(lastWork));
     const { leadershipTermId } = leader;
     const before = this.#lostSessions;

@@ -20,7 +20,7 @@ export const graySuite: Suite = newSuite({
 });
 
 /** Every fourth seed begins with blocked ports. */
-export function drawGrayScenario(seed: number): ClusterScenario {
+function drawGrayScenario(seed: number): ClusterScenario {
   const base = drawClusterScenario(seed);
   const draw = Draw.seeded(seed, 'gray');
   const grayFailures = Array.from({ length: base.members.length >> 1 }, (_, index): GrayFailure => {
