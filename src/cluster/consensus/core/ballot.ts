@@ -269,7 +269,10 @@ export class Ballot {
       isUnanimousCandidate(members, thisMember, gracefulClosedLeaderId) ||
       (isLate && isQuorumCandidate(members, thisMember))
     ) {
-      this.#nominationDeadlineNs = nowNs + this.#nominationDelayNs();
+      // After its abstention, a member stays behind the others for the rest of the election, or two could take turns.
+      const isBehind = this.#abstentionDeadlineNs !== LONG_AGO_NS && this.#couldOtherWin;
+      const handicapNs = isBehind ? Math.min(this.#record.patience.of('joinTimeoutNs'), MAX_NOMINATION_RANGE_NS) : 0;
+      this.#nominationDeadlineNs = nowNs + handicapNs + this.#nominationDelayNs();
       return enter(ElectionState.NOMINATE);
     }
     return undefined;

@@ -80,6 +80,9 @@ export class Follower {
   hasCatchupReplay = false;
   /** How often in a row it has joined the live log, got nothing of it, and begun another election. */
   #fruitlessJoins = 0;
+  /** How often in a row it has entered the term, and begun another election before it had the live log. */
+  #abandonedJoins = 0;
+  #isJoining = false;
   readonly #tenure: Tenure;
 
   constructor(tenure: Tenure, startNs: number) {
@@ -95,7 +98,9 @@ export class Follower {
     this.#onReport(logTermId, logPosition, nowNs);
     const hasEntered = logTermId === this.#tenure.termId && this.matchPosition !== NULL_VALUE;
     this.isLive = hasJoined && hasEntered;
-    if (hasEntered) {
+    this.#isJoining = hasEntered && !hasJoined;
+    this.#abandonedJoins = this.isLive ? 0 : this.#abandonedJoins;
+    if (hasEntered && this.#abandonedJoins < MAX_FRUITLESS_JOINS) {
       this.#noteProgress(nowNs);
     }
   }
@@ -105,6 +110,8 @@ export class Follower {
     if (this.isLive && logPosition < leaderPosition) {
       this.#fruitlessJoins++;
     }
+    this.#abandonedJoins += this.#isJoining ? 1 : 0;
+    this.#isJoining = false;
     this.isLive = false;
     this.#onReport(logTermId, logPosition, nowNs);
   }

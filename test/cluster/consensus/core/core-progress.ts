@@ -41,8 +41,11 @@ export function recover(world: CoreWorld): void {
  * @param how 'dead', 'frozen', or the blocked ports with their direction: 'from:log,catchup', 'to:archive', 'both:all'
  */
 export function serveWithout(world: CoreWorld, how: string, ids: readonly number[]): void {
-  // A member without data cannot be a part of the remaining quorum.
-  (world.nodes.every(({ id }) => world.hasData(id)) ? endFaults : recover)(world);
+  endFaults(world);
+  // A member that has lost its data, or has never had any, cannot be a part of the remaining quorum.
+  if (world.nodes.some(({ disk, id }) => !world.hasData(id) || (world.hasPeers && disk.log.length === 0))) {
+    recover(world);
+  }
   for (const id of ids) {
     breakMember(world, id, how);
   }

@@ -152,7 +152,11 @@ describe('a member whose election fails', () => {
       follower.step(announce({ leadershipTermId: 2, logLeadershipTermId, leaderMemberId: 2 })).reach('CLOSED');
       assert.equal(follower.core.leaderMemberId, 2, state);
       assert.deepEqual(follower.did(/^join/), [`joinLogAsFollower joinPosition=${END} isStartup=false`], state);
-      const leader = again().run(20_000).reach('CLOSED');
+      const leader = again().run(20_000);
+      if (leader.state === 'NOMINATE') {
+        leader.msInState(); // After a failure as the leader, it leaves the first turn to the others.
+      }
+      leader.reach('CLOSED');
       assert.equal(leader.core.leaderMemberId, 0, state);
       assert.equal(leader.core.commitPosition, END, state);
     }

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { ConsensusModuleState } from '../../../../src/cluster/protocol/mod.ts';
 import type { Node } from './core-node.ts';
 import { CoreWorld } from './core-world.ts';
+import { append, canvass, END, LoneMember } from './lone-member.ts';
 
 const SECOND_NS = 1_000_000_000;
 
@@ -47,5 +48,16 @@ describe('a leader that hears no other member', () => {
       leader.tick.moduleState = ConsensusModuleState.SNAPSHOT;
     });
     assert.ok(!isDown);
+  });
+});
+
+describe('a winner whose log reaches nobody', () => {
+  it('steps down, although a member enters its term again and again', () => {
+    const winner = LoneMember.in('LEADER_READY').step(canvass(2, { logLeadershipTermId: 1 }));
+    for (let attempts = 0; winner.state === 'LEADER_READY'; attempts++) {
+      assert.ok(attempts < 5, 'it takes each attempt for progress');
+      winner.step(canvass(1, { logLeadershipTermId: 1 }), append(1, END, { isReplaying: true })).run(6000);
+    }
+    assert.match(winner.did(/^report/).join(), /no quorum has joined the log/);
   });
 });
