@@ -42,6 +42,10 @@ describe('simulated clusters', () => {
     assert(run.story.lines.some(({ text }) => text.includes('is restored from')));
   });
 
+  it('elect a leader over slow links, with a member that has fallen behind the purged log', () => {
+    assert(passes(2034).visits.has('fault: slowness'));
+  });
+
   it('can be resumed when they lose their leader while suspended (seed of an earlier fault)', () => {
     passes(1080);
   });

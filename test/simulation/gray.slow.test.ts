@@ -8,6 +8,7 @@ describe('A simulated cluster keeps answering and loses nothing', () => {
     [175, 'lossy links'], // A service begins a snapshot while its archive syncs.
     [18, 'stuck service'],
     [32, 'starved'],
+    [1, 'blocked ports'],
   ] as const) {
     it(`with a leader that is never repaired: ${kind}`, () => {
       const { failure, story, visits } = findSuite('gray').run(seed);

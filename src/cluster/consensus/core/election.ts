@@ -204,7 +204,8 @@ export class Election {
   /** Called when a leader that this member may follow offers its log. */
   onLeader(message: NewLeadershipTerm | LogPurged): void {
     const record = this.#record;
-    if (!this.#hears(message) || !record.isUndecided) {
+    // On a slow link, a winner's call to all members overtakes its answer: this member may already be trying to follow.
+    if (!this.#hears(message) || !(record.isUndecided || message.type === 'logPurged')) {
       return;
     }
     if (message.type === 'logPurged') {

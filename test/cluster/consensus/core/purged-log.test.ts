@@ -39,11 +39,16 @@ describe('a member that is told that the log is purged', () => {
     assert.equal(restarts(LoneMember.in('CANVASS'), purged()), 1);
   });
 
-  it('does not when that is about an earlier log, of an earlier term or of a stranger, or when it has a leader', () => {
+  it('does so too when the answer is so late that it already tries to follow', () => {
+    for (const state of ['FOLLOWER_LOG_REPLICATION', 'FOLLOWER_CATCHUP_INIT'] as const) {
+      assert.equal(restarts(LoneMember.in(state), purged()), 1, state);
+    }
+  });
+
+  it('does not when that is about an earlier log, of an earlier term or of a stranger, or when it follows a leader', () => {
     assert.equal(restarts(LoneMember.in('CANVASS'), purged({ followerLogPosition: 0 })), 0);
     assert.equal(restarts(LoneMember.in('CANVASS'), purged({ leadershipTermId: -1 })), 0);
     assert.equal(restarts(LoneMember.in('CANVASS'), purged({ leaderMemberId: 9 })), 0);
-    assert.equal(restarts(LoneMember.in('FOLLOWER_CATCHUP_INIT'), purged()), 0);
     assert.equal(restarts(LoneMember.in('FOLLOWING'), purged()), 0);
   });
 });
