@@ -13,7 +13,7 @@ const STABLE_NS = 500 * MILLISECOND_NS;
 
 const REPAIR =
   'members differ. Restart each one that is not ready with the code, Node.js version and environment of the leader. ' +
-  'If it still differs, start it with an empty directory, one member at a time';
+  'If it still differs, start it with an empty directory, one member at a time, and keep the old one';
 
 /**
  * Decides whether a member may answer while members differ, and what the operator should do. A member answers unless it contradicts
