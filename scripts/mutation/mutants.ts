@@ -54,8 +54,12 @@ export function drawMutants(mutants: readonly Mutant[], count: number, commit: s
 }
 
 /** The suite of `npm run simulate` that can find a fault; undefined when there is none, or nothing to find. */
-export function suiteOf({ files, simulated }: Mutant): string | undefined {
-  return simulated?.startsWith(HARMLESS) ? undefined : SUITES.find(([folder]) => files[0]!.startsWith(folder))?.[1];
+export function suiteOf({ files, name, simulated }: Mutant): string | undefined {
+  const suite = SUITES.find(([folder]) => files[0]!.startsWith(folder))?.[1];
+  if (simulated?.startsWith(HARMLESS)) {
+    return undefined;
+  }
+  return name.startsWith('consensus-') && files[0]!.includes('/core/') ? 'explorer' : suite;
 }
 
 /** Writes into the patch what simulations have found. */
