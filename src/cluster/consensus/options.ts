@@ -391,7 +391,8 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
       reason: 'A vote takes a few milliseconds, and a sync of the disk at `fileSyncLevel` 1.',
     },
     description:
-      'How long a candidate waits for votes before it tries again. Members that are not the first choice wait for a ' +
+      'How long a candidate waits for votes before it tries again; the time doubles whenever it expires, up to 8 s. Members that ' +
+      'are not the first choice wait for a ' +
       'quarter to a half of it before they become candidates: choose many round-trip times, or votes are split.',
   }),
   electionStatusIntervalNs: Option.duration({

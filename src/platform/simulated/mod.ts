@@ -7,7 +7,7 @@
  * verifies it.
  *
  *     SimulatedWorld  now, step, run, runUntil, after, traceHash
- *       |-- link(a, b)             one direction: latency, jitter, loss, duplicate, reorder, bandwidth, isDown
+ *       |-- link(a, b)             one direction: latency, jitter, loss, duplicate, reorder, bandwidth, isDown, blockedPorts
  *       '-- host(name)             addresses, clock drift and offset, crash()
  *             |-- disk(path)       '/' durable, '/dev/shm' in memory: capacity, EIO, slow sync
  *             '-- process(name)    platform, run(dutyCycle), kill(), killAfter(n), pause(), resume()
