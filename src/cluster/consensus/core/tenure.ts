@@ -83,6 +83,9 @@ export class Follower {
   /** How often in a row it has entered the term, and begun another election before it had the live log. */
   #abandonedJoins = 0;
   #isJoining = false;
+  /** The newest log that it has reported. It passes empty terms again at each attempt, which is no progress. */
+  #bestTermId = NULL_VALUE;
+  #bestPosition = NULL_VALUE;
   readonly #tenure: Tenure;
 
   constructor(tenure: Tenure, startNs: number) {
@@ -131,8 +134,12 @@ export class Follower {
     const { termBaseLogPosition, termId } = this.#tenure;
     const position = logTermId === termId ? logPosition : Math.min(logPosition, this.matchPosition);
     this.matchPosition = position >= termBaseLogPosition ? position : NULL_VALUE;
-    if (logPosition >= this.logPosition && compareLog(logTermId, logPosition, this.logTermId, this.logPosition) > 0) {
+    if (compareLog(logTermId, logPosition, this.#bestTermId, this.#bestPosition) > 0) {
+      this.#bestTermId = logTermId;
+      this.#bestPosition = logPosition;
       this.#noteProgress(nowNs);
+    } else if (logPosition > this.logPosition) {
+      this.#noteProgress(nowNs); // It copies an earlier term, after it has dropped its own tail.
     }
     this.logTermId = logTermId;
     this.logPosition = logPosition;
