@@ -38,6 +38,8 @@ export class Ballot {
   #vote: Vote | undefined;
   /** The time until which this member does not become a candidate, because it has failed to lead. */
   #abstentionDeadlineNs = LONG_AGO_NS;
+  /** Its length. It begins with the canvass, because leaving the log may take several syncs. */
+  #abstentionNs = 0;
   /** The member that the last leader has named as its successor, until that has asked for votes; -1 for none. */
   #successorId = NULL_VALUE;
 
@@ -82,7 +84,12 @@ export class Ballot {
 
   /** Keeps this member from becoming a candidate for a while, if another one can lead. */
   abstain(durationNs: number): void {
-    this.#abstentionDeadlineNs = this.#record.core.nowNs + durationNs;
+    this.#abstentionNs = durationNs;
+    this.#abstentionDeadlineNs = Number.POSITIVE_INFINITY;
+  }
+
+  get #hasAbstained(): boolean {
+    return this.#abstentionDeadlineNs !== LONG_AGO_NS;
   }
 
   get #isAbstaining(): boolean {
@@ -105,12 +112,10 @@ export class Ballot {
   /** Whether another member can win, or may be able to once the rest have noticed the election. */
   get #couldOtherWin(): boolean {
     const { config, members, thisMember } = this.#record.core;
-    const isEarly = !this.#record.isStateOlderThan(config.leaderHeartbeatTimeoutNs);
     return (
       config.appointedLeaderId === NULL_VALUE &&
       members.some(
-        (other) =>
-          other !== thisMember && (other.isHeard || other.isNonVoter ? isQuorumCandidate(members, other) : isEarly),
+        (other) => other !== thisMember && (!(other.isHeard || other.isNonVoter) || isQuorumCandidate(members, other)),
       )
     );
   }
@@ -177,8 +182,8 @@ export class Ballot {
     const { core } = record;
     const isOwnLogLonger =
       compareLog(record.logTermId, record.appendPosition, request.logLeadershipTermId, request.logPosition) > 0;
-    if (isOwnLogLonger && (this.#isAbstaining || this.#defersToFitter)) {
-      // A vote against a candidate is a veto. This member has just failed to lead, and its veto would leave the cluster
+    if (isOwnLogLonger && (this.#hasAbstained || !this.#mayLead || this.#defersToFitter)) {
+      // A vote against a candidate is a veto. This member has failed to lead, and its veto would leave the cluster
       // without any leader. Without its answer, the candidate needs the votes of a quorum of other members, and one of
       // them has all committed entries.
       return undefined;
@@ -244,6 +249,7 @@ export class Ballot {
   #canvass(): Transition | undefined {
     const { core, gracefulClosedLeaderId, timeOfLastStateChangeNs } = this.#record;
     const { config, nowNs, members, thisMember } = core;
+    this.#abstentionDeadlineNs = Math.min(this.#abstentionDeadlineNs, nowNs + this.#abstentionNs);
     if (this.#isSuccessor && this.#mayLead) {
       // It has the whole log of the last leader, so there is nothing to compare.
       this.#nominationDeadlineNs = nowNs;
@@ -270,7 +276,7 @@ export class Ballot {
       (isLate && isQuorumCandidate(members, thisMember))
     ) {
       // After its abstention, a member stays behind the others for the rest of the election, or two could take turns.
-      const isBehind = this.#abstentionDeadlineNs !== LONG_AGO_NS && this.#couldOtherWin;
+      const isBehind = this.#hasAbstained && this.#couldOtherWin;
       const handicapNs = isBehind ? Math.min(this.#record.patience.of('joinTimeoutNs'), MAX_NOMINATION_RANGE_NS) : 0;
       this.#nominationDeadlineNs = nowNs + handicapNs + this.#nominationDelayNs();
       return enter(ElectionState.NOMINATE);

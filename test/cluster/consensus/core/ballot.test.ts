@@ -47,13 +47,13 @@ describe('a member that canvasses', () => {
       LoneMember.in('LEADER_INIT', { config: { appointedLeaderId } })
         .step({ type: 'failed', reason: 'an error' })
         .reach('CANVASS');
-    assert.equal(failed().msInState(...OTHERS), 19_800);
+    assert.equal(failed().msInState(...OTHERS), 20_010);
     assert.equal(failed(0).msInState(...OTHERS), 10);
     assert.equal(
       failed().msInState(...[1, 2].map((id) => canvass(id, { logPosition: 64 * id, isNonVoter: id === 2 }))),
       10,
     );
-    assert.equal(failed().msInState(canvass(1, { logPosition: 0 })), 10_000, 'member 2 gets time to canvass');
+    assert.equal(failed().msInState(canvass(1, { logPosition: 0 })), 20_010, 'member 2 gets time to canvass');
   });
 
   it('challenges a leader of a term before its last vote four times, and then follows it if it may ignore that', () => {

@@ -141,7 +141,11 @@ export class CoreWorld implements NodeWorld {
       core.role === ClusterRole.CANDIDATE && disk.candidateTermId <= candidateTermId;
     return (
       this.nodes.every(
-        (node) => this.hasData(node.id) && node.peers?.admission.identity.record.timeline !== undefined,
+        ({ disk, id, peers }) =>
+          this.hasData(id) &&
+          disk.log.length > 0 &&
+          disk.terms.length > 0 &&
+          peers?.admission.identity.record.timeline !== undefined,
       ) &&
       this.founders.length === this.nodes.length &&
       (this.nodes.length <= 3 || !this.#alive().some(isOpen))
