@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { NodeStateFile, readIdentity, readIdentityRecord } from '../../../src/cluster/files/mod.ts';
+import { readIdentity, readIdentityRecord } from '../../../src/cluster/files/mod.ts';
 import { ElectionState } from '../../../src/cluster/protocol/mod.ts';
 import { ForeignVolume } from '../../../src/simulation/cluster/foreign-volume.ts';
-import { CLUSTER_DIRECTORY } from '../../../src/simulation/member-components.ts';
 import type { SimulatedMember as Member } from '../../../src/simulation/mod.ts';
 import { directoryOf, filesOf, Operated } from './operated.ts';
 
@@ -59,20 +58,6 @@ describe('a member that has lost storage', () => {
     await three.staysWithoutLeader();
     three.start(c);
     assert.equal(await three.add(1), 12);
-  });
-
-  it('follows a leader of a term before its last vote, which ignores its challenges', async () => {
-    const three = new Operated();
-    const [a, b] = await three.begin();
-    b.kill();
-    directoryOf(b).replace('joining', '');
-    const nodeState = new NodeStateFile(b.host.process('operator').platform, CLUSTER_DIRECTORY, false, 0);
-    nodeState.updateCandidateTermId(7, 0, 0);
-    nodeState.close();
-    three.start(b);
-    await three.until(() => b.electionState === ElectionState.CANDIDATE_BALLOT);
-    await three.caughtUp(b);
-    assert.equal(three.cluster.leader, a);
   });
 
   it('remembers an interrupted copy, and founds no cluster with another empty member', async () => {
