@@ -14,7 +14,7 @@ export type Limit = keyof Pick<ConsensusConfig, 'electionTimeoutNs' | 'joinTimeo
  *
  *     limit = configured × 2 ^ (times it has expired in this election) + 3 × (this member's last sync of a vote)
  *
- * With 100 ms configured and syncs of 150 ms, ballots last 550, 650 and 850 ms. The sync stands for those of the other members.
+ * The sync counts beyond one heartbeat interval, and stands for those of the other members.
  */
 export class Patience {
   readonly #member: { readonly config: ConsensusConfig; readonly syncNs: number };
