@@ -242,6 +242,7 @@ export class Ballot {
     if (isForThisBallot && voter !== undefined) {
       voter.candidateTermId = message.candidateTermId;
       voter.vote = message.vote;
+      this.#record.hasUnstampedVoter ||= message.isUnstamped === true;
       voter.updateLogPosition(message.logLeadershipTermId, message.logPosition);
     }
   }

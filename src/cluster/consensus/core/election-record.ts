@@ -51,6 +51,8 @@ export class ElectionRecord {
   logTermId: number;
   /** The value of `logTermId` when this member was elected. */
   electedLogTermId = NULL_VALUE;
+  /** Whether this member has had a vote in this election that may not be binding. See `Vote.isUnstamped`. */
+  hasUnstampedVoter = false;
   /** The position up to which the log is applied. */
   logPosition: number;
   /** The position up to which the log is recorded. */

@@ -39,6 +39,8 @@ export interface Vote {
   readonly candidateMemberId: number;
   readonly followerMemberId: number;
   readonly vote: boolean;
+  /** See `NewLeadershipTerm.isUnstamped`. Such a voter may return to an older leader. */
+  readonly isUnstamped?: boolean;
 }
 
 /** Announces the term of a leader, with the next step by which the receiver gets the same log. */

@@ -236,7 +236,7 @@ export class Admission {
           this.right.onLogReport(senderId, message);
         }
         if (this.right.mayBallotWith(stamp, this.identity.record, this.#isEmpty)) {
-          return message;
+          return message.type === 'vote' && stamp === undefined ? { ...message, isUnstamped: true } : message;
         }
         return message.type === 'canvassPosition' ? { ...message, isNonVoter: true } : undefined;
       }

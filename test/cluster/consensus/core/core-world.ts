@@ -53,7 +53,7 @@ function isMessage(packet: Packet): packet is ConsensusMessage {
 
 /** A message of one of upstream's members, as the receiver passes it to its core. */
 function fromUpstream(message: Packet): Packet {
-  if (message.type === 'newLeadershipTerm') {
+  if (message.type === 'newLeadershipTerm' || message.type === 'vote') {
     return { ...message, isUnstamped: true };
   }
   return message.type === 'appendPosition' ? { ...message, isStatic: true } : message;
