@@ -1,8 +1,8 @@
 import { MILLISECOND_NS, NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import { ElectionState } from '../../protocol/mod.ts';
+import { Abstention } from './abstention.ts';
 import { type ClusterMember, compareLog } from './cluster-member.ts';
 import { type ElectionRecord, enter, fail, type Transition } from './election-record.ts';
-import { LONG_AGO_NS } from './long-ago.ts';
 import type { CanvassPosition, LogPurged, NewLeadershipTerm, RequestVote, Vote } from './messages.ts';
 import {
   becomeCandidate,
@@ -27,6 +27,7 @@ const MAX_DEFERENCE = 3;
 
 /** The first half of an election: the members compare their logs, one becomes a candidate, and the others vote. */
 export class Ballot {
+  readonly abstention: Abstention;
   readonly #record: ElectionRecord;
   /** Whether the canvass lasts longer: at the start of a node, the other nodes may still be starting. */
   #isExtendedCanvass: boolean;
@@ -36,15 +37,12 @@ export class Ballot {
   #challenges = 0;
   /** The last vote of this member for a candidate. */
   #vote: Vote | undefined;
-  /** The time until which this member does not become a candidate, because it has failed to lead. */
-  #abstentionDeadlineNs = LONG_AGO_NS;
-  /** Its length. It begins with the canvass, because leaving the log may take several syncs. */
-  #abstentionNs = 0;
   /** The member that the last leader has named as its successor, until that has asked for votes; -1 for none. */
   #successorId = NULL_VALUE;
 
   constructor(record: ElectionRecord) {
     this.#record = record;
+    this.abstention = new Abstention(record);
     this.#isExtendedCanvass = record.isNodeStartup;
   }
 
@@ -82,20 +80,6 @@ export class Ballot {
     return this.#successorId === this.#record.core.thisMember.id;
   }
 
-  /** Keeps this member from becoming a candidate for a while, if another one can lead. */
-  abstain(durationNs: number): void {
-    this.#abstentionNs = durationNs;
-    this.#abstentionDeadlineNs = Number.POSITIVE_INFINITY;
-  }
-
-  get #hasAbstained(): boolean {
-    return this.#abstentionDeadlineNs !== LONG_AGO_NS;
-  }
-
-  get #isAbstaining(): boolean {
-    return this.#record.core.nowNs < this.#abstentionDeadlineNs || !this.#mayLead;
-  }
-
   /** Whether this member is unhealthy, and a fitter one can win, or may be able to once all that are running have canvassed. */
   get #defersToFitter(): boolean {
     const { config, health, members } = this.#record.core;
@@ -131,6 +115,7 @@ export class Ballot {
     const { appendPosition, core } = record;
     record.beginTenure({ leader: core.thisMember, termId: core.candidateTermId, termBaseLogPosition: appendPosition });
     record.electedLogTermId = record.logTermId;
+    record.noteWinner(core.candidateTermId);
     return enter(ElectionState.LEADER_LOG_REPLICATION, reason);
   }
 
@@ -182,7 +167,7 @@ export class Ballot {
     const { core } = record;
     const isOwnLogLonger =
       compareLog(record.logTermId, record.appendPosition, request.logLeadershipTermId, request.logPosition) > 0;
-    if (isOwnLogLonger && (this.#hasAbstained || !this.#mayLead || this.#defersToFitter)) {
+    if (isOwnLogLonger && (this.abstention.isActive || !this.#mayLead || this.#defersToFitter)) {
       // A vote against a candidate is a veto. This member has failed to lead, and its veto would leave the cluster
       // without any leader. Without its answer, the candidate needs the votes of a quorum of other members, and one of
       // them has all committed entries.
@@ -250,7 +235,6 @@ export class Ballot {
   #canvass(): Transition | undefined {
     const { core, gracefulClosedLeaderId, timeOfLastStateChangeNs } = this.#record;
     const { config, nowNs, members, thisMember } = core;
-    this.#abstentionDeadlineNs = Math.min(this.#abstentionDeadlineNs, nowNs + this.#abstentionNs);
     if (this.#isSuccessor && this.#mayLead) {
       // It has the whole log of the last leader, so there is nothing to compare.
       this.#nominationDeadlineNs = nowNs;
@@ -260,11 +244,8 @@ export class Ballot {
     if (core.membership.isUncertain && this.#record.isStateOlderThan(2 * config.leaderHeartbeatTimeoutNs)) {
       return fail('there is no leader, and this member cannot lead before it has read its log');
     }
-    if (this.#isOtherAppointed || !this.#mayLead || this.#defersToFitter) {
-      return undefined;
-    }
-    // A member that has failed to lead would probably fail again. It waits as long as another member could win.
-    if (this.#isAbstaining && this.#couldOtherWin) {
+    const yieldsTurn = this.abstention.isWaiting() && this.#couldOtherWin;
+    if (yieldsTurn || this.#isOtherAppointed || !this.#mayLead || this.#defersToFitter) {
       return undefined;
     }
     // Not all members have answered in time, so a quorum must suffice. As long as the messages of other members show
@@ -276,10 +257,7 @@ export class Ballot {
       isUnanimousCandidate(members, thisMember, gracefulClosedLeaderId) ||
       (isLate && isQuorumCandidate(members, thisMember))
     ) {
-      // After its abstention, a member stays behind the others for the rest of the election, or two could take turns.
-      const isBehind = this.#hasAbstained && this.#couldOtherWin;
-      const handicapNs = isBehind ? Math.min(this.#record.patience.of('joinTimeoutNs'), MAX_NOMINATION_RANGE_NS) : 0;
-      this.#nominationDeadlineNs = nowNs + handicapNs + this.#nominationDelayNs();
+      this.#nominationDeadlineNs = nowNs + this.#nominationDelayNs();
       return enter(ElectionState.NOMINATE);
     }
     return undefined;

@@ -51,6 +51,8 @@ export class ElectionRecord {
   logTermId: number;
   /** The value of `logTermId` when this member was elected. */
   electedLogTermId = NULL_VALUE;
+  /** The number of winners of which this member has heard in this election, including itself. */
+  turns = 0;
   /** Whether this member has had a vote in this election that may not be binding. See `Vote.isUnstamped`. */
   hasUnstampedVoter = false;
   /** The position up to which the log is applied. */
@@ -63,6 +65,7 @@ export class ElectionRecord {
   /** The time at which this member last sent its periodic messages. */
   timeOfLastUpdateNs = LONG_AGO_NS;
   #gracefulClosedLeaderId: number;
+  #termIdOfTurn = NULL_VALUE;
 
   constructor(core: CoreState, start: ElectionStart) {
     this.core = core;
@@ -90,6 +93,13 @@ export class ElectionRecord {
   beginTenure(start: TenureStart): Tenure {
     this.electionTermId = start.termId;
     return this.core.beginTenure(start, this.logPosition);
+  }
+
+  noteWinner(termId: number): void {
+    if (termId > this.#termIdOfTurn) {
+      this.#termIdOfTurn = termId;
+      this.turns++;
+    }
   }
 
   /** The leader that has closed gracefully, until it sends a message again; -1 when there is none. */

@@ -208,6 +208,7 @@ export class Election {
     if (!this.#hears(message) || !(record.isUndecided || message.type === 'logPurged')) {
       return;
     }
+    record.noteWinner(message.leadershipTermId);
     if (message.type === 'logPurged') {
       this.#onLogPurged(message);
     } else if (!this.#isAboutOwnLog(message)) {
@@ -270,8 +271,7 @@ export class Election {
 
   /**
    * Steps down after a failure. A member that cannot read its log, or cannot begin to lead, would fail each time it is
-   * elected. The others may need one heartbeat timeout to notice that it does not lead, and another one to elect one of
-   * them: it abstains for both.
+   * elected.
    */
   #stepDown(): void {
     const { core, state } = this.#record;
@@ -286,9 +286,9 @@ export class Election {
     this.abstain();
   }
 
-  /** Lets the others lead, if one of them can be elected in time. That time grows with each attempt that nobody joins. */
+  /** Lets the others lead, if one of them can be elected in time. */
   abstain(): void {
-    this.#ballot.abstain(2 * this.#record.patience.of('joinTimeoutNs'));
+    this.#ballot.abstention.begin();
   }
 
   /** Starts over if this member is about to lead or to follow. */

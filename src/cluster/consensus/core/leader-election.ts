@@ -1,6 +1,6 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ElectionState } from '../../protocol/mod.ts';
-import { type ClusterMember, compareLog } from './cluster-member.ts';
+import type { ClusterMember } from './cluster-member.ts';
 import { type ElectionRecord, enter, fail, type Transition } from './election-record.ts';
 import type { LocalEvent } from './events.ts';
 import type { Leadership } from './leadership.ts';
@@ -14,8 +14,6 @@ export class LeaderElection {
   readonly #leadership: Leadership;
   #isReplaying = false;
   #isJoining = false;
-  /** For each member, the last log for which this one has stepped down in this election. */
-  readonly #yieldedTo = new Map<ClusterMember, CanvassPosition>();
 
   constructor(record: ElectionRecord, leadership: Leadership) {
     this.#record = record;
@@ -78,13 +76,14 @@ export class LeaderElection {
 
   /** Called when a member that does not follow yet reports the end of its log. */
   onCanvassPosition(member: ClusterMember, message: CanvassPosition): Transition | undefined {
+    // Binding votes prove that a newer log is not committed. After the first turn, its owner may be a member that cannot lead.
+    const isCautious = this.#record.hasUnstampedVoter || this.#record.turns === 1;
     if (
+      isCautious &&
       message.isNonVoter !== true &&
       this.#record.core.members.includes(member) &&
-      this.#isNewerLog(member, message) &&
-      !this.#isOutvoted(member, message)
+      this.#isNewerLog(member, message)
     ) {
-      this.#yieldedTo.set(member, message);
       return fail(`member ${member.id} has a newer log, up to ${message.logPosition}, which it must not drop`);
     }
     this.#leadership.onCanvassPosition(message, this.#record.appendPosition);
@@ -106,19 +105,6 @@ export class LeaderElection {
       logLeadershipTermId < electionTermId &&
       // The log continues after the end that this leader knows for the term: the member would drop those entries.
       logPosition > (end === NULL_VALUE ? appendPosition : end)
-    );
-  }
-
-  /**
-   * Whether a quorum has elected this member again after it had stepped down for the same log. None of the voters has those
-   * entries, so they are not committed, and binding votes keep it that way. Their owner may be unable to lead.
-   */
-  #isOutvoted(member: ClusterMember, { logLeadershipTermId, logPosition }: CanvassPosition): boolean {
-    const known = this.#yieldedTo.get(member);
-    return (
-      known !== undefined &&
-      !this.#record.hasUnstampedVoter &&
-      compareLog(logLeadershipTermId, logPosition, known.logLeadershipTermId, known.logPosition) <= 0
     );
   }
 

@@ -273,17 +273,16 @@ describe('the winner of a ballot', () => {
     assert.equal(after(canvass(2, { logPosition: END + 32 }), [1]), false);
   });
 
-  it("gives up for the same log only once, unless one of Java's members votes", () => {
-    const newer = (logPosition: number) => canvass(2, { logLeadershipTermId: 1, logPosition });
-    const givesUpAgain = (logPosition: number, isUnstamped: boolean) => {
+  it("gives up for such a log only once, unless one of Java's members votes", () => {
+    const newer = canvass(2, { logLeadershipTermId: 1, logPosition: END + 32 });
+    const givesUpAgain = (isUnstamped: boolean) => {
       const member = LoneMember.in('CANDIDATE_BALLOT', { candidateTermId: 2 });
       member.step(vote(1, { candidateTermId: 3, isUnstamped })).msInState();
-      member.step(newer(END + 32)).reach('LEADER_LOG_REPLICATION');
-      return member.step(newer(logPosition)).state === 'INIT';
+      member.step(newer).reach('LEADER_LOG_REPLICATION');
+      return member.step(newer).state === 'INIT';
     };
-    assert.equal(givesUpAgain(END + 32, false), false);
-    assert.equal(givesUpAgain(END + 64, false), true);
-    assert.equal(givesUpAgain(END + 32, true), true);
+    assert.equal(givesUpAgain(false), false);
+    assert.equal(givesUpAgain(true), true);
   });
 
   it('announces its term and commit position at each heartbeat interval, as soon as it has a log to offer', () => {
