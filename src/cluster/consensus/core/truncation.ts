@@ -45,6 +45,11 @@ export function truncateTail(
   }
   const candidateTermId = core.proposeCandidateTermId(leadershipTermId, logPosition);
   startOver(`truncating the log: ${positions}`, 0);
+  // The terms go first: after a crash in between, none of them may begin after the end of the log.
+  for (const removedTermId of core.terms.truncate(newPosition)) {
+    core.actions.push({ type: 'removeTerm', leadershipTermId: removedTermId });
+  }
+  core.actions.push({ type: 'forceRecordingLog' });
   core.actions.push({
     type: 'truncateLog',
     oldPosition: appendPosition,
@@ -56,10 +61,6 @@ export function truncateTail(
     commitPosition,
     logPosition,
   });
-  for (const removedTermId of core.terms.truncate(newPosition)) {
-    core.actions.push({ type: 'removeTerm', leadershipTermId: removedTermId });
-  }
-  core.actions.push({ type: 'forceRecordingLog' });
   core.recordingStopPosition = newPosition;
   record.appendPosition = newPosition;
 }
