@@ -47,7 +47,10 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'client/effect-runner.ts': ['EffectRunner'],
   'state/call-notes.ts': ['mayChange', 'notesOf'],
   'switch/state-check.ts': ['checkState'],
-  'switch/row-check.ts': ['RowScan'],
+  'switch/row-check.ts': ['RowScan', 'rowProblems'],
+  'switch/agreement.ts': ['Agreement'],
+  'switch/trial.ts': ['Trial'],
+  'switch/state-shape.ts': ['withoutUnusedFields'],
 };
 
 const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, names]) => ({
