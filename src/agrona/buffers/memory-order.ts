@@ -1,6 +1,6 @@
 /**
  * On x64 the processor keeps stores in order, so a plain store is a release store. On other processors a fence must
- * come before it. JavaScript has no fences; an atomic read-modify-write of a scratch word has the same effect.
+ * come before it.
  */
 const architecture: string | undefined = (globalThis as { process?: { arch?: string } }).process?.arch;
 
@@ -9,8 +9,19 @@ export const storesAreOrdered = architecture === undefined || architecture === '
 // Ordinary web pages have no SharedArrayBuffer, and so no other thread to order memory for.
 const scratch = new Int32Array(new (globalThis.SharedArrayBuffer ?? ArrayBuffer)(8));
 
+/**
+ * JavaScript has no fences. On arm64, V8 compiles these two calls to STLR and LDAR, which Arm's memory model orders as follows:
+ *
+ *     all earlier accesses ─▶ STLR      a store-release comes after everything before it
+ *                     STLR ─▶ LDAR      a load-acquire comes after an earlier store-release
+ *                     LDAR ─▶ all later accesses
+ *
+ * The order is transitive, so the pair is a full barrier. One `Atomics.add` is not: it may be LDAXR and then STLXR, so an earlier
+ * access can pass the load while a later one passes the store.
+ */
 function fence(): void {
-  Atomics.add(scratch, 0, 0);
+  Atomics.store(scratch, 0, 0);
+  Atomics.load(scratch, 0);
 }
 
 function nothing(): void {}
