@@ -44,7 +44,10 @@ export async function bundleService(entry: string, root: string, onFile?: (path:
     .replace(/(?<=var __pow\d*=)Math\.pow/, () => POWER)
     // Only calls are redirected, so that `constructor === Function` still holds.
     .replace(/(?<![\w$])\$\$Function(?![\w$(])/g, 'Function  ');
-  return reprinted(await separateCommonJs(code, root), code, { sources: portable, mappings }, names, root);
+  const parts = await separateCommonJs(code, root);
+  const bundle = await reprinted(parts, code, { sources: portable, mappings }, names, root);
+  // Other code keeps the hash that it had before this rule.
+  return code.includes('parseInt') ? { ...bundle, portableParseInt: true } : bundle;
 }
 
 /**

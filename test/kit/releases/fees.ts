@@ -15,10 +15,11 @@ interface Edit {
   readonly before?: string;
   /** Properties that replace those of the definition. */
   readonly parts?: string;
+  readonly portableParseInt?: true;
 }
 
 /** A release whose helper charges this fee. It is long enough for several chunks. */
-export function feesRelease(fee: number, { version = 1, before = '', parts = '' }: Edit = {}): Release {
+export function feesRelease(fee: number, { version = 1, before = '', parts = '', ...rules }: Edit = {}): Release {
   const code = `${before}
     const fee = () => ${fee};
     exports.fees = require('aeron-ts/kit').defineService({
@@ -36,7 +37,7 @@ export function feesRelease(fee: number, { version = 1, before = '', parts = '' 
       timers: { reminder() {} },
       ${parts}
     }); // ${'padding '.repeat(2000)}`;
-  return packRelease({ name: 'fees', version, code });
+  return packRelease({ name: 'fees', version, code, ...rules });
 }
 
 /** Checks that each payment was applied once, with the fee that its caller was told. Returns the fees in the order of their use. */

@@ -6,6 +6,7 @@ import { runWithin } from '../../../threads/mod.ts';
 import { type AnyService, firstNewest, versionsOf } from '../../definition/mod.ts';
 import { BuiltinPatches } from './builtin-patches.ts';
 import { requireFromHost, requireOrStub } from './host-modules.ts';
+import { portableParseInt } from './portable-parse-int.ts';
 import { type Bundle, bundleOf, type Release } from './release-file.ts';
 import { compileIn, newGlobals } from './release-globals.ts';
 import { SourceLines } from './source-lines.ts';
@@ -42,7 +43,7 @@ export function loadRelease(release: Release, options: LoadOptions = {}): AnySer
 
 /** Returns the definitions that a bundle exports. Throws what its code throws. */
 export function runBundle(
-  { code, map, format }: Bundle & Pick<Release, 'format'>,
+  { code, map, format, portableParseInt: hasPortableParseInt }: Bundle & Pick<Release, 'format'>,
   { timeoutMs = LOAD_TIMEOUT_MS, asDefinition = false }: LoadOptions = {},
 ): AnyService[] {
   enterScope(undefined);
@@ -57,8 +58,13 @@ export function runBundle(
   };
   const runIsolated = (): void => {
     const globals = newGlobals(!asDefinition);
-    const body = compileIn(globals, `function (module, exports, require) {\n${code}\n}`, filename);
-    patches.record(() => run(body as Body, requireOrStub), globals);
+    patches.record(() => {
+      if (hasPortableParseInt && !asDefinition) {
+        globals['parseInt'] = Number.parseInt = portableParseInt;
+      }
+      const body = compileIn(globals, `function (module, exports, require) {\n${code}\n}`, filename);
+      run(body as Body, requireOrStub);
+    }, globals);
   };
   if (format === 1) {
     run(compileFunction(code, ['module', 'exports', 'require'], { filename }) as Body, requireFromHost);

@@ -10,7 +10,8 @@ import { AeronError } from '../../../platform/mod.ts';
  *     <a CommonJS module that exports the definition>
  *
  * The format names the rules by which the code runs. In format 1 it shares the globals, the time zone and the `Math` of its
- * thread. In format 2 it has its own: see `release-globals.ts`.
+ * thread. In format 2 it has its own: see `release-globals.ts`. If the second line has `"portableParseInt":true`, that includes
+ * `parseInt`. Earlier versions of aeron-ts ignore it, which changes no result on x64.
  */
 const FORMAT = 2;
 const FIRST_LINE = /^\/\/ aeron-ts release (\d+) ([0-9a-f]{64})\n/;
@@ -32,12 +33,16 @@ export interface Release {
   readonly version: number;
   /** The whole file. */
   readonly bytes: Uint8Array;
+  /** @internal The hash that earlier versions of aeron-ts have given the same code, if that is another one. */
+  readonly formerHash?: string;
 }
 
 /** A CommonJS module with its source map. */
 export interface Bundle {
   readonly code: string;
   readonly map?: { readonly sources: string[]; readonly mappings: string } | null;
+  /** Whether `parseInt` gives the same results on every processor. */
+  readonly portableParseInt?: true | undefined;
 }
 
 /** @throws AeronError INVALID_RELEASE if it is too long */
@@ -46,9 +51,11 @@ export function packRelease({
   version,
   code,
   map = null,
+  portableParseInt,
   format = FORMAT,
 }: Bundle & Pick<Release, 'name' | 'version' | 'format'>): Release {
-  const body = [COMMENT + JSON.stringify({ name, version }), COMMENT + JSON.stringify(map), code].join('\n');
+  const header = { name, version, portableParseInt };
+  const body = [COMMENT + JSON.stringify(header), COMMENT + JSON.stringify(map), code].join('\n');
   return parseRelease(new TextEncoder().encode(`// aeron-ts release ${format} ${hashOf(format, body)}\n${body}`));
 }
 
@@ -75,11 +82,16 @@ export function parseRelease(bytes: Uint8Array, origin = 'the release'): Release
   if (hashOf(Number(format), body) !== hash) {
     throw invalid(`is damaged: its content does not match its hash ${hash}; copy or build it again`);
   }
-  const { name, version } = headerOf(textOf(body.subarray(COMMENT.length, body.indexOf(NEWLINE))));
+  const { name, version, portableParseInt } = headerOf(body);
   if (typeof name !== 'string' || typeof version !== 'number') {
     throw invalid('does not name its service and version; create it with `aeron build`');
   }
-  return { hash, format: Number(format), name, version, bytes };
+  const release = { hash, format: Number(format), name, version, bytes };
+  if (portableParseInt !== true) {
+    return release;
+  }
+  const formerBody = COMMENT + JSON.stringify({ name, version }) + textOf(body.subarray(body.indexOf(NEWLINE)));
+  return { ...release, formerHash: hashOf(release.format, formerBody) };
 }
 
 export function bundleOf({ bytes }: Release): Bundle {
@@ -89,12 +101,13 @@ export function bundleOf({ bytes }: Release): Bundle {
   return {
     map: JSON.parse(textOf(bytes.subarray(mapOffset + COMMENT.length, codeOffset))),
     code: textOf(bytes.subarray(codeOffset)),
+    ...(headerOf(bytes.subarray(nextLine(0)))['portableParseInt'] === true && { portableParseInt: true }),
   };
 }
 
-function headerOf(json: string): Readonly<Record<string, unknown>> {
+function headerOf(body: Uint8Array): Readonly<Record<string, unknown>> {
   try {
-    return { ...JSON.parse(json) };
+    return { ...JSON.parse(textOf(body.subarray(COMMENT.length, body.indexOf(NEWLINE)))) };
   } catch {
     return {};
   }

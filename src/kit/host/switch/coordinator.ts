@@ -249,6 +249,10 @@ export class Coordinator {
     if (own === undefined || own.hash === refused?.hash || (code.source?.isRestored && core.releases.active)) {
       return undefined;
     }
+    // The installed image, rebuilt by a newer aeron-ts, must not replace what was deployed since.
+    if (own.formerHash !== undefined && own.formerHash === installed && core.releases.active?.hash !== installed) {
+      return undefined;
+    }
     // A cluster that was secured later has the file of its active release only on the members' disks.
     const lacksFile = own.hash === core.releases.active?.hash && !files.has(own.hash) && code.trustsLog;
     return own.hash !== installed || lacksFile ? own : undefined;

@@ -3,7 +3,9 @@ import type { AnyService } from '../../definition/mod.ts';
 /** Provides the code of the releases that the log names. `directory` is that of the member, standby or backup. */
 export interface ReleaseSource {
   /** The release with which this member was started. */
-  readonly own?: { readonly hash: string; readonly version: number; readonly bytes: Uint8Array } | undefined;
+  readonly own?:
+    | { readonly hash: string; readonly formerHash?: string; readonly version: number; readonly bytes: Uint8Array }
+    | undefined;
   /** Whether `own` is the file that a restore has extracted. A start with it asks for no switch. */
   readonly isRestored?: boolean;
   /** Whether code may travel in the log. Otherwise only files on this machine run. */
