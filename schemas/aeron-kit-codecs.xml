@@ -152,6 +152,8 @@
     <field name="nextVersion" id="9" type="int32" sinceVersion="2"
            description="The version of the service to which the member could switch; 0 or missing if it has none"/>
     <field name="nextHash" id="10" type="uint32" sinceVersion="2" description="The hash of the definition of that version"/>
+    <field name="runtime" id="11" type="uint32" sinceVersion="2"
+           description="The system, processor and version of Node.js of the member, for messages only; 0 or missing if not known"/>
   </sbe:message>
 
   <sbe:message name="UseFormat" id="11" sinceVersion="2"

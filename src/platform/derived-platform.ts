@@ -4,6 +4,7 @@ import type { Platform } from './platform.ts';
 export function derivedPlatform(platform: Platform, changes: Partial<Platform>): Platform {
   return {
     name: platform.name,
+    nodeVersion: platform.nodeVersion,
     clock: platform.clock,
     files: platform.files,
     network: platform.network,

@@ -8,6 +8,8 @@ import type { StandInNotes } from './stand-in-notes.ts';
 export interface Platform {
   /** Name of the platform: 'linux-x64', 'darwin-arm64', 'simulated', ... */
   readonly name: string;
+  /** @internal Such as '24.1.0'; undefined in a simulation, whose runs must not depend on it. */
+  readonly nodeVersion?: string | undefined;
   readonly clock: Clock;
   readonly files: FileSystem;
   readonly network: Network;
@@ -259,7 +261,7 @@ export interface NetworkInterface {
 export interface UdpSocketOptions {
   /** The address to bind to. With port 0, the system chooses a port. */
   readonly bind: SocketAddress;
-  /** Sets SO_REUSEADDR, and SO_REUSEPORT where multicast needs it; false by default. */
+  /** Lets several sockets have one port, as for multicast: SO_REUSEADDR, and SO_REUSEPORT on macOS; false by default. */
   readonly reuseAddress?: boolean;
   /** A group to join on `multicastInterface`. */
   readonly multicastGroup?: SocketAddress;

@@ -4,7 +4,7 @@ import * as T from './types.ts';
 
 /** What the service of one member has done up to a position of the log. The first one is from the service of the leader; members answer it through sessions of their own */
 export class DigestEncoder {
-  static readonly BLOCK_LENGTH = 52;
+  static readonly BLOCK_LENGTH = 56;
   static readonly TEMPLATE_ID = 10;
   static readonly SCHEMA_ID = 211;
   static readonly SCHEMA_VERSION = 2;
@@ -15,13 +15,13 @@ export class DigestEncoder {
   wrap(buffer: SbeBuffer, offset: number): DigestEncoder {
     this.buffer = buffer;
     this.offset = offset;
-    this.limit = offset + 52;
+    this.limit = offset + 56;
     return this;
   }
 
   /** Writes the message header at `offset`, and wraps the message after it. */
   wrapAndApplyHeader(buffer: SbeBuffer, offset: number, header: T.MessageHeaderEncoder): DigestEncoder {
-    header.wrap(buffer, offset).blockLength(52).templateId(10).schemaId(211).version(2);
+    header.wrap(buffer, offset).blockLength(56).templateId(10).schemaId(211).version(2);
     return this.wrap(buffer, offset + T.MessageHeaderEncoder.ENCODED_LENGTH);
   }
 
@@ -96,11 +96,20 @@ export class DigestEncoder {
     this.buffer.view.setUint32(this.offset + 48, value, true);
     return this;
   }
+
+  /** The null value. */
+  static readonly RUNTIME_NULL = 4294967295;
+
+  /** The system, processor and version of Node.js of the member, for messages only; 0 or missing if not known */
+  runtime(value: number): DigestEncoder {
+    this.buffer.view.setUint32(this.offset + 52, value, true);
+    return this;
+  }
 }
 
 /** What the service of one member has done up to a position of the log. The first one is from the service of the leader; members answer it through sessions of their own */
 export class DigestDecoder {
-  static readonly BLOCK_LENGTH = 52;
+  static readonly BLOCK_LENGTH = 56;
   static readonly TEMPLATE_ID = 10;
   static readonly SCHEMA_ID = 211;
   static readonly SCHEMA_VERSION = 2;
@@ -195,5 +204,16 @@ export class DigestDecoder {
       return DigestDecoder.NEXT_HASH_NULL;
     }
     return this.buffer.view.getUint32(this.offset + 48, true);
+  }
+
+  /** The null value. */
+  static readonly RUNTIME_NULL = 4294967295;
+
+  /** The system, processor and version of Node.js of the member, for messages only; 0 or missing if not known */
+  runtime(): number {
+    if (this.actingVersion < 2) {
+      return DigestDecoder.RUNTIME_NULL;
+    }
+    return this.buffer.view.getUint32(this.offset + 52, true);
   }
 }

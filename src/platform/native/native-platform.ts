@@ -16,6 +16,7 @@ import { Timespec } from './timespec.ts';
 
 export class NativePlatform implements Platform {
   readonly name = `${process.platform}-${process.arch}`;
+  readonly nodeVersion = process.versions.node;
   readonly clock = new NativeClock();
   readonly files = new NativeFileSystem();
   readonly network: NativeNetwork;

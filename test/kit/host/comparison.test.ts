@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Comparison } from '../../../src/kit/host/divergence/comparison.ts';
+import { runtimeOf } from '../../../src/kit/host/divergence/runtime.ts';
 import type { Digest } from '../../../src/kit/host/machine/digest.ts';
 
 const TOKEN = 77;
@@ -68,6 +69,23 @@ describe('the comparison of state hashes between members', () => {
     script.hear(2, 2, { position: 200 });
     assert.equal(script.verdict, 'wrong since 200');
     assert.match(script.reports.at(-1)!, /this member, 0, is wrong/);
+  });
+
+  it('names the processors and the versions of Node.js if they differ too', () => {
+    const reportWith = (name: string, nodeVersion?: string) => {
+      const on = (name: string, nodeVersion?: string) => ({ runtime: runtimeOf({ name, nodeVersion }) });
+      const script = new Script(2);
+      script.take(100, on('linux-x64', '20.19.1'));
+      script.hear(1, 2, on(name, nodeVersion), true);
+      script.comparison.report(1e9);
+      return script.reports.join();
+    };
+    assert.match(
+      reportWith('darwin-arm64', '26.0.0-nightly'),
+      /: member 0 has Node\.js 20\.19\.1 on linux-x64, member 1 has Node\.js 26\.0\.0 on darwin-arm64$/,
+    );
+    assert.match(reportWith('linux-x64', '20.19.1'), /until there is one$/);
+    assert.match(reportWith('simulated'), /until there is one$/);
   });
 
   it('corrects its digest from before a restart, however long the log after it is', () => {

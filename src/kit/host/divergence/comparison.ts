@@ -1,5 +1,6 @@
 import { AeronError, AeronEvent } from '../../../platform/mod.ts';
 import type { Digest } from '../machine/digest.ts';
+import { describeRuntimes } from './runtime.ts';
 
 /** A log position at which the members compare their digests. */
 interface Check {
@@ -302,6 +303,7 @@ export class Comparison {
     }
     const ids = different.map(({ memberId }) => memberId).sort();
     const where = `${text} position ${own.position} of the log`;
+    const runtimes = describeRuntimes([own, ...known]);
     const like = known.length - different.length + 1;
     const unlike = Math.max(...different.map((one) => different.filter((each) => hash(each) === hash(one)).length));
     if (2 * unlike > this.#memberIds().length) {
@@ -310,12 +312,12 @@ export class Comparison {
         wrong: 'this',
         who: '',
         isOpen: false,
-        text: `this member, ${own.memberId}, is wrong: most others ${where}. ${fate}`,
+        text: `this member, ${own.memberId}, is wrong: most others ${where}. ${fate}${runtimes}`,
       };
     }
     if (2 * like > this.#memberIds().length) {
       const wrong = ids.filter((id) => told.has(id));
-      const text = `wrong members: ${wrong.join(', ')}. They ${where}, while a majority agrees`;
+      const text = `wrong members: ${wrong.join(', ')}. They ${where}, while a majority agrees${runtimes}`;
       return { wrong: 'others', who: wrong.join(), isOpen: wrong.length < ids.length, text };
     }
     const fate = 'no majority shows which ones are wrong. This member takes no snapshots until there is one';
@@ -323,7 +325,7 @@ export class Comparison {
       wrong: 'unknown',
       who: '',
       isOpen: false,
-      text: `members ${ids.join(', ')} ${where} than this one, ${own.memberId}, and ${fate}`,
+      text: `members ${ids.join(', ')} ${where} than this one, ${own.memberId}, and ${fate}${runtimes}`,
     };
   }
 

@@ -7,6 +7,7 @@ import type { Digest } from '../machine/digest.ts';
 import { Comparison } from './comparison.ts';
 import type { KnownMembers } from './known-members.ts';
 import { MemberSession } from './member-session.ts';
+import { runtimeOf } from './runtime.ts';
 
 /** The type id of the counter with the log position at which a member was found to differ. */
 const DIFFERENCE_COUNTER_TYPE_ID = 1211;
@@ -73,7 +74,7 @@ export class MemberWatch {
 
   /** Offers the digest of this member at the current log position. All members do so at the same positions. */
   check(digest: Digest, isAwaited = false): void {
-    const own = { ...digest, token: this.#token };
+    const own = { ...digest, token: this.#token, runtime: runtimeOf(this.#cluster.aeron.context.platform) };
     this.#hasNextVersion = isAwaited || digest.nextVersion !== 0;
     this.comparison.take(own);
     offerDigest(this.#cluster, own);
@@ -185,6 +186,7 @@ function encoded(digest: Digest): readonly [buffer: AtomicBuffer, length: number
     .snapshotHash(digest.snapshotHash)
     .newestFormat(digest.newestFormat)
     .nextVersion(digest.nextVersion)
-    .nextHash(digest.nextHash);
+    .nextHash(digest.nextHash)
+    .runtime(digest.runtime ?? 0);
   return [buffer, encoder.limit];
 }

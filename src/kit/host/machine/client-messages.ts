@@ -55,6 +55,8 @@ const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 const LENGTH_OF_LENGTH = 4;
 /** The length of a digest in older releases, without `newestFormat`. */
 const DIGEST_LENGTH = 40;
+/** Its length without `runtime`. */
+const DIGEST_WITH_NEXT_LENGTH = 52;
 
 /** The minimum block length of each message, by template id. */
 const BLOCK_LENGTHS: ReadonlyMap<number, number> = new Map([
@@ -131,8 +133,9 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
       return Array.isArray(ids) ? { kind: 'unwatch', ids } : undefined;
     }
     case DigestDecoder.TEMPLATE_ID: {
-      const hasNext = blockLength >= DigestDecoder.BLOCK_LENGTH;
+      const hasNext = blockLength >= DIGEST_WITH_NEXT_LENGTH;
       digest.wrap(buffer, start, blockLength, header.version());
+      const runtime = blockLength >= DigestDecoder.BLOCK_LENGTH && digest.runtime();
       return {
         kind: 'digest',
         position: digest.position(),
@@ -145,6 +148,7 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
         newestFormat: digest.newestFormat() ?? 1,
         nextVersion: (hasNext && digest.nextVersion()) || 0,
         nextHash: (hasNext && digest.nextHash()) || 0,
+        ...(runtime ? { runtime } : {}),
       };
     }
     case PrepareVersionDecoder.TEMPLATE_ID:

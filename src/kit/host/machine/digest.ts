@@ -14,4 +14,6 @@ export interface Digest {
   readonly nextVersion: number;
   /** The hash of that definition. */
   readonly nextHash: number;
+  /** See `runtimeOf`. */
+  readonly runtime?: number;
 }
