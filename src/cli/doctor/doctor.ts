@@ -9,13 +9,20 @@ import { memberTables, readProperties } from '../read-properties.ts';
 import { readAddresses } from './addresses.ts';
 import { describe } from './describe.ts';
 import { examine, findUnchecked } from './examine.ts';
-import type { Facts } from './facts.ts';
+import type { Facts, Finding } from './facts.ts';
 import { readMachine } from './machine.ts';
 import { readMemberSettings } from './member-settings.ts';
 import { readOptions } from './options.ts';
-import { findRisks } from './risks.ts';
+import { findRisks, type Risk } from './risks.ts';
 import { readRunning } from './running.ts';
 import { readSpace } from './space.ts';
+import { describeMachine, trySystemCalls } from './system-calls.ts';
+
+interface Diagnosis {
+  readonly findings: readonly Finding[];
+  readonly unchecked: readonly string[];
+  readonly risks: readonly Risk[];
+}
 
 /**
  * `aeron doctor [-Dname=value ...] [properties file ...] [directory ...]`: finds problems of this machine, of the
@@ -30,12 +37,35 @@ export async function doctor(line: CommandLine): Promise<number> {
     await memberTables(),
   );
   const platform = withProperties(native, properties);
-  const facts = await readFacts(platform, line.words.filter(isDirectory));
-  const findings = examine(facts);
-  const unchecked = findUnchecked(facts);
-  const risks = findRisks(readMemberSettings(platform, facts.options, facts.running.observation));
-  await show(line, () => ({ data: { findings, unchecked, risks }, text: describe(findings, unchecked, risks) }));
+  const failure = await trySystemCalls(platform);
+  const { findings, unchecked, risks } = await diagnose(platform, line.words.filter(isDirectory), failure);
+  const machine = describeMachine();
+  await show(line, () => ({
+    data: { findings, unchecked, risks, machine },
+    text: `${describe(findings, unchecked, risks)}\nChecked with ${machine}.\n`,
+  }));
   return findings.length === 0 ? 0 : 1;
+}
+
+/** @param failure a system call that has failed. The other checks may need it, but may also name its cause, such as a full disk. */
+async function diagnose(
+  platform: Platform,
+  directories: readonly string[],
+  failure: Finding | undefined,
+): Promise<Diagnosis> {
+  try {
+    const facts = await readFacts(platform, directories);
+    return {
+      findings: [...(failure === undefined ? [] : [failure]), ...examine(facts)],
+      unchecked: findUnchecked(facts),
+      risks: findRisks(readMemberSettings(platform, facts.options, facts.running.observation)),
+    };
+  } catch (error) {
+    if (failure === undefined) {
+      throw error;
+    }
+    return { findings: [failure], unchecked: ['Nothing else could be checked.'], risks: [] };
+  }
 }
 
 async function readFacts(platform: Platform, directories: readonly string[]): Promise<Facts> {

@@ -11,6 +11,7 @@ import {
   checkLossySockets,
   checkProblems,
   checkRunningThreads,
+  checkSendErrors,
   checkSlowServices,
 } from './running-checks.ts';
 import { checkLogs, checkRemains, checkSpace } from './space-checks.ts';
@@ -21,6 +22,7 @@ const CHECKS: ReadonlyArray<(facts: Facts) => readonly Finding[]> = [
   checkOptions,
   checkProblems,
   checkEnded,
+  checkSendErrors,
   checkHealthOfMembers,
   checkClocksOfMembers,
   checkClockJumps,

@@ -7,6 +7,8 @@ import type { Facts, Finding } from './facts.ts';
 const MIN_LOST_DATAGRAMS = 1_000;
 /** Older problems are not reported. */
 const RECENT_MS = 3_600_000;
+/** A driver repeats a lasting send error each minute. */
+const SEND_ERROR_MS = 90_000;
 
 export function checkProblems({ running: { observation } }: Facts): Finding[] {
   return observation.problems.map(({ directory, reason }) => ({
@@ -90,6 +92,18 @@ export function checkHealthOfMembers({ running: { observation } }: Facts): Findi
       ? []
       : [{ severity: 'error', what: `member ${memberId} is unhealthy: ${unhealthyReason}` }],
   );
+}
+
+/** Finds running drivers, also those of clients, whose datagrams the system refuses. */
+export function checkSendErrors({ running: { observation } }: Facts): Finding[] {
+  const running = observation.drivers.filter(({ isAlive }) => isAlive);
+  return running.flatMap(({ directory, errors, pid }): Finding[] => {
+    const recent = errors.filter(({ lastMs }) => observation.timeMs - lastMs < SEND_ERROR_MS);
+    const texts = recent.flatMap(({ text }) => /failed to send datagram to .*/.exec(text) ?? []);
+    const others = texts.length > 1 ? ` (and ${texts.length - 1} more)` : '';
+    const what = `process ${pid} has ${texts[0]}${others}`;
+    return texts.length === 0 ? [] : [{ severity: 'error', what, advice: `aeron error-stat -Daeron.dir=${directory}` }];
+  });
 }
 
 /** Finds members whose clocks differ from those of most others. */

@@ -6,6 +6,7 @@ import { NativePlatform } from './native-platform.ts';
 export { installInterruptSignal } from './interrupt-signal.ts';
 export { placeDoorbell } from './native-doorbell.ts';
 export { MAX_TIMER_MS } from './native-scheduler.ts';
+export { ReadableAlarm } from './readable-alarm.ts';
 export { findPathMtu } from './route.ts';
 export { requireNode } from './runtime.ts';
 export { Thread } from './thread.ts';
