@@ -115,8 +115,13 @@ export class NodeLoop {
         }
       },
     });
-    // Most errors of the driver are caused by its clients, which report them themselves.
-    const { logger, errorHandler = () => {} } = driver?.options ?? {};
+    // Most errors of the driver are caused by its clients, which report them themselves. They cannot see a refused send.
+    const reportSendError = (error: unknown) => {
+      if (AeronError.hasCode(error, 'SEND_FAILED')) {
+        reports.errorHandler('media driver', formatError(error));
+      }
+    };
+    const { logger, errorHandler = reportSendError } = driver?.options ?? {};
     this.#driver = driver?.launch(worldOf('media driver', { logger, errorHandler }), () => {
       this.#isTerminated = true;
     });

@@ -52,9 +52,13 @@ export async function openConnection(
   // A refusal is authenticated, so there is no point in waiting for a timeout.
   const refused = new AbortController();
   const ending = AbortSignal.any([refused.signal, ...(signal ? [signal] : [])]);
+  let hasWarned = false;
   const errorHandler = (error: unknown) => {
     if (AeronError.hasCode(error, 'CREDENTIALS_REFUSED')) {
       refused.abort(error);
+    } else if (AeronError.hasCode(error, 'SEND_FAILED') && !hasWarned) {
+      hasWarned = true;
+      platform.environment.warn(error.message);
     }
   };
   const driver = await MediaDriver.launchEmbedded({ credentials, errorHandler }, { platform });

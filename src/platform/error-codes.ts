@@ -815,7 +815,7 @@ export const ERROR_CODES = {
   SBE_XML: ['An SBE schema is not well-formed XML.', 'Correct the line that the message names.'],
   SEND_FAILED: [
     'The system has refused to send a datagram. The driver continues, and retransmits the data if a receiver misses it.',
-    'Check the network and the firewall if it occurs often.',
+    'Check the route and the firewall if it lasts, and run `aeron doctor`.',
   ],
   SERVICE_LATE: [
     'A service has not joined the log of the new leadership term in time.',

@@ -122,7 +122,7 @@ describe('a send channel endpoint', () => {
 });
 
 describe('a send channel endpoint without a route to its receiver', () => {
-  it('reports the error once and keeps trying', () => {
+  it('reports the error once a minute and keeps trying', () => {
     const side = new SendSide({ channel: 'aeron:udp?endpoint=[fd00::1]:20700' });
     side.run(SECOND);
     assert.deepEqual(
@@ -130,6 +130,8 @@ describe('a send channel endpoint without a route to its receiver', () => {
       ['SEND_FAILED'],
     );
     assert.ok(side.counter(SystemCounterDescriptor.SHORT_SENDS) > 5);
+    side.run(60 * SECOND);
+    assert.equal(side.errors.length, 2);
   });
 });
 

@@ -29,6 +29,8 @@ export function sealedPair(ofA: Credentials, ofB: Credentials, admit?: string) {
       onPlaintext: () => {},
     };
     let sealed = new SealedSocket(socket, context, admitted);
+    const sendErrors: string[] = [];
+    sealed.onSendError = ({ code }, to) => sendErrors.push(`${code} ${to}`);
     const sendBy = (sender: Pick<SealedSocket, 'send'>, bytes: Uint8Array) => {
       new Uint8Array(memory.arrayBuffer).set(bytes);
       sender.send(memory, 0, bytes.length, SocketAddress.of(other, 9000));
@@ -42,6 +44,7 @@ export function sealedPair(ofA: Credentials, ofB: Credentials, admit?: string) {
       context,
       socket,
       refusals,
+      sendErrors,
       received,
       packets: packets[name],
       send: (text: string): void => sendBy(sealed, new TextEncoder().encode(text)),

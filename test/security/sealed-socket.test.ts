@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { SECOND_NS } from '../../src/agrona/internal.ts';
-import { SocketAddress } from '../../src/platform/mod.ts';
+import { PlatformError, SocketAddress } from '../../src/platform/mod.ts';
 import { MEMBER_ID } from '../../src/protocol/internal.ts';
 import { Handshakes } from '../../src/protocol/security/handshakes.ts';
 import { ReplayWindow } from '../../src/protocol/security/replay-window.ts';
@@ -24,6 +24,15 @@ describe('A secured socket', () => {
     a.send('answer');
     assert.deepEqual([a.received, b.received], [['member:member question'], ['client:ada answer']]);
     assert.doesNotMatch(Buffer.concat([...a.packets, ...b.packets]).toString('latin1'), /question|answer|client/);
+  });
+
+  it('reports an answer that the system refuses to send', (test) => {
+    const { a, b } = sealedPair(ADA, MEMBER, 'any');
+    test.mock.method(b.socket, 'send', () => {
+      throw new PlatformError('EPERM', 'send', 'refused');
+    });
+    a.send('hello');
+    assert.deepEqual([b.received, b.sendErrors], [[], ['EPERM 10.0.0.1:9000']]);
   });
 
   it('answers neither plain text nor the key of another cluster', () => {

@@ -1,4 +1,4 @@
-import { AeronError, AeronEvent, AtomicBuffer, type AtomicCounter, MIB } from '../../agrona/internal.ts';
+import { AeronError, AeronEvent, AtomicBuffer, type AtomicCounter, MIB, SECOND_NS } from '../../agrona/internal.ts';
 import type { DriverEventLog } from '../../events/mod.ts';
 import type {
   Memory,
@@ -39,6 +39,8 @@ export interface TransportAddresses {
 
 /** The maximum number of addresses that are remembered because the system has refused to send to them. */
 const UNREACHABLE_MAX = 64;
+/** A lasting refusal is reported again after this time, so that tools can tell it from a past one. */
+const REPORT_INTERVAL_NS = 60 * SECOND_NS;
 
 /**
  * The sockets of one channel endpoint. One socket is enough for both directions, except for sending to a multicast
@@ -73,8 +75,8 @@ export abstract class UdpChannelTransport {
   private bindAddress: SocketAddress;
   private socketForReceive: UdpSocket | undefined;
   private ttl = 0;
-  /** The addresses to which the system has recently refused to send. */
-  private readonly unreachable = new Set<string>();
+  /** The addresses to which the system has recently refused to send, with the time of the last report. */
+  private readonly unreachable = new Map<string, number>();
   /** The refusals that were reported, one bit for each `FrameRefusal`. */
   private reportedRefusals = 0;
 
@@ -136,6 +138,9 @@ export abstract class UdpChannelTransport {
         this.sendSocket = this.openSocket({ bind: this.bindAddress });
         this.socketForReceive = this.sendSocket;
         this.sealedSocket = this.context.security?.secure(this.sendSocket, this.udpChannel.admit);
+        if (this.sealedSocket !== undefined) {
+          this.sealedSocket.onSendError = (error, to) => this.onSendError(error, to);
+        }
         this.connect();
         if (this.bindAddress.port !== 0 && !this.bindAddress.isLoopback) {
           this.context.warnUnsecured?.(
@@ -208,8 +213,8 @@ export abstract class UdpChannelTransport {
   }
 
   /**
-   * Sends a datagram. Returns whether the system has accepted it. An error is reported once, until sending to the
-   * address succeeds again. While the notes of a stand-in are open, the datagram is noted instead.
+   * Sends a datagram. Returns whether the system has accepted it. An error is reported once a minute, until sending
+   * to the address succeeds again. While the notes of a stand-in are open, the datagram is noted instead.
    */
   sendTo(memory: Memory, offset: number, length: number, to: SocketAddress): boolean {
     if (this.sendSocket === undefined) {
@@ -302,10 +307,16 @@ export abstract class UdpChannelTransport {
   }
 
   private onSendError(cause: unknown, to: SocketAddress): void {
+    const nowNs = this.context.platform.clock.nanoTime();
+    for (const [key, reportedNs] of this.unreachable) {
+      if (nowNs - reportedNs >= REPORT_INTERVAL_NS) {
+        this.unreachable.delete(key);
+      }
+    }
     if (this.unreachable.has(to.key) || this.unreachable.size >= UNREACHABLE_MAX) {
       return;
     }
-    this.unreachable.add(to.key);
+    this.unreachable.set(to.key, nowNs);
     this.context.errorHandler(
       new AeronEvent('SEND_FAILED', `failed to send datagram to ${to}, cause: ${(cause as Error).message}`),
     );

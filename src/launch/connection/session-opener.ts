@@ -97,22 +97,26 @@ export async function createSessionOpener(
       }
     };
     return driver.open(signal, connect).catch((error) => {
-      throw error instanceof ConnectTimeoutError ? (driver.refusal ?? explained(error, members, address)) : error;
+      if (!(error instanceof ConnectTimeoutError)) {
+        throw error;
+      }
+      throw driver.refusal ?? explained(error, members, address, driver.sendError);
     });
   };
   return { maxMessageLength, open, close: () => driver.leave() };
 }
 
 /** Adds advice about likely causes to the error when no member has opened a session. */
-function explained(error: ConnectTimeoutError, members: readonly string[], address: string): Error {
+function explained(error: ConnectTimeoutError, members: readonly string[], address: string, sendError?: Error): Error {
+  const refused = sendError === undefined ? '' : `This client ${sendError.message.replace(/^WARN - /, '')}. `;
   const hasAsked = error.state === ConnectState.POLL_RESPONSE;
   return new AeronError(
     'CLUSTER_CONNECT_TIMEOUT',
     hasAsked
-      ? `a member of ${members.join(', ')} has received the request of this client, but no leader has answered. Check that a ` +
+      ? `a member of ${members.join(', ')} has received the request of this client, but no leader has answered. ${refused}Check that a ` +
           `majority of the members is running. If they cannot reach this client at ${address}, as behind NAT, they need ` +
           'a version of aeron-ts with response channels, and the option nat must not be false; or use socketClient with a gateway'
-      : `no member answers at ${members.join(', ')}. Check that a majority of the members is running, that all have the same ` +
+      : `no member answers at ${members.join(', ')}. ${refused}Check that a majority of the members is running, that all have the same ` +
           'list of members, and that this machine can reach them over UDP. If these members were removed, list one that is left. ' +
           'Members are also silent if the option credentials (AERON_CREDENTIALS) is missing here, or does not match theirs, ' +
           'and while a handler blocks them, which their logs show',

@@ -46,6 +46,7 @@ export class SharedDriver {
   readonly #launched: Promise<MediaDriver | undefined>;
   #users = 0;
   #refusal: AeronError | undefined;
+  #sendError: AeronError | undefined;
   #aeron: Aeron | undefined;
   #connecting: Promise<Aeron> | undefined;
 
@@ -56,6 +57,8 @@ export class SharedDriver {
     const errorHandler = (error: unknown) => {
       if (AeronError.hasCode(error, 'CREDENTIALS_REFUSED')) {
         this.#refusal = error;
+      } else if (AeronError.hasCode(error, 'SEND_FAILED')) {
+        this.#sendError = error;
       }
     };
     this.#launched =
@@ -105,12 +108,18 @@ export class SharedDriver {
       open(await wait.until(Promise.resolve(this.#connected()))),
     );
     this.#refusal = undefined;
+    this.#sendError = undefined;
     return session;
   }
 
   /** Why a member has refused the credentials, if one has since the last session was opened. */
   get refusal(): AeronError | undefined {
     return this.#refusal;
+  }
+
+  /** The last send that the system has refused since the last session was opened. */
+  get sendError(): AeronError | undefined {
+    return this.#sendError;
   }
 
   /** Releases the driver. The last user closes whatever was launched here. */

@@ -44,6 +44,8 @@ const sealedLengths = new Int32Array(MAX_BATCH);
 export class SealedSocket {
   /** The 'role:name' of the sender of each slot of the last `receive`; undefined for plain text. */
   readonly peers: (string | undefined)[] = [];
+  /** Called when an answer to a received datagram cannot be sent. */
+  onSendError: ((error: PlatformError, to: SocketAddress) => void) | undefined;
   readonly #socket: UdpSocket;
   readonly #context: SecurityContext;
   readonly #handshakes: Handshakes;
@@ -148,6 +150,7 @@ export class SealedSocket {
           throw error;
         }
         batch.lengths[slot] = NO_DATAGRAM;
+        this.onSendError?.(error, batch.source(slot));
       }
     }
     return count;

@@ -30,12 +30,17 @@ export function sealSocket(
   const { clock, random } = platform;
   const cryptography = platform.cryptography!;
   const cipher = new PacketCipher(platform, cryptography, MAX_PACKET_LENGTH);
-  const reported = new Set<Refusal>();
-  const onRefusal = (refusal: Refusal, source: SocketAddress, peer?: string) => {
-    if (!reported.has(refusal)) {
-      reported.add(refusal);
-      warn?.(REFUSAL_MESSAGES[refusal](source, peer));
+  const reported = new Set<Refusal | 'send'>();
+  const warnOnce = (kind: Refusal | 'send', text: string) => {
+    if (!reported.has(kind)) {
+      reported.add(kind);
+      warn?.(text);
     }
   };
-  return new SealedSocket(socket, { clock, random, cryptography, keyring, cipher, onRefusal, onPlaintext: () => {} });
+  const onRefusal = (refusal: Refusal, source: SocketAddress, peer?: string) =>
+    warnOnce(refusal, REFUSAL_MESSAGES[refusal](source, peer));
+  const context = { clock, random, cryptography, keyring, cipher, onRefusal, onPlaintext: () => {} };
+  const sealed = new SealedSocket(socket, context);
+  sealed.onSendError = ({ message }) => warnOnce('send', message);
+  return sealed;
 }
