@@ -110,11 +110,11 @@ function isSameProcess({ pid, startedAt }: ProcessIdentity): boolean {
 
 /** Returns the identity of a process; undefined if there is none, or if it is a zombie. */
 function identityOf(pid: number): ProcessIdentity | undefined {
-  const { processes } = nativePlatform();
-  const { bootId } = processes;
+  const { bootId } = nativePlatform().processes;
   try {
     if (process.platform !== 'linux') {
-      return processes.isAlive(pid) ? { pid, place: bootId, startedAt: startTimeByPs(pid) } : undefined;
+      const [, state, startedAt] = /^(\S+)\s+(.+)/.exec(stateByPs(pid)) ?? [];
+      return startedAt === undefined || state!.startsWith('Z') ? undefined : { pid, place: bootId, startedAt };
     }
     // The fields follow the name of the program, which is in parentheses and may contain any character.
     const status = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -128,8 +128,10 @@ function identityOf(pid: number): ProcessIdentity | undefined {
   }
 }
 
-function startTimeByPs(pid: number): string {
-  return execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'utf8' }).trim();
+/** The text depends on the zone and the locale. With those of the caller, a running owner would look like another process. */
+function stateByPs(pid: number): string {
+  const words = ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)];
+  return execFileSync('/bin/ps', words, { encoding: 'utf8', env: { TZ: 'UTC', LC_ALL: 'C' }, stdio: 'pipe' }).trim();
 }
 
 function writeOwner(file: string, owner: Owner): void {

@@ -65,9 +65,10 @@ for (const name of SYSTEMS) {
   const isLinux = name === 'Linux';
   const raw = ({ host, port, scopeId }: SocketAddress) => sockaddr(name, host, port, scopeId);
   const onlyJoined = (option: string) => (isLinux ? { [option]: int(0) } : {});
+  const sendBuffer = isLinux ? {} : { SO_SNDBUF: int(128 * 1024) };
 
   describe(`a socket on ${name}`, () => {
-    it('is not inherited by child processes, keeps the defaults of the system, and is closed once', (test) => {
+    it('is not inherited by child processes, never blocks, takes the longest datagram, and is closed once', (test) => {
       const { kernel, open } = machine(test, name);
       const socket = open({ reuseAddress: false, receiveBufferLength: 0, sendBufferLength: 0, multicastTtl: 0 });
       socket.close();
@@ -77,9 +78,10 @@ for (const name of SYSTEMS) {
         : [
             ['socket', 2, 2, 0],
             ['fcntl', 0, 2, 'int', 1],
+            ['fcntl', 0, 4, 'int', 4],
           ];
       assert.deepEqual(kernel.calls, [...creation, ['bind', 0, raw(HERE)], ['close', 0]]);
-      assert.deepEqual(kernel.options, onlyJoined('IP_MULTICAST_ALL'));
+      assert.deepEqual(kernel.options, { ...onlyJoined('IP_MULTICAST_ALL'), ...sendBuffer });
       assert.deepEqual([socket.localAddress, socket.descriptor], [HERE, -1]);
       for (const use of [
         () => socket.connect(PEER),
@@ -144,6 +146,7 @@ for (const name of SYSTEMS) {
         socket.leaveGroup(group, { ...ETHERNET, index: 8 });
         assert.deepEqual(kernel.options, {
           ...onlyJoined('IPV6_MULTICAST_ALL'),
+          ...(!isLinux && { SO_REUSEPORT: int(1), ...sendBuffer }),
           SO_REUSEADDR: int(1),
           IPV6_V6ONLY: int(0),
           IPV6_MULTICAST_IF: int(7),
@@ -178,8 +181,10 @@ for (const name of SYSTEMS) {
         assert.throws(() => open({ receiveBufferLength: 1e9 }), { code: 'EPERM' }, call);
         assert.equal(kernel.calls.at(-1)![0], call === 'socket' ? 'socket' : 'close');
       }
-      kernel.failures['SO_SNDBUF'] = ['ENOBUFS'];
-      assert.equal(open({ sendBufferLength: 1e9 }).sendBufferLength, 1000);
+      kernel.failures['SO_SNDBUF'] = ['ENOBUFS', 'ENOBUFS'];
+      assert.equal(open({ sendBufferLength: 8e6 }).sendBufferLength, 2e6);
+      kernel.failures['SO_SNDBUF'] = Array(30).fill('ENOBUFS');
+      assert.equal(open({ sendBufferLength: 1e9 }).sendBufferLength, 2e6);
     });
 
     it('sends to its peer without an address, and keeps its port when it gets another peer', (test) => {
@@ -189,7 +194,7 @@ for (const name of SYSTEMS) {
       assert.equal(socket.connect(PEER), true);
       socket.send(memory, 0, 1, HERE);
       sendAll(socket, [1]);
-      socket.send(memory, 0, 1, PEER);
+      socket.send(memory, 0, 1, SocketAddress.of(PEER.host, PEER.port));
       kernel.failures['connect'] = [undefined, 'ENETUNREACH'];
       assert.equal(socket.connect(HERE), false);
       socket.send(memory, 0, 1, HERE);
@@ -232,6 +237,18 @@ for (const name of SYSTEMS) {
           code: errors[0],
           message: /^cannot send to 192.0.2.2:5000 from/,
         });
+      }
+    });
+
+    it('throws the report of a router at the next send, and not while it receives', (test) => {
+      const { kernel, open, memory } = machine(test, name);
+      const socket = open();
+      const batch = new NativePlatform().network.createReceiveBatch(1, 100);
+      for (const code of ['EHOSTUNREACH', 'ENETUNREACH'] as const) {
+        kernel.failures['receive'] = [code];
+        assert.equal(socket.receive(batch), 0);
+        assert.throws(() => socket.send(memory, 0, 1, PEER), { code });
+        assert.equal(socket.send(memory, 0, 1, PEER), true);
       }
     });
 

@@ -3,6 +3,7 @@ import type { SystemInterface } from './system-interface.ts';
 /** macOS on x64 and arm64. */
 export const darwin: SystemInterface = {
   errnoLocation: '__error',
+  hostIsDown: 64,
   hasBatchCalls: false,
   hasBackgroundSync: false,
 
@@ -12,6 +13,7 @@ export const darwin: SystemInterface = {
   mapShared: 0x1,
   mapAnonymous: 0x1000,
   syncSynchronously: 0x10,
+  isMappedSyncFull: false,
   pageSizeName: 29,
   populateWrite: 0,
 
@@ -20,6 +22,7 @@ export const darwin: SystemInterface = {
   scopeInsideAddress: true,
   socketCloseOnExec: 0,
   doNotWait: 0x80,
+  socketNonBlocking: 0x4,
 
   udpLevel: 17,
   udpSegment: 0,
@@ -31,6 +34,7 @@ export const darwin: SystemInterface = {
   sendBuffer: 0x1001,
   receiveBuffer: 0x1002,
   bufferLengthFactor: 1,
+  defaultSendBufferLength: 128 * 1024,
 
   ipMtu: 0,
   ipv6Mtu: 0,

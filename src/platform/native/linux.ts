@@ -3,6 +3,7 @@ import type { SystemInterface } from './system-interface.ts';
 /** Linux on x64 and arm64, glibc and musl. */
 export const linux: SystemInterface = {
   errnoLocation: '__errno_location',
+  hostIsDown: 112,
   hasBatchCalls: true,
   hasBackgroundSync: true,
 
@@ -12,6 +13,7 @@ export const linux: SystemInterface = {
   mapShared: 0x1,
   mapAnonymous: 0x20,
   syncSynchronously: 0x4,
+  isMappedSyncFull: true,
   pageSizeName: 30,
   populateWrite: 23,
 
@@ -20,6 +22,7 @@ export const linux: SystemInterface = {
   scopeInsideAddress: false,
   socketCloseOnExec: 0x80000,
   doNotWait: 0x40,
+  socketNonBlocking: 0,
 
   udpLevel: 17,
   udpSegment: 103,
@@ -31,6 +34,7 @@ export const linux: SystemInterface = {
   sendBuffer: 7,
   receiveBuffer: 8,
   bufferLengthFactor: 2,
+  defaultSendBufferLength: 0,
 
   ipMtu: 14,
   ipv6Mtu: 24,

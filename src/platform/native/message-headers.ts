@@ -75,7 +75,10 @@ export class MessageHeaders {
       this.#setPointer(header + 4, memory.address + vectorsOffset + i * VECTOR_WORDS * 4);
       this.words[header + 6] = 1;
       const control = this.firstControlWord + i * CONTROL_WORDS;
-      this.#setPointer(header + CONTROL_WORD, memory.address + control * 4);
+      if (system.udpSegment !== 0) {
+        // macOS refuses a pointer to no control message (XNU: `sendit`).
+        this.#setPointer(header + CONTROL_WORD, memory.address + control * 4);
+      }
       this.words[control] = SEGMENT_CONTROL_LENGTH;
       this.words[control + 2] = system.udpLevel;
       this.words[control + 3] = system.udpSegment;

@@ -2,13 +2,10 @@ import { dirname } from 'node:path';
 import type { FileStat, FileSystem, MappedFile, OpenFile } from '../mod.ts';
 import { totalSpace, usableSpace } from './disk-space.ts';
 import { NativeMappedFile } from './native-mapped-file.ts';
-import { NativeOpenFile } from './native-open-file.ts';
+import { NativeOpenFile, syncPath } from './native-open-file.ts';
 import {
-  closeSync,
   existsSync,
-  fsyncSync,
   mkdirSync,
-  openSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -87,14 +84,7 @@ export class NativeFileSystem implements FileSystem {
   }
 
   syncDirectory(path: string): void {
-    attempt('sync', path, () => {
-      const fd = openSync(path, 'r');
-      try {
-        fsyncSync(fd);
-      } finally {
-        closeSync(fd);
-      }
-    });
+    syncPath(path);
   }
 
   usableSpace(path: string): number {

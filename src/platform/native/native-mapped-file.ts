@@ -1,9 +1,11 @@
 import { constants } from 'node:os';
+import { dirname } from 'node:path';
 import { type MappedFile, PlatformError } from '../mod.ts';
 import { MAP_FIXED, takeAddresses } from './address-space.ts';
 import { reserveSpace } from './disk-space.ts';
 import { libc, MAX_VIEW_LENGTH } from './libc.ts';
-import { closeSync, fstatSync, ftruncateSync, openSync, unlinkSync } from './originals.ts';
+import { syncPath } from './native-open-file.ts';
+import { closeSync, existsSync, fstatSync, ftruncateSync, openSync, unlinkSync } from './originals.ts';
 import { system } from './system.ts';
 import { fileError, systemError } from './system-error.ts';
 
@@ -76,6 +78,10 @@ export class NativeMappedFile implements MappedFile {
     const start = offset - (offset % pageLength());
     if (libc().msync(this.address + start, length + offset - start, system.syncSynchronously) !== 0) {
       throw systemError('sync', this.path);
+    }
+    if (!system.isMappedSyncFull) {
+      // The cache belongs to the device, so the directory can stand in for a file that was renamed.
+      syncPath(existsSync(this.path) ? this.path : dirname(this.path));
     }
   }
 

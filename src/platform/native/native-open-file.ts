@@ -18,6 +18,20 @@ const CLOSED = -1;
 /** LOCK_EX | LOCK_NB */
 const LOCK_WITHOUT_WAITING = 6;
 
+/** Syncs a file or a directory that is not open. */
+export function syncPath(path: string): void {
+  try {
+    const fd = openSync(path, 'r');
+    try {
+      fsyncSync(fd);
+    } finally {
+      closeSync(fd);
+    }
+  } catch (error) {
+    throw fileError('sync', path, error);
+  }
+}
+
 /** Uses node:fs, which is as fast as FFI here, since the system call itself takes most of the time. */
 export class NativeOpenFile implements OpenFile {
   readonly path: string;

@@ -109,7 +109,8 @@ export class NativeSocketPoller implements SocketPoller {
     for (let i = 0; i < descriptorCount; i++) {
       this.words[i * 2 + 1] = POLLIN;
     }
-    if (errno !== constants.errno.EINTR) {
+    // macOS answers EAGAIN while it has no memory for the call (XNU: `poll_nocancel`).
+    if (errno !== constants.errno.EINTR && errno !== constants.errno.EAGAIN) {
       throw systemError('wait for', `${this.sockets.length} sockets`, errno);
     }
     return 0;

@@ -20,14 +20,21 @@ import { systemError } from './system-error.ts';
 
 const SOCK_DGRAM = 2;
 const F_SETFD = 2;
+const F_SETFL = 4;
 const FD_CLOEXEC = 1;
 const CLOSED = -1;
-const { EAGAIN, ECONNREFUSED, EINTR, EINVAL, EIO, EMSGSIZE, ENOBUFS } = constants.errno;
+const { EAGAIN, ECONNREFUSED, EHOSTUNREACH, EINTR, EINVAL, EIO, EMSGSIZE, ENETUNREACH, ENOBUFS, ENOPROTOOPT } =
+  constants.errno;
 /**
  * The errors of Linux when it cannot split a message: the datagrams are longer than the path allows (EMSGSIZE, or
  * EINVAL in older versions), or the interface does not compute checksums.
  */
 const CANNOT_SPLIT: readonly number[] = [EMSGSIZE, EINVAL, EIO];
+/**
+ * The errors with which the next call on a connected socket reports that a datagram was undeliverable. Linux does that for a
+ * firewall, and macOS for every router (XNU: `udp_notify`).
+ */
+const UNDELIVERABLE: readonly number[] = [EHOSTUNREACH, ENETUNREACH, ENOPROTOOPT, system.hostIsDown];
 /** Returned when nothing was sent because the system cannot split the first message. */
 const NOT_SPLIT = -1;
 
@@ -53,6 +60,8 @@ export class NativeUdpSocket implements UdpSocket {
   private readonly options: SocketOptions;
   private peer: SocketAddress | undefined;
   private isRefused = false;
+  /** An error about a sent datagram that `receive` has got; 0 if there is none. The next send throws it. */
+  private sendErrno = 0;
 
   constructor(options: UdpSocketOptions, transfer: MessageTransfer) {
     const { bind } = options;
@@ -66,6 +75,9 @@ export class NativeUdpSocket implements UdpSocket {
     }
     if (system.socketCloseOnExec === 0) {
       libc().fcntl(this.fd, F_SETFD, 'int', FD_CLOEXEC);
+    }
+    if (system.socketNonBlocking !== 0) {
+      libc().fcntl(this.fd, F_SETFL, 'int', system.socketNonBlocking);
     }
     this.options = new SocketOptions(this.fd, bind.family, `the socket of ${bind.key}`);
     try {
@@ -93,14 +105,14 @@ export class NativeUdpSocket implements UdpSocket {
   send(memory: Memory, offset: number, length: number, to: SocketAddress): boolean {
     const { transfer } = this;
     checkRange(memory, offset, length);
-    transfer.address(to === this.peer ? undefined : to, this.localAddress.family);
+    this.address(to);
     transfer.setMessage(0, memory, offset, length);
     return this.sendPrepared(1, to) === 1;
   }
 
   sendBatch(memory: Memory, offsets: Float64Array, lengths: Int32Array, count: number, to: SocketAddress): number {
     const { transfer } = this;
-    transfer.address(to === this.peer ? undefined : to, this.localAddress.family);
+    this.address(to);
     let sent = 0;
     while (sent < count) {
       const prepared = this.prepareBatch(memory, offsets, lengths, sent, count);
@@ -115,6 +127,13 @@ export class NativeUdpSocket implements UdpSocket {
       }
     }
     return sent;
+  }
+
+  /** On macOS, a connected socket must not name even its own peer (XNU: `udp_output`). */
+  private address(to: SocketAddress): void {
+    const { peer } = this;
+    const isPeer = peer !== undefined && (to === peer || to.key === peer.key);
+    this.transfer.address(isPeer ? undefined : to, this.localAddress.family);
   }
 
   /** Prepares messages with the datagrams starting at `first`, and returns the number of messages. */
@@ -156,6 +175,8 @@ export class NativeUdpSocket implements UdpSocket {
       }
       if (errno === ECONNREFUSED) {
         this.isRefused = true;
+      } else if (UNDELIVERABLE.includes(errno)) {
+        this.sendErrno = errno;
       } else if (errno !== EINTR && errno !== EMSGSIZE) {
         // EMSGSIZE reports that the system has learned the MTU of the path, and sends fragments from now on.
         throw this.failure('receive from', errno);
@@ -181,6 +202,7 @@ export class NativeUdpSocket implements UdpSocket {
     }
     const isConnected = lib.connect(this.fd, memory.address, encodeAddress(bytes, 0, peer, family)) === 0;
     this.peer = isConnected ? peer : undefined;
+    this.sendErrno = 0;
     return isConnected;
   }
 
@@ -215,6 +237,11 @@ export class NativeUdpSocket implements UdpSocket {
    * once, so an error at the second attempt concerns these messages.
    */
   private sendPrepared(count: number, to: SocketAddress): number {
+    const { sendErrno } = this;
+    if (sendErrno !== 0) {
+      this.sendErrno = 0;
+      throw this.failure(`send to ${to.key} from`, sendErrno);
+    }
     let isSecondAttempt = false;
     for (;;) {
       const sent = this.transfer.send(this.fd, count);
@@ -255,14 +282,15 @@ function configure(target: SocketOptions, options: UdpSocketOptions): void {
     target.acceptBothFamilies();
   }
   if (options.reuseAddress === true) {
-    target.reuseAddress(options.multicastGroup !== undefined);
+    target.reuseAddress();
   }
   target.receiveJoinedGroupsOnly();
   if (options.receiveBufferLength) {
     target.setBufferLength('receive', options.receiveBufferLength);
   }
-  if (options.sendBufferLength) {
-    target.setBufferLength('send', options.sendBufferLength);
+  const sendBufferLength = options.sendBufferLength || system.defaultSendBufferLength;
+  if (sendBufferLength !== 0) {
+    target.setBufferLength('send', sendBufferLength);
   }
   if (options.multicastInterface !== undefined) {
     target.setMulticastInterface(options.multicastInterface);

@@ -38,7 +38,8 @@ function onRoute<T>(to: SocketAddress, ask: (fd: number) => T): T | undefined {
     return undefined;
   }
   const memory = new NativeMemory(MAX_ADDRESS_LENGTH);
-  const length = encodeAddress(new Uint8Array(memory.arrayBuffer), 0, to, to.family);
+  // macOS does not connect to port 0 (XNU: `in_pcbladdr`).
+  const length = encodeAddress(new Uint8Array(memory.arrayBuffer), 0, to.withPort(to.port || 1), to.family);
   const answer = lib.connect(fd, memory.address, length) === 0 ? ask(fd) : undefined;
   lib.close(fd);
   return answer;

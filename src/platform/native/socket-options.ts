@@ -23,9 +23,9 @@ export class SocketOptions {
     this.subject = subject;
   }
 
-  reuseAddress(multicast: boolean): void {
+  reuseAddress(): void {
     this.#setInt('reuse the address of', system.socketLevel, system.reuseAddress, 1);
-    if (multicast && system.reusePortForMulticast !== 0) {
+    if (system.reusePortForMulticast !== 0) {
       this.#setInt('reuse the port of', system.socketLevel, system.reusePortForMulticast, 1);
     }
   }
@@ -61,6 +61,10 @@ export class SocketOptions {
     } catch (error) {
       if ((error as { code?: string }).code !== ENOBUFS_CODE) {
         throw error;
+      }
+      // Before 14.4, macOS refuses a length above its limit instead of reducing it (XNU: `sbreserve`).
+      if (length / 2 > this.bufferLength(direction)) {
+        this.setBufferLength(direction, Math.ceil(length / 2));
       }
     }
   }

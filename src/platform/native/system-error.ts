@@ -10,6 +10,8 @@ const HINTS: Readonly<Record<string, string>> = {
   EAFNOSUPPORT:
     'this machine has no addresses of this family, or systemd blocks them for the service: see RestrictAddressFamilies, which ' +
     'needs AF_INET, AF_INET6 and AF_NETLINK',
+  EHOSTUNREACH:
+    'check the route and the firewall; on macOS, also let the program that has started Node.js use the local network',
   EMFILE: 'this process has too many open files; raise `ulimit -n`',
   ENFILE: 'the machine has too many open files',
   ENODEV: 'there is no such interface, or it cannot do this',

@@ -2,6 +2,8 @@
 export interface SystemInterface {
   /** Name of the function that returns the address of the calling thread's errno. */
   readonly errnoLocation: string;
+  /** EHOSTDOWN, which node:os does not list. */
+  readonly hostIsDown: number;
   /** Whether sendmmsg, recvmmsg and ppoll exist. */
   readonly hasBatchCalls: boolean;
   /** Whether aio_fsync is as good as fsync. On macOS, it leaves data in the cache of the device. */
@@ -15,6 +17,8 @@ export interface SystemInterface {
   readonly mapShared: number;
   readonly mapAnonymous: number;
   readonly syncSynchronously: number;
+  /** Whether msync also flushes the cache of the device. On macOS only F_FULLFSYNC does, which is the fsync of Node.js. */
+  readonly isMappedSyncFull: boolean;
   readonly pageSizeName: number;
   /** MADV_POPULATE_WRITE for madvise; 0 when it does not exist. */
   readonly populateWrite: number;
@@ -27,6 +31,8 @@ export interface SystemInterface {
   /** Flag for socket() that keeps child processes from inheriting the socket; 0 when only fcntl can do that. */
   readonly socketCloseOnExec: number;
   readonly doNotWait: number;
+  /** O_NONBLOCK; 0 when `doNotWait` is enough. On macOS, a send would still wait for a content filter (XNU: `sosendcheck`). */
+  readonly socketNonBlocking: number;
 
   readonly udpLevel: number;
   /** Type of the control message that makes the system split a message into datagrams; 0 when it does not exist. */
@@ -36,12 +42,17 @@ export interface SystemInterface {
 
   readonly socketLevel: number;
   readonly reuseAddress: number;
-  /** Option that several sockets on one multicast address need in addition; 0 when SO_REUSEADDR is enough. */
+  /** Option that several sockets on one port need in addition, as for multicast; 0 when SO_REUSEADDR is enough. */
   readonly reusePortForMulticast: number;
   readonly sendBuffer: number;
   readonly receiveBuffer: number;
   /** Factor by which getsockopt overstates the length of a buffer. */
   readonly bufferLengthFactor: number;
+  /**
+   * The send buffer of a socket that asks for none; 0 keeps the system's default. That of macOS has 9216 bytes, and a longer
+   * datagram is refused (XNU: `sosendcheck`).
+   */
+  readonly defaultSendBufferLength: number;
 
   /** IP_MTU and its IPv6 equivalent; 0 when the system does not tell. */
   readonly ipMtu: number;
