@@ -28,10 +28,15 @@ export class MemberProcesses {
   }
 
   /** @param program takes the number of the member, the list of members, and their directory */
-  async start(member: number, program = 'member-main', environment: NodeJS.ProcessEnv = {}): Promise<void> {
+  async start(
+    member: number,
+    program = 'member-main',
+    environment: NodeJS.ProcessEnv = {},
+    node?: string,
+  ): Promise<void> {
     const args = [String(member), this.members.slice(0, Math.max(member + 1, this.listed)).join(), this.dir];
     const variables = { AERON_EVENT_CLUSTER_LOG: 'ROLE_CHANGE', ...environment };
-    const started = this.#place.node(`test/kit/${program}.js`, args, variables);
+    const started = this.#place.node(`test/kit/${program}.js`, args, variables, node);
     this.processes[member] = started;
     const line = await started.line(/^started with/, PATIENCE_MS);
     this.#place.undoWhateverHappens(() => rmSync(line.split(' ').at(-1)!, { recursive: true, force: true }));

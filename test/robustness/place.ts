@@ -115,8 +115,8 @@ export class Place {
   }
 
   /** Starts a built module in a process of its own. */
-  node(module: string, args: readonly string[], environment: NodeJS.ProcessEnv = {}): Child {
-    const child = new Child(module, process.execPath, [join(ROOT, 'build', module), ...args], environment);
+  node(module: string, args: readonly string[], environment: NodeJS.ProcessEnv = {}, node = process.execPath): Child {
+    const child = new Child(module, node, [join(ROOT, 'build', module), ...args], environment);
     this.onClear(() => (child.ended ? undefined : child.kill('SIGKILL')));
     return child;
   }
