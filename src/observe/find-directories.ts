@@ -1,5 +1,5 @@
 import { ArchiveMarkFile } from '../archive/server/mod.ts';
-import { ClusterMarkFile } from '../cluster/files/mod.ts';
+import { ClusterMarkFile, MemberDirectory } from '../cluster/files/mod.ts';
 import { AeronError, type Platform } from '../platform/mod.ts';
 import { CncFileDescriptor } from '../protocol/internal.ts';
 import type { Problem } from './observation.ts';
@@ -49,7 +49,7 @@ export function findIn(platform: Platform, given: readonly string[], found: Dire
 
 /**
  * Finds drivers in the default locations, and on Linux all components whose files are mapped by a process that this one
- * is allowed to inspect. Others must be given explicitly.
+ * is allowed to inspect. Without /proc, it finds the members that these drivers name. Others must be given explicitly.
  * @param known directories of components found earlier. Components that have ended no longer map their files.
  */
 export function findRunning(platform: Platform, known: Iterable<string>, found: Directories): void {
@@ -62,7 +62,14 @@ export function findRunning(platform: Platform, known: Iterable<string>, found: 
       unlessRefused(() => search(platform, place, 1, found));
     }
   }
-  for (const pid of unlessRefused(() => files.list('/proc')) ?? []) {
+  const pids = unlessRefused(() => files.list('/proc')) ?? [];
+  for (const driver of pids.length === 0 ? [...found.drivers] : []) {
+    const list = unlessRefused(() => files.readWhole(`${driver}/${MemberDirectory.LIST_IN_DRIVER}`));
+    for (const directory of new TextDecoder().decode(list).match(/.+/g) ?? []) {
+      unlessRefused(() => search(platform, directory, 0, found));
+    }
+  }
+  for (const pid of pids) {
     const maps = /^\d+$/.test(pid) ? unlessRefused(() => files.readWhole(`/proc/${pid}/maps`)) : undefined;
     for (const [, directory, name] of new TextDecoder().decode(maps).matchAll(MAPPED_FILE)) {
       add(directory!, [name!], found);

@@ -84,7 +84,7 @@ export async function trySystemCalls(platform: Platform): Promise<Finding | unde
   const trial: Trial = {
     platform,
     fileIn(parent) {
-      const directory = mkdtempSync(join(parent, 'doctor-aeron-'));
+      const directory = makeDirectoryIn(platform, parent);
       cleanUps.push(() => rmSync(directory, { recursive: true, force: true }));
       return join(directory, 'trial');
     },
@@ -108,6 +108,17 @@ export async function trySystemCalls(platform: Platform): Promise<Finding | unde
     for (const cleanUp of cleanUps) {
       cleanUp();
     }
+  }
+}
+
+function makeDirectoryIn({ environment, files }: Platform, parent: string): string {
+  try {
+    files.makeDirectories(parent);
+    return mkdtempSync(join(parent, 'doctor-aeron-'));
+  } catch (error) {
+    const advice =
+      parent === environment.temporaryDirectory ? '; set TMPDIR to a directory that this user can write to' : '';
+    throw new Error(messageOf(error) + advice);
   }
 }
 

@@ -56,6 +56,9 @@ export const BACKUP_FILES: readonly MemberFile[] = ['skipped-calls', 'identity.j
  * Options can put `archive` and `cluster` elsewhere. Methods throw `PlatformError`.
  */
 export class MemberDirectory {
+  /** A file in the directory of a member's driver, with its other directories on a line each. Without /proc, tools find them by it. */
+  static readonly LIST_IN_DRIVER = 'member-directories';
+
   readonly root: string;
   readonly clusterDir: string;
   readonly archiveDir: string;

@@ -26,11 +26,11 @@ export async function holdPorts(
     return release;
   } catch (error) {
     release();
-    throw explained(error as PlatformError, `member ${member}, '${host}:${port}',`, port + sockets.length);
+    throw explained(error as PlatformError, `member ${member}, '${host}:${port}',`, port + sockets.length, local);
   }
 }
 
-function explained(error: PlatformError, member: string, port: number): Error {
+function explained(error: PlatformError, member: string, port: number, local: SocketAddress): Error {
   switch (error.code) {
     case 'EADDRINUSE':
       return new PlatformError(
@@ -44,7 +44,9 @@ function explained(error: PlatformError, member: string, port: number): Error {
       return new PlatformError(
         'EADDRNOTAVAIL',
         error.operation,
-        `${member} has an address of another machine: start each member on the machine that is listed for it in the option members`,
+        local.isLoopback
+          ? `${member} has a loopback address that this machine lacks: give each member 127.0.0.1 and its own ports`
+          : `${member} has an address of another machine: start each member on the machine that is listed for it in the option members`,
         { cause: error },
       );
     default:

@@ -133,7 +133,14 @@ export class MemberSite {
     for (const warning of [...unknown, ...(await findIgnoredVariables(options, timeouts))]) {
       platform.environment.warn(warning);
     }
-    return ClusterNode.launch(options, { timeouts, log: this.#log, properties: APPLIED_BY_MEMBER });
+    const launched = await ClusterNode.launch(options, { timeouts, log: this.#log, properties: APPLIED_BY_MEMBER });
+    try {
+      const list = new TextEncoder().encode(`${files.clusterDir}\n${files.archiveDir}`);
+      platform.files.writeWhole(`${aeronDirectoryName}/${MemberDirectory.LIST_IN_DRIVER}`, list);
+    } catch {
+      // The member runs without it, and tools can be given its directory.
+    }
+    return launched;
   }
 }
 

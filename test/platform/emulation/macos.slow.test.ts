@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { AERON_MAIN, ROOT } from '../../../scripts/run.ts';
 import { Child } from '../../interop/child.ts';
+import { ownPorts } from '../../ports.ts';
 import { EMULATIONS, type Emulation, runNode, runTests, WITHOUT_MACOS_LAYER } from './emulate.ts';
 
 const AERON = join(ROOT, 'build', AERON_MAIN);
@@ -49,6 +50,22 @@ describe('Under the rules of macOS', { skip: WITHOUT_MACOS_LAYER }, () => {
     const { findings, machine } = JSON.parse(stdout);
     assert.doesNotMatch(JSON.stringify(findings), /this machine cannot/);
     assert.match(machine, /^aeron-ts [\d.]+, Node\.js [\d.]+, Darwin \S+ on (x64|arm64)$/);
+  });
+
+  it('tools find a running member without its directory, and its address must be one that macOS has', () => {
+    const output = evaluate(
+      `const { defineService, serve } = await import('aeron-ts/kit');
+      const service = defineService({ name: 'found', state: () => ({}), commands: {} });
+      const start = (host) => serve(service, { member: 0, members: [host + ':${ownPorts()}'], dir: '${directory}/data' });
+      await start('127.0.0.2').catch(({ message }) => console.log(message));
+      const member = await start('127.0.0.1');
+      const { Observer } = await import(${urlOf('observe/mod')});
+      const { nativePlatform } = await import(${urlOf('platform/native/mod')});
+      console.log(new Observer(nativePlatform()).observe().members.map((each) => each.directory).join());
+      await member.close();`,
+    );
+    assert.match(output, /loopback address that this machine lacks: give each member 127\.0\.0\.1 /);
+    assert.ok(output.includes(`\n${directory}/data/found-0/cluster\n`), output);
   });
 
   // These also prove the layer: each is right on Linux.
