@@ -98,11 +98,12 @@ export class SimulatedMember {
 
   /** Whether the member is the leader, and its election has ended. */
   get isLeader(): boolean {
-    return (
-      this.isRunning &&
-      this.#counters?.find(AeronCounters.CLUSTER_NODE_ROLE_TYPE_ID)?.get() === ROLE_LEADER &&
-      this.#counters?.find(AeronCounters.CLUSTER_ELECTION_STATE_TYPE_ID)?.get() === ELECTION_CLOSED
-    );
+    return this.hasWon && this.#counters?.find(AeronCounters.CLUSTER_ELECTION_STATE_TYPE_ID)?.get() === ELECTION_CLOSED;
+  }
+
+  /** @internal Whether it leads, or has won the ballot and prepares to. */
+  get hasWon(): boolean {
+    return this.isRunning && this.#counters?.find(AeronCounters.CLUSTER_NODE_ROLE_TYPE_ID)?.get() === ROLE_LEADER;
   }
 
   /** The step of its election, 17 (CLOSED) when that is over; undefined while the member is dead. */

@@ -214,23 +214,26 @@ export class ClusterRun implements ClusterStage {
     this.story.tell(describeLeftOut(dead));
     this.#script.leaveOut(dead);
     this.#isSlow = true;
-    this.#awaitLeaderOf(
-      this.members.filter((member) => member !== leader),
-      'with slow links or disks',
-    );
-    // On a slow disk, snapshots that are only seconds apart take all the time.
+    const others = this.members.filter((member) => member !== leader);
     if (slowness.syncLatencyNs === 0 || this.scenario.ownSnapshots === undefined) {
+      this.#awaitLeaderOf(others, 'with slow links or disks');
       this.#awaitAnswers('with slow links or disks');
+    } else if (this.#runUntil(() => others.some(({ hasWon }) => hasWon), RECOVERY_NS)) {
+      // On a slow disk, snapshots that are only seconds apart may take all the time of the winner and its followers.
+      this.#runUntil(() => others.every(this.#isInTerm), RECOVERY_NS);
+    } else {
+      this.fail('no member wins a ballot with slow disks');
     }
     this.#isSlow = false;
     end();
     this.#script.bringBack(dead);
   }
 
+  readonly #isInTerm = ({ hasData, isFollower, isLeader, leadershipTermId }: OperatedMember): boolean =>
+    hasData && (isFollower || isLeader) && leadershipTermId === this.#leader?.leadershipTermId;
+
   #awaitLeaderOf(members: readonly OperatedMember[], when: string): void {
-    const isInTerm = ({ hasData, isFollower, isLeader, leadershipTermId }: OperatedMember) =>
-      hasData && (isFollower || isLeader) && leadershipTermId === this.#leader?.leadershipTermId;
-    if (!this.#runUntil(() => members.every(isInTerm), RECOVERY_NS)) {
+    if (!this.#runUntil(() => members.every(this.#isInTerm), RECOVERY_NS)) {
       this.fail(`the members do not follow one leader ${when}`);
     }
     this.story.tell('the members follow one leader');

@@ -72,6 +72,10 @@ export class OperatedMember {
     return this.#member.isLeader;
   }
 
+  get hasWon(): boolean {
+    return this.#member.hasWon;
+  }
+
   /** Whether it runs, and records the log of another member. */
   get isFollower(): boolean {
     return this.isRunning && !this.isLeader && this.#member.recordedLogPosition !== undefined;
