@@ -16,4 +16,11 @@ describe('A simulated cluster keeps answering and loses nothing', () => {
       assert(visits.has(`fault: ${kind}`));
     });
   }
+
+  for (const [seed, what] of [
+    [6102, 'a starved follower would be the first choice'],
+    [6185, 'a new leader is blocked by its first syncs, and all disks are slow'],
+  ] as const) {
+    it(`when ${what}`, () => assert.equal(findSuite('gray').run(seed).failure, undefined));
+  }
 });

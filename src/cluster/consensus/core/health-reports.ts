@@ -6,6 +6,10 @@ export const Fitness = { UNABLE: 0, SLOW: 1, HEALTHY: 2 } as const;
 /** Members send this many reports in each `healthUnitNs`. */
 export const REPORTS_PER_UNIT = 10;
 
+/** A peer outruns this member if it gets this many times as much processor time, for so many reports beyond that. */
+const OUTRUN_FACTOR = 4;
+const OUTRUN_REPORTS = 20;
+
 /** The unit of all limits on health: the heartbeat timeout, but at least a second. */
 export function healthUnitNs({ leaderHeartbeatTimeoutNs }: { readonly leaderHeartbeatTimeoutNs: number }): number {
   return Math.max(SECOND_NS, leaderHeartbeatTimeoutNs);
@@ -29,19 +33,37 @@ export interface HealthReport {
   readonly serviceDelayNs: number;
 }
 
+interface Latest {
+  readonly report: HealthReport;
+  readonly timeNs: number;
+  /** See `outruns`. */
+  readonly surplus: number;
+}
+
 /** The latest report of each peer. */
 export class HealthReports {
   /** The time for which this member has been running, without its pauses. */
   nowNs = 0;
   readonly unitNs: number;
-  readonly #latest = new Map<number, { readonly report: HealthReport; readonly timeNs: number }>();
+  readonly #latest = new Map<number, Latest>();
 
   constructor(unitNs: number) {
     this.unitNs = unitNs;
   }
 
   add(report: HealthReport): void {
-    this.#latest.set(report.memberId, { report, timeNs: this.nowNs });
+    const surplus = Math.min(this.#surplusOf(report.memberId) + 1, 2 * OUTRUN_REPORTS);
+    this.#latest.set(report.memberId, { report, timeNs: this.nowNs, surplus });
+  }
+
+  /** Whether a member runs much more than this one. Its reports then come far too often by `nowNs`, which omits pauses. */
+  outruns(memberId: number): boolean {
+    return this.#surplusOf(memberId) >= OUTRUN_REPORTS;
+  }
+
+  #surplusOf(memberId: number): number {
+    const expected = (OUTRUN_FACTOR * REPORTS_PER_UNIT * this.ageNs(memberId)) / this.unitNs;
+    return Math.max(0, (this.#latest.get(memberId)?.surplus ?? expected) - expected);
   }
 
   /** Returns the report of a member, unless it is outdated. */

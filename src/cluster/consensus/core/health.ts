@@ -57,6 +57,7 @@ interface MemberState {
   readonly commitPosition: number;
   readonly publicationPosition: number;
   readonly recordedPosition: number;
+  readonly syncNs: number;
   logPositionOf(member: ClusterMember): number;
 }
 
@@ -129,6 +130,11 @@ export class Health {
     return (this.reports.of(id)?.fitness ?? Fitness.UNABLE) > this.fitness;
   }
 
+  /** Whether another member should stand before this one: it is fitter, or as fit while this one is starved. */
+  isPreferable(member: ClusterMember): boolean {
+    return this.isFitter(member) || (this.reports.outruns(member.id) && this.fitnessOf(member) === this.fitness);
+  }
+
   /** Whether this member belongs to a quorum that finds a leader unresponsive, and that could serve without it. */
   rejects(leaderId: number): boolean {
     return leaderId !== NULL_VALUE && leaderId === this.#suspicion.suspectId && this.#isSuspected(leaderId);
@@ -146,7 +152,7 @@ export class Health {
     }
     this.reports.nowNs += elapsedNs;
     if (check.canVote) {
-      this.#suspicion.update(elapsedNs, leaderId, this.#state.members);
+      this.#suspicion.update(elapsedNs, leaderId, this.#state.members, this.#state.syncNs);
     }
     const isDiskSlow = this.#checkDisk(elapsedNs, leaderId, isInElection);
     const isServiceStuck = this.#checkService(check, isInElection);

@@ -8,6 +8,9 @@ const MAX_OVERDUE = 2.5;
 const SUSPECT_FOR = 10;
 const PAUSE_MEMORY = 60;
 
+/** A new leader may be blocked by this many syncs in a row, as it begins to record. */
+const SYNCS_OF_NEW_LEADER = 10;
+
 const PUNCTUAL_WEIGHT = 0.15;
 const OTHERS_WEIGHT = 2;
 
@@ -17,7 +20,7 @@ const OTHERS_WEIGHT = 2;
  * would replace it are overdue.
  *
  * A slow command blocks every member, and a slow query blocks whichever one leads. Another leader would not help in either case, so
- * a follower allows the leader twice the time for which it has recently been blocked itself.
+ * a follower allows the leader twice the time for which it has recently been blocked itself. The same holds for slow disks.
  */
 export class LeaderSuspicion {
   readonly #reports: HealthReports;
@@ -44,8 +47,9 @@ export class LeaderSuspicion {
   /**
    * @param leaderId the member that this one follows; -1 while it canvasses, in which case the last leader is still observed
    * @param members all voters, including this one
+   * @param syncNs the last sync of a vote of this member, as far as it was slow
    */
-  update(elapsedNs: number, leaderId: number, members: readonly ClusterMember[]): void {
+  update(elapsedNs: number, leaderId: number, members: readonly ClusterMember[], syncNs: number): void {
     const reports = this.#reports;
     const { nowNs, unitNs } = reports;
     this.#ownPausesNs *= 1 - elapsedNs / (PAUSE_MEMORY * unitNs);
@@ -59,7 +63,7 @@ export class LeaderSuspicion {
     }
     const leaderWeight = reports.isOverdue(this.#leaderId) ? 1 : -PUNCTUAL_WEIGHT;
     const weight = punctual < quorumThreshold(members.length) ? leaderWeight - OTHERS_WEIGHT : leaderWeight;
-    const limitNs = MAX_OVERDUE * unitNs + 2 * this.#ownPausesNs;
+    const limitNs = MAX_OVERDUE * unitNs + 2 * this.#ownPausesNs + SYNCS_OF_NEW_LEADER * Math.min(syncNs, unitNs);
     this.#overdueNs = Math.max(0, Math.min(this.#overdueNs + weight * elapsedNs, limitNs));
     if (weight > 0 && this.#overdueNs === limitNs) {
       this.#suspectId = this.#leaderId;

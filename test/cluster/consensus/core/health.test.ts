@@ -13,6 +13,7 @@ function ailmentAfterSnapshotOf(durationMs: number) {
     members,
     thisMember: members[0]!,
     isLeader: true,
+    syncNs: 0,
     logPositionOf: () => 64,
     moduleState: 0 as ConsensusModuleState,
   };
