@@ -55,6 +55,7 @@ const STEPS: Readonly<Record<string, (trial: Trial) => void | Promise<void>>> = 
   'send and receive a datagram': ({ platform, openSocket }) => exchange(platform, openSocket(), openSocket(), 64),
   'answer on a connected socket'({ platform, openSocket }) {
     const [from, to] = [openSocket(), openSocket()];
+    // An equal address in another object, like the source of a received datagram.
     expect(from.connect(to.localAddress.withPort(to.localAddress.port)), 'the socket does not connect');
     exchange(platform, from, to, LONG_DATAGRAM_LENGTH);
   },
