@@ -278,10 +278,12 @@ export class Ballot {
     const { appendPosition, core, logTermId, patience } = this.#record;
     const { config, members, thisMember } = core;
     const shortestNs = config.electionTimeoutNs / 4 + patience.forSyncsNs;
-    const rangeNs = Math.min(
-      shortestNs * 2 ** this.#lostBallots,
+    const backoffNs = Math.min(
+      (config.electionTimeoutNs / 4) * 2 ** this.#lostBallots,
       Math.max(MAX_NOMINATION_RANGE_NS, 4 * config.electionTimeoutNs),
     );
+    // A candidate syncs before it asks for votes. Each other member that stands during that sync splits the votes.
+    const rangeNs = backoffNs + members.length * patience.forSyncsNs;
     const hasJustBegun = this.#isExtendedCanvass || !this.#record.isStateOlderThan(shortestNs);
     const isFirst =
       this.#successorId === NULL_VALUE
