@@ -24,6 +24,11 @@ const LOOKS_UNTIL_DEAD = 60_000 / LOOK_INTERVAL_MS;
 /** The time without a beat that `run` reports. */
 const BLOCKED_MS = 10_000;
 const LOOKS_PER_TURN = 2;
+/**
+ * The number of turns in which each message is sent. A lost message holds back all later ones, and a lossy link can lose the
+ * NAKs and retransmissions of a whole second, after which followers elect another leader.
+ */
+const TURNS_PER_MESSAGE = 4;
 const MTU = 1408;
 const TERM_ID = 0;
 const RECEIVE_SLOTS = 64;
@@ -154,18 +159,21 @@ export class StandIn {
     }
   };
 
-  /** Sends the next message of a stream, and retransmits the first of those that were lost. */
+  /** Sends the next message of a stream with the last few, and retransmits the first of those that were lost. */
   #say({ from, to, key }: NotedDatagram, publicationSessionId: number, streamId: number, message: Uint8Array): void {
     const socket = key === undefined ? this.#socketOf(from, from.key) : this.#sealedSocketOf(from);
     const stream = this.#streamFor(publicationSessionId);
-    const end = stream.position + alignFrameLength(DataHeaderFlyweight.HEADER_LENGTH + message.length);
+    const interval = alignFrameLength(DataHeaderFlyweight.HEADER_LENGTH + message.length);
+    const end = stream.position + interval;
     if (stream.missing !== undefined) {
       const length = this.#putMessages(stream.missing, end, stream.sessionId, streamId, message);
       socket.send(this.#memory, 0, length, to);
       stream.missing = undefined;
     }
-    const length = this.#putMessages(stream.position, end, stream.sessionId, streamId, message);
-    socket.send(this.#memory, 0, length, to);
+    // One datagram for each, because a receiver drops a datagram that starts with a message it has already reported.
+    for (let start = Math.max(0, end - TURNS_PER_MESSAGE * interval); start < end; start += interval) {
+      socket.send(this.#memory, 0, this.#putMessages(start, start + interval, stream.sessionId, streamId, message), to);
+    }
     stream.position = end;
     // A receiver without an image of the stream creates one, which starts at the next message.
     SetupFlyweight.encode(

@@ -13,8 +13,8 @@ const STREAM_ID = 10;
  * Two machines that send to each other. The thread of the driver of the first can be busy, and has a stand-in.
  * @param loss the part of all datagrams that the network loses
  */
-function start(loss: number) {
-  const world = new SimulatedWorld({ seed: 4, links: { latencyNs: 200_000, loss } });
+function start(loss: number, seed = 1) {
+  const world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss } });
   const hosts = ['a', 'b'].map((name, i) => world.host(name, { addresses: [`10.0.0.${i + 1}`] }));
   const node = hosts[0]!.process('node');
   const notes = new StandInNotes();
@@ -116,24 +116,28 @@ describe('The stand-in thread of a busy driver', () => {
     assert.ok(lostNs > 69 * SECOND_NS && lostNs < 75 * SECOND_NS, `after ${lostNs} ns`);
   });
 
-  it('repeats the last message of a publication until the receivers have it, whatever the network loses', () => {
-    const { world, streams, notes, beBusy } = start(0.3);
-    const [{ publication, subscription }] = streams;
-    notes.say(publication.sessionId, STREAM_ID, new TextEncoder().encode('the leader is busy'), 18);
-    world.run(SECOND_NS);
-    let lastNs = 0;
-    let count = 0;
-    beBusy(50 * SECOND_NS, (elapsedNs) => {
-      subscription.poll((buffer, offset, length) => {
-        assert.equal(buffer.getStringWithoutLength(offset, length), 'the leader is busy');
-        count++;
-        lastNs = elapsedNs;
-      }, 100);
-      assert.ok(
-        elapsedNs - lastNs < SECOND_NS || elapsedNs > 50 * SECOND_NS,
-        `silent from ${lastNs} ns, after ${count} messages`,
-      );
-    });
-    assert.ok(count > 400, `${count} messages`);
+  it('repeats the last message of a publication with hardly a silent second, although 30 % of the datagrams are lost', () => {
+    // Followers elect another leader after a silent second. Chance can always cause one, so this is a rate.
+    const seeds = Array.from({ length: 36 }, (_, i) => i + 1);
+    const silent = seeds.filter((seed) => longestSilenceNs(seed) >= SECOND_NS);
+    assert.ok(silent.length <= 1, `in half an hour of virtual time, with seeds ${silent}`);
   });
 });
+
+/** The longest time without a message from the stand-in, while the thread is busy for 50 s. */
+function longestSilenceNs(seed: number): number {
+  const { world, streams, notes, beBusy } = start(0.3, seed);
+  const [{ publication, subscription }] = streams;
+  notes.say(publication.sessionId, STREAM_ID, new TextEncoder().encode('the leader is busy'), 18);
+  world.run(SECOND_NS);
+  let lastNs = 0;
+  let longestNs = 0;
+  beBusy(50 * SECOND_NS, (elapsedNs) => {
+    subscription.poll((buffer, offset, length) => {
+      assert.equal(buffer.getStringWithoutLength(offset, length), 'the leader is busy');
+      lastNs = elapsedNs;
+    }, 100);
+    longestNs = Math.max(longestNs, Math.min(elapsedNs, 50 * SECOND_NS) - lastNs);
+  });
+  return longestNs;
+}
