@@ -3,11 +3,14 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import { ROOT } from './run.ts';
 
+/** The commits that tests run. The runner builds them first, so that no two tests build the same one. */
+export const EARLIER_RELEASES = ['b98a5020', 'cd6ada45', '65bcaec4', 'ab2abc82'] as const;
+
 /**
  * The built package of a released state, made of this clone's history when it is asked for the first time.
  * @returns the directory with `kit.js`; undefined in a clone without that commit, such as a shallow one
  */
-export function earlierRelease(commit: string): string | undefined {
+export function earlierRelease(commit: (typeof EARLIER_RELEASES)[number]): string | undefined {
   if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0) {
     return undefined;
   }

@@ -24,6 +24,7 @@ jobs:
           - macos-15-intel
           - macos-15 # arm64
         node: [20, 26]
+        shard: [1, 2]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -36,7 +37,8 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run check
-        if: matrix.os == 'ubuntu-24.04' && matrix.node == 20
-      - run: npm test
+        if: matrix.os == 'ubuntu-24.04' && matrix.node == 20 && matrix.shard == 1
+      - run: npm test -- --shard ${{ matrix.shard }}/2
       - name: Fail over between real processes
+        if: matrix.shard == 2
         run: npm run tutorial

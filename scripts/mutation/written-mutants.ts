@@ -10,6 +10,7 @@ import { drawMutants, findMutants, type Mutant, noteSimulation, staleMutants, su
  *     npm run mutants                                plants each bug of test/mutants, and runs the test that must catch it
  *     npm run mutants -- consensus-vote simulator-   those whose names contain one of the words
  *     npm run mutants -- --draw 15                   a sample, which depends on the commit
+ *     npm run mutants -- --jobs 1                    one at a time, instead of two
  *     npm run mutants -- --simulate 200 consensus-   searches with up to 200 simulation seeds, and notes the result in each patch
  *
  * The folder of the copies also has
@@ -29,7 +30,7 @@ type Search = (mutant: Mutant, copy: string) => Promise<string | undefined>;
 
 const { values: options, positionals: words } = parseArgs({
   allowPositionals: true,
-  options: { draw: { type: 'string' }, simulate: { type: 'string' } },
+  options: { draw: { type: 'string' }, simulate: { type: 'string' }, jobs: { type: 'string', default: '2' } },
 });
 const mutants = choose();
 // All of them, also when only a few are drawn: nothing else notices that a patch does not fit the code any more.
@@ -38,7 +39,7 @@ if (mutants.length === 0 || stale.length > 0) {
   console.error(mutants.length === 0 ? 'no planted fault has such a name' : stale.join('\n'));
   process.exit(1);
 }
-const copies = new Copies();
+const copies = new Copies(Math.max(1, Number(options.jobs) || 1));
 const { folder } = copies;
 build();
 

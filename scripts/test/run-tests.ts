@@ -1,10 +1,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { nodeOf } from '../node-version.ts';
 import { ROOT } from '../run.ts';
-import { nameOf } from './test-groups.ts';
+import type { Group } from './test-groups.ts';
 import type { Report } from './test-reporter.ts';
+import { builtFileOf } from './test-suites.ts';
+import type { Time } from './test-times.ts';
 
 /** The time that a hung process gets to stop its children, before it is killed. */
 const GRACE_MS = 10_000;
@@ -14,33 +18,47 @@ const SUMMARY_LINES = 30;
 
 type FileResult = Record<'pass' | 'fail' | 'skipped', string[]>;
 
+interface RunOptions {
+  readonly hangMs?: number;
+  readonly print?: (text: string) => void;
+  /** Called for each file that has passed. */
+  readonly onTime?: (name: string, time: Time) => void;
+}
+
+const CONCURRENCY = 3;
+
 /**
- * Runs each group of built test files in a process, prints a line for each file, and returns the exit code. Tests often wait for
+ * Runs the groups of test files in their order, prints a line for each file, and returns the exit code. Tests often wait for
  * other processes, so three groups at a time keep two cores busy. Neither a file nor a group has a time limit: a process counts as
  * hung when no test has started or finished in it for `hangMs`.
  */
 export async function runTests(
-  groups: readonly (readonly string[])[],
-  { concurrency = 3, hangMs = 600_000, print = console.log } = {},
+  groups: readonly Group[],
+  { hangMs = 600_000, print = console.log, onTime }: RunOptions = {},
 ): Promise<number> {
   const startMs = performance.now();
-  const fileCount = groups.flat().length;
+  const fileCount = groups.flatMap(({ names }) => names).length;
   const results: FileResult[] = [];
-  const onFile = (file: string, result: FileResult, durationMs: number) => {
-    const fail = result.fail.map((text) => `FAILED ${nameOf(file)}: ${text}`);
+  const onFile = ({ node }: Group, name: string, result: FileResult, time: Time) => {
+    const title = node === undefined ? name : `${name} (Node.js ${node})`;
+    const fail = result.fail.map((text) => `FAILED ${title}: ${text}`);
+    if (fail.length === 0) {
+      onTime?.(name, time);
+    }
     const progress = `[${results.push({ ...result, fail })}/${fileCount}]`.padStart(9);
-    const line = `${progress} ${fail.length > 0 ? '✖' : '✔'} ${(durationMs / 1000).toFixed(1).padStart(5)} s  ${nameOf(file)}`;
+    const line = `${progress} ${fail.length > 0 ? '✖' : '✔'} ${time.wall.toFixed(1).padStart(5)} s  ${title}`;
     print([line, ...result.skipped.map((text) => `          skipped: ${text}`), ...fail].join('\n'));
   };
   const queue = [...groups];
   const work = async () => {
-    for (let files = queue.shift(); files !== undefined; files = queue.shift()) {
-      while (files.length > 0) {
-        files = await runProcess(files, hangMs, onFile);
+    for (let group = queue.shift(); group !== undefined; group = queue.shift()) {
+      for (let rest = group.names; rest.length > 0; ) {
+        const names = group.isIsolated ? rest.slice(0, 1) : rest;
+        rest = rest.slice(await runProcess(names, group.node, hangMs, onFile.bind(undefined, group)));
       }
     }
   };
-  await Promise.all(Array.from({ length: concurrency }, work));
+  await Promise.all(Array.from({ length: CONCURRENCY }, work));
 
   const all = (kind: keyof FileResult) => results.flatMap((result) => result[kind]);
   for (const failure of all('fail')) {
@@ -53,29 +71,34 @@ export async function runTests(
   return tests > 0 && fail === 0 ? 0 : 1;
 }
 
-/** Returns the files that the process did not reach, because an earlier one crashed or hung. */
+/** Returns the number of files that the process has reached: not all, if one crashed or hung. */
 async function runProcess(
-  files: readonly string[],
+  names: readonly string[],
+  node: string | undefined,
   hangMs: number,
-  onFile: (file: string, result: FileResult, durationMs: number) => void,
-): Promise<string[]> {
+  onFile: (name: string, result: FileResult, time: Time) => void,
+): Promise<number> {
   const reporter = `--test-reporter=${new URL('./test-reporter.js', import.meta.url)}`;
-  const child = spawn(process.execPath, [reporter, 'build/scripts/test/test-process-main.js', ...files], {
+  const program = node === undefined ? process.execPath : nodeOf(node);
+  const child = spawn(program, [reporter, 'build/scripts/test/test-process-main.js', ...names.map(builtFileOf)], {
     cwd: ROOT,
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     // Below `node --test`, this variable would replace the reporter.
-    env: { ...process.env, NODE_TEST_CONTEXT: undefined },
+    env: { ...process.env, NODE_TEST_CONTEXT: undefined, ...(node !== undefined && variablesFor(program)) },
   });
-  const rest = [...files];
+  let reached = 0;
   let result: FileResult = { pass: [], fail: [], skipped: [] };
   let startMs = performance.now();
+  let startCpu = 0;
+  let lastCpu = 0;
   let lastTest = '';
   let output = '';
   const finishFile = () => {
     if (result.fail.length > 0) {
       result.fail.push(`${result.fail.pop()}\n${output}`);
     }
-    onFile(rest.shift()!, result, performance.now() - startMs);
+    onFile(names[reached++]!, result, { wall: (performance.now() - startMs) / 1000, cpu: lastCpu - startCpu });
+    startCpu = lastCpu;
     result = { pass: [], fail: [], skipped: [] };
     startMs = performance.now();
     output = '';
@@ -96,7 +119,8 @@ async function runProcess(
   let expectedCode: number | undefined;
   let hasFailed = false;
   createInterface(child.stdio[3] as Readable).on('line', (line) => {
-    const { kind, text }: Report = JSON.parse(line);
+    const { kind, text, cpu }: Report = JSON.parse(line);
+    lastCpu = cpu ?? lastCpu;
     hang.refresh();
     if (kind === 'start') {
       lastTest = text;
@@ -115,5 +139,11 @@ async function runProcess(
     result.fail.push(`the process exited with ${signal ?? code} in or after '${lastTest}'`);
   }
   finishFile();
-  return rest;
+  return reached;
+}
+
+/** Makes the processes that a test starts use its version of Node.js too. */
+function variablesFor(program: string): NodeJS.ProcessEnv {
+  const folder = dirname(program);
+  return { PATH: folder + delimiter + process.env['PATH'], NODE_COMPILE_CACHE: join(folder, '..', 'compiled') };
 }

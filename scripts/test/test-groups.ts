@@ -1,12 +1,22 @@
-import { join, relative } from 'node:path';
-import { ROOT } from '../run.ts';
+import type { Sources } from './test-sources.ts';
+import { suiteOf, type TestRun } from './test-suites.ts';
+import { secondsOf, type Times } from './test-times.ts';
 
-/** The folders of test/ that `npm test` leaves out, like every `*.slow.test.ts`. They pack the package, need root, or kill processes. */
-const SLOW_FOLDERS = ['package', 'faults', 'network', 'robustness'];
+/** Test files that run one after the other. */
+export interface Group {
+  readonly names: readonly string[];
+  /** The version of Node.js; by default, the one that is running. */
+  readonly node?: string;
+  /** Whether each file gets a new process. */
+  readonly isIsolated?: boolean;
+}
+
+/** Files share a process for at most this many seconds, so that no group is much longer than the others. */
+const MAX_SHARED_SECONDS = 90;
 
 /**
  * The quick test files that cannot share a process: they start real components, change the process, depend on what it did before,
- * or have hooks outside their suites. Every slow file has its own process.
+ * or have hooks outside their suites.
  */
 const OWN_PROCESS: Readonly<Record<string, string>> = {
   agrona: 'concurrent',
@@ -26,25 +36,59 @@ const OWN_PROCESS: Readonly<Record<string, string>> = {
   sbe: 'generated-code',
 };
 
-/** The name of a built test file, such as 'kit/host/timers'. */
-export function nameOf(file: string): string {
-  return relative(join(ROOT, 'build', 'test'), file).replace(/\.test\.js$/, '');
-}
-
-export function isSlow(file: string): boolean {
-  return file.endsWith('.slow.test.js') || SLOW_FOLDERS.includes(nameOf(file).split('/')[0]!);
-}
+/** A slow test that has any of this, or whose helpers have, is not a pure simulation. */
+const REAL =
+  /'node:(child_process|worker_threads|dgram|net|https?)'|\/ports\.ts'|\/native\/|process\.env\[.+\] =|^(before|after)(Each)?\(/m;
 
 /**
- * Returns the files of each process. The files of a module share one, because loading and optimising the code takes longer than most
- * of their tests. The largest groups come first: they compute all the time, and would starve real members.
+ * Returns the groups, longest first. The quick files of a module share processes, and so do all slow simulations, because loading
+ * and optimizing the code takes longer than many of their tests. Browsers need a whole core, so only one runs at a time.
  */
-export function groupTests(files: readonly string[]): string[][] {
-  const groups = new Map<string, string[]>();
-  for (const file of files) {
-    const [module = '', ...rest] = nameOf(file).split('/');
-    const key = isSlow(file) || OWN_PROCESS[module]?.split(' ').includes(rest.join('/')) ? file : module;
-    groups.set(key, [...(groups.get(key) ?? []), file]);
+export function groupTests(runs: readonly TestRun[], times: Times, sources: Sources): Group[] {
+  const groups: (Group & { names: string[] })[] = [];
+  const open = new Map<string, (typeof groups)[number]>();
+  for (const { name, node } of runs) {
+    const isIsolated = suiteOf(name) === 'browser';
+    const key = `${node} ${sharingKey(name, sources)}`;
+    let group = open.get(key);
+    if (group === undefined || (!isIsolated && lengthOf([...group.names, name], times) > MAX_SHARED_SECONDS)) {
+      group = { names: [], node, isIsolated };
+      groups.push(group);
+      open.set(key, group);
+    }
+    group.names.push(name);
   }
-  return [...groups.values()].sort((a, b) => b.length - a.length);
+  return groups.sort((a, b) => lengthOf(b.names, times) - lengthOf(a.names, times));
+}
+
+/** Deals the groups, longest first, to `count` shards of about equal length. Returns shard `number`, which starts at 1. */
+export function shardOf(groups: readonly Group[], number: number, count: number, times: Times): Group[] {
+  const lengths = new Array<number>(count).fill(0);
+  return groups.filter(({ names }) => {
+    const shortest = lengths.indexOf(Math.min(...lengths));
+    // Files that are too quick to measure still count, so that they do not all go to one shard.
+    lengths[shortest]! += 1 + lengthOf(names, times);
+    return shortest === number - 1;
+  });
+}
+
+export function lengthOf(names: readonly string[], times: Times): number {
+  return names.reduce((sum, name) => sum + secondsOf(name, times), 0);
+}
+
+/** Files with the same key may be in one group. */
+function sharingKey(name: string, sources: Sources): string {
+  const [module = '', ...rest] = name.split('/');
+  switch (suiteOf(name)) {
+    case 'quick':
+      return OWN_PROCESS[module]?.split(' ').includes(rest.join('/')) ? name : `${module}/`;
+    case 'slow': {
+      const helpers = [...sources.usedBy(name)].filter((path) => !path.startsWith('src/'));
+      return helpers.some((path) => REAL.test(sources.textOf(path))) ? name : 'simulations/';
+    }
+    case 'browser':
+      return 'browser/';
+    default:
+      return name;
+  }
 }

@@ -1,4 +1,4 @@
-import { writeSync } from 'node:fs';
+import { readFileSync, writeSync } from 'node:fs';
 import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
 
@@ -9,11 +9,22 @@ export const NEXT_FILE = '(next file)';
 export interface Report {
   readonly kind: 'start' | 'pass' | 'fail' | 'skipped' | 'next-file' | 'end';
   readonly text: string;
+  /** The processor time so far, in seconds. Only the last report of each file has it. */
+  readonly cpu?: number;
 }
 
 /** Writes synchronously, because a simulation may not return to the event loop for minutes. */
 export function send(kind: Report['kind'], text = ''): void {
-  writeSync(3, `${JSON.stringify({ kind, text })}\n`);
+  const cpu = kind === 'next-file' || kind === 'end' ? cpuSeconds() : undefined;
+  writeSync(3, `${JSON.stringify({ kind, text, cpu })}\n`);
+}
+
+/** Linux also tells the time of the children that have ended, in hundredths of a second. */
+function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  const stat = process.platform === 'linux' ? readFileSync('/proc/self/stat', 'utf8') : '';
+  const [childUser = 0, childSystem = 0] = stat.slice(stat.lastIndexOf(')')).split(' ').slice(14, 16).map(Number);
+  return (user + system) / 1e6 + (childUser + childSystem) / 100;
 }
 
 /** A reporter for `node:test` that sends the results to the runner, and prints only diagnostics. */

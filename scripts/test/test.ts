@@ -2,42 +2,123 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { builtTests } from '../run.ts';
+import { affectedTests, changedFiles } from './changed-tests.ts';
+import { prepare } from './prepare.ts';
 import { runTests } from './run-tests.ts';
-import { groupTests, isSlow } from './test-groups.ts';
+import { type Group, groupTests, lengthOf, shardOf } from './test-groups.ts';
+import { Sources } from './test-sources.ts';
+import { allTests, ciRunsOf, isInDefaultCi, suiteOf } from './test-suites.ts';
+import { readTimes, type Times, writeTimes } from './test-times.ts';
 
-/*
- *     npm test                 the quick tests
- *     npm test -- --slow       the rest of those that need neither Java nor a browser
- *     npm run test:all         both
- *     npm test -- kit/state    only the files whose paths contain one of the arguments
- *     npm test -- --except kit/state    the other files
- */
-const {
-  values: { all, except, slow },
-  positionals: filters,
-} = parseArgs({
-  allowPositionals: true,
-  options: { all: { type: 'boolean' }, except: { type: 'boolean' }, slow: { type: 'boolean', default: false } },
-});
-const find = (filter: string): string[] => {
-  const found = builtTests('test', ['interop', 'bench', 'browser'], filter).filter(
-    (file) => all || isSlow(file) === slow,
-  );
-  if (found.length === 0) {
-    console.error(
-      `no test of this suite has '${filter}' in its path; \`npm run test:all\` has the quick and the slow ones`,
-    );
-    process.exit(1);
-  }
-  return found;
+const USAGE = `usage: npm test -- [option ...] [part of a path ...]
+
+Runs the quick tests, or only those whose paths contain one of the arguments.
+
+  --slow         the slow tests instead
+  --all          the quick and the slow tests; with --ci, every test
+  --interop      the tests with Java and with earlier versions instead
+  --browser      the tests in a browser instead
+  --ci           the tests of .ci/run, which installs what they need
+  --except       the files that the arguments do not name
+  --changed      only the tests that the uncommitted changes can affect
+  --since REF    the same, with the commits since a branch or commit
+  --shard 2/3    only the second of three parts of about equal length
+  --list         prints the groups of files, and runs nothing
+  --prepare      downloads and builds what the tests need, and runs nothing
+  --record       writes the times of the files that pass into test/times.tsv`;
+
+const FLAG = { type: 'boolean' } as const;
+const TEXT = { type: 'string' } as const;
+const OPTIONS = {
+  slow: FLAG,
+  all: FLAG,
+  interop: FLAG,
+  browser: FLAG,
+  ci: FLAG,
+  except: FLAG,
+  changed: FLAG,
+  since: TEXT,
+  shard: TEXT,
+  list: FLAG,
+  prepare: FLAG,
+  record: FLAG,
+  help: FLAG,
 };
-const named = new Set(filters.flatMap(find));
-const files = except || named.size === 0 ? find('').filter((file) => !named.has(file)) : [...named];
-// No test needs these certificates, and each of several hundred processes would parse them at start-up.
-delete process.env['NODE_EXTRA_CA_CERTS'];
-// The first test that installs the package packs it for all.
-const shared = mkdtempSync(join(tmpdir(), 'aeron-packed-'));
-process.env['PACKED_TARBALL'] = join(shared, 'package.tgz');
-process.exitCode = await runTests(groupTests(files));
-rmSync(shared, { recursive: true });
+
+type Options = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>['values'];
+
+process.exitCode = await main().catch((error: Error) => {
+  console.error(`${error.message}\nSee \`npm test -- --help\`.`);
+  return 1;
+});
+
+async function main(): Promise<number> {
+  const { values: options, positionals: filters } = parseArgs({ allowPositionals: true, options: OPTIONS });
+  if (options.help) {
+    console.log(USAGE);
+    return 0;
+  }
+  const sources = new Sources();
+  const times = new Map(readTimes());
+  let names = filter(allTests().filter(isInSuite(options)), filters, options.except === true);
+  if (options.changed || options.since !== undefined) {
+    const changed = changedFiles(options.since ?? 'HEAD');
+    const affected = affectedTests(names, changed, sources);
+    console.log(`changed files: ${changed.length}. They can affect ${affected.length} of ${names.length} test files.`);
+    names = affected;
+  }
+  const runs = names.flatMap((name) => (options.ci ? ciRunsOf(name) : [{ name }]));
+  const groups = shard(groupTests(runs, times, sources), options.shard ?? '1/1', times);
+  if (options.list || groups.length === 0) {
+    for (const { names, node } of groups) {
+      console.log(
+        `${lengthOf(names, times).toFixed(0).padStart(4)} s ${node ? ` Node.js ${node}:` : ''} ${names.join(' ')}`,
+      );
+    }
+    return 0;
+  }
+
+  prepare(groups);
+  if (options.prepare) {
+    return 0;
+  }
+  // No test needs these certificates, and each of several hundred processes would parse them at start-up.
+  delete process.env['NODE_EXTRA_CA_CERTS'];
+  // The first test that installs the package packs it for all.
+  const shared = mkdtempSync(join(tmpdir(), 'aeron-packed-'));
+  process.env['PACKED_TARBALL'] = join(shared, 'package.tgz');
+  const code = await runTests(groups, { onTime: (name, time) => times.set(name, time) });
+  rmSync(shared, { recursive: true });
+  if (options.record) {
+    writeTimes(times, allTests());
+  }
+  return code;
+}
+
+function isInSuite(options: Options): (name: string) => boolean {
+  if (options.ci) {
+    return (name) => options.all === true || isInDefaultCi(name);
+  }
+  const named = (['slow', 'interop', 'browser'] as const).filter((suite) => options[suite]);
+  const suites = options.all ? ['quick', 'slow', ...named] : named;
+  return (name) => (suites.length === 0 ? suiteOf(name) === 'quick' : suites.includes(suiteOf(name)));
+}
+
+function filter(names: readonly string[], parts: readonly string[], isExcept: boolean): string[] {
+  const matches = (name: string, part: string): boolean => `test/${name}.test.ts`.includes(part);
+  const unknown = parts.find((part) => !names.some((name) => matches(name, part)));
+  if (unknown !== undefined) {
+    const other = allTests().find((name) => matches(name, unknown));
+    const hint = other === undefined ? '' : `; ${other} is in the ${suiteOf(other)} suite`;
+    throw new Error(`no test of this suite has '${unknown}' in its path${hint}`);
+  }
+  return names.filter((name) => parts.length === 0 || parts.some((part) => matches(name, part)) !== isExcept);
+}
+
+function shard(groups: readonly Group[], text: string, times: Times): Group[] {
+  const [number = 0, count = 0] = /^(\d{1,3})\/(\d{1,3})$/.exec(text)?.slice(1).map(Number) ?? [];
+  if (number < 1 || number > count) {
+    throw new Error(`--shard takes a part and the number of parts, from 1/1 to 999/999, not '${text}'`);
+  }
+  return shardOf(groups, number, count, times);
+}

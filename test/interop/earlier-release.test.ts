@@ -13,7 +13,7 @@ const MEMBERS = [0, 1, 2] as const;
 const PATIENCE_MS = 60_000;
 const WRITERS = 8;
 
-for (const commit of ['b98a5020', 'cd6ada45', 'ab2abc82']) {
+for (const commit of ['b98a5020', 'cd6ada45', 'ab2abc82'] as const) {
   const earlier = earlierRelease(commit)!;
   const skip =
     earlier === undefined && `NOT TESTED: this clone does not have the commit ${commit}; fetch the whole history`;

@@ -1,0 +1,37 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../run.ts';
+
+/** The time of a test file in seconds. On Linux, `cpu` includes the processes that it has started and waited for. */
+export interface Time {
+  readonly wall: number;
+  readonly cpu: number;
+}
+
+/** Times by the name of the file, such as 'kit/host/timers'. */
+export type Times = ReadonlyMap<string, Time>;
+
+const TABLE = join(ROOT, 'test', 'times.tsv');
+const HEADER = 'wall s\tCPU s\tfile';
+/** What a file counts for until it has been measured. */
+const UNKNOWN_SECONDS = 5;
+
+export function readTimes(): Times {
+  const rows = readFileSync(TABLE, 'utf8').trim().split(/\r?\n/).slice(1);
+  return new Map(
+    rows.map((row) => row.split('\t')).map(([wall, cpu, name]) => [name!, { wall: Number(wall), cpu: Number(cpu) }]),
+  );
+}
+
+/** Writes a row for each of `names` that has a time. */
+export function writeTimes(times: Times, names: readonly string[]): void {
+  const rows = names.toSorted().flatMap((name) => {
+    const time = times.get(name);
+    return time === undefined ? [] : [`${time.wall.toFixed(1)}\t${time.cpu.toFixed(1)}\t${name}`];
+  });
+  writeFileSync(TABLE, `${[HEADER, ...rows].join('\n')}\n`);
+}
+
+export function secondsOf(name: string, times: Times): number {
+  return times.get(name)?.wall ?? UNKNOWN_SECONDS;
+}

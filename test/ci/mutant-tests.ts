@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import type { TestContext } from 'node:test';
+import { findMutants } from '../../scripts/mutation/mutants.ts';
+import { ROOT } from '../../scripts/run.ts';
+
+/** Runs `npm run mutants` for the mutants in or outside the consensus module, and reports each as a test. */
+export async function testMutants(test: TestContext, isConsensus: boolean): Promise<void> {
+  const names = findMutants([])
+    .filter(({ files }) => files[0]!.startsWith('src/cluster/consensus/') === isConsensus)
+    .map(({ name }) => name);
+  const child = spawn(process.execPath, ['build/scripts/mutation/mutants-main.js', '--jobs', '1', ...names], {
+    cwd: ROOT,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const closed = once(child, 'close');
+  const lines: string[] = [];
+  for await (const line of createInterface(child.stdout)) {
+    lines.push(line);
+    if (/^(found|NOT FOUND|FAILS) /.test(line)) {
+      await test.test(line, () => assert.match(line, /^found/));
+    }
+  }
+  assert.deepEqual(await closed, [0, null], lines.filter((line) => !line.startsWith('found')).join('\n'));
+  assert.equal(lines.at(-1), `${names.length} of ${names.length} planted faults were found`);
+}
