@@ -2,33 +2,25 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ClusterRun } from '../../src/simulation/cluster/cluster-run.ts';
 import { drawClusterScenario } from '../../src/simulation/cluster/draw-cluster-scenario.ts';
-import { findSuite, formatStoryLine, type SeedOutcome } from '../../src/simulation/internal.ts';
+import { findSuite } from '../../src/simulation/internal.ts';
+import { itPassesTenSeeds, passes } from './suite-seeds.ts';
 
-const suite = findSuite('cluster');
-
-function passes(seed: number): SeedOutcome {
-  const outcome = suite.run(seed);
-  if (outcome.failure !== undefined) {
-    const story = outcome.story.slice(-40).map(formatStoryLine);
-    assert.fail([`seed ${seed}: ${outcome.failure.message}`, ...outcome.scenario, ...story].join('\n'));
-  }
-  return outcome;
-}
+const clusterSuite = findSuite('cluster');
 
 describe('simulated clusters', () => {
-  it('lose no answered message, and behave identically in two runs with the same seed', () => {
-    const first = passes(6);
-    const second = passes(6);
+  const outcomeOf = itPassesTenSeeds(clusterSuite);
+
+  it('lose no answered message, and behave identically in two runs with the same seed', async () => {
+    const first = await outcomeOf(6);
+    const second = await passes(clusterSuite, 6);
     assert.equal(second.traceHash, first.traceHash);
     assert.deepEqual(second.story, first.story);
     assert(first.deliveredMessages > 50, `${first.deliveredMessages} messages`);
     assert(first.story.some(({ text }) => /answers are linearizable/.test(text)));
   });
 
-  it('lose none when disks are lost or foreign, and a member falls behind the purged log', () => {
-    const story = passes(39)
-      .story.map(({ text }) => text)
-      .join('\n');
+  it('lose none when disks are lost or foreign, and a member falls behind the purged log', async () => {
+    const story = (await passes(clusterSuite, 39)).story.map(({ text }) => text).join('\n');
     assert.match(story, /loses all its files/);
     assert.match(story, /on the volume of another cluster/);
     assert.doesNotMatch(story, /that is left out/);
@@ -42,11 +34,18 @@ describe('simulated clusters', () => {
     assert(run.story.lines.some(({ text }) => text.includes('is restored from')));
   });
 
-  it('elect a leader over slow links, with a member that has fallen behind the purged log', () => {
-    assert(passes(2034).visits.has('fault: slowness'));
+  it('elect a leader over slow links, with a member that has fallen behind the purged log', async () => {
+    await passes(clusterSuite, 2034, 'fault: slowness');
   });
 
-  it('can be resumed when they lose their leader while suspended (seed of an earlier fault)', () => {
-    passes(1080);
+  it('can be resumed when they lose their leader while suspended', () => {
+    const faults = [
+      { kind: 'suspend', atNs: 4e9, forNs: 3e9 },
+      { kind: 'kill', atNs: 5e9, member: 'leader', afterOperations: 0, restartAfterNs: 3e9 },
+    ] as const;
+    const run = new ClusterRun({ ...drawClusterScenario(6), faults, faultsNs: 9e9 }, {});
+    run.play();
+    const story = run.story.lines.map(({ text }) => text).join('\n');
+    assert.match(story, /newState=SUSPENDED.*is killed.*LEADER_READY.*oldState=SUSPENDED newState=ACTIVE/s);
   });
 });

@@ -1,26 +1,27 @@
-import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findSuite, formatStoryLine } from '../../src/simulation/internal.ts';
+import { findSuite } from '../../src/simulation/internal.ts';
+import { itPassesTenSeeds, passes } from './suite-seeds.ts';
+
+const graySuite = findSuite('gray');
 
 describe('A simulated cluster keeps answering and loses nothing', () => {
   for (const [seed, kind] of [
-    [3, 'hung syncs'],
     [175, 'lossy links'], // A service begins a snapshot while its archive syncs.
     [18, 'stuck service'],
     [32, 'starved'],
-    [1, 'blocked ports'],
   ] as const) {
-    it(`with a leader that is never repaired: ${kind}`, () => {
-      const { failure, story, visits } = findSuite('gray').run(seed);
-      assert.equal(failure, undefined, story.slice(-40).map(formatStoryLine).join('\n'));
-      assert(visits.has(`fault: ${kind}`));
+    it(`with a leader that is never repaired: ${kind}`, async () => {
+      await passes(graySuite, seed, `fault: ${kind}`);
     });
   }
 
-  for (const [seed, what] of [
-    [6102, 'a starved follower would be the first choice'],
-    [6185, 'a new leader is blocked by its first syncs, and all disks are slow'],
-  ] as const) {
-    it(`when ${what}`, () => assert.equal(findSuite('gray').run(seed).failure, undefined));
-  }
+  it('when a starved follower would be the first choice', async () => {
+    await passes(graySuite, 6102, 'fault: starved', 'fault: cannot receive');
+  });
+
+  it('when a new leader is blocked by its first syncs, and all disks are slow', async () => {
+    await passes(graySuite, 6185, 'fault: slowness', 'fault: blocked ports');
+  });
+
+  itPassesTenSeeds(graySuite, ['fault: hung syncs', 'fault: blocked ports']);
 });

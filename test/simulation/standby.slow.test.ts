@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { formatStoryLine } from '../../src/simulation/internal.ts';
+import { findSuite, formatStoryLine } from '../../src/simulation/internal.ts';
 import { StandbyRun } from '../../src/simulation/standby/standby-run.ts';
 import { drawStandbyScenario } from '../../src/simulation/standby/standby-scenario.ts';
+import { itPassesTenSeeds } from './suite-seeds.ts';
+
+const standbySuite = findSuite('standby');
 
 describe('a simulated standby with a service', () => {
   it('survives the loss of its source and a power failure, and members and a new cluster start from its snapshot', () => {
@@ -19,4 +22,8 @@ describe('a simulated standby with a service', () => {
     }
     assert(run.story.visits.has('event: members load its snapshot'));
   });
+});
+
+describe('simulated standbys', () => {
+  itPassesTenSeeds(standbySuite);
 });

@@ -1,57 +1,39 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findSuite, formatStoryLine, type SeedOutcome } from '../../src/simulation/internal.ts';
+import { findSuite } from '../../src/simulation/internal.ts';
+import { itPassesTenSeeds, passes } from './suite-seeds.ts';
 
-const suite = findSuite('transport');
-
-const outcomes = new Map<number, SeedOutcome>();
-
-/** Runs a seed, unless an earlier test has. */
-function passes(seed: number): SeedOutcome {
-  const outcome = outcomes.get(seed) ?? suite.run(seed);
-  outcomes.set(seed, outcome);
-  if (outcome.failure !== undefined) {
-    const story = outcome.story.slice(-30).map(formatStoryLine);
-    assert.fail([`seed ${seed}: ${outcome.failure.message}`, ...outcome.scenario, ...story].join('\n'));
-  }
-  return outcome;
-}
+const transportSuite = findSuite('transport');
 
 describe('simulated publications and subscriptions', () => {
-  it('deliver all messages (a few seeds)', () => {
-    let messages = 0;
-    for (let seed = 1001; seed <= 1012; seed++) {
-      messages += passes(seed).deliveredMessages;
-    }
-    assert(messages > 1_000, `${messages} messages`);
+  const outcomeOf = itPassesTenSeeds(transportSuite);
+
+  it('report destinations that are refused, and add them later', async () => {
+    const { story } = await passes(transportSuite, 129);
+    assert(story.filter(({ text }) => text.startsWith('subscriber 4 adds destination')).length > 1);
   });
 
-  it('report destinations that are refused (seeds of an earlier fault)', () => {
-    for (const seed of [129, 164]) {
-      passes(seed);
-    }
+  it('let a receiver that fell too far behind time out and join again', async () => {
+    const { story } = await passes(transportSuite, 472, 'fault: partition');
+    assert(story.some(({ text }) => /^subscriber \d+ loses session/.test(text)));
   });
 
-  it('keep images when padding extends beyond the window (seeds of an earlier fault)', () => {
-    for (const seed of [100_214, 300_336]) {
-      passes(seed);
+  it('pass other seeds that have found bugs', async () => {
+    for (const seed of [164, 100_214, 300_336]) {
+      await passes(transportSuite, seed);
     }
   });
 
-  it('let a receiver that fell too far behind time out and join again (seed of an earlier fault)', () => {
-    passes(472);
-  });
-
-  it('behave identically in two runs with the same seed, and differently with another', () => {
-    const first = passes(1003);
-    const second = suite.run(1003);
+  it('behave identically in two runs with the same seed, and differently with another', async () => {
+    const first = await outcomeOf(3);
+    const second = await passes(transportSuite, 3);
     assert.equal(second.traceHash, first.traceHash);
     assert.deepEqual(second.story, first.story);
-    assert.notEqual(passes(1004).traceHash, first.traceHash);
+    assert.notEqual((await outcomeOf(4)).traceHash, first.traceHash);
   });
 
-  it('print their scenario and their events', () => {
-    const { scenario, story, durationNs } = passes(1001);
+  it('print their scenario and their events', async () => {
+    const { scenario, story, durationNs } = await passes(transportSuite, 1001);
     assert(scenario.some((line) => /^host a 10\.0\.0\.1 /.test(line)));
     assert(scenario.some((line) => /^stream 1001 /.test(line)));
     assert(story.some(({ text }) => text === 'everything was released'));

@@ -3,9 +3,7 @@ import { describe, it } from 'node:test';
 import { callerOf } from '../../../src/kit/client/mod.ts';
 import type { Release } from '../../../src/kit/code/release/mod.ts';
 import { RELEASE_CALL } from '../../../src/kit/host/mod.ts';
-import { formatStoryLine } from '../../../src/simulation/internal.ts';
 import { MEMBER } from '../../security/keys.ts';
-import { deploySuite } from './deploy-suite.ts';
 import { feesRelease } from './fees.ts';
 import { releaseSite } from './release-site.ts';
 
@@ -170,13 +168,6 @@ describe('A deploy', () => {
         );
         assert.equal((await client.pay()).fee, 1);
       });
-    });
-  }
-
-  for (const seed of [1, 2]) {
-    it(`survives kills at any stage (seed ${seed} of the suite deploy)`, async () => {
-      const { failure, story } = await deploySuite.run(seed);
-      assert.equal(failure, undefined, [failure?.stack, ...story.map(formatStoryLine)].join('\n'));
     });
   }
 });

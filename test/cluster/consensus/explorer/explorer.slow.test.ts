@@ -1,23 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { VotingRight } from '../../../../src/cluster/consensus/core/voting-right.ts';
+import { itPassesTenSeeds } from '../../../simulation/suite-seeds.ts';
 import { explorerSuite } from './explorer-suite.ts';
 import { failureOf } from './shrink-script.ts';
 
 describe('the explorer', () => {
-  for (const [seed, members] of [
-    [1, 'three'],
-    [3, 'five'],
-  ] as const) {
-    it(`finds no schedule with which ${members} members break a rule or stop, and tries every kind of fault`, () => {
-      const { failure, visits } = explorerSuite.run(seed);
-      assert.ifError(failure);
-      assert.deepEqual(
-        explorerSuite.visitable.filter((what) => !visits.has(what)),
-        [],
-      );
-    });
-  }
+  // Every third seed has five members.
+  itPassesTenSeeds(explorerSuite, explorerSuite.visitable);
 
   it('finds that a member votes without its disk, and shrinks that to a short script which passes without the fault', (t) => {
     const planted = t.mock.method(VotingRight.prototype, 'mayBallotWith', () => true);
