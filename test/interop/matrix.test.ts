@@ -18,7 +18,14 @@ import { type Language, Stage } from './stage.ts';
 
 type Combination = Readonly<Record<Component, Language>>;
 
-const combinations: readonly Combination[] = Array.from({ length: 2 ** COMPONENTS.length }, (_, bits) => {
+/**
+ * A bit is set for each component in TypeScript. In these six of the 32 combinations, any two components meet in all four pairs of
+ * languages. `INTEROP_MATRIX=all` runs the others too.
+ */
+const PAIRWISE = [0b11111, 0b00011, 0b00110, 0b01100, 0b11000, 0b10001];
+const ALL = Array.from({ length: 2 ** COMPONENTS.length }, (_, bits) => bits);
+
+const combinations: readonly Combination[] = (process.env['INTEROP_MATRIX'] === 'all' ? ALL : PAIRWISE).map((bits) => {
   const languages = COMPONENTS.map((component, i) => [component, (bits >> i) & 1 ? 'typescript' : 'java'] as const);
   return Object.fromEntries(languages) as unknown as Combination;
 });
@@ -90,6 +97,14 @@ describe('one node with components of Java and TypeScript', () => {
     await stage.clear();
     const header = COMPONENTS.map((component) => component.padEnd(10)).join('  ');
     console.log(['', `${header}  bids, snapshot, restart`, ...table, ''].join('\n'));
+  });
+
+  it('has any two components in all four pairs of languages', () => {
+    for (const one of COMPONENTS) {
+      for (const other of COMPONENTS.filter((component) => component !== one)) {
+        assert.equal(new Set(combinations.map((each) => `${each[one]} ${each[other]}`)).size, 4, `${one} and ${other}`);
+      }
+    }
   });
 
   for (const combination of combinations) {
