@@ -58,7 +58,7 @@ async function valuesOf(code: string): Promise<string[]> {
   );
 }
 
-interface Declaration {
+export interface Declaration {
   readonly file: string;
   readonly name: string;
 }
@@ -73,7 +73,7 @@ function typesOf(entry: string, hasMembers: boolean): string[] {
 }
 
 /** The exports of a file with types, and where each of them is declared. */
-function exportsOf(file: string): Map<string, Declaration> {
+export function exportsOf(file: string): Map<string, Declaration> {
   const text = textOf(file);
   const found = new Map<string, Declaration>();
   for (const [, from] of text.matchAll(/^export \* from '(.+?)';/gm)) {

@@ -37,6 +37,10 @@ const PROGRAMS: Readonly<
     ['samples/hello.js', [], /^hello$/],
     ['samples/counter/main.js', ['counted', 'to', 'be'], /^to: 1, be: 1$/],
   ],
+  ab2abc82: [
+    ['samples/hello.js', [], /^hello$/],
+    ['samples/counter/main.js', ['counted', 'to', 'be'], /^to: 1, be: 1$/],
+  ],
 };
 
 describe('programs written for earlier releases', () => {

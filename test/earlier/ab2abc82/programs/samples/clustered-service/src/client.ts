@@ -1,0 +1,26 @@
+/** Trades for some seconds, or until Ctrl-C, and counts the result: `node build/client.js 20`. */
+import { ShutdownSignalBarrier } from 'aeron-ts';
+import { Side } from './generated/messages.js';
+import { PositionsClient } from './positions-client.js';
+import { flags, keyOf, members, positionals } from './settings.js';
+import { stopWithNpm } from './stop-with-npm.js';
+
+stopWithNpm();
+
+const seconds = Number(positionals[0] ?? 20);
+const timeouts = flags.java ? 'upstream' : 'local-network';
+const stop = new ShutdownSignalBarrier().abortSignal;
+await using client = new PositionsClient({ members, credentials: keyOf('client'), timeouts, signal: stop });
+
+const before = await client.position('ACME');
+let position = before;
+let trades = 0;
+let leader: number | undefined;
+for (const end = Date.now() + 1000 * seconds; Date.now() < end && !stop.aborted; trades++) {
+  position = await client.trade({ symbol: 'ACME', side: Side.BUY, quantity: 1n });
+  if (client.leaderMemberId !== leader) {
+    leader = client.leaderMemberId;
+    console.log(`member ${leader} leads`);
+  }
+}
+console.log(`${trades} trades of 1, and the position has grown by ${position - before} to ${position}`);

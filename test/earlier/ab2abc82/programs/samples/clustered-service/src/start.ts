@@ -1,0 +1,21 @@
+/** Starts all members on this machine, each in a process of its own. Where each has its own machine, run server.js there. */
+import { fork } from 'node:child_process';
+import { requireJava } from './java-member.js';
+import { flags, members } from './settings.js';
+import { stopWithNpm } from './stop-with-npm.js';
+
+stopWithNpm();
+
+if (flags.java) requireJava();
+const server = new URL('./server.js', import.meta.url);
+const processes = members.map((_, id) => fork(server, [String(id), ...process.argv.slice(2)]));
+for (const each of processes) {
+  each.on('exit', (code) => {
+    if (code) process.exitCode = code;
+  });
+}
+for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+  process.on(signal, () => {
+    for (const each of processes) each.kill(signal);
+  });
+}

@@ -1,0 +1,26 @@
+/** Starts the production programs on this machine: the members of members.ts, the web server and a worker. */
+import { execFileSync, fork } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { keyOf, members } from './members.js';
+import { stopWithNpm } from './stop-with-npm.js';
+
+stopWithNpm();
+
+if (!existsSync('credentials')) execFileSync('aeron', ['credentials', 'init']);
+for (const role of ['gateway', 'worker']) {
+  if (!existsSync(keyOf(role))) execFileSync('aeron', ['credentials', 'create', role, '--role', role]);
+}
+
+const env = { GATEWAY_URL: `http://127.0.0.1:${process.env['PORT'] ?? 8080}`, ...process.env };
+const start = (program: string, ...words: string[]) => fork(new URL(program, import.meta.url), words, { env });
+const processes = [...members.map((_, id) => start('server.js', `${id}`)), start('web-server.js'), start('worker.js')];
+for (const each of processes) {
+  each.on('exit', (code) => {
+    if (code) process.exitCode = code;
+  });
+}
+for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+  process.on(signal, () => {
+    for (const each of processes) each.kill(signal);
+  });
+}

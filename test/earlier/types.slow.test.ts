@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { withoutComments } from '../../scripts/check/imports.ts';
+import { earlierRelease } from '../../scripts/earlier-release.ts';
+import { ROOT } from '../../scripts/run.ts';
+import { changedTypes, type Declarations } from './changed-types.ts';
+
+/** Types that have changed, and why no program that follows the documentation minds. */
+const ACCEPTED = {
+  ERROR_CODES: 'Its type has the wording of each advice. names.test.ts has the codes.',
+  ConsensusModuleContext: 'Its `members` have lost internal fields of the consensus core. Their class is not exported.',
+};
+
+/** The compiler cannot compare two copies of the conditional types of these, so their files must stay as they are. */
+const NOT_COMPARABLE = { definePart: 'kit/definition/parts.d.ts', usePages: 'kit/react/mod.d.ts' };
+
+const dist = earlierRelease('ab2abc82');
+const skip = dist === undefined && 'NOT TESTED: this clone does not have the commit ab2abc82; fetch the whole history';
+
+describe('The declarations of ab2abc82', { skip }, () => {
+  const work = mkdtempSync(join(tmpdir(), 'aeron-types-'));
+  let earlier: Declarations;
+  const current = join(ROOT, 'build', 'src');
+  before(() => {
+    const cwd = join(dist!, '..', '..');
+    const options = ['--emitDeclarationOnly', '--noCheck', '--outDir', work, '--tsBuildInfoFile', join(work, 'info')];
+    execFileSync(join(cwd, 'node_modules/.bin/tsc'), options, { cwd });
+    const { exports } = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8'));
+    const entries = Object.values<{ types?: string }>(exports).flatMap(({ types }) => types ?? []);
+    earlier = { folder: join(work, 'src'), entries: entries.map((path) => path.replace('./build/src/', '')) };
+  });
+  after(() => rmSync(work, { recursive: true }));
+
+  function unexpectedChanges(change?: (text: string) => string): Map<string, string> {
+    const changes = changedTypes(earlier, current, mkdtempSync(join(work, 'check-')), change);
+    return new Map([...changes].filter(([name]) => !(name in ACCEPTED || name in NOT_COMPARABLE)));
+  }
+
+  it('compile against the current ones', () => {
+    assert.deepEqual(unexpectedChanges(), new Map(), 'keep the old type, and add a new name for the new one');
+    for (const path of Object.values(NOT_COMPARABLE)) {
+      const [was, now] = [earlier.folder, current].map((folder) =>
+        withoutComments(readFileSync(join(folder, path), 'utf8')),
+      );
+      assert.equal(now!.replace(/\s+/g, ' '), was!.replace(/\s+/g, ' '), path);
+    }
+  });
+
+  it('do not if a field or the parameter of a method is widened, or an option becomes required', () => {
+    const changes = unexpectedChanges((text) =>
+      text
+        .replace('readonly next?: Key | null | undefined;', 'readonly next?: Key | null | undefined | false;')
+        .replace(/(interface ClientSession \{.*?offer\(buffer: MessageBytes)/s, '$1 | number')
+        .replace(/(interface ProjectionOptions<.*\{)/, '$1 readonly size: number;'),
+    );
+    assert.deepEqual([...changes.keys()].sort(), ['ClientSession', 'ProjectionOptions', 'ProjectionPage']);
+  });
+});
