@@ -1,12 +1,18 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { staleFiles } from '../generate/generate.ts';
+import { findMutants, staleMutants } from '../mutation/mutants.ts';
 import { ROOT, run, tool } from '../run.ts';
+import { Sources } from '../test/test-sources.ts';
+import { allTests } from '../test/test-suites.ts';
 import { codesNotInTable, unusedCodes } from './error-codes.ts';
+import { untestedGuarantees } from './guarantees.ts';
 import { readSources } from './imports.ts';
 import { layerViolations } from './layers.ts';
 import { unreadOptions } from './unread-options.ts';
 
 const sources = readSources(join(ROOT, 'src'));
+const guarantees = readFileSync(join(ROOT, 'docs/concepts/guarantees.md'), 'utf8');
 
 /** `npm run check`: static checks of the sources. The build has checked the types. */
 const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
@@ -24,6 +30,8 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   ['unused error codes', () => report(unusedCodes(sources))],
   ['options that nothing reads', () => report(unreadOptions(sources))],
   ['generated files', () => report(staleFiles().map((path) => `${path} is out of date: run \`npm run generate\``))],
+  ['tests of the guarantees', () => report(untestedGuarantees(guarantees, allTests(), new Sources()))],
+  ['mutants that no longer apply', () => report(staleMutants(findMutants([])))],
   ['unused exports and dependencies', () => run(tool('knip'), [])],
 ];
 
