@@ -26,6 +26,7 @@ export class ClusterFaultScript {
   #underWay = 0;
   #changeId = 0n;
   #isReplacing = false;
+  #operatorWrites = 0;
 
   constructor(stage: ClusterStage, members: readonly OperatedMember[], clients: readonly ClusterClientProgram[]) {
     this.#stage = stage;
@@ -114,6 +115,10 @@ export class ClusterFaultScript {
   }
 
   #strike(fault: ClusterFault, atEdge: number | undefined): void {
+    if (this.#operatorWrites > 0 && (fault.kind === 'disk' || fault.kind === 'fill')) {
+      this.#for(RETRY_NS, () => this.#strike(fault, atEdge));
+      return;
+    }
     this.#stage.story.tell(
       describeClusterFault(fault) + (atEdge === undefined ? '' : ` (${fault.edge} of m${atEdge})`),
     );
@@ -251,17 +256,25 @@ export class ClusterFaultScript {
     } else {
       member.kill();
       member.hasData = false;
-      const unmount = this.#foreignVolume!.mount(member.host);
+      const unmount = this.#asOperator(() => this.#foreignVolume!.mount(member.host));
       const end = () => {
         if (member.hasDiskTrouble) {
           this.#for(RETRY_NS, end);
         } else {
           member.kill();
-          unmount();
+          this.#asOperator(unmount);
         }
       };
       this.#for(fault.forNs, end);
     }
+  }
+
+  /** The world runs on during the operator's syncs. Faults of disks wait, because they would only make the script fail. */
+  #asOperator<T>(write: () => T): T {
+    this.#operatorWrites++;
+    const result = write();
+    this.#operatorWrites--;
+    return result;
   }
 
   #replace(member: OperatedMember, restartAfterNs: number): void {
@@ -309,7 +322,7 @@ export class ClusterFaultScript {
     }
     source.kill(restartAfterNs);
     for (const member of this.#members.filter((each) => each !== source)) {
-      member.restoreFrom(source, restartAfterNs);
+      this.#asOperator(() => member.restoreFrom(source, restartAfterNs));
     }
   }
 
