@@ -225,6 +225,7 @@ function linesOf(output: string): string[] {
   return output
     .replaceAll(/^\d\d:\d\d:\d\d /gm, '')
     .replaceAll(/sbeSchemaVersion=\d+/g, 'sbeSchemaVersion=...')
+    .replace('INFO: Mark file', 'INFO: mark file') // 1.47 has a capital letter; 1.51 and ours do not.
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('WARNING'));
 }

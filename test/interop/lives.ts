@@ -124,7 +124,7 @@ export function describeLives(language: Language): void {
       const rivals = languages.map((rival) => stage.startDriver(rival, place.directory, driver));
       for (const rival of rivals) {
         assert.notEqual(await rival.exit(), 0);
-        assert.match(rival.output, /Active media driver detected/);
+        assert.match(rival.output, /active (media )?driver detected/i);
       }
 
       await killed.kill();
