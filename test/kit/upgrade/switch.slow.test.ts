@@ -332,6 +332,8 @@ describe('A member that is away in a switch', () => {
     it(`catches up as advised if it starts in the pause without the old version: ${way}`, async () => {
       const { cluster, client } = await started();
       const goOn = await paused(cluster, second);
+      // The client reconnects. After the snapshot, its messages would stop the member earlier, with another error.
+      await cluster.run(500);
       assert(cluster.simulated.cluster.leader!.takeSnapshot());
       await cluster.run(300);
       const [away] = cluster.followers as [number];
