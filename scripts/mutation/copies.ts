@@ -59,11 +59,18 @@ export class Copies {
   }
 
   /** Runs a built test file in a copy until its first test fails, with the same random inputs each time. */
-  runTest(copy: string, test: string, limitMs: number, environment: NodeJS.ProcessEnv = {}): Promise<Result> {
+  runTest(
+    copy: string,
+    test: string,
+    limitMs: number,
+    environment: NodeJS.ProcessEnv = {},
+    title?: string,
+  ): Promise<Result> {
     const imports = ['test/test-seed', 'mutation/test-cases'].map(
       (name) => `--import=${pathToFileURL(join(copy, 'build/scripts', name))}.js`,
     );
-    const args = [...imports, '--test-reporter=tap', `build/${test}`];
+    const only = title === undefined ? [] : [`--test-name-pattern=^${title.replace(/[^\w ]/g, '\\$&')}$`];
+    const args = [...imports, ...only, '--test-reporter=tap', `build/${test}`];
     return this.run(copy, args, limitMs, { environment, end: FAILURE });
   }
 

@@ -17,6 +17,8 @@ export interface Mutant {
   readonly files: readonly string[];
   /** The test file that has to find the fault, such as 'test/cluster/consensus/core/elections.slow.test.ts'. */
   readonly test: string;
+  /** The title of the test in that file that finds it. Without one, all tests of the file run. */
+  readonly title: string | undefined;
   /** What simulations have found, such as 'election seed 17'; undefined when none has looked for the fault. */
   readonly simulated: string | undefined;
 }
@@ -38,12 +40,13 @@ export function findMutants(words: readonly string[]): Mutant[] {
     .map((file) => {
       const patch = join(FOLDER, file);
       const text = readFileSync(patch, 'utf8');
-      const [, test, simulated] = /^[\s\S]+?\n\nFound by (\S+)\n(?:In simulation: (.+)\n)?/.exec(text) ?? [];
+      const [, test, title, simulated] =
+        /^[\s\S]+?\n\nFound by (\S+?)(?:: (.+))?\n(?:In simulation: (.+)\n)?/.exec(text) ?? [];
       if (test === undefined) {
         throw new Error(`${patch} does not say what is wrong, and 'Found by test/...', before its changes`);
       }
       const files = [...text.matchAll(/^\+\+\+ b\/(.+)$/gm)].map(([, path]) => path!);
-      return { name: file.replace(/\.patch$/, ''), patch, files, test, simulated };
+      return { name: file.replace(/\.patch$/, ''), patch, files, test, title, simulated };
     });
 }
 
@@ -60,6 +63,14 @@ export function suiteOf({ files, name, simulated }: Mutant): string | undefined 
     return undefined;
   }
   return name.startsWith('consensus-') && files[0]!.includes('/core/') ? 'explorer' : suite;
+}
+
+/** Writes into the patch which test of its file has found the fault. */
+export function noteTitle({ patch, test }: Mutant, title: string): void {
+  writeFileSync(
+    patch,
+    readFileSync(patch, 'utf8').replace(/^Found by .+$/m, () => `Found by ${test}: ${title}`),
+  );
 }
 
 /** Writes into the patch what simulations have found. */

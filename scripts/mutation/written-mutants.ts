@@ -3,14 +3,15 @@ import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT, tool } from '../run.ts';
-import { Copies, firstFailure } from './copies.ts';
-import { drawMutants, findMutants, type Mutant, noteSimulation, staleMutants, suiteOf } from './mutants.ts';
+import { Copies, firstFailure, type Result } from './copies.ts';
+import { drawMutants, findMutants, type Mutant, noteSimulation, noteTitle, staleMutants, suiteOf } from './mutants.ts';
 
 /*
  *     npm run mutants                                plants each bug of test/mutants, and runs the test that must catch it
  *     npm run mutants -- consensus-vote simulator-   those whose names contain one of the words
  *     npm run mutants -- --draw 15                   a sample, which depends on the commit
  *     npm run mutants -- --jobs 1                    one at a time, instead of two
+ *     npm run mutants -- --record consensus-vote     runs the whole test file, and notes in the patch which test is enough
  *     npm run mutants -- --simulate 200 consensus-   searches with up to 200 simulation seeds, and notes the result in each patch
  *
  * The folder of the copies also has
@@ -30,7 +31,12 @@ type Search = (mutant: Mutant, copy: string) => Promise<string | undefined>;
 
 const { values: options, positionals: words } = parseArgs({
   allowPositionals: true,
-  options: { draw: { type: 'string' }, simulate: { type: 'string' }, jobs: { type: 'string', default: '2' } },
+  options: {
+    draw: { type: 'string' },
+    simulate: { type: 'string' },
+    record: { type: 'boolean' },
+    jobs: { type: 'string', default: '2' },
+  },
 });
 const mutants = choose();
 // All of them, also when only a few are drawn: nothing else notices that a patch does not fit the code any more.
@@ -58,6 +64,9 @@ await copies.each(mutants, async (mutant, copy) => {
   found += what === undefined ? 0 : 1;
 });
 console.log(`${found} of ${mutants.length} planted faults were found`);
+if (found < mutants.length && options.simulate === undefined) {
+  console.log('If a test was renamed, or another one of its file finds the fault, run this with --record.');
+}
 process.exit(found === mutants.length ? 0 : 1);
 
 function choose(): Mutant[] {
@@ -74,22 +83,31 @@ function choose(): Mutant[] {
 
 /** All tests are run without a fault first: one that fails then finds nothing. */
 async function searchByTests(): Promise<Search> {
+  const titleOf = ({ title }: Mutant): string | undefined => (options.record ? undefined : title);
+  const keyOf = (mutant: Mutant): string => `${mutant.test} ${titleOf(mutant) ?? ''}`.trim();
+  const runTest = (mutant: Mutant, copy: string, limitMs: number): Promise<Result> =>
+    copies.runTest(copy, compiled(mutant.test), limitMs, {}, titleOf(mutant));
   const durations = new Map<string, number>();
-  await copies.each([...new Set(mutants.map(({ test }) => test))], async (test, copy) => {
-    const { isGood, output, durationMs } = await copies.runTest(copy, compiled(test), 10 * MINUTE_MS);
+  await copies.each([...new Map(mutants.map((mutant) => [keyOf(mutant), mutant]))], async ([key, mutant], copy) => {
+    const { isGood, output, durationMs } = await runTest(mutant, copy, 10 * MINUTE_MS);
     if (isGood) {
-      durations.set(test, durationMs);
+      durations.set(key, durationMs);
+      console.log(`passes     ${key}, without a planted fault (${(durationMs / 1000).toFixed(1)} s)`);
     } else {
-      console.log(`FAILS      ${test}, without a planted fault: ${firstFailure(output)}`);
+      console.log(`FAILS      ${key}, without a planted fault: ${firstFailure(output)}`);
     }
   });
-  return async ({ test }, copy) => {
-    const usualMs = durations.get(test);
+  return async (mutant, copy) => {
+    const usualMs = durations.get(keyOf(mutant));
     if (usualMs === undefined) {
       return undefined;
     }
-    const { isGood, output } = await copies.runTest(copy, compiled(test), PATIENCE * usualMs + MINUTE_MS);
-    return isGood ? undefined : `${test}, ${firstFailure(output)}`;
+    const { isGood, output } = await runTest(mutant, copy, PATIENCE * usualMs + MINUTE_MS);
+    const title = /^ *not ok [1-9]\d* - (.*)$/m.exec(output)?.[1];
+    if (options.record && title !== undefined) {
+      noteTitle(mutant, title.replace(/\\(.)/g, '$1'));
+    }
+    return isGood ? undefined : `${mutant.test}, ${firstFailure(output)}`;
   };
 }
 

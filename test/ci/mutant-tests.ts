@@ -19,10 +19,10 @@ export async function testMutants(test: TestContext, isConsensus: boolean): Prom
   const lines: string[] = [];
   for await (const line of createInterface(child.stdout)) {
     lines.push(line);
-    if (/^(found|NOT FOUND|FAILS) /.test(line)) {
-      await test.test(line, () => assert.match(line, /^found/));
+    if (/^(passes|found|NOT FOUND|FAILS) /.test(line)) {
+      await test.test(line, () => assert.match(line, /^(passes|found)/));
     }
   }
-  assert.deepEqual(await closed, [0, null], lines.filter((line) => !line.startsWith('found')).join('\n'));
+  assert.deepEqual(await closed, [0, null], lines.filter((line) => !/^(passes|found)/.test(line)).join('\n'));
   assert.equal(lines.at(-1), `${names.length} of ${names.length} planted faults were found`);
 }

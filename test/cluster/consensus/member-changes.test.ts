@@ -189,14 +189,12 @@ describe('the members of a simulated cluster', () => {
     site.members[0]!.kill();
     world.heal();
 
-    // They are a majority of the list before, and must not win a ballot.
-    const roles = () => site.members.map((member) => member.describe()).join();
-    await site.three.settle(2 * SECOND_NS);
-    assert.doesNotMatch(roles(), /role 2/);
+    // They are a majority of the list before, and must not win a ballot, not even for a moment.
+    const hasWinner = () => site.members.some((member) => member.describe().includes('role 2'));
+    assert.equal(world.runUntil(hasWinner, 2 * SECOND_NS), false);
     site.restart(1);
     site.restart(2);
-    await site.three.settle(2 * SECOND_NS);
-    assert.doesNotMatch(roles(), /role 2/);
+    assert.equal(world.runUntil(hasWinner, 2 * SECOND_NS), false);
     site.restart(0);
     await site.three.until(() =>
       site.errors.some((error) => /^2: .* not in the list of members, and waits/.test(error)),

@@ -42,6 +42,21 @@ describe('a member that canvasses', () => {
     assert.equal(new LoneMember({ config: { appointedLeaderId: 1 } }).msInState(...OTHERS), Infinity);
   });
 
+  it('lets another member stand first if that one runs far more often', () => {
+    const delays = { diskDelayNs: 0, serviceDelayNs: 0 };
+    const report = {
+      type: 'healthReport',
+      memberId: 1,
+      fitness: 2,
+      logPosition: -1,
+      suspectId: -1,
+      ...delays,
+    } as const;
+    // Time counts for health only between its checks, so all these reports arrive while this member does not run.
+    const msAfter = (reports: number) => new LoneMember().step(...Array(reports).fill(report)).msInState(...OTHERS);
+    assert.deepEqual([msAfter(5), msAfter(30)], [10, 30_000]);
+  });
+
   it('lets the others lead for two heartbeat timeouts after it has failed to, if they can', () => {
     const failed = (appointedLeaderId = -1) =>
       LoneMember.in('LEADER_INIT', { config: { appointedLeaderId } })
