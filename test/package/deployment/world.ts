@@ -12,6 +12,10 @@ import type { Project } from './project.ts';
 import { relay } from './relay.ts';
 
 export const SYSTEM_PATH = '/tools:/usr/sbin:/usr/bin';
+/** conda-forge's Node.js loads its libraries from `../lib` or `./lib`. */
+const NODE_LIBRARIES: Mount[] = existsSync(join(process.execPath, '../../conda-meta'))
+  ? [[join(process.execPath, '../../lib'), '/tools/lib', 'ro']]
+  : [];
 
 export type Mount = readonly [from: string, to: string, mode: 'ro' | 'rw'];
 
@@ -142,6 +146,7 @@ export class World {
       ...mounts,
       ...shared.map((path): Mount => [path, path, 'ro']),
       [process.execPath, '/tools/node', 'ro'],
+      ...NODE_LIBRARIES,
       [this.project.packages, '/packages/node_modules', 'ro'],
     ];
     // A mount point may be inside an earlier mount, as when the checkout is in /tmp.
