@@ -8,7 +8,7 @@ import { runTests } from './run-tests.ts';
 import { type Group, groupTests, lengthOf, shardOf } from './test-groups.ts';
 import { Sources } from './test-sources.ts';
 import { allTests, ciRunsOf, isInDefaultCi, suiteOf } from './test-suites.ts';
-import { readTimes, type Times, writeTimes } from './test-times.ts';
+import { readTimes, type Time, type Times, writeTimes } from './test-times.ts';
 
 const USAGE = `usage: npm test -- [option ...] [part of a path ...]
 
@@ -60,7 +60,8 @@ async function main(): Promise<number> {
   }
   const sources = new Sources();
   const times = new Map(readTimes());
-  let names = filter(allTests().filter(isInSuite(options)), filters, options.except === true);
+  const tests = allTests();
+  let names = filter(tests.filter(isInSuite(options)), filters, options.except === true);
   if (options.changed || options.since !== undefined) {
     const changed = changedFiles(options.since ?? 'HEAD');
     const affected = affectedTests(names, changed, sources);
@@ -87,11 +88,9 @@ async function main(): Promise<number> {
   // The first test that installs the package packs it for all.
   const shared = mkdtempSync(join(tmpdir(), 'aeron-packed-'));
   process.env['PACKED_TARBALL'] = join(shared, 'package.tgz');
-  const code = await runTests(groups, { onTime: (name, time) => times.set(name, time) });
+  const record = (name: string, time: Time): void => writeTimes(times.set(name, time), tests);
+  const code = await runTests(groups, options.record ? { onTime: record } : {});
   rmSync(shared, { recursive: true });
-  if (options.record) {
-    writeTimes(times, allTests());
-  }
   return code;
 }
 
