@@ -1,7 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
-import { importsOf, typescriptFiles } from '../check/imports.ts';
+import { importsOf, typescriptFiles, withoutComments } from '../check/imports.ts';
 import { ROOT } from '../run.ts';
+
+/** A file that runs in a thread or a process counts as imported by the one that names it. */
+const STARTED = /'([\w./-]+)\.js', import\.meta\.url/g;
 
 /** The source files of the project and their imports. Paths are relative to its root, such as 'test/ports.ts'. */
 export class Sources {
@@ -37,7 +40,8 @@ export class Sources {
     if (file === undefined) {
       const text = readSource(path);
       const relatives = importsOf(text).filter((specifier) => specifier.startsWith('.'));
-      file = { text, imports: relatives.map((specifier) => posix.join(posix.dirname(path), specifier)) };
+      const started = [...withoutComments(text).matchAll(STARTED)].map(([, name]) => `${name}.ts`);
+      file = { text, imports: [...relatives, ...started].map((each) => posix.join(posix.dirname(path), each)) };
       this.#files.set(path, file);
     }
     return file;

@@ -52,6 +52,7 @@ describe('A change', () => {
   for (const [path, affected, unaffected] of [
     ['src/kit/client/mod.ts', ['kit/client/connect', 'package/package'], ['driver/stand-in']],
     ['src/cli/main.ts', ['cli/backup.slow', 'docs/tutorial.slow'], ['kit/host/timers']],
+    ['src/launch/thread/node-thread.ts', ['kit/smoke', 'kit/defaults'], ['driver/stand-in']],
     ['src/agrona/mod.ts', ['driver/stand-in'], []],
     ['test/ports.ts', ['kit/serve.slow'], ['driver/stand-in']],
     ['test/kit/releases/member-main.ts', ['interop/node-versions'], ['driver/stand-in']],
