@@ -46,6 +46,6 @@ describe('simulated clusters', () => {
     const run = new ClusterRun({ ...drawClusterScenario(6), faults, faultsNs: 9e9 }, {});
     run.play();
     const story = run.story.lines.map(({ text }) => text).join('\n');
-    assert.match(story, /newState=SUSPENDED.*is killed.*LEADER_READY.*oldState=SUSPENDED newState=ACTIVE/s);
+    assert.match(story, /newState=SUSPENDED.*is killed.*leads term 1.*oldState=SUSPENDED newState=ACTIVE/s);
   });
 });
