@@ -259,7 +259,7 @@ describe('the stand-in for a busy thread', () => {
         [first, look(2)],
         [
           [HEARTBEAT, message(id, 0), setup(id, 64)],
-          [HEARTBEAT, message(id, 64), setup(id, 128)],
+          [HEARTBEAT, message(id, 0), message(id, 64), setup(id, 128)],
         ],
       );
       sessions.add(id);
@@ -277,13 +277,18 @@ describe('the stand-in for a busy thread', () => {
     nak(id, 64);
     nak(id, 0, { length: 27 });
     nak(id, 0, { type: Header.HDR_TYPE_RSP_SETUP });
-    assert.equal(look(2).length, 3);
+    assert.equal(look(2).length, 4);
     for (let i = 0; i < 70; i++) {
       nak(id + 1, 0);
     }
     nak(id, 64);
-    assert.deepEqual(look(2), [HEARTBEAT, [...message(id, 64), ...message(id, 128)], message(id, 128), setup(id, 192)]);
-    assert.equal(look(60).length, 3);
+    assert.deepEqual(look(2), [
+      HEARTBEAT,
+      [...message(id, 64), ...message(id, 128)],
+      ...[0, 64, 128].map((position) => message(id, position)),
+      setup(id, 192),
+    ]);
+    assert.equal(look(60).length, 6, 'a heartbeat, the last four messages and a setup');
     nak(id, 0);
     assert.deepEqual(look(2)[1], Array.from({ length: 1408 / 64 }, (_, i) => message(id, i * 64)).flat());
   });
