@@ -33,7 +33,7 @@ const ONLY_WITH_ALL: readonly RegExp[] = [
   /^(security\/(suites|processes)|launch\/(verify-determinism|node)|observe\/explain\/situations)\.slow$/,
   /^(cli\/transfer\/processes|playground\/play|samples\/shop-payments|cluster\/consensus\/(extension|missing-files))\.slow$/,
   /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention))\.slow$/,
-  /^package\/(samples|template-from-git|deployment\/matrix-.*)$/,
+  /^package\/(samples|template-from-git|deployment\/(compose|kubernetes|matrix-.*))$/,
   /^ci\/other-mutants$/,
 ];
 

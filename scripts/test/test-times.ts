@@ -5,6 +5,7 @@ import { ROOT } from '../run.ts';
 /** The time of a test file in seconds. On Linux, `cpu` includes the processes that it has started and waited for. */
 export interface Time {
   readonly wall: number;
+  /** NaN if the table has none. */
   readonly cpu: number;
 }
 
@@ -19,7 +20,9 @@ const UNKNOWN_SECONDS = 5;
 export function readTimes(): Times {
   const rows = readFileSync(TABLE, 'utf8').trim().split(/\r?\n/).slice(1);
   return new Map(
-    rows.map((row) => row.split('\t')).map(([wall, cpu, name]) => [name!, { wall: Number(wall), cpu: Number(cpu) }]),
+    rows
+      .map((row) => row.split('\t'))
+      .map(([wall, cpu, name]) => [name!, { wall: Number(wall), cpu: Number.parseFloat(cpu!) }]),
   );
 }
 
@@ -27,7 +30,9 @@ export function readTimes(): Times {
 export function writeTimes(times: Times, names: readonly string[]): void {
   const rows = names.toSorted().flatMap((name) => {
     const time = times.get(name);
-    return time === undefined ? [] : [`${time.wall.toFixed(1)}\t${time.cpu.toFixed(1)}\t${name}`];
+    return time === undefined
+      ? []
+      : [`${time.wall.toFixed(1)}\t${Number.isNaN(time.cpu) ? '' : time.cpu.toFixed(1)}\t${name}`];
   });
   writeFileSync(TABLE, `${[HEADER, ...rows].join('\n')}\n`);
 }

@@ -6,10 +6,12 @@ import type { TestContext } from 'node:test';
 import { findMutants } from '../../scripts/mutation/mutants.ts';
 import { ROOT } from '../../scripts/run.ts';
 
-/** Runs `npm run mutants` for the mutants in or outside the consensus module, and reports each as a test. */
-export async function testMutants(test: TestContext, isConsensus: boolean): Promise<void> {
+/** Runs `npm run mutants` for the mutants of the consensus rules, or for the others, and reports each as a test. */
+export async function testMutants(test: TestContext, isCore: boolean): Promise<void> {
   const names = findMutants([])
-    .filter(({ files }) => files[0]!.startsWith('src/cluster/consensus/') === isConsensus)
+    .filter(
+      ({ name, test }) => (name.startsWith('consensus-') || test.startsWith('test/cluster/consensus/core/')) === isCore,
+    )
     .map(({ name }) => name);
   const child = spawn(process.execPath, ['build/scripts/mutation/mutants-main.js', '--jobs', '1', ...names], {
     cwd: ROOT,

@@ -1,4 +1,4 @@
 import { it } from 'node:test';
 import { testMutants } from './mutant-tests.ts';
 
-it('Tests catch every fault that is planted outside the consensus module', (test) => testMutants(test, false));
+it('Tests catch every other planted fault', (test) => testMutants(test, false));
