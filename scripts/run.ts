@@ -25,12 +25,9 @@ export function tool(name: string): string {
   return join(ROOT, 'node_modules', '.bin', name);
 }
 
-/** Built test files in build/<folder> whose names contain `filter`, without the subfolders in `except`. */
-export function builtTests(folder: string, except: readonly string[] = [], filter = ''): string[] {
-  const base = join(ROOT, 'build', folder);
-  return builtFiles(folder, except).filter(
-    (file) => file.endsWith('.test.js') && relative(base, file).includes(filter),
-  );
+/** Built test files in build/<folder>, without the subfolders in `except`. */
+export function builtTests(folder: string, except: readonly string[] = []): string[] {
+  return builtFiles(folder, except).filter((file) => file.endsWith('.test.js'));
 }
 
 /** Files in build/<folder> whose sources still exist, without the subfolders in `except`. */

@@ -58,7 +58,7 @@ export class TestRecords {
    * execute are looked up by the text of their lines.
    */
   async update(copies: Copies, all: boolean): Promise<void> {
-    const tests = builtTests('test', ['interop', 'bench', 'browser'])
+    const tests = builtTests('test', ['interop', 'bench', 'browser', 'ci'])
       .map((path) => relative(BUILD, path))
       .filter((test) => this.#isUsed(test));
     const before = { ...this.#tests };
