@@ -561,6 +561,36 @@ describe('a duty cycle that may sleep for 5 ms', () => {
   }
 });
 
+describe('blocking syncs of several processes', () => {
+  it('delay each other by a second at most, and none seems to be shorter than it is', () => {
+    const world = new SimulatedWorld({ seed: 1 });
+    const durationsMs: number[] = [];
+    const counts = times(5, (index) => {
+      const host = world.host(`h${index}`, { addresses: [`10.0.0.${index + 1}`] });
+      const running = host.process('syncs');
+      const { clock, files } = running.platform;
+      const file = files.open('/f', 'w+');
+      host.disk('/').set({ syncLatencyNs: 1000 * ONE_MS_NS });
+      const count = { syncs: 0 };
+      running.run(() => {
+        for (let i = 0; i < 3; i++) {
+          const startNs = clock.nanoTime();
+          file.sync(true);
+          durationsMs.push(Math.round((clock.nanoTime() - startNs) / ONE_MS_NS));
+          count.syncs++;
+        }
+        return 1;
+      });
+      return count;
+    });
+    world.run(30_000 * ONE_MS_NS);
+    assert.deepEqual([Math.min(...durationsMs), Math.max(...durationsMs)], [1000, 2000]);
+    for (const { syncs } of counts) {
+      assert(syncs >= 15 && syncs <= 36, `${syncs} syncs in 30 s`);
+    }
+  });
+});
+
 describe('a simulated world', () => {
   it('runs scripts by their times, and those of one time in the order in which they were added', () => {
     const { world } = oneHost();

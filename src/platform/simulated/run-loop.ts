@@ -27,6 +27,8 @@ export class Strand {
   readonly runner: Runner;
   /** Whether it is on the call stack: running, or waiting in `park` while the rest of the world runs. */
   isActive = false;
+  /** The rest of the syncs that have ended early in this turn. See `RunLoop.sync`. */
+  owedNs = 0;
 
   constructor(runner: Runner) {
     this.runner = runner;
@@ -57,6 +59,8 @@ class DutyCycle extends Strand {
  * wait.
  */
 const MAX_READS_WITHOUT_PROGRESS = 20_000_000;
+/** The longest time by which the syncs of other processes delay the end of one that is no shorter. */
+const MAX_STRETCH_NS = 1_000_000_000;
 
 /**
  * Virtual time and scheduling. One round invokes duty cycles once, in an order drawn from the seed: those of machines
@@ -71,6 +75,8 @@ export class RunLoop {
   readonly #idleNs: number;
   readonly #events = new EventQueue();
   readonly #stack: Strand[] = [];
+  /** The syncs on the call stack. */
+  readonly #syncs: { readonly durationNs: number; readonly latestEndNs: number }[] = [];
   #dutyCycles: DutyCycle[] = [];
   #now = 0;
   #readsWithoutProgress = 0;
@@ -95,7 +101,7 @@ export class RunLoop {
         `a clock was read ${MAX_READS_WITHOUT_PROGRESS} times at ${this.#now} ns: use an idle strategy that parks`,
       );
     }
-    return this.#now;
+    return this.#now + (this.#stack.at(-1)?.owedNs ?? 0);
   }
 
   schedule(event: WorldEvent): void {
@@ -168,6 +174,30 @@ export class RunLoop {
     }
   }
 
+  /**
+   * Blocks the code of a process in a sync. All processes share one call stack, so a sync cannot end before those that begin
+   * during it, and busy disks could stretch it without limit. Instead, such a sync ends early, and its duty cycle stands
+   * still for the rest after its turn. Until then, its clock is ahead by as much.
+   */
+  sync(eventLoop: Strand, durationNs: number): void {
+    const current = this.#stack.at(-1);
+    let waitNs = durationNs;
+    if (current instanceof DutyCycle && current.runner === eventLoop.runner) {
+      for (const outer of this.#syncs.filter((each) => each.durationNs >= durationNs)) {
+        waitNs = Math.min(waitNs, Math.max(0, outer.latestEndNs - this.#now));
+      }
+      current.owedNs += durationNs - waitNs;
+    }
+    this.#syncs.push({ durationNs, latestEndNs: this.#now + durationNs + MAX_STRETCH_NS });
+    try {
+      if (waitNs > 0) {
+        this.letRun(eventLoop, waitNs, undefined);
+      }
+    } finally {
+      this.#syncs.pop();
+    }
+  }
+
   /** Runs code of a process. An uncaught error ends the process and is later thrown by the outermost step. */
   runOn(strand: Strand, code: () => number): number {
     return this.#enter(strand, () => {
@@ -224,7 +254,20 @@ export class RunLoop {
       dutyCycle.runner.host.hasNews = true;
     }
     dutyCycle.nextTurnNs = this.#now + Math.max(this.#idleNs, dutyCycle.sleepNs);
+    if (dutyCycle.owedNs > 0) {
+      this.#standStill(dutyCycle);
+    }
     return work;
+  }
+
+  #standStill(dutyCycle: DutyCycle): void {
+    dutyCycle.isActive = true;
+    const run = (): void => {
+      dutyCycle.isActive = false;
+      dutyCycle.owedNs = 0;
+      dutyCycle.runner.host.hasNews = true;
+    };
+    this.schedule({ timeNs: this.#now + dutyCycle.owedNs, run });
   }
 
   #nextRoundNs(): number {

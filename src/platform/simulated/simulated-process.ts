@@ -54,7 +54,10 @@ export class SimulatedProcess implements Runner {
     this.#files = new ProcessFiles(host, (operation) => this.#countOperation(operation), {
       checkAlive: () => this.checkAlive(),
       takeAddress: (length) => world.takeAddress(length),
-      pass: (durationNs) => this.#letRun(durationNs),
+      pass: (durationNs) => {
+        world.loop.sync(this.#eventLoop, durationNs);
+        this.#runDeferred();
+      },
       after: (durationNs, run) => world.loop.schedule({ timeNs: world.loop.now + durationNs, run }),
       onSyncEnd: () => {
         this.#endedSyncs++;
