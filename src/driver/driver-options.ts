@@ -497,7 +497,8 @@ export const DRIVER_OPTIONS = defineOptions({
     property: 'aeron.counters.free.to.reuse.timeout',
     default: SECOND_NS,
     description:
-      'How long the id of a closed counter is not reused, so that readers can notice that the counter was freed.',
+      'How long the id of a closed counter is not reused, so that readers can notice that the counter was freed. For the ' +
+      'position of a subscriber whose image has ended, it is at least `clientLivenessTimeoutNs`.',
   }),
   retransmitUnicastDelayNs: Option.duration({
     property: 'aeron.retransmit.unicast.delay',

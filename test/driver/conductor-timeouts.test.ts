@@ -16,6 +16,49 @@ import {
 } from './frames.ts';
 import { INCOMING, IPC, MANUAL, OUTGOING, SPY, SteppedDriver, startingAt } from './stepped-driver.ts';
 
+describe('the counter of a subscriber position', () => {
+  /** Returns the whole seconds until a new counter gets its id. */
+  function secondsUntilReuse(driver: SteppedDriver, id: unknown): number {
+    for (let seconds = 0; ; seconds++) {
+      const add = () => driver.answer(driver.client.addCounter(1001, '')).counterId;
+      if (Array.from({ length: 20 }, add).includes(id as number)) {
+        return seconds;
+      }
+      driver.client.keepAlive();
+      driver.pass(SECOND);
+    }
+  }
+
+  const ends: Record<string, (driver: SteppedDriver) => unknown> = {
+    'an IPC stream': (driver) => {
+      const { id } = driver.publish(IPC);
+      const reader = driver.join(IPC);
+      driver.answer(driver.client.removePublication(id));
+      return reader.event.subscriberPositionId;
+    },
+    'a network stream': (driver) => driver.accept().event.subscriberPositionId,
+  };
+  for (const [stream, end] of Object.entries(ends)) {
+    it(`is not reused while its client may be paused, after the end of ${stream}`, () => {
+      const driver = new SteppedDriver({ imageLivenessTimeoutNs: SECOND });
+      const id = end(driver);
+      while (driver.values('sub-pos').length > 0) {
+        driver.client.keepAlive();
+        driver.pass(100 * MS);
+      }
+      assert.equal(secondsUntilReuse(driver, id), 10);
+    });
+  }
+
+  it('is reused after the usual time when its client has removed the subscription', () => {
+    const driver = new SteppedDriver();
+    driver.publish(IPC);
+    const { event } = driver.join(IPC);
+    driver.unsubscribe(event.subscriptionRegistrationId as number);
+    assert.equal(secondsUntilReuse(driver, event.subscriberPositionId), 1);
+  });
+});
+
 describe('an IPC stream', () => {
   it('moves its limit in steps of an eighth of the window, and keeps its position when the last subscriber goes', () => {
     const driver = new SteppedDriver();

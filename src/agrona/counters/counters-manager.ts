@@ -100,12 +100,16 @@ export class CountersManager extends CountersReader {
     return new AtomicCounter(this.valuesBuffer, this.allocate(label, typeId, key), this);
   }
 
-  /** Frees a counter. @throws AeronError UNKNOWN_COUNTER when it is not allocated */
-  free(counterId: number): void {
+  /**
+   * Frees a counter.
+   * @param minReuseTimeoutMs how long its id is not reused, if that is longer than usual
+   * @throws AeronError UNKNOWN_COUNTER when it is not allocated
+   */
+  free(counterId: number, minReuseTimeoutMs: number = 0): void {
     if (this.getCounterState(counterId) !== RECORD_ALLOCATED) {
       throw new AeronError('UNKNOWN_COUNTER', `there is no counter ${counterId}: it was freed, or never allocated`);
     }
-    this.#reclaim(counterId, this.#freeToReuseTimeoutMs);
+    this.#reclaim(counterId, Math.max(minReuseTimeoutMs, this.#freeToReuseTimeoutMs));
   }
 
   setCounterValue(counterId: number, value: number): void {

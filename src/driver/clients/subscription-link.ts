@@ -20,6 +20,7 @@ export abstract class SubscriptionLink implements Subscriber {
   readonly params: SubscriptionParams;
   /** The endpoint of a network subscription. */
   readonly channelEndpoint: ReceiveChannelEndpoint | undefined = undefined;
+  isClosed = false;
   readonly #positions = new Map<Stream, ReadablePosition>();
   #sessionId: number;
   #hasSessionId: boolean;
@@ -85,6 +86,7 @@ export abstract class SubscriptionLink implements Subscriber {
 
   /** Removes the subscription from all streams. */
   close(): void {
+    this.isClosed = true;
     for (const [stream, position] of this.#positions) {
       stream.removeSubscriber(this, position);
     }

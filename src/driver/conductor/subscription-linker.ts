@@ -1,4 +1,4 @@
-import type { AtomicCounter } from '../../agrona/internal.ts';
+import { MILLISECOND_NS } from '../../agrona/internal.ts';
 import type { NetworkSubscriptionLink, SubscriptionLink } from '../clients/subscription-link.ts';
 import { allocateSubscriberPosition } from '../counters/stream-counters.ts';
 import type { PublicationImage } from '../streams/image/publication-image.ts';
@@ -90,7 +90,7 @@ export class SubscriptionLinker implements SubscriberNotices {
    * logged; the publication or subscription remains.
    */
   #link(link: SubscriptionLink, stream: Stream): boolean {
-    let position: AtomicCounter;
+    let position: ReadablePosition;
     try {
       position = this.#allocatePosition(link, stream);
     } catch (error) {
@@ -116,8 +116,12 @@ export class SubscriptionLinker implements SubscriberNotices {
     });
   }
 
-  #allocatePosition(link: SubscriptionLink, stream: Stream): AtomicCounter {
-    const { countersManager } = this.#ctx;
+  /**
+   * A client reads and writes its position until it learns that the image has ended, and it may be paused for up to its liveness
+   * timeout. So long, no other stream gets the counter. Upstream reuses it after `counterFreeToReuseTimeoutNs`.
+   */
+  #allocatePosition(link: SubscriptionLink, stream: Stream): ReadablePosition {
+    const { clientLivenessTimeoutNs, countersManager } = this.#ctx;
     const position = allocateSubscriberPosition(
       countersManager,
       {
@@ -130,6 +134,13 @@ export class SubscriptionLinker implements SubscriberNotices {
       stream.joinPosition(),
     );
     countersManager.setCounterReferenceId(position.id, stream.registrationId);
-    return position;
+    let isFreed = false;
+    const close = (): void => {
+      if (!isFreed) {
+        isFreed = true;
+        countersManager.free(position.id, link.isClosed ? 0 : Math.ceil(clientLivenessTimeoutNs / MILLISECOND_NS));
+      }
+    };
+    return { id: position.id, get: () => position.get(), close };
   }
 }
