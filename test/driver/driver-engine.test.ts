@@ -257,7 +257,7 @@ describe('the thread of a driver', () => {
     );
   });
 
-  it('notes for its stand-in what keeps connected streams alive, and sends none of that itself', () => {
+  it('notes for its stand-in what keeps streams alive, and sends none of that itself', () => {
     const standIn = new StandInNotes();
     const driver = new SteppedDriver({}, { platform: { standIn } });
     const noted = () => {
@@ -267,9 +267,9 @@ describe('the thread of a driver', () => {
     };
     const image = driver.accept();
     const publisher = driver.publish(OUTGOING);
-    driver.publish(OUTGOING, 11);
+    assert.deepEqual([noted(), driver.sent('DATA')], [[status(0), heartbeat(0)], []]);
     driver.receiveAt(1, status(0));
-    assert.deepEqual([noted(), driver.sent('DATA')], [[status(0), heartbeat(0)], [heartbeat(0)]]);
+    assert.deepEqual([noted().slice(2), driver.sent('DATA')], [[heartbeat(0)], [heartbeat(0)]]);
     publisher.offer(1024, 15);
     assert.deepEqual(noted().at(-1), heartbeat(0));
     publisher.offer(1024);

@@ -66,7 +66,7 @@ function start(loss: number, seed = 1) {
     world.run(durationNs + SECOND_NS);
     observer.stop();
   };
-  return { world, notes, streams: streams as [(typeof streams)[0], (typeof streams)[0]], beBusy };
+  return { world, notes, clients: [a, b], streams: streams as [(typeof streams)[0], (typeof streams)[0]], beBusy };
 }
 
 describe('The stand-in thread of a busy driver', () => {
@@ -103,6 +103,18 @@ describe('The stand-in thread of a busy driver', () => {
       subscription.poll(() => {}, 100);
       assert.ok(subscription.isConnected, `lost after ${elapsedNs} ns`);
     });
+  });
+
+  it('keeps an image alive whose first answer the thread has not read', () => {
+    const { world, clients, beBusy } = start(0);
+    const channel = 'aeron:udp?endpoint=10.0.0.2:20122';
+    const subscriptionId = clients[1]!.asyncAddSubscription(channel, STREAM_ID);
+    assert.ok(world.runUntil(() => clients[1]!.getSubscription(subscriptionId) !== undefined, SECOND_NS));
+    const subscription = clients[1]!.getSubscription(subscriptionId)!;
+    world.link('b', 'a').set({ latencyNs: SECOND_NS / 2 });
+    clients[0]!.asyncAddExclusivePublication(channel, STREAM_ID);
+    assert.ok(world.runUntil(() => subscription.isConnected, SECOND_NS));
+    beBusy(20 * SECOND_NS, (elapsedNs) => assert.ok(subscription.isConnected, `lost after ${elapsedNs} ns`));
   });
 
   it('stops after a minute', () => {

@@ -145,6 +145,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   /** Whether the sender was at its limit, so that pending data, if any, could not be sent. */
   private isAtLimit = false;
   private hasInitialConnection = false;
+  private hasSentSetup = false;
   /** The position at which the stand-in needs a new heartbeat. */
   private nextNotePosition = Number.POSITIVE_INFINITY;
   /** The time at which the receiver's port was first found closed since the last status message. */
@@ -243,6 +244,10 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     // A stream that has ended before it was connected does not look for receivers any more.
     if (this.isSetupElicited || (!this.hasInitialConnection && !this.isEndOfStream)) {
       this.sendSetupIfDue(nowNs);
+      if (!this.hasSentSetup) {
+        this.hasSentSetup = true;
+        this.noteHeartbeat();
+      }
     }
     const bytesSent = this.sendData(nowNs);
     if (bytesSent === 0) {
@@ -253,9 +258,9 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     return bytesSent;
   }
 
-  /** Sends a heartbeat before it is due, for the notes of a stand-in. */
+  /** Sends a heartbeat before it is due, for the notes of a stand-in. A receiver has an image before its answer is read here. */
   repeatHeartbeat(): void {
-    if (this.hasInitialConnection) {
+    if (this.hasInitialConnection || this.hasSentSetup) {
       this.nextNotePosition = this.position + this.termLength * NOTE_INTERVAL_OF_TERM;
       this.transmitter.sendHeartbeat(this.position, this.heartbeatFlags());
     }
