@@ -38,6 +38,10 @@ describe('simulated clusters', () => {
     await passes(clusterSuite, 2034, 'fault: slowness');
   });
 
+  it('elect a leader on slow disks, whose only follower has to copy an earlier term', async () => {
+    await passes(clusterSuite, 7141, 'fault: slowness', 'election: FOLLOWER_LOG_REPLICATION');
+  });
+
   it('can be resumed when they lose their leader while suspended', () => {
     const faults = [
       { kind: 'suspend', atNs: 4e9, forNs: 3e9 },

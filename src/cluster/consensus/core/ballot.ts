@@ -13,6 +13,7 @@ import {
   isUnanimousCandidate,
   isUnanimousLeader,
 } from './quorum.ts';
+import { StandingOrder } from './standing-order.ts';
 
 /** The range of nomination delays stops doubling at this, or at four election timeouts if those are longer. */
 const MAX_NOMINATION_RANGE_NS = 4 * SECOND_NS;
@@ -20,6 +21,8 @@ const MAX_NOMINATION_RANGE_NS = 4 * SECOND_NS;
  * The number of times that a member asks for votes against a leader of an earlier term that may ignore them.
  */
 const MOST_CHALLENGES = 4;
+/** After this many lost ballots, the members may disagree about their `StandingOrder`, so the delays get a random part as long. */
+const BALLOTS_IN_ORDER = 3;
 /** The first lost ballot that is reported. After it, each one whose number is a power of two is. */
 const FIRST_REPORTED_BALLOT = 4;
 /** How long an unhealthy member waits for a fitter one to win, in multiples of `healthUnitNs`. */
@@ -29,6 +32,7 @@ const MAX_DEFERENCE = 3;
 export class Ballot {
   readonly abstention: Abstention;
   readonly #record: ElectionRecord;
+  readonly #order: StandingOrder;
   /** Whether the canvass lasts longer: at the start of a node, the other nodes may still be starting. */
   #isExtendedCanvass: boolean;
   #nominationDeadlineNs = 0;
@@ -43,6 +47,7 @@ export class Ballot {
   constructor(record: ElectionRecord) {
     this.#record = record;
     this.abstention = new Abstention(record);
+    this.#order = new StandingOrder(record);
     this.#isExtendedCanvass = record.isNodeStartup;
   }
 
@@ -132,6 +137,7 @@ export class Ballot {
       core.send(member, this.#canvassPosition());
     }
     member.updateLogPosition(message.logLeadershipTermId, message.logPosition);
+    this.#order.onLog(member.id, message.logLeadershipTermId, message.logPosition);
     core.noteCanvassedTerm(message.leadershipTermId);
     const hasLost = state === ElectionState.FOLLOWER_BALLOT && member.id === this.#vote?.candidateMemberId;
     return hasLost ? enter(ElectionState.CANVASS, 'the candidate has lost') : undefined;
@@ -277,14 +283,14 @@ export class Ballot {
   #nominationDelayNs(): number {
     const { appendPosition, core, logTermId, patience } = this.#record;
     const { config, members, thisMember } = core;
-    const shortestNs = config.electionTimeoutNs / 4 + patience.forSyncsNs;
+    const { forSyncsNs } = patience;
+    const shortestNs = config.electionTimeoutNs / 4 + (this.#successorId === NULL_VALUE ? 0 : forSyncsNs);
     const backoffNs = Math.min(
       (config.electionTimeoutNs / 4) * 2 ** this.#lostBallots,
       Math.max(MAX_NOMINATION_RANGE_NS, 4 * config.electionTimeoutNs),
     );
-    // A candidate syncs before it asks for votes. Each other member that stands during that sync splits the votes.
-    const rangeNs = backoffNs + members.length * patience.forSyncsNs;
-    const hasJustBegun = this.#isExtendedCanvass || !this.#record.isStateOlderThan(shortestNs);
+    const rangeNs = backoffNs + (this.#lostBallots < BALLOTS_IN_ORDER ? 0 : members.length * forSyncsNs);
+    const hasJustBegun = this.#isExtendedCanvass || !this.#record.isStateOlderThan(shortestNs + forSyncsNs);
     const isFirst =
       this.#successorId === NULL_VALUE
         ? isFirstChoice(members, thisMember, logTermId, appendPosition)
@@ -315,7 +321,7 @@ export class Ballot {
   #nominate(): Transition | undefined {
     const record = this.#record;
     const { core } = record;
-    if (core.nowNs < this.#nominationDeadlineNs) {
+    if (core.nowNs < this.#nominationDeadlineNs + (this.#isSuccessor ? 0 : this.#order.delayNs)) {
       this.#canvassOnInterval();
       return undefined;
     }

@@ -681,7 +681,7 @@ export class ConsensusCore {
     if (tick.appendPosition !== NULL_VALUE) {
       this.#leadership.updatePosition(tick.appendPosition);
     }
-    if (this.#needsQuorum && !this.#leadership.isFollowed()) {
+    if (this.#needsQuorum && !this.#leadership.isFollowed() && !this.#leadership.awaitsJoin()) {
       // Members that are heard, but cannot follow, may be able to follow another one.
       const isHeard = this.#leadership.hasActiveQuorum();
       this.#enterElection('inactive follower quorum');

@@ -128,8 +128,9 @@ export class ElectionRecord {
     return this.core.nowNs - this.timeOfLastStateChangeNs >= timeoutNs;
   }
 
-  noteProgress(): void {
-    this.timeOfLastProgressNs = this.core.nowNs;
+  /** @param forNs how long the step takes that has just begun */
+  noteProgress(forNs = 0): void {
+    this.timeOfLastProgressNs = this.core.nowNs + forNs;
   }
 
   isUpdateDue(intervalNs: number): boolean {

@@ -87,7 +87,7 @@ export class Election {
     const { core, patience, state, timeOfLastProgressNs } = this.#record;
     const wait = WAITS[state];
     const stalledNs = core.nowNs - timeOfLastProgressNs;
-    if (wait === undefined || stalledNs === 0) {
+    if (wait === undefined || stalledNs <= 0) {
       return;
     }
     if (wait.limit !== undefined && stalledNs >= patience.of(wait.limit)) {

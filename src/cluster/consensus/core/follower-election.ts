@@ -218,6 +218,8 @@ export class FollowerElection {
       core.logRecordingId = recordingId;
       core.ensureTerms(initial, leadershipTermId, termBaseLogPosition, NULL_VALUE);
       record.logTermId = leadershipTermId;
+      // The leader's archive has answered. This member's archive syncs several times before it records anything.
+      record.noteProgress(record.patience.forSyncsNs);
     }
     this.#replicatedPosition = Math.max(this.#replicatedPosition, position);
   }
@@ -415,7 +417,13 @@ export class FollowerElection {
       }
       this.#catchUpTo(tick.appendPosition);
     }
-    if (this.#followership.lastAppendPosition > reportedPosition || core.moduleState !== ConsensusModuleState.ACTIVE) {
+    // This member's archive syncs several times before it records anything.
+    const isStarting = !record.isStateOlderThan(record.patience.forSyncsNs);
+    if (
+      isStarting ||
+      this.#followership.lastAppendPosition > reportedPosition ||
+      core.moduleState !== ConsensusModuleState.ACTIVE
+    ) {
       record.noteProgress();
     }
     const position = core.commitPosition;

@@ -4,6 +4,7 @@ import type { CoreState } from './core-state.ts';
 import type { Tick } from './events.ts';
 import { LONG_AGO_NS } from './long-ago.ts';
 import type { AppendPosition, StopCatchup } from './messages.ts';
+import { allowanceForSyncsNs } from './patience.ts';
 
 /** The number of heartbeat intervals within which a lost connection means a closed port. */
 const SOON_INTERVALS = 25;
@@ -67,8 +68,13 @@ export class Followership {
     return this.#timeOfLastLeaderActivityNs + 2 * this.#state.config.leaderHeartbeatIntervalNs;
   }
 
-  isLeaderSilent(timeoutNs = this.#state.config.leaderHeartbeatTimeoutNs): boolean {
+  isLeaderSilent(timeoutNs = this.#heartbeatTimeoutNs): boolean {
     return this.#state.nowNs - this.#timeOfLastLeaderActivityNs >= timeoutNs;
+  }
+
+  get #heartbeatTimeoutNs(): number {
+    const state = this.#state;
+    return state.config.leaderHeartbeatTimeoutNs + (state.tenure?.isNew === true ? allowanceForSyncsNs(state) : 0);
   }
 
   /**

@@ -3,6 +3,7 @@ import type { Send } from './actions.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import type { CoreState } from './core-state.ts';
 import type { AppendPosition, CanvassPosition, CatchupPosition, CommitPosition } from './messages.ts';
+import { Patience } from './patience.ts';
 import { isQuorum } from './quorum.ts';
 import type { Follower, Tenure } from './tenure.ts';
 import { adviceForDiverged } from './truncation.ts';
@@ -125,6 +126,22 @@ export class Leadership {
   isFollowed(): boolean {
     const { isProgressing, members, membership } = this.#state;
     return membership.isAlone || isQuorum(members, isProgressing);
+  }
+
+  /**
+   * Whether a quorum may still join, although it is silent. In another term, its members would have to copy this one first, and
+   * might never arrive. A member is silent between a copy and the join, for which it gets as long as from a winner. And the
+   * first syncs of a leader may block it until its followers lose the log, and have to stop and extend their recordings again.
+   */
+  awaitsJoin(): boolean {
+    const { config, members, nowNs } = this.#state;
+    const tenure = this.#tenure;
+    const patience = new Patience(this.#state);
+    const limitNs = config.leaderHeartbeatTimeoutNs + (tenure.isNew ? 2 * patience.forSyncsNs : 0);
+    return isQuorum(members, (member) => {
+      const { hasCopied, timeOfLastProgressNs } = tenure.follower(member);
+      return nowNs - timeOfLastProgressNs < limitNs + (hasCopied ? patience.of('joinTimeoutNs') : 0);
+    });
   }
 
   /**

@@ -9,6 +9,11 @@ const MAX_SYNC_NS = 2 * SECOND_NS;
 /** The options that limit the waits of an election. */
 export type Limit = keyof Pick<ConsensusConfig, 'electionTimeoutNs' | 'joinTimeoutNs' | 'leaderHeartbeatTimeoutNs'>;
 
+/** The time to allow for a few syncs of another member, or of an archive. */
+export function allowanceForSyncsNs({ syncNs }: { readonly syncNs: number }): number {
+  return 3 * Math.min(syncNs, MAX_SYNC_NS);
+}
+
 /**
  * Adapts the timeouts of one election to slow networks and disks, on which each attempt would otherwise end too early:
  *
@@ -24,9 +29,8 @@ export class Patience {
     this.#member = member;
   }
 
-  /** The time to allow for the syncs of another member. */
   get forSyncsNs(): number {
-    return 3 * Math.min(this.#member.syncNs, MAX_SYNC_NS);
+    return allowanceForSyncsNs(this.#member);
   }
 
   of(limit: Limit): number {

@@ -46,6 +46,11 @@ export class Tenure {
     this.#startNs = nowNs;
   }
 
+  /** Whether nothing of this term is committed yet. Until then, the members sync often, and may be blocked meanwhile. */
+  get isNew(): boolean {
+    return this.commitPosition <= this.termBaseLogPosition;
+  }
+
   /** On a leader: what it knows of a member, which may be itself. */
   follower(member: ClusterMember): Follower {
     let follower = this.#followers.get(member);
@@ -74,6 +79,8 @@ export class Follower {
   timeOfLastProgressNs: number;
   /** Whether it receives the live log. */
   isLive = false;
+  /** Whether it has reached the leader's archive to copy an earlier term, and has not had the live log since. */
+  hasCopied = false;
   /** Whether it receives the log from a replay, or has not yet been told that it no longer needs one. */
   isCatchingUp = false;
   /** Whether the archive of the leader replays the log to it. */
@@ -83,6 +90,9 @@ export class Follower {
   /** How often in a row it has entered the term, and begun another election before it had the live log. */
   #abandonedJoins = 0;
   #isJoining = false;
+  /** How many copies it has ended since its log last grew. */
+  #endedCopies = 0;
+  #isCopying = false;
   /** The newest log that it has reported. It passes empty terms again at each attempt, which is no progress. */
   #bestTermId = NULL_VALUE;
   #bestPosition = NULL_VALUE;
@@ -103,7 +113,11 @@ export class Follower {
     this.isLive = hasJoined && hasEntered;
     this.#isJoining = hasEntered && !hasJoined;
     this.#abandonedJoins = this.isLive ? 0 : this.#abandonedJoins;
-    if (hasEntered && this.#abandonedJoins < MAX_FRUITLESS_JOINS) {
+    this.#isCopying = logTermId < this.#tenure.termId;
+    this.hasCopied = this.#isCopying || (this.hasCopied && !this.isLive);
+    // A copy counts although it does not grow, because an archive syncs several times at its start and at its end.
+    const attempts = this.#isCopying ? this.#endedCopies : this.#abandonedJoins;
+    if ((this.#isCopying || hasEntered) && attempts < MAX_FRUITLESS_JOINS) {
       this.#noteProgress(nowNs);
     }
   }
@@ -115,6 +129,8 @@ export class Follower {
     }
     this.#abandonedJoins += this.#isJoining ? 1 : 0;
     this.#isJoining = false;
+    this.#endedCopies += this.#isCopying ? 1 : 0;
+    this.#isCopying = false;
     this.isLive = false;
     this.#onReport(logTermId, logPosition, nowNs);
   }
@@ -141,6 +157,7 @@ export class Follower {
     } else if (logPosition > this.logPosition) {
       this.#noteProgress(nowNs); // It copies an earlier term, after it has dropped its own tail.
     }
+    this.#endedCopies = logPosition > this.logPosition ? 0 : this.#endedCopies;
     this.logTermId = logTermId;
     this.logPosition = logPosition;
     this.timeOfLastReportNs = nowNs;

@@ -43,7 +43,7 @@ export const WAITS: Readonly<Record<ElectionState, Wait | undefined>> = {
   [S.LEADER_INIT]: undefined,
   [S.LEADER_READY]: QUORUM,
 
-  // Progress: the copy grows.
+  // Progress: the leader's archive has answered, or the copy grows.
   [S.FOLLOWER_LOG_REPLICATION]: { ...joining('log replication has not progressed'), needsLeader: false },
   // Progress: the replay runs. Before that, the leader has to announce a commit position.
   [S.FOLLOWER_REPLAY]: { ...joining('timeout awaiting commit position to replay to'), limit: undefined },

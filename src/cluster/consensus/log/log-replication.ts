@@ -177,6 +177,11 @@ export class RecordingReplication {
 
   #hasProgressed(): boolean {
     const counters = this.#archive.context.aeron.countersReader;
+    const { dstRecordingId, replicationSessionId } = this.#request.params;
+    if (this.#counterId === NULL_COUNTER_ID && dstRecordingId !== undefined && replicationSessionId !== undefined) {
+      // The counter exists as soon as the replay of the source arrives. The signal of an extension comes several syncs later.
+      this.#counterId = RecordingPos.findCounterIdBySession(counters, replicationSessionId, this.#archive.archiveId);
+    }
     if (this.#counterId === NULL_COUNTER_ID || !RecordingPos.isActive(counters, this.#counterId, this.recordingId)) {
       return false;
     }

@@ -1,4 +1,5 @@
-import { NULL_VALUE } from '../../../agrona/internal.ts';
+import { machineClock, NULL_VALUE } from '../../../agrona/internal.ts';
+import type { Clock } from '../../../platform/mod.ts';
 import type { ConsensusModuleState } from '../../protocol/mod.ts';
 import { ClusterRole } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
@@ -21,6 +22,8 @@ export class MemberCore implements MemberView {
   /** Receives the events that arrive before the core has started. */
   onEarlyEvent: ((event: ConsensusEvent) => void) | undefined;
   readonly #context: ConsensusModuleContext;
+  /** The core leaves out pauses by itself, and needs to know how long a sync has really taken. */
+  readonly #clockOfCore: Clock;
   readonly #state: ModuleState;
   readonly #roster: Roster;
   #core: ConsensusCore | undefined;
@@ -30,6 +33,7 @@ export class MemberCore implements MemberView {
     this.memberId = context.thisMember.id;
     this.#roster = roster;
     this.#context = context;
+    this.#clockOfCore = machineClock(context.platform.clock);
     this.#state = state;
   }
 
@@ -45,7 +49,7 @@ export class MemberCore implements MemberView {
       this.onEarlyEvent?.(event);
       return;
     }
-    this.#core.step(this.nowNs, event);
+    this.#core.step(this.#clockOfCore.nanoTime(), event);
     this.#core.perform(this.#executor!);
     this.#roster.follow(this.#core.membership, this.#core.leaderMemberId);
   };
@@ -64,7 +68,7 @@ export class MemberCore implements MemberView {
 
   /** See `ConsensusCore.nextDeadlineNs`. */
   get nextDeadlineNs(): number {
-    return this.#core!.nextDeadlineNs;
+    return this.#core!.nextDeadlineNs - this.#clockOfCore.nanoTime() + this.nowNs;
   }
 
   /** Available once the core has started. */

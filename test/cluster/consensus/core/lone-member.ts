@@ -73,6 +73,8 @@ export const announce = (rest: Partial<Messages.NewLeadershipTerm> = {}): Messag
 export interface LoneOptions extends Partial<RecoveredState> {
   readonly size?: number;
   readonly startMs?: number;
+  /** The time that the sync of a vote takes. */
+  readonly syncMs?: number;
   readonly config?: Partial<ConsensusConfig>;
 }
 
@@ -128,8 +130,10 @@ export class LoneMember {
   /** What the others and this member's own components would answer to the actions so far. */
   answers: ConsensusEvent[] = [];
   #lines: string[] = [];
+  readonly #syncMs: number;
 
-  constructor({ startMs = 0, ...options }: LoneOptions = {}) {
+  constructor({ startMs = 0, syncMs = 0, ...options }: LoneOptions = {}) {
+    this.#syncMs = syncMs;
     this.nowMs = startMs;
     this.core = new ConsensusCore(...startOf(options));
     this.step({ type: 'started' });
@@ -215,6 +219,9 @@ export class LoneMember {
     switch (action.type) {
       case 'send':
         return answerOfMember(action.to, action.message);
+      case 'persistCandidateTerm':
+        this.nowMs += this.#syncMs;
+        return undefined;
       case 'prepareForNewLeadership': {
         const appendPosition = Math.max(END, tick.appendPosition);
         Object.assign(tick, { appendPosition: -1, logPosition: -1, publicationPosition: -1 });
