@@ -39,7 +39,7 @@ export const LOSS: Scenario = {
 
 export const LIFE: Scenario = {
   title: 'is updated, loses nothing in failed or needless restores, and goes back in time',
-  async run(deployment) {
+  async run(deployment, test) {
     const { world } = deployment;
     const members = () => [...world.services].filter(({ name }) => name === 'member');
     await deployment.up();
@@ -47,44 +47,55 @@ export const LIFE: Scenario = {
     const time = new Date().toISOString();
     const timeline = (await world.service('backup').child.line(/on timeline/)).split(' ').at(-1);
 
-    const old = [...world.services];
-    let fewest = 3;
-    const timer = setInterval(() => {
-      fewest = Math.min(fewest, members().filter(({ child }) => child.output.includes('has started')).length);
-    }, 10).unref();
-    await deployment.up();
-    clearInterval(timer);
-    assert.equal(fewest, 2);
-    await eventually(async () => assert(old.every(({ child }) => child.ended)));
-    const second = await raise(deployment);
-    assert.equal(second.before, first.after);
+    let last = first;
+    const continues = async () => {
+      const { after } = last;
+      last = await raise(deployment);
+      assert.equal(last.before, after);
+    };
 
-    await outputOf(world.project.start('aeron credentials backup-keys --dir other'));
-    const running = [...world.services];
-    const refused = deployment.startRestore('--key other/backup/restore.key');
-    assert.equal(await refused.exit(300_000), 1);
-    assert.match(refused.output, /was written with the backup key .* was not stopped and keeps its data/s);
-    assert(running.every(({ child }) => !child.ended));
+    await test.test('an update', async () => {
+      const old = [...world.services];
+      let fewest = 3;
+      const timer = setInterval(() => {
+        fewest = Math.min(fewest, members().filter(({ child }) => child.output.includes('has started')).length);
+      }, 10).unref();
+      await deployment.up();
+      clearInterval(timer);
+      assert.equal(fewest, 2);
+      await eventually(async () => assert(old.every(({ child }) => child.ended)));
+      await continues();
+    });
 
-    // The key becomes wrong after the check.
-    world.project.write('changing.key', world.project.read('credentials/backup/restore.key'));
-    const failed = deployment.startRestore('--key changing.key');
-    await until('the cluster stops', () => failed.ended || world.services.size < running.length);
-    world.project.write('changing.key', world.project.read('other/backup/restore.key'));
-    assert.equal(await failed.exit(300_000), 1);
-    assert.match(failed.output, /is stopped.* run: deploy\/production\/up/);
-    await deployment.checkSecrets();
-    await deployment.up();
-    const third = await raise(deployment);
-    assert.equal(third.before, second.after);
+    await test.test('failed restores', async () => {
+      await outputOf(world.project.start('aeron credentials backup-keys --dir other'));
+      const running = [...world.services];
+      const refused = deployment.startRestore('--key other/backup/restore.key');
+      assert.equal(await refused.exit(300_000), 1);
+      assert.match(refused.output, /was written with the backup key .* was not stopped and keeps its data/s);
+      assert(running.every(({ child }) => !child.ended));
 
-    await deployment.restore();
-    assert.equal((await raise(deployment)).before, third.after);
+      // The key becomes wrong after the check.
+      world.project.write('changing.key', world.project.read('credentials/backup/restore.key'));
+      const failed = deployment.startRestore('--key changing.key');
+      await until('the cluster stops', () => failed.ended || world.services.size < running.length);
+      world.project.write('changing.key', world.project.read('other/backup/restore.key'));
+      assert.equal(await failed.exit(300_000), 1);
+      assert.match(failed.output, /is stopped.* run: deploy\/production\/up/);
+      await deployment.checkSecrets();
+      await deployment.up();
+      await continues();
+    });
 
-    assert.equal(
-      (await deployment.restore(`--until ${time} --timeline ${timeline}`)).match(/The old data of/g)?.length,
-      3,
-    );
-    assert.equal((await raise(deployment)).before, first.after);
+    await test.test('a needless restore, and one to an earlier time', async () => {
+      await deployment.restore();
+      await continues();
+
+      assert.equal(
+        (await deployment.restore(`--until ${time} --timeline ${timeline}`)).match(/The old data of/g)?.length,
+        3,
+      );
+      assert.equal((await raise(deployment)).before, first.after);
+    });
   },
 };
