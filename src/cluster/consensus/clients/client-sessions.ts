@@ -345,12 +345,17 @@ export class ClientSessions {
     }
   }
 
-  /** Restarts the timeouts of all sessions, because clients cannot send while a snapshot is taken. */
+  /**
+   * Extends the timeouts of all sessions by the time since the last check, because clients cannot send while a snapshot is
+   * taken. Upstream restarts them, so that frequent snapshots keep the sessions of dead clients forever.
+   */
   updateTimeOfLastActivity(): void {
     const nowNs = this.#p.nanoTime();
+    const pausedNs = nowNs - this.#timeOfLastCheckNs;
+    this.#timeOfLastCheckNs = nowNs;
     for (const session of this.table.sessions) {
       if (session.state !== 'CLOSING') {
-        session.timeOfLastActivityNs = nowNs;
+        session.timeOfLastActivityNs = Math.min(nowNs, session.timeOfLastActivityNs + pausedNs);
       }
     }
   }

@@ -373,6 +373,19 @@ describe('client sessions in the consensus module', () => {
     assert.deepEqual(test.log, ['open 1', 'open 2', 'close 2 SERVICE_ACTION']);
   });
 
+  it('time out although snapshots are more frequent than the timeout', () => {
+    const test = new SessionsUnderTest();
+    test.open();
+    const logs = [400, 400, 400].map((activeNs) => {
+      test.nowNs += 5000;
+      test.sessions.updateTimeOfLastActivity();
+      test.nowNs += activeNs;
+      test.round();
+      return test.log.at(-1);
+    });
+    assert.deepEqual(logs, ['open 1', 'open 1', 'close 1 TIMEOUT']);
+  });
+
   it('continue under a new leader, and are closed when the whole cluster was down', () => {
     const test = new SessionsUnderTest();
     const replayed = { logPosition: 9, correlationId: 1n, responseStreamId: 102, responseChannel: 'aeron:ipc' };
