@@ -8,7 +8,7 @@ import {
   untilTrue,
   within,
 } from '../../../agrona/internal.ts';
-import type { AeronArchive } from '../../../archive/client/mod.ts';
+import { type AeronArchive, ArchiveError, ArchiveErrorCode } from '../../../archive/client/mod.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import { type BackupOffer, queryBackup, storeOffer } from '../../admin/mod.ts';
 import { EntryType, type NodeStateFile, type RecordingLog, readLagNote } from '../../files/mod.ts';
@@ -28,6 +28,8 @@ import { type FoundLeader, findLeader } from './find-leader.ts';
 import { readTerms } from './read-terms.ts';
 
 const RETRY_INTERVAL_NS = SECOND_NS;
+/** A leader that is short of space deletes a snapshot as soon as it has the next one, also while it is being copied. */
+const MAX_OFFERS = 4;
 
 export interface StartFromLeaderParts {
   readonly core: MemberCore;
@@ -143,13 +145,18 @@ function* tryToCopy(parts: StartFromLeaderParts, leader: FoundLeader | undefined
   }
   // Before it lost its files, this member may have voted in any term up to this one. It must not vote in them again.
   nodeState.proposeMaxCandidateTermId(leader.leadershipTermId, 0, platform.clock.epochTimeMs());
-  try {
-    yield* copyFromLeader(parts, leader);
-    return true;
-  } catch (cause) {
-    const why = messageOf(cause);
-    report(new ClusterEvent(`this member could not copy log and snapshots from the leader: ${why}`, { cause }));
-    return false;
+  for (let offers = 1; ; offers++) {
+    try {
+      yield* copyFromLeader(parts, leader);
+      return true;
+    } catch (cause) {
+      const isDeleted = cause instanceof ArchiveError && cause.errorCode === ArchiveErrorCode.UNKNOWN_RECORDING;
+      if (!isDeleted || offers === MAX_OFFERS) {
+        const why = messageOf(cause);
+        report(new ClusterEvent(`this member could not copy log and snapshots from the leader: ${why}`, { cause }));
+        return false;
+      }
+    }
   }
 }
 

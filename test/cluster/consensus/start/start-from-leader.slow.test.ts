@@ -85,8 +85,13 @@ function recordingsOf({ host }: SimulatedMember): string[] {
   return [...new Set(ids)];
 }
 
-/** Cuts a member off from the leader when a part of the log has been copied, until the copy has ended. */
-async function interrupt(three: ThreeMembers, member: SimulatedMember, leader: SimulatedMember): Promise<void> {
+/** Cuts a member off from the leader when a part of the log has been copied, by default until the copy has ended. */
+async function interrupt(
+  three: ThreeMembers,
+  member: SimulatedMember,
+  leader: SimulatedMember,
+  meanwhile?: () => Promise<void>,
+): Promise<void> {
   const cnc = CncFile.tryMap(member.host.process('observer').platform, AERON_DIRECTORY);
   assert(cnc instanceof CncFile);
   const counters = new CountersReader(cnc.countersMetaDataBuffer, cnc.countersValuesBuffer);
@@ -95,7 +100,7 @@ async function interrupt(three: ThreeMembers, member: SimulatedMember, leader: S
     counters.getCounterValue(id) > 0;
   await three.until(() => counters.findAllocated(isCopied) >= 0, 'a part is copied');
   three.world.partition([member.host.name], [leader.host.name]);
-  await three.until(() => counters.findAllocated(isCopied) < 0, 'the copy has ended');
+  await (meanwhile?.() ?? three.until(() => counters.findAllocated(isCopied) < 0, 'the copy has ended'));
   three.world.heal();
   cnc.close();
 }
@@ -198,6 +203,24 @@ describe('a member that has lost all of its files', () => {
     await three.leader();
     three.send('add 10000');
     await three.until(() => three.messages.includes('sum 11122'), 'one of the two leads');
+  });
+
+  it('copies the next snapshot if the leader deletes one meanwhile', async () => {
+    const errors: string[] = [];
+    const three = new ThreeMembers({
+      consensusModule: { purgeLog: true, purgeStorageSpaceThreshold: 2 ** 50 },
+      onError: (_, { message }) => errors.push(message),
+    });
+    const leader = await withSnapshot(three, LONG_MESSAGE);
+    const member = three.cluster.members.find((each) => each !== leader)!;
+    await startWiped(three, member);
+    await interrupt(three, member, leader, async () => {
+      three.toggle(leader, NEUTRAL, SNAPSHOT);
+      await three.until(() => !recordingsOf(leader).includes('1'), 'the first snapshot is deleted');
+    });
+    await three.until(() => three.logs[member.id]!.length > 0);
+    assert.match(three.logs[member.id]![0]!, /^START from sum=22 /, errors.join('\n'));
+    assert.doesNotMatch(errors.join('\n'), /could not copy/);
   });
 
   it('continues a copy that was interrupted', async () => {
