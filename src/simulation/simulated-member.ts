@@ -25,8 +25,8 @@ const ELECTION_CLOSED = 17;
 const RECORDING_LABEL_OF_LOG = /^rec-pos: \d+ -?\d+ 100 /;
 
 /**
- * The number of components with a process of their own that are on the call stack. One that waits there, for its disk for example,
- * cannot continue before all code that was called meanwhile has returned.
+ * The number of starts, and of components with a process of their own, that are on the call stack. One that waits there, for its disk
+ * for example, cannot continue before all code that was called meanwhile has returned.
  */
 let componentsInTurn = 0;
 
@@ -146,6 +146,7 @@ export class SimulatedMember {
     this.#isStarting = true;
     this.#generation++;
     const generation = this.#generation;
+    componentsInTurn++;
     try {
       if (this.#options.isOneLoop === false) {
         this.#startProcesses(services);
@@ -165,6 +166,7 @@ export class SimulatedMember {
       }
       return false;
     } finally {
+      componentsInTurn--;
       this.#isStarting = false;
     }
     return generation === this.#generation;
@@ -319,11 +321,11 @@ export class SimulatedMember {
 
   /**
    * @internal Asks the member for a change, as a tool does. Repeat that with the same id while it is under way. Returns
-   * undefined when the member does not run.
+   * undefined when the member does not run, or its thread is busy.
    */
   askForChange(id: bigint, change: Change): ChangeAnswer | undefined {
     const agent = this.#invokers.map((invoker) => invoker.agent).find((each) => each instanceof ConsensusModuleAgent);
-    return this.isRunning ? agent?.askForChange(id, change) : undefined;
+    return this.isRunning && this.#workNs === 0 ? agent?.askForChange(id, change) : undefined;
   }
 
   /** @internal Begins a graceful shutdown, in which a leader hands over. Returns whether the member may stop now. */
