@@ -29,7 +29,7 @@ export function verifyingServiceOf(path: string, runningCallDirectory: string): 
   return serviceWith(path, { policy: { isTool: true }, options: { role: 'restore check' }, runningCallDirectory });
 }
 
-/** Returns the service of aeron-ts/kit that a module without a default export has; undefined if there is none. */
+/** Returns the service of aeron-ts/kit that a module exports; undefined if there is none, or its default export is anything else. */
 export async function definitionIn(path: string): Promise<Service | undefined> {
   if (isReleaseFile(path)) {
     return loadRelease(readRelease(path, nativePlatform().files));
@@ -38,7 +38,10 @@ export async function definitionIn(path: string): Promise<Service | undefined> {
     throw new AeronError('CONFIGURATION', `--service ${path} cannot be loaded: ${error.message}`);
   });
   const defined = Object.values(exports).filter((each) => each?.commands !== undefined && each.name !== undefined);
-  return exports['default'] === undefined ? firstNewest(defined as Service[]) : undefined;
+  const main = exports['default'];
+  const isOfKit =
+    main === undefined || (typeof main === 'object' && defined.includes(main) && !('onSessionMessage' in main));
+  return isOfKit ? firstNewest(defined as Service[]) : undefined;
 }
 
 /** As `definitionIn`, where only a service of the kit will do. */

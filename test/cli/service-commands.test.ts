@@ -247,4 +247,12 @@ describe('aeron verify-determinism', () => {
     assert.equal((await definitionIn(`${shell.home}/a.mjs`))?.version, 2);
     await assert.rejects(definitionIn(`${shell.home}/b.mjs`), /b\.mjs cannot be loaded/);
   });
+
+  it('takes a default export for a definition, unless it is a clustered service', async (context) => {
+    const shell = new Shell(context);
+    shell.write('kit.mjs', "export default { name: 'shop', version: 1, commands: {} };");
+    shell.write('plain.mjs', "export default { name: 'shop', commands: {}, onSessionMessage() {} };");
+    assert.equal((await definitionIn(`${shell.home}/kit.mjs`))?.name, 'shop');
+    assert.equal(await definitionIn(`${shell.home}/plain.mjs`), undefined);
+  });
 });
