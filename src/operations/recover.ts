@@ -49,7 +49,7 @@ export async function recover({ from, to, confirm, memberCount }: RecoverOptions
   if (stranger !== undefined) {
     throw new AeronError(
       'RESTORE_REFUSED',
-      `${stranger.name} and ${best.name} belong to different clusters; leave one of them out`,
+      `${stranger.name} and ${best.name} belong to different clusters, or their logs have diverged; leave one of them out`,
     );
   }
   const survivors = logs.map((log) => ({ ...log, lastTermId: lastTermOf(log), commonPosition: commonEnd(log, best) }));
