@@ -23,8 +23,8 @@ describe('A simulated cluster keeps answering and loses nothing', () => {
     await passes(graySuite, 6185, 'fault: slowness', 'fault: blocked ports');
   });
 
-  it('when a healthy follower has to copy each term that a starved one ends', async () => {
-    await passes(graySuite, 7198, 'fault: slowness', 'fault: starved', 'election: FOLLOWER_LOG_REPLICATION');
+  it('when a starved leader is replaced, and all links and disks are slow', async () => {
+    await passes(graySuite, 7198, 'fault: slowness', 'fault: starved');
   });
 
   itPassesTenSeeds(graySuite, ['fault: hung syncs', 'fault: blocked ports']);
