@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
+import { on, once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import http2 from 'node:http2';
@@ -44,8 +44,10 @@ function fetchOver(session: http2.ClientHttp2Session): Send {
     const head = { ':method': method, ':path': path, ...Object.fromEntries(new Headers(headers)) };
     const stream = session.request(head, { signal: signal ?? undefined }).on('error', () => {});
     if (method === 'POST') stream.end(body as string | Uint8Array);
+    // Iterating over the stream itself fails on Node.js 26.10 if the whole response has arrived before the first read.
+    const chunks = Readable.from(on(stream, 'data', { close: ['end'] })).map(([chunk]) => chunk);
     const [{ ':status': status, ...rest }] = await once(stream, 'response');
-    return new Response(status === 204 ? null : Readable.from(stream), {
+    return new Response(status === 204 ? null : chunks, {
       status,
       headers: Object.entries<string>(rest),
     });
