@@ -42,6 +42,11 @@ describe('simulated clusters', () => {
     await passes(clusterSuite, 7141, 'fault: slowness', 'election: FOLLOWER_LOG_REPLICATION');
   });
 
+  it('add a new member that floods have cut off from the live log, once they pause', async () => {
+    const { story } = await passes(clusterSuite, 13070, 'request: flood');
+    assert.match(story.map(({ text }) => text).join('\n'), /records the log too slowly.*member 1 is added/s);
+  });
+
   it('can be resumed when they lose their leader while suspended', () => {
     const faults = [
       { kind: 'suspend', atNs: 4e9, forNs: 3e9 },
