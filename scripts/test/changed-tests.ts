@@ -8,6 +8,8 @@ const GLOBAL =
   /^(package(-lock)?\.json|tsconfig\.json|rolldown\.config\.js|scripts\/test\/test-(process-main|reporter|seed)\.ts)$/;
 /** Code that a test can run without importing it: in the bundle, or as a program. */
 const CODE = /^(src|samples|scripts|playground|create|site)\//;
+/** These take a second together, and check what the manual says about any file, tests included. */
+const CITING = /^docs\/(links|paths|quotes|threat-model)$/;
 /** A file with any of this may run code that it does not import. */
 const RUNS_CODE =
   /'node:(child_process|worker_threads)'|'aeron-ts['/]|'(esbuild|rolldown)'|\bROOT\b|import\.meta\.(url|resolve)/;
@@ -29,6 +31,7 @@ export function changedFiles(base: string): string[] {
 /**
  * The tests that changes of these files can affect. In doubt, a test counts as affected:
  *
+ * - It checks the manual's references to files.
  * - It imports a changed file, directly or indirectly.
  * - Code has changed, and it starts programs or threads, builds bundles or reads the project's files.
  * - It or a helper mentions the name of another changed file, such as a page or a fixture, or that of a folder above it.
@@ -45,7 +48,7 @@ export function affectedTests(names: readonly string[], changed: readonly string
   return names.filter((name) => {
     const used = sources.usedBy(name);
     return (
-      changed.some((path) => used.has(path)) ||
+      changed.some((path) => used.has(path) || CITING.test(name)) ||
       helpersOf(used).some(
         (text) => (hasCodeChanged && RUNS_CODE.test(text)) || mentions.some((mention) => mention.test(text)),
       )

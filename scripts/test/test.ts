@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { ROOT } from '../run.ts';
 import { affectedTests, changedFiles } from './changed-tests.ts';
 import { prepare } from './prepare.ts';
 import { runTests } from './run-tests.ts';
@@ -42,7 +43,7 @@ const OPTIONS = {
   list: FLAG,
   prepare: FLAG,
   record: FLAG,
-  help: FLAG,
+  help: { ...FLAG, short: 'h' },
 };
 
 type Options = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>['values'];
@@ -58,19 +59,30 @@ async function main(): Promise<number> {
     console.log(USAGE);
     return 0;
   }
+  refuseOptionsOfNpm();
   const sources = new Sources();
   const times = new Map(readTimes());
   const tests = allTests();
-  let names = filter(tests.filter(isInSuite(options)), filters, options.except === true);
+  let names = filter(tests.filter(isInSuite(options)), filters.map(sourcePathOf), options.except === true);
   if (options.changed || options.since !== undefined) {
     const changed = changedFiles(options.since ?? 'HEAD');
     const affected = affectedTests(names, changed, sources);
-    console.log(`changed files: ${changed.length}. They can affect ${affected.length} of ${names.length} test files.`);
+    const minutes = Math.ceil(lengthOf(affected, times) / 60);
+    console.log(
+      `changed files: ${changed.length}. They can affect ${affected.length} of ${names.length} test files, whose times add up to ${minutes} min.`,
+    );
+    for (const name of tests.filter((each) => changed.includes(`test/${each}.test.ts`) && !isInSuite(options)(each))) {
+      console.log(`a changed test is left out: ${adviceFor(name)}`);
+    }
     names = affected;
   }
   const runs = names.flatMap((name) => (options.ci ? ciRunsOf(name) : [{ name }]));
   const groups = shard(groupTests(runs, times, sources), options.shard ?? '1/1', times);
-  if (options.list || groups.length === 0) {
+  if (groups.length === 0) {
+    console.log(`nothing to run: ${names.length === 0 ? 'no test file is chosen' : `shard ${options.shard} is empty`}`);
+    return 0;
+  }
+  if (options.list) {
     for (const { names, node } of groups) {
       console.log(
         `${lengthOf(names, times).toFixed(0).padStart(4)} s ${node ? ` Node.js ${node}:` : ''} ${names.join(' ')}`,
@@ -94,6 +106,30 @@ async function main(): Promise<number> {
   return code;
 }
 
+/** npm keeps the options that come before `--`, and passes them as variables. Other tests than the intended ones would pass. */
+function refuseOptionsOfNpm(): void {
+  for (const [name, { type }] of Object.entries(OPTIONS)) {
+    const value = process.env[`npm_config_${name}`];
+    if (type === 'string' ? value !== undefined : value === 'true') {
+      throw new Error(`npm has taken --${name} for itself; put -- before it, as in \`npm test -- --${name}\``);
+    }
+  }
+}
+
+/** Accepts what a shell completes: an absolute path, one with './', or that of the built file. */
+function sourcePathOf(part: string): string {
+  return part
+    .replace(join(ROOT, '/'), '')
+    .replace(/^(\.\/)?(build\/(?=test\/))?/, '')
+    .replace(/\.test\.js$/, '.test.ts');
+}
+
+function adviceFor(name: string): string {
+  const suite = suiteOf(name);
+  const options = suite === 'quick' ? 'all' : isInDefaultCi(name) || suite !== 'ci' ? suite : 'ci --all';
+  return `${name} is in the ${suite} suite, which --${options} runs`;
+}
+
 function isInSuite(options: Options): (name: string) => boolean {
   if (options.ci) {
     return (name) => options.all === true || isInDefaultCi(name);
@@ -108,7 +144,7 @@ function filter(names: readonly string[], parts: readonly string[], isExcept: bo
   const unknown = parts.find((part) => !names.some((name) => matches(name, part)));
   if (unknown !== undefined) {
     const other = allTests().find((name) => matches(name, unknown));
-    const hint = other === undefined ? '' : `; ${other} is in the ${suiteOf(other)} suite`;
+    const hint = other === undefined ? '' : `; ${adviceFor(other)}`;
     throw new Error(`no test of this suite has '${unknown}' in its path${hint}`);
   }
   return names.filter((name) => parts.length === 0 || parts.some((part) => matches(name, part)) !== isExcept);
