@@ -27,11 +27,14 @@ describe('simulated clusters', () => {
     assert.match(story, /has copied the latest snapshot/);
   });
 
-  it('lose none when members are restored', () => {
-    const faults = [{ kind: 'restore', atNs: 4e9, restartAfterNs: 1e8 }] as const;
+  it('lose none when members are restored, and the source is to lose its files during the copy', () => {
+    const wipes = [0, 1, 2].map((member) => ({ kind: 'wipe', atNs: 4e9 + 1e3, member, restartAfterNs: 1e8 }) as const);
+    const faults = [{ kind: 'restore', atNs: 4e9, restartAfterNs: 1e8 } as const, ...wipes];
     const run = new ClusterRun({ ...drawClusterScenario(6), faults, faultsNs: 5e9 }, {});
     run.play();
-    assert(run.story.lines.some(({ text }) => text.includes('is restored from')));
+    const story = run.story.lines.map(({ text }) => text).join('\n');
+    assert.match(story, /is restored from.*loses all its files/s);
+    assert.doesNotMatch(story, /loses all its files.*is restored from/s);
   });
 
   it('elect a leader over slow links, with a member that has fallen behind the purged log', async () => {

@@ -115,10 +115,6 @@ export class ClusterFaultScript {
   }
 
   #strike(fault: ClusterFault, atEdge: number | undefined): void {
-    if (this.#operatorWrites > 0 && (fault.kind === 'disk' || fault.kind === 'fill')) {
-      this.#for(RETRY_NS, () => this.#strike(fault, atEdge));
-      return;
-    }
     this.#stage.story.tell(
       describeClusterFault(fault) + (atEdge === undefined ? '' : ` (${fault.edge} of m${atEdge})`),
     );
@@ -269,7 +265,7 @@ export class ClusterFaultScript {
     }
   }
 
-  /** The world runs on during the operator's syncs. Faults of disks wait, because they would only make the script fail. */
+  /** The world runs on during the operator's syncs. The script waits: a crash or a lost disk would only make it fail. */
   #asOperator<T>(write: () => T): T {
     this.#operatorWrites++;
     const result = write();
@@ -400,7 +396,7 @@ export class ClusterFaultScript {
     this.#underWay++;
     this.#stage.world.after(Math.round(delayNs), () => {
       this.#underWay--;
-      action();
+      this.#operatorWrites > 0 ? this.#for(RETRY_NS, action) : action();
     });
   }
 }
