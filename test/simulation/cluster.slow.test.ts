@@ -37,6 +37,11 @@ describe('simulated clusters', () => {
     assert.doesNotMatch(story, /loses all its files.*is restored from/s);
   });
 
+  it('commit nothing while they are restored one after the other', async () => {
+    const story = (await passes(clusterSuite, 14196, 'fault: restore')).story.map(({ text }) => text).join('\n');
+    assert.doesNotMatch(/get the directories of the leader.*is restored from/s.exec(story)![0], /asks for votes/);
+  });
+
   it('elect a leader over slow links, with a member that has fallen behind the purged log', async () => {
     await passes(clusterSuite, 2034, 'fault: slowness');
   });

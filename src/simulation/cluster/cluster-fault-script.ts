@@ -316,7 +316,10 @@ export class ClusterFaultScript {
     if (source === undefined || !isNewest || this.#members.some(({ hasDiskTrouble }) => hasDiskTrouble)) {
       return;
     }
-    source.kill(restartAfterNs);
+    // Members that ran on during the copies could commit what the restore then discards.
+    for (const member of this.#members) {
+      member.kill(restartAfterNs);
+    }
     for (const member of this.#members.filter((each) => each !== source)) {
       this.#asOperator(() => member.restoreFrom(source, restartAfterNs));
     }
