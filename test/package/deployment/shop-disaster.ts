@@ -29,7 +29,8 @@ export const DISASTER: Scenario = {
     const { world, runtime } = deployment;
     const { charges } = await startProvider(world);
     const isCharged = (id: number) => [...charges.values()].some(({ order }) => order === id);
-    await deployment.up();
+    // A step of its own, because a test that reports nothing for ten minutes counts as hung.
+    await test.test('starts', () => deployment.up());
     const site = await openSite(world);
     assert.match((await site.request('/')).body, /main\.js/);
     await eventually(async () => assert.equal((await site.request('/api/seats', 'null')).status, 200));
