@@ -19,7 +19,7 @@ describe('A simulated cluster keeps answering and loses nothing', () => {
     await passes(graySuite, 6102, 'fault: starved', 'fault: cannot receive');
   });
 
-  it('when a new leader is blocked by its first syncs, and all disks are slow', async () => {
+  it('when ports are blocked, and all disks are slow', async () => {
     await passes(graySuite, 6185, 'fault: slowness', 'fault: blocked ports');
   });
 
