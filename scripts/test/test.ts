@@ -108,11 +108,11 @@ async function main(): Promise<number> {
 
 /** npm keeps the options that come before `--`, and passes them as variables. Other tests than the intended ones would pass. */
 function refuseOptionsOfNpm(): void {
-  for (const [name, { type }] of Object.entries(OPTIONS)) {
-    const value = process.env[`npm_config_${name}`];
-    if (type === 'string' ? value !== undefined : value === 'true') {
-      throw new Error(`npm has taken --${name} for itself; put -- before it, as in \`npm test -- --${name}\``);
-    }
+  // These two are also settings of npm, which an .npmrc may have.
+  const names = Object.keys(OPTIONS).filter((name) => name !== 'all' && name !== 'browser');
+  const name = names.find((each) => process.env[`npm_config_${each}`] !== undefined);
+  if (name !== undefined) {
+    throw new Error(`npm has taken --${name} for itself; put -- before it, as in \`npm test -- --${name}\``);
   }
 }
 

@@ -25,6 +25,10 @@ describe('npm test', () => {
     assert.match(list([], { npm_config_slow: 'true' }), /^1 npm has taken --slow .*`npm test -- --slow`/);
   });
 
+  it('runs with settings of npm that have the names of its options', () => {
+    assert.match(list(['docs/logo'], { npm_config_browser: 'true', npm_config_all: 'true' }), /^0 .*docs\/logo/);
+  });
+
   it('says that a shard is empty', () => {
     assert.equal(list(['docs/logo', '--shard', '2/2']), '0 nothing to run: shard 2/2 is empty\n');
   });
