@@ -2,6 +2,9 @@ import { isBuiltin } from 'node:module';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { type Bundle, COMPILE, NODE_MODULES, PACKAGE_MODULES, POWER } from '../kit/code/release/mod.ts';
 import { AeronError } from '../platform/mod.ts';
+import { parseBundle } from './bundle-syntax.ts';
+import { checkCommonJs } from './check-commonjs.ts';
+import { shimsFor, withParents } from './commonjs-shims.ts';
 import { findEsbuild, runEsbuild } from './run-esbuild.ts';
 import { separateCommonJs } from './separate-commonjs.ts';
 
@@ -31,9 +34,10 @@ export async function bundleService(entry: string, root: string, onFile?: (path:
     // Engines differ in the last digit of `**`.
     supported: { 'exponent-operator': false },
     logOverride: { 'empty-import-meta': 'error', 'unsupported-dynamic-import': 'error' },
+    metafile: true,
     plugins: [importRules()],
   };
-  const { outputFiles } = await runEsbuild(root, onFile, options, explain);
+  const { outputFiles, metafile } = await runEsbuild(root, onFile, options, explain);
   const output = (suffix: string) => outputFiles.find(({ path }) => path.endsWith(suffix))!.text;
   const { sources, mappings, names }: NonNullable<Bundle['map']> & { names: string[] } = JSON.parse(output('.js.map'));
   // Package managers install the same package in different places.
@@ -44,10 +48,27 @@ export async function bundleService(entry: string, root: string, onFile?: (path:
     .replace(/(?<=var __pow\d*=)Math\.pow/, () => POWER)
     // Only calls are redirected, so that `constructor === Function` still holds.
     .replace(/(?<![\w$])\$\$Function(?![\w$(])/g, 'Function  ');
-  const parts = await separateCommonJs(code, root);
+  const parts = await partsOf(code, { sources, mappings }, Object.keys(metafile!.inputs), root);
   const bundle = await reprinted(parts, code, { sources: portable, mappings }, names, root);
   // Other code keeps the hash that it had before this rule.
   return code.includes('parseInt') ? { ...bundle, portableParseInt: true } : bundle;
+}
+
+/** Makes the CommonJS modules of a bundle behave as they do in Node.js. @throws AeronError BUILD_FAILED if they cannot */
+async function partsOf(
+  code: string,
+  map: NonNullable<Bundle['map']>,
+  inputs: string[],
+  root: string,
+): Promise<string[]> {
+  if (!code.includes('__commonJS')) {
+    return [code];
+  }
+  const statements = withParents(await parseBundle(code, new Set(inputs)));
+  const { outer, opening, inner } = separateCommonJs(code, statements, root);
+  const shimmed = outer + shimsFor(statements);
+  checkCommonJs({ root, code, map, statements }, { outer: shimmed, opening, inner });
+  return [shimmed + opening, inner];
 }
 
 /**

@@ -47,10 +47,14 @@ const CONSTANTS = new Map<string, unknown>([
   ['os.EOL', '\n'],
 ]);
 
+const MAX_WARNINGS = 20;
+const missingFiles = new Set<string>();
+
 /** The `require` of format 1. */
 export function requireFromHost(specifier: string): unknown {
   const module = NODE_MODULES.has(specifier) ? unguarded(requireBuiltin, specifier) : PACKAGE_MODULES.get(specifier);
   if (module === undefined) {
+    unguarded(warnIfFile, specifier);
     throw new Error(`'${specifier}' is not part of the release, which cannot load files, addons or I/O modules`);
   }
   return module;
@@ -78,6 +82,16 @@ function stubOf(path: string): unknown {
       ? Reflect.get(target, key)
       : (CONSTANTS.get(`${path}.${key}`) ?? stubOf(`${path}.${key}`));
   return Object.setPrototypeOf(stub, new Proxy(Function.prototype, { get }));
+}
+
+/** A library may catch the error and carry on with a default, as moment does for a locale. */
+function warnIfFile(specifier: string): void {
+  if (/^\.\.?\//.test(specifier) && !missingFiles.has(specifier) && missingFiles.size < MAX_WARNINGS) {
+    missingFiles.add(specifier);
+    console.warn(
+      `a release has required '${specifier}', which is not part of it; if that file exists, import it in the service`,
+    );
+  }
 }
 
 function requireBuiltin(specifier: string): unknown {
