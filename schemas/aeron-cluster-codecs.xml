@@ -767,4 +767,11 @@
       <field name="logPosition" id="5" type="logPosition_t" description="End of the entry"/>
     </group>
   </sbe:message>
+
+  <sbe:message name="StopNotice" id="30020" description="Arranges the snapshot before a member stops; repeated until it has">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
+    <field name="logPosition" id="2" type="logPosition_t" description="From a leader: where the receiver needs a snapshot, or -1. From a follower: its last one"/>
+    <field name="memberId" id="3" type="int32" description="Member id of the sender"/>
+    <field name="isStopping" id="4" type="BooleanType" description="Whether the sender stops"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -42,7 +42,7 @@ const OURS: readonly string[] = [
   ...['SnapshotChecksums', 'MemberClock', 'LogPurged', 'TakeOver', 'PauseIngress', 'IngressPaused'],
   ...['ChangeRequest', 'ChangeResponse', 'MemberList', 'Hello', 'MembersEvent', 'StampCarrier'],
   ...['AcceptReads', 'ReadHeader', 'LeaderCheck', 'ReadsConfirmed'],
-  ...['MemberHealth', 'ServiceHealth', 'UnavailableEvent', 'ExtensionFailures'],
+  ...['MemberHealth', 'ServiceHealth', 'UnavailableEvent', 'ExtensionFailures', 'StopNotice'],
 ];
 
 const present = (of: { sinceVersion: number }, version: number) => of.sinceVersion <= version;

@@ -74,3 +74,4 @@ export * from './member-health.ts';
 export * from './service-health.ts';
 export * from './unavailable-event.ts';
 export * from './extension-failures.ts';
+export * from './stop-notice.ts';

@@ -24,6 +24,7 @@ import type { Liveness } from './member/liveness.ts';
 import type { MemberBase } from './member/member-base.ts';
 import type { MemberCore } from './member/member-core.ts';
 import type { ProcedureQueue } from './member/procedure-queue.ts';
+import type { StopSnapshot } from './member/stop-snapshot.ts';
 import type { ClientSide } from './sides/client-side.ts';
 import type { LogSide } from './sides/log-side.ts';
 import type { PeerSide } from './sides/peer-side.ts';
@@ -51,6 +52,7 @@ export interface MemberRoundsParts extends MemberBase {
   /** Listeners for the archive's recording signals, other than the log. */
   readonly signalListeners: ReadonlySet<(event: RecordingSignalEvent) => void>;
   readonly toggles: ControlToggles;
+  readonly stops: StopSnapshot;
   /** The procedures that elections and snapshots have started. */
   readonly procedures: ProcedureQueue;
   /** Long procedures that do not delay others. */
@@ -272,6 +274,7 @@ export class MemberRounds {
     this.#p.health.poll();
     purger.poll(nowNs);
     this.#p.controls.poll();
+    this.#p.stops.poll();
     let workCount = this.pollArchive() + peers.slowTick(nowNs);
     if (core.isLeader && !core.isInElection) {
       workCount += toggles.checkCluster();

@@ -22,6 +22,7 @@ import { MemberCore } from './member/member-core.ts';
 import { ModuleState } from './member/module-state.ts';
 import { ProcedureQueue } from './member/procedure-queue.ts';
 import { Roster } from './member/roster.ts';
+import { StopSnapshot } from './member/stop-snapshot.ts';
 import { MemberRounds } from './member-rounds.ts';
 import type { Resources } from './resources.ts';
 import { ClientSide } from './sides/client-side.ts';
@@ -117,11 +118,20 @@ export class Member {
       procedures,
       background,
     });
-    const peers = new PeerSide(base, resources, connections, clients.requests, compatibility);
+    const stops: StopSnapshot = new StopSnapshot({
+      core,
+      context,
+      roster,
+      controlToggle,
+      log: publisher,
+      snapshots: logSide.snapshots,
+      links: () => peers.links,
+    });
+    const peers = new PeerSide({ ...base, stops }, resources, connections, clients.requests, compatibility);
 
     const { failures, log, planner, recording, replicated, services, snapshotRecording, snapshots } = logSide;
     const { admission, catchups, clocks, links } = peers;
-    this.farewell = new Farewell({ ...base, links });
+    this.farewell = new Farewell({ ...base, links, stops });
     const copier = new RecordingCopier({
       ...base,
       aeron,
@@ -222,6 +232,7 @@ export class Member {
       copier,
       signalListeners,
       toggles,
+      stops,
       procedures,
       background,
       terminateIfDamaged: () => terminateIfDamaged(files, failures),

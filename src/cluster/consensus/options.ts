@@ -518,6 +518,13 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
       'With `agreedClusterTime`, a running cluster follows a longer forward jump of the clocks only after `cluster-tool confirm-time`. ' +
       '0 follows every jump, which suits machines that sleep. Give the same to all members.',
   }),
+  snapshotOnStop: Option.boolean({
+    property: 'aeron.cluster.snapshot.on.stop',
+    default: false,
+    description:
+      'Have the cluster take a snapshot before this member closes, for at most 15 s, so that its next start replays nothing. ' +
+      'Upstream has no such option, and a Java leader takes none.',
+  }),
   snapshotsInBackground: Option.boolean({
     property: 'aeron.cluster.snapshots.in.background',
     default: false,

@@ -15,6 +15,7 @@ import type { Compatibility } from '../member/compatibility.ts';
 import type { Control } from '../member/control-requests.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { Roster } from '../member/roster.ts';
+import type { StopNotice, StopSnapshot } from '../member/stop-snapshot.ts';
 import type { Admission } from '../peers/admission.ts';
 import type { BackupRequests } from '../peers/backup-requests.ts';
 import type { BackupRequest, ConsensusListener, StandbySnapshot } from '../peers/consensus-adapter.ts';
@@ -36,6 +37,7 @@ export interface ConsensusHandlerParts {
   readonly step: (event: ConsensusEvent) => void;
   readonly extension?: ExtensionHost | undefined;
   readonly reads?: ReadIndex;
+  readonly stops?: StopSnapshot;
   readonly report: ErrorHandler;
 }
 
@@ -70,6 +72,9 @@ export class ConsensusHandler implements ConsensusListener {
       return;
     }
     events?.onMessage(message, extra, leader);
+    if (message.type === 'canvassPosition') {
+      this.#p.stops?.onCanvass(message.followerMemberId);
+    }
     if (message.type === 'canvassPosition' && stamp !== undefined && !view.isInElection) {
       // A member that has lost its storage waits for the followers to confirm their leader.
       sendStamp(message.followerMemberId);
@@ -158,6 +163,12 @@ export class ConsensusHandler implements ConsensusListener {
   onHealthReport(report: HealthReport, header: Header): void {
     if (this.#isFromPeer(report.memberId, header)) {
       this.#p.step(report);
+    }
+  }
+
+  onStopNotice(notice: StopNotice, header: Header): void {
+    if (this.#isFromPeer(notice.memberId, header)) {
+      this.#p.stops?.onNotice(notice);
     }
   }
 

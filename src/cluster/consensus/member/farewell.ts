@@ -3,6 +3,7 @@ import { quorumThreshold } from '../core/quorum.ts';
 import type { ChangeRequests } from './change-requests.ts';
 import type { MemberView } from './member-view.ts';
 import type { Roster } from './roster.ts';
+import type { StopSnapshot } from './stop-snapshot.ts';
 
 /** The longest time by which handing over delays the end of a leader. */
 const FAREWELL_NS = SECOND_NS;
@@ -12,13 +13,15 @@ export interface FarewellParts {
   readonly roster: Roster;
   readonly changes: ChangeRequests;
   readonly links: { isConnected(memberId: number): boolean };
+  readonly stops: StopSnapshot;
 }
 
-/** Hands the leadership over when this member is told to end. */
+/** Hands the leadership over when this member is told to end, and then waits for its last snapshot. */
 export class Farewell {
   readonly #p: FarewellParts;
   /** The time at which the member may end; undefined until it is told to. */
   #endNs: number | undefined;
+  #hasHandedOver = false;
 
   constructor(parts: FarewellParts) {
     this.#p = parts;
@@ -26,6 +29,11 @@ export class Farewell {
 
   /** Begins to hand over at the first call. Returns whether the member may end now. */
   poll(): boolean {
+    this.#hasHandedOver ||= this.#handOver();
+    return this.#hasHandedOver && this.#p.stops.prepareToClose();
+  }
+
+  #handOver(): boolean {
     const { changes, view } = this.#p;
     if (!this.#canOthersContinue) {
       return true;
@@ -41,7 +49,8 @@ export class Farewell {
 
   /** Whether a quorum remains without this member. It does not when the whole cluster is closed. */
   get #canOthersContinue(): boolean {
-    const { links, roster } = this.#p;
-    return roster.voters.filter(({ id }) => links.isConnected(id)).length >= quorumThreshold(roster.voters.length);
+    const { links, roster, stops } = this.#p;
+    const others = roster.voters.filter(({ id }) => links.isConnected(id) && !stops.isStopping(id));
+    return others.length >= quorumThreshold(roster.voters.length);
   }
 }

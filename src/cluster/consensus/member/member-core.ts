@@ -21,6 +21,8 @@ export class MemberCore implements MemberView {
 
   /** Receives the events that arrive before the core has started. */
   onEarlyEvent: ((event: ConsensusEvent) => void) | undefined;
+  /** Whether this leader takes no new work, because too many members are stopping. */
+  isHeld = false;
   readonly #context: ConsensusModuleContext;
   /** The core leaves out pauses by itself, and needs to know how long a sync has really taken. */
   readonly #clockOfCore: Clock;
@@ -120,7 +122,7 @@ export class MemberCore implements MemberView {
   }
 
   get intake(): Intake {
-    return this.#core?.intake ?? 'take';
+    return this.isHeld ? 'hold' : (this.#core?.intake ?? 'take');
   }
 
   /** See `ConsensusCore.isHandingOver`. */

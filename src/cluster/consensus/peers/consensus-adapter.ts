@@ -23,6 +23,7 @@ import {
   RequestVoteDecoder,
   StandbySnapshotDecoder,
   StopCatchupDecoder,
+  StopNoticeDecoder,
   TakeOverDecoder,
   TerminationAckDecoder,
   TerminationPositionDecoder,
@@ -39,6 +40,7 @@ import { decodeFailureReport } from '../extension/failure-codec.ts';
 import type { FailureReport } from '../extension/failure-comparison.ts';
 import { readChange } from '../member/change-messages.ts';
 import type { Control } from '../member/control-requests.ts';
+import type { StopNotice } from '../member/stop-snapshot.ts';
 import { readBytes, readLooseInteger, readSnapshot } from '../member/wire.ts';
 import type { LeaderContext } from './consensus-events.ts';
 import { decodeHealthReport } from './health-codec.ts';
@@ -87,6 +89,7 @@ export interface ConsensusListener {
   onMemberClock(memberId: number, epochMs: number, header: Header, trustedMs?: number): void;
   onHealthReport?(report: HealthReport, header: Header): void;
   onExtensionFailures?(report: FailureReport, header: Header): void;
+  onStopNotice?(notice: StopNotice, header: Header): void;
   onLeaderCheck?(check: LeaderCheck, header: Header): void;
   /** Called with the trailer of a message, before the message itself. */
   onStamp?(text: string, header: Header): void;
@@ -306,6 +309,16 @@ export class ConsensusAdapter {
       case MemberHealthDecoder.TEMPLATE_ID: {
         const report = decodeHealthReport(new MemberHealthDecoder().wrap(buffer, offset, blockLength, version));
         return () => listener.onHealthReport?.(report, header);
+      }
+      case StopNoticeDecoder.TEMPLATE_ID: {
+        const message = new StopNoticeDecoder().wrap(buffer, offset, blockLength, version);
+        const notice: StopNotice = {
+          leadershipTermId: message.leadershipTermId(),
+          logPosition: message.logPosition(),
+          memberId: message.memberId(),
+          isStopping: message.isStopping() === BooleanType.TRUE,
+        };
+        return () => listener.onStopNotice?.(notice, header);
       }
       case ExtensionFailuresDecoder.TEMPLATE_ID: {
         const report = decodeFailureReport(new ExtensionFailuresDecoder().wrap(buffer, offset, blockLength, version));

@@ -6,6 +6,7 @@ import { ConsensusHandler } from '../handlers/consensus-handler.ts';
 import { unitNs } from '../member/cluster-clock.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { MemberBase } from '../member/member-base.ts';
+import type { StopSnapshot } from '../member/stop-snapshot.ts';
 import { Admission } from '../peers/admission.ts';
 import { BackupRequests } from '../peers/backup-requests.ts';
 import { CatchupReplays } from '../peers/catchup-replays.ts';
@@ -38,7 +39,7 @@ export class PeerSide {
   readonly #backups: BackupRequests;
 
   constructor(
-    base: MemberBase,
+    base: MemberBase & { readonly stops: StopSnapshot },
     resources: Resources,
     connections: MemberConnections,
     requests: ClientSide['requests'],

@@ -64,6 +64,8 @@ export interface SnapshotTakerParts {
  * added to the recording log, their recordings are deleted, and the member continues without a snapshot.
  */
 export class SnapshotTaker {
+  /** The position of the last snapshot that was taken or has failed since the start; -1 before the first. */
+  endedAt = NULL_VALUE;
   readonly #p: SnapshotTakerParts;
   /** Whether all services have acked this snapshot. Later acks belong to other requests. */
   #isAcked = false;
@@ -221,6 +223,7 @@ export class SnapshotTaker {
       failures.report(new ClusterError('SNAPSHOT_FAILED', `failed to take snapshot: ${why}`, { cause }));
       failures.terminateWithoutStorage(cause);
     } finally {
+      this.endedAt = at.logPosition;
       step({ type: 'snapshotEnded', logPosition: takenAt });
     }
   }
