@@ -157,7 +157,7 @@ async function loadServiceContainer(
 ): Promise<ClientComponent> {
   const { ServiceContainerEngine, SERVICE_OPTIONS } = await import('../cluster/service/mod.ts');
   const isGuarded = findOption(SERVICE_OPTIONS, 'determinismGuard', given, platform) === true;
-  const service = 'serviceModule' in given ? await (isGuarded ? loadGuarded(given) : loadService(given)) : given;
+  const service = 'serviceModule' in given ? await loadVerified(given, isGuarded ? loadGuarded : loadService) : given;
   const { credentialsSupplier } = await loadAuthenticator(
     findOption(SERVICE_OPTIONS, 'authenticatorModule', given, platform),
   );
@@ -173,6 +173,20 @@ async function loadServiceContainer(
     idleStrategy: (platform) => idleStrategyOf(SERVICE_OPTIONS, options, platform),
     launch: (world) => ServiceContainerEngine.launch({ ...options, ...world }),
   };
+}
+
+/** @param module has `replayCheck` if it is the service of `serveMember` */
+async function loadVerified(
+  { replayCheck, ...module }: ServiceModule & { readonly replayCheck?: { readonly accepted: string | undefined } },
+  load: (module: ServiceModule) => Promise<GivenServiceOptions>,
+): Promise<GivenServiceOptions> {
+  if (replayCheck === undefined) {
+    return load(module);
+  }
+  const { verifiedService } = await import('../cluster/service/mod.ts');
+  const { identifyCode } = await import('./member/service-code.ts');
+  const { service, code } = await identifyCode(String(module.serviceModule), () => load(module));
+  return { ...service, clusteredService: verifiedService(service.clusteredService!, { ...replayCheck, code }) };
 }
 
 /**

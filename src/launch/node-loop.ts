@@ -198,7 +198,8 @@ export class NodeLoop {
     return (
       this.#isClosing ||
       this.#members.some(({ invoker }) => !invoker.isRunning) ||
-      this.#members.every(({ invoker }) => invoker.agent.prepareToClose?.() ?? true)
+      // The services come last, and must know while the consensus module prepares.
+      this.#members.findLast(({ invoker }) => invoker.agent.prepareToClose?.() === false) === undefined
     );
   }
 

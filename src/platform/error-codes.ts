@@ -54,7 +54,7 @@ export const ERROR_CODES = {
   ],
   ANSWERS_CHANGED: [
     'A member has applied calls of the log with other results or changes than clients were told, and refuses to serve.',
-    'Start the code that answered them. To rewrite the past instead, start once with the `AERON_ACCEPT_CHANGED_REPLAY` in the message. See [Divergence](../operate/divergence.md).',
+    'Start the code that answered them. To rewrite the past instead, start once with the `AERON_ACCEPT_CHANGED_REPLAY` in the message. See [Divergence](../operate/divergence.md), or [Changing a clustered service](../aeron/changing-the-code.md).',
   ],
   APP_VERSION: [
     'The log, the snapshot or another member has an application version with which this one is not compatible.',
@@ -347,8 +347,8 @@ export const ERROR_CODES = {
     'Fix the callback that the message names. `cause` has the original error.',
   ],
   FALLEN_BEHIND: [
-    'The leader has purged the log that this member lacks. This is the cause of its termination.',
-    'Restart the member, which then copies a snapshot. `serve()` does so automatically.',
+    'The leader has purged the log that this member lacks, or other code has answered it. This is the cause of its termination.',
+    'Restart the member, which then copies a snapshot. `serve` and `serveMember` do so automatically.',
   ],
   FORBIDDEN_CALL: [
     'An access rule of the service, or `authorize` of a gateway, has refused a request, or the client may not speak for users.',

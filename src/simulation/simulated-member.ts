@@ -330,7 +330,7 @@ export class SimulatedMember {
 
   /** @internal Begins a graceful shutdown, in which a leader hands over. Returns whether the member may stop now. */
   prepareToClose(): boolean {
-    return this.#invokers.every(({ agent }) => agent.prepareToClose?.() ?? true);
+    return this.#invokers.findLast(({ agent }) => agent.prepareToClose?.() === false) === undefined;
   }
 
   /** Describes the state of its consensus module. */

@@ -19,6 +19,10 @@ const FILES = {
   'backup.json': 'root',
   /** The digests against which a replay is verified. */
   'replay-digests': 'clusterDir',
+  /** The code of a `ClusteredService` whose results are in `results/`. */
+  'replay-results': 'clusterDir',
+  /** Exists if changed code must not apply the log up to the position in it. */
+  'needs-snapshot': 'clusterDir',
   /** The cluster id and the timeline. */
   'identity.json': 'clusterDir',
   /** A second copy, from which a member repairs `identity.json`. */

@@ -151,6 +151,11 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
       : Math.min(laterNs, this.backgroundWorkNs + BACKGROUND_WORK_INTERVAL_NS);
   }
 
+  prepareToClose(): boolean {
+    this.cluster.isClosing = true;
+    return true;
+  }
+
   onClose(): void {
     this.isClosed = true;
     this.laterSnapshot?.close();

@@ -29,6 +29,7 @@
  *     state/             the container's own part of the replicated state: time, position, sessions
  *     log/               joins a log, reads it up to the commit position, and calls the service
  *     snapshots/         loads and takes snapshots
+ *     replay/            compares a replay with the results that the member has recorded
  *
  * docs/aeron/clustered-services.md is the guide for writing a service.
  */
@@ -48,6 +49,10 @@ export { ClusteredServiceContainer } from './deprecated.ts';
 export { ClusterTerminationError } from './errors.ts';
 export { guardedService } from './guarded-service.ts';
 export { nameHandlers } from './name-handlers.ts';
+export { DigestJournal } from './replay/digest-journal.ts';
+export { OVERRIDE_VARIABLE } from './replay/replay-check.ts';
+export { snapshotPositions } from './replay/snapshot-positions.ts';
+export { verifiedService } from './replay/verified-service.ts';
 export { reportUnhealthy } from './report-unhealthy.ts';
 export { restWhen } from './rest-when.ts';
 export { sendReply } from './send-reply.ts';

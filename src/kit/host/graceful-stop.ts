@@ -1,8 +1,7 @@
 import { MIB, MILLISECOND_NS } from '../../agrona/internal.ts';
 import { ClusterControlToggle } from '../../cluster/protocol/mod.ts';
-import { ClusterRole } from '../../cluster/service/mod.ts';
+import { ClusterRole, snapshotPositions } from '../../cluster/service/mod.ts';
 import type { Checks } from './divergence/checks.ts';
-import { snapshotPositions } from './divergence/evidence.ts';
 import type { HostParts } from './parts.ts';
 import type { Snapshots } from './snapshots.ts';
 import { StopPhase, type StopSignal } from './stop-signal.ts';

@@ -14,11 +14,21 @@ export interface ServeMemberOptions extends MemberOptions {
    * member loads it in a worker thread, and again whenever it has to restart from a snapshot.
    */
   readonly service: string | URL;
+  /**
+   * Whether a graceful stop has the cluster take a snapshot, so that the next start replays nothing and can have other code. true by
+   * default. All members pause for that snapshot.
+   */
+  readonly snapshotOnStop?: boolean;
+  /**
+   * The value from an ANSWERS_CHANGED error; by default AERON_ACCEPT_CHANGED_REPLAY. The member then starts although changed code
+   * replays its log to other results. The value names that code, so it accepts no later change.
+   */
+  readonly acceptChangedReplay?: string;
 }
 
 /**
  * Starts a cluster member for a `ClusteredService`, with production defaults: fsync, fast failover, automatic snapshots, log
- * purging and the determinism guard. Its data is in `<dir>/member-<id>`.
+ * purging, the determinism guard and a verified replay. Its data is in `<dir>/member-<id>`.
  *
  *     const member = await serveMember({
  *       member: 0,
@@ -35,14 +45,19 @@ export interface ServeMemberOptions extends MemberOptions {
  */
 export async function serveMember(options: ServeMemberOptions): Promise<ServedMember> {
   requireNode('a cluster member');
-  checkNames('serveMember', options, { ...MEMBER_OPTIONS, service: true });
+  checkNames('serveMember', options, {
+    ...MEMBER_OPTIONS,
+    service: true,
+    snapshotOnStop: true,
+    acceptChangedReplay: true,
+  });
   if (isLoadingService()) {
     throw new AeronError(
       'CONFIGURATION',
       'it calls serveMember, so the member would start itself again; move the service into a module of its own',
     );
   }
-  const { service } = options;
+  const { service, snapshotOnStop = true, acceptChangedReplay: accepted } = options;
   if (typeof service !== 'string' && !(service instanceof URL)) {
     throw new AeronError(
       'CONFIGURATION',
@@ -54,8 +69,8 @@ export async function serveMember(options: ServeMemberOptions): Promise<ServedMe
   const site = new MemberSite(options, undefined, serviceModule);
   const { clusterId, appVersion } = options.node?.consensusModule ?? {};
   const hosted = {
-    service: { serviceModule, needsSnapshots: true, clusterId, appVersion },
-    consensusModule: retentionOf(options.retention, site.platform)?.consensusModule,
+    service: { serviceModule, needsSnapshots: true, clusterId, appVersion, replayCheck: { accepted } },
+    consensusModule: { snapshotOnStop, ...retentionOf(options.retention, site.platform)?.consensusModule },
   };
   return deferSignals(() =>
     site.serve(undefined, async () => ({ launch: async () => ({ node: await site.launch(hosted) }) })),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { messageOf, SECOND_NS } from '../../../src/agrona/internal.ts';
+import { snapshotPositions } from '../../../src/cluster/service/mod.ts';
 import { versionsOf } from '../../../src/kit/definition/mod.ts';
-import { snapshotPositions } from '../../../src/kit/host/divergence/evidence.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
 import { defineService, type ServiceClient } from '../../../src/kit/mod.ts';
 import { SimulatedService } from '../simulated-service.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError, SECOND_NS } from '../../../src/agrona/internal.ts';
+import { snapshotPositions } from '../../../src/cluster/service/mod.ts';
 import { versionsOf } from '../../../src/kit/definition/mod.ts';
-import { snapshotPositions } from '../../../src/kit/host/divergence/evidence.ts';
 import { KitService, StopPhase } from '../../../src/kit/host/mod.ts';
 import { defineService, Rejection, table } from '../../../src/kit/mod.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';

@@ -89,15 +89,17 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
     yield* copyAsNoted(parts);
   }
   context.directory.replace('copy-from-leader.json', undefined);
-  if (damage === undefined) {
-    return;
-  }
-  if (!isAlone) {
-    report(new ClusterEvent(`this member has damaged files, and looks for a leader to copy from: ${damage.message}`));
+  // Its service has found that changed code would apply entries that a snapshot of the others covers.
+  const needsSnapshot = context.directory.has('needs-snapshot');
+  if (!isAlone && (damage !== undefined || needsSnapshot)) {
+    if (damage !== undefined) {
+      report(new ClusterEvent(`this member has damaged files, and looks for a leader to copy from: ${damage.message}`));
+    }
     // The others may start at the same time as this member, and need this time to elect a leader.
     const deadlineNs = core.nowNs + context.startupCanvassTimeoutNs + context.joinTimeoutNs;
     while (core.nowNs < deadlineNs) {
       if (yield* tryToCopy(parts, yield* findLeader(parts))) {
+        context.directory.replace('needs-snapshot', undefined);
         report(new ClusterEvent('this member has copied log and snapshots from the leader, and continues'));
         return;
       }
@@ -105,7 +107,8 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
       yield* untilTrue(() => core.nowNs >= retryNs);
     }
   }
-  if (isAlone || (AeronError.is(damage) && damage.code === 'INVALID_SNAPSHOT')) {
+  context.directory.replace('needs-snapshot', undefined);
+  if (damage !== undefined && (isAlone || AeronError.hasCode(damage, 'INVALID_SNAPSHOT'))) {
     throw damage;
   }
 }

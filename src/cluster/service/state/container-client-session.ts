@@ -10,7 +10,7 @@ import {
   Publication,
   staged,
 } from '../../../client/internal.ts';
-import { DataHeaderFlyweight } from '../../../protocol/internal.ts';
+import { DataHeaderFlyweight, HeaderFlyweight } from '../../../protocol/internal.ts';
 import {
   ClusterRole,
   claimLengthOf,
@@ -20,6 +20,7 @@ import {
 } from '../../protocol/mod.ts';
 import { type ClientSession, MOCKED_OFFER } from '../api/client-session.ts';
 import type { Cluster } from '../api/cluster.ts';
+import type { EntryResults } from './entry-results.ts';
 
 const TWO_32 = 2 ** 32;
 const FRAME_HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
@@ -41,6 +42,7 @@ export interface SessionParameters {
 /** The parts of the cluster that a session uses. */
 export interface SessionCluster extends Pick<Cluster, 'role' | 'getClientSession' | 'closeClientSession'> {
   readonly sessionHeader: SessionHeader;
+  readonly results?: EntryResults | undefined;
   /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED in a callback in which a service may not send */
   checkForValidInvocation(): void;
 }
@@ -79,6 +81,7 @@ export class ContainerClientSession implements ClientSession {
       return this.offer(staged(buffer, offset, length), 0, length);
     }
     this.cluster.checkForValidInvocation();
+    this.cluster.results?.onReply(this.idLow, buffer, offset, length);
     if (this.cluster.role !== ClusterRole.LEADER) {
       return MOCKED_OFFER;
     }
@@ -91,6 +94,7 @@ export class ContainerClientSession implements ClientSession {
 
   offerVector(vectors: readonly DirectBufferVector[]): number {
     this.cluster.checkForValidInvocation();
+    this.cluster.results?.onVector(this.idLow, vectors);
     if (this.cluster.role !== ClusterRole.LEADER) {
       return MOCKED_OFFER;
     }
@@ -103,7 +107,15 @@ export class ContainerClientSession implements ClientSession {
 
   /** @throws AeronError MESSAGE_TOO_LONG */
   tryClaim(length: number, bufferClaim: BufferClaim): number {
-    this.cluster.checkForValidInvocation();
+    const { cluster } = this;
+    cluster.checkForValidInvocation();
+    cluster.results?.settleClaim();
+    const position = this.claim(length, bufferClaim);
+    cluster.results?.onReplyClaim(this.idLow, position > 0 ? bufferClaim : undefined);
+    return position;
+  }
+
+  private claim(length: number, bufferClaim: BufferClaim): number {
     if (this.cluster.role !== ClusterRole.LEADER) {
       return mockClaim(length, bufferClaim);
     }
@@ -176,5 +188,8 @@ function mockClaim(length: number, bufferClaim: BufferClaim): number {
     );
   }
   bufferClaim.wrap(mockedBuffer, 0, FRAME_HEADER_LENGTH + SESSION_HEADER_LENGTH + length);
+  // As in a real claim, bytes that the service does not write are 0.
+  mockedBuffer.u8.fill(0, bufferClaim.offset, bufferClaim.offset + bufferClaim.length);
+  bufferClaim.headerType = HeaderFlyweight.HDR_TYPE_DATA;
   return MOCKED_OFFER;
 }

@@ -16,6 +16,7 @@ import type { ServiceContext } from '../api/service-options.ts';
 import type { ConsensusModuleProxy } from '../consensus-module/consensus-module-proxy.ts';
 import type { HandlerTimes } from '../times/handler-times.ts';
 import type { CopiedState } from './copied-state.ts';
+import type { EntryResults } from './entry-results.ts';
 import { OpenSessions } from './open-sessions.ts';
 import type { PendingReads } from './pending-reads.ts';
 import { PromisedCallbacks } from './promised-callbacks.ts';
@@ -50,6 +51,10 @@ export class ServiceCluster implements Cluster {
   readonly health = new ServiceHealth();
   /** See `acceptReads`; undefined in a replay. */
   reads: PendingReads | undefined;
+  /** See `verifiedService`. */
+  results: EntryResults | undefined = undefined;
+  /** Whether the member has been told to stop. */
+  isClosing = false;
   private readonly consensusModuleProxy: ConsensusModuleProxy;
   private currentTime = 0n;
   private activeCallback: LifecycleCallback | undefined;
@@ -118,12 +123,21 @@ export class ServiceCluster implements Cluster {
 
   scheduleTimer(correlationId: bigint, deadline: bigint): boolean {
     this.checkForValidInvocation();
-    return this.consensusModuleProxy.scheduleTimer(correlationId, deadline, this.logPosition, this.context.serviceId);
+    const { consensusModuleProxy, context, logPosition } = this;
+    const isSent = consensusModuleProxy.scheduleTimer(correlationId, deadline, logPosition, context.serviceId);
+    if (isSent) {
+      this.results?.onTimer(correlationId, deadline);
+    }
+    return isSent;
   }
 
   cancelTimer(correlationId: bigint): boolean {
     this.checkForValidInvocation();
-    return this.consensusModuleProxy.cancelTimer(correlationId);
+    const isSent = this.consensusModuleProxy.cancelTimer(correlationId);
+    if (isSent) {
+      this.results?.onTimer(correlationId, -1n);
+    }
+    return isSent;
   }
 
   offer(buffer: MessageBytes, offset = 0, length = lengthOf(buffer) - offset): number {
@@ -131,7 +145,11 @@ export class ServiceCluster implements Cluster {
       return this.offer(staged(buffer, offset, length), 0, length);
     }
     this.checkLength(length);
-    return this.consensusModuleProxy.offer(this.stampHeader(), buffer, offset, length);
+    const position = this.consensusModuleProxy.offer(this.stampHeader(), buffer, offset, length);
+    if (position > 0) {
+      this.results?.onLogMessage(buffer, offset, length);
+    }
+    return position;
   }
 
   offerVector(vectors: readonly DirectBufferVector[]): number {
@@ -139,12 +157,21 @@ export class ServiceCluster implements Cluster {
       vectors.reduce((sum, { buffer, offset = 0, length = buffer.capacity - offset }) => sum + length, 0),
     );
     this.stampHeader();
-    return this.consensusModuleProxy.offerVector(this.sessionHeader.before(vectors));
+    const position = this.consensusModuleProxy.offerVector(this.sessionHeader.before(vectors));
+    if (position > 0) {
+      this.results?.onVector(undefined, vectors);
+    }
+    return position;
   }
 
   tryClaim(length: number, bufferClaim: BufferClaim): number {
     this.checkLength(length);
-    return this.consensusModuleProxy.tryClaim(length, bufferClaim, this.stampHeader());
+    this.results?.settleClaim();
+    const position = this.consensusModuleProxy.tryClaim(length, bufferClaim, this.stampHeader());
+    if (position > 0) {
+      this.results?.onLogClaim(bufferClaim);
+    }
+    return position;
   }
 
   private checkLength(length: number): void {

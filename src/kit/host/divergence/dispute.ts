@@ -1,9 +1,8 @@
 import { AeronError, AeronEvent, MILLISECOND_NS } from '../../../agrona/internal.ts';
-import { reportUnhealthy } from '../../../cluster/service/mod.ts';
+import { OVERRIDE_VARIABLE, reportUnhealthy, snapshotPositions } from '../../../cluster/service/mod.ts';
 import type { Digest } from '../machine/digest.ts';
 import type { HostParts } from '../parts.ts';
-import { snapshotPositions } from './evidence.ts';
-import { type MemberVerifier, OVERRIDE_VARIABLE, overrideOf } from './member-verifier.ts';
+import { type MemberVerifier, overrideOf } from './member-verifier.ts';
 import type { MemberWatch } from './member-watch.ts';
 import { type Claim, type DisputedClaim, isAnswered } from './verifier.ts';
 

@@ -1,11 +1,10 @@
 import { AgentTerminationError } from '../../../agrona/internal.ts';
-import { isValidSnapshot, MemberDirectory, RecordingLog } from '../../../cluster/files/mod.ts';
-import type { Cluster } from '../../../cluster/service/mod.ts';
+import { MemberDirectory } from '../../../cluster/files/mod.ts';
+import { type Cluster, DigestJournal, snapshotPositions } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { FileSystem } from '../../../platform/mod.ts';
 import { hashOf } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
-import { DigestJournal } from './digest-journal.ts';
 import type { DisputedClaim } from './verifier.ts';
 
 /** A state with more top-level fields is hashed as a whole. */
@@ -87,14 +86,4 @@ export function originOf({ position, nowMs }: LogEntry, state: unknown): Origin 
     ? Object.entries(state as object).map(([name, value]) => [`state.${name}`, hashOf(value, 0)])
     : [['the state', hashOf(state, 0)]];
   return { position, nowMs, fields: Object.fromEntries(hashes) };
-}
-
-/** The positions of the durable snapshots of a service, in log order. */
-export function snapshotPositions({ aeron, context }: Cluster): number[] {
-  const { platform } = aeron.context;
-  return platform.files.exists(`${context.clusterDir}/${RecordingLog.FILE_NAME}`)
-    ? RecordingLog.read(platform, context.clusterDir)
-        .filter((entry) => isValidSnapshot(entry) && entry.serviceId === context.serviceId)
-        .map(({ logPosition }) => logPosition)
-    : [];
 }

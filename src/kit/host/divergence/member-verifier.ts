@@ -1,5 +1,5 @@
 import { AeronError, AeronEvent } from '../../../agrona/internal.ts';
-import { ClusterRole } from '../../../cluster/service/mod.ts';
+import { ClusterRole, OVERRIDE_VARIABLE } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
@@ -14,8 +14,6 @@ import {
   type Verifier,
   type Window,
 } from './verifier.ts';
-
-export const OVERRIDE_VARIABLE = 'AERON_ACCEPT_CHANGED_REPLAY';
 
 /** The value that allows other results than those with this hash. */
 export function overrideOf(position: number, hash: number): string {

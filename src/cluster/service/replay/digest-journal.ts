@@ -1,6 +1,7 @@
+import { withFile } from '../../../agrona/internal.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { FileSystem, MappedFile } from '../../../platform/mod.ts';
-import { hashOf } from '../../encoding/mod.ts';
+import { mix } from '../state/entry-results.ts';
 
 /*
  * A segment is named after the position of its first record. Its records end at the first wrong checksum.
@@ -12,27 +13,29 @@ const TIME_OFFSET = 8;
 const HASH_OFFSET = 16;
 const CHECKSUM_OFFSET = 20;
 const RECORD_LENGTH = 24;
-const SEGMENT_LENGTH = 16 * 1024 * RECORD_LENGTH;
+const CHECKSUM_SALT = 0x52dc_e729;
 const NO_RECORDS = new DataView(new ArrayBuffer(0));
 
 /**
- * The running hash of a member after each log entry that it has applied. It is read in log order, and then appended to.
+ * A hash for each log entry that a member has applied. It is read in log order, and then appended to.
  * Records are written to a mapped file, so they cost no system call and survive a crash of the process.
  */
 export class DigestJournal {
   readonly #files: FileSystem;
   readonly #directory: string;
   readonly #neededFrom: () => number;
+  readonly #segmentLength: number;
   #segment = -1;
   #view: DataView = NO_RECORDS;
   #offset = 0;
   #mapped: MappedFile | undefined;
 
   /** @param neededFrom returns the position before which records may be deleted */
-  constructor(files: FileSystem, directory: string, neededFrom: () => number) {
+  constructor(files: FileSystem, directory: string, neededFrom: () => number, recordsPerSegment = 16 * 1024) {
     this.#files = files;
     this.#directory = directory;
     this.#neededFrom = neededFrom;
+    this.#segmentLength = recordsPerSegment * RECORD_LENGTH;
   }
 
   /**
@@ -52,7 +55,7 @@ export class DigestJournal {
 
   /** Appends a record. The first call discards the records from its position on. @throws PlatformError */
   write(position: number, timeMs: number, hash: number): void {
-    if (this.#mapped === undefined || this.#offset === SEGMENT_LENGTH) {
+    if (this.#mapped === undefined || this.#offset === this.#segmentLength) {
       this.#makeRoom(position);
     }
     const view = this.#view;
@@ -73,6 +76,14 @@ export class DigestJournal {
   close(): void {
     this.#mapped?.sync();
     this.#unmap();
+  }
+
+  /** Makes the earlier segments durable too, after `close`. @throws PlatformError */
+  syncAll(): void {
+    for (const segment of this.#segments()) {
+      withFile(this.#files, this.#pathOf(segment), 'r+', (file) => file.sync(true));
+    }
+    this.#files.syncDirectory(this.#directory);
   }
 
   #seek(position: number): boolean {
@@ -108,11 +119,11 @@ export class DigestJournal {
       if (this.#mapped === undefined) {
         this.#truncate(position);
       }
-      if (this.#mapped === undefined || this.#offset === SEGMENT_LENGTH) {
+      if (this.#mapped === undefined || this.#offset === this.#segmentLength) {
         const neededFrom = this.#neededFrom();
         const old = this.#segments().filter((segment) => segment <= neededFrom);
         this.#remove(old.slice(0, -1));
-        this.#use(this.#files.createMapped(this.#pathOf(position), SEGMENT_LENGTH));
+        this.#use(this.#files.createMapped(this.#pathOf(position), this.#segmentLength));
       }
     });
   }
@@ -122,11 +133,13 @@ export class DigestJournal {
     this.#remove(this.#segments().filter((segment) => segment >= position));
     this.#files.syncDirectory(this.#directory);
     const last = this.#segments().at(-1);
-    if (last !== undefined && this.#files.stat(this.#pathOf(last))?.length === SEGMENT_LENGTH) {
+    if (last !== undefined && this.#files.stat(this.#pathOf(last))?.length === this.#segmentLength) {
       const mapped = this.#files.map(this.#pathOf(last));
       this.#use(mapped);
       this.#seek(position);
-      const rest = new Int32Array(mapped.arrayBuffer, mapped.byteOffset, SEGMENT_LENGTH / 4).subarray(this.#offset / 4);
+      const rest = new Int32Array(mapped.arrayBuffer, mapped.byteOffset, this.#segmentLength / 4).subarray(
+        this.#offset / 4,
+      );
       if (rest.some((word) => word !== 0)) {
         rest.fill(0);
         mapped.sync();
@@ -137,7 +150,7 @@ export class DigestJournal {
   #use(mapped: MappedFile): void {
     this.#unmap();
     this.#mapped = mapped;
-    this.#view = new DataView(mapped.arrayBuffer, mapped.byteOffset, SEGMENT_LENGTH);
+    this.#view = new DataView(mapped.arrayBuffer, mapped.byteOffset, this.#segmentLength);
   }
 
   #unmap(): void {
@@ -169,7 +182,7 @@ export class DigestJournal {
 function checksumAt(view: DataView, offset: number): number {
   let checksum = 0;
   for (let word = 0; word < CHECKSUM_OFFSET; word += 4) {
-    checksum = hashOf(view.getInt32(offset + word, true), checksum);
+    checksum = mix(checksum ^ CHECKSUM_SALT, view.getInt32(offset + word, true));
   }
   return checksum;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { DigestJournal } from '../../../src/kit/host/divergence/digest-journal.ts';
+import { DigestJournal } from '../../../src/cluster/service/mod.ts';
 import { SimulatedWorld } from '../../../src/simulation/mod.ts';
 
 /** Entry `n` has the position 100 n, the time n and the hash -n. */

@@ -1,0 +1,202 @@
+import { AeronError, AeronEvent, AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
+import { unguarded } from '../../../platform/guard/mod.ts';
+import { MemberDirectory, timestampMs } from '../../files/mod.ts';
+import { ClusterRole } from '../../protocol/mod.ts';
+import { EntryResults, NO_RESULTS, UNKNOWN_RESULTS } from '../state/entry-results.ts';
+import type { ServiceCluster } from '../state/service-cluster.ts';
+import { DigestJournal } from './digest-journal.ts';
+import { snapshotPositions } from './snapshot-positions.ts';
+
+export const OVERRIDE_VARIABLE = 'AERON_ACCEPT_CHANGED_REPLAY';
+const RECORDS_PER_SEGMENT = 64 * 1024;
+
+export interface ReplayCheckOptions {
+  /** Identifies the code of the service. */
+  readonly code: string;
+  /** The code that may change results; by default `OVERRIDE_VARIABLE`. */
+  readonly accepted?: string | undefined;
+}
+
+/** The file `replay-results`. */
+interface Note {
+  /** The code that this member has last served with. */
+  readonly code: string;
+  /** Set while the journal may have records that are not on the disk. */
+  readonly bootId?: string | undefined;
+  /** The position of the snapshot that the last start has tried to copy from the leader. */
+  readonly copiedFor?: number | undefined;
+}
+
+/**
+ * Keeps changed code from giving a member another past. It records a hash of the results of each entry, and compares a replay with
+ * those. Unchanged code only gets a warning, because its replies may contain the clock or the role. For changed code:
+ *
+ *     an entry has other results than its record              ─▶ the member refuses to serve
+ *     an entry has no record, and a power cut may have lost it ─▶ the same
+ *     an entry has no record, and a snapshot follows it        ─▶ the member copies the leader's snapshot, which earlier code took
+ */
+export class ReplayCheck {
+  readonly results = new EntryResults();
+  readonly #cluster: ServiceCluster;
+  readonly #code: string;
+  readonly #isAccepted: boolean;
+  readonly #directory: MemberDirectory;
+  readonly #journal: DigestJournal;
+  readonly #bootId: string;
+  readonly #startMs: number;
+  #note: Note;
+  #mayHaveLostRecords: boolean;
+  /** Whether the member has reached entries that are newer than its start. From there on, it only records. */
+  #isLive = false;
+  #isNoted = false;
+  #isAtEnd = false;
+  #hasUnverified = false;
+  #hasWarned = false;
+  /** Whether a stopping member has its last snapshot. */
+  #isFinished = false;
+  #time = 0n;
+  #timeMs = 0;
+
+  constructor(cluster: ServiceCluster, { code, accepted }: ReplayCheckOptions) {
+    const { clock, environment, files, processes } = cluster.aeron.context.platform;
+    const { clusterDir } = cluster.context;
+    this.#cluster = cluster;
+    this.#code = code;
+    this.#isAccepted = (accepted ?? environment.get(OVERRIDE_VARIABLE))?.trim() === code;
+    this.#directory = MemberDirectory.ofCluster(files, clusterDir);
+    // `invalidate-latest-snapshot` makes a member start from the snapshot before the latest one.
+    const neededFrom = (): number => snapshotPositions(cluster).at(-2) ?? 0;
+    this.#journal = new DigestJournal(files, `${clusterDir}/results`, neededFrom, RECORDS_PER_SEGMENT);
+    this.#bootId = processes.bootId;
+    this.#startMs = clock.epochTimeMs();
+    this.#note = readNote(this.#directory) ?? { code };
+    this.#mayHaveLostRecords = (this.#note.bootId ?? this.#bootId) !== this.#bootId;
+  }
+
+  /** @throws AgentTerminationError if the member must not serve, or cannot write its journal */
+  afterEntry(callback: string): void {
+    const hash = this.results.take();
+    const { logPosition, role, time } = this.#cluster;
+    if (time !== this.#time) {
+      this.#time = time;
+      this.#timeMs = timestampMs(time);
+    }
+    try {
+      if (!this.#isLive) {
+        unguarded(() => this.#catchUp(callback, hash));
+      } else if (!this.#isFinished || role === ClusterRole.LEADER) {
+        this.#journal.write(logPosition, this.#timeMs, hash);
+      }
+    } catch (cause) {
+      throw cause instanceof AgentTerminationError
+        ? cause
+        : new AgentTerminationError(`the results of the service cannot be recorded: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  /** @throws AgentTerminationError if the other members may have another state at this snapshot */
+  beforeSnapshot(): void {
+    const { isClosing, logPosition, time } = this.#cluster;
+    // What a stopping follower applies after this is no different from what it misses while it is down.
+    this.#isFinished = isClosing;
+    if (!this.#hasUnverified || this.#isLive || timestampMs(time) >= this.#startMs) {
+      return;
+    }
+    const what = `it has missed entries before log position ${logPosition}, which other code has answered`;
+    const wasTried = this.#note.copiedFor === logPosition;
+    this.#write({ ...this.#note, copiedFor: wasTried ? undefined : logPosition });
+    if (wasTried) {
+      this.#refuseUnlessAccepted(`${what}, and it has found no leader to copy a snapshot from`);
+      return;
+    }
+    this.#directory.replace('needs-snapshot', `${logPosition}`);
+    throw new AgentTerminationError(`the code of the service has changed, and ${what}; it copies the latest snapshot`, {
+      cause: new AeronError('FALLEN_BEHIND', 'the missed entries need other code'),
+    });
+  }
+
+  close(): void {
+    this.#journal.close();
+    if (this.#isNoted) {
+      this.#journal.syncAll();
+      this.#write({ code: this.#code });
+    }
+  }
+
+  #catchUp(callback: string, hash: number): void {
+    const { logPosition, role } = this.#cluster;
+    const timeMs = this.#timeMs;
+    const isChanged = this.#note.code !== this.#code;
+    const entry = (): string => `${callback} at log position ${logPosition} (${new Date(timeMs).toISOString()})`;
+    const recorded = this.#isAtEnd ? 'end' : this.#journal.read(logPosition, timeMs);
+    if (typeof recorded === 'number') {
+      if (recorded !== hash && recorded !== UNKNOWN_RESULTS) {
+        this.#onDifference(`${entry()} gives other replies, timers or service messages than before`, isChanged);
+      }
+      return;
+    }
+    this.#isAtEnd = recorded === 'end';
+    this.#isLive = timeMs >= this.#startMs || role === ClusterRole.LEADER;
+    if (isChanged && !this.#isLive) {
+      // Other code may have answered this entry, so these results are no evidence.
+      this.#hasUnverified ||= hash !== NO_RESULTS || callback === 'onSessionMessage' || callback === 'onTimerEvent';
+      if (this.#hasUnverified && this.#mayHaveLostRecords) {
+        this.#refuseUnlessAccepted(`the machine went down before it had stored the results of ${entry()}`);
+      }
+      return;
+    }
+    if (!this.#isNoted && (this.#isLive || !this.#mayHaveLostRecords)) {
+      this.#write({ code: this.#code, bootId: this.#bootId });
+      this.#isNoted = true;
+    }
+    this.#journal.write(logPosition, timeMs, hash);
+  }
+
+  #onDifference(what: string, isChanged: boolean): void {
+    if (isChanged) {
+      this.#refuseUnlessAccepted(what);
+    } else if (!this.#hasWarned) {
+      this.#hasWarned = true;
+      const cause = 'Its replies depend on the clock or the role, or it reads settings or files that have changed';
+      this.#cluster.errorHandler(new AeronEvent('ANSWERS_CHANGED', `with unchanged code, ${what}. ${cause}`));
+    }
+  }
+
+  #refuseUnlessAccepted(what: string): void {
+    const { errorHandler, logPosition, memberId } = this.#cluster;
+    const override = `${OVERRIDE_VARIABLE}=${this.#code}`;
+    if (!this.#isAccepted) {
+      const cause = new AeronError(
+        'ANSWERS_CHANGED',
+        `member ${memberId} refuses to serve: the code of the service has changed, and ${what}. The log and the snapshots are ` +
+          'intact. To keep the past, start all members with the previous code, stop them together with SIGTERM or ' +
+          '`aeron cluster-tool <members> shutdown`, which takes a snapshot, and then start this code. If the other members already ' +
+          'serve with this code, start this one with an empty directory. Or, to replace confirmed results with those of this ' +
+          `code, start once with ${override}`,
+      );
+      throw new AgentTerminationError(`${cause.code}: ${cause.message}`, { cause });
+    }
+    this.#journal.truncate(logPosition);
+    this.#write({ code: this.#code });
+    this.#isAtEnd = true;
+    this.#mayHaveLostRecords = this.#hasUnverified = false;
+    errorHandler(
+      new AeronEvent('ANSWERS_CHANGED', `member ${memberId} rewrites its past, as ${override} allows: ${what}`),
+    );
+  }
+
+  #write(note: Note): void {
+    this.#directory.replace('replay-results', JSON.stringify(note));
+    this.#note = note;
+  }
+}
+
+/** A damaged note counts as one of other code. */
+function readNote(directory: MemberDirectory): Note | undefined {
+  const text = directory.read('replay-results');
+  try {
+    return text === undefined ? undefined : { code: '', ...JSON.parse(text) };
+  } catch {
+    return { code: '' };
+  }
+}

@@ -1,0 +1,142 @@
+import { AtomicBuffer } from '../../../agrona/internal.ts';
+import type { BufferClaim, DirectBufferVector } from '../../../client/internal.ts';
+import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../../protocol/internal.ts';
+import { SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
+
+/** The hash of an entry without results. */
+export const NO_RESULTS = 0;
+/** The hash of an entry whose results cannot be compared: the leader had no room for a claim, so it never saw the reply. */
+export const UNKNOWN_RESULTS = 1;
+
+const bigints = new BigInt64Array(2);
+const words = new Int32Array(bigints.buffer);
+
+/** Adds a word to a 32-bit hash, which detects accidents and not tampering. */
+export function mix(hash: number, word: number): number {
+  return Math.imul(((hash << 5) | (hash >>> 27)) ^ word, 0x9e37_79b1);
+}
+
+/**
+ * Hashes what a service does for one log entry: its replies, its timers and its messages to the log. The hash is the same on a
+ * leader and in a replay, however often an offer was retried, and whether it was an offer, a vector or a claim.
+ */
+export class EntryResults {
+  /**
+   * Whether messages to the log count only by their number. After an election, each member offers facts of its own, such as its
+   * version, and only those of the leader reach the log.
+   */
+  ignoresLogBytes = false;
+  #replies = NO_RESULTS;
+  #lastReply = NO_RESULTS;
+  #timers = NO_RESULTS;
+  #messages = NO_RESULTS;
+  #isUnknown = false;
+  #refusedClaimId: number | undefined;
+  /** The service fills a claim after it has got it, so that is hashed before the next result. */
+  #claimed: AtomicBuffer | undefined;
+  #claimId: number | undefined;
+  #claimOffset = 0;
+  #claimLength = 0;
+
+  /** Called for each message that the consensus module has accepted. */
+  onLogMessage(buffer: AtomicBuffer, offset: number, length: number): void {
+    this.settleClaim();
+    this.#messages = mix(this.#messages + 1, this.ignoresLogBytes ? 0 : hashOf(0, buffer, offset, length));
+  }
+
+  /** Called for each attempt to reply. */
+  onReply(sessionId: number, buffer: AtomicBuffer, offset: number, length: number): void {
+    this.settleClaim();
+    const reply = hashOf(sessionId, buffer, offset, length);
+    // Only the leader retries.
+    if (reply !== this.#lastReply) {
+      this.#lastReply = reply;
+      this.#replies = mix(this.#replies, reply);
+    }
+  }
+
+  /** @param sessionId undefined for a message to the log */
+  onVector(sessionId: number | undefined, vectors: readonly DirectBufferVector[]): void {
+    const parts = vectors.map(({ buffer, offset = 0, length = buffer.capacity - offset }) =>
+      buffer.u8.subarray(offset, offset + length),
+    );
+    const joined = AtomicBuffer.allocate(parts.reduce((sum, { length }) => sum + length, 0));
+    let offset = 0;
+    for (const part of parts) {
+      joined.u8.set(part, offset);
+      offset += part.length;
+    }
+    this.#add(sessionId, joined, 0, offset);
+  }
+
+  /** @param claim undefined if there was no room for a reply */
+  onReplyClaim(sessionId: number, claim: BufferClaim | undefined): void {
+    this.#isUnknown ||= this.#refusedClaimId !== undefined && this.#refusedClaimId !== sessionId;
+    this.#refusedClaimId = claim === undefined ? sessionId : undefined;
+    if (claim !== undefined) {
+      this.onLogClaim(claim);
+      this.#claimId = sessionId;
+    }
+  }
+
+  onLogClaim({ buffer, offset, length }: BufferClaim): void {
+    this.#claimed = buffer;
+    this.#claimId = undefined;
+    this.#claimOffset = offset;
+    this.#claimLength = length;
+  }
+
+  /** Must be called before the next claim, which may reuse the buffer. */
+  settleClaim(): void {
+    const buffer = this.#claimed;
+    if (buffer === undefined) {
+      return;
+    }
+    this.#claimed = undefined;
+    const offset = this.#claimOffset;
+    const frameType = FrameDescriptor.frameType(buffer, offset - DataHeaderFlyweight.HEADER_LENGTH);
+    if (frameType !== HeaderFlyweight.HDR_TYPE_PAD) {
+      this.#add(this.#claimId, buffer, offset + SESSION_HEADER_LENGTH, this.#claimLength - SESSION_HEADER_LENGTH);
+    }
+  }
+
+  /** @param deadline -1 for a cancelled timer */
+  onTimer(correlationId: bigint, deadline: bigint): void {
+    bigints[0] = correlationId;
+    bigints[1] = deadline;
+    this.#timers = mix(mix(mix(mix(this.#timers + 1, words[0]!), words[1]!), words[2]!), words[3]!);
+  }
+
+  /** Returns the hash of the entry, and begins the next one. */
+  take(): number {
+    this.settleClaim();
+    const isUnknown = this.#isUnknown || this.#refusedClaimId !== undefined;
+    const hash = mix(mix(this.#replies, this.#timers), this.#messages);
+    this.#replies = this.#lastReply = this.#timers = this.#messages = NO_RESULTS;
+    this.#isUnknown = this.ignoresLogBytes = false;
+    this.#refusedClaimId = undefined;
+    return isUnknown ? UNKNOWN_RESULTS : hash;
+  }
+
+  #add(sessionId: number | undefined, buffer: AtomicBuffer, offset: number, length: number): void {
+    if (sessionId === undefined) {
+      this.onLogMessage(buffer, offset, length);
+    } else {
+      this.onReply(sessionId, buffer, offset, length);
+    }
+  }
+}
+
+/** Leaves a range outside the buffer to the publication, which refuses it. */
+function hashOf(sessionId: number, { view, capacity }: AtomicBuffer, offset: number, length: number): number {
+  let hash = mix(mix(0x1b87_3593, sessionId), length);
+  const end = Math.min(offset + length, capacity);
+  let at = Math.max(offset, 0);
+  for (; at + 4 <= end; at += 4) {
+    hash = mix(hash, view.getInt32(at, true));
+  }
+  for (; at < end; at++) {
+    hash = mix(hash, view.getUint8(at));
+  }
+  return hash;
+}
