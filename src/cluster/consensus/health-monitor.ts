@@ -83,6 +83,7 @@ export class HealthMonitor {
       this.#nextNoticeNs = nowNs + SECOND_NS / 2;
       clients.tellUnavailable(`the leader, member ${core.memberId}, cannot serve: ${reason}`);
     }
+    logSide.offers?.poll(this.#check.servicePosition);
   }
 
   /** Removes the counter. */

@@ -13,6 +13,7 @@ import type { Compatibility } from '../member/compatibility.ts';
 import type { Failures } from '../member/failures.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { ModuleState } from '../member/module-state.ts';
+import type { MissingOffers } from '../replicated/missing-offers.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { SnapshotListener } from '../snapshots/snapshot-loader.ts';
 import type { SnapshotTaker } from '../snapshots/snapshot-taker.ts';
@@ -22,6 +23,7 @@ export interface LogHandlerParts {
   readonly context: Pick<ConsensusModuleContext, 'snapshotsInBackground' | 'directory'>;
   readonly state: ModuleState;
   readonly replicated: ReplicatedState;
+  readonly offers?: MissingOffers | undefined;
   readonly sessions: ClientSessions;
   readonly snapshots: SnapshotTaker;
   readonly extension?: ExtensionHost | undefined;
@@ -41,8 +43,9 @@ export class LogHandler implements LogListener, SnapshotListener {
     this.#p = parts;
   }
 
-  onReplayServiceMessage(clusterSessionId: bigint): void {
+  onReplayServiceMessage(clusterSessionId: bigint, logPosition: number, schemaId: number): void {
     this.#p.replicated.onReplayServiceMessage(clusterSessionId);
+    this.#p.offers?.onLogged(logPosition, schemaId);
   }
 
   onReplayTimerEvent(correlationId: bigint, timestamp: bigint, logPosition: number): void {

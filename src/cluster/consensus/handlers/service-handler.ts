@@ -9,6 +9,7 @@ import type { Change, ConsensusEvent } from '../core/events.ts';
 import type { ChangeRequests } from '../member/change-requests.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { Roster } from '../member/roster.ts';
+import type { MissingOffers } from '../replicated/missing-offers.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { ServiceListener } from '../services/consensus-module-adapter.ts';
 import type { ServiceProxy } from '../services/service-proxy.ts';
@@ -23,6 +24,7 @@ export interface ServiceHandlerParts {
   readonly changes: ChangeRequests;
   readonly roster: Roster;
   readonly replicated: ReplicatedState;
+  readonly offers?: MissingOffers | undefined;
   readonly sessions: ClientSessions;
   readonly snapshots: SnapshotTaker;
   /** undefined when events are not logged. */
@@ -95,6 +97,7 @@ export class ServiceHandler implements ServiceListener {
       report(error);
       return;
     }
+    this.#p.offers?.onAck(serviceId, logPosition);
     if (view.state === ConsensusModuleState.SNAPSHOT) {
       snapshots.onServiceAck(logPosition, timestamp);
     } else if (view.state === ConsensusModuleState.TERMINATING && services.takeAcks(logPosition) !== undefined) {

@@ -38,8 +38,11 @@ const TIMESTAMP_OFFSET_OF_OPEN = 24;
 
 /** Receives the entries of the log, in their order. */
 export interface LogListener {
-  /** Called for a message of a service. Messages of clients are only for the services, and are not reported here. */
-  onReplayServiceMessage(clusterSessionId: bigint): void;
+  /**
+   * Called for a message of a service. Messages of clients are only for the services, and are not reported here.
+   * @param schemaId that of the content, if it is SBE
+   */
+  onReplayServiceMessage(clusterSessionId: bigint, logPosition: number, schemaId: number): void;
   onReplayTimerEvent(correlationId: bigint, timestamp: bigint, logPosition: number): void;
   onReplaySessionOpen(event: {
     readonly logPosition: number;
@@ -209,7 +212,12 @@ export class LogAdapter {
       case SessionMessageHeaderDecoder.TEMPLATE_ID: {
         const isOfService = buffer.getInt32(bodyOffset + SESSION_ID_OFFSET + 4) < 0;
         if (isOfService) {
-          this.#listener.onReplayServiceMessage(buffer.getBigInt64(bodyOffset + SESSION_ID_OFFSET));
+          const hasHeader = length >= 2 * HEADER_LENGTH + blockLength;
+          this.#listener.onReplayServiceMessage(
+            buffer.getBigInt64(bodyOffset + SESSION_ID_OFFSET),
+            header.position,
+            hasHeader ? buffer.getUint16(bodyOffset + blockLength + SCHEMA_ID_OFFSET) : 0,
+          );
         }
         return CONTINUE;
       }

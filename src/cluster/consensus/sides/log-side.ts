@@ -11,6 +11,7 @@ import { MemberFailures } from '../member/failures.ts';
 import type { MemberBase } from '../member/member-base.ts';
 import type { MemberCore } from '../member/member-core.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
+import { type MissingOffers, watchOffers } from '../replicated/missing-offers.ts';
 import { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { Resources } from '../resources.ts';
 import { ConsensusModuleAdapter } from '../services/consensus-module-adapter.ts';
@@ -51,6 +52,7 @@ export class LogSide {
   readonly failures: MemberFailures;
   readonly replicated: ReplicatedState;
   readonly services: Services;
+  readonly offers: MissingOffers | undefined;
   readonly snapshotRecording: SnapshotRecording;
   readonly snapshots: SnapshotTaker;
   readonly handler: LogHandler;
@@ -115,12 +117,13 @@ export class LogSide {
       background,
       failures,
     });
-    const { snapshots } = this;
+    this.offers = watchOffers(replicated, serviceCount, () => this.pollServices(), report);
+    const { offers, snapshots } = this;
     this.#consensusModuleAdapter = new ConsensusModuleAdapter(
       connections.serviceSubscription,
-      new ServiceHandler({ ...base, services, proxy: this.#proxy, replicated, sessions, snapshots }),
+      new ServiceHandler({ ...base, services, proxy: this.#proxy, replicated, offers, sessions, snapshots }),
     );
-    this.handler = new LogHandler({ ...base, replicated, sessions, snapshots, compatibility, failures });
+    this.handler = new LogHandler({ ...base, replicated, offers, sessions, snapshots, compatibility, failures });
     this.log = new MemberLog({
       ...base,
       aeron,
