@@ -33,6 +33,8 @@ export interface ComponentWorld {
   readonly platform: Platform;
   /** The idle strategy of the shared loop; undefined if the component has its own process. */
   readonly idleStrategy: IdleStrategy | undefined;
+  /** The `appVersion` of the consensus module and the services of this member. */
+  readonly appVersion?: number | undefined;
   readonly onError: (component: string, error: unknown) => void;
 }
 
@@ -88,12 +90,13 @@ export function launchArchive({ platform, id, idleStrategy, settings, onError }:
 }
 
 export function launchConsensusModule(world: ComponentWorld): AgentInvoker {
-  const { platform, id, idleStrategy, settings, onError } = world;
+  const { platform, id, idleStrategy, settings, appVersion, onError } = world;
   const consensusModule = ConsensusModuleEngine.launch({
     ingressChannel: 'aeron:udp?term-length=64k',
     logChannel: 'aeron:udp?term-length=64k',
     consensusChannel: 'aeron:udp?term-length=64k',
     replicationChannel: `aeron:udp?endpoint=${settings.addresses[id]}:0`,
+    appVersion,
     ...settings.consensusModule,
     platform,
     aeronDirectoryName: AERON_DIRECTORY,
@@ -113,12 +116,13 @@ export function launchService(
   clusteredService: ClusteredService,
   serviceId: number,
 ): AgentInvoker {
-  const { platform, idleStrategy, onError } = world;
+  const { platform, idleStrategy, appVersion, onError } = world;
   const container = ServiceContainerEngine.launch({
     platform,
     aeronDirectoryName: AERON_DIRECTORY,
     clusteredService,
     serviceId,
+    appVersion,
     clusterDir: CLUSTER_DIRECTORY,
     errorHandler: (error) => onError(`service ${serviceId}`, error),
     ...(idleStrategy !== undefined && { idleStrategy }),

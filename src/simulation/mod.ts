@@ -56,4 +56,9 @@ export {
 } from './internal.ts';
 export { type SimulateOptions, simulate } from './testing/simulate.ts';
 export type { TestClient, TestReply } from './testing/test-client.ts';
-export { type TestCluster, type TestClusterOptions, testCluster } from './testing/test-cluster.ts';
+export {
+  type TestCluster,
+  type TestClusterOptions,
+  testCluster,
+  type UpgradableTestCluster,
+} from './testing/test-cluster.ts';

@@ -20,6 +20,8 @@ export interface SimulatedClusterOptions {
   readonly consensusModule?: ConsensusModuleOptions;
   /** Environment variables of the members, such as AERON_EVENT_CLUSTER_LOG, which prints their events. */
   readonly variables?: Readonly<Record<string, string>>;
+  /** @internal Returns the `appVersion` of a member each time it starts. */
+  readonly appVersionOf?: (memberId: number) => number | undefined;
   /** Called with errors of the components. */
   readonly onError?: (memberId: number, component: string, error: unknown) => void;
 }
@@ -56,6 +58,7 @@ export class SimulatedCluster {
         id,
         settings,
         variables,
+        appVersionOf: options.appVersionOf,
         onError: (component, error) => onError?.(id, component, error),
       });
     });

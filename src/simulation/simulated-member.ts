@@ -37,6 +37,8 @@ export interface SimulatedMemberOptions {
   readonly variables?: Readonly<Record<string, string>>;
   /** Whether all components run in one loop, which is the default, or each in a process of its own. */
   readonly isOneLoop?: boolean;
+  /** @internal Returns the `appVersion` for a start. */
+  readonly appVersionOf?: ((memberId: number) => number | undefined) | undefined;
   /** Called with errors of the components. */
   readonly onError?: (component: string, error: unknown) => void;
 }
@@ -417,7 +419,7 @@ export class SimulatedMember {
     const settings = this.joinsCluster
       ? { ...given, consensusModule: { ...given.consensusModule, joinsCluster: true } }
       : given;
-    return { id, settings, onError, platform, idleStrategy: undefined };
+    return { id, settings, onError, platform, idleStrategy: undefined, appVersion: this.#options.appVersionOf?.(id) };
   }
 
   #newProcess(name: string): SimulatedProcess {

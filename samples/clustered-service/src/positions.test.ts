@@ -4,6 +4,7 @@ import { AeronError } from 'aeron-ts';
 import { MessageHeaderEncoder, sbeBuffer } from 'aeron-ts/sbe';
 import { simulate, type TestClient, testCluster } from 'aeron-ts/simulation';
 import { dispatch, encode, Side } from './generated/messages.js';
+import { TradeDecoder } from './generated/mod.js';
 import Positions, { POSITION_LIMIT, REMEMBER_MS } from './positions.js';
 
 const buy = (requestId: bigint, quantity: bigint, clientId = 1n, symbol = 'ACME'): Uint8Array =>
@@ -28,6 +29,16 @@ test('applies a resent trade once, across a failover and a restart', async () =>
   assert.equal(await ask(cluster, buy(1n, 100n)), 100n);
   assert.equal(await ask(cluster, buy(2n, 5n)), 105n);
   assert.equal(await ask(cluster, buy(1n, 100n)), 'stale-request');
+});
+
+test('keeps its positions through a rolling upgrade', async () => {
+  // To rehearse a real upgrade, start with a copy of the deployed class.
+  await using cluster = await testCluster(Positions);
+  const next = { service: () => new Positions(TradeDecoder.SCHEMA_VERSION + 1) };
+  await ask(cluster, buy(1n, 100n));
+  const leader = cluster.leaderMemberId;
+  for (const offset of [1, 2, 0]) await cluster.restart((leader + offset) % 3, next);
+  assert.equal(await ask(cluster, buy(2n, 5n)), 105n);
 });
 
 test('forgets a client that has stopped trading', async () => {

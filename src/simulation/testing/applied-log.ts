@@ -1,21 +1,11 @@
-import { InvariantError } from '../suite.ts';
-import { type Behavior, findDifference } from './behavior.ts';
-
-/** An entry of the log, as the services see it. */
-export interface Entry {
-  /** Such as "message 'bid 5' of session 1". */
-  readonly text: string;
-  readonly position: number;
-  readonly timestamp: bigint;
-  readonly message?: { readonly sessionId: number | undefined; readonly bytes: Uint8Array };
-  readonly timerId?: bigint;
-  readonly termId?: number;
-  readonly closedSessionId?: number;
-}
+import type { Behavior } from './behavior.ts';
+import { checkResult, type Entry, type Result } from './results.ts';
 
 export interface AppliedEntry extends Entry {
   /** The member that applied it first, and what it did. */
-  readonly first: { readonly name: string; readonly behavior: Behavior };
+  readonly first: Result;
+  /** The first result of each code in each role. */
+  readonly results: Result[];
   /** What the leader did, once it has applied the entry. */
   ofLeader?: Behavior;
 }
@@ -42,18 +32,15 @@ export class AppliedLog {
   }
 
   /** @throws InvariantError if another member has behaved differently */
-  add(entry: Entry, name: string, behavior: Behavior, isLeader: boolean): void {
-    const applied = this.#byPosition.get(entry.position) ?? this.#append({ ...entry, first: { name, behavior } });
+  add(entry: Entry, result: Result): void {
+    const { behavior, code, isLeader } = result;
+    const applied = this.#byPosition.get(entry.position) ?? this.#append({ ...entry, first: result, results: [] });
     if (isLeader) {
       applied.ofLeader = behavior;
     }
-    const difference = findDifference([applied.first.name, name], applied.first.behavior, behavior, true);
-    if (difference !== undefined) {
-      throw new InvariantError(
-        `members diverge at log position ${entry.position}, ${entry.text}:\n${difference}\n` +
-          'The state must depend only on the log: not on cluster.role, cluster.memberId, the result of session.offer, ' +
-          'a clock, or a field that the snapshot omits.',
-      );
+    checkResult(entry, applied.results, result);
+    if (!applied.results.some((other) => other.code === code && other.isLeader === isLeader)) {
+      applied.results.push(result);
     }
   }
 

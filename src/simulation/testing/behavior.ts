@@ -23,6 +23,8 @@ export class Behavior {
   state: readonly Uint8Array[] = [];
   /** Whether the replies may be this member's own: an offer failed, or the service read `memberId`. */
   hasLocalReplies = false;
+  /** Whether the instance has ever asked for its role or its member id, or is told the role. */
+  knowsRole = false;
 }
 
 /** Describes the first difference in two lines, one for each name. Returns undefined if there is none. */
@@ -32,15 +34,39 @@ export function findDifference(
   b: Behavior,
   mayOmitReplies = false,
 ): string | undefined {
+  return (
+    findReplyDifference(names, a, b, mayOmitReplies) ??
+    findRequestDifference(names, a.requests, b.requests) ??
+    findStateDifference(names, a.state, b.state)
+  );
+}
+
+/** Like `findDifference`, for the replies alone. */
+export function findReplyDifference(
+  names: readonly [string, string],
+  a: Behavior,
+  b: Behavior,
+  mayOmitReplies: boolean,
+): string | undefined {
   const skipsReplies =
     a.hasLocalReplies ||
     b.hasLocalReplies ||
     (mayOmitReplies && (isPartOf(a.replies, b.replies) || isPartOf(b.replies, a.replies)));
-  return (
-    (skipsReplies ? undefined : compare(names, a.replies, b.replies, 'sends no such reply')) ??
-    compare(names, a.requests, b.requests, 'does not') ??
-    findStateDifference(names, a.state, b.state)
-  );
+  return skipsReplies ? undefined : compare(names, a.replies, b.replies, 'sends no such reply');
+}
+
+/** Like `findDifference`, for timers and messages to the cluster. */
+export function findRequestDifference(
+  names: readonly [string, string],
+  a: readonly Output[],
+  b: readonly Output[],
+): string | undefined {
+  return compare(names, a, b, 'does not');
+}
+
+/** Returns the requests without the content of the messages. */
+export function withoutContent(requests: readonly Output[]): Output[] {
+  return requests.map(({ label }) => ({ label }));
 }
 
 /** Like `findDifference`. The order of the messages is ignored, because loading a collection may change it. */

@@ -10,8 +10,9 @@ import { Story } from '../story.ts';
 import { InvariantError } from '../suite.ts';
 import { AppliedLog } from './applied-log.ts';
 import { CheckedService, type Checks } from './checked-service.ts';
+import { MemberCode } from './member-code.ts';
 import { MemorySnapshots } from './memory-snapshots.ts';
-import { type CheckOptions, checkInteger, factoryOf, type ServiceSource } from './test-options.ts';
+import { type CheckOptions, checkInteger, type ServiceSource } from './test-options.ts';
 import { WorldRunner } from './world-runner.ts';
 
 export const CLIENTS_ADDRESS = '10.0.1.1';
@@ -33,6 +34,7 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
   readonly log = new AppliedLog();
   readonly runner: WorldRunner;
   readonly story: Story;
+  readonly code: MemberCode<Service>;
   readonly cluster: SimulatedCluster;
   readonly clientDriver: SimulatedMediaDriver;
   /** The latest service of each member. */
@@ -43,10 +45,17 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
   #skippedMs = 0n;
 
   /** @param loss the share of datagrams that the network drops */
-  constructor(source: ServiceSource<Service>, options: CheckOptions<Service>, seed: number, loss: number) {
+  constructor(
+    source: ServiceSource<Service>,
+    options: CheckOptions<Service>,
+    seed: number,
+    loss: number,
+    appVersion?: number,
+  ) {
     const { members = 3, checkSnapshots = true, determinismGuard = true, invariant = () => true } = options;
     checkInteger('members', members, 1, MAX_MEMBERS);
     checkInteger('seed', seed, 0);
+    this.code = new MemberCode(members, source, appVersion);
     this.#world = new SimulatedWorld({ seed, startEpochMs: START_EPOCH_MS, links: { latencyNs: 200_000, loss } });
     this.runner = new WorldRunner(this.#world);
     this.story = new Story(() => this.#world.now);
@@ -55,7 +64,8 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
       snapshots: checkSnapshots ? new MemorySnapshots() : undefined,
       determinismGuard,
       invariant,
-      newService: factoryOf(source),
+      isAlone: members === 1,
+      snapshotWriters: [],
       fail: (error) => this.runner.fail(error),
     };
     this.clientDriver = SimulatedMediaDriver.launch(this.#world.host('clients', { addresses: [CLIENTS_ADDRESS] }));
@@ -196,12 +206,16 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
     return SimulatedCluster.launch(this.#world, {
       memberCount,
       newService: (id) => {
-        const service = new CheckedService(id, checks);
+        const service = new CheckedService(id, this.code.of(id), checks);
         this.services[id] = service;
         return service;
       },
+      appVersionOf: (id) => this.code.of(id).appVersion,
       onError: (id, component, cause) => {
-        if (component.startsWith('service') && !(AeronError.is(cause) && cause.message.startsWith('WARN - '))) {
+        if (AeronError.hasCode(AeronError.hasCode(cause, 'START_FAILED') ? cause.cause : cause, 'APP_VERSION')) {
+          const advice = 'Keep the major version of appVersion: a member refuses a log or a snapshot with another one.';
+          checks.fail(new InvariantError(`member ${id} refuses to run: ${messageOf(cause)}\n${advice}`, { cause }));
+        } else if (component.startsWith('service') && !(AeronError.is(cause) && cause.message.startsWith('WARN - '))) {
           const place = `after log position ${Math.max(0, this.services[id]!.position)}`;
           checks.fail(new InvariantError(`the service of member ${id} fails ${place}: ${messageOf(cause)}`, { cause }));
         }

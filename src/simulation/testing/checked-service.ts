@@ -11,10 +11,13 @@ import {
 } from '../../cluster/service/mod.ts';
 import { lastRefusal } from '../../platform/guard/mod.ts';
 import { InvariantError } from '../suite.ts';
-import type { AppliedLog, Entry } from './applied-log.ts';
+import type { AppliedLog } from './applied-log.ts';
 import { type Behavior, findDifference, findStateDifference } from './behavior.ts';
 import { ClusterRecorder } from './cluster-recorder.ts';
+import { checkKeptState } from './kept-state.ts';
+import type { Code } from './member-code.ts';
 import { imageOf, type MemorySnapshots } from './memory-snapshots.ts';
+import { checkFollower, type Entry } from './results.ts';
 import { showBytes } from './show-bytes.ts';
 
 /** What the members of a test share. */
@@ -23,8 +26,11 @@ export interface Checks<Service> {
   /** Undefined if snapshots are not checked. */
   readonly snapshots: MemorySnapshots | undefined;
   readonly determinismGuard: boolean;
+  /** Whether the cluster has one member, and so no follower to compare with. */
+  readonly isAlone: boolean;
+  /** By member id: the code that has written its latest snapshot. */
+  readonly snapshotWriters: Code[];
   invariant(service: Service): unknown;
-  newService(): Service;
   fail(error: unknown): void;
 }
 
@@ -52,18 +58,25 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
   position = -1;
   snapshotCount = 0;
   readonly #memberId: number;
+  readonly #code: Code<Service>;
   readonly #checks: Checks<Service>;
+  /** The end of the log when the member started. */
+  readonly #replayEnd: number;
   #cluster!: Cluster;
   #running!: Instance;
   #copy: Instance | undefined;
+  /** The snapshot after the last entry; 'none' at the beginning of the log. */
+  #state: readonly Uint8Array[] | 'none' | undefined;
   /** The current callback, for errors. */
   #place = '';
   #hasFailed = false;
 
-  constructor(memberId: number, checks: Checks<Service>) {
+  constructor(memberId: number, code: Code<Service>, checks: Checks<Service>) {
     this.#memberId = memberId;
     this.#checks = checks;
-    this.service = checks.newService();
+    this.#code = code;
+    this.#replayEnd = checks.log.position;
+    this.service = code.newService();
     if (this.service.doBackgroundWork !== undefined) {
       this.doBackgroundWork = (nowNs) => this.service.doBackgroundWork!(nowNs);
     }
@@ -72,9 +85,16 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
   onStart(cluster: Cluster, image: Image | undefined): void {
     this.#cluster = cluster;
     this.#running = this.#instanceOf(this.service);
-    this.#check('onStart', () =>
-      this.#call(this.#running, ({ service, recorder }) => service.onStart?.(recorder.cluster, image)),
-    );
+    this.#state = image === undefined ? 'none' : undefined;
+    const start: Callback = ({ service, recorder }) => service.onStart?.(recorder.cluster, image);
+    const writer = image && this.#checks.snapshotWriters[this.#memberId];
+    this.#check('onStart', () => {
+      if (writer === undefined || writer === this.#code) {
+        this.#call(this.#running, start);
+      } else {
+        this.#startFromOtherCode(writer, start);
+      }
+    });
   }
 
   onSessionOpen(session: ClientSession, timestamp: bigint): void {
@@ -129,6 +149,7 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
     this.#check('onTakeSnapshot', () =>
       this.#call(this.#running, ({ service }) => service.onTakeSnapshot?.(publication)),
     );
+    this.#checks.snapshotWriters[this.#memberId] = this.#code;
     this.snapshotCount++;
   }
 
@@ -157,19 +178,58 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
     return `member ${this.#memberId} (${this.#cluster.role === ClusterRole.LEADER ? 'leader' : 'follower'})`;
   }
 
-  #apply(entry: Omit<Entry, 'position' | 'timestamp'>, callback: Callback): void {
-    this.#check(entry.text, () => {
+  #startFromOtherCode(writer: Code, start: Callback): void {
+    try {
+      this.#call(this.#running, start);
+    } catch (error) {
+      throw new InvariantError(
+        `${this.#code.name} cannot load the snapshot of ${writer.name}: ${messageOf(error)}\n` +
+          'Make onStart read both formats. To be able to go back, deploy code that reads a new format before code that writes it.',
+        { cause: (error as Error).cause },
+      );
+    }
+    if (this.#checks.snapshots !== undefined) {
+      const entries = this.#checks.log.entries.filter(({ position }) => position <= this.#cluster.logPosition);
+      checkKeptState(entries, writer, this.#code, (state) => {
+        const copy = this.#instanceOf(this.#code.newService());
+        const loaded = this.#step(copy, startFrom(state)).state;
+        this.#call(copy, terminate);
+        return loaded;
+      });
+    }
+  }
+
+  #apply(event: Omit<Entry, 'position' | 'timestamp'>, callback: Callback): void {
+    this.#check(event.text, () => {
       const { logPosition: position, time: timestamp, role } = this.#cluster;
       const behavior = this.#step(this.#running, callback);
-      this.#checks.log.add({ ...entry, position, timestamp }, this.#name, behavior, role === ClusterRole.LEADER);
+      behavior.knowsRole ||= this.service.onRoleChange !== undefined;
+      const entry: Entry = { ...event, position, timestamp };
+      const isLeader = role === ClusterRole.LEADER;
+      const isReplay = position <= this.#replayEnd;
+      this.#checks.log.add(entry, { name: this.#name, code: this.#code, behavior, isLeader, isReplay });
       this.#checkInvariant();
       if (this.#copy !== undefined) {
         this.#checkCopy(findDifference(WITH_COPY, behavior, this.#step(this.#copy, callback)));
       }
       if (this.#checks.snapshots !== undefined) {
+        if (this.#checks.isAlone && isLeader && behavior.knowsRole) {
+          this.#checkAsFollower(entry, behavior, callback);
+        }
         this.#restoreCopy(behavior.state);
       }
     });
+  }
+
+  /** Lets a copy take the place of the follower that a cluster of one member lacks. */
+  #checkAsFollower(entry: Entry, ofLeader: Behavior, callback: Callback): void {
+    if (this.#state !== undefined && ofLeader.requests.length > 0) {
+      const follower = this.#instanceOf(this.#code.newService(), true);
+      this.#call(follower, startFrom(this.#state));
+      const behavior = this.#call(follower, callback);
+      this.#call(follower, terminate);
+      checkFollower(entry, [this.#name, 'a follower'], ofLeader, behavior);
+    }
   }
 
   #step(instance: Instance, callback: Callback): Behavior {
@@ -180,9 +240,10 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
 
   #restoreCopy(state: readonly Uint8Array[]): void {
     this.#endCopy();
-    const copy = this.#instanceOf(this.#checks.newService());
+    const copy = this.#instanceOf(this.#code.newService());
     this.#copy = copy;
-    const started = this.#step(copy, ({ service, recorder }) => service.onStart?.(recorder.cluster, imageOf(state)));
+    this.#state = state;
+    const started = this.#step(copy, startFrom(state));
     this.#checkCopy(findStateDifference(WITH_COPY, state, started.state));
     const { role } = this.#cluster;
     if (role !== ClusterRole.FOLLOWER && this.service.onRoleChange !== undefined) {
@@ -233,10 +294,10 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
     );
   }
 
-  #instanceOf(service: Service): Instance {
+  #instanceOf(service: Service, isOtherFollower = false): Instance {
     return {
       service: this.#checks.determinismGuard ? guardedService(service) : service,
-      recorder: new ClusterRecorder(this.#cluster),
+      recorder: new ClusterRecorder(this.#cluster, isOtherFollower),
     };
   }
 
@@ -273,6 +334,10 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
       this.#checks.fail(error);
     }
   }
+}
+
+function startFrom(state: readonly Uint8Array[] | 'none'): Callback {
+  return ({ service, recorder }) => service.onStart?.(recorder.cluster, state === 'none' ? undefined : imageOf(state));
 }
 
 function terminate({ service, recorder }: Instance): unknown {

@@ -1,6 +1,12 @@
 import { AeronError, AtomicBuffer, SECOND_NS } from '../../agrona/internal.ts';
 import { BufferClaim, bytesOf, type MessageBytes } from '../../client/internal.ts';
-import { type ClientSession, type Cluster, MOCKED_OFFER, SESSION_HEADER_LENGTH } from '../../cluster/service/mod.ts';
+import {
+  type ClientSession,
+  type Cluster,
+  ClusterRole,
+  MOCKED_OFFER,
+  SESSION_HEADER_LENGTH,
+} from '../../cluster/service/mod.ts';
 import { DataHeaderFlyweight } from '../../protocol/internal.ts';
 import { Behavior, type Output } from './behavior.ts';
 
@@ -26,8 +32,10 @@ export class ClusterRecorder {
   #idleOffline: (() => void) | undefined;
   #retries = 0;
   #startNs = 0;
+  #knowsRole = false;
 
-  constructor(real: Cluster) {
+  /** @param isOtherFollower whether the service is told that it runs on another member, which follows */
+  constructor(real: Cluster, isOtherFollower = false) {
     this.#real = real;
     const overrides: Partial<Cluster> = {
       ...this.#sender(real, { label: 'offers to the cluster' }),
@@ -45,7 +53,8 @@ export class ClusterRecorder {
     this.cluster = Object.create(real, {
       ...Object.getOwnPropertyDescriptors(overrides),
       clientSessions: { get: () => real.clientSessions.map((session) => this.session(session)) },
-      memberId: { get: () => this.#local(real.memberId) },
+      memberId: { get: () => this.#local(this.#revealRole(real.memberId + Number(isOtherFollower))) },
+      role: { get: () => this.#revealRole(isOtherFollower ? ClusterRole.FOLLOWER : real.role) },
     });
   }
 
@@ -74,6 +83,7 @@ export class ClusterRecorder {
     this.#startNs = this.#nowNs;
     try {
       callback();
+      this.#behavior.knowsRole = this.#knowsRole;
       return this.#behavior;
     } finally {
       this.#behavior = new Behavior();
@@ -84,6 +94,11 @@ export class ClusterRecorder {
 
   get #nowNs(): number {
     return this.#real.aeron.context.platform.clock.nanoTime();
+  }
+
+  #revealRole<Value>(value: Value): Value {
+    this.#knowsRole = true;
+    return value;
   }
 
   #local<Value>(value: Value): Value {

@@ -1,12 +1,15 @@
 import { AeronError } from '../../agrona/internal.ts';
 import type { ClusteredService } from '../../cluster/service/mod.ts';
 import { CheckedCluster } from './checked-cluster.ts';
+import type { CodeChange } from './member-code.ts';
 import { SessionClient, type TestClient } from './test-client.ts';
 import { type CheckOptions, checkInteger, checkOptionNames, type ServiceSource } from './test-options.ts';
 
 export interface TestClusterOptions<Service = ClusteredService> extends CheckOptions<Service> {
   /** Determines the order of events, and so which member leads; 1 by default. */
   readonly seed?: number;
+  /** The `appVersion` with which the members start, as `SemanticVersion.compose` makes it; 0.0.1 by default. */
+  readonly appVersion?: number;
 }
 
 /** A simulated cluster, and its first client. Time passes only while one of its calls is pending. */
@@ -34,6 +37,25 @@ export interface TestCluster<Service = ClusteredService> extends TestClient {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
+/** What `testCluster` returns: a `TestCluster` whose members can restart on other code. */
+export interface UpgradableTestCluster<Service = ClusteredService> extends TestCluster<Service> {
+  /**
+   * Restarts all members on other code, which they keep in later restarts. It must load their snapshots, and replay the log after
+   * them to the same results. Returns this cluster, with the type of the new service.
+   * @throws AeronError INVARIANT_BROKEN, CONFIGURATION
+   */
+  restart<Next extends ClusteredService = Service & ClusteredService>(
+    code: CodeChange<Next>,
+  ): Promise<UpgradableTestCluster<Next>>;
+  /** Restarts one member on other code, as in a rolling upgrade. It must also handle new entries as the other members do. */
+  restart<Next extends ClusteredService = never>(
+    memberId: number,
+    code: CodeChange<Next>,
+  ): Promise<UpgradableTestCluster<Service | Next>>;
+  /** Restarts a member, or all members, on the code that they have. */
+  restart(memberId?: number): Promise<void>;
+}
+
 /** The time in which the service of a new leader connects to its clients. */
 const RECONNECT_MS = 200;
 
@@ -53,9 +75,9 @@ const RECONNECT_MS = 200;
 export async function testCluster<Service extends ClusteredService>(
   service: ServiceSource<Service>,
   options: TestClusterOptions<Service> = {},
-): Promise<TestCluster<Service>> {
-  checkOptionNames(options, ['seed']);
-  const checked = new CheckedCluster(service, options, options.seed ?? 1, 0);
+): Promise<UpgradableTestCluster<Service>> {
+  checkOptionNames(options, ['seed', 'appVersion']);
+  const checked = new CheckedCluster(service, options, options.seed ?? 1, 0, options.appVersion);
   try {
     await checked.settle();
   } catch (error) {
@@ -65,7 +87,10 @@ export async function testCluster<Service extends ClusteredService>(
   return new ScriptedCluster(checked);
 }
 
-class ScriptedCluster<Service extends ClusteredService> extends SessionClient implements TestCluster<Service> {
+class ScriptedCluster<Service extends ClusteredService>
+  extends SessionClient
+  implements UpgradableTestCluster<Service>
+{
   readonly #checked: CheckedCluster<Service>;
   readonly #clients: SessionClient[] = [this];
 
@@ -126,13 +151,28 @@ class ScriptedCluster<Service extends ClusteredService> extends SessionClient im
     return leader.id;
   }
 
-  async restart(memberId?: number): Promise<void> {
+  restart<Next extends ClusteredService>(code: CodeChange<Next>): Promise<UpgradableTestCluster<Next>>;
+  restart<Next extends ClusteredService>(
+    memberId: number,
+    code: CodeChange<Next>,
+  ): Promise<UpgradableTestCluster<Service | Next>>;
+  restart(memberId?: number): Promise<void>;
+  async restart(first?: number | CodeChange<Service>, second?: CodeChange<Service>): Promise<unknown> {
+    const isForAll = typeof first === 'function' || (typeof first === 'object' && first !== null);
+    const [memberId, change] = isForAll ? [undefined, first] : [first, second];
     const { members } = this.#checked.cluster;
     checkInteger('memberId', memberId ?? 0, 0, members.length - 1);
     await this.#checked.catchUp();
     const chosen = memberId === undefined ? members : [members[memberId]!];
+    if (change !== undefined) {
+      this.#checked.code.change(
+        chosen.map(({ id }) => id),
+        change,
+      );
+    }
     await this.#checked.restart(chosen);
     await this.#recover();
+    return change === undefined ? undefined : this;
   }
 
   async close(): Promise<void> {
