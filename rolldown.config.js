@@ -69,6 +69,7 @@ const code = {
     'copy-supervisor-thread': 'src/replay/worker/copy-supervisor-thread.ts',
     'copy-thread': 'src/replay/worker/copy-thread.ts',
     'history-thread': 'src/kit/history/history-thread.ts',
+    'fingerprint-thread': 'src/kit/code/release/fingerprint-thread.ts',
     'dev-member': 'src/dev/dev-member.ts',
     'alarm-thread': 'src/platform/native/alarm-thread.ts',
     'name-thread': 'src/platform/native/name-thread.ts',

@@ -105,7 +105,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   'kit/code/release': {
     imports: [...KIT_BASE, 'platform/guard', 'threads', 'kit/table'],
     access: 'node',
-    libraries: ['@stdlib'],
+    libraries: ['@stdlib', 'acorn'],
   },
   'kit/code/definition': { imports: [...KIT_BASE, 'kit/encoding'] },
   'kit/codecs': { imports: ['sbe'] },

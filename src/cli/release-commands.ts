@@ -2,6 +2,9 @@ import { type Command, command } from './command.ts';
 import { address, count, credentials, duration, list, modulePath, text, toggle } from './flags.ts';
 
 const name = text('the name of the service, if the module exports several', 'name');
+const rules = count(
+  'the rules for time zone, Math and globals that the cluster adopts, from 1 to 3; by default it keeps its own',
+);
 const dryRun = toggle('runs the checks without switching');
 const SOURCE =
   'The source is the TypeScript or JavaScript module that exports the service: by default aeron.service of package.json, or the ' +
@@ -58,6 +61,7 @@ export const RELEASE_COMMANDS: readonly Command[] = [
         'path',
       ),
       name,
+      rules,
     },
     summary: 'bundles a service with its imports into a release, and prints its path',
     example: 'build src/ledger.ts',
@@ -76,6 +80,7 @@ export const RELEASE_COMMANDS: readonly Command[] = [
       'no-compare': toggle('does not replay recent calls, which copies the latest snapshot and log to this machine'),
       service: modulePath('the running code, for the comparison in a cluster that has no release yet'),
       name,
+      rules,
     },
     summary: 'switches a running cluster to new code, without restarting its members',
     example: 'deploy --target production',

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isReleaseFile, keepRelease, keepRestored, readRelease } from '../kit/code/release/mod.ts';
+import { isReleaseFile, keepRelease, keepRestored, readRelease, setRestoreMark } from '../kit/code/release/mod.ts';
 import { StoredReleases } from '../kit/history/mod.ts';
 import { readServiceNote } from '../kit/host/mod.ts';
 import { AeronError } from '../platform/mod.ts';
@@ -56,6 +56,9 @@ export function extractReleases(from: string, to: string): MissingReleases & { r
   const stored = storedIn(to);
   for (const release of readServiceNote(from, platform)?.isUnsecured ? [] : stored.files.values()) {
     keepRelease(release, to, platform.files);
+  }
+  if (stored.active !== undefined) {
+    setRestoreMark(to, platform.files);
   }
   const active = stored.active && pathOf(to, stored.active);
   const release = active && existsSync(active) && keepRestored(readRelease(active, platform.files), to, platform.files);

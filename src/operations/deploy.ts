@@ -1,6 +1,6 @@
 import { AeronError, printable } from '../agrona/internal.ts';
 import { callerOf } from '../kit/client/mod.ts';
-import type { Release } from '../kit/code/release/mod.ts';
+import { NEWEST_RULES, type Release, type Rules, rulesFor, rulesOf, withRules } from '../kit/code/release/mod.ts';
 import {
   type Activation,
   changeOfRules,
@@ -10,6 +10,7 @@ import {
   RELEASE_CALL,
   type ReleaseRequest,
   type ReleaseStatus,
+  replacedBy,
 } from '../kit/host/mod.ts';
 import { defaultPlatform, type Platform } from '../platform/mod.ts';
 
@@ -26,6 +27,10 @@ export interface ReleaseInfo extends Activation {
   readonly stored: boolean;
   /** Set for a stored release whose results do not depend on the machine. */
   readonly portable?: true;
+  /** For the active release: its rules, from 1 to 3. Missing if the leader has an earlier aeron-ts. */
+  readonly rules?: number;
+  /** Set if an image has replaced the release that an operator had chosen. A deploy of an earlier release counts as a rollback. */
+  readonly replaced?: 'deploy' | 'rollback';
 }
 
 export interface SwitchOptions {
@@ -45,6 +50,7 @@ export interface RollbackOptions extends SwitchOptions {
 }
 
 export interface SwitchResult {
+  /** That of the file that the cluster runs, which differs from the given one if that has other rules. */
   readonly hash: string;
   readonly version: number;
   /** False after a dry run, and if the release was already active. */
@@ -54,9 +60,14 @@ export interface SwitchResult {
 }
 
 interface Plan extends SwitchOptions {
-  /** Called after a successful trial, before the switch. */
-  readonly review?: (() => Promise<void>) | undefined;
   readonly platform?: Platform;
+}
+
+interface DeployPlan extends Plan {
+  /** By default, those of the active release. */
+  readonly rules?: Rules | undefined;
+  /** Called with the file that is deployed, after a successful trial and before the switch. */
+  readonly review?: ((release: Release) => Promise<void>) | undefined;
 }
 
 type Target = Pick<Release, 'hash' | 'version'> & { readonly bytes?: Uint8Array };
@@ -64,11 +75,16 @@ type Target = Pick<Release, 'hash' | 'version'> & { readonly bytes?: Uint8Array 
 /** Lists the switches, newest first, through a client of `connect`. */
 export async function releasesWith(client: object): Promise<ReleaseInfo[]> {
   const { activations = [] } = (await sendIfSupported(client, { kind: 'list' })) ?? {};
-  return activations.map((each, index) => ({ ...each, active: index === 0 }));
+  const { release } = callerOf(client).latestFacts!;
+  return activations.map((each, index) => {
+    const replaced = replacedBy(activations.slice(index));
+    const hasRules = index === 0 && release?.hash === each.hash;
+    return { ...each, active: index === 0, ...(hasRules && { rules: release.rules }), ...(replaced && { replaced }) };
+  });
 }
 
 /** Deploys through a client of `connect` that has an operator's key. */
-export async function deployWith(client: object, release: Release, plan: Plan = {}): Promise<SwitchResult> {
+export async function deployWith(client: object, release: Release, plan: DeployPlan = {}): Promise<SwitchResult> {
   const { service } = callerOf(client).latestFacts!;
   if (service !== release.name) {
     throw new AeronError(
@@ -76,7 +92,24 @@ export async function deployWith(client: object, release: Release, plan: Plan = 
       `the cluster runs service '${printable(service)}', and the release has '${printable(release.name)}'; check the members`,
     );
   }
-  return switchTo(client, release, await releasesWith(client), plan);
+  const known = await releasesWith(client);
+  const { review, onProgress } = plan;
+  const file = withRules(release, plan.rules ?? rulesToKeep(release, known));
+  if (file.hash !== release.hash && plan.rules === undefined) {
+    const advice = rulesOf(file) < NEWEST_RULES ? ` For the newest, add --rules ${NEWEST_RULES}.` : '';
+    onProgress?.(
+      `The cluster keeps rules ${rulesOf(file)}, so ${nameOfRelease(release.hash)} is deployed as ${nameOfRelease(file.hash)}.${advice}`,
+    );
+  }
+  return switchTo(client, file, known, plan, review && (() => review(file)));
+}
+
+function rulesToKeep(release: Release, known: readonly ReleaseInfo[]): Rules {
+  const [active] = known;
+  // An earlier aeron-ts names no rules, and knows only the first two.
+  const rules = (active?.rules as Rules | undefined) ?? (active?.stored ? (active.portable ? 2 : 1) : rulesOf(release));
+  const wasActive = known.some(({ hash }) => hash === release.hash);
+  return active?.hash === release.hash ? rulesOf(release) : rulesFor(release, rules, wasActive);
 }
 
 export async function rollBackWith(
@@ -114,9 +147,10 @@ async function switchTo(
   target: Target,
   known: readonly ReleaseInfo[],
   plan: Plan,
+  review?: () => Promise<void>,
 ): Promise<SwitchResult> {
   const { hash, version } = target;
-  const { dryRun = false, review, onProgress } = plan;
+  const { dryRun = false, onProgress } = plan;
   const [active] = known;
   const isStored = known.some((each) => each.hash === hash && each.stored);
   if (active?.hash === hash && isStored) {

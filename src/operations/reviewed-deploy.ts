@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { AeronError } from '../agrona/internal.ts';
-import { keepRelease, parseRelease, type Release, readRelease } from '../kit/code/release/mod.ts';
+import { checkRules, keepRelease, parseRelease, type Release, readRelease } from '../kit/code/release/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
 import { type WhatIf, whatIf } from '../kit/history/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
@@ -26,6 +26,8 @@ export interface DeployOptions extends SwitchOptions {
    * That copies the state and the log to this machine, and runs the cluster's code here.
    */
   readonly compare?: boolean | undefined;
+  /** The rules that the cluster adopts, from 1 to 3: see docs/operate/releases.md. By default, it keeps its own. */
+  readonly rules?: number | undefined;
   /** For that comparison in a cluster that has no release yet: the module that its members run. */
   readonly service?: string | undefined;
   /** Called with the comparison, before the switch and in a dry run. Return false to cancel the deploy. */
@@ -41,13 +43,14 @@ export async function deploy(
   file: string | URL | Uint8Array,
   options: DeployOptions,
 ): Promise<DeployResult> {
-  checkNames('deploy', options, { ...SWITCH_OPTIONS, compare: true, service: true, confirm: true });
+  checkNames('deploy', options, { ...SWITCH_OPTIONS, compare: true, rules: true, service: true, confirm: true });
+  const rules = checkRules(options.rules);
   const release =
     file instanceof Uint8Array ? parseRelease(new Uint8Array(file)) : readRelease(String(file), nativePlatform().files);
   const { compare = true, confirm, dryRun, service, onProgress } = options;
   return withClient(admin, async (client) => {
     let comparison: WhatIf | undefined;
-    const review = async () => {
+    const review = async (deployed: Release): Promise<void> => {
       const [active] = await releasesWith(client);
       if (!active?.stored && service === undefined) {
         onProgress?.(
@@ -58,7 +61,7 @@ export async function deploy(
       onProgress?.("Replaying recent calls on this machine, with the cluster's code and with the new release.");
       comparison = await compareCalls(
         admin,
-        release,
+        deployed,
         active?.position ?? 0,
         active?.stored ? undefined : service,
         onProgress,
@@ -67,7 +70,7 @@ export async function deploy(
         throw new AeronError('DEPLOY_REFUSED', 'the deploy was not confirmed, and the previous code keeps serving');
       }
     };
-    const result = await deployWith(client, release, { ...options, review: compare ? review : undefined });
+    const result = await deployWith(client, release, { ...options, rules, review: compare ? review : undefined });
     return { ...result, comparison };
   });
 }

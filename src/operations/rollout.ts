@@ -113,12 +113,15 @@ class Rollout {
   async #confirm({ hash, name }: Release): Promise<void> {
     await this.#compare();
     const [active] = await withClient(this.#admin, releasesWith);
-    if (active?.hash !== hash) {
+    // The cluster may run the same program from another file: an earlier build, or one with its rules.
+    const { release } = await this.#facts(() => undefined);
+    if (active === undefined || (active.hash !== hash && release?.image !== hash)) {
       throw this.#stop(
         `${nameOfRelease(hash)} is not active: the members were started with another file, or a deploy has replaced this one`,
       );
     }
-    this.#report(`Service '${name}' runs ${nameOfRelease(hash)}.`);
+    const same = active.hash === hash ? '' : `, which has the code of ${nameOfRelease(hash)}`;
+    this.#report(`Service '${name}' runs ${nameOfRelease(active.hash)}${same}.`);
   }
 
   async #replace(id: number, isLeader: boolean, replace: RolloutOptions['replace']): Promise<void> {

@@ -13,7 +13,7 @@ export function serviceOf(
   path: string,
   standby?: { readonly credentials: string | undefined },
 ): Promise<ServiceModule> {
-  return serviceWith(path, { policy: standby ?? { isTool: true } });
+  return serviceWith(path, { policy: standby ? { ...standby, isStandby: true } : { isTool: true } });
 }
 
 async function serviceWith(path: string, thread: object): Promise<ServiceModule> {

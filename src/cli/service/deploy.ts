@@ -6,7 +6,9 @@ import { confirmed } from '../confirm.ts';
 import { note } from '../output/history-output.ts';
 import { printComparison, printSwitch } from '../output/release-output.ts';
 
-type Line = AdminLine<Record<'dry-run' | 'yes' | 'no-compare', boolean> & Record<'name' | 'service', string>>;
+type Line = AdminLine<
+  Record<'dry-run' | 'yes' | 'no-compare', boolean> & Record<'name' | 'service', string> & { rules: number }
+>;
 
 /** `aeron deploy <members> [source or release]`. */
 export async function deploy(line: Line): Promise<number> {
@@ -21,6 +23,7 @@ export async function deploy(line: Line): Promise<number> {
   const result = await new ClusterAdmin(options).deploy(release, {
     dryRun,
     compare: !flags['no-compare'],
+    rules: flags.rules,
     service: flags.service,
     onProgress: note,
     confirm(comparison) {

@@ -1,5 +1,6 @@
 import { printable } from '../../agrona/internal.ts';
-import { ClusterAdmin } from '../../operations/internal.ts';
+import { NEWEST_RULES } from '../../kit/code/release/mod.ts';
+import { ClusterAdmin, type ReleaseInfo } from '../../operations/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
 import { exactTime } from '../moments.ts';
@@ -13,17 +14,13 @@ export async function releases(line: AdminLine<{ json: boolean }>): Promise<numb
     throw new UsageError('needs the members of the cluster, as in: aeron releases a:9000,b:9000,c:9000');
   }
   const listed = await new ClusterAdmin(await adminOptionsOf(line)).releases();
-  const rows = listed.map(({ hash, version, position, timeMs, by, active, stored, suspended }) => [
-    shortHash(hash),
-    String(version),
-    exactTime(timeMs),
-    String(position),
-    printable(by),
-    active
-      ? `active${suspended ? `; suspended: ${printable(suspended.join(', '))}` : ''}`
-      : stored
-        ? 'stored'
-        : 'not stored',
+  const rows = listed.map((each) => [
+    shortHash(each.hash),
+    String(each.version),
+    exactTime(each.timeMs),
+    String(each.position),
+    printable(each.by),
+    statusOf(each),
   ]);
   if (line.flags.json) {
     printLines([jsonLine({ releases: listed })]);
@@ -33,4 +30,14 @@ export async function releases(line: AdminLine<{ json: boolean }>): Promise<numb
     printLines(aligned([['release', 'version', 'since', 'position', 'by', 'status'], ...rows]));
   }
   return 0;
+}
+
+function statusOf({ active, stored, suspended, rules, replaced }: ReleaseInfo): string {
+  const parts = [
+    active ? 'active' : stored ? 'stored' : 'not stored',
+    active && suspended && `suspended: ${printable(suspended.join(', '))}`,
+    rules !== undefined && rules < NEWEST_RULES && `rules ${rules}`,
+    replaced && `replaced a ${replaced}`,
+  ];
+  return parts.filter(Boolean).join('; ');
 }

@@ -15,6 +15,13 @@ export interface ServiceFacts {
   readonly upgrade?: UpgradeFacts;
   /** Describes how the members differ; missing while they agree. */
   readonly divergence?: string;
+  /** The active release. Not sent by older members. */
+  readonly release?: {
+    readonly hash: string;
+    readonly rules: number;
+    /** The hash of the leader's image, if that is known to have the same program. */
+    readonly image?: string;
+  };
   /** Missing while the cluster has none, and not sent by older members. */
   readonly identity?: {
     readonly clusterId: string;

@@ -190,6 +190,7 @@ export class KitService implements ClusteredService {
       this.#checks.beforeEntry(entry).expireTimers(entry);
       this.#conclude(entry);
     } else if (correlationId === timerIdOf(this.#cluster, CHECK_TIMER_ID)) {
+      this.#coordinator.beforeCheck();
       const digest = this.#checks.take(
         entry,
         this.#coordinator.agreement?.next,
@@ -312,6 +313,8 @@ export class KitService implements ClusteredService {
     const parts = { program, cluster, members, report, role: this.#role, upgrade: this.upgrade, thread: this.#thread };
     this.#leader = new Leader(parts, this.#options.heap, this.#options.watchdog);
     this.#leader.egress.hasPlainCursors = this.#options.hasPlainCursors === true;
+    this.#leader.egress.describeRelease = () =>
+      unguarded(() => code.source?.describe?.(this.core.releases.table, code.directory));
     this.#coordinator = new Coordinator(parts, this.#leader);
     this.#checks = new Checks(parts, this.#options, () => {
       this.#snapshots.isDue = true;

@@ -51,6 +51,7 @@ export {
   type ReleaseRequest,
   type ReleaseStatus,
   type ReleaseTable,
+  replacedBy,
 } from './machine/releases.ts';
 export { ServiceCore } from './machine/service-core.ts';
 export { placeOf, SKIPPED_CALLS_FILE } from './machine/skipped-calls.ts';
@@ -65,6 +66,6 @@ export { handlersOf } from './statistics/handlers-of.ts';
 export { StopPhase, type StopSignal } from './stop-signal.ts';
 export { switchEventOf } from './switch/entries.ts';
 export { ReleaseCode } from './switch/release-code.ts';
-export type { ReleaseSource } from './switch/release-source.ts';
+export type { Image, ImageRequest, ReleaseSource } from './switch/release-source.ts';
 export { Switch } from './switch/switch.ts';
 export { appVersionOf } from './switch/version-in-log.ts';

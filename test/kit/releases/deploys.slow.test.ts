@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { callerOf } from '../../../src/kit/client/mod.ts';
-import type { Release } from '../../../src/kit/code/release/mod.ts';
 import { RELEASE_CALL } from '../../../src/kit/host/mod.ts';
 import { MEMBER } from '../../security/keys.ts';
 import { feesRelease } from './fees.ts';
@@ -199,47 +198,4 @@ describe('Members that are replaced one by one', () => {
       });
     });
   }
-});
-
-describe('An image that was rebuilt with the portable parseInt', () => {
-  it('gets that rule, but undoes no deploy', () => {
-    const { site, open, replace } = releaseSite({ members: 1 });
-    return site.play(async () => {
-      const { client, deploy, list } = await open();
-      const activeAfterStartWith = async (release: Release) => {
-        await replace(0, release);
-        await client.pay();
-        const endNs = site.world.now + 3e9;
-        await site.until('the member has had time to switch', () => site.world.now > endNs);
-        return (await list())[0]!.hash;
-      };
-      const rebuilt = (fee: number) => feesRelease(fee, { portableParseInt: true });
-      await deploy(feesRelease(2));
-      assert.equal(await activeAfterStartWith(rebuilt(1)), feesRelease(2).hash);
-      assert.equal(await activeAfterStartWith(feesRelease(3)), feesRelease(3).hash);
-      assert.equal(await activeAfterStartWith(rebuilt(3)), rebuilt(3).hash);
-    });
-  });
-});
-
-describe('A start with the release that a restore has extracted', () => {
-  it('undoes no deploy, and neither does the usual image afterwards', () => {
-    const { site, open, replace } = releaseSite({ members: 1 });
-    return site.play(async () => {
-      const { client, deploy } = await open();
-      const feeAfterStartWith = async (fee: number, program?: string) => {
-        await replace(0, feesRelease(fee), program);
-        await client.pay();
-        const endNs = site.world.now + 3e9;
-        await site.until('the member has had time to switch', () => site.world.now > endNs);
-        return (await client.pay()).fee;
-      };
-      await deploy(feesRelease(2));
-      assert.equal(await feeAfterStartWith(2, '/fees/releases/restored.release'), 2);
-      await deploy(feesRelease(3));
-      assert.equal(await feeAfterStartWith(2, '/fees/releases/restored.release'), 3);
-      assert.equal(await feeAfterStartWith(1), 3);
-      assert.equal(await feeAfterStartWith(4), 4);
-    });
-  });
 });

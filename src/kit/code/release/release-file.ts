@@ -11,7 +11,8 @@ import { AeronError } from '../../../platform/mod.ts';
  *
  * The format names the rules by which the code runs. In format 1 it shares the globals, the time zone and the `Math` of its
  * thread. In format 2 it has its own: see `release-globals.ts`. If the second line has `"portableParseInt":true`, that includes
- * `parseInt`. Earlier versions of aeron-ts ignore it, which changes no result on x64.
+ * `parseInt`. Earlier versions of aeron-ts ignore it, which changes no result on x64. They also ignore `rules` and `converted`
+ * in that line, which do not affect how the code runs: see `release-rules.ts`.
  */
 const FORMAT = 2;
 const FIRST_LINE = /^\/\/ aeron-ts release (\d+) ([0-9a-f]{64})\n/;
@@ -33,8 +34,6 @@ export interface Release {
   readonly version: number;
   /** The whole file. */
   readonly bytes: Uint8Array;
-  /** @internal The hash that earlier versions of aeron-ts have given the same code, if that is another one. */
-  readonly formerHash?: string;
 }
 
 /** A CommonJS module with its source map. */
@@ -45,6 +44,14 @@ export interface Bundle {
   readonly portableParseInt?: true | undefined;
 }
 
+/** What the header says about the origin of a file. */
+interface Origin {
+  /** The rules that its author has asked for. */
+  readonly rules?: number | undefined;
+  /** Set if its code was built for the other format. */
+  readonly converted?: true | undefined;
+}
+
 /** @throws AeronError INVALID_RELEASE if it is too long */
 export function packRelease({
   name,
@@ -53,8 +60,10 @@ export function packRelease({
   map = null,
   portableParseInt,
   format = FORMAT,
-}: Bundle & Pick<Release, 'name' | 'version' | 'format'>): Release {
-  const header = { name, version, portableParseInt };
+  rules,
+  converted,
+}: Bundle & Origin & Pick<Release, 'name' | 'version' | 'format'>): Release {
+  const header = { converted, name, version, portableParseInt, rules };
   const body = [COMMENT + JSON.stringify(header), COMMENT + JSON.stringify(map), code].join('\n');
   return parseRelease(new TextEncoder().encode(`// aeron-ts release ${format} ${hashOf(format, body)}\n${body}`));
 }
@@ -82,16 +91,16 @@ export function parseRelease(bytes: Uint8Array, origin = 'the release'): Release
   if (hashOf(Number(format), body) !== hash) {
     throw invalid(`is damaged: its content does not match its hash ${hash}; copy or build it again`);
   }
-  const { name, version, portableParseInt } = headerOf(body);
+  const { name, version } = headerOf(body);
   if (typeof name !== 'string' || typeof version !== 'number') {
     throw invalid('does not name its service and version; create it with `aeron build`');
   }
-  const release = { hash, format: Number(format), name, version, bytes };
-  if (portableParseInt !== true) {
-    return release;
-  }
-  const formerBody = COMMENT + JSON.stringify({ name, version }) + textOf(body.subarray(body.indexOf(NEWLINE)));
-  return { ...release, formerHash: hashOf(release.format, formerBody) };
+  return { hash, format: Number(format), name, version, bytes };
+}
+
+export function originOf({ bytes }: Release): Origin {
+  const { rules, converted } = headerOf(bytes.subarray(bytes.indexOf(NEWLINE) + 1));
+  return { rules: typeof rules === 'number' ? rules : undefined, converted: converted === true || undefined };
 }
 
 export function bundleOf({ bytes }: Release): Bundle {

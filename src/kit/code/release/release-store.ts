@@ -5,6 +5,7 @@ import { runWithin } from '../../../threads/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
 import { loadRelease } from './load-release.ts';
 import { parseRelease, type Release } from './release-file.ts';
+import { variantsOf } from './release-rules.ts';
 
 const ADOPTED = 'before-first-switch';
 const RESTORED = 'restored';
@@ -16,6 +17,8 @@ export interface ReleaseStoreOptions {
   readonly program?: string | undefined;
   /** Whether code from the log in a directory may run. */
   readonly trustsLog: (directory: string) => boolean;
+  /** Set for a standby, which keeps the files that it runs, as a member does. */
+  readonly isStandby?: boolean | undefined;
   /** Set if the user has named the code to run, so that no code of the directory runs. */
   readonly isProgramOnly?: boolean;
   readonly onLoad?: (service: AnyService) => void;
@@ -23,16 +26,12 @@ export interface ReleaseStoreOptions {
 
 /** Finds releases by their hash: in the log, in the `releases` folder of a member's directory, or next to the program. */
 export class ReleaseStore {
-  readonly own: Release | undefined;
-  readonly isRestored: boolean;
   readonly trustsLog: (directory: string) => boolean;
   readonly runWithin = runWithin;
   readonly #files: FileSystem;
   readonly #options: ReleaseStoreOptions;
 
   constructor(files: FileSystem, options: ReleaseStoreOptions) {
-    this.own = options.own;
-    this.isRestored = options.program?.endsWith(keptPath('', RESTORED)) === true;
     this.trustsLog = options.trustsLog;
     this.#files = files;
     this.#options = options;
@@ -55,22 +54,44 @@ export class ReleaseStore {
 
   /** The member's own release has applied the log so far. A start with the next image may have to replay that part. */
   keepProgram(directory: string): void {
-    if (this.own !== undefined && adoptedIn(directory, this.#files) === undefined) {
-      keepRelease({ ...this.own, hash: ADOPTED }, directory, this.#files);
+    const { own } = this.#options;
+    if (own !== undefined && adoptedIn(directory, this.#files) === undefined) {
+      keepRelease({ ...own, hash: ADOPTED }, directory, this.#files);
+    }
+  }
+
+  /** Returns a file without running it; undefined if it is missing or damaged. */
+  find(hash: string, fromLog: Uint8Array | undefined, directory: string): Release | undefined {
+    try {
+      const release = fromLog === undefined ? this.#fromDisk(hash, directory) : parseRelease(fromLog);
+      return release.hash === hash ? release : undefined;
+    } catch (error) {
+      if (error instanceof AeronError) {
+        return undefined;
+      }
+      throw error;
     }
   }
 
   #fromDisk(hash: string, directory: string): Release {
-    const { own, program, isProgramOnly } = this.#options;
+    const { own, program, isProgramOnly, isStandby } = this.#options;
     const given =
       own ?? (program !== undefined && isReleaseFile(program) ? readRelease(program, this.#files) : undefined);
     if (given?.hash === hash) {
+      if (isStandby) {
+        keepRelease(given, directory, this.#files);
+      }
       return given;
     }
     const kept = keptPath(directory, hash);
     const nearby = program === undefined ? [] : [`${dirname(pathOf(program))}/${hash}.release`];
     const path = (isProgramOnly ? nearby : [kept, ...nearby]).find((each) => this.#files.exists(each));
-    if (path === undefined) {
+    // The members may run the given file by the rules of their cluster.
+    const release =
+      path === undefined
+        ? given && variantsOf(given).find((each) => each.hash === hash)
+        : readRelease(path, this.#files);
+    if (release === undefined) {
       throw new AeronError(
         'MISSING_RELEASE',
         isProgramOnly
@@ -79,8 +100,7 @@ export class ReleaseStore {
               'another member, or from the build',
       );
     }
-    const release = readRelease(path, this.#files);
-    if (own !== undefined) {
+    if (own !== undefined || isStandby) {
       keepRelease(release, directory, this.#files); // The next image may not have it.
     }
     return release;
@@ -93,9 +113,15 @@ export function adoptedIn(directory: string, files: FileSystem): string | undefi
   return files.exists(path) ? path : undefined;
 }
 
-/** Stores the active release of a backup under a name that tells it from a new image, and returns its path. */
+/** Stores the active release of a backup under a name that scripts can rely on, and returns its path. */
 export function keepRestored(release: Release, directory: string, files: FileSystem): string {
   return keepRelease({ ...release, hash: RESTORED }, directory, files);
+}
+
+/** Returns the path of the active release of the backup, if the directory was restored from one. */
+export function restoredIn(directory: string, files: FileSystem): string | undefined {
+  const path = keptPath(directory, RESTORED);
+  return files.exists(path) ? path : undefined;
 }
 
 export function isReleaseFile(pathOrUrl: string): boolean {

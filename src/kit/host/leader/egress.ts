@@ -60,6 +60,7 @@ export class Egress implements Answers<ClientSession> {
   query?: Answers<ClientSession>['query'];
   watch?: Answers<ClientSession>['watch'];
   acceptsReads?: () => boolean;
+  describeRelease?: () => ServiceFacts['release'];
   /** While it returns true, results and topic messages are dropped. Clients request them again. */
   isSilenced?: () => boolean;
   timeline: string | undefined;
@@ -98,6 +99,7 @@ export class Egress implements Answers<ClientSession> {
     divergence?: string,
   ): void {
     const identity = this.identify();
+    const release = this.#isLeader && this.describeRelease?.();
     const { name, version, commands, queries } = service;
     const payload = encode({
       service: name,
@@ -110,6 +112,7 @@ export class Egress implements Answers<ClientSession> {
       ...(upgrade && { upgrade }),
       ...(divergence !== undefined && { divergence }),
       ...(identity && { identity }),
+      ...(release && { release }),
     } satisfies ServiceFacts);
     this.#reserve(payload.length);
     opened

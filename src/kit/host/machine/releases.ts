@@ -10,6 +10,7 @@ export const RELEASE_CALL = 'aeron:releases';
 export const RELEASE_FORMAT: LogFormat = 5;
 
 const PORTABLE_HEAD = '// aeron-ts release 2 ';
+const NEWER_HEAD = /^\/\/ aeron-ts release (2 |1 \w+\n\/\/ \{"converted")/;
 const MAX_LENGTH = 16 * 1024 ** 2;
 /** Except for the last chunk of a file. */
 const MIN_CHUNK_LENGTH = 1024;
@@ -107,7 +108,7 @@ export interface ReleaseTable {
     readonly timeMs: number;
     readonly failure: DeployFailure | undefined;
   }>;
-  /** The last release that became active because the members were started with it. Another start with it changes nothing. */
+  /** The last image of the members that was not refused. Another start with the same program changes nothing. */
   installed: string | undefined;
   /** One that did not. The next leader tries it again, unless a deploy has superseded it. */
   refused: { readonly hash: string; readonly isSuperseded: boolean } | undefined;
@@ -357,6 +358,19 @@ export class Releases {
 /** Whether these bytes begin a release file of format 2, which earlier versions of aeron-ts cannot load. */
 export function isPortableFile(bytes: Uint8Array | undefined): boolean {
   return new TextDecoder().decode(bytes?.subarray(0, PORTABLE_HEAD.length)) === PORTABLE_HEAD;
+}
+
+/** Whether these bytes begin a file that was built for format 2. Whatever its rules, it may use tables. */
+export function isNewerBuild(bytes: Uint8Array | undefined): boolean {
+  return NEWER_HEAD.test(new TextDecoder().decode(bytes?.subarray(0, 128)));
+}
+
+/** Tells whether the first of these activations, newest first, is an image that has undone the choice of an operator. */
+export function replacedBy([image, before, ...earlier]: readonly Activation[]): 'deploy' | 'rollback' | undefined {
+  if (image?.by !== 'members' || before === undefined || before.by === 'members') {
+    return undefined;
+  }
+  return earlier.some(({ hash }) => hash === before.hash) ? 'rollback' : 'deploy';
 }
 
 /** What a switch between the two release formats changes. */

@@ -6,16 +6,13 @@ import { type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding
 import type { Leader } from '../leader/leader.ts';
 import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
-import { isPortable } from '../machine/handlers.ts';
 import {
-  changeOfRules,
   type Deploy,
   type DeployFailure,
   INTERRUPTED,
-  isPortableFile,
+  isNewerBuild,
   NOT_SECURED,
   nameOfRelease,
-  RELEASE_FORMAT,
   type ReleaseStep,
 } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
@@ -24,7 +21,7 @@ import type { HostParts } from '../parts.ts';
 import { Agreement } from './agreement.ts';
 import type { SwitchEvent } from './entries.ts';
 import { FormatChoice } from './format-choice.ts';
-import type { ReleaseSource } from './release-source.ts';
+import { ImageInstall } from './image-install.ts';
 import { Trial } from './trial.ts';
 
 /** The first log format that can switch to another version of the service. */
@@ -33,8 +30,6 @@ const SWITCH_FORMAT: LogFormat = 4;
 const WANTED_MS = 5000;
 /** The pause from which a migration is announced to clients. */
 const LONG_PAUSE_MS = 100;
-/** Fits into a message on a stream with the shortest term length. */
-const CHUNK_LENGTH = 7 * 1024;
 const UPLOAD_TIMEOUT_MS = 15_000;
 const MEMBERS_TOO_OLD: DeployFailure = {
   code: 'DEPLOY_REFUSED',
@@ -56,31 +51,25 @@ export class Coordinator {
   agreement: Agreement | undefined;
   readonly #p: HostParts;
   readonly #leader: Leader;
+  readonly #image: ImageInstall;
   #trial: Trial | undefined;
 
   constructor(parts: HostParts, leader: Leader) {
     this.#p = parts;
     this.#leader = leader;
+    this.#image = new ImageInstall(parts, leader.messages);
     this.format = new FormatChoice(parts.upgrade);
   }
 
   get isUnderWay(): boolean {
     const { phase, core } = this.#p.upgrade;
-    return this.agreement?.hasFailed === false || phase === 'paused' || core.releases.pending !== undefined;
+    const { isPending, isRecordOnly } = this.#image.request;
+    const isAsked = this.agreement?.hasFailed === false || isPending === true || isRecordOnly === true;
+    return isAsked || phase === 'paused' || core.releases.pending !== undefined;
   }
 
   get facts(): UpgradeFacts | undefined {
-    const { code, core } = this.#p.upgrade;
-    const own = code.source?.own;
-    const { refused } = core.releases.table;
-    if (own === undefined || own.hash !== refused?.hash || refused.isSuperseded) {
-      return this.agreement?.facts;
-    }
-    return {
-      version: own.version,
-      stage: 'stuck',
-      reason: `${nameOfRelease(own.hash)} was refused; the error log of the members says why`,
-    };
+    return this.#image.request.facts ?? this.agreement?.facts;
   }
 
   /** Whether the leader needs the digest of each member, to learn that all support the newest format. */
@@ -93,7 +82,7 @@ export class Coordinator {
   warnOfUnusedProgram(): void {
     const { cluster, role, upgrade } = this.#p;
     const { active } = upgrade.core.releases;
-    if (active !== undefined && upgrade.code.source?.own === undefined && role.proposesCode) {
+    if (active !== undefined && upgrade.code.source?.image === undefined && role.proposesCode) {
       const text =
         'this member runs the deployed release, not the definition given to serve(); change its code with `aeron deploy`';
       unguarded(() => cluster.aeron.context.platform.environment.warn(text));
@@ -119,28 +108,23 @@ export class Coordinator {
 
   /** Forgets what the members have shown and what has failed: in a new term, and in a new version. */
   reset(): void {
-    const { members, report, role, upgrade } = this.#p;
-    const { name, version } = upgrade.core.service;
-    const onFailure = (reason: string) =>
-      report(
-        new AeronError(
-          'UPGRADE_FAILED',
-          `service '${name}' stays at version ${version}: ${reason.replace(/\n\s*/g, '; ')}`,
-        ),
-      );
-    const agreeOn = (nextVersion: number, nextHash: number, title?: string) =>
-      new Agreement({ nextVersion, nextHash }, () => members.ids, onFailure, title);
+    const { role, upgrade } = this.#p;
     this.endTrial();
     if (!role.proposesCode) {
       return;
     }
-    if (upgrade.code.source?.own === undefined) {
+    if (upgrade.code.source?.image === undefined) {
       const next = upgrade.nextDefinition;
-      this.agreement = next && agreeOn(next.version, hashOfDefinition(next));
+      this.agreement = next && this.#agreeOn(next.version, hashOfDefinition(next));
     } else {
-      const image = this.#image;
-      this.agreement =
-        image && agreeOn(image.version, Number.parseInt(image.hash.slice(0, 7), 16), nameOfRelease(image.hash));
+      this.#agreeOnImage();
+    }
+  }
+
+  /** Called before this member takes a digest. */
+  beforeCheck(): void {
+    if (this.#image.isOutdated) {
+      this.#agreeOnImage();
     }
   }
 
@@ -166,9 +150,9 @@ export class Coordinator {
     if (stage === undefined || upgrade.phase === 'paused' || upgrade.core.releases.pending) {
       return;
     }
-    if (upgrade.code.source?.own !== undefined) {
+    if (upgrade.code.source?.image !== undefined) {
       if (stage === 'agreed') {
-        this.#install(nowMs);
+        this.#image.begin(nowMs);
       }
       return;
     }
@@ -198,15 +182,8 @@ export class Coordinator {
     if (role.isMember && !pending?.isFirst && hasMigration(before, service)) {
       this.#keepUndoPoint({ position: pausedAt - 1, timeMs: entry.nowMs });
     }
-    // An operator who deploys is told by the command.
-    if (
-      entry.isLeader &&
-      role.isMember &&
-      pending?.operator === undefined &&
-      !pending?.isFirst &&
-      isPortable(before) !== isPortable(service)
-    ) {
-      unguarded(() => this.#p.cluster.aeron.context.platform.environment.warn(changeOfRules(isPortable(service))));
+    if (pending !== undefined && pending.operator === undefined && upgrade.core.releases.pending === undefined) {
+      this.#image.onEnd(pending, before, entry);
     }
     const { prepared } = upgrade;
     if (isForDefinition && !(prepared instanceof ServiceCore) && prepared !== INTERRUPTED) {
@@ -236,59 +213,50 @@ export class Coordinator {
       if (step !== undefined) {
         this.#leader.messages.releaseStep(entry.nowMs, step);
       }
-    } else if (upgrade.awaitsRelease) {
-      this.#install(entry.nowMs);
+    } else if (upgrade.awaitsRelease || this.#image.request.isRecordOnly) {
+      this.#image.begin(entry.nowMs);
     }
   }
 
-  /** The release with which this member was started, if the log has yet to record it. */
-  get #image(): ReleaseSource['own'] {
-    const { code, core } = this.#p.upgrade;
-    const own = code.source?.own;
-    const { installed, refused, files } = core.releases.table;
-    if (own === undefined || own.hash === refused?.hash || (code.source?.isRestored && core.releases.active)) {
-      return undefined;
-    }
-    // The installed image, rebuilt by a newer aeron-ts, must not replace what was deployed since.
-    if (own.formerHash !== undefined && own.formerHash === installed && core.releases.active?.hash !== installed) {
-      return undefined;
-    }
-    // A cluster that was secured later has the file of its active release only on the members' disks.
-    const lacksFile = own.hash === core.releases.active?.hash && !files.has(own.hash) && code.trustsLog;
-    return own.hash !== installed || lacksFile ? own : undefined;
+  #agreeOnImage(): void {
+    const { file, isRecordOnly } = this.#image.update();
+    this.agreement =
+      file === undefined || isRecordOnly
+        ? undefined
+        : this.#agreeOn(file.version, Number.parseInt(file.hash.slice(0, 7), 16), nameOfRelease(file.hash));
   }
 
-  /** Begins the deploy of `#image`. */
-  #install(nowMs: number): void {
-    const { code, core } = this.#p.upgrade;
-    const image = this.#image;
-    const { pending, lastId, files } = core.releases.table;
-    if (core.format < RELEASE_FORMAT) {
-      this.#leader.messages.useFormat(nowMs, this.#p.upgrade.isNew ? NEWEST_FORMAT : RELEASE_FORMAT);
-    } else if (image !== undefined && pending === undefined) {
-      const length = code.trustsLog && !files.has(image.hash) ? image.bytes.length : 0;
-      this.#leader.messages.releaseStep(nowMs, { kind: 'install', id: lastId + 1, hash: image.hash, length });
-    }
+  #agreeOn(nextVersion: number, nextHash: number, title?: string): Agreement {
+    const { members, report, upgrade } = this.#p;
+    const { name, version } = upgrade.core.service;
+    const onFailure = (reason: string): void =>
+      report(
+        new AeronError(
+          'UPGRADE_FAILED',
+          `service '${name}' stays at version ${version}: ${reason.replace(/\n\s*/g, '; ')}`,
+        ),
+      );
+    return new Agreement({ nextVersion, nextHash }, () => members.ids, onFailure, title);
   }
 
   #nextStep(deploy: Deploy, { nowMs, position }: LogEntry): ReleaseStep | undefined {
     const { code, core, isNew } = this.#p.upgrade;
-    const { id, hash, received: offset } = deploy;
+    const { id, hash } = deploy;
     if (deploy.stage === 'requested') {
       return code.trustsLog ? { kind: 'accept', id } : { kind: 'end', id, failure: NOT_SECURED };
     }
-    if (offset < deploy.length) {
-      const own = code.source?.own;
-      if (deploy.operator === undefined && own?.hash === hash) {
-        return { kind: 'chunk', id, offset, bytes: own.bytes.slice(offset, offset + CHUNK_LENGTH) };
-      }
+    const ofImage = this.#image.nextStep(deploy);
+    if (ofImage !== undefined) {
+      return ofImage;
+    }
+    if (deploy.received < deploy.length) {
       return nowMs - deploy.heardMs < UPLOAD_TIMEOUT_MS ? undefined : { kind: 'end', id, failure: INTERRUPTED };
     }
     if (
       core.format < NEWEST_FORMAT &&
       deploy.operator !== undefined &&
       !deploy.dryRun &&
-      isPortableFile(deploy.chunks[0])
+      isNewerBuild(deploy.chunks[0])
     ) {
       return this.needsFormats(nowMs) ? undefined : { kind: 'end', id, failure: MEMBERS_TOO_OLD };
     }

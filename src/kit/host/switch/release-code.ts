@@ -15,22 +15,22 @@ const LOAD_MS = 120_000;
 /** Loads the releases that the log names, and moves the state to them. */
 export class ReleaseCode {
   readonly source: ReleaseSource | undefined;
-  readonly #directory: string;
+  readonly directory: string;
   readonly #report: (error: AeronError) => void;
 
   constructor(source: ReleaseSource | undefined, directory: string, report: (error: AeronError) => void) {
     this.source = source;
-    this.#directory = directory;
+    this.directory = directory;
     this.#report = report;
   }
 
   get trustsLog(): boolean {
-    return unguarded(() => this.source?.trustsLog(this.#directory) === true);
+    return unguarded(() => this.source?.trustsLog(this.directory) === true);
   }
 
   keepProgram(): void {
     try {
-      unguarded(() => this.source?.keepProgram(this.#directory));
+      unguarded(() => this.source?.keepProgram(this.directory));
     } catch (error) {
       this.#report(error as AeronError); // The switch must not depend on this disk.
     }
@@ -42,7 +42,7 @@ export class ReleaseCode {
     if (source === undefined) {
       throw new AeronError('MISSING_RELEASE', `${nameOfRelease(hash)} cannot be loaded; start the member with serve()`);
     }
-    return unguarded(() => source.load(hash, fromLog, this.#directory, timeoutMs));
+    return unguarded(() => source.load(hash, fromLog, this.directory, timeoutMs));
   }
 
   /** Returns the release of a deploy, with a migrated copy of the state, or with the state itself if `sharesState`. */

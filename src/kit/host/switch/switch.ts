@@ -101,7 +101,7 @@ export class Switch {
 
   /** Whether this member begins the log with a release, which has yet to become active. */
   get awaitsRelease(): boolean {
-    return this.isNew && this.code.source?.own !== undefined && this.core.releases.table.refused === undefined;
+    return this.isNew && this.code.source?.image !== undefined && this.core.releases.table.refused === undefined;
   }
 
   /** The version that answered the current entries of the log, unless it is the one in use. */
