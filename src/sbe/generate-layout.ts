@@ -12,7 +12,6 @@ import {
   type Schema,
   type VariableData,
 } from './schema.ts';
-import { DEFAULT_LIMITS } from './values.ts';
 
 /** Constants take no bytes, and are not among the plain values of a message. */
 export const storedFields = (fields: readonly Field[]): Field[] =>
@@ -46,7 +45,9 @@ export function generateLayout(schema: Schema, names: Names): string[] {
   const fields = (all: readonly Field[]): string[] => list('fields', storedFields(all).map(field));
   const data = (one: VariableData): string => {
     const encoding = one.characterEncoding === undefined ? '' : `, encoding: '${one.characterEncoding}'`;
-    return `{ ${part(one)}, lengthType: '${one.lengthType.primitive}', max: ${one.maxLength}${encoding} },`;
+    const { primitive, minValue } = one.lengthType;
+    const lengths = `${minValue > 0 ? `min: ${minValue}, ` : ''}max: ${one.maxLength}`;
+    return `{ ${part(one)}, lengthType: '${primitive}', ${lengths}${encoding}${byteRange(one.byteType)} },`;
   };
   const group = (one: Group): string[] => {
     const { type, constant } = one.dimension.fields.find(({ name }) => name === 'numInGroup')!;
@@ -102,18 +103,26 @@ function simpleType(type: Exclude<NamedType, CompositeType>): string {
     return scalar;
   }
   return type.primitive === 'char'
-    ? `{ kind: 'text', length: ${type.length}, encoding: '${type.characterEncoding ?? 'UTF-8'}' }`
+    ? `{ kind: 'text', length: ${type.length}, encoding: '${type.characterEncoding ?? 'UTF-8'}'${byteRange(type)} }`
     : `{ kind: '${type.primitive === 'uint8' ? 'bytes' : 'array'}', length: ${type.length}, of: ${scalar} }`;
 }
 
+function byteRange(type: PrimitiveType | undefined): string {
+  const isLimited = type !== undefined && (type.hasMinValue || type.hasMaxValue);
+  return isLimited && (type.primitive === 'char' || type.primitive === 'uint8')
+    ? `, range: [${rangeOf(type).join(', ')}]`
+    : '';
+}
+
 /** An integer without limits of its own may use all its bits, as it does with upstream's codecs. */
-function rangeOf({ primitive, minValue, maxValue, isSafeInteger }: PrimitiveType): [bigint | number, bigint | number] {
+function rangeOf(type: PrimitiveType): [bigint | number, bigint | number] {
+  const { primitive, minValue, maxValue, isSafeInteger } = type;
   if (typeof minValue === 'number') {
     return [minValue, maxValue];
   }
   const [lowest, highest] = widthOf(primitive);
-  const min = minValue === DEFAULT_LIMITS[primitive].minValue ? lowest : minValue;
-  const max = maxValue === DEFAULT_LIMITS[primitive].maxValue ? highest : maxValue;
+  const min = type.hasMinValue ? minValue : lowest;
+  const max = type.hasMaxValue ? maxValue : highest;
   return isLong(primitive) && isSafeInteger
     ? [Math.max(Number(min), Number.MIN_SAFE_INTEGER), Math.min(Number(max), Number.MAX_SAFE_INTEGER)]
     : [min, max];

@@ -31,9 +31,12 @@ export interface ScalarLayout {
   readonly among?: readonly Scalar[];
 }
 
+/** The limits that a schema states for each byte of a text or of data. */
+export type ByteRange = readonly [min: number, max: number];
+
 export type TypeLayout =
   | ScalarLayout
-  | { readonly kind: 'text'; readonly length: number; readonly encoding: CharacterEncoding }
+  | { readonly kind: 'text'; readonly length: number; readonly encoding: CharacterEncoding; readonly range?: ByteRange }
   | { readonly kind: 'array' | 'bytes'; readonly length: number; readonly of: ScalarLayout }
   | { readonly kind: 'composite'; readonly fields: readonly FieldLayout[] };
 
@@ -51,8 +54,11 @@ export interface FieldLayout extends Part {
 
 export interface DataLayout extends Part {
   readonly lengthType: PrimitiveName;
+  /** The limits of its length in bytes; `min` is 0 by default. */
+  readonly min?: number;
   readonly max: number;
   readonly encoding?: CharacterEncoding;
+  readonly range?: ByteRange;
 }
 
 export interface BlockLayout extends Part {

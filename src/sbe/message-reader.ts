@@ -1,6 +1,15 @@
-import type { BlockLayout, Count, DataLayout, FieldLayout, GroupLayout, ScalarLayout, TypeLayout } from './layout.ts';
+import type {
+  BlockLayout,
+  ByteRange,
+  Count,
+  DataLayout,
+  FieldLayout,
+  GroupLayout,
+  ScalarLayout,
+  TypeLayout,
+} from './layout.ts';
 import { getText, type SbeBuffer } from './runtime.ts';
-import { ACCESSORS, describeAllowed, isAllowed } from './scalars.ts';
+import { ACCESSORS, describeAllowed, describeBadByte, describeLength, isAllowed } from './scalars.ts';
 import { type CharacterEncoding, PRIMITIVE_LENGTH } from './schema.ts';
 import { encodeText } from './text.ts';
 
@@ -87,12 +96,13 @@ export class MessageReader {
   }
 
   #data(data: DataLayout, path: string): string | Uint8Array {
-    const { lengthType, max, encoding } = data;
+    const { lengthType, min = 0, max, encoding } = data;
     const length = this.#has(data) ? this.count(this.take(PRIMITIVE_LENGTH[lengthType], path), [0, lengthType]) : 0;
     const start = this.take(length, path);
-    if (length > max) {
-      throw new Unreadable('invalid-value', `${path} must have at most ${max} bytes, not ${length}`);
+    if (length > max || (length < min && this.#has(data))) {
+      throw new Unreadable('invalid-value', `${path} must have ${describeLength(data)}, not ${length}`);
     }
+    checkBytes(this.#buffer.u8.subarray(start, start + length), data.range, path);
     // `slice` would not copy a Buffer of Node.js.
     return encoding === undefined
       ? new Uint8Array(this.#buffer.u8.subarray(start, start + length))
@@ -115,9 +125,14 @@ export class MessageReader {
     switch (type.kind) {
       case 'composite':
         return this.#fields(type.fields, at, path);
-      case 'text':
+      case 'text': {
         this.#checkInBlock(at + type.length, path);
-        return this.#text(at, type.length, true, type.encoding, path);
+        const text = this.#text(at, type.length, true, type.encoding, path);
+        if (type.range !== undefined) {
+          checkBytes(encodeText(text, type.encoding), type.range, path);
+        }
+        return text;
+      }
       case 'array':
       case 'bytes': {
         const values = elementOffsets(type, at).map((offset, i) => this.#value(type.of, offset, `${path}[${i}]`));
@@ -170,6 +185,13 @@ export class MessageReader {
       throw new Unreadable('invalid-value', `${path} is not valid ${encoding}`);
     }
     return text;
+  }
+}
+
+function checkBytes(bytes: Uint8Array, range: ByteRange | undefined, path: string): void {
+  const problem = describeBadByte(bytes, range);
+  if (problem !== undefined) {
+    throw new Unreadable('invalid-value', `${path} ${problem}`);
   }
 }
 

@@ -1,16 +1,18 @@
 import type {
   BlockLayout,
+  ByteRange,
   Count,
   DataLayout,
   FieldLayout,
   GroupLayout,
   Layout,
   MessageLayout,
+  ScalarLayout,
   TypeLayout,
 } from './layout.ts';
 import { type SbeBuffer, sbeBuffer } from './runtime.ts';
 import { SbeError } from './sbe-error.ts';
-import { ACCESSORS, describeAllowed, describeValue, isAllowed } from './scalars.ts';
+import { ACCESSORS, describeAllowed, describeBadByte, describeLength, describeValue, isAllowed } from './scalars.ts';
 import { type CharacterEncoding, PRIMITIVE_LENGTH } from './schema.ts';
 import { encodeText } from './text.ts';
 
@@ -79,11 +81,13 @@ export class MessageWriter {
     }
   }
 
-  #data({ encoding, max, lengthType }: DataLayout, value: unknown, path: string): void {
-    const bytes = encoding === undefined ? value : textBytes(value, encoding, max, path);
-    if (!(bytes instanceof Uint8Array) || bytes.length > max) {
-      throw refusal(path, `a Uint8Array of at most ${max} bytes`, value);
+  #data(data: DataLayout, value: unknown, path: string): void {
+    const { encoding, min = 0, max, lengthType } = data;
+    const bytes = encoding === undefined ? value : textBytes(value, encoding, data, path);
+    if (!(bytes instanceof Uint8Array) || bytes.length < min || bytes.length > max) {
+      throw refusal(path, `a Uint8Array of ${describeLength(data)}`, value);
     }
+    checkBytes(bytes, data.range, path);
     this.#count(this.#reserve(PRIMITIVE_LENGTH[lengthType]), [0, lengthType], bytes.length);
     const start = this.#reserve(bytes.length);
     this.#buffer.u8.set(bytes, start);
@@ -96,8 +100,47 @@ export class MessageWriter {
         this.#null(type, start + offset);
       } else {
         this.#value(type, start + offset, value, `${path}.${name}`);
+        if (optional) {
+          this.#refuseNull(type, start + offset, value, `${path}.${name}`);
+        }
       }
     }
+  }
+
+  /** Refuses the value of an optional field, already written, if a reader would take it for a missing one. */
+  #refuseNull(type: TypeLayout, at: number, value: unknown, path: string): void {
+    const reason = this.#whyNull(type, at, value, path);
+    if (reason !== undefined) {
+      throw new SbeError(
+        'SBE_RANGE',
+        `${reason}, so ${path} would be read as absent; leave it out, or use another value`,
+      );
+    }
+  }
+
+  #whyNull(type: TypeLayout, at: number, value: unknown, path: string): string | undefined {
+    switch (type.kind) {
+      case 'composite': {
+        const [first] = type.fields;
+        const member = first && (value as Record<string, unknown> | undefined)?.[first.name];
+        return first && this.#whyNull(first.type, at + first.offset, member, `${path}.${first.name}`);
+      }
+      case 'text':
+        return value === '' || value === undefined ? `${path} is "", which is its null value` : undefined;
+      case 'array':
+      case 'bytes': {
+        const { of, length } = type;
+        const offsets = Array.from({ length }, (_, i) => at + i * PRIMITIVE_LENGTH[of.primitive]);
+        const isNull = offsets.every((offset) => this.#isNone(of, offset));
+        return isNull ? `all elements of ${path} are ${describeValue(of.none)}, which is their null value` : undefined;
+      }
+      default:
+        return this.#isNone(type, at) ? `${path} is ${describeValue(value)}, which is its null value` : undefined;
+    }
+  }
+
+  #isNone({ primitive, none }: ScalarLayout, at: number): boolean {
+    return Object.is(ACCESSORS[primitive].get(this.#buffer.view, at, this.#layout.littleEndian), none);
   }
 
   #value(type: TypeLayout, at: number, value: unknown, path: string): void {
@@ -105,12 +148,15 @@ export class MessageWriter {
       case 'composite':
         this.#fields(type.fields, at, asObject(value, path), path);
         break;
-      case 'text':
-        this.#buffer.u8.set(textBytes(value, type.encoding, type.length, path), at);
+      case 'text': {
+        const bytes = textBytes(value, type.encoding, { max: type.length }, path);
         if ((value as string).includes('\0')) {
           throw refusal(path, 'a string without U+0000, which would end it', value);
         }
+        checkBytes(bytes, type.range, path);
+        this.#buffer.u8.set(bytes, at);
         break;
+      }
       case 'array':
       case 'bytes':
         if (!(Array.isArray(value) || value instanceof Uint8Array) || value.length !== type.length) {
@@ -154,17 +200,29 @@ function asObject(value: unknown, path: string): Record<string, unknown> {
   return value as Record<string, unknown>;
 }
 
-function textBytes(value: unknown, encoding: CharacterEncoding, max: number, path: string): Uint8Array {
+function textBytes(
+  value: unknown,
+  encoding: CharacterEncoding,
+  limits: Pick<DataLayout, 'min' | 'max'>,
+  path: string,
+): Uint8Array {
   let bytes: Uint8Array | undefined;
   try {
     bytes = typeof value === 'string' ? encodeText(value, encoding) : undefined;
   } catch (error) {
     throw new SbeError('SBE_RANGE', `${path}: ${(error as Error).message}`);
   }
-  if (bytes === undefined || bytes.length > max) {
-    throw refusal(path, `a string of at most ${max} bytes`, value);
+  if (bytes === undefined || bytes.length < (limits.min ?? 0) || bytes.length > limits.max) {
+    throw refusal(path, `a string of ${describeLength(limits)}`, value);
   }
   return bytes;
+}
+
+function checkBytes(bytes: Uint8Array, range: ByteRange | undefined, path: string): void {
+  const problem = describeBadByte(bytes, range);
+  if (problem !== undefined) {
+    throw new SbeError('SBE_RANGE', `${path} ${problem}`);
+  }
 }
 
 function refusal(path: string, allowed: string, value: unknown): SbeError {

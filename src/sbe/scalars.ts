@@ -1,4 +1,4 @@
-import type { Scalar, ScalarLayout } from './layout.ts';
+import type { ByteRange, DataLayout, Scalar, ScalarLayout } from './layout.ts';
 import type { PrimitiveName } from './schema.ts';
 
 interface Accessor {
@@ -34,6 +34,16 @@ export function isAllowed(type: ScalarLayout, value: unknown): value is Scalar {
   return (
     stored >= type.min && stored <= type.max && (typeof value === 'bigint' || isReal(type) || Number.isInteger(value))
   );
+}
+
+/** Returns what is wrong with the first byte that is out of range, as the rest of a sentence about its field. */
+export function describeBadByte(bytes: Uint8Array, range: ByteRange | undefined): string | undefined {
+  const index = range === undefined ? -1 : bytes.findIndex((byte) => byte < range[0] || byte > range[1]);
+  return index < 0 ? undefined : `must have bytes from ${range!.join(' to ')}, not ${bytes[index]} at index ${index}`;
+}
+
+export function describeLength({ min = 0, max }: Pick<DataLayout, 'min' | 'max'>): string {
+  return min > 0 ? `${min} to ${max} bytes` : `at most ${max} bytes`;
 }
 
 export function describeAllowed(type: ScalarLayout): string {

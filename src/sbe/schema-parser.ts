@@ -222,6 +222,7 @@ class SchemaParser {
       id: integer(element, 'id'),
       lengthType,
       maxLength: Math.min(Number(lengthType.maxValue), MAX_BUFFER_LENGTH),
+      ...((contentType.hasMinValue || contentType.hasMaxValue) && { byteType: contentType }),
       characterEncoding: contentType.characterEncoding,
       sinceVersion: this.#types.sinceVersion(element),
       description: descriptionOf(element),

@@ -49,6 +49,9 @@ export interface PrimitiveType {
   readonly nullValue: bigint | number;
   readonly minValue: bigint | number;
   readonly maxValue: bigint | number;
+  /** Set if the schema states that limit, even if it equals the default. */
+  readonly hasMinValue?: true;
+  readonly hasMaxValue?: true;
   /** The value of a constant. */
   readonly constant: Value | undefined;
   /** undefined when the bytes are not text. */
@@ -137,6 +140,8 @@ export interface VariableData {
   readonly lengthType: PrimitiveType;
   /** Maximum length of the data in bytes. */
   readonly maxLength: number;
+  /** The type of its bytes, if the schema limits their values. */
+  readonly byteType?: PrimitiveType;
   /** undefined when the bytes are not text. */
   readonly characterEncoding: CharacterEncoding | undefined;
   readonly sinceVersion: number;

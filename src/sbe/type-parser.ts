@@ -169,15 +169,12 @@ export class TypeParser {
     if (isSafeInteger && primitive !== 'int64') {
       throw fault(element, `a ${SAFE_INTEGER} must be an int64, not a ${primitive}`);
     }
-    const limits = DEFAULT_LIMITS[primitive];
     const presence = presenceOf(element) ?? 'required';
     const type: PrimitiveType = {
-      ...primitiveType(name, primitive),
+      ...withLimits(primitiveType(name, primitive), element),
       presence,
       length: integer(element, 'length', 1),
-      minValue: valueAttribute(element, 'minValue', primitive, limits.minValue),
-      maxValue: valueAttribute(element, 'maxValue', primitive, limits.maxValue),
-      nullValue: valueAttribute(element, 'nullValue', primitive, limits.nullValue),
+      nullValue: valueAttribute(element, 'nullValue', primitive, DEFAULT_LIMITS[primitive].nullValue),
       characterEncoding: characterEncodingOf(element, primitive),
       isSafeInteger,
       semanticType,
@@ -329,7 +326,7 @@ export class TypeParser {
     return {
       name,
       id: -1,
-      type,
+      type: isPrimitiveType && element.name === 'field' ? withFieldLimits(type, element) : type,
       offset,
       presence,
       constant: isPrimitiveType ? type.constant : undefined,
@@ -368,6 +365,25 @@ function primitiveType(name: string, primitive: PrimitiveName): PrimitiveType {
     sinceVersion: 0,
     description: '',
   };
+}
+
+function withLimits(type: PrimitiveType, element: XmlElement): PrimitiveType {
+  return {
+    ...type,
+    minValue: valueAttribute(element, 'minValue', type.primitive, type.minValue),
+    maxValue: valueAttribute(element, 'maxValue', type.primitive, type.maxValue),
+    ...(attributeOf(element, 'minValue') !== undefined && { hasMinValue: true }),
+    ...(attributeOf(element, 'maxValue') !== undefined && { hasMaxValue: true }),
+  };
+}
+
+/** Upstream's tool ignores limits on a field, so a schema that it accepts may have some that are no values of the type. */
+function withFieldLimits(type: PrimitiveType, field: XmlElement): PrimitiveType {
+  try {
+    return withLimits(type, field);
+  } catch {
+    return type;
+  }
 }
 
 export function presenceOf(element: XmlElement): Presence | undefined {

@@ -119,6 +119,128 @@ describe('generated encode and dispatch', () => {
     assert.deepEqual(dispatch(encode('M', {}), READ), {});
   });
 
+  const messageOf = (types: string, members: string): Promise<Module> =>
+    load(schemaText(types, `<message name="M" id="1">${members}</message>`));
+
+  it('refuse the null value of an optional field, and accept it in a required one', async () => {
+    const type = (attributes: string): string => `<type name="t" ${attributes}/>`;
+    const integers = [8, 16, 32, 64].flatMap((bits) => {
+      const convert = bits === 64 ? BigInt : Number;
+      return [
+        [type(`primitiveType="int${bits}"`), convert(-(2n ** BigInt(bits - 1)))],
+        [type(`primitiveType="uint${bits}"`), convert(2n ** BigInt(bits) - 1n)],
+      ] as const;
+    });
+    for (const [declaration, value, reason = `M.a is ${value}n?, which is its null value`] of [
+      ...integers,
+      [type('primitiveType="char"'), 0],
+      [type('primitiveType="int32" nullValue="7"'), 7],
+      [type('primitiveType="int64" nullValue="-1" semanticType="safe-integer"'), -1],
+      [type('primitiveType="float" nullValue="0.5"'), 0.5],
+      [type('primitiveType="double" nullValue="0"'), 0],
+      [type('primitiveType="char" length="2"'), '', 'M.a is "", which is its null value'],
+      [type('primitiveType="uint8" length="2"'), Uint8Array.of(255, 255), 'all elements of M.a are 255, .*'],
+      [type('primitiveType="int16" length="2" nullValue="0"'), [0, 0], 'all elements of M.a are 0, .*'],
+      ['<set name="t" encodingType="uint8"><choice name="A">0</choice></set>', 0],
+      ['<enum name="t" encodingType="char" nullValue="A"><validValue name="A">A</validValue></enum>', 65],
+      [`<composite name="t">${type('primitiveType="int8"')}</composite>`, { t: -128 }, 'M.a.t is -128, .*'],
+      [
+        `<composite name="t">${type('primitiveType="int8" presence="optional"')}</composite>`,
+        {},
+        'M.a.t is undefined, .*',
+      ],
+    ] as readonly (readonly [string, unknown, string?])[]) {
+      const { encode, dispatch } = await messageOf(
+        declaration,
+        '<field name="a" id="1" type="t" presence="optional"/><field name="b" id="2" type="t"/>',
+      );
+      const message = new RegExp(`^${reason}, so M.a would be read as absent; leave it out`);
+      assert.throws(() => encode('M', { a: value, b: value }), { code: 'SBE_RANGE', message });
+      assert.deepEqual(dispatch(encode('M', { b: value }), READ), { b: value });
+    }
+  });
+
+  it('refuse what becomes null within a group or a composite, or by rounding', async () => {
+    const { encode, dispatch } = await messageOf(
+      `<composite name="c"><type name="a" primitiveType="int8"/><type name="b" primitiveType="float" presence="optional" nullValue="0.1"/>
+        <type name="c" primitiveType="uint8" length="2" presence="optional"/></composite>
+      <composite name="groupSizeEncoding"><type name="blockLength" primitiveType="uint16"/><type name="numInGroup" primitiveType="uint16"/></composite>`,
+      '<group name="g" id="1"><field name="c" id="2" type="c"/></group>',
+    );
+    assert.throws(() => encode('M', { g: [{ c: { a: 1, b: 0.1 } }] }), {
+      message: /^M.g\[0\].c.b is 0.1, which is its null/,
+    });
+    const partlyNull = { g: [{ c: { a: -128, c: Uint8Array.of(255, 1) } }] };
+    assert.deepEqual(dispatch(encode('M', partlyNull), READ), partlyNull);
+  });
+
+  it('keep to the limits that a schema states, also if they equal the defaults', async () => {
+    const field =
+      (type: string, attributes = '') =>
+      (limit: string) =>
+        messageOf(`<type name="t" ${type} ${limit}/>`, `<field name="a" id="1" type="t" ${attributes}/>`);
+    const onField = (limit: string) => messageOf('', `<field name="a" id="1" type="int32" ${limit}/>`);
+    const data = (encoding: string, of: 'length' | 'bytes') => (limit: string) =>
+      messageOf(
+        `<composite name="t"><type name="length" primitiveType="uint8" ${of === 'length' ? limit : ''}/>
+          <type name="varData" primitiveType="uint8" length="0" ${encoding} ${of === 'bytes' ? limit : ''}/></composite>`,
+        '<data name="a" id="1" type="t"/>',
+      );
+    const UTF_8 = 'characterEncoding="UTF-8"';
+    for (const [schemaWith, limit, allowed, refused, text] of [
+      [field('primitiveType="uint8"'), 'maxValue="254"', 254, 255, 'from 0 to 254, not 255'],
+      [field('primitiveType="int16"'), 'minValue="-32767"', -32767, -32768, 'from -32767 to 32767, not -32768'],
+      [
+        field('primitiveType="uint32"'),
+        'maxValue="4294967294"',
+        2 ** 32 - 2,
+        2 ** 32 - 1,
+        'to 4294967294, not 4294967295',
+      ],
+      [
+        field('primitiveType="uint64"'),
+        `maxValue="${2n ** 64n - 2n}"`,
+        2n ** 64n - 2n,
+        2n ** 64n - 1n,
+        '614, not 18446744073709551615',
+      ],
+      [field('primitiveType="float"'), 'maxValue="1.5"', 1.5, 1.75, 'to 1.5, not 1.75'],
+      [field('primitiveType="char"'), 'maxValue="~"', 126, 127, 'from 0 to 126, not 127'],
+      [field('primitiveType="int8" length="2"'), 'minValue="-127"', [0, -127], [0, -128], 'from -127 to 127, not -128'],
+      [
+        field('primitiveType="char" length="3"'),
+        'minValue="A" maxValue="Z"',
+        'AZ',
+        'Aa',
+        'from 65 to 90, not 97 at index 1',
+      ],
+      [onField, 'maxValue="100"', 100, 101, 'to 100, not 101'],
+      [data('', 'length'), 'minValue="2"', new Uint8Array(2), new Uint8Array(1), '2 to 254 bytes, not '],
+      [data(UTF_8, 'length'), 'minValue="1"', 'a', '', '1 to 254 bytes, not '],
+      [data(UTF_8, 'bytes'), 'maxValue="127"', 'a', 'ä', 'from 0 to 127, not 195 at index 0'],
+    ] as const) {
+      const [{ encode, dispatch }, unlimited] = [await schemaWith(limit), await schemaWith('')];
+      assert.deepEqual(dispatch(encode('M', { a: allowed }), READ), { a: allowed });
+      assert.throws(() => encode('M', { a: refused }), {
+        code: 'SBE_RANGE',
+        message: new RegExp(`^M.a.* must .*${text}`),
+      });
+      assert.match(
+        dispatch(unlimited['encode']('M', { a: refused }), READ),
+        new RegExp(`^invalid-value: M.a.* must .*${text}`),
+      );
+    }
+  });
+
+  it('leave the flyweights to write any value, as in Java', async () => {
+    const types = '<type name="t" primitiveType="uint8" maxValue="254" presence="optional"/>';
+    const xml = schemaText(types, '<message name="M" id="1"><field name="a" id="1" type="t"/></message>');
+    const { MEncoder } = await load(xml, 'mod');
+    const bytes = new Uint8Array(1);
+    new MEncoder().wrap(sbeBuffer(bytes), 0).a(255);
+    assert.deepEqual([...bytes], [255]);
+  });
+
   it('give way to the names of the schema', async () => {
     const xml = schemaText(
       '<set name="encode" encodingType="uint8"/>',

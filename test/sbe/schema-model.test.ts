@@ -76,6 +76,8 @@ describe('a parsed schema', () => {
         presence: 'optional',
         minValue: -127n,
         maxValue: 127n,
+        hasMinValue: true,
+        hasMaxValue: true,
         nullValue: 0n,
         constant: undefined,
         characterEncoding: 'UTF-8',
