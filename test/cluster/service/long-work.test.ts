@@ -342,7 +342,10 @@ describe('The snapshots of a container', () => {
     };
     c.start(true);
     t.mock.reset();
-    assert.deepEqual([requests, c.streams], [[['startReplay', 21, 'aeron:ipc', 103, { position: 0 }], ['close']], []]);
+    assert.deepEqual(
+      [requests, c.streams],
+      [[['getStopPosition', 21], ['startReplay', 21, 'aeron:ipc', 103, { position: 0 }], ['close']], []],
+    );
     return c;
   }
 
@@ -365,9 +368,9 @@ describe('The snapshots of a container', () => {
     const [broken] = loading(t, SNAPSHOT, { onStart: fail('broken') }).errors;
     assert(broken!.message.startsWith(`${from}broken; if the snapshot is damaged`));
     assert.equal(String(broken!.cause), 'Error: broken');
-    assert.equal(
+    assert.match(
       loading(t, SNAPSHOT.slice(0, 1)).errors[0]!.message,
-      `${from}snapshot ended unexpectedly at position 96`,
+      /logPosition=640: the snapshot is truncated at position 96; [^;]*invalidate-latest-snapshot[^;]*$/,
     );
     assert(AeronError.hasCode(loading(t, [Buffer.alloc(8)]).errors[0]!.cause, 'UNKNOWN_SCHEMA'));
     assert.equal(

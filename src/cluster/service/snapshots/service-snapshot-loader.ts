@@ -1,5 +1,10 @@
 import type { AtomicBuffer } from '../../../agrona/internal.ts';
-import { ControlledFragmentAction, type Image, ImageControlledFragmentAssembler } from '../../../client/internal.ts';
+import {
+  ControlledFragmentAction,
+  type Header,
+  type Image,
+  ImageControlledFragmentAssembler,
+} from '../../../client/internal.ts';
 import { sbeBuffer } from '../../../sbe/mod.ts';
 import {
   ClientSessionDecoder,
@@ -11,6 +16,7 @@ import {
 import { SnapshotMarkReader, SnapshotType } from '../../protocol/mod.ts';
 import { checkSchema } from '../consensus-module/service-adapter.ts';
 import type { SessionParameters } from '../state/container-client-session.ts';
+import { announceMessage, MORE_FOLLOWS } from './truncation.ts';
 
 const { BREAK, CONTINUE } = ControlledFragmentAction;
 const FRAGMENT_LIMIT = 10;
@@ -31,8 +37,8 @@ export class ServiceSnapshotLoader {
   private readonly messageHeader = new MessageHeaderDecoder();
   private readonly marker = new SnapshotMarkerDecoder();
   private readonly clientSession = new ClientSessionDecoder();
-  private readonly assembler = new ImageControlledFragmentAssembler((buffer, offset, length) =>
-    this.onMessage(buffer, offset, length),
+  private readonly assembler = new ImageControlledFragmentAssembler((buffer, offset, length, frame) =>
+    this.onMessage(buffer, offset, length, frame),
   );
 
   constructor(image: Image, onSession: (session: SessionParameters) => void) {
@@ -50,7 +56,7 @@ export class ServiceSnapshotLoader {
     return this.image.controlledPoll(this.assembler.onFragment, FRAGMENT_LIMIT);
   }
 
-  private onMessage(buffer: AtomicBuffer, offset: number, length: number): ControlledFragmentAction {
+  private onMessage(buffer: AtomicBuffer, offset: number, length: number, frame: Header): ControlledFragmentAction {
     // The buffer ends where the message ends, so that reading beyond it throws.
     const message = sbeBuffer(buffer.u8.subarray(offset, offset + length));
     const header = this.messageHeader.wrap(message, 0);
@@ -60,7 +66,7 @@ export class ServiceSnapshotLoader {
     const version = header.version();
     switch (header.templateId()) {
       case SnapshotMarkerDecoder.TEMPLATE_ID:
-        return this.onMarker(this.marker.wrap(message, bodyOffset, blockLength, version));
+        return this.onMarker(this.marker.wrap(message, bodyOffset, blockLength, version), frame);
       case ClientSessionDecoder.TEMPLATE_ID:
         this.onSession(toSession(this.clientSession.wrap(message, bodyOffset, blockLength, version)));
         return CONTINUE;
@@ -69,13 +75,16 @@ export class ServiceSnapshotLoader {
     }
   }
 
-  private onMarker(marker: SnapshotMarkerDecoder): ControlledFragmentAction {
+  private onMarker(marker: SnapshotMarkerDecoder, frame: Header): ControlledFragmentAction {
     switch (this.marks.onMarker(marker)) {
       case SnapshotMark.BEGIN:
         this.appVersion = marker.appVersion();
         this.timeUnit = marker.timeUnit();
         return CONTINUE;
       case SnapshotMark.END:
+        if (frame.reservedValue === MORE_FOLLOWS) {
+          announceMessage(this.image, frame.position);
+        }
         return BREAK;
       default:
         return CONTINUE;

@@ -38,13 +38,14 @@ export class ServiceSnapshotTaker {
    * Writes the marker at the beginning or at the end, and waits until that is possible.
    * @throws AeronError SNAPSHOT_NOT_CONNECTED
    */
-  mark(mark: SnapshotMark, marks: SnapshotMarks): void {
+  mark(mark: SnapshotMark, marks: SnapshotMarks, reservedValue = 0n): void {
     const { bufferClaim } = this;
     sendToSnapshot(this.publication, this.idleStrategy, () =>
       this.publication.tryClaim(ENCODED_MARKER_LENGTH, bufferClaim),
     );
     const encoder = this.markerEncoder.wrapAndApplyHeader(bufferClaim.buffer, bufferClaim.offset, this.messageHeader);
     encodeSnapshotMark(encoder, SnapshotType.SERVICE, mark, marks);
+    bufferClaim.reservedValue = reservedValue;
     bufferClaim.commit();
   }
 

@@ -25,6 +25,7 @@ import type { WriteState } from '../state/copied-state.ts';
 import type { ServiceCluster } from '../state/service-cluster.ts';
 import { ServiceSnapshotLoader } from './service-snapshot-loader.ts';
 import { ServiceSnapshotTaker } from './service-snapshot-taker.ts';
+import { awaitsFirstMessage, MORE_FOLLOWS, markingServices, truncated } from './truncation.ts';
 
 /** The state of the container at the position of a snapshot. */
 export interface ContainerState {
@@ -58,6 +59,7 @@ export class ServiceSnapshots {
     const { replayChannel, replayStreamId } = context;
     const archive = this.await(AeronArchive.asyncConnect(this.archiveOptions));
     try {
+      const stopPosition = this.await(archive.getStopPosition(recordingId));
       const replayId = this.await(archive.startReplay(recordingId, replayChannel, replayStreamId, { position: 0 }));
       const sessionId = sessionIdOfReplay(replayId);
       const channel = ChannelUri.addSessionId(replayChannel, sessionId);
@@ -66,6 +68,10 @@ export class ServiceSnapshots {
         const image = this.await(until(() => subscription.imageBySessionId(sessionId)));
         this.loadState(image, archive);
         this.cluster.promisedCallbacks.check('onStart', this.service.onStart?.(this.cluster, image));
+        // A replay that breaks off ends its stream just as a complete one does.
+        if (image.isEndOfStream && (image.position < stopPosition || awaitsFirstMessage(image))) {
+          throw truncated(image);
+        }
       } finally {
         subscription.close();
       }
@@ -95,16 +101,29 @@ export class ServiceSnapshots {
    * @throws ArchiveError, such as STORAGE_SPACE; AeronError; what `writeState` throws
    */
   *record(state: ContainerState, writeState: WriteState): Procedure<number> {
-    const { aeron, context } = this.cluster;
-    const { snapshotChannel, snapshotStreamId } = context;
     const archive = yield* AeronArchive.asyncConnect(this.archiveOptions);
-    let publication: ExclusivePublication | undefined;
     try {
-      publication = yield* Adding.exclusivePublication(aeron, snapshotChannel, snapshotStreamId);
-      return yield* this.recordFrom(publication, archive, state, writeState);
+      // The END marker announces messages before the service has written any. If there are none, it is recorded again without that.
+      const id = yield* this.recordOnce(archive, state, writeState, markingServices.has(this.cluster));
+      return id ?? (yield* this.recordOnce(archive, state, function* () {}, false))!;
     } finally {
-      publication?.close();
       archive.close();
+    }
+  }
+
+  /** Returns undefined, and leaves no recording, if it has announced messages and `writeState` writes none. */
+  private *recordOnce(
+    archive: AeronArchive,
+    state: ContainerState,
+    writeState: WriteState,
+    announces: boolean,
+  ): Procedure<number | undefined> {
+    const { aeron, context } = this.cluster;
+    const publication = yield* Adding.exclusivePublication(aeron, context.snapshotChannel, context.snapshotStreamId);
+    try {
+      return yield* this.recordFrom(publication, archive, state, writeState, announces);
+    } finally {
+      publication.close();
     }
   }
 
@@ -113,7 +132,8 @@ export class ServiceSnapshots {
     archive: AeronArchive,
     state: ContainerState,
     writeState: WriteState,
-  ): Procedure<number> {
+    announces: boolean,
+  ): Procedure<number | undefined> {
     const { aeron, context } = this.cluster;
     const { snapshotChannel, snapshotStreamId } = context;
     const { sessionId } = publication;
@@ -132,16 +152,20 @@ export class ServiceSnapshots {
       }
     };
     try {
-      this.writeContainer(publication, state);
+      this.writeContainer(publication, state, announces ? MORE_FOLLOWS : 0n);
+      const { position } = publication;
       yield* writeState(publication, check);
+      if (announces && publication.position === position) {
+        yield* this.discard(publication, archive, recordingId);
+        return undefined;
+      }
       while (aeron.countersReader.getCounterValue(counterId) < publication.position) {
         check();
         yield;
       }
       return recordingId;
     } catch (error) {
-      publication.close();
-      yield* this.discard(archive, recordingId);
+      yield* this.discard(publication, archive, recordingId);
       throw error;
     }
   }
@@ -155,13 +179,13 @@ export class ServiceSnapshots {
     this.checkRecording?.();
   }
 
-  private writeContainer(publication: ExclusivePublication, { marks, sessions }: ContainerState): void {
+  private writeContainer(publication: ExclusivePublication, { marks, sessions }: ContainerState, atEnd: bigint): void {
     const taker = new ServiceSnapshotTaker(publication, this.cluster.idleStrategy);
     taker.mark(SnapshotMark.BEGIN, marks);
     for (const session of sessions) {
       taker.session(session);
     }
-    taker.mark(SnapshotMark.END, marks);
+    taker.mark(SnapshotMark.END, marks, atEnd);
   }
 
   // biome-ignore lint/correctness/useYield: the service waits by itself
@@ -174,7 +198,8 @@ export class ServiceSnapshots {
     }
   }
 
-  private *discard(archive: AeronArchive, recordingId: number): Procedure<void> {
+  private *discard(publication: ExclusivePublication, archive: AeronArchive, recordingId: number): Procedure<void> {
+    publication.close();
     try {
       yield* discardRecording(archive, recordingId);
     } catch (error) {
@@ -196,7 +221,7 @@ export class ServiceSnapshots {
       if (fragments === 0) {
         archive.checkForErrorResponse();
         if (image.isClosed || image.isEndOfStream) {
-          throw new AeronError('INVALID_SNAPSHOT', `snapshot ended unexpectedly at position ${image.position}`);
+          throw truncated(image);
         }
       }
       cluster.idleStrategy.idle(fragments);

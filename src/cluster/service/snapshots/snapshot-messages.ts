@@ -1,4 +1,4 @@
-import { AeronError, type AtomicBuffer } from '../../../agrona/internal.ts';
+import type { AtomicBuffer } from '../../../agrona/internal.ts';
 import {
   bytesOf,
   type ExclusivePublication,
@@ -9,12 +9,8 @@ import {
 } from '../../../client/internal.ts';
 import type { Cluster } from '../api/cluster.ts';
 import { sendToSnapshot } from './service-snapshot-taker.ts';
+import { awaitsFirstMessage, MORE_FOLLOWS, markingServices, truncated } from './truncation.ts';
 
-/**
- * The reserved value in the frames of all messages but the last: "MOREMORE". It shows that a snapshot is truncated,
- * without an end marker that a service in another language would have to know.
- */
-const MORE_FOLLOWS = 0x45524f4d45524f4dn;
 const FRAGMENT_LIMIT = 64;
 
 /**
@@ -28,6 +24,7 @@ export function writeSnapshot(
   publication: ExclusivePublication,
   messages: Iterable<MessageBytes>,
 ): void {
+  markingServices.add(cluster);
   const write = (bytes: Uint8Array, reserved: bigint): void =>
     sendToSnapshot(publication, cluster.idleStrategy, () => publication.offer(bytes, 0, bytes.length, () => reserved));
   let previous: Uint8Array | undefined;
@@ -54,10 +51,11 @@ export function readSnapshot(
   image: Image | undefined,
   onMessage: (buffer: AtomicBuffer, offset: number, length: number) => void,
 ): void {
+  markingServices.add(cluster);
   if (image === undefined) {
     return;
   }
-  let isComplete = true;
+  let isComplete = !awaitsFirstMessage(image);
   let isLast = true;
   const failures: unknown[] = [];
   const assembler = new ImageFragmentAssembler((buffer, offset, length) => {
@@ -84,10 +82,6 @@ export function readSnapshot(
     cluster.idleStrategy.idle(fragments);
   }
   if (!isComplete || !image.isEndOfStream) {
-    throw new AeronError(
-      'INVALID_SNAPSHOT',
-      `the snapshot is truncated at position ${image.position}; if a restart does not help, ` +
-        '`aeron cluster-tool <cluster-dir> invalidate-latest-snapshot` makes the service load an earlier one',
-    );
+    throw truncated(image);
   }
 }
