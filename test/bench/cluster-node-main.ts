@@ -7,7 +7,7 @@ import { ClusterNode, ShutdownSignalBarrier } from 'aeron-ts';
 import { serviceModuleOf } from 'aeron-ts/kit';
 import { options } from './program.ts';
 
-const { threads, service = './echo-service-worker.js', ledger, ...values } = options;
+const { threads, service = './echo-service-worker.js', ledger, verified, ...values } = options;
 const properties = new Map(
   Object.entries(values).map(([name, value]) => [name, { value, origin: `${name}=${value}` }]),
 );
@@ -18,7 +18,7 @@ await using node = await ClusterNode.launch(
     consensusModule: {},
     services: [
       ledger === undefined
-        ? { serviceModule: new URL(service, import.meta.url) }
+        ? { serviceModule: new URL(service, import.meta.url), ...(verified && { replayCheck: {} }) }
         : serviceModuleOf(new URL('./ledger.js', import.meta.url).href, 'ledger', ledger.split(',')),
     ],
   },

@@ -26,6 +26,7 @@ export function underLoad({ client, window, length = 32, clients = 1, ...members
     `${count} member${count === 1 ? '' : 's'}`,
     `sync level ${syncLevel}`,
     ...(threads === undefined ? [] : ['a thread for each component']),
+    ...(members.isVerified ? ['verified replay'] : []),
     ...(clients === 1 ? [] : [`${clients} clients`]),
     window === 1 ? 'one outstanding' : `window ${window}`,
     `${length} B`,
@@ -122,6 +123,9 @@ export const cluster: readonly Measurement[] = [
   underLoad({ count: 3, syncLevel: 1, threads: 'each', window: 1, client: 'java' }),
   underLoad({ count: 3, syncLevel: 1, threads: 'each', window: 1000, client: 'java' }),
   underLoad({ count: 1, window: 1000, length: 288, client: 'typescript' }),
+  ...[3, 1].flatMap((count) =>
+    [1, 1000].map((window) => underLoad({ count, syncLevel: 1, isVerified: true, window, client: 'typescript' })),
+  ),
   failOver('1s', '200ms', '1s'),
   failOver('1s', '50ms', '200ms'),
   failOver(),

@@ -14,6 +14,8 @@ export interface MemberOptions {
   readonly threads?: 'each';
   /** Runs the ledger by aeron-ts/kit, with its determinism guard, instead of the echo service. */
   readonly isLedger?: boolean;
+  /** Records the results of the echo service, as `serveMember` does. Not on the other side, which may be unable to. */
+  readonly isVerified?: boolean;
   /** More of upstream's properties, for both sides. */
   readonly properties?: Options;
 }
@@ -33,7 +35,8 @@ export class Members {
   readonly #options: Options;
   readonly #properties: Options[];
 
-  constructor(stage: Stage, side: Side, { count, syncLevel = 0, threads, isLedger, properties }: MemberOptions) {
+  constructor(stage: Stage, side: Side, options: MemberOptions) {
+    const { count, syncLevel = 0, threads, isLedger, isVerified, properties } = options;
     this.#stage = stage;
     this.#side = side;
     const ports = Array.from({ length: count }, () => Array.from({ length: 5 }, () => freePort()));
@@ -41,6 +44,7 @@ export class Members {
     this.ingressEndpoints = ports.map(([ingress], id) => `${id}=localhost:${ingress}`).join(',');
     this.#options = {
       ...(threads === undefined ? {} : { threads }),
+      ...(isVerified && side === 'typescript' && { verified: true }),
       ...(isLedger && {
         ledger: ports.map(([ingress]) => `localhost:${ingress}`).join(','),
         'aeron.cluster.service.determinism.guard': true,
