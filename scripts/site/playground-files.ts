@@ -24,8 +24,8 @@ const withoutDescriptions: Plugin = {
 
 /**
  * Exports, by file, that return undefined or are never called unless an option is set. Neither a story nor edited code can set
- * those options: credentials, event logs, name resolvers, loss injection, other flow and congestion control and extensions.
- * Nor does the playground run effects or history tools, or switch to a second version, and the kit's offers are not watched.
+ * those options: credentials, event logs, name resolvers, loss injection, other flow and congestion control, extensions and
+ * `snapshotOnStop`. Nor does the playground run effects or history tools, or switch to a second version, and the kit's offers are not watched.
  */
 const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'security/sealed-socket.ts': ['SealedSocket'],
@@ -44,6 +44,7 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'congestion-control/cubic-congestion-control.ts': ['CubicCongestionControl'],
   'flow-control/min-multicast-flow-control.ts': ['MinMulticastFlowControl'],
   'flow-control/tagged-multicast-flow-control.ts': ['TaggedMulticastFlowControl'],
+  'member/stop-snapshot.ts': ['StopSnapshot'],
   'replicated/missing-offers.ts': ['watchOffers'],
   'client/effect-runner.ts': ['EffectRunner'],
   'state/call-notes.ts': ['mayChange', 'notesOf'],

@@ -52,7 +52,7 @@ export interface MemberRoundsParts extends MemberBase {
   /** Listeners for the archive's recording signals, other than the log. */
   readonly signalListeners: ReadonlySet<(event: RecordingSignalEvent) => void>;
   readonly toggles: ControlToggles;
-  readonly stops: StopSnapshot;
+  readonly stops: StopSnapshot | undefined;
   /** The procedures that elections and snapshots have started. */
   readonly procedures: ProcedureQueue;
   /** Long procedures that do not delay others. */
@@ -274,7 +274,7 @@ export class MemberRounds {
     this.#p.health.poll();
     purger.poll(nowNs);
     this.#p.controls.poll();
-    this.#p.stops.poll();
+    this.#p.stops?.poll();
     let workCount = this.pollArchive() + peers.slowTick(nowNs);
     if (core.isLeader && !core.isInElection) {
       workCount += toggles.checkCluster();

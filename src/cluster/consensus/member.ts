@@ -118,15 +118,16 @@ export class Member {
       procedures,
       background,
     });
-    const stops: StopSnapshot = new StopSnapshot({
-      core,
-      context,
-      roster,
-      controlToggle,
-      log: publisher,
-      snapshots: logSide.snapshots,
-      links: () => peers.links,
-    });
+    const stops: StopSnapshot | undefined = context.snapshotOnStop
+      ? new StopSnapshot({
+          ...base,
+          core,
+          controlToggle,
+          log: publisher,
+          snapshots: logSide.snapshots,
+          links: () => peers.links,
+        })
+      : undefined;
     const peers = new PeerSide({ ...base, stops }, resources, connections, clients.requests, compatibility);
 
     const { failures, log, planner, recording, replicated, services, snapshotRecording, snapshots } = logSide;

@@ -523,7 +523,7 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
     default: false,
     description:
       'Have the cluster take a snapshot before this member closes, for at most 15 s, so that its next start replays nothing. ' +
-      'Upstream has no such option, and a Java leader takes none.',
+      'Give the same to all members. Upstream has no such option, and a Java leader takes none.',
   }),
   snapshotsInBackground: Option.boolean({
     property: 'aeron.cluster.snapshots.in.background',

@@ -37,7 +37,7 @@ export interface ConsensusHandlerParts {
   readonly step: (event: ConsensusEvent) => void;
   readonly extension?: ExtensionHost | undefined;
   readonly reads?: ReadIndex;
-  readonly stops?: StopSnapshot;
+  readonly stops?: StopSnapshot | undefined;
   readonly report: ErrorHandler;
 }
 

@@ -13,7 +13,7 @@ export interface FarewellParts {
   readonly roster: Roster;
   readonly changes: ChangeRequests;
   readonly links: { isConnected(memberId: number): boolean };
-  readonly stops: StopSnapshot;
+  readonly stops: StopSnapshot | undefined;
 }
 
 /** Hands the leadership over when this member is told to end, and then waits for its last snapshot. */
@@ -30,7 +30,7 @@ export class Farewell {
   /** Begins to hand over at the first call. Returns whether the member may end now. */
   poll(): boolean {
     this.#hasHandedOver ||= this.#handOver();
-    return this.#hasHandedOver && this.#p.stops.prepareToClose();
+    return this.#hasHandedOver && (this.#p.stops?.prepareToClose() ?? true);
   }
 
   #handOver(): boolean {
@@ -50,7 +50,7 @@ export class Farewell {
   /** Whether a quorum remains without this member. It does not when the whole cluster is closed. */
   get #canOthersContinue(): boolean {
     const { links, roster, stops } = this.#p;
-    const others = roster.voters.filter(({ id }) => links.isConnected(id) && !stops.isStopping(id));
+    const others = roster.voters.filter(({ id }) => links.isConnected(id) && !stops?.isStopping(id));
     return others.length >= quorumThreshold(roster.voters.length);
   }
 }

@@ -68,8 +68,8 @@ export class StopSnapshot {
 
   /** Begins to stop at the first call. Returns whether the member may end now. */
   prepareToClose(): boolean {
-    const { context, core } = this.#p;
-    if (!context.snapshotOnStop || this.#isDone) {
+    const { core } = this.#p;
+    if (this.#isDone) {
       return true;
     }
     const { nowNs } = core;

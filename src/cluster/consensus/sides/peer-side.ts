@@ -39,7 +39,7 @@ export class PeerSide {
   readonly #backups: BackupRequests;
 
   constructor(
-    base: MemberBase & { readonly stops: StopSnapshot },
+    base: MemberBase & { readonly stops: StopSnapshot | undefined },
     resources: Resources,
     connections: MemberConnections,
     requests: ClientSide['requests'],
