@@ -24,8 +24,8 @@ const withoutDescriptions: Plugin = {
 
 /**
  * Exports, by file, that return undefined or are never called unless an option is set. Neither a story nor edited code can set
- * those options: credentials, event logs, name resolvers, loss injection, other flow and congestion control, extensions and
- * `snapshotOnStop`. Nor does the playground run effects or history tools, or switch to a second version, and the kit's offers are not watched.
+ * those options: credentials, event logs, name resolvers, loss injection, other flow and congestion control, extensions,
+ * `retention` and `snapshotOnStop`. Nor does the playground run effects or history tools, or switch to a second version, and the kit's offers are not watched.
  */
 const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'security/sealed-socket.ts': ['SealedSocket'],
@@ -52,6 +52,9 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'switch/row-check.ts': ['RowScan', 'rowProblems'],
   'switch/agreement.ts': ['Agreement'],
   'switch/trial.ts': ['Trial'],
+  'switch/image-install.ts': ['ImageInstall'],
+  'host/graceful-stop.ts': ['GracefulStop'],
+  'leader/expiry.ts': ['Expiry'],
   'switch/state-shape.ts': ['withoutUnusedFields'],
 };
 

@@ -51,25 +51,27 @@ export class Coordinator {
   agreement: Agreement | undefined;
   readonly #p: HostParts;
   readonly #leader: Leader;
-  readonly #image: ImageInstall;
+  /** Undefined unless this member was started with a release. */
+  readonly #image: ImageInstall | undefined;
   #trial: Trial | undefined;
 
   constructor(parts: HostParts, leader: Leader) {
     this.#p = parts;
     this.#leader = leader;
-    this.#image = new ImageInstall(parts, leader.messages);
+    const image = parts.upgrade.code.source?.image;
+    this.#image = image && new ImageInstall(image, parts, leader.messages);
     this.format = new FormatChoice(parts.upgrade);
   }
 
   get isUnderWay(): boolean {
     const { phase, core } = this.#p.upgrade;
-    const { isPending, isRecordOnly } = this.#image.request;
+    const { isPending, isRecordOnly } = this.#image?.request ?? {};
     const isAsked = this.agreement?.hasFailed === false || isPending === true || isRecordOnly === true;
     return isAsked || phase === 'paused' || core.releases.pending !== undefined;
   }
 
   get facts(): UpgradeFacts | undefined {
-    return this.#image.request.facts ?? this.agreement?.facts;
+    return this.#image?.request.facts ?? this.agreement?.facts;
   }
 
   /** Whether the leader needs the digest of each member, to learn that all support the newest format. */
@@ -82,7 +84,7 @@ export class Coordinator {
   warnOfUnusedProgram(): void {
     const { cluster, role, upgrade } = this.#p;
     const { active } = upgrade.core.releases;
-    if (active !== undefined && upgrade.code.source?.image === undefined && role.proposesCode) {
+    if (active !== undefined && this.#image === undefined && role.proposesCode) {
       const text =
         'this member runs the deployed release, not the definition given to serve(); change its code with `aeron deploy`';
       unguarded(() => cluster.aeron.context.platform.environment.warn(text));
@@ -113,7 +115,7 @@ export class Coordinator {
     if (!role.proposesCode) {
       return;
     }
-    if (upgrade.code.source?.image === undefined) {
+    if (this.#image === undefined) {
       const next = upgrade.nextDefinition;
       this.agreement = next && this.#agreeOn(next.version, hashOfDefinition(next));
     } else {
@@ -123,7 +125,7 @@ export class Coordinator {
 
   /** Called before this member takes a digest. */
   beforeCheck(): void {
-    if (this.#image.isOutdated) {
+    if (this.#image?.isOutdated) {
       this.#agreeOnImage();
     }
   }
@@ -150,7 +152,7 @@ export class Coordinator {
     if (stage === undefined || upgrade.phase === 'paused' || upgrade.core.releases.pending) {
       return;
     }
-    if (upgrade.code.source?.image !== undefined) {
+    if (this.#image !== undefined) {
       if (stage === 'agreed') {
         this.#image.begin(nowMs);
       }
@@ -183,7 +185,7 @@ export class Coordinator {
       this.#keepUndoPoint({ position: pausedAt - 1, timeMs: entry.nowMs });
     }
     if (pending !== undefined && pending.operator === undefined && upgrade.core.releases.pending === undefined) {
-      this.#image.onEnd(pending, before, entry);
+      this.#image?.onEnd(pending, before, entry);
     }
     const { prepared } = upgrade;
     if (isForDefinition && !(prepared instanceof ServiceCore) && prepared !== INTERRUPTED) {
@@ -213,13 +215,13 @@ export class Coordinator {
       if (step !== undefined) {
         this.#leader.messages.releaseStep(entry.nowMs, step);
       }
-    } else if (upgrade.awaitsRelease || this.#image.request.isRecordOnly) {
-      this.#image.begin(entry.nowMs);
+    } else if (upgrade.awaitsRelease || this.#image?.request.isRecordOnly) {
+      this.#image?.begin(entry.nowMs);
     }
   }
 
   #agreeOnImage(): void {
-    const { file, isRecordOnly } = this.#image.update();
+    const { file, isRecordOnly } = this.#image!.update();
     this.agreement =
       file === undefined || isRecordOnly
         ? undefined
@@ -245,7 +247,7 @@ export class Coordinator {
     if (deploy.stage === 'requested') {
       return code.trustsLog ? { kind: 'accept', id } : { kind: 'end', id, failure: NOT_SECURED };
     }
-    const ofImage = this.#image.nextStep(deploy);
+    const ofImage = this.#image?.nextStep(deploy);
     if (ofImage !== undefined) {
       return ofImage;
     }

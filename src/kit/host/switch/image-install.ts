@@ -8,7 +8,7 @@ import type { LogEntry } from '../machine/handler-context.ts';
 import { isPortable } from '../machine/handlers.ts';
 import { changeOfRules, type Deploy, RELEASE_FORMAT, type ReleaseStep } from '../machine/releases.ts';
 import type { HostParts } from '../parts.ts';
-import type { ImageRequest } from './release-source.ts';
+import type { Image, ImageRequest } from './release-source.ts';
 
 /** Fits into a message on a stream with the shortest term length. */
 const CHUNK_LENGTH = 7 * 1024;
@@ -16,13 +16,15 @@ const CHUNK_LENGTH = 7 * 1024;
 /** Brings what the image of this member asks for into the log. `Image` decides what that is. */
 export class ImageInstall {
   request: ImageRequest = {};
+  readonly #image: Image;
   readonly #p: HostParts;
   readonly #messages: LeaderMessages;
   /** Undefined before the first `update`. */
   #wasLeader: boolean | undefined;
   #lastNotice: string | undefined;
 
-  constructor(parts: HostParts, messages: LeaderMessages) {
+  constructor(image: Image, parts: HostParts, messages: LeaderMessages) {
+    this.#image = image;
     this.#p = parts;
     this.#messages = messages;
   }
@@ -36,8 +38,7 @@ export class ImageInstall {
     const { code, core } = this.#p.upgrade;
     const isLeader = this.#isLeader;
     this.#wasLeader = isLeader;
-    this.request =
-      this.#attempt(() => code.source!.image!.request(core.releases.table, code.directory, isLeader)) ?? {};
+    this.request = this.#attempt(() => this.#image.request(core.releases.table, code.directory, isLeader)) ?? {};
     const { notice } = this.request;
     if (isLeader && notice !== undefined && notice !== this.#lastNotice) {
       this.#lastNotice = notice;
@@ -81,7 +82,7 @@ export class ImageInstall {
     if (!role.isMember || table.outcomes.findLast((each) => each.id === id)?.failure !== undefined) {
       return;
     }
-    const notices = this.#attempt(() => code.source?.image?.onInstalled(table, code.directory, position)) ?? [];
+    const notices = this.#attempt(() => this.#image.onInstalled(table, code.directory, position)) ?? [];
     if (!isFirst && isPortable(before) !== isPortable(core.service)) {
       notices.push(changeOfRules(isPortable(core.service)));
     }
