@@ -71,10 +71,12 @@ it('A running cluster of 65bcaec4 is upgraded member by member, and its release 
     const notes: string[] = [];
     const onProgress = (text: string) => void notes.push(text);
     await admin.deploy(rebuilt, { compare: false, onProgress });
+    assert.equal(await client['noon']!(), 11);
+    await admin.deploy(rebuilt, { compare: false, rules: 3, onProgress });
     assert.equal(await client['noon']!(), 12);
     await admin.rollback({ onProgress });
     assert.equal(await client['noon']!(), 11);
-    assert.match(notes.join(), /changes the rules.*has the earlier rules/);
+    assert.match(notes.join(), /keeps rules 1.*changes the rules.*has the earlier rules/);
   } finally {
     isOver = true;
     await load;

@@ -148,6 +148,21 @@ describe('The fingerprint of a program', { skip }, () => {
     );
   });
 
+  it('is the same for a package that needs the shims for CommonJS, which 65bcaec4 did not add', async () => {
+    using project = new SourceProject({
+      'node_modules/tax/package.json': '{}',
+      'node_modules/tax/index.js': `try { require('optional'); } catch (error) { if (error.code === 'MODULE_NOT_FOUND') exports.x = 1; }
+        module.exports = (name) => require('./rates/' + name + '.json').rate + require(\`./rates/\${name}\`).rate + require('./child');`,
+      'node_modules/tax/child.js': "module.exports = module.parent ? require('./round.mjs').round(1) : 2;",
+      'node_modules/tax/round.mjs': 'export const step = 1; export function round(x) { return x * step; }',
+      'node_modules/tax/rates/de.json': '{ "rate": 19 }',
+      'shop.js': `import { defineService } from 'aeron-ts/kit'; import tax from 'tax';
+        export const shop = defineService({ name: 'shop', state: () => ({}), commands: { tax: () => tax('de') } });`,
+    });
+    const entry = project.pathOf('shop.js');
+    assert.equal(isSame(await buildWith('65bcaec4', entry), await buildWith('today', entry)), true);
+  });
+
   it(`changes with every edit that changes the code (seed ${SEED})`, async () => {
     using project = new SourceProject(FILES);
     const entry = project.pathOf('shop.js');

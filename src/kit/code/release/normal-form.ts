@@ -6,8 +6,8 @@ import { COMPILE } from './release-globals.ts';
 const NAME_HELPER = /(?<![\w$.])(__name\d*)=(?:__name\d*\()*\(\w+,\w+\)=>__defProp\d*\(\w+,"name",/g;
 const POWER_HELPER = /(?<![\w$.])(__pow\d*)=(?:Math\.pow|\$\$power\$)[;,]/g;
 const MODULE_HELPER = /^__(commonJS|esm)\d*$/;
-/** esbuild renames variables that are called like an export of aeron-ts, and later versions export more. */
-const RESERVED = new RegExp(`^(${[...PACKAGE_MODULES.values()].flatMap(Object.keys).join('|')})\\d*$`);
+/** esbuild renames variables that are called like a helper or an export of aeron-ts, and later builds have more of both. */
+const RESERVED = new RegExp(`^(__name|__pow|${[...PACKAGE_MODULES.values()].flatMap(Object.keys).join('|')})\\d*$`);
 const TEMPORARY = /^_[a-z]\d*$/;
 /** The fields of a node that depend on how the code was written. */
 const SPELLING: ReadonlySet<string> = new Set(['start', 'end', 'raw', 'shorthand', 'directive']);

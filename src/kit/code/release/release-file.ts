@@ -103,15 +103,28 @@ export function originOf({ bytes }: Release): Origin {
   return { rules: typeof rules === 'number' ? rules : undefined, converted: converted === true || undefined };
 }
 
-export function bundleOf({ bytes }: Release): Bundle {
-  const nextLine = (offset: number) => bytes.indexOf(NEWLINE, offset) + 1;
-  const mapOffset = nextLine(nextLine(0));
-  const codeOffset = nextLine(mapOffset);
+export function bundleOf(release: Release): Bundle {
+  const [, mapOffset, codeOffset] = lineOffsetsOf(release);
   return {
-    map: JSON.parse(textOf(bytes.subarray(mapOffset + COMMENT.length, codeOffset))),
-    code: textOf(bytes.subarray(codeOffset)),
-    ...(headerOf(bytes.subarray(nextLine(0)))['portableParseInt'] === true && { portableParseInt: true }),
+    map: JSON.parse(textOf(release.bytes.subarray(mapOffset + COMMENT.length, codeOffset))),
+    ...codeOf(release),
   };
+}
+
+/** As `bundleOf`, without parsing the source map. */
+export function codeOf(release: Release): Bundle {
+  const { bytes } = release;
+  const [headerOffset, , codeOffset] = lineOffsetsOf(release);
+  return {
+    code: textOf(bytes.subarray(codeOffset)),
+    ...(headerOf(bytes.subarray(headerOffset))['portableParseInt'] === true && { portableParseInt: true }),
+  };
+}
+
+function lineOffsetsOf({ bytes }: Release): [header: number, map: number, code: number] {
+  const nextLine = (offset: number): number => bytes.indexOf(NEWLINE, offset) + 1;
+  const mapOffset = nextLine(nextLine(0));
+  return [nextLine(0), mapOffset, nextLine(mapOffset)];
 }
 
 function headerOf(body: Uint8Array): Readonly<Record<string, unknown>> {

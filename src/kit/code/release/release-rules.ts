@@ -1,5 +1,5 @@
 import { AeronError } from '../../../platform/mod.ts';
-import { type Bundle, bundleOf, originOf, packRelease, type Release } from './release-file.ts';
+import { type Bundle, bundleOf, codeOf, originOf, packRelease, type Release } from './release-file.ts';
 import { COMPILE, POWER } from './release-globals.ts';
 
 /**
@@ -38,7 +38,7 @@ export function rulesOf(release: Release): Rules {
   if (release.format === 1) {
     return 1;
   }
-  const { code, portableParseInt } = bundleOf(release);
+  const { code, portableParseInt } = codeOf(release);
   return askedIn(release) === 2 || (!portableParseInt && code.includes('parseInt')) ? 2 : 3;
 }
 
