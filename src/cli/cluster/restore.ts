@@ -82,9 +82,7 @@ export async function restore(line: Line): Promise<number> {
     );
   }
   if (beforeMigration && !check) {
-    console.log(
-      'WARNING: start the members with the code from before the migration. An image that has the migration runs it again.',
-    );
+    console.log('The members will run the code from before the migration, also if their image has it.');
   }
   if (service !== undefined) {
     console.log(

@@ -103,11 +103,13 @@ export class MemberImage implements Image {
     }
     const [active, before] = activations;
     const replaced = active?.position === position ? replacedBy(activations) : undefined;
+    // A rollback is refused after a migration.
+    const advice = active?.version === before?.version ? '. To return to that, run `aeron rollback`' : '';
     return replaced === undefined
       ? []
       : [
           `${nameOfRelease(active!.hash)} from the image has changed code, and replaces the ${replaced} of ` +
-            `${nameOfRelease(before!.hash)} by '${before!.by}'. To return to that, run \`aeron rollback\``,
+            `${nameOfRelease(before!.hash)} by '${before!.by}'${advice}`,
         ];
   }
 
