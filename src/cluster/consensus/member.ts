@@ -123,7 +123,7 @@ export class Member {
           ...base,
           core,
           controlToggle,
-          log: publisher,
+          log: logSide.log,
           snapshots: logSide.snapshots,
           links: () => peers.links,
         })

@@ -155,6 +155,18 @@ describe('testCluster, restarted on other code', () => {
     assert.equal(await add(cluster, 1), 'total 7');
   });
 
+  it('switches by appVersion in two rounds, with a failover in each', async () => {
+    await using cluster = await testCluster(Tally, { appVersion: V1 });
+    for (const code of [{ service: DoublesFromV2 }, { appVersion: V2 }]) {
+      for (const memberId of [0, 1, 2]) {
+        await cluster.restart(memberId, code);
+        await cluster.restart(await cluster.killLeader());
+        await add(cluster, 'service' in code ? 1 : 0);
+      }
+    }
+    assert.equal(await add(cluster, 1), 'total 5');
+  });
+
   it('still compares the snapshots of members on the same code', async () => {
     class SavesMemberId extends Tally {
       #lastId = -1;

@@ -13,6 +13,8 @@ const REPEAT_NS = 20 * MILLISECOND_NS;
 const ANSWER_NS = 2 * SECOND_NS;
 /** Less than the 20 s after which the thread of a closing node is terminated. */
 const COMPLETE_NS = 15 * SECOND_NS;
+const NO_SNAPSHOT =
+  'WARNING: this member stops without a snapshot, because no leader has taken one for it; its next start replays the log';
 
 export interface StopNotice {
   readonly leadershipTermId: number;
@@ -27,7 +29,7 @@ export interface StopSnapshotParts {
   readonly context: ConsensusModuleContext;
   readonly roster: Roster;
   readonly controlToggle: AtomicCounter;
-  readonly log: { readonly position: number };
+  readonly log: { readonly publishedPosition: number; readonly appliedPosition: number };
   readonly snapshots: { readonly endedAt: number };
   readonly links: () => {
     isConnected(id: number): boolean;
@@ -68,7 +70,7 @@ export class StopSnapshot {
 
   /** Begins to stop at the first call. Returns whether the member may end now. */
   prepareToClose(): boolean {
-    const { core } = this.#p;
+    const { context, core, log, snapshots } = this.#p;
     if (this.#isDone) {
       return true;
     }
@@ -81,6 +83,14 @@ export class StopSnapshot {
       this.#onStopping(core.memberId);
     }
     this.#isDone = nowNs - this.#beganNs >= COMPLETE_NS || !this.#isWaiting(nowNs);
+    if (
+      this.#isDone &&
+      core.state !== ConsensusModuleState.TERMINATING &&
+      snapshots.endedAt < log.appliedPosition &&
+      !this.#hasSnapshot
+    ) {
+      context.logger(NO_SNAPSHOT);
+    }
     if (!core.isInElection && (this.#isDone || nowNs - this.#sentNs >= REPEAT_NS)) {
       this.#sentNs = nowNs;
       for (const id of core.isLeader ? this.#p.roster.peers.map(({ id }) => id) : [core.leaderMemberId]) {
@@ -139,7 +149,7 @@ export class StopSnapshot {
   }
 
   #isWaiting(nowNs: number): boolean {
-    const { core, links, roster, snapshots } = this.#p;
+    const { core, links, roster } = this.#p;
     const needed = this.#needed.get(core.memberId);
     if (!this.#canTakeSnapshot) {
       return false;
@@ -148,7 +158,7 @@ export class StopSnapshot {
       const connected = roster.voters.filter(({ id }) => id === core.memberId || links().isConnected(id));
       return connected.length >= quorumThreshold(roster.voters.length) && nowNs - this.#heardNs < ANSWER_NS;
     }
-    if (snapshots.endedAt < needed) {
+    if (!this.#hasSnapshot) {
       this.#heardNs = nowNs;
       return true;
     }
@@ -159,6 +169,10 @@ export class StopSnapshot {
       return isWorking && links().isConnected(member.id) && this.#isLive(member);
     };
     return core.isLeader && roster.voters.some(isBehind);
+  }
+
+  get #hasSnapshot(): boolean {
+    return this.#p.snapshots.endedAt >= (this.#needed.get(this.#p.core.memberId) ?? Number.POSITIVE_INFINITY);
   }
 
   get #canTakeSnapshot(): boolean {
@@ -174,7 +188,7 @@ export class StopSnapshot {
 
   #onStopping(memberId: number): void {
     if (!this.isStopping(memberId)) {
-      this.#needed.set(memberId, this.#p.log.position);
+      this.#needed.set(memberId, this.#p.log.publishedPosition);
       this.poll();
     }
   }

@@ -89,7 +89,8 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
     yield* copyAsNoted(parts);
   }
   context.directory.replace('copy-from-leader.json', undefined);
-  // Its service has found that changed code would apply entries that a snapshot of the others covers.
+  // Its service has found that changed code would apply entries that a snapshot of the others covers. If the file
+  // remains, the service learns that there was no copy.
   const needsSnapshot = context.directory.has('needs-snapshot');
   if (!isAlone && (damage !== undefined || needsSnapshot)) {
     if (damage !== undefined) {
@@ -107,7 +108,9 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
       yield* untilTrue(() => core.nowNs >= retryNs);
     }
   }
-  context.directory.replace('needs-snapshot', undefined);
+  if (isAlone && needsSnapshot) {
+    context.directory.replace('needs-snapshot', 'alone');
+  }
   if (damage !== undefined && (isAlone || AeronError.hasCode(damage, 'INVALID_SNAPSHOT'))) {
     throw damage;
   }

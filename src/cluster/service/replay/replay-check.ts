@@ -23,8 +23,6 @@ interface Note {
   readonly code: string;
   /** Set while the journal may have records that are not on the disk. */
   readonly bootId?: string | undefined;
-  /** The position of the snapshot that the last start has tried to copy from the leader. */
-  readonly copiedFor?: number | undefined;
 }
 
 /**
@@ -39,13 +37,16 @@ export class ReplayCheck {
   readonly results = new EntryResults();
   readonly #cluster: ServiceCluster;
   readonly #code: string;
-  readonly #isAccepted: boolean;
+  readonly #accepted: string | undefined;
+  /** Set if this start has not copied the snapshot that the last one asked for; 'alone' if there is no other member. */
+  readonly #copyOutcome: string | undefined;
   readonly #directory: MemberDirectory;
   readonly #journal: DigestJournal;
   readonly #bootId: string;
   readonly #startMs: number;
   #note: Note;
-  #mayHaveLostRecords: boolean;
+  readonly #mayHaveLostRecords: boolean;
+  #acceptedAt: number | undefined;
   /** Whether the member has reached entries that are newer than its start. From there on, it only records. */
   #isLive = false;
   #isNoted = false;
@@ -62,8 +63,10 @@ export class ReplayCheck {
     const { clusterDir } = cluster.context;
     this.#cluster = cluster;
     this.#code = code;
-    this.#isAccepted = (accepted ?? environment.get(OVERRIDE_VARIABLE))?.trim() === code;
+    this.#accepted = (accepted ?? environment.get(OVERRIDE_VARIABLE))?.trim();
     this.#directory = MemberDirectory.ofCluster(files, clusterDir);
+    this.#copyOutcome = this.#directory.read('needs-snapshot');
+    this.#directory.replace('needs-snapshot', undefined);
     // `invalidate-latest-snapshot` makes a member start from the snapshot before the latest one.
     const neededFrom = (): number => snapshotPositions(cluster).at(-2) ?? 0;
     this.#journal = new DigestJournal(files, `${clusterDir}/results`, neededFrom, RECORDS_PER_SEGMENT);
@@ -97,22 +100,28 @@ export class ReplayCheck {
   /** @throws AgentTerminationError if the other members may have another state at this snapshot */
   beforeSnapshot(): void {
     const { isClosing, logPosition, time } = this.#cluster;
+    const timeMs = timestampMs(time);
+    const isMissed = this.#hasUnverified && !this.#isLive && timeMs < this.#startMs && this.#copyOutcome !== 'alone';
+    if (isMissed && typeof this.#recorded(timeMs) !== 'number') {
+      const what = `it has missed entries before log position ${logPosition}, which other code has answered`;
+      // No override helps here: this member alone would have another state.
+      if (this.#copyOutcome !== undefined) {
+        throw this.#refusal(
+          `${what}, and it has found no leader to copy a snapshot from`,
+          'Start it again when the other members serve. If they cannot without it, start all with the previous code',
+        );
+      }
+      this.#directory.replace('needs-snapshot', `${logPosition}`);
+      throw new AgentTerminationError(
+        `the code of the service has changed, and ${what}; it copies the latest snapshot`,
+        {
+          cause: new AeronError('FALLEN_BEHIND', 'the missed entries need other code'),
+        },
+      );
+    }
+    this.afterEntry('onTakeSnapshot');
     // What a stopping follower applies after this is no different from what it misses while it is down.
     this.#isFinished = isClosing;
-    if (!this.#hasUnverified || this.#isLive || timestampMs(time) >= this.#startMs) {
-      return;
-    }
-    const what = `it has missed entries before log position ${logPosition}, which other code has answered`;
-    const wasTried = this.#note.copiedFor === logPosition;
-    this.#write({ ...this.#note, copiedFor: wasTried ? undefined : logPosition });
-    if (wasTried) {
-      this.#refuseUnlessAccepted(`${what}, and it has found no leader to copy a snapshot from`);
-      return;
-    }
-    this.#directory.replace('needs-snapshot', `${logPosition}`);
-    throw new AgentTerminationError(`the code of the service has changed, and ${what}; it copies the latest snapshot`, {
-      cause: new AeronError('FALLEN_BEHIND', 'the missed entries need other code'),
-    });
   }
 
   close(): void {
@@ -128,14 +137,13 @@ export class ReplayCheck {
     const timeMs = this.#timeMs;
     const isChanged = this.#note.code !== this.#code;
     const entry = (): string => `${callback} at log position ${logPosition} (${new Date(timeMs).toISOString()})`;
-    const recorded = this.#isAtEnd ? 'end' : this.#journal.read(logPosition, timeMs);
+    const recorded = this.#recorded(timeMs);
     if (typeof recorded === 'number') {
       if (recorded !== hash && recorded !== UNKNOWN_RESULTS) {
         this.#onDifference(`${entry()} gives other replies, timers or service messages than before`, isChanged);
       }
       return;
     }
-    this.#isAtEnd = recorded === 'end';
     this.#isLive = timeMs >= this.#startMs || role === ClusterRole.LEADER;
     if (isChanged && !this.#isLive) {
       // Other code may have answered this entry, so these results are no evidence.
@@ -146,6 +154,9 @@ export class ReplayCheck {
       return;
     }
     if (!this.#isNoted && (this.#isLive || !this.#mayHaveLostRecords)) {
+      if (this.#acceptedAt !== undefined) {
+        this.#journal.truncate(this.#acceptedAt);
+      }
       this.#write({ code: this.#code, bootId: this.#bootId });
       this.#isNoted = true;
     }
@@ -165,24 +176,37 @@ export class ReplayCheck {
   #refuseUnlessAccepted(what: string): void {
     const { errorHandler, logPosition, memberId } = this.#cluster;
     const override = `${OVERRIDE_VARIABLE}=${this.#code}`;
-    if (!this.#isAccepted) {
-      const cause = new AeronError(
-        'ANSWERS_CHANGED',
-        `member ${memberId} refuses to serve: the code of the service has changed, and ${what}. The log and the snapshots are ` +
-          'intact. To keep the past, start all members with the previous code, stop them together with SIGTERM or ' +
-          '`aeron cluster-tool <members> shutdown`, which takes a snapshot, and then start this code. If the other members already ' +
-          'serve with this code, start this one with an empty directory. Or, to replace confirmed results with those of this ' +
-          `code, start once with ${override}`,
+    if (this.#accepted !== this.#code) {
+      const mismatch = this.#accepted ? `The given value '${this.#accepted}' does not name this code. ` : '';
+      throw this.#refusal(
+        what,
+        `${mismatch}To keep the past, start all members with the previous code, wait until they serve, stop them with SIGTERM, which ` +
+          'takes a snapshot, and then start this code. If the other members already serve with this code, start this one with an ' +
+          `empty directory. Or, to replace confirmed results with those of this code, start once with ${override}`,
       );
-      throw new AgentTerminationError(`${cause.code}: ${cause.message}`, { cause });
     }
-    this.#journal.truncate(logPosition);
-    this.#write({ code: this.#code });
-    this.#isAtEnd = true;
-    this.#mayHaveLostRecords = this.#hasUnverified = false;
-    errorHandler(
-      new AeronEvent('ANSWERS_CHANGED', `member ${memberId} rewrites its past, as ${override} allows: ${what}`),
+    if (this.#acceptedAt === undefined) {
+      this.#acceptedAt = logPosition;
+      this.#hasUnverified = true;
+      errorHandler(
+        new AeronEvent('ANSWERS_CHANGED', `member ${memberId} rewrites its past, as ${override} allows: ${what}`),
+      );
+    }
+  }
+
+  #refusal(what: string, advice: string): AgentTerminationError {
+    const cause = new AeronError(
+      'ANSWERS_CHANGED',
+      `member ${this.#cluster.memberId} refuses to serve: the code of the service has changed, and ${what}. The log and the ` +
+        `snapshots are intact. ${advice}`,
     );
+    return new AgentTerminationError(`${cause.code}: ${cause.message}`, { cause });
+  }
+
+  #recorded(timeMs: number): number | 'gap' | 'end' {
+    const recorded = this.#isAtEnd ? 'end' : this.#journal.read(this.#cluster.logPosition, timeMs);
+    this.#isAtEnd = recorded === 'end';
+    return recorded;
   }
 
   #write(note: Note): void {

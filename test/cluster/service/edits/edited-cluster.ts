@@ -51,7 +51,12 @@ export class EditedCluster {
       memberCount,
       fileSyncLevel: 1,
       variables: { AERON_TIMEOUTS: 'local-network' },
-      consensusModule: { snapshotOnStop: true, maxConcurrentSessions: 100, ...consensusModule },
+      consensusModule: {
+        snapshotOnStop: true,
+        maxConcurrentSessions: 100,
+        logger: (text) => this.messages.push(text),
+        ...consensusModule,
+      },
       newService: (id) => {
         this.banks[id] = new Bank(this.edition);
         return verifiedService(this.banks[id], { code: this.edition.code, accepted: this.accepted });

@@ -130,7 +130,12 @@ class EditingOperator {
     }
     const count = ++this.#editCount;
     const style = REPRODUCIBLE.includes(edition.style) ? this.#draw.pick(REPRODUCIBLE) : edition.style;
-    const changes = this.#draw.pick([{ fee: 1 + count }, { bonus: 5 + count }, { bonusDelayMs: 50 + count }]);
+    const changes = this.#draw.pick([
+      { fee: 1 + count },
+      { fee: 1 + count },
+      { bonus: 5 + count },
+      { bonusDelayMs: 50 + count },
+    ]);
     return { ...edition, code: `edit-${count}`, style, version: 1 + count, ...(edit === 'other results' && changes) };
   }
 

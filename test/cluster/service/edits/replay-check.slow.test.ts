@@ -72,7 +72,7 @@ describe('a replay by changed code', () => {
     assert.match(bank.messages.join(), /member 0 rewrites its past/);
     bank.kill();
     await bank.startAll(edited({ code: 'third', fee: 20 }));
-    assert(bank.refusals.size >= 2);
+    assert.match([...bank.refusals.values()].join(), /'second' does not name this code/);
     bank.kill();
     bank.accepted = undefined;
     await bank.startAll(DEARER);
@@ -161,7 +161,24 @@ describe('a replay by changed code', () => {
     assert.equal(bank.copyCount, 1);
   });
 
-  it('refuses those entries if the others have no leader without it, and copies at a later start', async () => {
+  it('copies that snapshot also after an accepted difference, and after an interrupted copy', async () => {
+    const bank = new EditedCluster();
+    await bank.deposit(2);
+    await bank.run(50);
+    bank.kill(bank.followers.slice(0, 1));
+    await bank.run(2000);
+    await bank.stop();
+    await bank.run(100);
+    bank.edition = DEARER;
+    bank.accepted = DEARER.code;
+    bank.start(...bank.members);
+    await bank.until(() => bank.copyCount > 0);
+    bank.kill();
+    await bank.startAll();
+    await assertServesItsPast(bank);
+  });
+
+  it('refuses those entries, also if accepted, while the others have no leader without it, and copies at a later start', async () => {
     const bank = new EditedCluster();
     await bank.deposit();
     const [early, late] = bank.followers;
@@ -170,6 +187,7 @@ describe('a replay by changed code', () => {
     await bank.stop();
     await bank.run(100);
     bank.edition = DEARER;
+    bank.accepted = DEARER.code;
     bank.start(...bank.members.filter((member) => member !== late));
     await bank.until(() => bank.refusals.size > 0);
     assert.match(bank.refusals.get(early!.id)!, /found no leader to copy a snapshot from/);

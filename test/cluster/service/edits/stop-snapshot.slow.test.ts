@@ -70,6 +70,7 @@ describe('a graceful stop', () => {
     await bank.run(50);
     await bank.stop([...bank.followers, bank.cluster.leader!], 300);
     assert.deepEqual(bank.snapshotCounts, [1, 1, 1]);
+    assert.doesNotMatch(bank.messages.join(), /without a snapshot/);
   });
 
   it('takes none without the option', async () => {
@@ -90,5 +91,6 @@ describe('a graceful stop', () => {
     assert(suspended.cluster.leader!.request('SUSPEND'));
     await suspended.run(100);
     assert((await suspended.stop(suspended.followers)) < 100);
+    assert.match(suspended.messages.join(), /stops without a snapshot/);
   });
 });
