@@ -34,6 +34,7 @@ const ONLY_WITH_ALL: readonly RegExp[] = [
   /^(cli\/transfer\/processes|playground\/play|samples\/shop-payments|cluster\/consensus\/(extension|missing-files))\.slow$/,
   /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention))\.slow$/,
   /^package\/(samples|template-from-git|deployment\/(compose|kubernetes|matrix-.*))$/,
+  /^package\/upgrade\/(\w+-shop|ab2abc82-ledger)\.slow$/,
   /^ci\/other-mutants$/,
 ];
 
