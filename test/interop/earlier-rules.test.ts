@@ -57,7 +57,10 @@ it('A running cluster of 65bcaec4 is upgraded member by member, and its release 
   try {
     await upgrade(0);
     await upgrade(1);
-    await assert.rejects(admin.deploy(rebuilt, { compare: false }), /upgrade aeron-ts|runs an earlier aeron-ts/);
+    await assert.rejects(
+      admin.deploy(rebuilt, { compare: false, rules: 3 }),
+      /upgrade aeron-ts|runs an earlier aeron-ts/,
+    );
     const parts = "state: () => ({ rows: table((row) => row, { key: 'id' }) }), commands: {}";
     const withTable = await buildBank(
       join(dir, 'table.release'),
@@ -65,7 +68,8 @@ it('A running cluster of 65bcaec4 is upgraded member by member, and its release 
       undefined,
       "import { table } from 'aeron-ts/kit';",
     );
-    await assert.rejects(admin.deploy(withTable, { compare: false }), /upgrade aeron-ts|runs an earlier aeron-ts/);
+    // The file is repacked for rules 1, so a leader of the earlier version tries it.
+    await assert.rejects(admin.deploy(withTable, { compare: false }), /failed to load|runs an earlier aeron-ts/);
     await upgrade(2);
     assert.equal(await client['noon']!(), 11);
     const notes: string[] = [];

@@ -115,7 +115,7 @@ function familyOf(root: number): number[] {
 
 /** Runs the tests of the project, a failover and a restart, and stops the members in both ways. */
 export async function followReadme(keeper: PositionKeeper): Promise<void> {
-  assert.match(await keeper.run('npm test'), /\bpass 4$/m);
+  assert.match(await keeper.run('npm test'), /\bpass 5$/m);
   const members = await keeper.startMembers();
   const restarted = keeper.start(`npm run member ${await keeper.killLeader(members)}`);
   await restarted.line(/has started/);
