@@ -68,8 +68,8 @@ it('A running cluster of 65bcaec4 is upgraded member by member, and its release 
       undefined,
       "import { table } from 'aeron-ts/kit';",
     );
-    // The file is repacked for rules 1, so a leader of the earlier version tries it.
-    await assert.rejects(admin.deploy(withTable, { compare: false }), /failed to load|runs an earlier aeron-ts/);
+    // The file is repacked for rules 1, so a leader of the earlier version tries it, and lacks `table`.
+    await assert.rejects(admin.deploy(withTable, { compare: false }), /is not a function|runs an earlier aeron-ts/);
     await upgrade(2);
     assert.equal(await client['noon']!(), 11);
     const notes: string[] = [];
