@@ -82,7 +82,10 @@ export async function restore(line: Line): Promise<number> {
     );
   }
   if (beforeMigration && !check) {
-    console.log('The members will run the code from before the migration, also if their image has it.');
+    console.log(
+      'Members with releases will run the code from before the migration, also if their image has it.\n' +
+        'WARNING: a definition that has the migration runs it again, so start such members with the earlier code.',
+    );
   }
   if (service !== undefined) {
     console.log(
