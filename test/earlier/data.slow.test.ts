@@ -12,6 +12,7 @@ import * as kit from '../../src/kit/mod.ts';
 import { AeronArchive, ArchivingMediaDriver, ClusterClient, ClusterNode, messages, send } from '../../src/mod.ts';
 import { ClusterAdmin, restore } from '../../src/operations/mod.ts';
 import { serve } from '../kit/bundled-serve.ts';
+import { FakeS3 } from '../operations/store/fake-s3.ts';
 import { freePort, ownPorts } from '../ports.ts';
 import { until } from '../robustness/place.ts';
 import { unpack } from './packed.ts';
@@ -239,6 +240,39 @@ for (const commit of commitsWith('releases')) {
             break;
           }
         }
+      });
+    }
+  });
+}
+
+for (const commit of commitsWith('tables')) {
+  describe(`A cluster of release ${commit} with tables`, () => {
+    for (const source of ['directory', 'backup', 'store']) {
+      it(`replays its imports and calls by their old rules, from its ${source}`, async () => {
+        const { dir, answers } = stored(commit, 'tables');
+        const members = [`localhost:${ownPorts()}`];
+        const as = (name: string) => ({ members, credentials: join(dir, 'credentials', `${name}.key`) });
+        const data = source === 'directory' ? dir : join(dir, 'restored');
+        if (source === 'backup') {
+          await restore({ from: join(dir, 'backup.tar.gz'), to: join(data, 'depot-0') });
+        } else if (source === 'store') {
+          await using s3 = await FakeS3.start();
+          for (const [key, base64] of JSON.parse(readFileSync(join(dir, 'objects.json'), 'utf8'))) {
+            await fetch(`${s3.env['AWS_ENDPOINT_URL']}/backups/${key}`, {
+              method: 'PUT',
+              body: Buffer.from(base64, 'base64'),
+            });
+          }
+          const words = ['restore', '--target', 'production', '--to', join(data, 'depot-0')];
+          await promisify(execFile)(process.execPath, [join(ROOT, 'build/dist/aeron.js'), ...words], {
+            cwd: dir,
+            env: { ...process.env, ...s3.env },
+          });
+        }
+        const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
+        await using _member = await serve(join(dir, 'depot.release'), { ...as('member'), member: 0, dir: data, node });
+        await using client = await kit.connect<kit.Service<unknown, object, { all(): unknown }>>(as('client'));
+        assert.deepEqual(await client.all(), answers);
       });
     }
   });

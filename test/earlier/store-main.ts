@@ -61,7 +61,11 @@ if (hasKit) {
 if (existsSync(join(checkout, 'src/operations'))) {
   store('cluster', 'store-cluster.mjs', (data, answers) => [checkout, data, port, answers]);
 }
-if (existsSync(join(checkout, 'src/kit/release'))) {
+if (['src/kit/release', 'src/kit/code/release'].some((path) => existsSync(join(checkout, path)))) {
   store('releases', 'store-releases.mjs', (data, answers) => [checkout, data, port, answers]);
+}
+if (existsSync(join(checkout, 'src/kit/table'))) {
+  const fakeS3 = new URL('../operations/store/fake-s3.js', import.meta.url).href;
+  store('tables', 'store-tables.mjs', (data, answers) => [checkout, data, port, answers, fakeS3]);
 }
 process.exit();
