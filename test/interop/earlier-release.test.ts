@@ -68,7 +68,7 @@ for (const commit of ['b98a5020', 'cd6ada45', 'ab2abc82'] as const) {
           await old.kill('SIGTERM');
         } else {
           assert.notEqual(await old.exit(), 0);
-          assert.match(old.output, /has the data of a cluster of 1\.6 members|format 6/);
+          assert.match(old.output, /has the data of a cluster of 1\.7 members|format 7/);
         }
       },
     );

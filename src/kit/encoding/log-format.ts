@@ -47,7 +47,31 @@
  * - A switch to a release without a migration neither copies, measures nor hashes the state.
  * - The call 'aeron:import' is built in, and snapshots contain the progress of imports.
  * - The state may have tables, whose pages follow it in a snapshot.
+ *
+ * Later changes are in `FIRST_FORMATS`.
  */
-export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6;
+export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6 | 7;
 
-export const NEWEST_FORMAT: LogFormat = 6;
+export const NEWEST_FORMAT: LogFormat = 7;
+
+/** The format with which each rule begins. */
+const FIRST_FORMATS = {
+  /** The state may have tables. */
+  tables: 6,
+  /** A handler fails if it reads the declaration of a table. */
+  unreadableDeclarations: 7,
+  /** A write fails if the schema of a table changes the row that it is given, and would do so again. */
+  repeatableSchemas: 7,
+  /** Tables have `deleteRange`, and `update` can remove fields. */
+  tableRemovals: 7,
+  /** The changes of a followed table are published, and snapshots contain them. */
+  followedTables: 7,
+  /** An import compares each given row with the stored one at every depth, and can replace rows. */
+  checkedImports: 7,
+} as const satisfies Record<string, LogFormat>;
+
+type FormatRule = keyof typeof FIRST_FORMATS;
+
+export function hasRule(format: number, rule: FormatRule): boolean {
+  return format >= FIRST_FORMATS[rule];
+}

@@ -2,7 +2,7 @@ import { AeronError } from '../../../agrona/internal.ts';
 import { addUndoPoint, MemberDirectory, type UndoPoint } from '../../../cluster/files/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import { hashOfDefinition } from '../../code/definition/mod.ts';
-import { type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
+import { hasRule, type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
 import type { Leader } from '../leader/leader.ts';
 import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
@@ -132,9 +132,10 @@ export class Coordinator {
 
   /** Offers the newest format when all members are ready for it. */
   chooseFormat({ isLeader, nowMs }: LogEntry, others: { readonly knownFormat: number } | undefined): void {
-    const isOld = isLeader && this.#p.upgrade.core.format !== NEWEST_FORMAT;
-    // An earlier aeron-ts cannot read tables, so there is no downgrade to wait for.
-    const isNeeded = isOld && (this.needsFormats(nowMs) || this.#p.upgrade.core.state.tables.size > 0);
+    const { format, state } = this.#p.upgrade.core;
+    const isOld = isLeader && format !== NEWEST_FORMAT;
+    // The aeron-ts of such a log cannot read tables, so there is no downgrade to wait for.
+    const isNeeded = isOld && (this.needsFormats(nowMs) || (state.tables.size > 0 && !hasRule(format, 'tables')));
     if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, isNeeded)) {
       this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
     }
