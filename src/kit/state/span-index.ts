@@ -1,63 +1,71 @@
 import type { Change, Index, Key, TableStore } from '../table/mod.ts';
 import type { SpanRead } from './reads.ts';
+import { type SpanNode, SpanTree } from './span-tree.ts';
 
-const MAX_PREFIX_LENGTH = 64;
+/** The reads of one index: those that depend only on its keys, and those that depend on its rows. */
+interface Spans<Reader> {
+  readonly ofKeys: SpanTree;
+  readonly ofRows: SpanTree;
+  readonly readers: Map<SpanNode, readonly [SpanRead, Reader]>;
+}
 
-/** Finds the readers of the table ranges that contain a key. A range is filed under the bytes that all of its keys begin with. */
+/** Finds the readers of the table ranges that contain a key. */
 export class SpanIndex<Reader> {
-  readonly #byIndex = new Map<Index, Map<Key, Map<SpanRead, Reader>>>();
+  readonly #byIndex = new Map<Index, Spans<Reader>>();
+  readonly #nodes = new Map<SpanRead, SpanNode>();
 
   add(reader: Reader, read: SpanRead): void {
-    const byPrefix = this.#byIndex.get(read.span.index) ?? new Map<Key, Map<SpanRead, Reader>>();
-    const prefix = prefixOf(read);
-    byPrefix.set(prefix, (byPrefix.get(prefix) ?? new Map()).set(read, reader));
-    this.#byIndex.set(read.span.index, byPrefix);
+    const { index, low, high } = read.span;
+    this.delete(read);
+    const spans = this.#byIndex.get(index) ?? { ofKeys: new SpanTree(), ofRows: new SpanTree(), readers: new Map() };
+    const node = (read.readsRows ? spans.ofRows : spans.ofKeys).add(low, high);
+    spans.readers.set(node, [read, reader]);
+    this.#nodes.set(read, node);
+    this.#byIndex.set(index, spans);
   }
 
   delete(read: SpanRead): void {
-    const byPrefix = this.#byIndex.get(read.span.index);
-    const prefix = prefixOf(read);
-    const readers = byPrefix?.get(prefix);
-    if (readers?.delete(read) && readers.size === 0 && byPrefix?.delete(prefix) && byPrefix.size === 0) {
+    const node = this.#nodes.get(read);
+    if (node === undefined) {
+      return;
+    }
+    const { ofKeys, ofRows, readers } = this.#byIndex.get(read.span.index)!;
+    (read.readsRows ? ofRows : ofKeys).delete(node);
+    readers.delete(node);
+    this.#nodes.delete(read);
+    if (readers.size === 0) {
       this.#byIndex.delete(read.span.index);
     }
   }
 
-  /** Reports and removes the reads that a change affects. */
-  notify({ indexes }: TableStore, { before, after }: Change, onChange: (reader: Reader) => void): void {
+  /**
+   * Reports and removes the reads that a change affects.
+   * @param change undefined if any row may have changed
+   */
+  notify({ indexes }: TableStore, change: Change | undefined, onChange: (reader: Reader) => void): void {
     for (let i = 0; i < indexes.length; i++) {
-      const byPrefix = this.#byIndex.get(indexes[i]!);
-      const [from, to] = [before?.keys[i], after?.keys[i]];
-      if (byPrefix !== undefined && from !== undefined) {
-        this.#notifyAt(byPrefix, from, from !== to, onChange);
+      const spans = this.#byIndex.get(indexes[i]!);
+      if (spans === undefined) {
+        continue;
       }
-      if (byPrefix !== undefined && to !== undefined && to !== from) {
-        this.#notifyAt(byPrefix, to, true, onChange);
-      }
-    }
-  }
-
-  #notifyAt(
-    byPrefix: Map<Key, Map<SpanRead, Reader>>,
-    key: Key,
-    isMoved: boolean,
-    onChange: (reader: Reader) => void,
-  ): void {
-    for (let length = Math.min(key.length, MAX_PREFIX_LENGTH); length >= 0; length--) {
-      byPrefix.get(key.slice(0, length))?.forEach((reader, read) => {
-        if ((isMoved || read.readsRows) && read.span.low <= key && key < read.span.high) {
-          this.delete(read);
-          onChange(reader);
+      const nodes = change ? affected(spans, change.before?.keys[i], change.after?.keys[i]) : spans.readers.keys();
+      for (const node of nodes) {
+        // `onChange` may have deleted the other reads of its reader.
+        const found = spans.readers.get(node);
+        if (found !== undefined) {
+          this.delete(found[0]);
+          onChange(found[1]);
         }
-      });
+      }
     }
   }
 }
 
-function prefixOf({ span: { low, high } }: SpanRead): Key {
-  let length = 0;
-  while (length < low.length && length < MAX_PREFIX_LENGTH && low[length] === high[length]) {
-    length++;
+function affected({ ofKeys, ofRows }: Spans<unknown>, from: Key | undefined, to: Key | undefined): SpanNode[] {
+  if (from === to) {
+    return ofRows.containing(from!);
   }
-  return low.slice(0, length);
+  const at = (key: Key | undefined): SpanNode[] =>
+    key === undefined ? [] : ofRows.containing(key).concat(ofKeys.containing(key));
+  return at(from).concat(at(to));
 }
