@@ -487,8 +487,8 @@ export const ERROR_CODES = {
     'Use a position that a header, a recording descriptor or the archive has given.',
   ],
   INVALID_RANGE: [
-    'The options of a table range are wrong, or a loop over `scan()` added a row ahead of itself.',
-    'The message names the option. To write freely in a loop, use `range()`.',
+    'The options of a table range are wrong, its rows do not fit into one array, or a loop over `scan()` added a row ahead of itself.',
+    'The message names the option. Pass over many rows with `scan()`. To write freely in a loop, use `range()`.',
   ],
   INVALID_RECORDING_LOG: [
     'The file `recording.log` of a member is damaged, or does not have a snapshot of each service.',
@@ -676,7 +676,7 @@ export const ERROR_CODES = {
     'Use the version that wrote it.',
   ],
   NOT_ACTIVE_YET: [
-    'The active version of the service does not have this command or query, and a later one is expected. The call was not applied.',
+    'The active version of the service does not have this command or query, and a later one is expected; or the call uses a table in a way that needs a newer log format. The call was not applied.',
     'Call again when all members have the new version, and have switched to it.',
   ],
   NOT_CLAIMED: [
@@ -866,7 +866,7 @@ export const ERROR_CODES = {
     'Check that the member runs. Another `aeron.cluster.tool.replay.channel` helps if its port is in use.',
   ],
   STALE_STATE: [
-    'A handler has used a part of the state that it got in an earlier call, or after it had ended.',
+    'A handler has used a part of the state that it got in an earlier call, or after it had ended, or has read the declaration of a table.',
     'Read the state from the first parameter in each call. Handlers are not async, and keep nothing in variables.',
   ],
   STANDBY_BEHIND: [
@@ -1042,7 +1042,7 @@ export const ERROR_CODES = {
     'Correct the name, or keep a timer in the definition until none of them is pending.',
   ],
   UNKNOWN_TOPIC: [
-    'A handler has published to a topic, or a request to a gateway has asked for one, that the service does not declare, although it declares others.',
+    'A handler has published to a topic, or a request to a gateway has asked for one, that the service does not declare, although it declares others. A handler cannot publish to a `tableTopic`, and `project` needs one for its table.',
     'Correct the name, or declare it in `topics`. A service that declares none may publish to any.',
   ],
   UNSAFE_INTEGER: [

@@ -62,6 +62,8 @@ const FIRST_FORMATS = {
   unreadableDeclarations: 7,
   /** A write fails if the schema of a table changes the row that it is given, and would do so again. */
   repeatableSchemas: 7,
+  /** Many writes of one call are undone and hashed as a whole, and a call's arrays of rows and growth of tables have limits. */
+  boundedTableCalls: 7,
   /** Tables have `deleteRange`, and `update` can remove fields. */
   tableRemovals: 7,
   /** The changes of a followed table are published, and snapshots contain them. */
@@ -70,7 +72,7 @@ const FIRST_FORMATS = {
   checkedImports: 7,
 } as const satisfies Record<string, LogFormat>;
 
-type FormatRule = keyof typeof FIRST_FORMATS;
+export type FormatRule = keyof typeof FIRST_FORMATS;
 
 export function hasRule(format: number, rule: FormatRule): boolean {
   return format >= FIRST_FORMATS[rule];

@@ -56,7 +56,7 @@ export { hashOf, hashOfBytes } from './hash.ts';
 export { keyDigest } from './key-digest.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
 export { KIND, kindOf, PROPERTIES, TABLE, type TableSummary } from './kinds.ts';
-export { hasRule, type LogFormat, NEWEST_FORMAT } from './log-format.ts';
+export { type FormatRule, hasRule, type LogFormat, NEWEST_FORMAT } from './log-format.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
 export { requestsStamp, withStampRequest } from './query-stamp.ts';
 export { roughLength } from './rough-length.ts';

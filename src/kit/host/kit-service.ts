@@ -173,7 +173,7 @@ export class KitService implements ClusteredService {
       if (this.#checks.watch?.isStopAnnouncement(message)) {
         this.#stop?.onAnnouncement(message.memberId, entry.nowMs);
       } else if (this.#checks.hear(message, session === undefined)) {
-        this.#coordinator.chooseVersion(message, entry);
+        this.#coordinator.chooseVersion(message, entry, this.#checks.watch);
       }
     } else if (session !== undefined) {
       this.#onClientMessage(message, session, entry, length);
@@ -305,6 +305,8 @@ export class KitService implements ClusteredService {
     const onCore = (core: ServiceCore) => {
       this.#statistics?.addHandlers(core.service);
       core.skipped = this.#skipped;
+      core.state.tableLimits.heapLength =
+        unguarded(() => (this.#options.heap ?? this.#thread?.heap)?.limit) ?? Infinity;
       core.observers = [this.#checks, ...all].filter((observer) => observer !== undefined);
       this.#coordinator.reset();
     };

@@ -1,4 +1,4 @@
-import type { Change } from '../table/mod.ts';
+import { type Change, differingRows, TableStore } from '../table/mod.ts';
 import { ArrayNode } from './array-node.ts';
 import { CopyNode } from './copy-node.ts';
 import type { EntriesNode } from './entries-node.ts';
@@ -68,11 +68,14 @@ export function notesOf(transaction: Transaction): CallNotes {
   // The list begins with the last note, so the first one of a key is what remains.
   for (let note = transaction.lastNote; note !== undefined; note = note.before) {
     const { node } = note;
-    const key = node instanceof TableNode ? rowKeyOf(note.old as Change) : note.key;
-    placeBelow(placeOf(node), node, key).below = undefined;
     const values = replaced.get(node.source) ?? new Map();
-    replaced.set(node.source, values.set(key, earlierValue(note)));
-    if (node instanceof ArrayNode && typeof key === 'object') {
+    replaced.set(node.source, values);
+    const place = placeOf(node);
+    for (const [key, value] of node instanceof TableNode ? earlierRows(node, note) : [[note.key, earlierValue(note)]]) {
+      placeBelow(place, node, key).below = undefined;
+      values.set(key, value);
+    }
+    if (node instanceof ArrayNode && typeof note.key === 'object') {
       moved.add(node);
     }
   }
@@ -107,14 +110,19 @@ function placeBelow(place: Places, node: TrackedNode, key: unknown): Places {
   return below;
 }
 
-function rowKeyOf({ before, after }: Change): unknown {
-  return (before ?? after)!.keys[0];
+/** Yields the rows that a note replaces, by their encoded keys. */
+function* earlierRows({ store }: TableNode, { old }: Note): Generator<[key: unknown, row: unknown]> {
+  if (old instanceof TableStore) {
+    for (const [before, after] of differingRows(old, store)) {
+      yield [store.fieldsOf(store.primary, (before ?? after)!), before ?? NO_VALUE];
+    }
+  } else {
+    const { before, after } = old as Change;
+    yield [(before ?? after)!.keys[0], before?.row ?? NO_VALUE];
+  }
 }
 
 function earlierValue({ node, key, old }: Note): unknown {
-  if (node instanceof TableNode) {
-    return (old as Change).before?.row ?? NO_VALUE;
-  }
   if (old === KEPT) {
     return (node as EntriesNode).storedAt(key, NO_VALUE);
   }

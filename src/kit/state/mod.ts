@@ -32,7 +32,7 @@
  * | `entries-node.ts` | adding and deleting entries so that a rollback restores their order |
  * | `object-node.ts`, `array-node.ts`, `map-node.ts`, `set-node.ts`, `copy-node.ts` | a view for each kind of object |
  * | `array-reading.ts` | read-only array methods |
- * | `table-node.ts`, `span-index.ts` | transactions and live queries for `kit/table` |
+ * | `table-node.ts`, `span-index.ts`, `span-tree.ts` | transactions and live queries for `kit/table` |
  */
 export { type CallNotes, NO_VALUE, type Places } from './call-notes.ts';
 export { ReadIndex } from './read-index.ts';

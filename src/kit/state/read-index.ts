@@ -1,4 +1,4 @@
-import type { Change } from '../table/mod.ts';
+import { type Change, TableStore } from '../table/mod.ts';
 import { ALL, FIELDS, type Fields, KEYS, type Reads, type SpanRead } from './reads.ts';
 import { SpanIndex } from './span-index.ts';
 import { TableNode } from './table-node.ts';
@@ -88,7 +88,7 @@ export class ReadIndex<Reader extends object> {
     for (let note = lastNote; note !== undefined; note = note.before) {
       const { node, key, old, stored } = note;
       if (node instanceof TableNode) {
-        this.#spans.notify(node.store, old as Change, this.#onChange);
+        this.#spans.notify(node.store, old instanceof TableStore ? undefined : (old as Change), this.#onChange);
       }
       // A new or deleted entry has no old or no new value.
       this.#onWrite(node, key, typeof old === 'symbol' || stored === undefined);

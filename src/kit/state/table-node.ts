@@ -1,11 +1,23 @@
-import { TABLE, valueStep } from '../encoding/mod.ts';
-import { type Change, type Span, type TableAccess, type TableStore, TableView } from '../table/mod.ts';
+import { AeronError } from '../../platform/mod.ts';
+import { type FormatRule, hasRule, TABLE, valueStep } from '../encoding/mod.ts';
+import { type Change, type Span, type TableAccess, TableStore, TableView, type Version } from '../table/mod.ts';
 import { TrackedNode } from './transaction.ts';
 
-/** A table of the state. A note has the primary key as handlers pass it, the `Change`, and the hash of the new row. */
+/** The estimated heap that the notes of rows may take in one call, in bytes. Digests depend on it. */
+const MAX_NOTED_LENGTH = 4 * 1024 ** 2;
+/** The estimated heap that one array of rows may take in a command, in bytes. Results depend on it. */
+const MAX_READ_LENGTH = 32 * 1024 ** 2;
+/** The key of a note that stands for all later writes to a table. */
+const ANY_ROW: readonly never[] = [];
+
+/**
+ * A table of the state. A note has the primary key as handlers pass it, the `Change`, and the hash of the new row. When a call
+ * has written many rows, one more note has a copy of the table, which shares its pages, and later writes are not noted.
+ */
 export class TableNode extends TrackedNode {
   view: object = this.newView();
   declare readonly source: TableView;
+  private checkpoint: TableStore | undefined = undefined;
 
   get store(): TableStore {
     return this.source[TABLE];
@@ -16,12 +28,41 @@ export class TableNode extends TrackedNode {
     return Object.preventExtensions(new TableView(this.store, new CallAccess(this)));
   }
 
-  undo(_key: unknown, change: Change): void {
-    this.store.revert(change);
+  /** Records a change before it happens. */
+  note(change: Change): void {
+    const { store, transaction } = this;
+    if (this.checkpoint !== undefined) {
+      return;
+    }
+    transaction.notedRowsLength += notedLength(change.before) + notedLength(change.after);
+    if (transaction.notedRowsLength <= MAX_NOTED_LENGTH || !hasRule(transaction.format, 'boundedTableCalls')) {
+      transaction.note(this, store.keyIn((change.after ?? change.before)!.row), change, change.after?.hash);
+      return;
+    }
+    const checkpoint = store.copyAs(store.field!, undefined);
+    transaction.note(this, ANY_ROW, checkpoint);
+    this.checkpoint = checkpoint;
+    transaction.finishLater(this);
   }
 
-  changed(key: unknown, { after }: Change): [path: string, value: unknown] {
-    return [this.path() + this.step(key), after?.row];
+  undo(_key: unknown, old: Change | TableStore): void {
+    if (old instanceof TableStore) {
+      this.store.revertTo(old);
+      this.checkpoint = undefined;
+    } else {
+      this.store.revert(old);
+    }
+  }
+
+  override finish(): unknown {
+    const { size, hash } = this.store;
+    this.checkpoint!.release();
+    this.checkpoint = undefined;
+    return [size, hash];
+  }
+
+  changed(key: unknown, old: Change | TableStore): [path: string, value: unknown] {
+    return old instanceof TableStore ? [this.path(), this.view] : [this.path() + this.step(key), old.after?.row];
   }
 
   step(key: unknown): string {
@@ -38,14 +79,32 @@ class CallAccess implements TableAccess {
     this.call = node.transaction.call;
   }
 
+  get repeatsSchema(): boolean {
+    return hasRule(this.node.transaction.format, 'repeatableSchemas');
+  }
+
+  get maxReadLength(): number {
+    const { format, isWritable, tableLimits } = this.node.transaction;
+    if (!isWritable) {
+      return Math.max(MAX_READ_LENGTH, tableLimits.heapLength / 4);
+    }
+    return hasRule(format, 'boundedTableCalls') ? MAX_READ_LENGTH : Infinity;
+  }
+
   check(): void {
     this.node.transaction.check(this.node, this.call);
   }
 
-  checkWritable(): void {
+  checkWritable(rule?: FormatRule): void {
     const { transaction, parent, key } = this.node;
     this.check();
     transaction.checkWritable(parent!, key);
+    if (rule !== undefined && !hasRule(transaction.format, rule)) {
+      throw new AeronError(
+        'NOT_ACTIVE_YET',
+        `this use of ${this.node.path()} needs log format 7, which begins with a deploy, or an hour after aeron-ts was updated on the last member`,
+      );
+    }
   }
 
   onRead(span: Span, readsRows: boolean): void {
@@ -57,12 +116,18 @@ class CallAccess implements TableAccess {
     const { store, transaction } = node;
     const { length } = store;
     if (change.after !== undefined) {
+      transaction.checkTableGrowth();
       store.written?.add(change.after.keys[0]!);
     }
     transaction.unappliedWrites++;
-    transaction.note(node, store.keyIn((change.after ?? change.before)!.row), change, change.after?.hash);
+    node.note(change);
     store.apply(change);
     transaction.grow(store.length - length);
+    transaction.onRowChange?.(store, change);
     transaction.unappliedWrites--;
   }
+}
+
+function notedLength(version: Version | undefined): number {
+  return version === undefined ? 0 : 400 + 100 * version.keys.length + 4 * version.bytes.length;
 }

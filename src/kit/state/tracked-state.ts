@@ -51,6 +51,15 @@ export class TrackedState<S> {
     this.#transaction.listener = listener;
   }
 
+  /** Reports each write to a table from now on, before it is committed. */
+  reportRowChanges(listener: Transaction['onRowChange']): void {
+    this.#transaction.onRowChange = listener;
+  }
+
+  get tableLimits(): Transaction['tableLimits'] {
+    return this.#transaction.tableLimits;
+  }
+
   /** The state for a command, which can read and change it like ordinary objects. */
   get writable(): S {
     return this.#begin(true);

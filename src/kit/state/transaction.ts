@@ -5,10 +5,12 @@ import {
   explained,
   fillCopy,
   hashOf,
+  hasRule,
   isOwn,
   type LogFormat,
   roughLength,
 } from '../encoding/mod.ts';
+import type { Change, TableStore } from '../table/mod.ts';
 import { KeptNodes } from './kept-nodes.ts';
 import type { Reads } from './reads.ts';
 
@@ -215,6 +217,15 @@ export class Transaction {
   private growth = 0;
   /** Writes to tables that a stack overflow has interrupted. The handler may have caught it. */
   unappliedWrites: number = 0;
+  /** The estimated heap for the notes of rows, in bytes. */
+  notedRowsLength: number = 0;
+  /** In bytes. `heapLength` differs between members, so only queries depend on it. */
+  readonly tableLimits: { maxStateLength: number; heapLength: number } = {
+    maxStateLength: Infinity,
+    heapLength: Infinity,
+  };
+  /** Sees each write to a table, which may still be rolled back. */
+  onRowChange: ((store: TableStore, change: Change) => void) | undefined;
 
   constructor(createNode: Transaction['createNode'], format: LogFormat) {
     this.format = format;
@@ -341,6 +352,13 @@ export class Transaction {
     this.growth += length;
   }
 
+  /** Ends a call that could never be committed, before its rows take all memory. @throws AeronError STATE_TOO_LARGE */
+  checkTableGrowth(): void {
+    if (this.growth > this.tableLimits.maxStateLength && hasRule(this.format, 'boundedTableCalls')) {
+      throw stateTooLarge(this.growth);
+    }
+  }
+
   /** Accounts for a new key in the state. */
   addKey(stored: unknown): void {
     if (this.format === 1) {
@@ -435,10 +453,7 @@ export class Transaction {
     }
     const { growth } = this;
     if (growth > room) {
-      throw new AeronError(
-        'STATE_TOO_LARGE',
-        `${growth} more bytes do not fit into the state; remove what is not needed, or raise limits.maxStateLength`,
-      );
+      throw stateTooLarge(growth);
     }
     this.listener?.onCommit(this);
     let written = 0;
@@ -477,6 +492,7 @@ export class Transaction {
     this.released = undefined;
     this.growth = 0;
     this.unappliedWrites = 0;
+    this.notedRowsLength = 0;
     this.kept.limit();
   }
 
@@ -586,6 +602,13 @@ export class Transaction {
       }
     }
   }
+}
+
+function stateTooLarge(growth: number): AeronError {
+  return new AeronError(
+    'STATE_TOO_LARGE',
+    `${growth} more bytes do not fit into the state; remove what is not needed, or raise limits.maxStateLength`,
+  );
 }
 
 /**

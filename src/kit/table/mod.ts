@@ -4,7 +4,7 @@
  * Tables: sorted, indexed rows in copy-on-write pages outside the heap.
  *
  *     table.ts, types.ts   what users declare
- *     views.ts             the methods that handlers call, with range.ts and scan.ts
+ *     views.ts             the methods that handlers call, with range.ts, scan.ts, range-delete.ts and declarations.ts
  *     store.ts             rows and their indexes, with row-schema.ts, row-codec.ts and keys.ts
  *     tree.ts, page.ts     sorted bytes, with guide.ts and index-builder.ts
  *     differences.ts       the rows in which two tables differ
@@ -12,6 +12,7 @@
  *
  * `kit/state` adds transactions and live queries. Nothing that members compare or count depends on the layout of pages.
  */
+export { declareTables, refuseDeclarations } from './declarations.ts';
 export { type ComparedSnapshot, differingRows, snapshotDifference } from './differences.ts';
 export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
 export type { Span } from './range.ts';
@@ -32,7 +33,7 @@ export {
   withDeclaredTables,
   withOpenTables,
 } from './state-tables.ts';
-export type { Change, Index, TableStore } from './store.ts';
+export { type Change, type Index, TableStore, type Version } from './store.ts';
 export { table } from './table.ts';
 export type { Table, TableIndex, TablePage } from './types.ts';
 export { TableView, viewOf } from './views.ts';

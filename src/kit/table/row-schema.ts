@@ -1,7 +1,7 @@
 import { ignoringRejections } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { ValidationIssue, Validator } from '../definition/mod.ts';
-import { explained, unorderedHashOf } from '../encoding/mod.ts';
+import { emptyCopy, explained, fillCopy, unorderedHashOf } from '../encoding/mod.ts';
 import type { Row } from './row-codec.ts';
 
 const MAX_ISSUE_LENGTH = 250;
@@ -30,12 +30,39 @@ export function checkedRow(schema: RowSchema | undefined, given: unknown, title:
   return row;
 }
 
+/** Like `checkedRow`, also for a schema that changes its argument, at any depth, instead of returning a changed copy. */
+export function repeatableRow(schema: RowSchema | undefined, given: unknown, title: string): Row {
+  const before: Record<string, unknown> = { ...(given as Row) };
+  let times: Map<unknown, number> | undefined;
+  for (const name in before) {
+    if (typeof before[name] === 'object' && isDate(before[name])) {
+      times = (times ?? new Map()).set(before[name], before[name].getTime());
+    }
+  }
+  const row = outputOf(schema, given, title);
+  for (const name in row) {
+    const value = row[name];
+    const isObject = typeof value === 'object' && value !== null;
+    if (value !== before[name] || (isObject && !(isDate(value) && times?.get(value) === value.getTime()))) {
+      checkStoredRow(schema, row, title, deepCopyOf(row));
+      break;
+    }
+  }
+  return row;
+}
+
+/** Whether a schema is missing, or only gives the type: `(row) => row`. */
+export function isIdentity(schema: RowSchema | undefined): boolean {
+  return schema === undefined || (!('~standard' in schema) && /^\(?(\w+)\s*\)?\s*=>\s*\1$/.test(String(schema)));
+}
+
 /**
  * Checks that a schema accepts a row as it is.
+ * @param copy is given to the schema
  * @throws AeronError INVALID_ROW, NOT_PLAIN_DATA
  */
-export function checkStoredRow(schema: RowSchema | undefined, row: Row, title: string): void {
-  const output = outputOf(schema, { ...row }, title);
+export function checkStoredRow(schema: RowSchema | undefined, row: Row, title: string, copy: Row = { ...row }): void {
+  const output = outputOf(schema, copy, title);
   try {
     const differs = (name: string): boolean =>
       row[name] !== output[name] && unorderedHashOf(row[name], 0) !== unorderedHashOf(output[name], 0);
@@ -96,6 +123,20 @@ function isZod(schema: Validator): schema is ZodSchema {
 function parseWithZod(schema: ZodSchema, given: unknown): ReturnType<Validator['~standard']['validate']> {
   const { data, error } = schema.safeParse(given);
   return error === undefined ? { value: data } : { issues: error.issues };
+}
+
+function deepCopyOf(row: Row): Row {
+  try {
+    const copy = emptyCopy(row);
+    fillCopy(copy, row, 1);
+    return copy as Row;
+  } catch (error) {
+    throw explained(error, 'row');
+  }
+}
+
+function isDate(value: unknown): value is Date {
+  return Object.prototype.toString.call(value) === '[object Date]';
 }
 
 function isShallowCopy(row: Row, given: unknown): boolean {

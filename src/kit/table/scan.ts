@@ -1,15 +1,23 @@
-import { ViewIterator } from '../encoding/mod.ts';
+import { type FormatRule, ViewIterator } from '../encoding/mod.ts';
 import type { Key } from './page.ts';
 import { continueAfter, invalidRange, type Range, type Span } from './range.ts';
 import type { Row } from './row-codec.ts';
 import type { Change, TableStore } from './store.ts';
 import { Place } from './tree.ts';
 
+/** The heap that a decoded row takes besides its values, in bytes. */
+const ROW_OVERHEAD = 100;
+
 /** Connects a table to the call that uses it. */
 export interface TableAccess {
+  /** See `TableStore.prepare`. */
+  readonly repeatsSchema: boolean;
+  /** The estimated heap that one array of rows may take, in bytes. */
+  readonly maxReadLength: number;
   /** Throws if the table must not be used any more. */
   check(): void;
-  checkWritable(): void;
+  /** @param rule one that the log format must have */
+  checkWritable(rule?: FormatRule): void;
   /**
    * Records what a live query depends on. The span may still grow during the call.
    * @param readsRows false if only the presence of keys counts
@@ -57,8 +65,19 @@ export class Scan extends ViewIterator<Row> {
     if (wanted > 0 && this.revision !== store.revision) {
       this.locate();
     }
+    let room = wanted > 1 ? this.access.maxReadLength : Infinity;
     while (rows.length < wanted && this.remaining > 0) {
-      rows.push(store.rowAt(range.index, this.advance()));
+      const place = store.placeOfRow(range.index, this.advance());
+      room -= ROW_OVERHEAD + 2 * place.page.lengthAt(place.slot);
+      if (room < 0) {
+        // A live query must run again when there are fewer rows.
+        this.access.onRead(range, true);
+        throw invalidRange(
+          store,
+          `it has ${Math.min(wanted, rows.length + 1 + this.remaining)} rows, and only ${rows.length} of them fit into one array; use scan(), count(), deleteRange() or a limit`,
+        );
+      }
+      rows.push(store.rowAt(store.primary, place));
     }
     this.taken += rows.length;
     this.lastKey = rows.length > 0 ? this.place.page.keyAt(this.place.slot) : this.lastKey;

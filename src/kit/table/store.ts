@@ -5,7 +5,7 @@ import { fieldsLengthAt, IndexBuilder, indexValue } from './index-builder.ts';
 import { END, encodeField, MAX_KEY_LENGTH } from './keys.ts';
 import { type Key, MAX_VALUE_LENGTH } from './page.ts';
 import { type Row, RowCodec, type Shape } from './row-codec.ts';
-import { checkedRow, invalidRow, type RowSchema } from './row-schema.ts';
+import { checkedRow, invalidRow, isIdentity, type RowSchema, repeatableRow } from './row-schema.ts';
 import { Place, Tree } from './tree.ts';
 
 /** The definition of a primary key or an index. */
@@ -58,6 +58,7 @@ export class TableStore implements TableSummary {
   written: Set<Key> | undefined;
   /** Changes with each write, so that an iterator knows when to find its place again. */
   revision: number = 0;
+  private readonly keepsRows: boolean;
 
   constructor(
     field: string | undefined,
@@ -69,6 +70,7 @@ export class TableStore implements TableSummary {
     this.field = field;
     this.title = field === undefined ? 'a table' : `table '${field}'`;
     this.schema = schema;
+    this.keepsRows = isIdentity(schema);
     this.indexes = indexes;
     this.primary = indexes[0]!;
     this.codec = new RowCodec(shapes);
@@ -121,15 +123,19 @@ export class TableStore implements TableSummary {
   }
 
   /** @throws AeronError MALFORMED_DATA */
-  rowAt(index: Index, { page, slot }: Place): Row {
-    if (index === this.primary) {
-      return this.codec.decode(page.bytes, page.valueStart(slot), page.valueEnd(slot));
-    }
-    const row = this.get(page.keyAt(slot, fieldsLengthAt(page, slot)));
-    if (row === undefined) {
+  rowAt(index: Index, place: Place): Row {
+    const { page, slot } = this.placeOfRow(index, place);
+    return this.codec.decode(page.bytes, page.valueStart(slot), page.valueEnd(slot));
+  }
+
+  /** Returns the entry of the primary key that an entry of an index names. @throws AeronError MALFORMED_DATA */
+  placeOfRow(index: Index, place: Place): Place {
+    const { page, slot } = place;
+    const found = index === this.primary ? place : this.primary.tree.find(page.keyAt(slot, fieldsLengthAt(page, slot)));
+    if (found.slot < 0) {
       throw new AeronError('MALFORMED_DATA', `index '${index.name}' of ${this.title} names a row that is missing`);
     }
-    return row;
+    return found;
   }
 
   /** Yields the rows in key order, beginning at a rank. The table must not change meanwhile. */
@@ -147,11 +153,12 @@ export class TableStore implements TableSummary {
 
   /**
    * Checks a new row, or the replacement of one, and changes nothing.
+   * @param repeatsSchema whether a schema that changes its argument is detected
    * @throws AeronError INVALID_ROW, INVALID_KEY, NOT_PLAIN_DATA; Rejection DUPLICATE_KEY
    */
-  prepare(before: Version | undefined, given: unknown): Change {
+  prepare(before: Version | undefined, given: unknown, repeatsSchema: boolean = false): Change {
     const { indexes, title, revision } = this;
-    const row = checkedRow(this.schema, given, title);
+    const row = (repeatsSchema && !this.keepsRows ? repeatableRow : checkedRow)(this.schema, given, title);
     const shape = Object.keys(row);
     const bytes = this.codec.encode(row, shape);
     if (bytes.length > MAX_VALUE_LENGTH) {
@@ -192,6 +199,23 @@ export class TableStore implements TableSummary {
     this.replace(after, before);
     this.hash = oldHash;
     this.codec.shapes.length = oldShapeCount;
+  }
+
+  /** Undoes all changes since a copy was made, which must not be used any more. */
+  revertTo(copy: TableStore): void {
+    for (let i = 0; i < this.indexes.length; i++) {
+      this.indexes[i]!.tree.revertTo(copy.indexes[i]!.tree);
+    }
+    this.revision++;
+    this.hash = copy.hash;
+    this.codec.shapes.length = copy.codec.shapes.length;
+  }
+
+  /** Ends a copy. It stays readable until the next write to the original. */
+  release(): void {
+    for (const { tree } of this.indexes) {
+      tree.release();
+    }
   }
 
   /**
@@ -288,7 +312,8 @@ export class TableStore implements TableSummary {
     return { row, bytes, keys, hash: Math.imul(hash ^ (hash >>> 15), 0x85eb_ca6b) ^ (hash >>> 7) };
   }
 
-  private fieldsOf({ fields }: IndexSpec, row: Row): Key {
+  /** Encodes the fields of a key or an index in a row. @throws AeronError INVALID_KEY */
+  fieldsOf({ fields }: IndexSpec, row: Row): Key {
     let key = '';
     for (const field of fields) {
       key = this.extendKey(key, field, row[field]);

@@ -1,6 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { checkNames, type Validator } from '../definition/mod.ts';
 import { show } from '../encoding/mod.ts';
+import { declareEmpty } from './declarations.ts';
 import { isRow } from './row-schema.ts';
 import { emptyIndexes, type IndexSpec, TableStore } from './store.ts';
 import type { Fields, Table, TableIndex, ValuesOf } from './types.ts';
@@ -69,7 +70,9 @@ export function table(
       specs.push(specOf(name, fields, named === unique));
     }
   }
-  return viewOf(new TableStore(undefined, schema, emptyIndexes(specs)));
+  const store = new TableStore(undefined, schema, emptyIndexes(specs));
+  declareEmpty(store);
+  return viewOf(store);
 }
 
 function specOf(name: string, given: unknown, isUnique: boolean): IndexSpec {

@@ -97,6 +97,22 @@ export class Tree {
     return copy;
   }
 
+  /** Gives up the pages, so that other trees can change them in place. They stay readable until then. */
+  release(): void {
+    for (const page of this.groups.flatMap(({ pages }) => pages)) {
+      page.holders--;
+    }
+  }
+
+  /** Takes over the entries of a copy, which must not be used any more. */
+  revertTo({ groups, size, length }: Tree): void {
+    this.release();
+    this.groups = groups;
+    this.size = size;
+    this.length = length;
+    this.guide = undefined;
+  }
+
   /** Returns the place of a key until the next use of the tree. Its slot is negative if the key is missing. */
   find(key: Key): Place {
     const { groups, place } = this;

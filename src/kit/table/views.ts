@@ -1,12 +1,14 @@
 import { AeronError } from '../../platform/mod.ts';
 import { setProperty, show, TABLE } from '../encoding/mod.ts';
+import { checkReadable } from './declarations.ts';
 import { END } from './keys.ts';
 import type { Key } from './page.ts';
 import { cursorAt, invalidRange, rangeOf } from './range.ts';
+import { deleteRange } from './range-delete.ts';
 import type { Row } from './row-codec.ts';
 import { invalidRow, isRow } from './row-schema.ts';
 import { Scan, type TableAccess } from './scan.ts';
-import { emptyIndexes, type Index, TableStore } from './store.ts';
+import { emptyIndexes, type Index, TableStore, type Version } from './store.ts';
 import type { TablePage } from './types.ts';
 
 const DEFAULT_PAGE_LIMIT = 50;
@@ -55,6 +57,11 @@ class IndexView {
     return Math.min(range.limit, Math.max(0, tree.rankOf(range.high) - tree.rankOf(range.low)));
   }
 
+  deleteRange(options?: Row): number {
+    this.#access.checkWritable('tableRemovals');
+    return deleteRange(this.#store, this.#access, rangeOf(this.#store, this.#index, options), options);
+  }
+
   [Symbol.iterator](): Scan {
     return this.scan();
   }
@@ -95,28 +102,30 @@ export class TableView extends IndexView {
 
   insert(row: unknown): Row {
     this.#access.checkWritable();
-    const change = this.#store.prepare(undefined, row);
+    const change = this.#store.prepare(undefined, row, this.#access.repeatsSchema);
     this.#access.apply(change);
     return change.after!.row;
   }
 
   update(key: unknown, changes: unknown): Row {
     const store = this.#store;
-    this.#access.checkWritable();
-    if (!isRow(changes)) {
-      throw invalidRow(store.title, 'update() needs the key and an object with the changed fields');
+    const replaces = typeof changes === 'function';
+    this.#access.checkWritable(replaces ? 'tableRemovals' : undefined);
+    const given: unknown = replaces ? changes(this.#existing(key).row) : changes;
+    if (!isRow(given)) {
+      throw invalidRow(
+        store.title,
+        'update() needs the key and an object with the changed fields, or a function that returns the whole row',
+      );
     }
     // An optional input that is passed on must not reset its field to the default.
-    const fields = Object.entries(changes).filter(([, value]) => value !== undefined);
-    const before = store.versionAt(this.#read(key, true));
-    if (before === undefined) {
-      throw store.rejection('ROW_NOT_FOUND', store.primary, `has no row with the key ${show(key)}`);
-    }
-    const merged = { ...before.row };
+    const fields = Object.entries(given).filter(([, value]) => value !== undefined);
+    const before = this.#existing(key);
+    const merged = replaces ? {} : { ...before.row };
     for (const [name, value] of fields) {
       setProperty(merged, name, value);
     }
-    const change = store.prepare(before, merged);
+    const change = store.prepare(before, merged, this.#access.repeatsSchema);
     const dropped = fields.find(([name]) => !Object.hasOwn(change.after!.row, name));
     if (dropped !== undefined) {
       throw invalidRow(store.title, `its schema has no field '${dropped[0]}'`);
@@ -152,6 +161,15 @@ export class TableView extends IndexView {
     return { size: this.size, firstRows: this.range({ limit: 10 }) };
   }
 
+  #existing(key: unknown): Version {
+    const store = this.#store;
+    const version = store.versionAt(this.#read(key, true));
+    if (version === undefined) {
+      throw store.rejection('ROW_NOT_FOUND', store.primary, `has no row with the key ${show(key)}`);
+    }
+    return version;
+  }
+
   #read(given: unknown, readsRow: boolean): Key {
     const { primary } = this.#store;
     this.#access.check();
@@ -164,7 +182,9 @@ export class TableView extends IndexView {
 /** Returns a table for use outside of calls. One that is only declared cannot be changed, because modules may share it. */
 export function viewOf(store: TableStore): TableView {
   const view = new TableView(store, {
-    check() {},
+    repeatsSchema: false,
+    maxReadLength: Infinity,
+    check: () => checkReadable(store),
     onRead() {},
     apply: (change) => store.apply(change),
     checkWritable() {

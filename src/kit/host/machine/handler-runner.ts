@@ -1,7 +1,8 @@
 import { AeronError } from '../../../platform/mod.ts';
 import { type Caller, Rejection } from '../../definition/mod.ts';
-import { hashOf, parseSlotKey, roughLength, unorderedHashOf } from '../../encoding/mod.ts';
+import { hashOf, hasRule, parseSlotKey, roughLength, unorderedHashOf } from '../../encoding/mod.ts';
 import type { TrackedState } from '../../state/mod.ts';
+import { refuseDeclarations } from '../../table/mod.ts';
 import { userKey } from './access.ts';
 import type { Answers, Question, Sender } from './answers.ts';
 import { KEY_REUSED, memoryFull, tooManyKeys } from './call-failures.ts';
@@ -271,12 +272,15 @@ export class HandlerRunner {
   }
 
   #begin({ title }: Run, input: unknown, { position }: LogEntry, run: number): void {
+    const { format, service } = this.#machine;
+    refuseDeclarations(hasRule(format, 'unreadableDeclarations') ? service.state : undefined);
     for (const observer of this.#machine.observers) {
       observer.onBegin?.(title, input, position, run);
     }
   }
 
   #end(error: unknown, isInterrupted = false): void {
+    refuseDeclarations(undefined);
     for (const observer of this.#machine.observers) {
       observer.onEnd?.(error, isInterrupted);
     }

@@ -3,6 +3,7 @@ import { guardedPart, ignoringRejections, scoped, scopeOf, useClock } from '../.
 import { AeronError } from '../../../platform/mod.ts';
 import { type Access, type AnyHandler, type AnyService, type Context, Rejection } from '../../definition/mod.ts';
 import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { declareTables, tablesIn } from '../../table/mod.ts';
 import { AccessDenied, admit, isGranted, ruleOf } from './access.ts';
 import type { HandlerContext } from './handler-context.ts';
 import { addResult, failureOf, rejectionOf } from './outcome-encoding.ts';
@@ -69,7 +70,9 @@ export function isPortable(service: AnyService): boolean {
 
 /** Creates the initial state of a service. Errors of the determinism guard name `state()`. */
 export function initialStateOf(service: AnyService): unknown {
-  return partOf(service, 'state()', () => service.state())();
+  const initial = partOf(service, 'state()', () => service.state())();
+  declareTables(service.state, tablesIn(initial));
+  return initial;
 }
 
 /**

@@ -104,6 +104,7 @@ export class ServiceCore implements Machine {
     this.topics = new Topics({ [EFFECTS]: { history: 1 }, ...service.topics });
     this.outbox = new Outbox(service.effects, () => this.topics.publish(EFFECTS, WAKE_UP));
     this.state = new TrackedState(state, format, decodedLength !== undefined);
+    this.state.tableLimits.maxStateLength = service.limits.maxStateLength;
     this.stateLength = decodedLength ?? roughLength(state);
     this.imports = new Imports(service, () => this.state.tables);
     this.#report = report;

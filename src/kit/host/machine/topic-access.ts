@@ -1,7 +1,8 @@
 import { useClock } from '../../../platform/guard/mod.ts';
 import type { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, type Caller, isPublic, Rejection, type Topic, type User } from '../../definition/mod.ts';
-import { decode, EFFECTS, encodeList, parseSubscription, type TopicRefusal } from '../../encoding/mod.ts';
+import { decode, EFFECTS, encodeList, hasRule, parseSubscription, type TopicRefusal } from '../../encoding/mod.ts';
+import { refuseDeclarations } from '../../table/mod.ts';
 import { AccessDenied, admit, isGranted, mayActAs, ruleOf } from './access.ts';
 import type { Question } from './answers.ts';
 import { HandlerContext, type LogEntry } from './handler-context.ts';
@@ -97,6 +98,7 @@ export class TopicView {
     decodedPages.set(page, messages);
     const context = new HandlerContext(core, entry, 0, this.#caller, true);
     context.user = this.#user;
+    refuseDeclarations(hasRule(core.format, 'unreadableDeclarations') ? service.state : undefined);
     try {
       return this.#limited(service, () => {
         useClock(context);
@@ -104,6 +106,7 @@ export class TopicView {
         return state.query((readable) => messages.map((message) => isGranted(when(readable, message, context))));
       });
     } finally {
+      refuseDeclarations(undefined);
       state.rollback();
     }
   }

@@ -134,15 +134,20 @@ export class Coordinator {
   chooseFormat({ isLeader, nowMs }: LogEntry, others: { readonly knownFormat: number } | undefined): void {
     const { format, state } = this.#p.upgrade.core;
     const isOld = isLeader && format !== NEWEST_FORMAT;
-    // The aeron-ts of such a log cannot read tables, so there is no downgrade to wait for.
-    const isNeeded = isOld && (this.needsFormats(nowMs) || (state.tables.size > 0 && !hasRule(format, 'tables')));
+    // An aeron-ts that cannot run this code leaves no downgrade to wait for.
+    const isNeeded =
+      isOld && (this.needsFormats(nowMs) || (state.tables.size > 0 && !hasRule(format, 'tables')));
     if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, isNeeded)) {
       this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
     }
   }
 
   /** Begins the switch when the digests show that all members are ready for it. */
-  chooseVersion(digest: Digest, { isLeader, nowMs, position }: LogEntry): void {
+  chooseVersion(
+    digest: Digest,
+    { isLeader, nowMs, position }: LogEntry,
+    others?: { readonly knownFormat: number },
+  ): void {
     const { cluster, members, upgrade } = this.#p;
     if (!isLeader || this.agreement === undefined) {
       return;
@@ -151,6 +156,13 @@ export class Coordinator {
     members.read(cluster);
     const stage = this.agreement.hear(digest, position);
     if (stage === undefined || upgrade.phase === 'paused' || upgrade.core.releases.pending) {
+      return;
+    }
+    const { format } = upgrade.core;
+    const isNewestKnown = (others?.knownFormat ?? NEWEST_FORMAT) >= NEWEST_FORMAT;
+    if (stage === 'agreed' && hasRule(format, 'tables') && format < NEWEST_FORMAT && isNewestKnown) {
+      // The next code may use what tables can do only in the newest format.
+      this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
       return;
     }
     if (this.#image !== undefined) {

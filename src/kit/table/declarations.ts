@@ -1,0 +1,40 @@
+import { AeronError } from '../../platform/mod.ts';
+import { propertyStep } from '../encoding/mod.ts';
+import type { TableStore } from './store.ts';
+
+/** The results of `table()`. */
+const empty = new WeakSet<TableStore>();
+/** The fields of an initial state that a table fills, by the `state` function: other versions may use it as a constant. */
+const fields = new WeakMap<TableStore, WeakMap<object, string>>();
+let running: object | undefined;
+
+export function declareEmpty(store: TableStore): void {
+  empty.add(store);
+}
+
+/** Records the tables that a `state` function has returned, which the state of a service only copies. */
+export function declareTables(state: object, tables: ReadonlyMap<string, TableStore>): void {
+  for (const [field, store] of tables) {
+    fields.set(store, (fields.get(store) ?? new WeakMap()).set(state, field));
+  }
+}
+
+/**
+ * A declaration has the name and the type of its table, but none of the rows that calls write.
+ * @param state the `state` function of the service whose handler begins; undefined when it has ended
+ */
+export function refuseDeclarations(state: object | undefined): void {
+  running = state;
+}
+
+/** @throws AeronError STALE_STATE */
+export function checkReadable(store: TableStore): void {
+  const field = running && fields.get(store)?.get(running);
+  if (field !== undefined || (running !== undefined && empty.has(store))) {
+    const path = field === undefined ? "the table in the handler's `state`" : `state${propertyStep(field)}`;
+    throw new AeronError(
+      'STALE_STATE',
+      `this is only the declaration of a table, without the rows that calls have written; read ${path} instead`,
+    );
+  }
+}
