@@ -15,7 +15,7 @@
  *     connection/   `connect`: gives a client its driver, route and members
  *     member/       `serve`: starts, holds and stops a member
  *     standby/      `standby`: answers queries from a copy of the log
- *     projection/   keeps a table of another database in step with a topic
+ *     projection/   keeps a table of another database in step with a table or a topic
  *     history/      replays the log of a member, to show past states and the calls that changed them
  *     http/         HTTP in front of a client, and the client for browsers
  *
@@ -49,6 +49,7 @@ export {
   type LiveQueries,
   mergeParts,
   Rejection,
+  type RowChange,
   type Service,
   type ServiceClient,
   type ServiceLimits,
@@ -57,6 +58,7 @@ export {
   type Topic,
   type TopicGap,
   type TopicReset,
+  tableTopic,
   topic,
   topicCursor,
   type User,
@@ -75,6 +77,7 @@ export {
   postgresStore,
   project,
   type SqlConnection,
+  type TableProjectionOptions,
 } from './projection/mod.ts';
 export { runEffects } from './run-effects.ts';
 export { serve } from './serve.ts';

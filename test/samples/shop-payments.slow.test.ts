@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { connect } from 'aeron-ts/kit';
 import { httpClient } from 'aeron-ts/kit/browser';
 import { nodeListener } from 'aeron-ts/kit/http';
@@ -42,7 +43,7 @@ describe('The shop', { skip: WITHOUT_POSTGRES }, () => {
   const place = new Place();
   afterEach(() => place.clear());
 
-  it('agrees with its provider and Postgres on 1,000 orders, while 30% of answers fail and leaders and workers are killed', async () => {
+  it('agrees with its provider and Postgres on 1,000 orders, while 30% of answers fail and processes are killed, and after an import and a migration', async () => {
     await using postgres = await startPostgres();
     const provider = new Provider(0.3);
     let requests = 0;
@@ -87,7 +88,7 @@ describe('The shop', { skip: WITHOUT_POSTGRES }, () => {
 
     const published: Order[] = [];
     const following = (async () => {
-      for await (const order of tickets.follow('orders', { after: 0 })) {
+      for await (const { row: order } of tickets.follow('orders', { after: 0 })) {
         if (order.status !== 'paying' && published.push(order) === ORDERS) {
           return;
         }
@@ -103,16 +104,27 @@ describe('The shop', { skip: WITHOUT_POSTGRES }, () => {
       });
       await until('payments are in progress', () => requests > before + 250);
       const killed = leader;
-      await Promise.all([servers[killed]!.kill(), worker.kill()]);
-      [servers[killed], worker] = await Promise.all([start('server', killed), start('worker'), ...buying]);
+      await Promise.all([servers[killed]!.kill(), worker.kill(), projection.kill()]);
+      [servers[killed], worker, projection] = await Promise.all([
+        start('server', killed),
+        start('worker'),
+        start('projection'),
+        ...buying,
+      ]);
     }
     await following;
 
-    const pages = [await tickets.orderPage()];
-    while (pages.at(-1)!.next !== null) {
-      pages.push(await tickets.orderPage({ after: pages.at(-1)!.next }));
-    }
-    const orders = pages.flatMap(({ rows }) => rows);
+    const aeron = async (...words: string[]) => {
+      const command = [join(ROOT, 'build/dist/aeron.js'), ...words, '--credentials', keys.pathOf('operator')];
+      const child = new Child(words[0]!, process.execPath, command, {}, project);
+      assert.equal(await child.exit(PATIENCE_MS), 0, child.output);
+    };
+    const exported = async (): Promise<Order[]> => {
+      await aeron('export', 'orders', 'orders.jsonl', '--members', members.join());
+      const lines = readFileSync(join(project, 'orders.jsonl'), 'utf8').trim().split('\n');
+      return lines.map((line) => JSON.parse(line));
+    };
+    const orders = await exported();
     const paid = orders.filter(({ status }) => status === 'paid');
     assert.deepEqual(
       published.sort((a, b) => a.id - b.id),
@@ -137,14 +149,33 @@ describe('The shop', { skip: WITHOUT_POSTGRES }, () => {
       next: null,
     });
 
-    const sql = `SELECT id::float8, customer AS "user", seats, amount, status, charge_id AS "chargeId" FROM orders WHERE status <> 'paying' ORDER BY id`;
+    const sql = `SELECT id::float8, customer AS "user", seats, amount, status, charge_id AS "chargeId" FROM orders ORDER BY id`;
     const hasTable = async () =>
       (await postgres.pool.query("SELECT to_regclass('orders') AS name")).rows[0].name !== null;
-    while (!((await hasTable()) && (await postgres.pool.query(sql)).rows.length >= ORDERS)) {
-      assert.ok(!projection.ended, projection.output);
-      await setTimeout(100);
-    }
-    assert.deepEqual((await postgres.pool.query(sql)).rows, orders);
+    const untilProjected = async (expected: Order[]) => {
+      while (!((await hasTable()) && isDeepStrictEqual((await postgres.pool.query(sql)).rows, expected))) {
+        assert.ok(!projection.ended, projection.output);
+        await setTimeout(100);
+      }
+    };
+    await untilProjected(orders);
+
+    const imported = [1, 2].map((id) => ({ ...orders[0]!, id, user: 'earlier shop' }));
+    writeFileSync(join(project, 'earlier.jsonl'), imported.map((order) => `${JSON.stringify(order)}\n`).join(''));
+    await aeron('import', 'orders', 'earlier.jsonl', '--members', members.join());
+    await untilProjected([...imported, ...orders]);
+
+    const source = join(project, 'src/shop.ts');
+    const migration = `version: 2, migrate: { 1(old: State) {
+      old.orders.delete(1);
+      for (const { id, amount } of old.orders) old.orders.update(id, { amount: amount * 2 });
+    } },`;
+    assert.doesNotMatch(readFileSync(source, 'utf8'), /publish/);
+    writeFileSync(source, readFileSync(source, 'utf8').replace("name: 'shop',", `$& ${migration}`));
+    await aeron('deploy', members[0]!, 'src/shop.ts', '--yes');
+    const migrated = [imported[1]!, ...orders].map((order) => ({ ...order, amount: order.amount * 2 }));
+    assert.deepEqual(await exported(), migrated);
+    await untilProjected(migrated);
     assert.deepEqual(
       await Promise.all([worker, projection, web].map((each) => each.kill('SIGTERM', PATIENCE_MS))),
       [0, 0, 0],

@@ -10,8 +10,7 @@ console.log(`the projection has started: process ${process.pid}`);
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, client.close);
 
 await project(client, {
-  topic: 'orders',
-  load: (after?: string) => client.orderPage({ after }),
+  table: 'orders',
   store: postgresStore(pool, 'orders'),
   clear: (db) =>
     db.query(`CREATE TABLE IF NOT EXISTS orders
@@ -19,9 +18,11 @@ await project(client, {
               DELETE FROM orders`),
   write: (db, { id, user, seats, amount, status, chargeId }) =>
     db.query(
-      'INSERT INTO orders VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (id) DO UPDATE SET status = $5, charge_id = $6',
+      `INSERT INTO orders VALUES ($1, $2, $3, $4, $5, $6)
+       ON CONFLICT (id) DO UPDATE SET customer = $2, seats = $3, amount = $4, status = $5, charge_id = $6`,
       // Postgres refuses text that contains NUL, and one such name would block all later orders.
       [id, user.replaceAll('\0', '\uFFFD'), seats, amount, status, chargeId],
     ),
+  remove: (db, { id }) => db.query('DELETE FROM orders WHERE id = $1', [id]),
 });
 await pool.end();

@@ -1,4 +1,4 @@
-import { defineService, effect, Rejection, table, topic, topicCursor, user } from 'aeron-ts/kit';
+import { defineService, effect, Rejection, table, tableTopic, user } from 'aeron-ts/kit';
 import { z } from 'zod';
 
 const HOLD_MS = 120_000;
@@ -55,7 +55,8 @@ export const shop = defineService({
   // A deploy is refused if the stored data does not match this, or the schemas of the tables.
   stateSchema: z.object({ seats: z.map(z.string(), seatSchema), lastOrder: z.number() }),
   state: initialState,
-  topics: { orders: topic<Order>({ access: 'client', history: 10_000 }) },
+  // Every write to the table of that name, for the projection.
+  topics: { orders: tableTopic<Order>({ access: 'client' }) },
   effects: {
     charge: effect<Charge, { chargeId: string }>({
       timeout: '3s',
@@ -109,7 +110,6 @@ export const shop = defineService({
         state.lastOrder = id;
         const order = state.orders.insert({ id, user: ctx.user.id, seats, amount, status: 'paying', chargeId: null });
         ctx.effect('charge', { order: id, amount, card });
-        ctx.publish('orders', order);
         return order;
       },
     },
@@ -124,13 +124,12 @@ export const shop = defineService({
     },
   },
   outcomes: {
-    charge(state, outcome, ctx) {
+    charge(state, outcome) {
       const order = state.orders.update(outcome.input.order, {
         status: outcome.ok ? 'paid' : 'declined',
         chargeId: outcome.ok ? outcome.result.chargeId : null,
       });
       for (const seat of order.seats) state.seats.get(seat)!.status = outcome.ok ? 'sold' : 'free';
-      ctx.publish('orders', order);
     },
   },
   queries: {
@@ -145,12 +144,6 @@ export const shop = defineService({
       input: pageInput,
       handle: (state, { after }, ctx) =>
         state.orders.byUser.page({ prefix: [ctx.user.id], reverse: true, after, limit: 5 }),
-    },
-    /** All orders, for the projection. */
-    orderPage: {
-      access: 'client',
-      input: pageInput,
-      handle: (state, { after }, ctx) => ({ ...state.orders.page({ after }), cursor: topicCursor(ctx, 'orders') }),
     },
   },
 });

@@ -4,6 +4,7 @@ import { checkDefinition } from './check-definition.ts';
 import type { Effect, EffectInputs, OutcomeHandlers } from './effect.ts';
 import type { CheckedHandler, Context, EffectContext, GuardedHandler, Handle, Validator } from './handler.ts';
 import type { AnyService, Definition, Service, ServiceLimits } from './service.ts';
+import { withRowsQueries } from './table-topic.ts';
 import type { Topic } from './topic.ts';
 
 const DEFAULT_LIMITS: ServiceLimits = {
@@ -161,5 +162,6 @@ export function defineService<
   checkNames('a definition', definition, FIELDS, 'INVALID_DEFINITION');
   checkNames(`limits of service '${definition.name}'`, definition.limits ?? {}, DEFAULT_LIMITS, 'INVALID_DEFINITION');
   checkDefinition(service as unknown as AnyService);
+  Object.assign(service, { queries: withRowsQueries(service.queries, service.topics) });
   return Object.freeze(service) as unknown as Service<State, Commands, Queries, Timers, Topics, GivenUser, Effects>;
 }

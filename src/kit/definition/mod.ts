@@ -50,7 +50,18 @@ export type {
   TopicReset,
   UserOf,
   WithQueries,
+  WithTopics,
 } from './service-client.ts';
+export {
+  isTableTopic,
+  notFollowed,
+  type RowChange,
+  type RowsAnswer,
+  type RowsQuestion,
+  rowsQueryOf,
+  TABLE_ROWS,
+  tableTopic,
+} from './table-topic.ts';
 export { DEFAULT_HISTORY, type Topic, topic } from './topic.ts';
 export { TOPIC_CURSOR, topicCursor } from './topic-cursor.ts';
 export { firstNewest, versionsOf } from './versions.ts';

@@ -13,7 +13,8 @@ export type ServiceClient<Defined> =
     ? Calls<Commands, UserOf<Defined>> &
         Calls<Queries, UserOf<Defined>> &
         ClientMembers<Topics> &
-        WithQueries<keyof Queries>
+        WithQueries<keyof Queries> &
+        WithTopics<Topics>
     : never;
 
 /** A user of a service, as callers pass it. */
@@ -166,6 +167,13 @@ export interface WithQueries<Names> {
 }
 
 declare const QUERY_NAMES: unique symbol;
+
+/** Tells the compiler the topics of a client. No such property exists at run time. */
+export interface WithTopics<Topics> {
+  readonly [TOPICS]?: Topics;
+}
+
+declare const TOPICS: unique symbol;
 
 /** The names of the queries of a client; those of all its calls if its type does not distinguish them. */
 export type QueryName<Client> = string &

@@ -1,4 +1,4 @@
-import type { ProjectionStore } from './project.ts';
+import type { ProjectionStore } from './options.ts';
 
 /** A connection in a transaction, as the package `pg` provides it. */
 export interface SqlConnection {

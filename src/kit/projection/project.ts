@@ -1,5 +1,16 @@
 import { AeronError } from '../../platform/mod.ts';
-import { checkNames, type Following, type FollowOptions, parseCursor, Rejection } from '../definition/mod.ts';
+import {
+  checkNames,
+  type Following,
+  type FollowOptions,
+  parseCursor,
+  Rejection,
+  type RowChange,
+  type Topic,
+  type WithTopics,
+} from '../definition/mod.ts';
+import { type Feed, tableFeed, topicFeed, type Wait } from './feeds.ts';
+import type { ProjectionOptions, ProjectionStore, TableProjectionOptions } from './options.ts';
 
 const MAX_BATCH = 500;
 const FIRST_DELAY_MS = 100;
@@ -7,75 +18,53 @@ const LAST_DELAY_MS = 5000;
 /** Errors that another attempt would repeat. */
 const FINAL_CODES = ['CONFIGURATION', 'FORBIDDEN_CALL', 'UNAUTHENTICATED', 'UNKNOWN_TOPIC', 'RESULT_TOO_LONG'];
 
-/** A database that stores a cursor atomically with the rows. */
-export interface ProjectionStore<Db> {
-  /** Returns the stored cursor; undefined if there is none. */
-  read(): Promise<string | undefined>;
-  /**
-   * In one transaction, runs `write` and stores the cursor that it returns. Returns that cursor; or undefined, without running
-   * `write`, if the stored one is not `from`, because another process has advanced it.
-   */
-  advance(from: string | undefined, write: (db: Db) => Promise<string>): Promise<string | undefined>;
-}
-
-export interface ProjectionPage<Row, Key> {
-  readonly rows: Iterable<Row>;
-  /** `topicCursor(ctx, topic)` of the query. */
-  readonly cursor: string;
-  /** The input for the next page; undefined or null after the last one. */
-  readonly next?: Key | null | undefined;
-}
-
-export interface ProjectionOptions<Row, Db, Key, Topic extends string = string> {
-  /** The topic on which the service publishes the whole row after each change. */
-  readonly topic: Topic;
-  /** Queries a page of the current rows. The first call gets undefined. */
-  readonly load: (next: Key | undefined) => Promise<ProjectionPage<Row, Key>>;
-  /** Stores the rows and the cursor, such as `postgresStore`. */
-  readonly store: ProjectionStore<Db>;
-  /** Empties the table before a rebuild, and creates it if necessary. */
-  readonly clear: (db: Db) => Promise<unknown>;
-  /** Inserts or replaces a row. */
-  readonly write: (db: Db, row: Row) => Promise<unknown>;
-  /** Gets each error after which the projection tries again; `console.error` by default. */
-  readonly onError?: (error: unknown) => void;
-  /** Stops the projection. */
-  readonly signal?: AbortSignal | undefined;
-}
-
 interface Source<Topic> {
   follow(topic: Topic, options?: FollowOptions): Following<unknown>;
   readonly closed?: Promise<unknown>;
 }
 
-const OPTIONS = {
-  topic: true,
-  load: true,
-  store: true,
-  clear: true,
-  write: true,
-  onError: true,
-  signal: true,
+type RowOf<Declared> = Declared extends Topic<RowChange<infer Row>> ? Row : never;
+
+const REQUIRED = {
+  topic: ['topic', 'load', 'store', 'clear', 'write'],
+  table: ['table', 'store', 'clear', 'write', 'remove'],
 } as const;
 
 /**
- * Keeps a table in step with a topic, and rebuilds it from a query at first, after a gap and after a restore. It retries while
- * the database is down, and several processes may run the same projection. Resolves when it is stopped or the client is closed.
+ * Keeps a table of another database equal to a table of the service. It is rebuilt at first, after a gap and after a restore. It
+ * retries while the database is down, and several processes may run the same projection. Resolves when it is stopped or the
+ * client is closed.
+ *
+ * @throws Rejection or CallError if the service refuses the topic; AeronError CONFIGURATION, UNKNOWN_TOPIC
+ */
+export function project<Topics, Db, Table extends keyof Topics & string>(
+  client: WithTopics<Topics> & Source<NoInfer<Table>>,
+  options: TableProjectionOptions<RowOf<Topics[Table]>, Db, Table>,
+): Promise<void>;
+/**
+ * Does the same for other data, from a query and a topic on which handlers publish each changed row.
  *
  * @throws Rejection or CallError if the service refuses the query or the topic; AeronError CONFIGURATION
  */
-export async function project<Row, Db, Key, Topic extends string>(
+export function project<Row, Db, Key, Topic extends string>(
   client: Source<NoInfer<Topic>>,
   options: ProjectionOptions<Row, Db, Key, Topic>,
+): Promise<void>;
+export async function project<Db>(
+  client: Source<string>,
+  options: ProjectionOptions<unknown, Db, unknown> | TableProjectionOptions<unknown, Db>,
 ): Promise<void> {
-  checkNames('project', options, OPTIONS);
-  const missing = (['topic', 'load', 'store', 'clear', 'write'] as const).filter((name) => !options[name]);
+  const required = REQUIRED['table' in options ? 'table' : 'topic'];
+  checkNames('project', options, Object.fromEntries([...required, 'onError', 'signal'].map((name) => [name, true])));
+  const missing = required.filter((name) => !Reflect.get(options, name));
   if (missing.length > 0) {
     throw new AeronError('CONFIGURATION', `project() needs these options as well: ${missing.join(', ')}`);
   }
-  const { topic, onError = (error) => console.error(`The projection of '${topic}' will try again after:`, error) } =
-    options;
   const ending = new AbortController();
+  const wait: Wait = (call) => unlessAborted(call, ending.signal);
+  const feed = 'table' in options ? tableFeed(client, options, wait) : topicFeed(options, wait);
+  const { onError = (error) => console.error(`The projection of '${feed.topic}' will try again after:`, error) } =
+    options;
   const stop = () => ending.abort();
   let failure: unknown;
   void client.closed?.then((reason) => {
@@ -83,7 +72,7 @@ export async function project<Row, Db, Key, Topic extends string>(
     stop();
   });
   options.signal?.addEventListener('abort', stop, { signal: ending.signal });
-  const projection = new Projection(client, options, ending.signal);
+  const projection = new Projection(client, feed, options.store, ending.signal);
   while (!ending.signal.aborted && !options.signal?.aborted) {
     try {
       await projection.run();
@@ -102,58 +91,37 @@ export async function project<Row, Db, Key, Topic extends string>(
   }
 }
 
-class Projection<Row, Db, Key, Topic extends string> {
+class Projection<Db> {
   /** The number of attempts since the last batch was written. */
   failures = 0;
-  readonly #client: Source<Topic>;
-  readonly #options: ProjectionOptions<Row, Db, Key, Topic>;
+  readonly #client: Source<string>;
+  readonly #feed: Feed<Db>;
+  readonly #store: ProjectionStore<Db>;
   readonly #signal: AbortSignal;
   /** A cursor after which the topic cannot be followed. */
   #lostAt: string | undefined;
 
-  constructor(client: Source<Topic>, options: ProjectionOptions<Row, Db, Key, Topic>, signal: AbortSignal) {
+  constructor(client: Source<string>, feed: Feed<Db>, store: ProjectionStore<Db>, signal: AbortSignal) {
     this.#client = client;
-    this.#options = options;
+    this.#feed = feed;
+    this.#store = store;
     this.#signal = signal;
   }
 
   /** Returns when the cursor has become unusable, or another process has advanced it. */
   async run(): Promise<void> {
-    const { store } = this.#options;
-    const stored = await store.read();
+    const stored = await this.#store.read();
     const isUsable = stored !== undefined && stored !== this.#lostAt && parseCursor(stored) !== undefined;
-    const cursor = isUsable ? stored : await store.advance(stored, (db) => this.#rebuild(db));
+    const cursor = isUsable ? stored : await this.#store.advance(stored, (db) => this.#feed.rebuild(db));
     if (cursor !== undefined) {
+      await this.#feed.check();
       this.#signal.throwIfAborted();
       await this.#follow(cursor);
     }
   }
 
-  /** Returns the cursor of the first page. Later pages may be newer, but the messages in between lead to the same rows. */
-  async #rebuild(db: Db): Promise<string> {
-    const { topic, load, clear, write } = this.#options;
-    let page = await unlessAborted(load(undefined), this.#signal);
-    const cursor = page?.cursor;
-    if (typeof cursor !== 'string' || parseCursor(cursor) === undefined) {
-      throw new AeronError(
-        'CONFIGURATION',
-        `load() of a projection has returned the cursor ${cursor}; return { rows, cursor: topicCursor(ctx, '${topic}') } from the query`,
-      );
-    }
-    await clear(db);
-    for (;;) {
-      for (const row of page.rows) {
-        await write(db, row);
-      }
-      if (page.next === undefined || page.next === null) {
-        return cursor;
-      }
-      page = await unlessAborted(load(page.next), this.#signal);
-    }
-  }
-
   async #follow(after: string): Promise<void> {
-    const { topic, store, write } = this.#options;
+    const { topic, apply } = this.#feed;
     const ending = new AbortController();
     const { signal } = ending;
     this.#signal.addEventListener('abort', () => ending.abort(), { signal });
@@ -166,9 +134,9 @@ class Projection<Row, Db, Key, Topic extends string> {
     try {
       for await (const batch of batchesOf(this.#client.follow(topic, { after, signal, onGap: lose, onReset: lose }))) {
         signal.throwIfAborted();
-        cursor = await store.advance(cursor, async (db) => {
+        cursor = await this.#store.advance(cursor, async (db) => {
           for (const { message } of batch) {
-            await write(db, message as Row);
+            await apply(db, message);
           }
           return batch.at(-1)!.cursor;
         });

@@ -27,6 +27,7 @@ import {
   type Service,
   type ServiceClient,
   WATCH,
+  type WithTopics,
 } from '../definition/mod.ts';
 import { checkUser, decode, encode, timelineOf } from '../encoding/mod.ts';
 import { appVersionOf, identityIn, readServiceNote, STANDBY_PRINCIPAL, writeServiceNote } from '../host/mod.ts';
@@ -78,7 +79,7 @@ const OPTIONS: Readonly<Record<keyof StandbyOptions, true>> = {
 
 /** A standby of a service, with a method for each query, and `follow` for its topics. */
 export type ServiceStandby<Defined> = QueriesOf<Defined> &
-  Pick<ServiceClient<Defined>, 'follow' & keyof ServiceClient<Defined>> &
+  Pick<ServiceClient<Defined>, ('follow' | keyof WithTopics<unknown>) & keyof ServiceClient<Defined>> &
   AsyncDisposable & {
     /** Ends the standby. Queries that have not been answered are rejected. */
     close(): Promise<void>;

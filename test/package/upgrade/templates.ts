@@ -74,8 +74,8 @@ export const TEMPLATES = {
         const stored = async () => {
           const rows: Order[] = [];
           // The input was a number before the orders were in a table.
-          for (let input: Parameters<typeof reader.orderPage>[0]; ; ) {
-            const page = await reader.orderPage(input);
+          for (let input: unknown; ; ) {
+            const page: { rows: Order[]; next?: number | string } = await Reflect.get(reader, 'orderPage')(input);
             rows.push(...page.rows);
             if (!page.next) {
               return rows;

@@ -6,11 +6,15 @@ import {
   cursorOf,
   type Duration,
   durationMs,
+  isTableTopic,
+  type RowsQuestion,
+  TABLE_ROWS,
   type TimerOptions,
   TOPIC_CURSOR,
   type User,
 } from '../../definition/mod.ts';
 import { encode, hashOf, type LogFormat, MAX_EFFECT_LENGTH, NO_EFFECTS_YET } from '../../encoding/mod.ts';
+import type { FollowedTables } from './followed-tables.ts';
 import { EFFECT_OVERHEAD, type Outbox } from './outbox.ts';
 import { SeededRandom } from './random.ts';
 import type { Timers } from './timers.ts';
@@ -33,6 +37,7 @@ export interface Effects {
   readonly service: AnyService;
   readonly timers: Timers;
   readonly topics: Topics;
+  readonly followed: FollowedTables;
   readonly outbox: Outbox;
   readonly format: LogFormat;
   /** The id of the last created timer. */
@@ -139,9 +144,16 @@ export class HandlerContext implements Context {
     return this.#isQuery ? cursorOf(this.#effects.topics.page(topic, -1, 0).newest, this.#timeline) : undefined;
   }
 
+  [TABLE_ROWS](table: string, cursor: string, question: RowsQuestion | undefined): unknown {
+    return this.#effects.followed.rows(table, cursor, question);
+  }
+
   publish(topic: string, message: unknown): void {
     const { topics, service } = this.#effects;
     const { maxTopics } = service.limits;
+    if (isTableTopic(service.topics[topic])) {
+      throw new AeronError('UNKNOWN_TOPIC', `topic '${topic}' publishes the writes to its table; remove this publish`);
+    }
     if (!topics.has(topic)) {
       this.#checkDeclared(topic);
       this.#newTopics = (this.#newTopics ?? new Set()).add(topic);

@@ -16,6 +16,7 @@ import {
   withOpenTables,
 } from '../../table/mod.ts';
 import type { Client } from './clients.ts';
+import type { FollowedMark } from './followed-tables.ts';
 import { initialStateOf, partOf } from './handlers.ts';
 import type { ImportMark } from './imports.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
@@ -50,6 +51,7 @@ interface Snapshot {
   readonly packedKeys?: PackedKeysSnapshot;
   readonly timers: readonly Timer[];
   readonly lastTimerId: number;
+  readonly followed?: readonly FollowedMark[];
   readonly imports?: readonly ImportMark[];
   readonly outbox?: OutboxSnapshot;
   readonly stateLength: number;
@@ -74,6 +76,7 @@ export function encodeSnapshot(core: ServiceCore): Uint8Array {
 function snapshotOfCore(core: ServiceCore): Snapshot {
   const outbox = core.outbox.snapshot();
   const { raw, tables } = core.state;
+  const followed = core.followed.marks;
   return {
     ...(core.releases.table.lastId > 0 && { releases: core.releases.table }),
     state: mapTables(raw, () => null, tables),
@@ -86,6 +89,7 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
     ...(core.keys.packed.size > 0 && { packedKeys: core.keys.packed.snapshot() }),
     timers: [...core.timers],
     lastTimerId: core.lastTimerId,
+    ...(followed.length > 0 && { followed }),
     ...(core.imports.marks.length > 0 && { imports: core.imports.marks }),
     ...(outbox && { outbox }),
     stateLength: core.stateLength,
@@ -228,6 +232,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   for (const [name, newest, messages] of snapshot.topics) {
     core.topics.restore(name, new History(newest, messages));
   }
+  core.followed.continueFrom(snapshot.followed ?? []);
   return core;
 }
 

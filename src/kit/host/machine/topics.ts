@@ -114,6 +114,15 @@ export class Topics {
   }
 
   publish(name: string, message: Uint8Array): void {
+    this.#add(name, message, Object.hasOwn(this.#declared, name) ? this.#declared[name]!.history : DEFAULT_HISTORY);
+  }
+
+  /** Drops the history and passes over one number, so that every subscriber gets a gap. */
+  skip(name: string): void {
+    this.#add(name, NOTHING, 0);
+  }
+
+  #add(name: string, message: Uint8Array, limit: number): void {
     let history = this.#histories.get(name);
     if (history === undefined) {
       history = new History();
@@ -122,10 +131,7 @@ export class Topics {
     if (!this.#published.has(name)) {
       this.#published.set(name, history.newest);
     }
-    this.length += history.add(
-      message,
-      Object.hasOwn(this.#declared, name) ? this.#declared[name]!.history : DEFAULT_HISTORY,
-    );
+    this.length += history.add(message, limit);
   }
 
   /** Returns the topics with new messages since the last call, and the number of the last message before these. */

@@ -132,11 +132,11 @@ export class Coordinator {
 
   /** Offers the newest format when all members are ready for it. */
   chooseFormat({ isLeader, nowMs }: LogEntry, others: { readonly knownFormat: number } | undefined): void {
-    const { format, state } = this.#p.upgrade.core;
+    const { format, state, followed } = this.#p.upgrade.core;
     const isOld = isLeader && format !== NEWEST_FORMAT;
     // An aeron-ts that cannot run this code leaves no downgrade to wait for.
     const isNeeded =
-      isOld && (this.needsFormats(nowMs) || (state.tables.size > 0 && !hasRule(format, 'tables')));
+      isOld && (this.needsFormats(nowMs) || !followed.isEmpty || (state.tables.size > 0 && !hasRule(format, 'tables')));
     if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, isNeeded)) {
       this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
     }
