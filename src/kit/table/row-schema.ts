@@ -1,7 +1,7 @@
 import { ignoringRejections } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { ValidationIssue, Validator } from '../definition/mod.ts';
-import { emptyCopy, explained, fillCopy, unorderedHashOf } from '../encoding/mod.ts';
+import { explained, unorderedHashOf } from '../encoding/mod.ts';
 import type { Row } from './row-codec.ts';
 
 const MAX_ISSUE_LENGTH = 250;
@@ -44,7 +44,7 @@ export function repeatableRow(schema: RowSchema | undefined, given: unknown, tit
     const value = row[name];
     const isObject = typeof value === 'object' && value !== null;
     if (value !== before[name] || (isObject && !(isDate(value) && times?.get(value) === value.getTime()))) {
-      checkStoredRow(schema, row, title, deepCopyOf(row));
+      checkStoredRow(schema, row, title, hashesOf(row));
       break;
     }
   }
@@ -58,14 +58,20 @@ export function isIdentity(schema: RowSchema | undefined): boolean {
 
 /**
  * Checks that a schema accepts a row as it is.
- * @param copy is given to the schema
+ * @param hashes of fields as they are now, if the schema may change them in place
  * @throws AeronError INVALID_ROW, NOT_PLAIN_DATA
  */
-export function checkStoredRow(schema: RowSchema | undefined, row: Row, title: string, copy: Row = { ...row }): void {
-  const output = outputOf(schema, copy, title);
+export function checkStoredRow(
+  schema: RowSchema | undefined,
+  row: Row,
+  title: string,
+  hashes?: ReadonlyMap<string, number>,
+): void {
+  const output = outputOf(schema, { ...row }, title);
   try {
     const differs = (name: string): boolean =>
-      row[name] !== output[name] && unorderedHashOf(row[name], 0) !== unorderedHashOf(output[name], 0);
+      (row[name] !== output[name] || hashes?.has(name) === true) &&
+      (hashes?.get(name) ?? unorderedHashOf(row[name], 0)) !== unorderedHashOf(output[name], 0);
     const field = Object.keys(row).find(differs) ?? Object.keys(output).find(differs);
     if (field !== undefined) {
       const verb = row[field] === undefined ? 'adds' : output[field] === undefined ? 'drops' : 'changes';
@@ -125,14 +131,19 @@ function parseWithZod(schema: ZodSchema, given: unknown): ReturnType<Validator['
   return error === undefined ? { value: data } : { issues: error.issues };
 }
 
-function deepCopyOf(row: Row): Row {
+/** Hashes the fields that a schema could change in place. */
+function hashesOf(row: Row): Map<string, number> {
+  const hashes = new Map<string, number>();
   try {
-    const copy = emptyCopy(row);
-    fillCopy(copy, row, 1);
-    return copy as Row;
+    for (const name in row) {
+      if (typeof row[name] === 'object') {
+        hashes.set(name, unorderedHashOf(row[name], 0));
+      }
+    }
   } catch (error) {
-    throw explained(error, 'row');
+    throw explained(error, 'a field of the row');
   }
+  return hashes;
 }
 
 function isDate(value: unknown): value is Date {
