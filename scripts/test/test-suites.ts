@@ -29,7 +29,7 @@ const REPEATED: readonly (readonly [node: string | undefined, pattern: RegExp])[
 /** What only `.ci/run --all` runs. `npm run check` fails if this matches a test that the guarantees name. */
 const ONLY_WITH_ALL: readonly RegExp[] = [
   /^kit\/(testing\/planted-bugs|changes|contract\/(faults\.property|clients)|releases\/(processes|stuck|memory|stock|rows|rebuilt-image))\.slow$/,
-  /^kit\/(upgrade\/(rollout|switch)|full-(memory|disk)|host\/(members-differ|dispute)|history\/(history|tables))\.slow$/,
+  /^kit\/(upgrade\/(rollout|switch)|full-(memory|disk)|host\/(members-differ|dispute)|history\/(history|tables)|table\/million-rows)\.slow$/,
   /^(security\/(suites|processes)|launch\/(verify-determinism|node)|observe\/explain\/situations)\.slow$/,
   /^(cli\/transfer\/processes|playground\/play|samples\/shop-payments|cluster\/consensus\/(extension|missing-files))\.slow$/,
   /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention))\.slow$/,

@@ -72,6 +72,7 @@ export default async function loadKitService(
       ...(thread?.runningCallDirectory !== undefined && { observers: [new RunningCall(thread.runningCallDirectory)] }),
       releases,
       watchdog,
+      heapLimit: heap.limit,
     });
   }
   const { outline, options, running, archiveDir, clusterDir, containerOptions } = thread;
@@ -106,6 +107,7 @@ export default async function loadKitService(
     ...options,
     releases,
     watchdog,
+    heapLimit: heap.limit,
     observers: [runningObserver(running), new RunningCall(options.directory!)],
   });
   return kit;
@@ -118,7 +120,7 @@ export function serviceInThisThread(
   { options, policy = {} }: MemberThread,
 ): KitService {
   const own = { heap, watchdog, observers: [new RunningCall(options.directory!)], releases: releaseStoreOf(policy) };
-  return new KitService(service, ingressEndpoints, undefined, { ...options, ...own });
+  return new KitService(service, ingressEndpoints, undefined, { ...options, ...own, heapLimit: heap.limit });
 }
 
 async function loadSameCode(module: string, name: string, outline: Outline, ofMember: LoadedCode) {

@@ -50,6 +50,8 @@ export interface HostOptions extends RoleOptions, VerificationOptions {
   readonly isReporting?: boolean;
   /** The heap to watch; by default that of the thread. */
   readonly heap?: ServiceThread['heap'];
+  /** The size of this thread's heap in bytes, which limits the rows that a query reads at once. */
+  readonly heapLimit?: number;
   /** Starts the watchdog that interrupts queries. A simulation has none. */
   readonly watchdog?: () => RunWithin;
   /** Whether `topicCursor` omits the timeline, so that results follow from the log alone, as `simulate` checks. */
@@ -305,8 +307,7 @@ export class KitService implements ClusteredService {
     const onCore = (core: ServiceCore) => {
       this.#statistics?.addHandlers(core.service);
       core.skipped = this.#skipped;
-      core.state.tableLimits.heapLength =
-        unguarded(() => (this.#options.heap ?? this.#thread?.heap)?.limit) ?? Infinity;
+      core.state.tableLimits.heapLength = this.#options.heapLimit ?? Infinity;
       core.observers = [this.#checks, ...all].filter((observer) => observer !== undefined);
       this.#coordinator.reset();
     };
