@@ -4,11 +4,15 @@
  *
  *     npm run bundle && node build/test/bench/tables-main.js [number of rows ...]
  *
+ * With BENCH_BASELINE=<a built clone>, the table of that clone is measured too.
+ *
  * The stores are filled at the same time, and then measured one by one in CPU time, which includes the garbage collector's threads.
  * No store validates rows. SQLite computes no digest, and loads without a checksum.
  */
 import assert from 'node:assert/strict';
+import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ROOT } from '../../scripts/run.ts';
 import { MemberProcesses } from '../kit/member-processes.ts';
 import { Place } from '../robustness/place.ts';
 import { request } from '../soak/requests.ts';
@@ -17,7 +21,9 @@ import { callDuring, inBatches, startOrders } from './tables/order-cluster.ts';
 import { parseRows } from './tables/orders.ts';
 import type { Figures } from './tables/store-main.ts';
 
-const STORES: readonly string[] = ['table', 'Map', 'SQLite'];
+const BASELINE = process.env['BENCH_BASELINE'];
+const STORES: readonly string[] = ['table', ...(BASELINE === undefined ? [] : ['baseline']), 'Map', 'SQLite'];
+const STORE_MAIN = 'test/bench/tables/store-main.js';
 /** Ten million rows in a Map need more than the default heap. */
 const NODE_OPTIONS = '--expose-gc --max-old-space-size=12000';
 const FILL_TIMEOUT_MS = 1_800_000;
@@ -38,7 +44,11 @@ async function compare(place: Place, rows: number): Promise<void> {
   const cluster = new MemberProcesses(place, 1);
   await using client = await startOrders(cluster, { WITHOUT_FSYNC: 'true' });
   const stores = STORES.map((name) =>
-    place.node('test/bench/tables/store-main.js', [name, `${rows}`], { NODE_OPTIONS }),
+    name === 'baseline'
+      ? place.node(relative(join(ROOT, 'build'), join(BASELINE!, 'build', STORE_MAIN)), ['table', `${rows}`], {
+          NODE_OPTIONS,
+        })
+      : place.node(STORE_MAIN, [name, `${rows}`], { NODE_OPTIONS }),
   );
   await Promise.all([
     inBatches(rows, (count) => client.insert({ count, rows })),
