@@ -27,7 +27,7 @@ export const RELEASE_COMMANDS: readonly Command[] = [
     },
     summary: 'runs a service from its source with a gateway and the console, and deploys each save',
     example: 'dev --members 3',
-    details: `${SOURCE} Press k to kill the leader, u to undo a deploy, r to reset the data, and q to quit. See docs/build/development.md.`,
+    details: `${SOURCE} Press y to deploy a migration that loses data, k to kill the leader, u to undo a deploy, r to reset the data, and q to quit. See docs/build/development.md.`,
     run: async (line) => (await import('./service/dev.ts')).dev(line),
   }),
   command({
@@ -76,7 +76,9 @@ export const RELEASE_COMMANDS: readonly Command[] = [
     flags: {
       credentials,
       'dry-run': dryRun,
-      yes: toggle('deploys without asking, even if recent calls would have had different results'),
+      yes: toggle(
+        'deploys without asking, even if a migration loses data, or recent calls would have had different results',
+      ),
       'no-compare': toggle('does not replay recent calls, which copies the latest snapshot and log to this machine'),
       service: modulePath('the running code, for the comparison in a cluster that has no release yet'),
       name,

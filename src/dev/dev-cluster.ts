@@ -5,7 +5,7 @@ import { callerOf, requestEffects } from '../kit/client/mod.ts';
 import { parseRelease, type Release } from '../kit/code/release/mod.ts';
 import type { AnyService } from '../kit/definition/mod.ts';
 import { connect, type ServiceClient } from '../kit/mod.ts';
-import { deployWith, releasesWith } from '../operations/internal.ts';
+import { deployWith, releasesWith, type SwitchOptions } from '../operations/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { type Checkpoint, DevHistory } from './dev-history.ts';
 import { type MemberEvent, MemberProcesses } from './member-processes.ts';
@@ -100,8 +100,16 @@ export class DevCluster {
   }
 
   /** Resolves with whether the release was new. */
-  async deploy(release: Release, effects: string): Promise<boolean> {
-    const { changed } = await deployWith(this.#client!, release, { onCopy: false, dropUnusedFields: true });
+  async deploy(
+    release: Release,
+    effects: string,
+    confirmMigration: SwitchOptions['confirmMigration'],
+  ): Promise<boolean> {
+    const { changed } = await deployWith(this.#client!, release, {
+      onCopy: false,
+      dropUnusedFields: true,
+      confirmMigration,
+    });
     const [active, before] = changed ? await releasesWith(this.#client!) : [];
     if (active?.undoPosition !== undefined && before !== undefined) {
       this.history.add(before.version, active.undoPosition, this.readEffects() ?? '');

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../agrona/internal.ts';
 import { loadRelease, type Release } from '../kit/code/release/mod.ts';
 import type { AnyService } from '../kit/definition/mod.ts';
+import { acceptedBy, isAccepted, type MigrationReport } from '../kit/host/mod.ts';
 import { buildRelease } from '../operations/internal.ts';
 import { type ClusterEvent, DevCluster } from './dev-cluster.ts';
 import { DevEffects } from './dev-effects.ts';
@@ -21,6 +22,7 @@ export type DevEvent =
   | ClusterEvent
   | { readonly kind: 'deployed'; readonly release: Release; readonly isChanged: boolean; readonly durationMs: number }
   | { readonly kind: 'note'; readonly text: string }
+  | { readonly kind: 'migration'; readonly report: MigrationReport }
   | { readonly kind: 'restored'; readonly release: Release; readonly laterCallCount: number }
   | { readonly kind: 'reloaded'; readonly part: Part }
   | {
@@ -64,6 +66,9 @@ export class DevServer {
   #awaitsSave = false;
   /** The hash of the last release for which the data went back. A failed attempt is not repeated. */
   #rerunHash: string | undefined;
+  /** The release that was not deployed because it loses data, and whether the user has accepted that since. */
+  #lossy: { readonly hash: string; readonly losses: readonly string[]; isAccepted: boolean } | undefined;
+  #serviceWatch: SourceWatch | undefined;
   readonly #effects: DevEffects;
 
   /** @throws AeronError CONFIGURATION, ACTIVE_MARK_FILE */
@@ -113,7 +118,16 @@ export class DevServer {
     }
   }
 
+  /** Deploys the release that was held back because it loses data, if there is one and the source still builds it. */
+  acceptLoss(): void {
+    if (this.#lossy !== undefined) {
+      this.#lossy.isAccepted = true;
+      this.#serviceWatch?.invalidate();
+    }
+  }
+
   #restart(whileStopped: () => unknown): void {
+    this.#lossy = undefined;
     this.#offered = undefined;
     this.#awaitsSave = false;
     this.#whileStopped = whileStopped;
@@ -160,8 +174,9 @@ export class DevServer {
       const release = this.#cluster.readRelease() ?? (await this.#createCluster(signal));
       this.#http.service = loadRelease(release);
       const client = await this.#cluster.start(signal);
+      this.#serviceWatch = new SourceWatch((onFile) => this.#deploy(onFile, signal));
       const watches = new Map<Part, SourceWatch>([
-        ['service', new SourceWatch((onFile) => this.#deploy(onFile, signal))],
+        ['service', this.#serviceWatch],
         ['gateway', new SourceWatch((onFile) => this.#loadGateway(onFile))],
         ['web', new SourceWatch((onFile) => this.#http.page.build(this.#project, onFile))],
       ]);
@@ -229,8 +244,10 @@ export class DevServer {
     const beginMs = performance.now();
     let isReloaded = false;
     const awaitsSave = this.#awaitsSave;
+    const lossy = this.#lossy;
     this.#awaitsSave = false;
     this.#offered = undefined;
+    this.#lossy = undefined;
     try {
       const { release, service } = await this.#build(onFile);
       const effects = await this.#effects.build(this.#http.service!, service, onFile);
@@ -245,7 +262,10 @@ export class DevServer {
       if (isReloaded) {
         await this.#effects.stop(); // The old functions must not get the effects of the new release.
       }
-      const isChanged = await this.#cluster.deploy(release, effects);
+      const accepted = lossy?.isAccepted && lossy.hash === release.hash ? lossy.losses : [];
+      const isChanged = await this.#cluster.deploy(release, effects, (report) =>
+        this.#confirm(report, release, accepted),
+      );
       this.#offered = undefined;
       this.#http.service = service;
       this.#options.onEvent({ kind: 'deployed', release, isChanged, durationMs: performance.now() - beginMs });
@@ -255,6 +275,16 @@ export class DevServer {
     if (isReloaded) {
       this.#options.onEvent({ kind: 'reloaded', part: 'effects' });
     }
+  }
+
+  /** The question does not block, so that a save can answer it too. */
+  #confirm(report: MigrationReport, { hash }: Release, accepted: readonly string[]): boolean {
+    const isConfirmed = isAccepted(report, accepted);
+    if (!isConfirmed || accepted.length === 0) {
+      this.#options.onEvent({ kind: 'migration', report });
+    }
+    this.#lossy = isConfirmed ? undefined : { hash, losses: acceptedBy(report), isAccepted: false };
+    return isConfirmed;
   }
 
   async #loadGateway(onFile: OnFile): Promise<void> {

@@ -56,6 +56,11 @@ export class SourceWatch {
     }
   }
 
+  /** Makes the next poll build, although no file has changed. */
+  invalidate(): void {
+    this.#stamps = undefined;
+  }
+
   /** A change counts once two polls agree, so that "save all" and a formatter's second write lead to one build. */
   #hasSettledChange(stamps: ReadonlyMap<string, string>): boolean {
     const before = this.#lastSeen;

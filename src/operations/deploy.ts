@@ -3,14 +3,20 @@ import { callerOf } from '../kit/client/mod.ts';
 import { NEWEST_RULES, type Release, type Rules, rulesFor, rulesOf, withRules } from '../kit/code/release/mod.ts';
 import {
   type Activation,
+  acceptedBy,
   changeOfRules,
+  declarationOf,
   isPortableFile,
+  lossSentence,
+  type MigrationReport,
   NOT_SECURED,
   nameOfRelease,
   RELEASE_CALL,
   type ReleaseRequest,
   type ReleaseStatus,
   replacedBy,
+  reportIn,
+  undeclaredIn,
 } from '../kit/host/mod.ts';
 import { defaultPlatform, type Platform } from '../platform/mod.ts';
 
@@ -40,6 +46,12 @@ export interface SwitchOptions {
   readonly onCopy?: boolean | undefined;
   /** Whether removed or retyped fields that still have their initial value need no migration. By default, only in a rollback. */
   readonly dropUnusedFields?: boolean | undefined;
+  /**
+   * Called before the switch to a higher version, and in its dry run, with what the migrations do to the state. Called again if
+   * later calls make them lose more. Return false to cancel. By default, a loss that `drops` does not declare fails with
+   * DATA_LOSS, or is a warning to `onProgress` if the definition has no `drops`.
+   */
+  readonly confirmMigration?: ((report: MigrationReport) => boolean | Promise<boolean>) | undefined;
   /** Called with a sentence for each step. */
   readonly onProgress?: ((text: string) => void) | undefined;
 }
@@ -165,9 +177,13 @@ async function switchTo(
     onProgress?.(changeOfRules(isPortable));
   }
   const deploy = new Deploy(client, isStored ? { hash, version } : target, active?.hash, plan);
-  if (dryRun || review !== undefined) {
+  const isLater = version > (active?.version ?? callerOf(client).latestFacts!.version);
+  if (dryRun || review !== undefined || (isLater && plan.confirmMigration !== undefined)) {
     onProgress?.(`Trying ${nameOfRelease(hash)} on a copy of the state.`);
     await deploy.run(true);
+    if (isLater && active !== undefined && !deploy.hasReport) {
+      onProgress?.('The leader runs an earlier aeron-ts, which does not report what a migration loses.');
+    }
     await review?.();
   }
   if (dryRun) {
@@ -181,6 +197,8 @@ async function switchTo(
 
 /** The operator's side of `Releases`. */
 class Deploy {
+  hasReport: boolean = false;
+  readonly #acceptedLosses: string[] = [];
   readonly #client: object;
   readonly #target: Target;
   readonly #replaces: string | undefined;
@@ -208,12 +226,33 @@ class Deploy {
         );
         return await this.#until(id, (stage) => stage === undefined);
       } catch (error) {
+        const report = reportIn(error);
+        if (report !== undefined) {
+          await this.#confirm(report);
+          return dryRun ? undefined : this.run(false);
+        }
         if (attempt === MAX_ATTEMPTS || !AeronError.hasCode(error, 'DEPLOY_INTERRUPTED')) {
           throw error;
         }
         this.#plan.onProgress?.('The deploy was interrupted, and starts again.');
       }
     }
+  }
+
+  /** @throws AeronError DATA_LOSS, DEPLOY_REFUSED */
+  async #confirm(report: MigrationReport): Promise<void> {
+    const { confirmMigration, dryRun, onProgress } = this.#plan;
+    const isLossy = undeclaredIn(report).length > 0;
+    const advice = `Correct it, or if that is intended, add ${declarationOf(report)} to the definition`;
+    if (confirmMigration === undefined && isLossy && !report.requiresDeclaration) {
+      onProgress?.(`Warning: ${lossSentence(report)}. ${advice}.`);
+    } else if (confirmMigration === undefined ? isLossy : !(await confirmMigration(report)) && !dryRun) {
+      throw isLossy
+        ? new AeronError('DATA_LOSS', `nothing was deployed, because ${lossSentence(report)}. ${advice}`)
+        : new AeronError('DEPLOY_REFUSED', 'the deploy was not confirmed, and the previous code keeps serving');
+    }
+    this.hasReport = true;
+    this.#acceptedLosses.push(...acceptedBy(report));
   }
 
   async #begin(dryRun: boolean, length: number): Promise<number> {
@@ -226,6 +265,7 @@ class Deploy {
       dryRun,
       onCopy,
       dropUnusedFields,
+      acceptedLosses: this.#acceptedLosses,
     } as const;
     for (let poll = 0; poll < FORMAT_POLLS; poll++) {
       const status = await sendIfSupported(this.#client, request);

@@ -10,6 +10,7 @@
  *
  * @module aeron-ts/admin
  */
+export type { MigrationReport } from '../kit/host/mod.ts';
 export type { BackupInfo } from './backup-folder.ts';
 export { type BuildOptions, type BuiltRelease, buildRelease } from './build-release.ts';
 export { type ChangeOptions, ClusterAdmin, type ClusterStatus } from './cluster-admin.ts';

@@ -18,7 +18,13 @@ const PROGRESS_INTERVAL_MS = 3000;
 /** Ends a handler that never returns. */
 const COMPARE_TIMEOUT_MS = 300_000;
 
-export const SWITCH_OPTIONS = { dryRun: true, onCopy: true, dropUnusedFields: true, onProgress: true } as const;
+export const SWITCH_OPTIONS = {
+  dryRun: true,
+  onCopy: true,
+  dropUnusedFields: true,
+  confirmMigration: true,
+  onProgress: true,
+} as const;
 
 export interface DeployOptions extends SwitchOptions {
   /**

@@ -239,6 +239,10 @@ export const ERROR_CODES = {
     'The data of a recording is damaged, or its entry in the catalog is invalid.',
     'Restore the segment file or the catalog from a copy. `aeron archive-tool <dir> verify` shows what is left.',
   ],
+  DATA_LOSS: [
+    'A migration loses rows or values that `drops` does not declare.',
+    'Correct the migration. If the loss is intended, add the `drops` that the message quotes, or confirm the deploy.',
+  ],
   DEAD_PROCESS: [
     'In a simulation, a process has used its platform after it was killed.',
     'Start a new process on the simulated host.',

@@ -50,6 +50,10 @@ describe('`aeron dev` with earlier data', () => {
     await Promise.all([next(/first mail/), call('mail', 'first mail')]);
     await save('version: 2', /Deployed/);
     await save(times(0), /is ready/);
+    assert.match(dev.output, /\[0\]: \{ \$value: 5 \} -> \{ \$value: 0 \}.*Not deployed.*press y to lose/s);
+    assert.deepEqual(await call('rows'), [5]);
+    dev.type('y\n');
+    await next(/Deployed/);
     await call('add', 7);
     assert.deepEqual(await call('rows'), [0, 7]);
     await save(times(100), /is ready/);

@@ -37,6 +37,8 @@ export const ledger = defineService({
     balance: (state, account: string) => state.accounts.get(account) ?? 0n,
   },
   topics: { transfers: topic<Transfer>() },
+  // A migration that loses data is refused unless it is listed here, as in { 1: ['accounts[]'] }.
+  drops: {},
 });
 
 /** Types are gone when the program runs, and a client may send anything. */

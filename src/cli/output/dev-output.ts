@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import { messageOf, printableLines } from '../../agrona/internal.ts';
 import type { DevEvent, RunningService } from '../../dev/mod.ts';
+import { reportLines } from '../../kit/host/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { releaseText } from './release-output.ts';
 import { aligned, emphasised } from './terminal.ts';
@@ -78,6 +79,9 @@ export class DevOutput {
       case 'note':
         log(event.text);
         break;
+      case 'migration':
+        log(reportLines(event.report).join('\n  '));
+        break;
       case 'restored':
         log(`Went back to ${releaseText(event.release)} and its data, without ${event.laterCallCount} later call(s)`);
         break;
@@ -141,6 +145,9 @@ function adviceFor({ part, error, isServing, offeredVersion }: Extract<DevEvent,
   }
   if (offeredVersion !== undefined) {
     return `The previous code is still running. Press u to use the earlier data of version ${offeredVersion}.`;
+  }
+  if (AeronError.hasCode(error, 'DATA_LOSS')) {
+    return 'The previous code is still running. Fix this and save, or press y to lose this data.';
   }
   const reset = AeronError.hasCode(error, 'BUILD_FAILED') ? '' : ', or press r to reset the data, or u to undo';
   return `The previous code is still running. Fix this and save${reset}.`;

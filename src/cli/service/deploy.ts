@@ -1,9 +1,10 @@
 import { findServiceSource } from '../../dev/mod.ts';
+import { declarationOf, reportLines, undeclaredIn } from '../../kit/host/mod.ts';
 import { buildRelease, ClusterAdmin } from '../../operations/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
 import { confirmed } from '../confirm.ts';
-import { note } from '../output/history-output.ts';
+import { note, printLines } from '../output/history-output.ts';
 import { printComparison, printSwitch } from '../output/release-output.ts';
 
 type Line = AdminLine<
@@ -26,6 +27,19 @@ export async function deploy(line: Line): Promise<number> {
     rules: flags.rules,
     service: flags.service,
     onProgress: note,
+    confirmMigration(report) {
+      printLines(reportLines(report));
+      return (
+        undeclaredIn(report).length === 0 ||
+        flags.yes === true ||
+        confirmed(
+          'Lose this data?',
+          `nothing was deployed, because the migration loses data. Correct it, or if that is intended, add ${declarationOf(report)} ` +
+            'to the definition, or --yes to this command',
+          options.signal,
+        )
+      );
+    },
     confirm(comparison) {
       printComparison(comparison);
       const isAsked = comparison.differentCallCount + (comparison.rowProblems?.length ?? 0) > 0 && !flags.yes;

@@ -120,6 +120,8 @@ function readKeys(server: DevServer, output: DevOutput, quit: () => void): () =>
         server[asked]();
       }
       asked = undefined;
+    } else if (key === 'y') {
+      server.acceptLoss();
     } else if (key === 'u') {
       asked = server.undoVersion === undefined ? undefined : 'undo';
       output.printUndoQuestion(server.undoVersion);

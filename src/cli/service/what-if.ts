@@ -1,4 +1,5 @@
-import { type CallDifference, whatIf as replayBoth } from '../../kit/history/mod.ts';
+import { type CallDifference, whatIf as replayBoth, type WhatIfWithMigration } from '../../kit/history/mod.ts';
+import { reportLines } from '../../kit/host/mod.ts';
 import { UsageError } from '../arguments.ts';
 import { exactTime } from '../moments.ts';
 import {
@@ -35,7 +36,7 @@ export async function whatIf(line: HistoryLine): Promise<number> {
       printed += calls.length;
     }
   };
-  const { warnings, ...result } = await replayBoth(source, {
+  const { warnings, ...result }: WhatIfWithMigration = await replayBoth(source, {
     ...options,
     onProgress(progress) {
       print(progress.calls);
@@ -53,6 +54,7 @@ export async function whatIf(line: HistoryLine): Promise<number> {
       ...values.map(
         ({ path, before, after }) => `    ${path || 'state'}: is ${valueText(before)}, would be ${valueText(after)}`,
       ),
+      ...(result.migration ? reportLines(result.migration) : []),
       `Calls that differ: ${differentCallCount} of ${callCount}. Values that differ at the end: ${differentValueCount}.`,
     ]);
   }

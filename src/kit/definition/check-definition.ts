@@ -57,6 +57,7 @@ export function checkDefinition(service: AnyService): void {
     service.stateSchema === undefined || typeof service.stateSchema?.['~standard']?.validate === 'function',
     `stateSchema of ${who} is not a validator; use one that implements Standard Schema, such as zod's`,
   );
+  checkDrops(service, who);
   checkPrevious(service);
   checkEffects(service, who);
   for (const [key, limit] of Object.entries(limits)) {
@@ -79,6 +80,15 @@ function checkEffects({ effects, outcomes }: AnyService, who: string): void {
     check(Object.hasOwn(effects, key), `outcomes.${key} of ${who} has no effect of that name; declare it in effects`);
     checkHandler(`outcomes.${key} of ${who}`, handler);
   }
+}
+
+function checkDrops({ drops = {}, version }: AnyService, who: string): void {
+  const isList = (paths: unknown): boolean => Array.isArray(paths) && paths.every((path) => typeof path === 'string');
+  const isStep = (key: string): boolean => isCount(Number(key)) && Number(key) < version;
+  check(
+    Object(drops) === drops && Object.entries(drops).every(([key, paths]) => isStep(key) && isList(paths)),
+    `drops of ${who} must list paths by step, and each step must be below version ${version}; write drops: { 1: ['orders.note'] }`,
+  );
 }
 
 function checkPrevious({ name, version, previous }: AnyService): void {

@@ -32,6 +32,7 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
   effects: true,
   outcomes: true,
   migrate: true,
+  drops: true,
   previous: true,
   limits: true,
   hidden: true,

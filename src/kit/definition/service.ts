@@ -48,6 +48,11 @@ export interface Definition<
    */
   readonly migrate?: Steps<NoInfer<State>, Version>;
   /**
+   * The data that each step of `migrate` is meant to lose: `{ 1: ['drafts', 'orders[]', 'users.fax'] }` names a whole collection,
+   * some of its rows, and the values of a field. With this option, even `{}`, any other loss is refused unless an operator confirms it.
+   */
+  readonly drops?: { readonly [version: number]: readonly string[] } | undefined;
+  /**
    * The definition of the version before. With it, the members can be replaced one by one while the service runs: they continue
    * with that version until all of them have this one, and then switch at one position of the log. See docs/operate/rolling-upgrades.md.
    */
@@ -128,6 +133,7 @@ export interface Service<
   readonly effects: Effects;
   readonly outcomes: Readonly<Record<string, AnyHandler>>;
   readonly migrate: { readonly [version: number]: (state: never) => unknown };
+  readonly drops?: { readonly [version: number]: readonly string[] } | undefined;
   readonly previous?: Service | undefined;
   readonly limits: ServiceLimits;
   readonly hidden: readonly string[];

@@ -32,3 +32,4 @@ export { type MessageOptions, messagesOf } from './messages.ts';
 export { parsePath } from './path.ts';
 export type * from './results.ts';
 export { StoredReleases } from './stored-releases.ts';
+export type { WhatIfWithMigration } from './what-if.ts';

@@ -1,7 +1,8 @@
+import { messageOf } from '../../agrona/internal.ts';
 import type { Report } from '../../threads/mod.ts';
 import { isReleaseFile, ownWordsOf, parseRelease, readRelease } from '../code/release/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
-import { migratedCore } from '../host/mod.ts';
+import { type MigrationReport, migratedCore, migrationReportOf } from '../host/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
 import { type AppliedCall, BRIEF, changeOf, type EncodedOutput } from './applied-call.ts';
 import type { Code } from './code.ts';
@@ -21,6 +22,11 @@ interface Effect {
   readonly hash: number;
 }
 
+export interface WhatIfWithMigration extends WhatIf {
+  /** What the migrations of a later version do to the state at the end. The review of a deploy gets that from the leader. */
+  readonly migration?: MigrationReport;
+}
+
 const OUT_OF_TIME = Symbol('out of time');
 /** The shares of the log after which a review tries again to start. */
 const LATER_STARTS: readonly number[] = [0.5, 0.9, 1];
@@ -35,7 +41,7 @@ export function compareVersions(
   [original, other]: readonly [Code, Code],
   options: WhatIfOptions,
   report: Report<WhatIfProgress>,
-): WhatIf {
+): WhatIfWithMigration {
   const { limit = 100, answersOnly = false, reviewMs } = options;
   const { from: earliest, to, warnings } = log.resolve(options);
   let from = earliest;
@@ -80,7 +86,7 @@ export function compareVersions(
   );
   if (isReview && isMigrated) {
     warnings.push(
-      'Changes to the state are not compared, because the release migrates it. `aeron what-if` shows them.',
+      'The changes of these calls to the state are not compared, because the release migrates it. `aeron what-if` shows them.',
     );
   }
   const scope = {
@@ -136,6 +142,7 @@ export function compareVersions(
   const stored = replay.service.state;
   const inherited = rows && isMigrated ? inheritedState(replay.service, other) : stored;
   const rowProblems = rows?.findProblems(stored, inherited, second.state, other.service.stateSchema !== undefined);
+  const migration = answersOnly || isReview ? undefined : migrationOf(replay.service, other, warnings);
   return {
     from,
     to: replay.position < to.position ? log.momentAt({ position: replay.position }) : to,
@@ -145,8 +152,24 @@ export function compareVersions(
     differentValueCount,
     values: changes,
     ...(rowProblems && { rowProblems }),
+    ...(migration && { migration }),
     warnings: [...original.warnings, ...warnings],
   };
+}
+
+function migrationOf({ kit }: WatchedService, { service }: Code, warnings: string[]): MigrationReport | undefined {
+  if (service.version <= kit.version) {
+    return undefined;
+  }
+  try {
+    return migrationReportOf(
+      kit.core,
+      migratedCore(kit.core, service, () => {}),
+    );
+  } catch (error) {
+    warnings.push(`The other code does not accept the state at the end: ${messageOf(error)}`);
+    return undefined;
+  }
 }
 
 function takesOver(second: WatchedService, original: WatchedService, mayFail: boolean): boolean {

@@ -65,6 +65,8 @@ export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.
 export { handlersOf } from './statistics/handlers-of.ts';
 export { StopPhase, type StopSignal } from './stop-signal.ts';
 export { switchEventOf } from './switch/entries.ts';
+export { migrationReportOf } from './switch/migration-check.ts';
+export * from './switch/migration-report.ts';
 export { ReleaseCode } from './switch/release-code.ts';
 export type { Image, ImageRequest, ReleaseSource } from './switch/release-source.ts';
 export { Switch } from './switch/switch.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
-import { differenceLines } from '../../../src/cli/output/history-output.ts';
+import { differenceLines, jsonLine } from '../../../src/cli/output/history-output.ts';
 import { writeMemberCount } from '../../../src/cluster/protocol/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { MemberLog } from '../../../src/kit/history/member-log.ts';
@@ -43,7 +43,7 @@ describe('The review of a deploy', () => {
     writeMemberCount('/', { members: 1, format: 6 }, platform);
   });
 
-  function review(other: object, reviewMs = 1000) {
+  function review(other: object, options: { reviewMs?: number } = { reviewMs: 1000 }) {
     using log = new MemberLog(platform, '/');
     const codeOf = (service: object) => ({
       service: service as AnyService,
@@ -52,7 +52,7 @@ describe('The review of a deploy', () => {
       values: new Values([shop()]),
       warnings: [],
     });
-    return compareVersions(log, [codeOf(shop()), codeOf(other)], { other: '', reviewMs, limit: 1 }, () => {});
+    return compareVersions(log, [codeOf(shop()), codeOf(other)], { other: '', ...options, limit: 1 }, () => {});
   }
 
   it('finds nothing in equivalent code', () => {
@@ -82,8 +82,16 @@ describe('The review of a deploy', () => {
     assert.equal(review({ ...shop({ paid: 2 }), ...migration }).differentCallCount, CALL_COUNT);
   });
 
+  it('leaves the report of a migration to the leader, whereas what-if has it for the state at the end', () => {
+    const other = { ...shop(), version: 2, migrate: { 1: () => ({ proceeds: 0 }) } };
+    assert.equal(review(other).migration, undefined);
+    const { collections, losses } = JSON.parse(jsonLine(review(other, {}))).migration;
+    assert.deepEqual(collections[0].examples, ['{ proceeds: 300 } -> { proceeds: 0 }']);
+    assert.deepEqual(losses, [{ path: 'proceeds', count: 1, unit: 'values', isDeclared: false }]);
+  });
+
   it('reports what it has found when its time is up', () => {
-    const { callCount, differentCallCount, warnings, to } = review(shop({ kept: 2 }), 0);
+    const { callCount, differentCallCount, warnings, to } = review(shop({ kept: 2 }), { reviewMs: 0 });
     assert(callCount > 0 && callCount < CALL_COUNT, `${callCount} calls`);
     assert.equal(differentCallCount, callCount);
     assert(to.position < review(shop()).to.position);

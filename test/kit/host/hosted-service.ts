@@ -76,6 +76,7 @@ export class HostedService {
   readonly platform = new SimulatedWorld({ seed: 1 }).host('member').process('service').platform;
   readonly cluster;
   readonly errors: AeronError[] = [];
+  readonly warnings: string[] = [];
   readonly sessions = new Map<number, ClientSession>();
   /** The deadlines of the timers that are set. */
   readonly timers: { handlers?: number; check?: number } = {};
@@ -119,7 +120,13 @@ export class HostedService {
         countersReader: { findAllocated: () => 0, valuesBuffer: this.toggle },
         context: {
           aeronDirectoryName: '/data',
-          platform: { files, random, processes: { pid: 77 }, clock: { nanoTime: () => this.nowNs } },
+          platform: {
+            files,
+            random,
+            processes: { pid: 77 },
+            clock: { nanoTime: () => this.nowNs },
+            environment: { warn: (text: string) => this.warnings.push(text) },
+          },
           errorHandler: (error: AeronError) => this.errors.push(error),
         },
       },

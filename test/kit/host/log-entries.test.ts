@@ -470,11 +470,12 @@ describe('a single member with the next version', () => {
       member.work(1e9);
       member.work(30e9);
       copy.answer(undefined, elapsedMs);
+      copy.answer(true);
       member.work();
       member.work(60e9);
       assert.deepEqual(
         [copy.asked, copy.isClosed, member.errors],
-        [[{ position: 400, question: { trialOf: undefined } }], true, []],
+        [[{ trialOf: undefined }, { pagesToCheck: 500 }].map((question) => ({ position: 400, question })), true, []],
       );
       member.expire('check');
       assert.equal(member.commit().length, 1);

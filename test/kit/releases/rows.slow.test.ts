@@ -58,11 +58,16 @@ describe('A change of the rows', () => {
     assert.match(String(await problemsOf(mistyped)), /leaves 'cash' in state\.rows undefined in every row/);
   });
 
-  it('by a wrong migration is undone from a new backup, after more snapshots than a member keeps', async () => {
-    await admin.deploy(
-      await next(`${withField('cash')}, version: 2, migrate: { 1(s) { s.rows.get('ada').cash = 0; } }`),
-      { compare: false },
-    );
+  it('by a wrong migration needs confirmation, and is undone from a new backup, after more snapshots than a member keeps', async () => {
+    const release = await next(`${withField('cash')}, version: 2, migrate: { 1(s) { s.rows.get('ada').cash = 0; } }`);
+    const deploy = (...flags: string[]) =>
+      place.aeron(['deploy', members.join(), release, '--no-compare', ...flags], { AERON_CREDENTIALS: credentials });
+    const refused = deploy();
+    assert.notEqual(await refused.exit(), 0);
+    assert.match(refused.output, /'ada': \{ cash: 5 \} -> \{ cash: 0 \}/);
+    assert.match(refused.output, /drops: \{ 1: \['rows\.cash'\] \}.* or --yes/);
+    assert.deepEqual(await client['rows']!(), [{ cash: 5 }]);
+    assert.equal(await deploy('--yes').exit(), 0);
     for (const n of [1, 2, 3]) {
       await client['add']!(n);
       await admin.snapshot();

@@ -91,6 +91,7 @@ describe('The leader of an upgrade with previous', () => {
     const member = inTrial(thread);
     assert.equal(finish(member).isPaused, false);
     thread.copies[0]!.answer(undefined, 2500.4);
+    thread.copies[0]!.answer(true);
     member.work();
     member.expire('check');
     member.commit();

@@ -71,7 +71,12 @@ export interface ReleaseChunk {
 }
 
 export type ReleaseRequest =
-  | ({ readonly kind: 'begin'; readonly replaces: string | undefined } & DeployPlan)
+  // With `acceptedLosses`, the operator reviews what a migration does: see `MigrationCheck`.
+  | ({
+      readonly kind: 'begin';
+      readonly replaces: string | undefined;
+      readonly acceptedLosses?: readonly string[];
+    } & DeployPlan)
   | ReleaseChunk
   | { readonly kind: 'status'; readonly id: number }
   | { readonly kind: 'list' }
@@ -146,6 +151,8 @@ export class Releases {
   wantedMs = -Infinity;
   /** Called before suspended handlers resume. */
   onResume: ((isNewCode: boolean) => void) | undefined;
+  /** Not replicated, because only the leader needs it, and earlier versions would not store it. */
+  #accepted: { readonly id: number; readonly losses: readonly string[] } | undefined;
 
   get active(): Activation | undefined {
     return this.table.activations[0];
@@ -158,6 +165,11 @@ export class Releases {
   /** The deploy for which calls are paused. */
   get prepared(): Deploy | undefined {
     return this.pending?.stage === 'prepared' ? this.pending : undefined;
+  }
+
+  /** Returns undefined unless an operator reviews the migration of this deploy. */
+  acceptedIn(deploy: Deploy | undefined): readonly string[] | undefined {
+    return deploy?.id === this.#accepted?.id ? this.#accepted?.losses : undefined;
   }
 
   isSuspended(title: string): boolean {
@@ -297,7 +309,12 @@ export class Releases {
     if (request.kind === 'begin') {
       // Only a format with suspensions can get rid of a release that hangs.
       this.wantedMs = request.dryRun ? this.wantedMs : nowMs;
-      return this.#refusalOf(request) ?? this.#begin(request, operator, nowMs);
+      const refusal = this.#refusalOf(request);
+      if (refusal === undefined && Array.isArray(request.acceptedLosses)) {
+        const losses = request.acceptedLosses.filter((path) => typeof path === 'string');
+        this.#accepted = { id: this.table.lastId + 1, losses };
+      }
+      return refusal ?? this.#begin(request, operator, nowMs);
     }
     if (pending === undefined || pending.id !== request.id) {
       const outcome = outcomes.find(({ id }) => id === request.id);

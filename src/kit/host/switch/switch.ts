@@ -11,6 +11,7 @@ import { type Deploy, type DeployFailure, INTERRUPTED, nameOfRelease } from '../
 import { ServiceCore } from '../machine/service-core.ts';
 import { continueIn, decodeSnapshot, migratedCore, type SnapshotHeader } from '../machine/snapshot.ts';
 import type { SwitchEvent } from './entries.ts';
+import { checkedStart, MigrationCheck } from './migration-check.ts';
 import { ReleaseCode, sharesState } from './release-code.ts';
 import { hasLargeTable, RowScan, type WrittenRows } from './row-check.ts';
 import { checkState, switchFailure } from './state-check.ts';
@@ -70,6 +71,8 @@ export class Switch {
   isOrigin = true;
   /** The rows that the last successful `try` has left to `checkRows`. */
   rowScan: RowScan | undefined;
+  /** Undefined until this process has tried or judged a switch. */
+  migration: MigrationCheck | undefined;
   readonly #program: AnyService;
   readonly #report: (error: AeronError) => void;
   readonly #options: SwitchOptions;
@@ -130,7 +133,7 @@ export class Switch {
 
   /**
    * Loads a snapshot into its own version, or migrates it to the next one that the program has.
-   * @throws AeronError INVALID_SNAPSHOT; as `ReleaseSource.load`
+   * @throws AeronError INVALID_SNAPSHOT, DATA_LOSS; as `ReleaseSource.load`
    */
   restore(
     header: SnapshotHeader,
@@ -139,7 +142,7 @@ export class Switch {
     pages?: readonly Page[],
   ): void {
     const service = versionsOf(this.#program).findLast(({ version }) => version >= header.serviceVersion);
-    this.use(
+    const load = (): ServiceCore =>
       decodeSnapshot(
         service ?? this.#program,
         header,
@@ -151,8 +154,9 @@ export class Switch {
           return hash === undefined ? undefined : this.code.load(hash, releases?.files.get(hash));
         },
         pages,
-      ),
-    );
+      );
+    const isChecked = service !== undefined && service.version > header.serviceVersion && !this.#options.mayStay;
+    this.use(isChecked ? checkedStart(header, bytes, pages ?? [], load, this.#report) : load());
     this.#phase = SERVING;
     this.#versionInLog = versionInLogOf(header.serviceVersion);
     this.isHashUnknown = header.serviceVersion !== this.core.service.version;
@@ -266,19 +270,28 @@ export class Switch {
       const next = this.#migrate(deploy, TRIAL_LOAD_MS);
       const failure = checkState(this.core, next, deploy);
       this.rowScan = failure === undefined && hasLargeTable(this.core) ? new RowScan(this.core, next) : undefined;
+      if (failure === undefined) {
+        (this.migration ??= new MigrationCheck()).begin(this.core, next);
+      }
       return failure;
     } catch (error) {
       return switchFailure(error);
     }
   }
 
-  /** Continues a trial with further pages of large tables. Returns a failure, or else whether all rows are checked. */
+  /**
+   * Continues a trial with further pages of large tables, and then with the comparison of the states. Returns a failure or a
+   * report for `MigrationCheck.verdictOn`, or else whether all rows are checked.
+   */
   checkRows(pageCount: number): DeployFailure | boolean {
     const problem = this.rowScan?.step(pageCount);
     if (problem !== undefined || this.rowScan?.isDone) {
       this.rowScan = undefined;
     }
-    return problem === undefined ? this.rowScan === undefined : { code: 'STATE_MISMATCH', message: problem };
+    if (problem !== undefined) {
+      return { code: 'STATE_MISMATCH', message: problem };
+    }
+    return this.rowScan === undefined && (this.migration?.step(pageCount) ?? true);
   }
 
   /**
@@ -294,7 +307,10 @@ export class Switch {
     const isSmall = core.stateLength - lengthOfTables(core.state.tables) <= MAX_RECHECKED_LENGTH;
     const lacksTrial = written === undefined && !deploy?.isFirst && hasLargeTable(core);
     this.#prepared!.verdict ??= {
-      failure: lacksTrial ? INTERRUPTED : checkState(core, prepared, deploy, isSmall, written),
+      failure: lacksTrial
+        ? INTERRUPTED
+        : (checkState(core, prepared, deploy, isSmall, written) ??
+          (this.migration ??= new MigrationCheck()).verdictInPause(core, prepared, written !== undefined)),
     };
     return this.#prepared!.verdict.failure;
   }

@@ -4,6 +4,7 @@ import { request } from '../copied-state.ts';
 import type { Copy } from '../leader/slow-queries.ts';
 import type { Deploy, DeployFailure } from '../machine/releases.ts';
 import type { HostParts } from '../parts.ts';
+import { MigrationCheck } from './migration-check.ts';
 import { hasLargeTable, WrittenRows } from './row-check.ts';
 import { switchFailure } from './state-check.ts';
 
@@ -41,7 +42,7 @@ export class Trial {
   readonly #written: WrittenRows;
   #copy: Copy | undefined;
   #procedure: Procedure | undefined;
-  /** Whether the next code has passed all checks but those of large tables. */
+  /** Whether the next code has passed all checks but those of large tables, and the comparison of the states. */
   #isTried: boolean = false;
   #nowNs = 0;
 
@@ -111,6 +112,7 @@ export class Trial {
     this.#stop();
     this.#written.close();
     this.#p.upgrade.rowScan = undefined;
+    this.#p.upgrade.migration?.cancel();
   }
 
   #stop(): void {
@@ -124,12 +126,13 @@ export class Trial {
     this.#written.open();
     const tried = this.#within(() => ({ failure: upgrade.try(this.deploy?.id) })) ?? this.#tooSlow(IN_THREAD_MS);
     this.#isTried = tried.failure === undefined;
-    let verdict = tried.failure ?? upgrade.rowScan === undefined;
+    const step = (): DeployFailure | boolean => this.#within(() => upgrade.checkRows(PAGES_IN_THREAD)) ?? SLOW_SCHEMA;
+    let verdict = tried.failure ?? (upgrade.rowScan === undefined && step());
     while (verdict === false) {
       yield;
-      verdict = this.#within(() => upgrade.checkRows(PAGES_IN_THREAD)) ?? SLOW_SCHEMA;
+      verdict = step();
     }
-    yield* this.#finish({ failure: verdict === true ? undefined : verdict });
+    yield* this.#finish({ failure: this.#failureOf(verdict) });
   }
 
   *#runOnCopy(copy: Copy, position: number): Procedure {
@@ -141,11 +144,11 @@ export class Trial {
         return;
       }
       this.#isTried = reply.answer === undefined;
-      let verdict = reply.answer ?? this.#p.upgrade.core.state.tables.size === 0;
+      let verdict: DeployFailure | boolean = reply.answer ?? false;
       while (verdict === false) {
         verdict = (yield* request(copy, { pagesToCheck: PAGES_ON_COPY }, position, limit))?.answer ?? SLOW_SCHEMA;
       }
-      yield* this.#finish({ failure: verdict === true ? undefined : verdict, elapsedMs: reply.elapsedMs });
+      yield* this.#finish({ failure: this.#failureOf(verdict), elapsedMs: reply.elapsedMs });
     } catch (error) {
       this.#written.close();
       if (!AeronError.hasCode(error, 'COPY_DIFFERS')) {
@@ -155,6 +158,13 @@ export class Trial {
         this.#p.report(error);
       }
     }
+  }
+
+  #failureOf(verdict: DeployFailure | true): DeployFailure | undefined {
+    const { upgrade } = this.#p;
+    return verdict === true
+      ? undefined
+      : (upgrade.migration ??= new MigrationCheck()).verdictOn(verdict, upgrade.core, this.deploy);
   }
 
   *#finish(result: TrialResult): Procedure {

@@ -1,0 +1,229 @@
+import { AeronError, AeronEvent } from '../../../agrona/internal.ts';
+import type { AnyService } from '../../definition/mod.ts';
+import { decode, hashOf } from '../../encoding/mod.ts';
+import { copyState, loadTables, type Page, type StoredTable } from '../../table/mod.ts';
+import { initialStateOf } from '../machine/handlers.ts';
+import type { Deploy, DeployFailure } from '../machine/releases.ts';
+import type { ServiceCore } from '../machine/service-core.ts';
+import { hasMigration, type SnapshotHeader } from '../machine/snapshot.ts';
+import { type Fields, isFields } from './collections.ts';
+import { compareStates } from './compare-states.ts';
+import {
+  asFailure,
+  covers,
+  declarationOf,
+  isAccepted,
+  lossSentence,
+  type MigrationReport,
+  reportIn,
+  reportLines,
+  shortened,
+  undeclaredIn,
+} from './migration-report.ts';
+import type { Work } from './row-pairs.ts';
+import { switchFailure } from './state-check.ts';
+
+const ROWS_PER_PAGE = 128;
+/** A larger state is compared only in the trial, so that the pause does not grow. */
+const MAX_RECOMPARED_LENGTH = 64 * 1024;
+
+/** The state from which a migration starts. */
+interface Stored {
+  readonly service: Pick<AnyService, 'version' | 'hidden'>;
+  readonly state: unknown;
+  readonly initial: unknown;
+}
+
+/** Compares the state of a service with that of its next version, at once. */
+export function migrationReportOf(old: ServiceCore, next: ServiceCore): MigrationReport {
+  return finished(compare(storedIn(old), next));
+}
+
+/**
+ * Decides whether a switch may lose what it loses. Only leaders ask, and log their decision:
+ *
+ *     an operator who has sent a list of accepted losses   gets the report after a dry run, and instead of another loss
+ *     anybody else, if the definition has `drops`          is refused a loss that it does not declare
+ *     anybody else                                         gets a warning
+ */
+export class MigrationCheck {
+  #work: Work<MigrationReport> | undefined;
+  /** The last report, unless an operator has seen it. */
+  #report: MigrationReport | undefined;
+
+  /** Begins the comparison of a trial. Calls may change the old state meanwhile. */
+  begin(old: ServiceCore, next: ServiceCore): void {
+    this.#work = next.service.version > old.service.version ? compare(storedIn(old), next, true) : undefined;
+  }
+
+  /** Returns the report as a failure for `verdictOn`, or else whether there is nothing left to compare. */
+  step(pageCount: number): DeployFailure | boolean {
+    for (let i = 0; i < pageCount * ROWS_PER_PAGE && this.#work !== undefined; i++) {
+      const { done, value } = this.#work.next();
+      if (done) {
+        this.#work = undefined;
+        return asFailure(value);
+      }
+    }
+    return this.#work === undefined;
+  }
+
+  cancel(): void {
+    this.#work = undefined;
+  }
+
+  /** Returns why the switch must end, given the last answer of a trial. */
+  verdictOn(answer: DeployFailure, old: ServiceCore, deploy: Deploy | undefined): DeployFailure | undefined {
+    const report = reportIn(answer);
+    return report === undefined ? answer : this.#judge(report, old, deploy);
+  }
+
+  /** Like `verdictOn`, for the state in the pause. */
+  verdictInPause(old: ServiceCore, next: ServiceCore, hadTrial: boolean): DeployFailure | undefined {
+    const deploy = old.releases.prepared;
+    const isCovered = (hadTrial || deploy !== undefined) && old.stateLength > MAX_RECOMPARED_LENGTH;
+    return isCovered || deploy?.isFirst || next.service.version <= old.service.version
+      ? undefined
+      : this.#judge(migrationReportOf(old, next), old, deploy);
+  }
+
+  /** After a switch that no operator has reviewed: returns the lines for the log of the leader. */
+  takeNotices({ service }: ServiceCore): string[] {
+    const report = this.#report;
+    this.#report = undefined;
+    if (report?.toVersion !== service.version) {
+      return [];
+    }
+    const warning = `${lossSentence(report)}. \`aeron restore --before-migration\` returns to the earlier data. ${HOW_TO_REFUSE}`;
+    return [
+      ...(report.collections.length > 0 ? reportLines(shortened(report), false) : []),
+      ...(undeclaredIn(report).length > 0 ? [warning] : []),
+    ];
+  }
+
+  #judge(report: MigrationReport, { releases }: ServiceCore, deploy: Deploy | undefined): DeployFailure | undefined {
+    const accepted = releases.acceptedIn(deploy);
+    this.#report = accepted === undefined ? report : undefined;
+    if (accepted !== undefined) {
+      return deploy!.dryRun || !isAccepted(report, accepted) ? asFailure(shortened(report)) : undefined;
+    }
+    return isRefused(report) ? { ...switchFailure(refusalOf(report)), code: 'DATA_LOSS' } : undefined;
+  }
+}
+
+const HOW_TO_REFUSE = 'To have such a migration refused, add `drops: {}` to the definition';
+
+/**
+ * Checks a start from the snapshot of an earlier version, where no leader can decide.
+ * @param load migrates the snapshot, and takes over one hold of each page
+ * @throws AeronError DATA_LOSS
+ */
+export function checkedStart(
+  { serviceVersion: version }: SnapshotHeader,
+  bytes: Uint8Array,
+  pages: readonly Page[],
+  load: () => ServiceCore,
+  warn: (warning: AeronError) => void,
+): ServiceCore {
+  for (const page of pages) {
+    page.holders++;
+  }
+  const next = load();
+  if (next.service.version === version) {
+    for (const page of pages) {
+      page.holders--;
+    }
+    return next;
+  }
+  const snapshot = decode(bytes) as { state: unknown; tables?: StoredTable[]; initialFields?: string[] };
+  const state = loadTables(snapshot.state, snapshot.tables ?? [], pages);
+  // Of the old initial state, the snapshot has only the names.
+  const initial = snapshot.initialFields && Object.fromEntries(snapshot.initialFields.map((name) => [name, undefined]));
+  const report = finished(compare({ service: { version, hidden: [] }, state, initial }, next));
+  if (isRefused(report)) {
+    throw new AeronError(
+      'DATA_LOSS',
+      `${refusalOf(report).message}. The data is unchanged, and version ${version} can still run`,
+    );
+  }
+  if (undeclaredIn(report).length > 0) {
+    warn(new AeronEvent('DATA_LOSS', `${lossSentence(report)}. ${HOW_TO_REFUSE}`));
+  }
+  return next;
+}
+
+function isRefused(report: MigrationReport): boolean {
+  return report.requiresDeclaration && undeclaredIn(report).length > 0;
+}
+
+function refusalOf(report: MigrationReport): AeronError {
+  return new AeronError(
+    'DATA_LOSS',
+    `${lossSentence(report)}. Correct it, or if that is intended, add ${declarationOf(report)} to the definition`,
+  );
+}
+
+function storedIn({ service, state }: ServiceCore): Stored {
+  return { service, state: state.raw, initial: initialStateOf(service) };
+}
+
+/** @param mayChange whether the old state has to be copied, which is done before this returns */
+function compare(old: Stored, next: ServiceCore, mayChange: boolean = false): Work<MigrationReport> {
+  const { service } = next;
+  const initial = initialStateOf(service);
+  const isMigrated = hasMigration(old.service as AnyService, service);
+  const [before, after] = comparedParts(old, next.state.raw, initial, isMigrated);
+  const hidden = [...old.service.hidden, ...service.hidden];
+  const work = compareStates(
+    { state: mayChange ? copyState(before) : before, initial: old.initial },
+    { state: after, initial },
+    hidden,
+  );
+  return reportOf(work, old.service.version, service);
+}
+
+/**
+ * A field that the next code no longer declares is out of its reach, even if it is still stored. It is no loss if it has its
+ * initial value. Without a step, nothing else can differ.
+ */
+function comparedParts(old: Stored, state: unknown, initial: unknown, isMigrated: boolean): [unknown, unknown] {
+  const { state: stored, initial: declared } = old;
+  if (!isFields(stored) || !isFields(state) || !isFields(declared) || !isFields(initial)) {
+    return isMigrated ? [stored, state] : [{}, {}];
+  }
+  const isRemoved = (field: string): boolean => Object.hasOwn(declared, field) && !Object.hasOwn(initial, field);
+  const isUnused = (field: string): boolean => hashOf(stored[field], 0) === hashOf(declared[field], 0);
+  const only = (fields: Fields, isKept: (field: string) => boolean): Fields =>
+    Object.fromEntries(Object.entries(fields).filter(([field]) => isKept(field)));
+  return [
+    only(stored, (field) => (isRemoved(field) ? !isUnused(field) : isMigrated)),
+    only(state, (field) => isMigrated && !isRemoved(field)),
+  ];
+}
+
+function* reportOf(
+  work: ReturnType<typeof compareStates>,
+  fromVersion: number,
+  { version: toVersion, drops }: AnyService,
+): Work<MigrationReport> {
+  const { collections, losses } = yield* work;
+  const declared = Object.entries(drops ?? {}).flatMap(([step, paths]) => (Number(step) >= fromVersion ? paths : []));
+  return {
+    fromVersion,
+    toVersion,
+    collections,
+    losses: losses
+      .map((loss) => ({ ...loss, isDeclared: covers(declared, loss.path) }))
+      .sort((a, b) => Number(a.isDeclared) - Number(b.isDeclared)),
+    requiresDeclaration: drops !== undefined,
+  };
+}
+
+function finished<Result>(work: Work<Result>): Result {
+  for (;;) {
+    const { done, value } = work.next();
+    if (done) {
+      return value;
+    }
+  }
+}
