@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { z } from 'zod';
 import { loadRelease } from '../../../src/kit/code/release/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
+import { NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import type { CopyRequest } from '../../../src/kit/host/mod.ts';
 import { table } from '../../../src/kit/mod.ts';
 import { HostedService, PlayedThread } from '../host/hosted-service.ts';
@@ -137,6 +138,52 @@ describe('Tables in an upgrade with previous', () => {
   });
 });
 
+describe('A migration that loses rows', () => {
+  const lossy = (drops: string): OrdersEdit => ({ parts: `migrate: { 1(s) { s.orders.delete(3); } }, ${drops}` });
+  const adviceIn = (message: string): string => /`(drops: .*?)`/.exec(message)?.[1] ?? assert.fail(message);
+
+  for (const size of [10, SIZE]) {
+    it(`of ${size} with previous is refused until drops declares it, and only warned of without drops`, () => {
+      const upgraded = (edit: OrdersEdit) => {
+        const member = new HostedService(after(edit), ['a:1'], undefined, true).begin(first);
+        member.call(['fill', [0, size]]);
+        const version = finish(member);
+        member.work();
+        return { version, errors: member.errors.join(), log: member.warnings.join('\n') };
+      };
+      const refused = upgraded(lossy('drops: {}'));
+      const [declared, warned] = [upgraded(lossy(adviceIn(refused.errors))), upgraded(lossy(''))];
+      assert.deepEqual([refused.version, declared.version, warned.version], [1, 2, 2]);
+      assert.match(declared.log, /Dropped, as declared: 1 row of orders$/);
+      assert.match(warned.log, /loses 1 row of orders\. `aeron restore --before-migration`/);
+      assert.doesNotMatch(warned.log, /user1/);
+      assert.equal(upgraded({ fields: 'sales: orders', parts: 'drops: {}' }).version, 1, 'a table that is left behind');
+    });
+  }
+
+  it('is noticed in the pause if they were written after the trial', () => {
+    const thread = new PlayedThread();
+    const member = host(after(lossy('drops: {}')), thread).begin(first);
+    member.call(['fill', [0, 2]]);
+    member.expire('check');
+    answer(member, thread);
+    answer(member, thread);
+    member.call(['fill', [2, 4]]);
+    assert.equal(finish(member), 1);
+    assert.match(member.errors.join(), /loses 1 row of orders/);
+  });
+
+  it('is checked at a start from a snapshot', () => {
+    const member = filled(first);
+    const restart = (drops: string) => host(define({ version: 2, ...lossy(drops) })).startFrom(member);
+    assert.throws(() => restart('drops: {}'), { code: 'DATA_LOSS', message: /`drops: \{ 1: \['orders\[\]'\] \}`/ });
+    assert.deepEqual(restart("drops: { 1: ['orders[]'] }").errors, []);
+    const warned = restart('');
+    assert.match(warned.errors.join(), /WARN.*loses 1 row of orders/);
+    assert.equal(warned.service.core.state.tables.get('orders')!.size, SIZE - 1);
+  });
+});
+
 describe('Tables at a restart with an edited definition', () => {
   const restart = (member: HostedService, edit: OrdersEdit) => host(define(edit)).startFrom(member);
 
@@ -158,7 +205,7 @@ describe('Tables at a restart with an edited definition', () => {
       restarted.commit();
       return restarted.service.format;
     });
-    assert.deepEqual(formats, [5, 6]);
+    assert.deepEqual(formats, [5, NEWEST_FORMAT]);
   });
 
   it('refuse duplicates in a unique index, and another type without a migration', () => {

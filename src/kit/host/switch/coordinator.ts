@@ -197,6 +197,9 @@ export class Coordinator {
     if (role.isMember && !pending?.isFirst && hasMigration(before, service)) {
       this.#keepUndoPoint({ position: pausedAt - 1, timeMs: entry.nowMs });
     }
+    for (const notice of (service !== before && upgrade.migration?.takeNotices(upgrade.core)) || []) {
+      unguarded(() => this.#p.cluster.aeron.context.platform.environment.warn(notice));
+    }
     if (pending !== undefined && pending.operator === undefined && upgrade.core.releases.pending === undefined) {
       this.#image?.onEnd(pending, before, entry);
     }
