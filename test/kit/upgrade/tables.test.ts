@@ -205,7 +205,23 @@ describe('Tables at a restart with an edited definition', () => {
       restarted.commit();
       return restarted.service.format;
     });
-    assert.deepEqual(formats, [5, NEWEST_FORMAT]);
+    assert.deepEqual(formats, [5, 7]);
+  });
+
+  it('keep that hour in format 6, unless they are followed or the code is switched', () => {
+    const followed = define({ parts: "topics: { orders: require('aeron-ts/kit').tableTopic() }" });
+    const formats = [first, followed, after({})].map((program) => {
+      const member = host(program).begin(first);
+      member.service.core.useFormat(6);
+      member.call(['fill', [0, 1]]);
+      member.commit();
+      return [finish(member), member.service.format];
+    });
+    assert.deepEqual(formats, [
+      [1, 6],
+      [1, 7],
+      [2, 7],
+    ]);
   });
 
   it('refuse duplicates in a unique index, and another type without a migration', () => {
