@@ -115,6 +115,17 @@ describe('The report of a migration', () => {
     assert.deepEqual(lossesOf({ stored: { rows }, next: { rows: [] }, step }).length, 1);
   });
 
+  it('takes a joined key of a Map as kept if the row of the table has its parts', () => {
+    const lines = loose(['owner', 'id']);
+    const rows = range(50, (id) => ({ owner: `user${id % 7}`, id, qty: id % 3 }));
+    const step: Migration['step'] = (old) => ({ lines: lines.from(old.lines) });
+    const withPrefix = (prefix: string) => {
+      const stored = { lines: new Map(rows.map((row) => [`${prefix}${row.owner}/${row.id}`, row])) };
+      return lossesOf({ stored, next: { lines }, step });
+    };
+    assert.deepEqual([withPrefix(''), withPrefix('shop/')], [[], ['lines.$key 50']]);
+  });
+
   it('counts a field that is no longer declared, even without a step, unless it has its initial value', () => {
     const initial = { entries: loose(), theme: 'light' };
     const stored = { entries: accounts(), theme: 'light' };

@@ -1,4 +1,6 @@
-import { type Cell, type Cells, type Column, countShared } from './row-cells.ts';
+import { type Cell, type Cells, type Column, countShared, tokensOf } from './row-cells.ts';
+
+const KEY_SEPARATOR = /[/:|,#]/;
 
 /** Where the values of an old column are afterwards. */
 export interface Fate {
@@ -41,6 +43,9 @@ export class ColumnTally {
       column.count += cell.tokens.length;
       for (const [to, other] of after) {
         compare(cell, other, column.links, to);
+      }
+      if (from === this.#key && !after.has(from) && isJoinedFrom(cell, after)) {
+        linkTo(column.links, from).equalCount++;
       }
     }
   }
@@ -95,6 +100,12 @@ function compare(cell: Cell, other: Cell, links: Map<Column, Link>, to: Column):
       scaled.set(exponent, seen);
     }
   }
+}
+
+/** Whether the key of a Map, such as 'ada/7', consists of values that the row has. */
+function isJoinedFrom({ tokens }: Cell, row: Cells): boolean {
+  const parts = tokens.length === 1 ? tokens[0]!.split(KEY_SEPARATOR) : [];
+  return parts.length > 1 && countShared(parts, tokensOf(row)) === parts.length;
 }
 
 function linkTo(links: Map<Column, Link>, to: Column): Link {

@@ -26,6 +26,7 @@ import { switchFailure } from './state-check.ts';
 const ROWS_PER_PAGE = 128;
 /** A larger state is compared only in the trial, so that the pause does not grow. */
 const MAX_RECOMPARED_LENGTH = 64 * 1024;
+const HOW_TO_REFUSE = 'To have such a migration refused, add `drops: {}` to the definition';
 
 /** The state from which a migration starts. */
 interface Stored {
@@ -110,8 +111,6 @@ export class MigrationCheck {
     return isRefused(report) ? { ...switchFailure(refusalOf(report)), code: 'DATA_LOSS' } : undefined;
   }
 }
-
-const HOW_TO_REFUSE = 'To have such a migration refused, add `drops: {}` to the definition';
 
 /**
  * Checks a start from the snapshot of an earlier version, where no leader can decide.

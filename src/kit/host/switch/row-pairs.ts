@@ -156,7 +156,9 @@ function identityOf(matches: readonly Match[], key: readonly Column[], columns: 
   const fewest = Math.min(...matches.map(missesOf));
   const best = matches.filter((match) => missesOf(match) === fewest);
   const kept = fatesOf(best, columns).flatMap(({ from, to, lostCount, exponent }) =>
-    to !== undefined && lostCount === 0 && exponent === 0 ? [[from, to] as const] : [],
+    to !== undefined && best.some(({ cells }) => cells.has(to)) && lostCount === 0 && exponent === 0
+      ? [[from, to] as const]
+      : [],
   );
   const ofKey = kept.filter(([from]) => key.includes(from));
   return key.length > 0 && ofKey.length === key.length ? ofKey : kept;
