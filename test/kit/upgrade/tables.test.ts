@@ -3,7 +3,6 @@ import { describe, it } from 'node:test';
 import { z } from 'zod';
 import { loadRelease } from '../../../src/kit/code/release/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
-import { NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import type { CopyRequest } from '../../../src/kit/host/mod.ts';
 import { table } from '../../../src/kit/mod.ts';
 import { HostedService, PlayedThread } from '../host/hosted-service.ts';
