@@ -1,6 +1,6 @@
 import { parse } from 'csv-parse/sync';
 import type { ImportStatus } from '../../kit/host/mod.ts';
-import { nameIn } from '../../kit/transfer/mod.ts';
+import { fieldsFor, fieldsIn, nameIn } from '../../kit/transfer/mod.ts';
 import { LineError } from './text-file.ts';
 
 export const MAX_HEADER_LINE = 30;
@@ -11,7 +11,7 @@ export interface Header {
   readonly delimiter: string;
   /** Whether a space follows each delimiter, and is therefore not part of the cells. */
   readonly isPadded: boolean;
-  /** The field of each column; undefined for one without a name. */
+  /** The name of each column; undefined for one without a name. */
   readonly columns: ReadonlyArray<string | undefined>;
 }
 
@@ -19,20 +19,27 @@ export interface Header {
  * Finds the line and delimiter that give the primary key and the most other fields of the table.
  * @throws LineError
  */
-export function findHeader(lines: readonly string[], { key, fields }: ImportStatus): Header {
+export function findHeader(lines: readonly string[], table: ImportStatus): Header {
+  const { key } = table;
+  const fields = fieldsIn(table);
+  const fieldsOf = ({ columns }: Header): string[] =>
+    fieldsFor(
+      columns.filter((name) => name !== undefined),
+      fields,
+    );
   const declared = /^"?sep=(.)/i.exec(lines[0] ?? '')?.[1];
-  const score = ({ columns }: Header): number => fields.filter((field) => columns.includes(field)).length;
+  const score = (header: Header): number => new Set(fieldsOf(header).filter((field) => fields.includes(field))).size;
   const candidates = lines
     .flatMap((text, i) =>
       (declared ? [declared] : DELIMITERS).map((delimiter) => ({
         line: i + 1,
         delimiter,
         isPadded: text.includes(delimiter) && text.split(delimiter).length === text.split(`${delimiter} `).length,
-        columns: columnsOf(cellsIn(text, delimiter), fields),
+        columns: cellsIn(text, delimiter).map((cell) => (cell.trim() === '' ? undefined : nameIn(cell))),
       })),
     )
     .sort((a, b) => score(b) - score(a));
-  const header = candidates.find(({ columns }) => key.every((field) => columns.includes(field)));
+  const header = candidates.find((each) => key.every((field) => fieldsOf(each).includes(field)));
   if (header === undefined) {
     throw new LineError(
       candidates[0]?.line ?? 1,
@@ -53,20 +60,4 @@ function cellsIn(text: string, delimiter: string): string[] {
   } catch {
     return []; // A title, or another delimiter.
   }
-}
-
-function columnsOf(cells: readonly string[], fields: readonly string[]): Header['columns'] {
-  const names = cells.map((cell) => (cell.trim() === '' ? undefined : nameIn(cell)));
-  const unused = fields.filter((field) => !names.includes(field));
-  return names.map((name) => {
-    const similar = name && !fields.includes(name) ? unused.filter((field) => folded(field) === folded(name)) : [];
-    return similar.length === 1 ? similar[0] : name;
-  });
-}
-
-function folded(name: string): string {
-  return name
-    .normalize()
-    .toLowerCase()
-    .replace(/[\s_-]/g, '');
 }

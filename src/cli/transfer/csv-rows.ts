@@ -1,20 +1,20 @@
 import { type CsvError, parse } from 'csv-parse';
 import { show } from '../../kit/encoding/mod.ts';
 import type { ImportStatus } from '../../kit/host/mod.ts';
-import { adviceFor, type DecimalMark, isRounded, readingsOf } from '../../kit/transfer/mod.ts';
+import type { Cell, FileTraits } from '../../kit/transfer/mod.ts';
 import { findHeader, type Header, MAX_HEADER_LINE } from './csv-header.ts';
 import { countLineBreaks, type FileRow, LineError, MAX_ROW_TEXT } from './text-file.ts';
 
-type CsvRecord = readonly [line: number, cells: readonly string[]];
+type CsvRecord = readonly [line: number, cells: readonly string[], raw: string];
 
 /**
- * Reads CSV as spreadsheets save it. The fields of each row are the readings of its cells.
+ * Reads CSV as spreadsheets and databases write it.
  * @throws LineError
  */
 export async function* csvRows(
   pieces: AsyncGenerator<string>,
   table: ImportStatus,
-  decimal: DecimalMark,
+  traits: FileTraits,
   note: (sentence: string) => void,
 ): AsyncGenerator<FileRow> {
   const lines = await firstLines(pieces);
@@ -24,10 +24,12 @@ export async function* csvRows(
       note(`Skipped line ${i + 1}, which is above the header: ${show(text.trim())}`);
     }
   }
-  const mark = decimal ?? (header.delimiter === ',' ? 'point' : undefined);
+  traits.hasCommas = header.delimiter === ',';
+  traits.quotesAll = /^"\w+"(?!")/.test(lines[header.line - 1]!);
   for await (const record of recordsOf(lines.slice(header.line).join(''), pieces, header)) {
-    if (record[1].some((cell) => cell.trim() !== '')) {
-      yield rowOf(record, header, mark);
+    const [, cells, raw] = record;
+    if (cells.some((cell) => cell.trim() !== '') || (raw.includes('""') && !traits.quotesAll)) {
+      yield rowOf(record, header);
     }
   }
 }
@@ -53,10 +55,12 @@ async function* recordsOf(first: string, rest: AsyncIterable<string>, header: He
     record_delimiter: ['\r\n', '\n', '\r'],
     ltrim: header.isPadded,
     relax_column_count: true,
+    raw: true,
     max_record_size: MAX_ROW_TEXT,
     // As a stream, the parser would discard the records before an error. It also counts a quoted \r\n as two lines.
-    on_record(cells: string[]): null {
-      records.push([line, cells]);
+    on_record(parsed: unknown): null {
+      const { record: cells, raw } = parsed as { record: string[]; raw: string };
+      records.push([line, cells, raw]);
       line += 1 + countLineBreaks(cells.join());
       return null;
     },
@@ -78,31 +82,24 @@ async function* recordsOf(first: string, rest: AsyncIterable<string>, header: He
   yield* feed();
 }
 
-function rowOf([line, cells]: CsvRecord, { columns, delimiter }: Header, mark: DecimalMark): FileRow {
+function rowOf([line, cells, raw]: CsvRecord, { columns, delimiter }: Header): FileRow {
   const width = 1 + columns.findLastIndex((name) => name !== undefined);
   if (cells.length < width) {
     throw new LineError(line, `it has ${cells.length} of ${width} cells; add the others, even if empty, or remove it`);
   }
-  const explain = (field: string, problem: string): string => {
-    const cell = cells[columns.indexOf(field)]!;
-    const advice = adviceFor(cell, mark);
-    return `column '${field}' ${cell === '' ? 'is empty' : `has ${show(cell)}`}: ${problem}${advice ? `. ${advice}` : ''}`;
-  };
-  const entries: Array<[string, unknown[]]> = [];
-  for (const [i, cell] of cells.entries()) {
-    const field = columns[i];
+  // The parser tells which cells were quoted only at a cost for each one. It matters only for empty ones.
+  const written = raw.includes('""') ? raw.replace(/(?:"[^"]*")+/g, '"').split(delimiter) : [];
+  const named = new Map<string, Cell>();
+  for (const [i, text] of cells.entries()) {
+    const name = columns[i];
     // Even an empty extra cell may mean that a delimiter in a value has shifted the others.
-    if (i >= columns.length || (field === undefined && cell.trim() !== '')) {
+    if (i >= columns.length || (name === undefined && text.trim() !== '')) {
       const advice = `name or remove that column, and quote cells that contain ${JSON.stringify(delimiter)}`;
-      throw new LineError(line, `cell ${i + 1}, ${show(cell)}, has no name in the header; ${advice}`);
+      throw new LineError(line, `cell ${i + 1} has no name in the header; ${advice}`);
     }
-    if (field !== undefined && isRounded(cell)) {
-      const problem = "a spreadsheet may have dropped digits; write all of them, or put ' before text";
-      throw new LineError(line, explain(field, problem));
-    }
-    if (field !== undefined) {
-      entries.push([field, readingsOf(cell, mark)]);
+    if (name !== undefined) {
+      named.set(name, { text, isQuoted: written[i]?.includes('"') === true });
     }
   }
-  return { line, row: Object.fromEntries(entries), explain };
+  return { line, cells: named };
 }

@@ -1,4 +1,5 @@
 import { printable } from '../../agrona/internal.ts';
+import type { Cells, FileTraits } from '../../kit/transfer/mod.ts';
 import { UsageError } from '../arguments.ts';
 
 /** The maximum characters of a row. It bounds the memory for a file without line breaks, or with an unclosed quote. */
@@ -8,9 +9,7 @@ export const LINE_BREAK = /\r\n|\r|\n/g;
 /** A row of a file, with the line on which it begins. */
 export interface FileRow {
   readonly line: number;
-  readonly row: Readonly<Record<string, unknown>>;
-  /** In CSV: describes the cell of a field, and how to write it instead. */
-  readonly explain?: (field: string, problem: string) => string;
+  readonly cells: Cells;
 }
 
 export class LineError extends UsageError {
@@ -27,16 +26,21 @@ export function countLineBreaks(text: string): number {
  * Decodes UTF-8 or UTF-16, and yields pieces that consist of whole lines.
  * @throws LineError
  */
-export async function* textOf(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<string> {
+export async function* textOf(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  traits: FileTraits,
+): AsyncGenerator<string> {
   let decode: ((chunk?: Uint8Array) => string) | undefined;
   let line = 1;
   let rest = '';
   const notText = (before: string): LineError =>
     new LineError(
       line + countLineBreaks(rest + before),
-      'this is not UTF-8 or UTF-16 text. Save the file as "CSV UTF-8", or convert it, as in: iconv -f windows-1252 -t utf-8',
+      'this is not UTF-8 or UTF-16 text. Save the file as "CSV UTF-8", or convert it, as in: iconv -f windows-1252 -t utf-8. ' +
+        "For a blob of SQLite, select nullif(quote(column), 'NULL')",
     );
   for await (const chunk of chunks) {
+    traits.hasByteOrderMark ??= /^(?:239,187|255,254|254,255)$/.test(chunk.subarray(0, 2).join());
     decode ??= decoderFor(chunk, notText);
     const text = rest + decode(chunk);
     // A final \r may be the first half of \r\n.

@@ -34,11 +34,11 @@ export { type ClientMessage, decodeMessage } from './machine/client-messages.ts'
 export type { Client } from './machine/clients.ts';
 export { HandlerContext, type LogEntry } from './machine/handler-context.ts';
 export { initialStateOf, run } from './machine/handlers.ts';
+export type { RowPreview, RowRefusal } from './machine/import-batch.ts';
 export { IMPORT_CALL, type ImportMark, type ImportRequest, type ImportStatus } from './machine/imports.ts';
 export { keyOf } from './machine/outbox.ts';
 export { isResult, rejectionOf, resultOf } from './machine/outcome-encoding.ts';
 export type { OutcomeList } from './machine/outcome-list.ts';
-export { chooseReadings } from './machine/readings.ts';
 export {
   type Activation,
   changeOfRules,
@@ -53,6 +53,8 @@ export {
   type ReleaseTable,
   replacedBy,
 } from './machine/releases.ts';
+export { chooseRow, type OpenRow, readingOf } from './machine/row-choice.ts';
+export { foldedName, type Path, type Problem, typeOf } from './machine/row-values.ts';
 export { ServiceCore } from './machine/service-core.ts';
 export { placeOf, SKIPPED_CALLS_FILE } from './machine/skipped-calls.ts';
 export { continueIn, decodeSnapshot, encodeSnapshot, migratedCore, type SnapshotHeader } from './machine/snapshot.ts';

@@ -1,16 +1,14 @@
 import { toJson, tryFromJson } from '../wire/mod.ts';
+import { type DecimalMark, exactNumber } from './numbers.ts';
 
 /*
- * A CSV cell has no type: `42` may be a number, a bigint or text. `readingsOf` lists what it may be, and the schema of the
- * table chooses. Where that would give another value than the exported one, `exactCell` has a spelling whose first reading
- * is right: an apostrophe before text, and tagged JSON for the rest.
+ * The spelling of an export. A CSV cell has no type: `42` may be a number, a bigint or text, and the schema of the table chooses.
+ * Where that would give another value than the exported one, `exactCell` has a spelling whose first reading is right: an
+ * apostrophe before text, and tagged JSON for the rest.
+ *
+ * Existing exports rely on what `valuesOf` reads before the text of a cell. Any further spelling must come after the text.
  */
 
-/** Undefined if the file may be from a locale that writes a thousand as 1.000. */
-export type DecimalMark = 'point' | 'comma' | undefined;
-
-/** Longer text does not fit into a row. */
-const MAX_TEXT_LENGTH = 65_535;
 const FORMULA = /^(?:[\t\r\n]|\s*[-+=@－＋＝＠])/;
 /** Text that UTF-8 files cannot hold, or that has a formula if a spreadsheet splits the line at other separators. */
 const NEEDS_JSON = /[\p{Surrogate}\0]|[;\t\r\n][ "]*[-+=@]/u;
@@ -20,20 +18,6 @@ const INTEGER = /^[-+]?(?:0|[1-9]\d*)$/;
 const DECIMAL = /^[-+]?(?:(?:0|[1-9]\d*)(?:\.\d+)?|\.\d+)(?:e[-+]?\d+)?$/i;
 const MAYBE_THOUSANDS = /^[-+]?[1-9]\d{0,2}\.\d{3}$/;
 const DAY = /^\d{4}-\d\d-\d\d/;
-
-/** Returns the values that a cell may stand for, most likely first. Undefined stands for a missing field. */
-export function readingsOf(cell: string, mark: DecimalMark): unknown[] {
-  const text = unescaped(cell);
-  if (text !== cell) {
-    return [text];
-  }
-  const values = valuesOf(cell.trim(), mark);
-  // Blanks and 'NULL' are text wherever text is allowed.
-  if (/^(?:\s+|NULL)$/.test(cell)) {
-    return [cell, ...values];
-  }
-  return values.length > 0 && cell.length > MAX_TEXT_LENGTH ? values : [...values, cell];
-}
 
 /** Returns the name of the field in a cell of the header. */
 export function nameIn(cell: string): string {
@@ -69,27 +53,8 @@ export function exactCell(value: unknown): string {
   return value === undefined ? '' : jsonCell(value);
 }
 
-/** Says how to write a cell that resembles a number or a date, but was not read as one. */
-export function adviceFor(cell: string, mark: DecimalMark): string | undefined {
-  const text = cell.trim();
-  if (valuesOf(text, mark).some((value) => typeof value !== 'bigint')) {
-    return undefined;
-  }
-  if (/^\d{1,4}([-/. ])(?:\d\d?|[a-z]{3,})\1\d{1,4}/i.test(text)) {
-    return 'Write a date as 2026-01-31, or with a time and zone as 2026-01-31T18:00:00Z';
-  }
-  if (/^-?(?:0\d+|[\d.]{16,})$/.test(text)) {
-    return 'As a number, it would lose digits; shorten it, or make the field a string';
-  }
-  return /^[-+]?\d[\d\s.,']*$/.test(text)
-    ? 'Write numbers without thousands separators, and name their decimal mark with --decimal comma or --decimal point'
-    : undefined;
-}
-
-function valuesOf(text: string, mark: DecimalMark): unknown[] {
-  if (text === '') {
-    return [undefined, null];
-  }
+/** Returns what a trimmed cell stands for before it stands for text. */
+export function valuesOf(text: string, mark: DecimalMark): unknown[] {
   if (/^(?:true|false|null|NULL|TRUE|FALSE|True|False)$/.test(text)) {
     return [JSON.parse(text.toLowerCase())];
   }
@@ -109,22 +74,11 @@ function dateIn(text: string): unknown {
 function numberIn(given: string, mark: DecimalMark): number | undefined {
   const isDoubtful = mark === 'comma' ? given.includes('.') : mark === undefined && MAYBE_THOUSANDS.test(given);
   const text = mark === 'comma' ? given.replace(',', '.') : given;
-  if (isDoubtful || !DECIMAL.test(text)) {
-    return undefined;
-  }
-  const number = Number(text);
-  const digits = digitsOf(text);
-  const isExact =
-    digits === digitsOf(`${number}`) || digits === digitsOf(number.toPrecision(Math.min(digits.length || 1, 100)));
-  return isExact ? number : undefined;
-}
-
-function digitsOf(number: string): string {
-  return number.replace(/e.*|\D/gi, '').replace(/^0+|0+$/g, '');
+  return isDoubtful || !DECIMAL.test(text) ? undefined : exactNumber(text);
 }
 
 /** An apostrophe before other text, as in 'tis, is part of it. */
-function unescaped(cell: string): string {
+export function unescaped(cell: string): string {
   if (cell[0] === "'") {
     return needsApostrophe(cell) ? cell.slice(1) : cell;
   }
@@ -134,7 +88,7 @@ function unescaped(cell: string): string {
 
 function needsApostrophe(given: string): boolean {
   const text = given.replace(/^'+/, '');
-  return isFragile(text) || valuesOf(text.trim(), 'point').length > 0 || unescaped(text) !== text;
+  return isFragile(text) || text.trim() === '' || valuesOf(text.trim(), 'point').length > 0 || unescaped(text) !== text;
 }
 
 function isFragile(text: string): boolean {

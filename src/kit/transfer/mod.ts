@@ -1,10 +1,20 @@
 /**
  * # kit/transfer
  *
- * Rows of tables as text, for `aeron export` and `aeron import`. It does no I/O.
+ * Rows of tables as text, for `aeron export` and `aeron import`. What a cell means is decided here alone. It does no I/O.
  *
  *     export   kit/history replays a log ─▶ table-text.ts ─▶ cli/transfer writes the file
- *     import   cli/transfer reads the file ─▶ cells.ts ─▶ the log ─▶ kit/host/machine/imports.ts
+ *     import   cli/transfer splits the file ─▶ conversion.ts ─▶ the log ─▶ kit/host/machine/row-choice.ts
+ *
+ *     conversion.ts   the rows of one file, and why one is refused, with names.ts, identity.ts and long-row.ts
+ *     column.ts       the readings of a cell, with dates.ts, numbers.ts and nested-text.ts
+ *     cells.ts        the spelling of an export
  */
-export { adviceFor, type DecimalMark, isRounded, nameIn, readingsOf } from './cells.ts';
+export { nameIn } from './cells.ts';
+export type { Cell } from './column.ts';
+export { type Cells, Conversion, type ConversionOptions, type FileTraits } from './conversion.ts';
+export { momentsIn } from './dates.ts';
+export { LongRow } from './long-row.ts';
+export { fieldsFor, fieldsIn } from './names.ts';
+export { parseJson } from './nested-text.ts';
 export { type TextChunk, type TextOptions, tableText, unknownTable } from './table-text.ts';

@@ -1,9 +1,10 @@
 import { didYouMean, printable } from '../../agrona/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
-import { chooseReadings } from '../host/mod.ts';
+import { chooseRow } from '../host/mod.ts';
 import { type TableStore, tablesIn } from '../table/mod.ts';
 import { toJson } from '../wire/mod.ts';
-import { exactCell, headerCell, plainCell, readingsOf } from './cells.ts';
+import { exactCell, headerCell, plainCell } from './cells.ts';
+import { Column } from './column.ts';
 
 const CHUNK_LENGTH = 256 * 1024;
 
@@ -45,7 +46,7 @@ export function* tableText(state: unknown, hiddenNames: readonly string[], optio
   let done = 0;
   for (const stored of store.rows()) {
     const row = hidden.size === 0 ? stored : (without(hidden, stored, omitted) as Row);
-    text += columns ? csvLine(cellsOf(store, columns, row)) : `${toJson(row)}\n`;
+    text += columns ? csvLine(cellsOf(store, columns, row, stored)) : `${toJson(row)}\n`;
     done++;
     if (text.length >= CHUNK_LENGTH) {
       yield { text, done, total: store.size, omitted: [...omitted] };
@@ -70,8 +71,11 @@ function columnsOf(store: TableStore): string[] {
   return [...names];
 }
 
-/** Uses plain cells if an import would read them back as this row. */
-function cellsOf(store: TableStore, columns: readonly string[], row: Row): string[] {
+/**
+ * Uses plain cells if an import would read them back as this row.
+ * @param stored also has the hidden fields, which the schema may require
+ */
+function cellsOf(store: TableStore, columns: readonly string[], row: Row, stored: Row): string[] {
   const valuesIn = (each: Row): unknown[] =>
     columns.map((name) => (Object.hasOwn(each, name) ? each[name] : undefined));
   const values = valuesIn(row);
@@ -82,9 +86,11 @@ function cellsOf(store: TableStore, columns: readonly string[], row: Row): strin
     return exact;
   }
   try {
-    const readings = Object.fromEntries(columns.map((name, i) => [name, readingsOf(plain[i]!, 'point')]));
-    const read = valuesIn(chooseReadings(store, readings));
-    return read.every((value, i) => Object.is(value, values[i]) || exactCell(value) === exact[i]) ? plain : exact;
+    const column = new Column('', { dialect: 'spreadsheet', hasCommas: true, isTyped: '~standard' in store.schema! });
+    const open = Object.fromEntries(columns.map((name, i) => [name, column.placeOf({ text: plain[i]! })]));
+    const choice = chooseRow(store, open, stored, []);
+    const isSame = (value: unknown, i: number): boolean => Object.is(value, values[i]) || exactCell(value) === exact[i];
+    return 'row' in choice && valuesIn(choice.row).every(isSame) ? plain : exact;
   } catch {
     return exact;
   }

@@ -44,7 +44,8 @@ describe('An imported file', () => {
     [FILE.replace('paid', 'price'), /line 1: two columns are named 'price'/],
     [FILE.replace('paid', 'payd'), /line 2: the table has no field 'payd'.*paid/],
     ['id\n1', /line 2: .*field 'ownerName'/],
-    [FILE.replace('2026-01-31', '01/02/2026'), /line 2: column 'at' has '01\/02\/2026'.*Write a date as/],
+    [FILE.replace('2026-01-31', '01/02/2026'), /line 2: column 'at' has '01\/02\/2026'.*--date-order/],
+    [FILE.replace('2026-01-31', '31/01/26'), /line 2: column 'at' has '31\/01\/26'.*Write a date as/],
     [FILE.replace('+01:00', ''), /line 3: column 'at'.*zone/],
     [FILE.replace('01-31', '02-30'), /line 2: column 'at'/],
     [FILE.replace('-1.5', '-200'), /line 2: column 'price' has '-200': Too small/],
@@ -91,7 +92,14 @@ describe('An imported file', () => {
   });
 
   it('names the bad line of JSON Lines', async () => {
-    for (const bad of ['{"id":', '[]', '{"id":2}', '{"id":"a"}', '{"id":"b","n":9007199254740993}']) {
+    for (const bad of [
+      '{"id":',
+      '[]',
+      '{"id":true}',
+      '{"id":"a"}',
+      '{"id":"b","n":1,"n":2}',
+      '{"id":"b","n":{"$bigint":1}}',
+    ]) {
       const { load } = mockTable(z.looseObject({ id: z.string() }));
       await assert.rejects(load(`\ufeff{"id":"a"}\r\n\r\n${bad}`, { format: 'jsonl' }), /line 3: /);
     }

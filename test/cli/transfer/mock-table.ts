@@ -1,9 +1,16 @@
 import { z } from 'zod';
-import { Importer, type ImportOptions } from '../../../src/cli/transfer/importer.ts';
+import type { ImportOptions } from '../../../src/cli/transfer/import-session.ts';
+import { Importer } from '../../../src/cli/transfer/importer.ts';
+import { Replacer } from '../../../src/cli/transfer/replacer.ts';
+import { encode } from '../../../src/kit/encoding/mod.ts';
 import { IMPORT_CALL } from '../../../src/kit/host/mod.ts';
 import { defineService, table } from '../../../src/kit/mod.ts';
 import { mockCluster } from '../../../src/kit/testing/mod.ts';
 import { tableText } from '../../../src/kit/transfer/mod.ts';
+import { notApplied } from '../../../src/kit/wire/mod.ts';
+
+/** The default of a cluster. */
+const MAX_MESSAGE_LENGTH = 128 * 1024;
 
 type Row = { id: string; paid?: boolean } & { [Field in 'price' | 'b' | 'c' | 'n' | 'pin' | 'cards']?: unknown };
 
@@ -16,12 +23,14 @@ const Order = z.object({
 });
 
 /** A mock cluster with the table 'rows'. */
-export function mockTable(schema: object = Order, limits = {}) {
+export function mockTable(schema: object = Order, limits = {}, hidden: string[] = [], topics = {}) {
   const rows = table(schema as (row: Row) => Row, { key: 'id' });
   const mock = mockCluster(
     defineService({
       name: 'rows',
       limits,
+      hidden,
+      topics,
       state: () => ({ rows }),
       commands: {
         add: (state, row: Row) => void state.rows.insert(row),
@@ -32,19 +41,46 @@ export function mockTable(schema: object = Order, limits = {}) {
     }),
   );
   const notes: string[] = [];
-  const send: ImportOptions['send'] = async (request) =>
-    mock.call(IMPORT_CALL, request, { credential: 'operator:ops' });
-  /** Imports a file, in chunks that split characters and line breaks. */
-  const load = async (file: string | Uint8Array, options: Partial<ImportOptions> = {}): Promise<Importer> => {
+  /** What the log and the history would have. */
+  const traffic: unknown[] = [];
+  const send: ImportOptions['send'] = async (request) => {
+    if (encode(request).length > MAX_MESSAGE_LENGTH) {
+      throw notApplied('MESSAGE_TOO_LONG', 'the call is too long');
+    }
+    traffic.push(request);
+    try {
+      return mock.call(IMPORT_CALL, request, { credential: 'operator:ops' });
+    } catch (error) {
+      traffic.push(Object(error).details);
+      throw error;
+    }
+  };
+  /** Reads a file in chunks that split characters and line breaks. */
+  const optionsFor = (file: string | Uint8Array, options: Partial<ImportOptions>): ImportOptions => {
     const bytes = Buffer.from(file);
     const step = bytes.length < 1000 ? 3 : 4093;
-    const importer = new Importer({ table: 'rows', format: 'csv', send, note: (it) => notes.push(it), ...options });
-    await importer.run(
-      Array.from({ length: Math.ceil(bytes.length / step) }, (_, i) => bytes.subarray(step * i, step * (i + 1))),
-    );
+    const read = (): Uint8Array[] =>
+      Array.from({ length: Math.ceil(bytes.length / step) }, (_, i) => bytes.subarray(step * i, step * (i + 1)));
+    return { table: 'rows', format: 'csv', read, send, note: (it) => notes.push(it), ...options };
+  };
+  const load = async (
+    file: string | Uint8Array,
+    options: Partial<ImportOptions> & { again?: boolean } = {},
+  ): Promise<Importer> => {
+    const importer = new Importer(optionsFor(file, options));
+    await importer.run(options.again);
     return importer;
   };
-  const save = (format: 'csv' | 'jsonl', hidden: string[] = [], withHidden: boolean = false): string =>
-    Array.from(tableText(mock.state, hidden, { table: 'rows', format, withHidden }), ({ text }) => text).join('');
-  return { mock, notes, send, load, save, rows: (): Row[] => mock.state.rows.range() };
+  const compare = async (
+    file: string,
+    options: Partial<ImportOptions> = {},
+  ): Promise<{ replacer: Replacer; shown: string[] }> => {
+    const replacer = new Replacer(optionsFor(file, options));
+    const shown: string[] = [];
+    await replacer.compare((line) => shown.push(line));
+    return { replacer, shown };
+  };
+  const save = (format: 'csv' | 'jsonl', names: string[] = [], withHidden: boolean = false): string =>
+    Array.from(tableText(mock.state, names, { table: 'rows', format, withHidden }), ({ text }) => text).join('');
+  return { mock, notes, traffic, send, load, compare, save, rows: (): Row[] => mock.state.rows.range() };
 }

@@ -78,9 +78,17 @@ describe('aeron import and aeron export', () => {
       readdirSync(dir).filter((name) => /refused|partial/.test(name)),
       [],
     );
-    const history = await outputOf(aeron(`history ${survivor} --limit 1`));
+    writeFileSync(join(dir, 'fix.csv'), 'id,cents,pin\n1,777,secret-new\n');
+    const replacing = `import orders ~/fix.csv --replace --members ${members}`;
+    const unconfirmed = await outputOf(aeron(replacing), 1);
+    assert.match(unconfirmed, /pin: \(hidden\) -> \(hidden\).*cents: -1n -> 777n.*add --yes/s);
+    assert.doesNotMatch(unconfirmed, /secret/);
+    assert.match(await outputOf(aeron(`${replacing} --yes`)), /Replaced 1 row and added 0 rows/);
+    const changes = await outputOf(aeron(`history ${survivor} orders.get(1).cents`));
+    assert.match(changes, /aeron:import.*777n/s);
+    const history = await outputOf(aeron(`history ${survivor} --limit 3`));
     assert.match(history, /operator:ops.*aeron:import/);
-    assert.doesNotMatch(history, /secret/);
+    assert.doesNotMatch(history + changes, /secret/);
     assert.doesNotMatch(cluster.processes.map(({ output }) => output).join(), /MEMBERS_DIFFER|HANDLER_FAILED/);
   });
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { WATCH } from '../../../src/kit/definition/mod.ts';
 import { IMPORT_CALL, type ImportRequest } from '../../../src/kit/host/mod.ts';
+import { tableTopic, topic } from '../../../src/kit/mod.ts';
 import { mockTable } from './mock-table.ts';
 
 const fileOf = (from: number, to: number): string =>
@@ -12,7 +13,7 @@ describe('An import', () => {
   it('resumes after a lost answer, and keeps what the service has changed since', async () => {
     const { mock, load, send } = mockTable();
     const dying = (request: ImportRequest): Promise<unknown> =>
-      send(request).then((answer) => (request.rows ? assert.fail('killed') : answer));
+      send(request).then((answer) => (request.batch ? assert.fail('killed') : answer));
     await assert.rejects(load(FILE, { send: dying }), /killed/);
     mock.remove('r0');
     mock.pay('r1');
@@ -52,6 +53,17 @@ describe('An import', () => {
     assert.equal((await sizes.next()).value, 0);
     await load(fileOf(0, 3));
     assert.equal((await sizes.next()).value, 3);
+  });
+
+  it('says that it publishes nothing, unless the table is followed', async () => {
+    for (const [rows, count] of [
+      [topic({ history: 9 }), 1],
+      [tableTopic(), 0],
+    ] as const) {
+      const { load, notes } = mockTable(undefined, {}, [], { rows });
+      await load(fileOf(0, 1));
+      assert.equal(notes.filter((note) => /not published on the topics rows/.test(note)).length, count);
+    }
   });
 
   it('is only for operators', () => {

@@ -8,8 +8,8 @@ type Row = Record<string, unknown>;
 export type Readings = Readonly<Record<string, readonly unknown[]>>;
 
 /**
- * Returns a row with the first reading of each field that the schema accepts. Standard Schema cannot be asked for types,
- * and parsing stays in the importer, where it can change without a new log format.
+ * Returns a row with the first reading of each field that the schema accepts. This is the rule of format 6; later ones have
+ * `chooseRow`.
  * @throws Rejection INVALID_CELL, with the field and a message for each of its readings
  */
 export function chooseReadings(store: TableStore, readings: Readings): Row {

@@ -109,7 +109,7 @@ export class ServiceCore implements Machine {
     this.state.tableLimits.maxStateLength = service.limits.maxStateLength;
     this.followed = new FollowedTables(service, this.state, this.topics);
     this.stateLength = decodedLength ?? roughLength(state);
-    this.imports = new Imports(service, () => this.state.tables);
+    this.imports = new Imports(this);
     this.#report = report;
     this.#runner = new HandlerRunner(this, report);
     this.#commands = runsOf('command', service.commands, service);
