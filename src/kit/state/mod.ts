@@ -37,4 +37,5 @@
 export { type CallNotes, NO_VALUE, type Places } from './call-notes.ts';
 export { ReadIndex } from './read-index.ts';
 export { Fields, Reads } from './reads.ts';
+export { maxWrittenRows } from './table-node.ts';
 export { TrackedState } from './tracked-state.ts';

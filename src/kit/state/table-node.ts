@@ -117,7 +117,9 @@ class CallAccess implements TableAccess {
     const { length } = store;
     if (change.after !== undefined) {
       transaction.checkTableGrowth();
-      store.written?.add(change.after.keys[0]!);
+      if (store.written !== undefined && store.written.size <= maxWrittenRows(transaction.tableLimits)) {
+        store.written.add(change.after.keys[0]!);
+      }
     }
     transaction.unappliedWrites++;
     node.note(change);
@@ -126,6 +128,11 @@ class CallAccess implements TableAccess {
     transaction.onRowChange?.(store, change);
     transaction.unappliedWrites--;
   }
+}
+
+/** The number of keys in `TableStore.written` that a heap has room for. After one more, the set is incomplete. */
+export function maxWrittenRows({ heapLength }: { readonly heapLength: number }): number {
+  return Math.min(2_000_000, Math.floor(heapLength / 1024));
 }
 
 function notedLength(version: Version | undefined): number {

@@ -112,9 +112,11 @@ describe('Tables in an upgrade with previous', () => {
     const member = filled(after({}), new PlayedThread());
     member.expire('check');
     const store = member.service.core.state.tables.get('orders')!;
-    Object.defineProperty(store.written, 'size', { value: 2_000_001 });
+    member.service.core.state.tableLimits.heapLength = 100 * 1024;
+    member.call(['fill', [SIZE, 2 * SIZE]]);
+    assert.equal(store.written!.size, 101);
     member.work();
-    assert.match(member.errors.join(), /more than 2000000 rows/);
+    assert.match(member.errors.join(), /more than 100 rows/);
     assert.deepEqual([finish(member), store.written], [1, undefined]);
   });
 

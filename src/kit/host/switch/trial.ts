@@ -1,5 +1,6 @@
 import { AeronError, messageOf, type Procedure } from '../../../agrona/internal.ts';
 import { guarded, inTimeZone, unguarded } from '../../../platform/guard/mod.ts';
+import { maxWrittenRows } from '../../state/mod.ts';
 import { request } from '../copied-state.ts';
 import type { Copy } from '../leader/slow-queries.ts';
 import type { Deploy, DeployFailure } from '../machine/releases.ts';
@@ -18,12 +19,6 @@ const PAGES_IN_THREAD = 2;
 const SLOW_SCHEMA: DeployFailure = {
   code: 'UPGRADE_FAILED',
   message: 'the schema of a table did not finish checking a batch of stored rows; look for an endless loop in it',
-};
-/** Their keys are in the heap of the leader. */
-const MAX_WRITTEN_ROWS = 2_000_000;
-const TOO_MANY_WRITES: DeployFailure = {
-  code: 'UPGRADE_FAILED',
-  message: `more than ${MAX_WRITTEN_ROWS} rows were written during the trial and await their check; try again under less load`,
 };
 
 interface TrialResult {
@@ -70,14 +65,16 @@ export class Trial {
 
   /** The rows that the pause has yet to check. Undefined unless the trial has succeeded. */
   get writtenSince(): WrittenRows | undefined {
-    return this.result !== undefined && this.result.failure === undefined ? this.#written : undefined;
+    const hasSucceeded = this.result !== undefined && this.result.failure === undefined;
+    return hasSucceeded && this.#written.size <= this.#maxWrittenRows ? this.#written : undefined;
   }
 
   /** Returns 1 if this thread has checked rows. */
   poll(nowNs: number): number {
     this.#nowNs = nowNs;
-    if (this.#written.size > MAX_WRITTEN_ROWS) {
-      this.result = { failure: TOO_MANY_WRITES };
+    if (this.#written.size > this.#maxWrittenRows) {
+      const message = `more than ${this.#maxWrittenRows} rows were written during the trial and await their check; try again under less load`;
+      this.result = { failure: { code: 'UPGRADE_FAILED', message } };
       this.close();
     }
     const isBehind = this.#isTried && this.result?.failure === undefined && this.#written.isBehind;
@@ -113,6 +110,11 @@ export class Trial {
     this.#written.close();
     this.#p.upgrade.rowScan = undefined;
     this.#p.upgrade.migration?.cancel();
+  }
+
+  /** Their keys are in the heap of the leader. */
+  get #maxWrittenRows(): number {
+    return maxWrittenRows(this.#p.upgrade.core.state.tableLimits);
   }
 
   #stop(): void {
