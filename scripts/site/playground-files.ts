@@ -51,6 +51,7 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'switch/state-check.ts': ['checkState'],
   'switch/row-check.ts': ['RowScan', 'rowProblems'],
   'switch/agreement.ts': ['Agreement'],
+  'switch/migration-check.ts': ['migrationReportOf', 'MigrationCheck', 'checkedStart'],
   'switch/trial.ts': ['Trial'],
   'switch/image-install.ts': ['ImageInstall'],
   'host/graceful-stop.ts': ['GracefulStop'],
