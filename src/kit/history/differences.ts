@@ -1,8 +1,9 @@
 import { areEqual } from '../encoding/mod.ts';
 import { type CallNotes, NO_VALUE, type Places } from '../state/mod.ts';
-import { differingRows, type Key, storeOf } from '../table/mod.ts';
+import { differingRows, type Key, type Row, storeOf } from '../table/mod.ts';
+import { selectBy } from './index-paths.ts';
 import { type Path, pathTo } from './path.ts';
-import { storedKey } from './table-rows.ts';
+import { type Selection, storedKey } from './table-rows.ts';
 import { containerOf, Hidden, isObject, keyIn, typeOf, Values } from './values.ts';
 
 /** Receives a value that differs. A side on which it does not exist is NO_VALUE. */
@@ -63,6 +64,25 @@ function* writtenRows(table: unknown, notes: CallNotes, rest: Path): Generator<R
     const [old, now] = [replaced.get(key), store.get(key as Key)];
     if (!isSame(old, now ?? NO_VALUE)) {
       yield [store.keyIn(now ?? (old as Record<string, unknown>)), old, now ?? NO_VALUE];
+    }
+  }
+}
+
+/** Keeps the changes to rows that were selected before the change or are after it. */
+function* selectedRows(
+  values: Values,
+  table: unknown,
+  selection: Selection | Hidden,
+  changes: Iterable<RowChange>,
+): Generator<RowChange> {
+  if (selection instanceof Hidden) {
+    return;
+  }
+  for (const [key, ...versions] of changes) {
+    const isSelected = (row: unknown): boolean =>
+      typeOf(values.asChild(table, key, row)) === 'object' && selection.hasPrefix(row as Row);
+    if (versions.some(isSelected)) {
+      yield [key, ...versions];
     }
   }
 }
@@ -170,7 +190,12 @@ function isSame(a: unknown, b: unknown): boolean {
 export function changesOf(values: Values, state: unknown, notes: CallNotes, path: Path, report: OnDifference): void {
   const visit = ({ below }: Places, text: string, depth: number, old: unknown, now: unknown): void => {
     if (storeOf(now) !== undefined) {
-      compareRows(values, text, path.slice(depth + 1), now, writtenRows(now, notes, path.slice(depth)), report);
+      const steps = path.slice(depth);
+      const selected = selectBy(values, now, steps);
+      const rows = selected
+        ? selectedRows(values, now, selected.rows, writtenRows(now, notes, []))
+        : writtenRows(now, notes, steps);
+      compareRows(values, text, selected?.rest ?? steps.slice(1), now, rows, report);
       return;
     }
     if (now instanceof Hidden && storeOf(now.value) !== undefined) {

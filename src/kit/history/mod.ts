@@ -21,7 +21,10 @@
  *                                replay.ts, watched-service.ts              a copy of the service that reports each `AppliedCall`
  *                                member-log.ts                              moments, snapshots, the committed end
  *                                differences.ts, show-value.ts              what has changed, as text
- *                                  values.ts, path.ts, table-rows.ts        the state as a tree; the only place that hides
+ *                                look.ts, grid.ts                           a page of a value, or of a table
+ *                                  values.ts, path.ts                       the state as a tree, without what is hidden
+ *                                  index-paths.ts                           rows by an index, unless it has a hidden field
+ *                                  table-rows.ts, typed-keys.ts             rows by rank, and by what a person types
  *
  * `messagesOf` (messages.ts, sbe-message.ts) lists the messages of any clustered service, without its code.
  */

@@ -8,11 +8,17 @@ export const OBJECT_KEYS = Symbol('entries');
 /** The keys that lead from the state to a value. Whether a key is a field, an index or that of a Map depends on the state. */
 export type Path = readonly unknown[];
 
+export interface Step {
+  readonly key: unknown;
+  readonly isCall: boolean;
+}
+
 const MAX_PATH_LENGTH = 10_000;
 const NAME = String.raw`[\p{ID_Start}$_][\p{ID_Continue}$]*`;
 const LITERAL = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|-?\d+n|-?\d+(?:\.\d+)?(?:e[-+]?\d+)?|-?Infinity|NaN|true|false|null|undefined`;
 const KEY_FIELD = String.raw`(?:${LITERAL}|Date\([-+\d]+(?:T[\d:.]+Z)?\)|Bytes\((?:[\da-f]{2})*\))`;
 const KEY_FIELDS = new RegExp(KEY_FIELD, 'gu');
+const WHOLE_FIELD = new RegExp(`^${KEY_FIELD}$`, 'u');
 const KEY = String.raw`${KEY_FIELD}|\[\s*${KEY_FIELD}(?:\s*,\s*${KEY_FIELD})*\s*\]`;
 const STEP = new RegExp(
   String.raw`\.(?:get|has)\(\s*(${KEY})\s*\)|\[\s*(${LITERAL})\s*\]|\.(entries\(\))|\.(${NAME})(?![\p{ID_Continue}$(])`,
@@ -29,6 +35,11 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b
  * @throws AeronError INVALID_STATE_PATH
  */
 export function parsePath(given: string): Path {
+  return parseSteps(given).map(({ key }) => key);
+}
+
+/** Like `parsePath`, and tells `.get("a")` from `.a`. */
+export function parseSteps(given: string): Step[] {
   const text = given.trim().replace(/^(?=[^.[])/, '.');
   if (text.length > MAX_PATH_LENGTH) {
     throw new AeronError(
@@ -36,7 +47,7 @@ export function parsePath(given: string): Path {
       `the path has ${text.length} characters; the limit is ${MAX_PATH_LENGTH}`,
     );
   }
-  const path: unknown[] = [];
+  const steps: Step[] = [];
   for (let start = 0; start < text.length; start = STEP.lastIndex) {
     STEP.lastIndex = start;
     const match = STEP.exec(text);
@@ -48,9 +59,17 @@ export function parsePath(given: string): Path {
       );
     }
     const [, key, index, entries, field] = match;
-    path.push(field ?? (entries === undefined ? valueOfLiteral((key ?? index)!) : OBJECT_KEYS));
+    steps.push({
+      key: field ?? (entries === undefined ? valueOfLiteral((key ?? index)!) : OBJECT_KEYS),
+      isCall: key !== undefined,
+    });
   }
-  return path;
+  return steps;
+}
+
+/** Reads one field of a key as a path spells it; undefined for other text. */
+export function parseLiteral(text: string): unknown {
+  return WHOLE_FIELD.test(text) ? valueOfLiteral(text) : undefined;
 }
 
 function valueOfLiteral(literal: string): unknown {

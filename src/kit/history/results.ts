@@ -61,8 +61,38 @@ export interface LookOptions {
   readonly offset?: number | undefined;
   /** The maximum number of children; 100 by default. */
   readonly limit?: number | undefined;
-  /** Text that the keys must contain, ignoring case. A key that equals it comes first. In a table: their exact beginning. */
+  /** Text that the keys must contain, ignoring case. A key that equals it comes first. In a table: see `GridOptions.find`. */
   readonly search?: string | undefined;
+  /** If the value is a table or some of its rows, the page has a `grid` and no children. */
+  readonly grid?: GridOptions | undefined;
+}
+
+export interface GridOptions {
+  /** The name of an index; '' for the key. It and `find` apply only if the path is that of the whole table. */
+  readonly by: string;
+  /** The first fields of that index, as a person types them. Of the last one, the beginning is enough. */
+  readonly find: readonly string[];
+  /** The number of matching rows to pass over. */
+  readonly offset: number;
+  readonly limit: number;
+}
+
+/** A page of the rows of a table, without hidden fields. */
+export interface Grid extends GridOptions {
+  /** The path of the table. */
+  readonly table: string;
+  /** The number of all rows, and of the matching ones. */
+  readonly size: number;
+  readonly count: number;
+  /** The key, whose name is '', and the indexes that have no hidden field. */
+  readonly indexes: ReadonlyArray<{ readonly name: string; readonly fields: readonly string[] }>;
+  /** The names of the fields, beginning with those of the key. */
+  readonly columns: readonly string[];
+  readonly hiddenColumns: readonly string[];
+  /** The number of further columns, for which there is no room. */
+  readonly moreColumns: number;
+  /** A cell is null if its row lacks the field. */
+  readonly rows: ReadonlyArray<{ readonly path: string; readonly cells: ReadonlyArray<Shown | null> }>;
 }
 
 /** A value of the state, with a page of its children. */
@@ -74,6 +104,7 @@ export interface Page {
   readonly children: ReadonlyArray<{ readonly key: string; readonly path: string; readonly value: Shown }>;
   /** The `offset` of the next page; missing if this is the last one. */
   readonly next?: number;
+  readonly grid?: Grid;
 }
 
 /** A changed value. Elements that were inserted into an array or removed have a path such as `queue.splice(0, 1)`. */

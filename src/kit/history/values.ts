@@ -3,7 +3,7 @@ import { NO_VALUE } from '../state/mod.ts';
 import { storeOf } from '../table/mod.ts';
 import { OBJECT_KEYS } from './path.ts';
 import type { Shown } from './results.ts';
-import { storedKey } from './table-rows.ts';
+import { Selection, storedKey } from './table-rows.ts';
 
 /** A value that the definition hides. It has no children and no text, but can be compared. */
 export class Hidden {
@@ -33,7 +33,7 @@ export function typeOf(value: unknown): Shown['type'] {
   if (value instanceof Hidden) {
     return 'hidden';
   }
-  if (storeOf(value) !== undefined) {
+  if (storeOf(value) !== undefined || value instanceof Selection) {
     return 'table';
   }
   return value instanceof Uint8Array ? 'bytes' : 'date';
@@ -126,6 +126,10 @@ export class Values {
     const type = typeOf(container);
     if (type === 'object' || type === 'array') {
       yield* type === 'object' ? Object.keys(container as object) : (container as unknown[]).keys();
+    } else if (container instanceof Selection) {
+      for (let position = 0, { size } = container; position < size; position++) {
+        yield position;
+      }
     } else if (type === 'table') {
       const store = storeOf(container)!;
       for (const row of store.rows()) {
@@ -159,6 +163,9 @@ function storedChild(container: unknown, key: unknown): unknown {
     case 'set':
       return childOfCollection(container as Set<unknown>, key);
     case 'table': {
+      if (container instanceof Selection) {
+        return container.at(key as number) ?? NO_VALUE;
+      }
       const store = storeOf(container)!;
       const stored = storedKey(store, key);
       return stored === undefined ? NO_VALUE : (store.get(stored) ?? NO_VALUE);

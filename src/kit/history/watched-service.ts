@@ -25,6 +25,7 @@ import { holdPages } from '../table/mod.ts';
 import { AppliedCall, type Detail, type EncodedOutput } from './applied-call.ts';
 import type { Code } from './code.ts';
 import { changesOf, type OnDifference } from './differences.ts';
+import { writtenPart } from './index-paths.ts';
 import type { Path } from './path.ts';
 
 export interface CallWatcher {
@@ -62,7 +63,7 @@ export class WatchedService implements CallObserver {
   #notes: CallNotes | undefined;
   #error: unknown;
   readonly #takeNotes = () => {
-    this.#notes = this.watcher && this.kit.core.state.notesAbout(this.watcher.path ?? []);
+    this.#notes = this.watcher && this.kit.core.state.notesAbout(writtenPart(this.state, this.watcher.path ?? []));
   };
 
   constructor(code: Code) {
