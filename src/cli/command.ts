@@ -20,6 +20,8 @@ export interface ClusterUse {
    * lists, and directories are those of the members on this machine.
    */
   readonly takes: 'members' | 'addresses' | '--members' | 'directory' | 'directories' | 'cluster-directory' | 'backup';
+  /** Whether it gets `--members` instead, if this machine has no readable directory of a member. */
+  readonly readsRemotely?: boolean;
   /** Values for flags that were not given. */
   defaults?(target: Target, flags: Readonly<Record<string, unknown>>): Record<string, unknown>;
   /** Whether it uses the dev cluster without saying so. */

@@ -3,7 +3,14 @@ import { type Command, command } from './command.ts';
 import { address, count, credentials, duration, list, modulePath, moment, text, toggle } from './flags.ts';
 import { printVersion } from './help.ts';
 import { RELEASE_COMMANDS } from './release-commands.ts';
-import { observesMembers, readsState, replaysLog, runsClusterTool, SERVES_CLIENTS } from './targets/uses.ts';
+import {
+  observesMembers,
+  readsState,
+  replaysLog,
+  runsClusterTool,
+  SERVES_CLIENTS,
+  showsMembers,
+} from './targets/uses.ts';
 import { TRANSFER_COMMANDS } from './transfer-commands.ts';
 
 const SHOW_FLAGS = {
@@ -26,6 +33,10 @@ const tls = {
 const SERVICE_FLAG = {
   service: modulePath('the module that exports the service; by default from service.json'),
 };
+const REMOTE_FLAGS = {
+  members: list('reads this cluster over the network, instead of a directory', 'addresses'),
+  credentials,
+};
 const RANGE_FLAGS = {
   from: moment('the start of the range; by default the oldest entry'),
   to: moment('the end of the range; by default the newest entry'),
@@ -34,6 +45,9 @@ const HISTORY_DETAILS =
   'The directory is that of a member, which may be running, a standby or a backup; by default that of a local member of the target or of `aeron dev`. It is only read, but the code of the service ' +
   "runs. A moment is a time (14:03, yesterday, 2h, '2026-01-31 14:03:20'), a position of the log, or the id of a call. See " +
   'docs/operate/history.md.';
+
+const REMOTE_DETAILS = `${HISTORY_DETAILS} Without a local member of the target, it reads a temporary copy of the cluster.`;
+const INTERRUPTED = 'Interrupted. The copy of the cluster was deleted.';
 
 const COMPONENT_WORDS = '[-Dname=value ...] [properties file ...]';
 const COMPONENT_DETAILS =
@@ -273,16 +287,19 @@ export const COMMANDS: readonly Command[] = [
     names: ['console'],
     group: 'service',
     words: '[directory ...]',
-    cluster: observesMembers,
+    cluster: showsMembers,
     flags: {
       listen: address('the address of the web page; localhost:7420 by default'),
       join: list('includes the machines of other consoles, separated by commas', 'urls'),
       ...tls,
-      service: modulePath('the module that exports the service; by default from service.json'),
+      ...SERVICE_FLAG,
+      ...REMOTE_FLAGS,
     },
     summary: 'serves a web console for clusters, service state and history',
     example: 'console --join http://node-b:7420,http://node-c:7420',
-    details: 'With no arguments, it discovers local processes. See docs/operate/monitoring.md.',
+    details:
+      'With no arguments, it discovers local processes. Without a local member of the target, it follows the cluster in a temporary directory. See docs/operate/monitoring.md.',
+    interrupted: INTERRUPTED,
     run: async (line) => (await import('./service/console.ts')).webConsole(line),
   }),
   command({
@@ -482,15 +499,19 @@ export const COMMANDS: readonly Command[] = [
     cluster: readsState,
     flags: {
       at: moment('the point in time; the latest state by default'),
-      search: text('lists only the children whose keys contain this text'),
+      search: text(
+        'lists only the children whose keys contain this text, or the rows whose key or index begins with it',
+      ),
       limit: count('the number of children; 100 by default'),
       offset: count('continues an earlier list'),
       ...SERVICE_FLAG,
+      ...REMOTE_FLAGS,
       json: toggle('prints one line of JSON; docs/operate/history.md lists its fields'),
     },
     summary: 'shows the current or a past state of a service',
     example: 'state data/ledger-0 accounts --at 14:03',
-    details: HISTORY_DETAILS,
+    details: REMOTE_DETAILS,
+    interrupted: INTERRUPTED,
     run: async (line) => (await import('./service/state.ts')).state(line),
   }),
   command({
@@ -504,6 +525,7 @@ export const COMMANDS: readonly Command[] = [
       before: text('continues an earlier list, with the calls before this one', 'id'),
       call: text('shows one call, with everything that it changed', 'id'),
       ...SERVICE_FLAG,
+      ...REMOTE_FLAGS,
       messages: toggle('lists the messages, timers and sessions of any clustered service, without its code'),
       schema: text('lists the messages, decoded by this SBE schema', 'schema.xml'),
       session: count('lists only the messages of this session', 'id'),
@@ -511,7 +533,8 @@ export const COMMANDS: readonly Command[] = [
     },
     summary: 'lists the calls that changed a value of a service, or all calls, newest first',
     example: `history data/ledger-0 'accounts.get("ada")' --from yesterday`,
-    details: HISTORY_DETAILS,
+    details: REMOTE_DETAILS,
+    interrupted: INTERRUPTED,
     run: async (line) => (await import('./service/history.ts')).history(line),
   }),
   command({

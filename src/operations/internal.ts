@@ -7,6 +7,7 @@ export { CredentialFolder } from './credential-folder.ts';
 export { deployWith, releasesWith } from './deploy.ts';
 export { manageEffects } from './manage-effects.ts';
 export * from './mod.ts';
+export { copyForReading, followForReading } from './reading-copy.ts';
 export { RestartSteps } from './restart-steps.ts';
 export { restoreMembers } from './restore.ts';
 export { runEsbuild } from './run-esbuild.ts';

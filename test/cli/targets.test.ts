@@ -220,7 +220,7 @@ describe('a target', () => {
       here: { members: ['127.0.0.1:9000', '[::1]:9000'] },
     });
     await shell.refuses(
-      'state --target far',
+      'what-if a.js --target far',
       /no member of target 'far' is on this machine.*aeron backup --target far/,
     );
     await shell.refuses('restore --target far', /has no backup location/);
@@ -229,10 +229,25 @@ describe('a target', () => {
     shell.write('data/bank-0/x');
     await shell.refuses('state --target here', /several services \(bank-0, shop-0, shop-1\)/);
     rmSync(join(shell.home, 'data'), { recursive: true });
-    await shell.refuses('state --target here', /aeron target add here --data <directory>/);
+    await shell.refuses('top --target here', /aeron target add here --data <directory>/);
     shell.write('var/shop-1/x');
     await shell.run('target add here --data ../var');
     assert.equal((await shell.resolve('state --target here'))[0], '~/var/shop-1');
+  });
+
+  it('is read over the network if this machine has none of its files', async (context) => {
+    const far = { members: ['192.0.2.201:9000'], credentials: 'credentials/operator.key' };
+    const shell = new ProjectShell(context, { far, here: { members: ['127.0.0.1:9000'], data: 'none' } });
+    for (const line of ['state seats.byOwner', 'history', 'console']) {
+      const words = line.split(' ').slice(1);
+      assert.deepEqual((await shell.resolve(`${line} --target far`)).slice(0, 2), [
+        [...words, '--members 192.0.2.201:9000'].join(' '),
+        KEY,
+      ]);
+      assert.match((await shell.resolve(`${line} --target here`))[0], /--members 127.0.0.1:9000$/);
+      await shell.refuses(`${line} ~/data --members 127.0.0.1:9000`, /either --members or a directory/);
+    }
+    await shell.refuses('state seats.get( --target far', /the path cannot be read/);
   });
 
   it('finds the members of a machine by its addresses', async () => {

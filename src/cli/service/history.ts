@@ -1,38 +1,40 @@
-import { type Call, callAt, historyOf, type Source } from '../../kit/history/mod.ts';
+import { type Call, callAt, historyOf, parsePath } from '../../kit/history/mod.ts';
 import { UsageError } from '../arguments.ts';
 import {
-  announceCode,
   answerText,
   callText,
   changeLines,
   DEFAULT_LIMIT,
-  type HistoryLine,
   jsonLine,
   note,
   printLines,
-  sourceOf,
 } from '../output/history-output.ts';
 import { ProgressBar } from '../output/progress-bar.ts';
+import { type Reading, type ReadingLine, withLog, wordsAfterDirectory } from '../targets/read-cluster.ts';
 
 /** `aeron history <dir> [path]`: prints the calls that changed a value, one call, or the messages of any service. */
-export async function history(line: HistoryLine): Promise<number> {
+export async function history(line: ReadingLine): Promise<number> {
   const { flags } = line;
+  const { from = { position: 0 }, call } = flags;
   if (flags.messages === true || flags.schema !== undefined) {
     refuse(line, '--messages or --schema', ['--service', '--call', '--before']);
     // Only this reads the log in this process, and needs the engine.
     const { printMessages } = await import('./history-messages.ts');
-    await printMessages(sourceOf(line, 1), line);
-  } else if (flags.call !== undefined) {
+    await withLog(line, { maxWords: 1, from, runsCode: false }, ({ source }) => printMessages(source, line));
+  } else if (call !== undefined) {
     refuse(line, '--call', ['--from', '--to', '--before', '--limit', '--session']);
-    await printCall(sourceOf(line, 1), flags.call);
+    const position = Number.parseInt(call, 10) || 0;
+    await withLog(line, { maxWords: 1, from: { position } }, (reading) => printCall(reading, call));
   } else {
     refuse(line, 'calls, only for --messages', ['--session']);
-    await printCalls(sourceOf(line, 2), line);
+    const [path] = wordsAfterDirectory(line);
+    parsePath(path ?? '');
+    await withLog(line, { maxWords: 2, from }, (reading) => printCalls(reading, path, line));
   }
   return 0;
 }
 
-function refuse({ flags }: HistoryLine, mode: string, others: readonly string[]): void {
+function refuse({ flags }: ReadingLine, mode: string, others: readonly string[]): void {
   const useless = others.find((flag) => flag.slice(2) in flags);
   if (useless !== undefined) {
     throw new UsageError(`${useless} has no meaning for ${mode}`);
@@ -45,16 +47,14 @@ function linesOf(call: Call, isJson = false): string[] {
     : [`${callText(call)}  ${answerText(call.answer)}`, ...changeLines(call).map((each) => `    ${each}`)];
 }
 
-async function printCall(source: Source, id: string): Promise<void> {
-  announceCode(source);
+async function printCall({ source, signal }: Reading, id: string): Promise<void> {
   using bar = new ProgressBar();
-  const call = await callAt(source, id, { onProgress: (progress) => bar.show(progress) });
+  const call = await callAt(source, id, { signal, onProgress: (progress) => bar.show(progress) });
   bar.clear();
   printLines(linesOf(call, source.withData));
 }
 
-async function printCalls(source: Source, line: HistoryLine): Promise<void> {
-  const path = line.words[1];
+async function printCalls({ source, signal }: Reading, path: string | undefined, line: ReadingLine): Promise<void> {
   const options = {
     from: line.flags.from,
     to: line.flags.to,
@@ -62,7 +62,6 @@ async function printCalls(source: Source, line: HistoryLine): Promise<void> {
     limit: line.flags.limit ?? DEFAULT_LIMIT,
     before: line.flags.before,
   };
-  announceCode(source);
   using bar = new ProgressBar();
   let printed = 0;
   const print = (calls: readonly Call[]) => {
@@ -74,6 +73,7 @@ async function printCalls(source: Source, line: HistoryLine): Promise<void> {
   };
   const { calls, hasMore, warnings } = await historyOf(source, {
     ...options,
+    signal,
     onProgress(progress) {
       print(progress.calls);
       const preview = progress.preview.flatMap((call) => linesOf(call));

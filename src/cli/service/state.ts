@@ -1,18 +1,21 @@
 import { openState, type Page, parsePath } from '../../kit/history/mod.ts';
 import { exactTime } from '../moments.ts';
-import { announceCode, type HistoryLine, jsonLine, note, printLines, sourceOf } from '../output/history-output.ts';
+import { jsonLine, note, printLines } from '../output/history-output.ts';
 import { ProgressBar } from '../output/progress-bar.ts';
+import { type Reading, type ReadingLine, withLog, wordsAfterDirectory } from '../targets/read-cluster.ts';
 
 /** `aeron state <dir> [path] --at <moment>`: prints a value of the state as it was, with its children. */
-export async function state(line: HistoryLine): Promise<number> {
-  const { flags, words } = line;
-  const source = sourceOf(line, 2);
-  const [, path = ''] = words;
+export async function state(line: ReadingLine): Promise<number> {
+  const [path = ''] = wordsAfterDirectory(line);
   parsePath(path);
+  await withLog(line, { maxWords: 2, from: line.flags.at }, (reading) => printState(reading, path, line));
+  return 0;
+}
+
+async function printState({ source, signal }: Reading, path: string, { flags }: ReadingLine): Promise<void> {
   const options = { search: flags.search, offset: flags.offset, limit: flags.limit };
-  announceCode(source);
   using bar = new ProgressBar();
-  await using view = await openState(source, { at: flags.at, onProgress: (progress) => bar.show(progress) });
+  await using view = await openState(source, { at: flags.at, signal, onProgress: (progress) => bar.show(progress) });
   bar.clear();
   const page = await view.look(path, options);
   const isWhole = 'data' in page.value && Object.values(options).every((option) => option === undefined);
@@ -26,7 +29,6 @@ export async function state(line: HistoryLine): Promise<number> {
   if (page.next !== undefined && !isWhole) {
     note(`There is more. Raise --limit, narrow it down with --search, or add --offset ${page.next}`);
   }
-  return 0;
 }
 
 function linesOf({ at, path, value, children }: Page): string[] {

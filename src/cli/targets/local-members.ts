@@ -7,6 +7,9 @@ import { type Target, UsageError } from '../arguments.ts';
 import { lookUp } from '../doctor/look-up.ts';
 import { membersOf, type TargetMember } from './target.ts';
 
+/** This machine has no files of a member that this user can read. */
+export class NoLocalFiles extends UsageError {}
+
 /**
  * Returns the members whose address belongs to this machine.
  * @param otherwise what else the user can do if there is none
@@ -28,7 +31,7 @@ export async function localMembers(
       const host = resolved[i]?.host ?? 'unknown host';
       return address.includes(host) ? address : `${address} (${host})`;
     });
-    throw new UsageError(
+    throw new NoLocalFiles(
       `no member of target '${target.name}' is on this machine (${own.join(', ')}); they are at ${places.join(', ')}. ` +
         `This command works on a member's files: run it on a member's machine, or ${otherwise}`,
     );
@@ -49,7 +52,7 @@ export async function localDirectories(target: Target, otherwise: string): Promi
     (each) => ids.some((id) => each.endsWith(`-${id}`)) && isDirectory(join(data, each)),
   );
   if (found.length === 0) {
-    throw new UsageError(
+    throw new NoLocalFiles(
       `${data} has no directory of member ${ids.join(' or ')}; name the directory instead of the target, or record ` +
         `its parent: aeron target add ${name} --data <directory>`,
     );
@@ -69,6 +72,6 @@ function isDirectory(path: string): boolean {
     }
     return found;
   } catch (error) {
-    throw new UsageError(`${messageOf(error)}; check the path, and run this command as the user of the members`);
+    throw new NoLocalFiles(`${messageOf(error)}; check the path, and run this command as the user of the members`);
   }
 }

@@ -9,7 +9,7 @@ import { printable } from '../../agrona/internal.ts';
 import { findDevCluster } from '../../dev/mod.ts';
 import { type CommandLine, type Target, UsageError } from '../arguments.ts';
 import type { ClusterUse } from '../command.ts';
-import { localDirectories } from './local-members.ts';
+import { localDirectories, NoLocalFiles } from './local-members.ts';
 import { addressesOf, DEV, readProject, readTarget, usableTargets } from './target.ts';
 
 type Line = CommandLine<Record<string, unknown>>;
@@ -132,7 +132,18 @@ function refuseToGuess({ takes }: ClusterUse, { words }: Line): void {
   }
 }
 
-async function argumentsFor({ takes }: ClusterUse, { words, flags }: Line, target: Target): Promise<Partial<Line>> {
+async function argumentsFor(use: ClusterUse, line: Line, target: Target): Promise<Partial<Line>> {
+  try {
+    return await argumentsTaken(use, line, target);
+  } catch (error) {
+    if (!(use.readsRemotely && error instanceof NoLocalFiles) || target.name === DEV) {
+      throw error;
+    }
+    return { flags: { ...line.flags, members: [target.members] } };
+  }
+}
+
+async function argumentsTaken({ takes }: ClusterUse, { words, flags }: Line, target: Target): Promise<Partial<Line>> {
   const { name } = target;
   const listMembers = `list the members from here: aeron members --target ${name}`;
   const readBackup = `make a copy with \`aeron backup --target ${name} --to backups\`, and pass backups as the directory`;

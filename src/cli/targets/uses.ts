@@ -12,10 +12,27 @@ const REMOTE_TOOL = /^(snapshot|suspend|resume|shutdown|abort|transfer-leadershi
 export const observesMembers: ClusterUseOf = ({ words, flags }) =>
   words.length === 0 && flags['target'] !== undefined ? { takes: 'directories' } : undefined;
 
+/** `[directory ...]`, or a cluster that the console follows. */
+export const showsMembers: ClusterUseOf = (line) => {
+  const use = observesMembers(line) && ({ takes: 'directories', readsRemotely: true } as const);
+  return line.flags['members'] === undefined ? use : listsMembers(line.words.length > 0);
+};
+
+function listsMembers(hasDirectory: boolean): ClusterUse {
+  if (hasDirectory) {
+    throw new UsageError('takes either --members or a directory; remove one');
+  }
+  return { takes: '--members' };
+}
+
 /** `[dir] [path]`. A path into the state has slashes only in keys, as in files.get("a/b"). */
 export const readsState: ClusterUseOf = ({ words: [first = '', ...rest], flags }) => {
-  const isDirectory = /^[^([]*\//.test(first) || (flags['target'] === undefined && existsSync(first));
-  return isDirectory || rest.length > 0 ? undefined : { takes: 'directory' };
+  const isOfCluster = (flags['target'] ?? flags['members']) !== undefined;
+  const hasDirectory = /^[^([]*\//.test(first) || (!isOfCluster && existsSync(first)) || rest.length > 0;
+  if (flags['members'] !== undefined) {
+    return listsMembers(hasDirectory);
+  }
+  return hasDirectory ? undefined : { takes: 'directory', readsRemotely: true };
 };
 
 /** `[dir] <other.js>`. */
