@@ -5,6 +5,7 @@ import { StateCopies } from './state-copies.ts';
 import type { Answers, Call, Level, Look, Question, Reply } from './view/mod.ts';
 
 const CHILDREN_PER_PAGE = 20;
+const ROWS_PER_PAGE = 25;
 const CALLS_PER_PAGE = 25;
 /** The number of searches of the log that run at a time, each with a copy of the state. Further ones wait. */
 const MAX_SEARCHES = 2;
@@ -87,9 +88,14 @@ export class Inspector {
   }
 }
 
-async function levelOf(copy: StateCopy, { path, search, offset }: Look): Promise<Level | string> {
+async function levelOf(copy: StateCopy, { path, search, offset, grid }: Look): Promise<Level | string> {
   try {
-    return await copy.look(path, { search, offset, limit: CHILDREN_PER_PAGE });
+    return await copy.look(path, {
+      search,
+      offset,
+      limit: CHILDREN_PER_PAGE,
+      grid: grid && { ...grid, limit: ROWS_PER_PAGE },
+    });
   } catch (error) {
     if (AeronError.is(error) && PATH_ERRORS.includes(error.code)) {
       return error.message;

@@ -1,4 +1,4 @@
-import type { Answers, Call, Level, Moment, Progress, When } from './view/mod.ts';
+import type { Answers, Call, GridQuery, Level, Moment, Progress, When } from './view/mod.ts';
 
 export interface Watch<P = Progress> {
   readonly onProgress: (progress: P) => void;
@@ -31,7 +31,12 @@ export interface StateCopy {
   readonly warnings: readonly string[];
   look(
     path: string,
-    options: { readonly search: string; readonly offset: number; readonly limit: number },
+    options: {
+      readonly search: string;
+      readonly offset: number;
+      readonly limit: number;
+      readonly grid: (GridQuery & { readonly limit: number }) | undefined;
+    },
   ): Promise<Level>;
   /** Applies what the cluster has committed since. */
   follow(): Promise<unknown>;

@@ -1,4 +1,4 @@
-import { type Look, MAX_LOOKS, type Question, type When } from './view/mod.ts';
+import { type GridQuery, type Look, MAX_FIND_LENGTH, MAX_LOOKS, type Question, type When } from './view/mod.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -27,8 +27,17 @@ function looksIn(looks: unknown): Look[] {
   }
   return looks.map((given) => {
     const look = { search: '', offset: 0, ...given };
-    return { path: textIn(look, 'path'), search: textIn(look, 'search'), offset: countIn(look, 'offset') };
+    const grid = look.grid === undefined ? {} : { grid: gridIn({ by: '', find: [], offset: 0, ...look.grid }) };
+    return { path: textIn(look, 'path'), search: textIn(look, 'search'), offset: countIn(look, 'offset'), ...grid };
   });
+}
+
+function gridIn(grid: Fields): GridQuery {
+  const { find } = grid;
+  if (!Array.isArray(find) || !find.every((text) => typeof text === 'string' && text.length <= MAX_FIND_LENGTH)) {
+    throw new Error(`The field find has to be a list of texts, each with at most ${MAX_FIND_LENGTH} characters.`);
+  }
+  return { by: textIn(grid, 'by'), find, offset: countIn(grid, 'offset') };
 }
 
 function whenIn(at: unknown): When | undefined {

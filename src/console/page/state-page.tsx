@@ -1,13 +1,14 @@
 import { useEffect, useState } from 'preact/hooks';
 import { countText, type Level, type Look, MAX_LOOKS, type When } from '../view/mod.ts';
 import { useAnswer } from './ask.ts';
+import { queryIn, TableGrid } from './grid.tsx';
 import { NoSource, QuestionForm, Status, Warnings } from './inspection.tsx';
 import type { PageProps } from './live.ts';
-import { linkTo, type Parameters } from './route.ts';
+import { linkTo, type Parameters, withoutGrid } from './route.ts';
 import { localTimeText, momentText } from './times.ts';
 import { type Opened, Tree } from './tree.tsx';
 
-/** Shows the state of a service as a tree: the present one, or that of a moment. */
+/** Shows the state of a service as a tree, and a table as a grid: the present one, or that of a moment. */
 export function StatePage({ view: { sources = [], timeMs }, parameters }: PageProps) {
   if (sources.length === 0) {
     return <NoSource />;
@@ -18,10 +19,11 @@ export function StatePage({ view: { sources = [], timeMs }, parameters }: PagePr
     const typed = field('time');
     // A second includes all of its milliseconds. A position remains until a time is typed.
     const moment = typed === '' ? { position } : { time: `${new Date(typed).getTime() + 999}` };
-    location.hash = linkTo('state', { ...given, ...moment });
+    const kept = given.path === parameters.path ? { ...parameters, position: undefined, time: undefined } : {};
+    location.hash = linkTo('state', { ...kept, ...given, ...moment });
   };
   return (
-    <div key={JSON.stringify(parameters)}>
+    <div key={JSON.stringify(withoutGrid(parameters))}>
       <QuestionForm sources={sources} parameters={parameters} onSubmit={show}>
         <label>
           As of
@@ -45,7 +47,14 @@ function State({ directory, parameters, nowMs }: StateProps) {
   const { path: root = '' } = parameters;
   const at = whenOf(parameters);
   const [opened, setOpened] = useState<ReadonlyMap<string, Opened>>(new Map([[root, FIRST_PAGE]]));
-  const looks = [...opened].map(([path, { search, offsets }]): Look => ({ path, search, offset: offsets.at(-1) ?? 0 }));
+  const looks = [...opened].map(
+    ([path, { search, offsets }]): Look => ({
+      path,
+      search,
+      offset: offsets.at(-1) ?? 0,
+      ...(path === root && { grid: queryIn(parameters) }),
+    }),
+  );
   const asked = useAnswer({ kind: 'state', directory, at, looks }, at === undefined);
   const { last } = asked;
   const levels = new Map(last?.question.looks.map(({ path }, i) => [path, last.answer.levels[i]!]));
@@ -68,12 +77,16 @@ function State({ directory, parameters, nowMs }: StateProps) {
     });
   const only = typeof top === 'object' && top.value.size === 1 ? top.children[0] : undefined;
   useEffect(() => {
-    if (only?.value.size) {
+    if (only?.value.size && only.value.type !== 'table') {
       change(only.path, FIRST_PAGE);
     }
   }, [only?.path]);
 
   const historyOf = (path: string) => linkTo('history', { in: parameters.in, path });
+  const stateOf = (path: string | undefined) => linkTo('state', { ...withoutGrid(parameters), path });
+  const grid = typeof top === 'object' ? top.grid : undefined;
+  const isPart = typeof top === 'object' && grid !== undefined && grid.table !== top.path;
+  const subject = grid === undefined ? 'this value' : isPart ? 'these rows' : 'this table';
   return (
     <>
       <Status asked={asked} />
@@ -87,18 +100,32 @@ function State({ directory, parameters, nowMs }: StateProps) {
             </small>
           </h2>
           <p class="links">
-            {root !== '' && <a href={historyOf(root)}>History of this value</a>}
-            {root !== '' && <a href={linkTo('state', { ...parameters, path: undefined })}>The whole state</a>}
-            {at !== undefined && <a href={linkTo('state', { in: parameters.in, path: root })}>Current value</a>}
+            {root !== '' && <a href={historyOf(root)}>History of {subject}</a>}
+            {(isPart || parameters.by !== undefined || parameters.find1 !== undefined) && (
+              <a href={stateOf(grid?.table ?? root)}>The whole table</a>
+            )}
+            {root !== '' && <a href={stateOf(undefined)}>The whole state</a>}
+            {at !== undefined && (
+              <a href={linkTo('state', { ...parameters, position: undefined, time: undefined })}>Current value</a>
+            )}
           </p>
           <Warnings warnings={last.answer.warnings} />
-          {isEmptyOrSimple(top) ? (
+          {grid !== undefined ? (
+            <TableGrid grid={grid} parameters={parameters} />
+          ) : isEmptyOrSimple(top) ? (
             <p class="tree">
               <code>{top.value.text}</code>
             </p>
           ) : (
             <div class="tree">
-              <Tree path={root} opened={opened} levels={levels} onChange={change} historyOf={historyOf} />
+              <Tree
+                path={root}
+                opened={opened}
+                levels={levels}
+                onChange={change}
+                historyOf={historyOf}
+                stateOf={stateOf}
+              />
             </div>
           )}
         </section>

@@ -22,11 +22,12 @@ interface TreeProps {
   /** Opens a value, or closes it. */
   readonly onChange: (path: string, opened: Opened | undefined) => void;
   readonly historyOf: (path: string) => string;
+  readonly stateOf: (path: string) => string;
 }
 
 /** Shows a page of the children of an open value, and below each open child its own. */
 export function Tree(props: TreeProps) {
-  const { path, opened, levels, onChange, historyOf } = props;
+  const { path, opened, levels, onChange, historyOf, stateOf } = props;
   const level = levels.get(path);
   const { search, offsets } = opened.get(path)!;
   if (typeof level !== 'object') {
@@ -47,7 +48,11 @@ export function Tree(props: TreeProps) {
           return (
             <li key={child.path}>
               <div class="entry">
-                {child.value.size || isOpen ? (
+                {child.value.type === 'table' ? (
+                  <a class="opens" href={stateOf(child.path)}>
+                    <code>{child.key}</code>
+                  </a>
+                ) : child.value.size || isOpen ? (
                   <button type="button" aria-expanded={isOpen} onClick={toggle}>
                     <code>{child.key}</code>
                   </button>
@@ -99,7 +104,7 @@ export function Tree(props: TreeProps) {
 
 /** Shows a value in one line. Of a large or open collection, it shows the size instead. */
 function Value({ value: { type, text, size }, isOpen }: { readonly value: Shown; readonly isOpen: boolean }) {
-  if (size === undefined || (!isOpen && size <= FEW)) {
+  if (size === undefined || (!isOpen && size <= FEW && type !== 'table')) {
     return <code class={type === 'hidden' ? 'value kind' : 'value'}>{text}</code>;
   }
   const [one, many] =

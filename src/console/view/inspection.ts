@@ -30,6 +30,33 @@ export interface Look {
   readonly path: string;
   readonly search: string;
   readonly offset: number;
+  /** Asks for a grid in place of the children, if the value is a table or some of its rows. */
+  readonly grid?: GridQuery | undefined;
+}
+
+/** The rows to show: those whose first fields in an index, or in the key if `by` is '', are what a person has typed. */
+export interface GridQuery {
+  readonly by: string;
+  readonly find: readonly string[];
+  readonly offset: number;
+}
+
+/** The maximum length of each text in `find`: enough for the longest key in hexadecimal. */
+export const MAX_FIND_LENGTH = 2100;
+
+export interface Grid extends GridQuery {
+  /** The path of the table. */
+  readonly table: string;
+  /** The number of all rows, of the matching ones, and of those on a full page. */
+  readonly size: number;
+  readonly count: number;
+  readonly limit: number;
+  /** The first one is the key. */
+  readonly indexes: ReadonlyArray<{ readonly name: string; readonly fields: readonly string[] }>;
+  readonly columns: readonly string[];
+  readonly hiddenColumns: readonly string[];
+  readonly moreColumns: number;
+  readonly rows: ReadonlyArray<{ readonly path: string; readonly cells: ReadonlyArray<Shown | null> }>;
 }
 
 /** The maximum number of looks in one question. */
@@ -41,6 +68,7 @@ export interface Level {
   readonly children: ReadonlyArray<{ readonly key: string; readonly path: string; readonly value: Shown }>;
   /** The offset of the next page; missing on the last one. */
   readonly next?: number;
+  readonly grid?: Grid;
 }
 
 export interface Call extends Moment {
