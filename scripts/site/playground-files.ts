@@ -25,7 +25,7 @@ const withoutDescriptions: Plugin = {
 /**
  * Exports, by file, that return undefined or are never called unless an option is set. Neither a story nor edited code can set
  * those options: credentials, event logs, name resolvers, loss injection, other flow and congestion control, extensions,
- * `retention` and `snapshotOnStop`. Nor does the playground run effects or history tools, or switch to a second version, and the kit's offers are not watched.
+ * `retention` and `snapshotOnStop`. Nor does the playground run effects, imports or history tools, follow tables, or switch to a second version, and the kit's offers are not watched.
  */
 const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'security/sealed-socket.ts': ['SealedSocket'],
@@ -47,6 +47,12 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'member/stop-snapshot.ts': ['StopSnapshot'],
   'replicated/missing-offers.ts': ['watchOffers'],
   'client/effect-runner.ts': ['EffectRunner'],
+  'machine/effect-requests.ts': ['applyEffectRequest'],
+  'machine/import-batch.ts': ['importBatch'],
+  'machine/readings.ts': ['chooseReadings', 'knownFieldsOf'],
+  'machine/schema-outline.ts': ['outlineOf'],
+  'machine/followed-tables.ts': ['followTables', 'markGaps'],
+  'definition/table-topic.ts': ['withRowsQueries'],
   'state/call-notes.ts': ['mayChange', 'notesOf'],
   'switch/state-check.ts': ['checkState'],
   'switch/row-check.ts': ['RowScan', 'rowProblems'],

@@ -163,6 +163,6 @@ export function defineService<
   checkNames('a definition', definition, FIELDS, 'INVALID_DEFINITION');
   checkNames(`limits of service '${definition.name}'`, definition.limits ?? {}, DEFAULT_LIMITS, 'INVALID_DEFINITION');
   checkDefinition(service as unknown as AnyService);
-  Object.assign(service, { queries: withRowsQueries(service.queries, service.topics) });
+  Object.assign(service, { queries: withRowsQueries(service.queries, service.topics) ?? service.queries });
   return Object.freeze(service) as unknown as Service<State, Commands, Queries, Timers, Topics, GivenUser, Effects>;
 }

@@ -47,8 +47,8 @@ export function rowsQueryOf(table: string): string {
   return `aeron:rows:${table}`;
 }
 
-/** Returns queries with one more for each table that can be followed, under the access rule of its topic. */
-export function withRowsQueries(queries: object, topics: Readonly<Record<string, Topic>>): object {
+/** Returns queries with one more for each table that can be followed, under its topic's access rule; undefined if none can. */
+export function withRowsQueries(queries: object, topics: Readonly<Record<string, Topic>>): object | undefined {
   const added = Object.entries(topics)
     .filter(([, topic]) => isTableTopic(topic))
     .map(([name, { access }]): [string, AnyHandler] => {
@@ -56,7 +56,7 @@ export function withRowsQueries(queries: object, topics: Readonly<Record<string,
         Reflect.get(context, TABLE_ROWS).call(context, name, topicCursor(context, name), input);
       return [rowsQueryOf(name), access === undefined ? handle : { access, handle }];
     });
-  return added.length === 0 ? queries : { ...queries, ...Object.fromEntries(added) };
+  return added.length === 0 ? undefined : { ...queries, ...Object.fromEntries(added) };
 }
 
 export function notFollowed(table: string): AeronError {

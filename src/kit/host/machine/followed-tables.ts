@@ -3,7 +3,6 @@ import {
   type AnyService,
   cursorOf,
   isTableTopic,
-  notFollowed,
   parseCursor,
   type RowChange,
   type RowsAnswer,
@@ -31,6 +30,37 @@ interface Pending {
   length: number;
 }
 
+/** Returns undefined if the service has no `tableTopic`. @throws AeronError INVALID_DEFINITION */
+export function followTables(
+  service: AnyService,
+  state: TrackedState<unknown>,
+  topics: Topics,
+): FollowedTables | undefined {
+  const names = Object.keys(service.topics).filter((name) => isTableTopic(service.topics[name]));
+  const stray = names.find((name) => !state.tables.has(name));
+  if (stray !== undefined) {
+    throw new AeronError(
+      'INVALID_DEFINITION',
+      `topic '${stray}' of service '${service.name}' is a tableTopic, so it needs the name of a table of the state: ${[...state.tables.keys()].join(', ') || 'there is none'}`,
+    );
+  }
+  return names.length === 0 ? undefined : new FollowedTables(service, state, topics, names);
+}
+
+/** After other code or another log format: subscribers get a gap if the rows or the kind of their topic have changed. */
+export function markGaps(
+  topics: Topics,
+  earlier: readonly FollowedMark[] | undefined,
+  followed: FollowedTables | undefined,
+): void {
+  const [before, now] = [new Map(earlier), new Map(followed?.marks)];
+  for (const name of new Set([...before.keys(), ...now.keys()])) {
+    if (before.get(name) !== now.get(name) && (before.has(name) || topics.has(name))) {
+      topics.skip(name);
+    }
+  }
+}
+
 /** Publishes the writes to each table that has a `tableTopic`. What it cannot publish row by row becomes a gap. */
 export class FollowedTables {
   readonly #service: AnyService;
@@ -39,26 +69,12 @@ export class FollowedTables {
   readonly #names: readonly string[];
   readonly #pending: Map<string, Pending> = new Map();
 
-  /** @throws AeronError INVALID_DEFINITION */
-  constructor(service: AnyService, state: TrackedState<unknown>, topics: Topics) {
+  constructor(service: AnyService, state: TrackedState<unknown>, topics: Topics, names: readonly string[]) {
     this.#service = service;
     this.#state = state;
     this.#topics = topics;
-    this.#names = Object.keys(service.topics).filter((name) => isTableTopic(service.topics[name]));
-    const stray = this.#names.find((name) => !state.tables.has(name));
-    if (stray !== undefined) {
-      throw new AeronError(
-        'INVALID_DEFINITION',
-        `topic '${stray}' of service '${service.name}' is a tableTopic, so it needs the name of a table of the state: ${[...state.tables.keys()].join(', ') || 'there is none'}`,
-      );
-    }
-    if (this.#names.length > 0) {
-      state.reportRowChanges((store, change) => this.#note(store, change));
-    }
-  }
-
-  get isEmpty(): boolean {
-    return this.#names.length === 0;
+    this.#names = names;
+    state.reportRowChanges((store, change) => this.#note(store, change));
   }
 
   get marks(): FollowedMark[] {
@@ -66,16 +82,6 @@ export class FollowedTables {
       const { size, hash, primary } = this.#state.tables.get(name)!;
       return [name, [size, hash, ...primary.fields].join()];
     });
-  }
-
-  /** Continues after other code or another log format. Subscribers get a gap if the rows or the kind of their topic have changed. */
-  continueFrom(earlier: readonly FollowedMark[]): void {
-    const [before, now] = [new Map(earlier), new Map(this.marks)];
-    for (const name of new Set([...before.keys(), ...now.keys()])) {
-      if (before.get(name) !== now.get(name) && (before.has(name) || this.#topics.has(name))) {
-        this.#topics.skip(name);
-      }
-    }
   }
 
   /** Called after each call that may have written. */
@@ -98,12 +104,9 @@ export class FollowedTables {
    * Brings a partial copy up to date, and then adds the next rows. So it always equals the first rows of the table at one
    * cursor, and the history of the topic has to cover only the time between two questions.
    * @param newest the present cursor of the topic
-   * @throws AeronError UNKNOWN_TOPIC, NOT_ACTIVE_YET
+   * @throws AeronError NOT_ACTIVE_YET
    */
   rows(name: string, newest: string, question: Partial<RowsQuestion> | undefined): RowsAnswer<Row> {
-    if (!this.#names.includes(name)) {
-      throw notFollowed(name);
-    }
     if (!this.#isActive) {
       throw new AeronError('NOT_ACTIVE_YET', `table '${name}' can be followed when all members have this aeron-ts`);
     }

@@ -7,6 +7,7 @@ import {
   type Duration,
   durationMs,
   isTableTopic,
+  notFollowed,
   type RowsQuestion,
   TABLE_ROWS,
   type TimerOptions,
@@ -37,7 +38,7 @@ export interface Effects {
   readonly service: AnyService;
   readonly timers: Timers;
   readonly topics: Topics;
-  readonly followed: FollowedTables;
+  readonly followed: FollowedTables | undefined;
   readonly outbox: Outbox;
   readonly format: LogFormat;
   /** The id of the last created timer. */
@@ -145,7 +146,11 @@ export class HandlerContext implements Context {
   }
 
   [TABLE_ROWS](table: string, cursor: string, question: RowsQuestion | undefined): unknown {
-    return this.#effects.followed.rows(table, cursor, question);
+    const { service, followed } = this.#effects;
+    if (!isTableTopic(service.topics[table])) {
+      throw notFollowed(table);
+    }
+    return followed!.rows(table, cursor, question);
   }
 
   publish(topic: string, message: unknown): void {

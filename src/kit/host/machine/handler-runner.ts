@@ -162,7 +162,7 @@ export class HandlerRunner {
       const room = (machine.isGrowthLimited ? freed : this.#room()) - added;
       machine.stateLength += machine.state.commit(added === 0 && freed >= 0 ? Math.max(0, room) : room);
       context.commit();
-      machine.followed.end(true);
+      machine.followed?.end(true);
       if (machine.state.isHashed) {
         machine.state.hash = outcomes.hashOfLast(hashOf(context.hash, machine.state.hash));
       }
@@ -176,7 +176,7 @@ export class HandlerRunner {
       const rejection = machine.format > 1 && Rejection.is(error) ? this.#outcomeOf(handler, error) : undefined;
       machine.state.rollback();
       context.rollback();
-      machine.followed.end(false);
+      machine.followed?.end(false);
       const isTooLarge = AeronError.is(error) && error.code === 'STATE_TOO_LARGE';
       if (isTooLarge && !machine.isGrowthLimited && this.#measure(entry.nowMs)) {
         this.#end(undefined);

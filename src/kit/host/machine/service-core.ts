@@ -24,7 +24,7 @@ import type { CallObserver } from './call-observer.ts';
 import { type Client, Clients, clientIdAt } from './clients.ts';
 import type { EffectHost } from './effect-outcomes.ts';
 import { applyEffectRequest } from './effect-requests.ts';
-import { FollowedTables } from './followed-tables.ts';
+import { type FollowedTables, followTables, markGaps } from './followed-tables.ts';
 import type { LogEntry } from './handler-context.ts';
 import { HandlerRunner, type Machine } from './handler-runner.ts';
 import { type Run, runsOf } from './handlers.ts';
@@ -59,7 +59,7 @@ export class ServiceCore implements Machine {
   readonly timers = new Timers();
   readonly releases = new Releases();
   readonly topics: Topics;
-  readonly followed: FollowedTables;
+  readonly followed: FollowedTables | undefined;
   readonly outbox: Outbox;
   readonly imports: Imports;
   lastTimerId = 0;
@@ -107,7 +107,7 @@ export class ServiceCore implements Machine {
     this.outbox = new Outbox(service.effects, () => this.topics.publish(EFFECTS, WAKE_UP));
     this.state = new TrackedState(state, format, decodedLength !== undefined);
     this.state.tableLimits.maxStateLength = service.limits.maxStateLength;
-    this.followed = new FollowedTables(service, this.state, this.topics);
+    this.followed = followTables(service, this.state, this.topics);
     this.stateLength = decodedLength ?? roughLength(state);
     this.imports = new Imports(this);
     this.#report = report;
@@ -154,10 +154,10 @@ export class ServiceCore implements Machine {
 
   /** Switches to another log format. A member that does not support it diverges, which the comparison of members detects. */
   useFormat(format: LogFormat, timeZone?: TimeZone): void {
-    const { marks } = this.followed;
+    const marks = this.followed?.marks;
     this.timeZone ??= timeZone;
     this.state.format = format;
-    this.followed.continueFrom(marks);
+    markGaps(this.topics, marks, this.followed);
     this.state.hash = hashOf(format, this.state.hash);
   }
 

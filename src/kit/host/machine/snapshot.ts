@@ -16,7 +16,7 @@ import {
   withOpenTables,
 } from '../../table/mod.ts';
 import type { Client } from './clients.ts';
-import type { FollowedMark } from './followed-tables.ts';
+import { type FollowedMark, markGaps } from './followed-tables.ts';
 import { initialStateOf, partOf } from './handlers.ts';
 import type { ImportMark } from './imports.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
@@ -76,7 +76,7 @@ export function encodeSnapshot(core: ServiceCore): Uint8Array {
 function snapshotOfCore(core: ServiceCore): Snapshot {
   const outbox = core.outbox.snapshot();
   const { raw, tables } = core.state;
-  const followed = core.followed.marks;
+  const followed = core.followed?.marks ?? [];
   return {
     ...(core.releases.table.lastId > 0 && { releases: core.releases.table }),
     state: mapTables(raw, () => null, tables),
@@ -232,7 +232,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   for (const [name, newest, messages] of snapshot.topics) {
     core.topics.restore(name, new History(newest, messages));
   }
-  core.followed.continueFrom(snapshot.followed ?? []);
+  markGaps(core.topics, snapshot.followed, core.followed);
   return core;
 }
 

@@ -136,7 +136,8 @@ export class Coordinator {
     const isOld = isLeader && format !== NEWEST_FORMAT;
     // An aeron-ts that cannot run this code leaves no downgrade to wait for.
     const isNeeded =
-      isOld && (this.needsFormats(nowMs) || !followed.isEmpty || (state.tables.size > 0 && !hasRule(format, 'tables')));
+      isOld &&
+      (this.needsFormats(nowMs) || followed !== undefined || (state.tables.size > 0 && !hasRule(format, 'tables')));
     if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, isNeeded)) {
       this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
     }
