@@ -1,6 +1,7 @@
 import { readingOf } from '../host/mod.ts';
 import { isRounded, unescaped, valuesOf } from './cells.ts';
 import { type DateOrder, dateSpellingOf, momentsIn } from './dates.ts';
+import { quoted } from './names.ts';
 import { type Json, type PostgresArray, parseJson, parsePostgresArray } from './nested-text.ts';
 import { type DecimalMark, numberSpellingsOf, numbersOf } from './numbers.ts';
 
@@ -250,7 +251,8 @@ export class Column {
       return json === null && isWide && isField ? [null, undefined] : json;
     }
     if (Array.isArray(json) || json instanceof Map) {
-      return [this.#ofParts(json)];
+      const parts = this.#ofParts(json) as object;
+      return Array.isArray(parts) || Object.values(parts).some(Array.isArray) ? [parts] : parts;
     }
     if ('tagged' in json) {
       return json.tagged;
@@ -271,7 +273,8 @@ export class Column {
     const values = [...plain, ...numbersOf(digits).filter((value) => value !== plain[0])];
     // SQLite writes infinity as 1e999 or 9.0e+999.
     const isFloat = (hasFloats && plain.length === 0) || /^-?(?:1e|9\.0e\+)999$/.test(digits);
-    const isRounded = (isFloat || converts) && !values.some((value) => typeof value === 'number');
+    const isRounded =
+      (isFloat || (converts && Number.isFinite(Number(digits)))) && !values.some((value) => typeof value === 'number');
     return isRounded ? [...values, Number(digits)] : values;
   }
 
@@ -312,7 +315,7 @@ export class Column {
     if (values.some((value) => typeof value === 'number')) {
       return { values };
     }
-    const advice = `As a number, it would lose digits; make the field a string or a bigint, or round it with --convert ${this.#name}`;
+    const advice = `As a number, it would lose digits; make the field a string or a bigint, or round it with --convert ${quoted(this.#name)}`;
     return converts && Number.isFinite(Number(digits)) ? { values: [...values, Number(digits)] } : { values, advice };
   }
 
@@ -338,7 +341,7 @@ export class Column {
     }
     if (date.isTooPrecise && !converts) {
       return refused(
-        `A date holds only milliseconds; make the field a string, or cut the rest with --convert ${this.#name}`,
+        `A date holds only milliseconds; make the field a string, or cut the rest with --convert ${quoted(this.#name)}`,
       );
     }
     if (date.offsetMs !== undefined) {

@@ -3,7 +3,7 @@ import { encode, show } from '../encoding/mod.ts';
 import { type ImportStatus, type OpenRow, type Path, type Problem, typeOf } from '../host/mod.ts';
 import { type Cell, Column, type Conventions } from './column.ts';
 import { identityOf } from './identity.ts';
-import { adviceForName, fieldsFor, fieldsIn, strayFieldIn } from './names.ts';
+import { adviceForName, fieldsFor, fieldsIn, quoted, strayFieldIn } from './names.ts';
 
 /** The cells of a row, by their names in the file. */
 export type Cells = ReadonlyMap<string, Cell>;
@@ -34,6 +34,12 @@ interface Entry {
 /** How validators say that a value has the wrong type, which is expected of most readings of a cell. */
 const WRONG_TYPE = /expected \w+(,| but) received|must be an? \w+( \(was|$)/i;
 const POSTGRES_TIME = /^\d{4}-\d\d-\d\d \d\d:\d\d:[\d.]+[-+]\d\d$/;
+const EXAMPLES = new Map<unknown, string>([
+  ['number', '-1234.5'],
+  ['bigint', '-1234'],
+  ['boolean', 'true or false'],
+  ['date', '2026-01-31 or 2026-01-31T18:00:00Z'],
+]);
 const MAX_COLUMNS = 10_000;
 
 /** Converts the rows of one file for one table, and explains why the table refuses one. */
@@ -119,7 +125,7 @@ export class Conversion {
     const stray = strayFieldIn(this.#table, row);
     if (stray !== undefined && !this.convert.includes(stray.path[0]!)) {
       const { name } = entries.find(({ field }) => field === stray.path[0])!;
-      return `${this.#unknown(stray.path, name)}. Otherwise '${stray.missing}' would get its default; to allow that, add --convert ${name}`;
+      return `${this.#unknown(stray.path, name)}. Otherwise '${stray.missing}' would get its default; to allow that, add --convert ${quoted(name)}`;
     }
     return row;
   }
@@ -196,20 +202,16 @@ export class Conversion {
     }
     const value = this.#valueAt(entry, path);
     const problem = kind === 'changed' ? `the schema would store ${text || 'another value'} instead` : message;
-    const advice = this.#adviceFor(entry, value, kind, text);
+    const advice = this.#adviceFor(entry, value, { path, kind, text });
     return `${this.#subjectOf(entry, path)}: ${problem}${advice === undefined ? '' : `. ${advice}`}`;
   }
 
-  #adviceFor(
-    { name, field, column, cell }: Entry,
-    value: unknown,
-    kind: Problem['kind'],
-    text: string,
-  ): string | undefined {
+  #adviceFor({ name, field, column, cell }: Entry, value: unknown, { path, kind, text }: Problem): string | undefined {
     const advice = typeof value === 'string' ? column.adviceFor(value) : undefined;
     const isEmpty = 'text' in cell && cell.text === '' && !cell.isQuoted;
+    const convert = `--convert ${quoted(name)}`;
     if (advice !== undefined && (kind === 'changed' || text === '' || /date|number|bigint/i.test(text))) {
-      return this.hides([field]) ? advice.replace(/^It may be .*? and the/, 'The') : advice;
+      return this.hides(path) ? advice.replace(/^It may be .*? and the/, 'The') : advice;
     }
     if (kind === 'changed' && this.convert.includes(field)) {
       return 'Even --convert does not let a schema change the type; write the value that is meant';
@@ -217,17 +219,19 @@ export class Conversion {
     if (isEmpty || value === null) {
       const start = 'Write a value, or make the field nullable';
       if (kind === 'changed') {
-        return `${start}. If the field has a default that is meant, add --convert ${name}`;
+        return `${start}. If the field has a default that is meant, add ${convert}`;
       }
       const isText = isEmpty && this.#conventions.dialect === 'database' && /string/.test(text);
       return isText ? `${start}. If it is empty text rather than NULL, write "" or add --dialect spreadsheet` : start;
     }
+    if (kind === 'changed') {
+      return `Write the value that is meant, or let the schema adjust it with ${convert}`;
+    }
     if (/Uint8Array/.test(text)) {
       return `Write bytes as \\x00ff or X'00ff'; in SQLite, select nullif(quote(${name}), 'NULL')`;
     }
-    return kind === 'changed'
-      ? `Write the value that is meant, or let the schema adjust it with --convert ${name}`
-      : undefined;
+    const type = /(?:expected|must be an?) (\w+)/.exec(text)?.[1]?.toLowerCase();
+    return EXAMPLES.has(type) ? `Write it as ${EXAMPLES.get(type)}` : undefined;
   }
 
   #unknown(path: Path, name: string): string {
@@ -296,8 +300,4 @@ export class Conversion {
     }
     return column;
   }
-}
-
-function quoted(name: string): string {
-  return /^[\w.-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
 }

@@ -16,6 +16,11 @@ export function fieldsFor(names: readonly string[], fields: readonly string[]): 
   });
 }
 
+/** Writes a name as a word for a shell. */
+export function quoted(name: string): string {
+  return /^[\w.-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
+}
+
 /** Says what to do about a field that the schema does not have. */
 export function adviceForName(table: ImportStatus, path: Path): string {
   const known = fieldsIn(table, path.slice(0, -1));
@@ -51,7 +56,7 @@ function* objectsAt(reading: unknown, [step, ...rest]: Path, at: Path): Generato
   }
   const isContainer = typeOf(reading) === (step === '*' ? 'array' : 'object');
   for (const [name, place] of isContainer ? Object.entries(reading as object) : []) {
-    for (const each of (step === '*' || step === name) && Array.isArray(place) ? place : []) {
+    for (const each of step === '*' || step === name ? [place].flat() : []) {
       yield* objectsAt(each, rest, [...at, name]);
     }
   }

@@ -138,6 +138,14 @@ describe('A number column', () => {
     const digits = '0.12345678901234567891';
     const refusal = /line 2: column 'b'.*lose digits.*--convert b/;
     const rounded = [Number(digits)];
+    await assert.rejects(
+      imported(
+        z.custom((it) => typeof it === 'number'),
+        jsonOf(['1e400']),
+        { ...JSONL, convert: ['b'] },
+      ),
+      /line 1: column 'b'/,
+    );
     assert.deepEqual(await afterAdvice(z.number(), csvOf([digits]), refusal, { convert: ['b'] }), rounded);
     assert.deepEqual(
       await afterAdvice(z.number(), `\n${jsonOf([digits])}`, refusal, { convert: ['b'] }, JSONL),
@@ -206,6 +214,14 @@ describe('A schema', () => {
         );
       }
     }
+  });
+
+  it('may have defaults that it cannot describe', async () => {
+    const { load, rows } = mockTable(
+      z.object({ id: z.string(), b: z.bigint().default(5n), c: z.number().default(() => Math.random()) }),
+    );
+    await load('id,c\nr,1');
+    assert.deepEqual(rows(), [{ id: 'r', b: 5n, c: 1 }]);
   });
 
   it('adjusts a value only with --convert', async () => {

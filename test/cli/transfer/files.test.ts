@@ -49,6 +49,7 @@ describe('An imported file', () => {
     [FILE.replace('+01:00', ''), /line 3: column 'at'.*zone/],
     [FILE.replace('01-31', '02-30'), /line 2: column 'at'/],
     [FILE.replace('-1.5', '-200'), /line 2: column 'price' has '-200': Too small/],
+    [FILE.replace('-1.5', '(1.5)'), /line 2: column 'price' has '\(1.5\)'.*Write it as -1234.5/],
     [FILE.replace('-1.5', ''), /line 2: column 'price' is empty/],
     [FILE.replace('-1.5', '9007199254740993'), /line 2: .*lose digits/],
     [FILE.replace('-1.5', '007'), /line 2: .*'007'.*lose digits/],
@@ -155,6 +156,13 @@ describe('An exported file', () => {
       );
     });
   }
+
+  it('may have deeply nested objects', async () => {
+    const [source, target] = [mockTable((it: object) => it), mockTable((it: object) => it)];
+    source.mock.add({ id: 'a', b: Array.from({ length: 200 }).reduce((b) => ({ b }), 1) });
+    await target.load(source.save('csv'));
+    assert.deepEqual(target.rows(), source.rows());
+  });
 
   it('has plain cells where the schema tells their type', () => {
     const { mock, save } = mockTable(Typed.extend({ n: z.number() }));

@@ -6,7 +6,7 @@ import { refusalOf } from './access.ts';
 import { type Run, runsOf } from './handlers.ts';
 import { type ImportRows, importBatch } from './import-batch.ts';
 import { chooseReadings, knownFieldsOf, type Readings } from './readings.ts';
-import { type DeclaredObject, outlineOf } from './schema-outline.ts';
+import { type DeclaredObject, outlineOf, requiredFieldsOf } from './schema-outline.ts';
 
 /** The built-in command behind `aeron import`. */
 export const IMPORT_CALL = 'aeron:import';
@@ -97,7 +97,8 @@ export class Imports {
 
   #status(store: TableStore): ImportStatus {
     const hasValidator = '~standard' in Object(store.schema);
-    const status = { key: store.primary.fields, fields: knownFieldsOf(store), hasValidator, marks: this.marks };
+    const fields = knownFieldsOf(store, this.#isChecked ? requiredFieldsOf(store) : undefined);
+    const status = { key: store.primary.fields, fields, hasValidator, marks: this.marks };
     const { hidden = [], topics: all = {} } = this.#host.service;
     const topics = isTableTopic(all[store.field!]) ? [] : Object.keys(all).filter((name) => !isTableTopic(all[name]));
     return this.#isChecked ? { ...status, checks: { hidden, outline: outlineOf(store), topics } } : status;

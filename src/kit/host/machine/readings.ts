@@ -35,14 +35,14 @@ export function chooseReadings(store: TableStore, readings: Readings): Row {
 }
 
 /** The fields that are indexed, stored, required, or listed by a schema of Zod or Valibot. */
-export function knownFieldsOf(store: TableStore): string[] {
+export function knownFieldsOf(store: TableStore, required: Iterable<string> = issuesOf(store, {}).keys()): string[] {
   const schema = Object(store.schema);
   const vendor = schema['~standard']?.vendor;
   const declared = vendor === 'zod' ? schema.shape : vendor === 'valibot' ? schema.entries : undefined;
   const fields = [
     ...store.indexes.flatMap((index) => index.fields),
     ...Object.keys(declared ?? {}),
-    ...issuesOf(store, {}).keys(),
+    ...required,
     ...store.codec.shapes.flat(),
   ];
   return [...new Set(fields)].slice(0, 1000);

@@ -1,4 +1,5 @@
 import type { TableStore } from '../../table/mod.ts';
+import { chooseRow } from './row-choice.ts';
 
 const MAX_DEPTH = 8;
 /** In characters of names, so that an outline fits into a result. */
@@ -59,4 +60,14 @@ export function outlineOf({ schema }: TableStore): DeclaredObject[] {
     // The schema cannot describe itself. Each row is still compared with what it makes of it.
   }
   return objects;
+}
+
+/** Returns the fields that a schema misses in an empty row. */
+export function requiredFieldsOf(store: TableStore): string[] {
+  try {
+    const choice = chooseRow(store, {}, {}, []);
+    return 'problems' in choice ? choice.problems.flatMap(({ path }) => path.slice(0, 1)) : [];
+  } catch {
+    return []; // A default such as `new Date()` fails in a member, but a file that has the column does not need it.
+  }
 }
