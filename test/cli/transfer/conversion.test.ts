@@ -329,6 +329,14 @@ describe('A name in a file', () => {
     });
   }
 
+  it('may be kept beside a default on request', async () => {
+    const { load, rows } = mockTable(schemas.ArkType);
+    const file = 'id,enabled,lines\nr,false,[]';
+    await assert.rejects(load(file), /'isActive' would get its default.*--convert enabled/);
+    await load(file, { convert: ['enabled'] });
+    assert.deepEqual(rows(), [{ id: 'r', enabled: false, isActive: true, lines: [] }]);
+  });
+
   it('is not passed over if the schema cannot list its fields', async () => {
     const { load } = mockTable((row: { b: { c: object } }) => ({ ...row, b: { c: { isActive: true, ...row.b.c } } }));
     await assert.rejects(load(jsonOf(['{"c":{"is_active":false}}']), JSONL), /'isActive' for 'b.c.is_active'/);

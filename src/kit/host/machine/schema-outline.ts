@@ -9,7 +9,7 @@ const MAX_LENGTH = 16 * 1024;
 export interface DeclaredObject {
   readonly path: readonly string[];
   readonly fields: readonly string[];
-  /** Those that get a value if they are missing. Empty if the object is a variant, or is declared to take further fields. */
+  /** Those that get a value if they are missing. Listed only if the object keeps unknown fields without declaring that. */
   readonly defaults: readonly string[];
 }
 
@@ -29,6 +29,7 @@ interface JsonSchema {
  */
 export function outlineOf({ schema }: TableStore): DeclaredObject[] {
   const objects: DeclaredObject[] = [];
+  const keepsUnknown = Object(Object(schema)['~standard']).vendor === 'arktype';
   let room = MAX_LENGTH;
   const visit = (node: JsonSchema, path: readonly string[], isVariant: boolean): void => {
     if (path.length > MAX_DEPTH) {
@@ -39,7 +40,8 @@ export function outlineOf({ schema }: TableStore): DeclaredObject[] {
     room -= fields.length > 0 ? [...path, ...fields, ...fields].join().length + 32 : 0;
     if (fields.length > 0 && room >= 0) {
       const defaults = properties.filter(([, each]) => each.default !== undefined).map(([name]) => name);
-      objects.push({ path, fields, defaults: isVariant || node.additionalProperties ? [] : defaults });
+      const isLenient = keepsUnknown && !isVariant && node.additionalProperties === undefined;
+      objects.push({ path, fields, defaults: isLenient ? defaults : [] });
     }
     const variants = node.anyOf ?? node.oneOf ?? node.allOf ?? [];
     for (const each of variants) {
