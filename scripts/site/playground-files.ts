@@ -51,7 +51,7 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'machine/effect-requests.ts': ['applyEffectRequest'],
   'machine/import-batch.ts': ['importBatch'],
   'machine/readings.ts': ['chooseReadings', 'knownFieldsOf'],
-  'machine/schema-outline.ts': ['outlineOf'],
+  'machine/schema-outline.ts': ['outlineOf', 'requiredFieldsOf'],
   'machine/followed-tables.ts': ['followTables', 'markGaps'],
   'definition/table-topic.ts': ['withRowsQueries'],
   'state/call-notes.ts': ['mayChange', 'notesOf'],
