@@ -17,7 +17,7 @@ import { Values } from '../../../src/kit/history/values.ts';
 import { compareVersions } from '../../../src/kit/history/what-if.ts';
 import { originOf } from '../../../src/kit/host/divergence/evidence.ts';
 import { sampledLength } from '../../../src/kit/host/machine/sampled-length.ts';
-import { writeSnapshot } from '../../../src/kit/host/machine/snapshot-stream.ts';
+import { encodedStateOf, writeSnapshot } from '../../../src/kit/host/machine/snapshot-stream.ts';
 import { table } from '../../../src/kit/mod.ts';
 import { NO_VALUE, TrackedState } from '../../../src/kit/state/mod.ts';
 import { describeTables, holdPages, tablesIn } from '../../../src/kit/table/mod.ts';
@@ -221,6 +221,19 @@ describe('The changes to a table', () => {
     });
     assert.equal(stateDifference(a!, b!), 'state.items.get(5).count is 0 instead of 1');
     assert.match(stateDifference(a!.slice(0, 5), b!.slice(0, 5))!, /^state\.items has 20000 rows with hash /);
+  });
+
+  it('need not be read to find the releases of a snapshot, wherever the reader stops in them', () => {
+    const messages: Uint8Array[] = [];
+    const offer = (buffer: AtomicBuffer, offset: number, length: number) =>
+      messages.push(buffer.copyBytes(offset, length));
+    const publication = { maxMessageLength: 2048, offer } as unknown as ExclusivePublication;
+    const [header, state] = [{ format: 7, service: 'depot', serviceVersion: 1 }, encode({ releases: 1 })];
+    Array.from(writeSnapshot(header, state, publication, holdPages(tablesIn(large).values()).slice(0, 2)));
+    assert(messages.length > 10);
+    for (let count = 3; count <= messages.length; count++) {
+      assert.deepEqual(encodedStateOf(messages.slice(0, count)), state);
+    }
   });
 
   it('are compared by what-if, whose versions share no writes', async () => {

@@ -144,7 +144,8 @@ class SnapshotReader {
   #isComplete = false;
 
   get stateBeforePages(): Uint8Array | undefined {
-    return this.#pages.length > 0 && this.#length === this.#bytes.length ? this.#bytes : undefined;
+    const hasPiece = this.#page !== undefined || this.#pages.length > 0;
+    return hasPiece && this.#length === this.#bytes.length ? this.#bytes : undefined;
   }
 
   onMessage(buffer: AtomicBuffer, offset: number, length: number): void {
