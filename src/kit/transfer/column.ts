@@ -102,6 +102,9 @@ export class Column {
     if (isRounded(cell.text)) {
       return 'a spreadsheet may have dropped digits; write all of them, or add --dialect database if these are all';
     }
+    if (dialect === undefined && cell.text === '\\N') {
+      return 'that is NULL in the text format of Postgres and MySQL; dump the table as CSV, or add --dialect database if it is text';
+    }
     return dialect === undefined && isTyped && unescaped(cell.text) !== cell.text
       ? 'its first character may be an escape; add --dialect spreadsheet to remove it, or --dialect database to keep it'
       : undefined;
@@ -120,8 +123,9 @@ export class Column {
   concede(cell: Cell, isWholeCell: boolean): void {
     const count = (): number => countOf(this.placeOf(cell));
     const notes = {
-      utc: 'has times without a zone, which are read as UTC. If they are local times, import with --time-zone.',
-      emptyText: 'has empty cells, which are read as empty text. If they are NULL, import with --dialect database.',
+      utc: 'has times without a zone, which are read as UTC. If they are local times, import again with --replace and --time-zone.',
+      emptyText:
+        'has empty cells, which are read as empty text. If they are NULL, import again with --replace and --dialect database.',
       secretText: undefined,
     };
     for (const concession of ['utc', 'emptyText', 'secretText'] as const) {
@@ -158,7 +162,7 @@ export class Column {
     }
     if (cell.trim() === 'null' && dialect === undefined) {
       this.#note(
-        'has the word null, which is read as null where that is allowed. If it is text, import with --dialect database.',
+        'has the word null, which is read as null where that is allowed. If it is text, import again with --replace and --dialect database.',
       );
     }
     return cell === 'NULL' ? [cell, null, undefined] : this.#ofText(cell);
@@ -290,7 +294,7 @@ export class Column {
     if (text.length > MAX_NUMBER_LENGTH || !/^[-+−$]{0,2}[\d.,][\d\s.,'’]*(?:e[-+]?\d+)?$/i.test(text)) {
       return NONE;
     }
-    const { decimal, converts } = this.#conventions;
+    const { decimal, converts, hasCommas } = this.#conventions;
     const { point, comma } = numberSpellingsOf(text);
     const flags = '--decimal point or --decimal comma';
     if (point === undefined && comma === undefined) {
@@ -300,7 +304,9 @@ export class Column {
     const isOpen = point !== undefined && comma !== undefined && point !== comma;
     const hasPlainPoint = this.#plainMark === 'point' && !text.includes(',');
     const own = comma === undefined || point === comma || hasPlainPoint ? 'point' : 'comma';
-    const mark = decimal ?? (isOpen && !hasPlainPoint ? this.#settled('point', 'comma') : point ? own : 'comma');
+    // Commas between the cells speak for a point, so a stray "1,5" must not turn 2.125 into 2125.
+    const settled = hasCommas && !text.includes(',') ? undefined : this.#settled('point', 'comma');
+    const mark = decimal ?? (isOpen && !hasPlainPoint ? settled : point ? own : 'comma');
     if (mark === undefined) {
       return {
         values: [],

@@ -35,6 +35,22 @@ async function afterAdvice(
   return rows().map(({ b }) => b);
 }
 
+describe('An assumption about a file', () => {
+  it('can be corrected afterwards as its note says', async () => {
+    const { load, compare, notes, rows } = mockTable(withField(z.date()));
+    const file = csvOf(['2026-01-31 12:00:00']);
+    await load(file);
+    assert.match(notes.join(), /read as UTC.*import again with --replace and --time-zone/);
+    await (await compare(file, { timeZone: 'Europe/Berlin' })).replacer.apply();
+    assert.deepEqual(rows(), [{ id: 'r0', b: new Date('2026-01-31T11:00:00Z') }]);
+  });
+
+  it('is not made for the NULL of a dump in text format', async () => {
+    const [field, file] = [z.string().nullable(), csvOf(['\\N'], '\t')];
+    assert.deepEqual(await afterAdvice(field, file, /dump the table as CSV/, { dialect: 'database' }), ['\\N']);
+  });
+});
+
 describe('A date column', () => {
   const day = new Date('2026-01-31');
 
@@ -119,7 +135,12 @@ describe('A number column', () => {
   it('gets its decimal mark from any of its rows', async () => {
     assert.deepEqual(await imported(z.number(), csvOf(['1,234', '1.234', '0,5'], ';')), [1.234, 1234, 0.5]);
     assert.deepEqual(await imported(z.number(), csvOf(['1,234', '1.234', '0.5'], ';')), [1234, 1.234, 0.5]);
-    assert.deepEqual(await imported(z.number(), csvOf(['1.234', '"0,5"'])), [1234, 0.5]);
+    assert.deepEqual(await imported(z.number(), csvOf(['"1,234"', '"0,5"'])), [1.234, 0.5]);
+  });
+
+  it('needs --decimal if a row contradicts the commas between the cells', async () => {
+    const [file, refusal] = [csvOf(['2.125', '"0,5"']), /line 2: column 'b' has '2.125'.*--decimal/];
+    assert.deepEqual(await afterAdvice(z.number(), file, refusal, { decimal: 'comma' }), [2125, 0.5]);
   });
 
   it('needs --decimal otherwise, and resumes with it', async () => {
