@@ -1,4 +1,6 @@
 import { show } from '../encoding/mod.ts';
+import { END, NULL } from './keys.ts';
+import type { Key } from './page.ts';
 import { invalidRange, type Range } from './range.ts';
 import type { Row } from './row-codec.ts';
 import { Scan, type TableAccess } from './scan.ts';
@@ -26,22 +28,27 @@ export function deleteRange(store: TableStore, access: TableAccess, range: Range
 }
 
 /** A read may ignore an undefined bound, and finds every number below any text. For a delete, both would be accidents. */
-function checkBounds(store: TableStore, { index, low, high }: Range, options: Row | undefined): void {
+function checkBounds(store: TableStore, range: Range, options: Row | undefined): void {
   if (options === undefined) {
     throw invalidRange(store, 'deleteRange() has no options; to delete all rows, pass {}');
   }
+  const { index, prefix } = range;
   const field = index.fields[(options['prefix'] as unknown[] | undefined)?.length ?? 0]!;
-  const [first, end] = [index.tree.rankOf(low), index.tree.rankOf(high)];
-  const ends =
-    first < end ? [first, end - 1].map((rank) => store.rowAt(index, index.tree.seek(rank, new Place()))) : [];
+  // Values sort by type first, so the first and the last row tell enough.
+  const typesBetween = (low: Key, high: Key): string[] => {
+    const [first, end] = [index.tree.rankOf(low), index.tree.rankOf(high)];
+    const rows = (first < end ? [first, end - 1] : []).map((rank) =>
+      store.rowAt(index, index.tree.seek(rank, new Place())),
+    );
+    return rows.filter((row) => row[field] !== null).map((row) => typeOf(row[field]));
+  };
   for (const name of ['gt', 'gte', 'lt', 'lte'].filter((each) => each in options)) {
-    const bound = options[name];
-    const other = ends.find((row) => row[field] !== null && typeOf(row[field]) !== typeOf(bound));
-    if (bound === undefined || other !== undefined) {
-      const advice = other
-        ? `pass a ${typeOf(other[field])}, as field '${field}' has`
-        : 'pass a value, or leave it out';
-      throw invalidRange(store, `${name} of deleteRange() is ${show(bound)}; ${advice}`);
+    const type = typeOf(options[name]);
+    const stored = typesBetween(prefix + NULL + END, prefix + END);
+    const other = (stored.includes(type) ? typesBetween(range.low, range.high) : stored).find((each) => each !== type);
+    if (options[name] === undefined || other !== undefined) {
+      const advice = other ? `pass a ${other}, as field '${field}' has` : 'pass a value, or leave it out';
+      throw invalidRange(store, `${name} of deleteRange() is ${show(options[name])}; ${advice}`);
     }
   }
 }

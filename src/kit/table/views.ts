@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import { setProperty, show, TABLE } from '../encoding/mod.ts';
+import { areEqual, setProperty, show, TABLE } from '../encoding/mod.ts';
 import { checkReadable } from './declarations.ts';
 import { END } from './keys.ts';
 import type { Key } from './page.ts';
@@ -111,7 +111,8 @@ export class TableView extends IndexView {
     const store = this.#store;
     const replaces = typeof changes === 'function';
     this.#access.checkWritable(replaces ? 'tableRemovals' : undefined);
-    const given: unknown = replaces ? changes(this.#existing(key).row) : changes;
+    const shown = replaces ? this.#existing(key) : undefined;
+    const given: unknown = replaces ? changes(shown!.row) : changes;
     if (!isRow(given)) {
       throw invalidRow(
         store.title,
@@ -121,6 +122,9 @@ export class TableView extends IndexView {
     // An optional input that is passed on must not reset its field to the default.
     const fields = Object.entries(given).filter(([, value]) => value !== undefined);
     const before = this.#existing(key);
+    if (shown !== undefined && !areEqual(shown.bytes, before.bytes)) {
+      throw invalidRow(store.title, 'the function of update() has written to the same row; return that change instead');
+    }
     const merged = replaces ? {} : { ...before.row };
     for (const [name, value] of fields) {
       setProperty(merged, name, value);

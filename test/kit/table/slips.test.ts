@@ -136,6 +136,12 @@ describe('Removing from a table', () => {
     assert.throws(() => rows.update(3, (old) => ({ ...old, id: 4 })), /cannot change the key/);
     assert.throws(() => rows.update(500, (old) => old), { code: 'ROW_NOT_FOUND' });
     assert.deepEqual(rows.get(3), row(3));
+    const nested = (id: number) => (old: z.infer<typeof Event>) => {
+      rows.update(id, { note: 'inner' });
+      return old;
+    };
+    assert.throws(() => rows.update(4, nested(4)), /has written to the same row/);
+    assert.deepEqual([rows.update(5, nested(6)).note, rows.get(6)!.note], ['n', 'inner']);
   });
 
   it('deletes a range of the key or of an index', () => {
@@ -147,7 +153,7 @@ describe('Removing from a table', () => {
     assert.deepEqual([rows.deleteRange({}), rows.deleteRange({ lt: 5 }), rows.size], [3, 0, 0]);
   });
 
-  it('refuses a bound that would select every row by accident', () => {
+  it('refuses a bound that would select every row, or none, by accident', () => {
     const state = stateOf();
     const rows = state.writable.events;
     for (const [options, message] of [
@@ -155,6 +161,7 @@ describe('Removing from a table', () => {
       [{ lt: undefined }, /lt of deleteRange\(\) is undefined; pass a /],
       [{ lt: '2026-01-31' }, /is '2026-01-31'; pass a Date, as field 'at' has/],
       [{ gte: 150 }, /is 150; pass a Date/],
+      [{ lt: 150 }, /is 150; pass a Date/],
       [{ before: new Date(5) }, /before/],
     ] as const) {
       assert.throws(() => rows.byAt.deleteRange(options as never), { code: 'INVALID_RANGE', message });
