@@ -62,6 +62,6 @@ export function withRowsQueries(queries: object, topics: Readonly<Record<string,
 export function notFollowed(table: string): AeronError {
   return new AeronError(
     'UNKNOWN_TOPIC',
-    `table '${table}' cannot be followed; add \`topics: { ${table}: tableTopic() }\` to the service, and deploy it`,
+    `table '${table}' cannot be followed; add \`topics: { ${table}: tableTopic() }\` to the service, and deploy it. The client must be one of connect() or standby(), not of a gateway`,
   );
 }

@@ -76,7 +76,7 @@ export function openApi(
   const paths: Record<string, unknown> = {};
   const schemas: Record<string, Schema> = { ...ERROR_SCHEMAS };
   for (const [kind, handlers] of Object.entries({ commands, queries })) {
-    for (const [call, handler] of Object.entries(handlers)) {
+    for (const [call, handler] of Object.entries(handlers).filter(([each]) => !each.startsWith('aeron:'))) {
       paths[`/${encodeURIComponent(call)}`] = {
         post: callOperation(kind, call, addSchemas(schemas, call, handler, form)),
       };

@@ -15,6 +15,8 @@ export type Wait = <Result>(call: Promise<Result>) => Promise<Result>;
 /** Where a projection gets its rows. */
 export interface Feed<Db> {
   readonly topic: string;
+  /** Follows the cursor in the store, so that no projection of another table continues there. */
+  readonly suffix: string;
   /** Throws unless the messages of the topic are those that `apply` expects. */
   check(): Promise<unknown>;
   /** Replaces all rows, and returns the cursor after which the topic continues. */
@@ -47,7 +49,7 @@ export function topicFeed<Row, Db, Key>(
       page = await wait(load(page.next));
     }
   };
-  return { topic, check: async () => {}, rebuild, apply: (db, message) => write(db, message as Row) };
+  return { topic, suffix: '', check: async () => {}, rebuild, apply: (db, message) => write(db, message as Row) };
 }
 
 /** A rebuild ends with exactly the rows that the table had at its cursor. */
@@ -88,5 +90,5 @@ export function tableFeed<Row, Db>(
         'if this repeats, raise `history` of its tableTopic',
     );
   };
-  return { topic: table, check: ask, rebuild, apply };
+  return { topic: table, suffix: ` of table '${table}'`, check: ask, rebuild, apply };
 }

@@ -67,7 +67,8 @@ export async function project<Db>(
     options;
   const stop = () => ending.abort();
   let failure: unknown;
-  void client.closed?.then((reason) => {
+  // A client for HTTP takes any name for a call.
+  void (typeof client.closed === 'function' ? undefined : client.closed)?.then((reason) => {
     failure = reason;
     stop();
   });
@@ -104,7 +105,7 @@ class Projection<Db> {
   constructor(client: Source<string>, feed: Feed<Db>, store: ProjectionStore<Db>, signal: AbortSignal) {
     this.#client = client;
     this.#feed = feed;
-    this.#store = store;
+    this.#store = withSuffix(store, feed.suffix);
     this.#signal = signal;
   }
 
@@ -116,7 +117,10 @@ class Projection<Db> {
     if (cursor !== undefined) {
       await this.#feed.check();
       this.#signal.throwIfAborted();
-      await this.#follow(cursor);
+      await this.#follow(cursor).catch(async (error) => {
+        await unlessAborted(this.#feed.check(), this.#signal); // It says better why a topic has disappeared.
+        throw error;
+      });
     }
   }
 
@@ -154,6 +158,29 @@ class Projection<Db> {
       ending.abort();
     }
   }
+}
+
+/** A cursor without the suffix is passed on as one that cannot be parsed, which causes a rebuild. */
+function withSuffix<Db>(store: ProjectionStore<Db>, suffix: string): ProjectionStore<Db> {
+  const FOREIGN = '?';
+  const own = (stored: string | undefined): string | undefined => {
+    if (stored?.endsWith(suffix) === false && stored.includes(' ')) {
+      throw new AeronError(
+        'CONFIGURATION',
+        `the store of the projection${suffix} has the cursor ${stored}; give each projection a store with its own name`,
+      );
+    }
+    return stored && (stored.endsWith(suffix) ? stored.slice(0, -suffix.length) : FOREIGN + stored);
+  };
+  const stored = (cursor: string | undefined): string | undefined =>
+    cursor && (cursor.startsWith(FOREIGN) ? cursor.slice(1) : cursor + suffix);
+  return suffix === ''
+    ? store
+    : {
+        read: async () => own(await store.read()),
+        advance: async (from, write) =>
+          own(await store.advance(stored(from), async (db) => (await write(db)) + suffix)),
+      };
 }
 
 /** Groups the messages that have already arrived, so that they share a transaction. */

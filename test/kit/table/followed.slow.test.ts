@@ -2,17 +2,20 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { callerOf } from '../../../src/kit/client/mod.ts';
-import { project, type RowChange, type Topic } from '../../../src/kit/mod.ts';
+import { handler } from '../../../src/kit/http/mod.ts';
+import { defineService, project, type RowChange, type Topic, table, tableTopic } from '../../../src/kit/mod.ts';
+import { httpClient } from '../../../src/kit/remote/mod.ts';
 import { type OrdersEdit, ordersRelease } from '../releases/orders.ts';
 import { releaseSite } from '../releases/release-site.ts';
+import { SimulatedService } from '../simulated-service.ts';
 
 type Order = { id: number; qty: number };
 const followed = (options = 'history: 50') =>
   `topics: { orders: require('aeron-ts/kit').tableTopic({ ${options} }) }, limits: { maxResultLength: 8000 },`;
 
 /** A projection of the orders into a Map, with transactions. */
-function startProjection(client: object) {
-  const db = { rows: new Map<number, Order>(), cursor: undefined as string | undefined, rebuilds: 0, writes: 0 };
+function startProjection(client: object, cursor?: string) {
+  const db = { rows: new Map<number, Order>(), cursor, rebuilds: 0, writes: 0 };
   const ending = new AbortController();
   const start = () =>
     project<{ orders: Topic<RowChange<Order>> }, Map<number, Order>, 'orders'>(client as never, {
@@ -20,7 +23,8 @@ function startProjection(client: object) {
       signal: ending.signal,
       store: {
         read: async () => db.cursor,
-        async advance(_from, write) {
+        async advance(from, write) {
+          assert.equal(from, db.cursor);
           const rows = new Map(db.rows);
           return Object.assign(db, { cursor: await write(rows), rows }).cursor;
         },
@@ -86,6 +90,24 @@ describe('A projection of a table', () => {
     });
   });
 
+  it('rebuilds from the cursor of an ordinary topic, refuses that of another table, and says why it ends', async (test) => {
+    const cluster = releaseSite({ members: 1 });
+    await cluster.site.play(async () => {
+      const { client, call, change, untilEqual } = await operate(cluster, test);
+      await change({ parts: followed() });
+      await call('fill', 0, 3);
+      await assert.rejects(startProjection(client, "3 of table 'holds'").ended, {
+        code: 'CONFIGURATION',
+        message: /table 'orders' has the cursor 3 of table 'holds'; give each projection a store with its own name/,
+      });
+      const { db, ended } = startProjection(client, '3');
+      await untilEqual(db);
+      const refused = assert.rejects(ended, { code: 'UNKNOWN_TOPIC', message: /cannot be followed/ });
+      await change({ parts: "topics: { other: { history: 1, access: 'client' } }" });
+      await refused;
+    });
+  });
+
   it('ends with advice while the table has no tableTopic, and misses nothing that was written meanwhile', async (test) => {
     const cluster = releaseSite({ members: 1 });
     await cluster.site.play(async () => {
@@ -104,4 +126,19 @@ describe('A projection of a table', () => {
       assert.equal(await ask(place), null);
     });
   });
+});
+
+it('A gateway neither lists nor forwards the query for the rows of a table, and a projection says so', async () => {
+  const shop = defineService({
+    name: 'shop',
+    state: () => ({ orders: table((row: Order) => row, { key: 'id' }) }),
+    topics: { orders: tableTopic<Order>() },
+    commands: {},
+  });
+  const client = await new SimulatedService(shop, { seed: 1, memberCount: 1 }).connect<typeof shop>();
+  const handle = handler(client, { service: shop });
+  const remote = httpClient<typeof shop>('http://localhost', { fetch: (url, init) => handle(new Request(url, init)) });
+  await assert.rejects(startProjection(remote).ended, { code: 'UNKNOWN_TOPIC', message: /not of a gateway/ });
+  const description = await (await handle(new Request('http://localhost/openapi.json'))).text();
+  assert.deepEqual([description.includes('topics/orders'), description.includes('aeron:rows')], [true, false]);
 });
