@@ -42,36 +42,24 @@ for (const commit of ['b98a5020', 'cd6ada45', 'ab2abc82'] as const) {
       drivers.add((await child.line(/^started with/, PATIENCE_MS)).split(' ').at(-1)!);
     };
 
-    const hasSameFormat = commit === 'ab2abc82';
-    it(
-      hasSameFormat ? 'read data of this release' : 'refuse data of a later release instead of misreading it',
-      async () => {
-        const own = mkdtempSync(join(dir, 'later-'));
-        const address = `localhost:${ownPorts() + 20}`;
-        const program = join(ROOT, 'test', 'earlier', 'store', 'member.mjs');
-        const run = (dist: string) => new Child(dist, process.execPath, [program, dist, '0', address, own]);
-        const later = run(join(ROOT, 'build', 'dist'));
-        drivers.add((await later.line(/^started with/, PATIENCE_MS)).split(' ').at(-1)!);
-        const client = (await connect({ members: [address] })) as unknown as Record<
-          string,
-          (input?: unknown) => Promise<number>
-        >;
-        assert.equal(await client['write']!('1'), 1);
-        await (client as unknown as AsyncDisposable)[Symbol.asyncDispose]();
-        await later.kill('SIGTERM');
-        const old = run(earlier);
-        if (hasSameFormat) {
-          drivers.add((await old.line(/^started with/, PATIENCE_MS)).split(' ').at(-1)!);
-          const reader = (await connect({ members: [address] })) as unknown as typeof client;
-          assert.equal(await reader['count']!(), 1);
-          await (reader as unknown as AsyncDisposable)[Symbol.asyncDispose]();
-          await old.kill('SIGTERM');
-        } else {
-          assert.notEqual(await old.exit(), 0);
-          assert.match(old.output, /has the data of a cluster of 1\.7 members|format 7/);
-        }
-      },
-    );
+    it('refuse data of a later release instead of misreading it', async () => {
+      const own = mkdtempSync(join(dir, 'later-'));
+      const address = `localhost:${ownPorts() + 20}`;
+      const program = join(ROOT, 'test', 'earlier', 'store', 'member.mjs');
+      const run = (dist: string) => new Child(dist, process.execPath, [program, dist, '0', address, own]);
+      const later = run(join(ROOT, 'build', 'dist'));
+      drivers.add((await later.line(/^started with/, PATIENCE_MS)).split(' ').at(-1)!);
+      const client = (await connect({ members: [address] })) as unknown as Record<
+        string,
+        (input?: unknown) => Promise<number>
+      >;
+      assert.equal(await client['write']!('1'), 1);
+      await (client as unknown as AsyncDisposable)[Symbol.asyncDispose]();
+      await later.kill('SIGTERM');
+      const old = run(earlier);
+      assert.notEqual(await old.exit(), 0);
+      assert.match(old.output, /has the data of a cluster of 1\.7 members|format 7/);
+    });
 
     it('can be replaced one by one and back, without a lost call or a wrong accusation', {
       timeout: 300_000,
