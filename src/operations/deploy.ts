@@ -82,6 +82,9 @@ interface DeployPlan extends Plan {
   readonly review?: ((release: Release) => Promise<void>) | undefined;
 }
 
+/** How a release fails to load if it calls an export of aeron-ts/kit that the leader does not have. */
+const MISSING_EXPORT = /\bimport_kit\d*\.\w+\) is not a function/;
+
 type Target = Pick<Release, 'hash' | 'version'> & { readonly bytes?: Uint8Array };
 
 /** Lists the switches, newest first, through a client of `connect`. */
@@ -232,6 +235,11 @@ class Deploy {
           return dryRun ? undefined : this.run(false);
         }
         if (attempt === MAX_ATTEMPTS || !AeronError.hasCode(error, 'DEPLOY_INTERRUPTED')) {
+          if (MISSING_EXPORT.test(Object(error).message)) {
+            this.#plan.onProgress?.(
+              'The leader runs an earlier aeron-ts, which lacks this function. Upgrade all members first.',
+            );
+          }
           throw error;
         }
         this.#plan.onProgress?.('The deploy was interrupted, and starts again.');
