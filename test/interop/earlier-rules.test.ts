@@ -69,7 +69,10 @@ it('A running cluster of 65bcaec4 is upgraded member by member, and its release 
       "import { table } from 'aeron-ts/kit';",
     );
     // The file is repacked for rules 1, so a leader of the earlier version tries it, and lacks `table`.
-    await assert.rejects(admin.deploy(withTable, { compare: false }), /is not a function|runs an earlier aeron-ts/);
+    const told: string[] = [];
+    await assert.rejects(admin.deploy(withTable, { compare: false, onProgress: (text) => told.push(text) }), (error) =>
+      /runs an earlier aeron-ts/.test([...told, error].join()),
+    );
     await upgrade(2);
     assert.equal(await client['noon']!(), 11);
     const notes: string[] = [];
