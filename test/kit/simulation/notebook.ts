@@ -111,6 +111,7 @@ export function defineNotebook({ version, limits, history }: Release, observe: O
   return defineService({
     name: 'notebook',
     version,
+    drops: Object.fromEntries(Object.keys(migrate).map((step) => [step, ['upgrades']])),
     limits,
     state: newNotebook,
     commands: { work: observed('command') },
