@@ -36,7 +36,7 @@ export interface ProjectionOptions<Row, Db, Key, Topic extends string = string> 
 
 export interface TableProjectionOptions<Row, Db, Table extends string = string>
   extends Omit<ProjectionOptions<Row, Db, unknown>, 'topic' | 'load'> {
-  /** A table of the state that has a `tableTopic`. */
+  /** A table of the state that has a `tableTopic`. It replaces `topic` and `load`; the other options stay. */
   readonly table: Table;
   /** Deletes a row. */
   readonly remove: (db: Db, row: Row) => Promise<unknown>;
