@@ -121,6 +121,21 @@ describe('The fingerprint of a program', { skip }, () => {
     }
   });
 
+  it('ignores the exports that aeron-ts has gained, unless the program uses one', async () => {
+    using project = new SourceProject({
+      'kit.cjs': "module.exports = () => typeof require('aeron-ts/kit').topic + typeof require('aeron-ts').unguarded;",
+      's.js': `import { defineService } from 'aeron-ts/kit'; import run from './kit.cjs';
+        export const s = defineService({ name: 's', state: () => ({}), commands: { run } });`,
+    });
+    const builds = await Promise.all(TOOLS.map((tool) => buildWith(tool, project.pathOf('s.js'))));
+    project.edit('kit.cjs', { '.topic': '.tableTopic' });
+    builds.push(await buildWith('today', project.pathOf('s.js')));
+    assert.deepEqual(
+      builds.map((build) => isSame(build, builds[2]!)),
+      [true, true, true, false],
+    );
+  });
+
   for (const sample of ['shop/src/shop.ts', 'ledger/src/ledger.ts', 'order-book/order-book.ts']) {
     it(`is the same for every build of the sample ${sample}`, async () => {
       const entry = join(ROOT, 'test/earlier/65bcaec4/programs/samples', sample);

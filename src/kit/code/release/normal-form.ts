@@ -1,4 +1,4 @@
-import type { AnyNode, AssignmentExpression, CallExpression } from 'acorn';
+import type { AnyNode, AssignmentExpression, CallExpression, Property } from 'acorn';
 import { PACKAGE_MODULES } from './host-modules.ts';
 import { COMPILE } from './release-globals.ts';
 
@@ -21,6 +21,7 @@ const BRANCHES: ReadonlySet<string> = new Set(['body', 'consequent', 'alternate'
  *     __pow(a, b)                     a ** b
  *     (_a = o).p = __pow(_a.p, b)     o.p **= b
  *     table2                          the first, second... variable that is called like that export
+ *     { table: () => import_kit.table }   nothing; a `require` of aeron-ts lists all exports of the version that built it
  *     module.parent                   module
  *     $$Function                      Function
  *     __commonJS({ "path"() {} })     without the path; its "use strict" goes to `details`
@@ -83,6 +84,8 @@ export class NormalForm {
         return (
           node.id.type === 'Identifier' && this.isAdded(node.id.name) && !(node.init && TEMPORARY.test(node.id.name))
         );
+      case 'Property':
+        return listsExport(node);
       case 'StaticBlock':
         return node.body.every((each) => this.#omits(each));
       case 'ExpressionStatement': {
@@ -205,4 +208,14 @@ function operandOf(written: AnyNode, read: AnyNode): object | undefined {
   const textOf = (node: AnyNode): unknown => ('name' in node ? node.name : 'raw' in node ? node.raw : node.type);
   const isSimple = /^(Identifier|PrivateIdentifier|Literal|ThisExpression|Super)$/.test(written.type);
   return isSimple && written.type === read.type && textOf(written) === textOf(read) ? written : undefined;
+}
+
+function listsExport({ key, value }: Pick<Property, 'key'> & { readonly value: AnyNode }): boolean {
+  const read = value.type === 'ArrowFunctionExpression' && value.params.length === 0 ? value.body : undefined;
+  if (key.type !== 'Identifier' || read?.type !== 'MemberExpression' || read.computed) {
+    return false;
+  }
+  const { object, property } = read;
+  const isOfPackage = object.type === 'Identifier' && /^import_(kit|aeron_ts)\d*$/.test(object.name);
+  return isOfPackage && property.type === 'Identifier' && property.name === key.name && RESERVED.test(key.name);
 }
