@@ -36,5 +36,5 @@ export {
 export { type Change, type Index, TableStore, type Version } from './store.ts';
 export { table } from './table.ts';
 export { Place } from './tree.ts';
-export type { Table, TableIndex, TablePage } from './types.ts';
+export type { Table, TableIndex, TablePage, TableRemovals } from './types.ts';
 export { TableView, viewOf } from './views.ts';

@@ -4,7 +4,7 @@ import { show } from '../encoding/mod.ts';
 import { declareEmpty } from './declarations.ts';
 import { isRow } from './row-schema.ts';
 import { emptyIndexes, type IndexSpec, TableStore } from './store.ts';
-import type { Fields, Table, TableIndex, ValuesOf } from './types.ts';
+import type { Fields, Table, TableIndex, TableRemovals, ValuesOf } from './types.ts';
 import { TableView, viewOf } from './views.ts';
 
 type Indexes<Row> = Readonly<Record<string, Fields<Row>>>;
@@ -38,9 +38,11 @@ export function table<
 >(
   schema: Validator<Row, Input>,
   options: TableOptions<Key, Plain, Unique>,
-): Table<Row, ValuesOf<Row, Key>, Input> & {
-  readonly [Name in keyof (Plain & Unique)]: TableIndex<Row, ValuesOf<Row, (Plain & Unique)[Name]>>;
-};
+): Table<Row, ValuesOf<Row, Key>, Input> &
+  TableRemovals<Row, ValuesOf<Row, Key>, Input> & {
+    readonly [Name in keyof (Plain & Unique)]: TableIndex<Row, ValuesOf<Row, (Plain & Unique)[Name]>> &
+      Pick<TableRemovals<Row, ValuesOf<Row, (Plain & Unique)[Name]>>, 'deleteRange'>;
+  };
 export function table<
   Row extends object,
   const Key extends Fields<Row>,
@@ -49,9 +51,11 @@ export function table<
 >(
   schema: ((row: Row) => Row) | Validator<Row>,
   options: TableOptions<Key, Plain, Unique>,
-): Table<Row, ValuesOf<Row, Key>> & {
-  readonly [Name in keyof (Plain & Unique)]: TableIndex<Row, ValuesOf<Row, (Plain & Unique)[Name]>>;
-};
+): Table<Row, ValuesOf<Row, Key>> &
+  TableRemovals<Row, ValuesOf<Row, Key>> & {
+    readonly [Name in keyof (Plain & Unique)]: TableIndex<Row, ValuesOf<Row, (Plain & Unique)[Name]>> &
+      Pick<TableRemovals<Row, ValuesOf<Row, (Plain & Unique)[Name]>>, 'deleteRange'>;
+  };
 export function table(
   schema: Validator | ((row: never) => unknown),
   options: TableOptions<unknown, object, object>,

@@ -105,11 +105,11 @@ export class Tree {
   }
 
   /** Takes over the entries of a copy, which must not be used any more. */
-  revertTo({ groups, size, length }: Tree): void {
+  revertTo(copy: Tree): void {
     this.release();
-    this.groups = groups;
-    this.size = size;
-    this.length = length;
+    this.groups = copy.groups;
+    this.size = copy.size;
+    this.length = copy.length;
     this.guide = undefined;
   }
 

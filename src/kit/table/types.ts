@@ -44,11 +44,6 @@ export interface TableIndex<Row, Values> extends Iterable<Readonly<Row>> {
   scan(options?: RangeOptions<Values>): IterableIterator<Readonly<Row>>;
   /** Counts the rows of a range without reading them. */
   count(options?: RangeOptions<Values>): number;
-  /**
-   * Deletes the rows of a range, and returns their number. `{}` selects all.
-   * @throws AeronError INVALID_RANGE if a bound is undefined, or has another type than its field
-   */
-  deleteRange(options: RangeOptions<Values>): number;
 }
 
 /** A table of the state, sorted by its primary key. Each of its indexes is a property. */
@@ -66,12 +61,22 @@ export interface Table<Row, Values = [any], Input = Row> extends TableIndex<Row,
    * @throws Rejection ROW_NOT_FOUND; as `insert`
    */
   update(key: KeyOf<Values>, changes: { readonly [Name in keyof Row]?: Row[Name] | undefined }): Readonly<Row>;
-  /** Replaces the row with the result of a function. Fields that are missing or undefined there are removed. */
-  update(key: KeyOf<Values>, replace: (row: Readonly<Row>) => Input): Readonly<Row>;
   /** Returns whether the row existed. */
   delete(key: KeyOf<Values>): boolean;
   /** Returns a new table of this definition with the given rows or values of a Map, for `state()` and migrations. */
   from(rows: ReadonlyMap<unknown, Input> | Iterable<Input>): this;
   from<Key, Value>(source: ReadonlyMap<Key, Value>, convert: (value: Value, key: Key) => Input): this;
   from<Value>(source: Iterable<Value>, convert: (value: Value, index: number) => Input): this;
+}
+
+/** Further methods of the result of `table()`; its indexes have `deleteRange`. They are not in `Table`, which programs may implement. */
+// biome-ignore lint/suspicious/noExplicitAny: as for `Table`
+export interface TableRemovals<Row, Values = [any], Input = Row> {
+  /**
+   * Deletes the rows of a range, and returns their number. `{}` selects all.
+   * @throws AeronError INVALID_RANGE if a bound is undefined, or has another type than its field
+   */
+  deleteRange(options: RangeOptions<Values>): number;
+  /** Replaces the row with the result of a function. Fields that are missing or undefined there are removed. */
+  update(key: KeyOf<Values>, replace: (row: Readonly<Row>) => Input): Readonly<Row>;
 }
