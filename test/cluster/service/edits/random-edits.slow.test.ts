@@ -6,6 +6,8 @@ import { EditedCluster } from './edited-cluster.ts';
 
 /** EDIT_SEEDS=101-300 runs others. */
 const [firstSeed = 1, lastSeed = 10] = process.env['EDIT_SEEDS']?.split('-').map(Number) ?? [];
+/** In these, only the replies show that an edit has changed the past. */
+const REPLY_SEEDS = process.env['EDIT_SEEDS'] === undefined ? [21, 22] : [];
 const ROUNDS = 6;
 const REPRODUCIBLE: readonly Edition['style'][] = ['offer', 'claim', 'vector'];
 
@@ -147,7 +149,8 @@ class EditingOperator {
 
 describe('a plain service that is edited at random restarts', () => {
   const visits = new Set<string>();
-  for (let seed = firstSeed; seed <= lastSeed; seed++) {
+  const seeds = Array.from({ length: lastSeed - firstSeed + 1 }, (_, i) => firstSeed + i);
+  for (const seed of [...seeds, ...REPLY_SEEDS]) {
     it(`keeps every confirmed reply or refuses, and never refuses unchanged code: seed ${seed}`, async () => {
       const operator = new EditingOperator(seed, visits);
       await operator.run().catch((cause) => {
