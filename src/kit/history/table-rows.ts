@@ -1,9 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
-import { type Index, type Key, Place, type Row, type TableStore } from '../table/mod.ts';
+import { END, type Index, type Key, Place, type Row, type TableStore } from '../table/mod.ts';
 import { bytesBeginningIn, periodIn, textBeginningIn, valuesIn } from './typed-keys.ts';
-
-/** Appended to the beginning of a key, it sorts after every key that begins so. */
-const END: Key = '\xff';
 
 /** The entries of an index from one rank up to, but not including, another. */
 type Run = readonly [from: number, to: number];
@@ -106,8 +103,7 @@ export class Selection {
 
   #keyOf(row: Row): Key {
     const { store, index } = this;
-    const encode = (each: Index): Key => store.encodeKey(each, fieldsIn(store.keyIn(row, each)));
-    return encode(index) + (index === store.primary ? '' : encode(store.primary));
+    return store.fieldsOf(index, row) + (index === store.primary ? '' : store.fieldsOf(store.primary, row));
   }
 
   #find(prefix: Key, [typed, ...rest]: readonly string[]): Run[] {

@@ -14,6 +14,7 @@
  */
 export { declareTables, refuseDeclarations } from './declarations.ts';
 export { type ComparedSnapshot, differingRows, snapshotDifference } from './differences.ts';
+export { END } from './keys.ts';
 export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
 export type { Span } from './range.ts';
 export type { Row } from './row-codec.ts';
