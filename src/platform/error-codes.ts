@@ -251,6 +251,10 @@ export const ERROR_CODES = {
     'Failovers or a stalled upload have interrupted a deploy. The previous code keeps serving.',
     'Deploy again.',
   ],
+  DEPLOYMENT_FAILED: [
+    'A step of `aeron up` or `aeron restore-cluster` failed.',
+    'The message says what runs now. Fix the cause, and repeat the command.',
+  ],
   DEPLOY_IN_PROGRESS: [
     'Another deploy is running, or has completed since this one began.',
     'Check `aeron releases`, and deploy again.',
