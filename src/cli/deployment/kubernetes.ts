@@ -7,7 +7,6 @@ import {
   launchOf,
   type Plan,
   type Process,
-  restoreOf,
   STOP_SECONDS,
 } from './plan.ts';
 
@@ -19,10 +18,9 @@ interface PodParts {
   readonly spec: string;
   readonly container: string;
   readonly variable?: string;
-  readonly volume?: string;
 }
 
-/** Returns the manifests by their paths. lib/kubernetes.sh fills in IMAGE and POINT. */
+/** Returns the manifests by their paths. `up` fills in IMAGE, and appends the version to the names of the secrets. */
 export function kubernetesFiles(plan: Plan): Record<string, string> {
   const [member, ...others] = plan.processes;
   const file = (documents: readonly string[]) => `${documents.join('\n---\n').replace(/\n\s*\n/g, '\n')}\n`;
@@ -30,20 +28,16 @@ export function kubernetesFiles(plan: Plan): Record<string, string> {
     'kubernetes/namespace.yaml': file([`apiVersion: v1\nkind: Namespace\nmetadata: { name: ${plan.name} }`]),
     'kubernetes/processes.yaml': file([
       ...members(plan, member!),
+      ...(plan.backup === undefined ? [] : [backupAccount(plan)]),
       ...others.map((process) => deployment(plan, process)),
       ...(hasGateway(plan) ? gatewayRoutes(plan) : []),
       networkPolicy(plan),
     ]),
-    ...(plan.backup !== undefined && {
-      'kubernetes/check.yaml': file([job(plan, 'check', '', 'emptyDir: {}')]),
-      'kubernetes/volumes.yaml': file(plan.members.map((_, id) => volume(plan, id))),
-      'kubernetes/restore.yaml': file(plan.members.map((_, id) => restoreJob(plan, id))),
-    }),
   };
 }
 
 /** A pod has its own full name in /etc/hosts, so it finds its address before the name servers know it. */
-function addressesOf(plan: Plan): string[] {
+export function addressesOf(plan: Plan): string[] {
   return plan.members.map((_, id) => `member-${id}.member.${plan.name}.svc.cluster.local:9000`);
 }
 
@@ -52,18 +46,22 @@ function launchInPod(plan: Plan, process: Process): Launch {
   return launchOf(plan, process, { keys: '/keys', id: '$(MEMBER)', pods });
 }
 
-function head(plan: Plan, version: string, kind: string, name: string, labels = ''): string {
+function head(plan: Plan, version: string, kind: string, name: string): string {
   return `apiVersion: ${version}
 kind: ${kind}
 metadata:
   name: ${name}
   namespace: ${plan.name}
-  labels: { app.kubernetes.io/instance: ${plan.name}${labels} }`;
+  labels: { app.kubernetes.io/instance: ${plan.name} }`;
 }
 
 function members(plan: Plan, member: Process): string[] {
   const parts: PodParts = {
-    spec: `${onSeparateNodes('member')}\nterminationGracePeriodSeconds: ${STOP_SECONDS}`,
+    spec: `affinity:
+  podAntiAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      - ${sameNodeAs('member')}
+terminationGracePeriodSeconds: ${STOP_SECONDS}`,
     variable: `- name: MEMBER
   valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }`,
     container: `# A member stays healthy during a long replay and without a quorum, when a restart would not help.
@@ -84,11 +82,12 @@ spec:
   replicas: ${plan.members.length}
   # No member is ready without another one, so they start together.
   podManagementPolicy: Parallel
+  # The controller would replace members without regard to the quorum, so the deployment does it.
+  updateStrategy: { type: OnDelete }
   minReadySeconds: 10
   selector: { matchLabels: { app: member } }
   volumeClaimTemplates:
     - metadata: { name: data }
-      # A restore creates missing volumes from volumes.yaml, so change both.
       spec: ${VOLUME}
 ${podTemplate('member', launchInPod(plan, member), parts)}`,
     `${head(plan, 'policy/v1', 'PodDisruptionBudget', 'member')}
@@ -103,45 +102,27 @@ function deployment(plan: Plan, process: Process): string {
   const drain = `# Requests arrive until the proxies have noticed that the pod stops.
 lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }`;
   const container = `resources: { requests: { cpu: 100m, memory: 256Mi } }\n${name === 'gateway' ? drain : ''}`;
+  const backup = `serviceAccountName: backup
+# One uploads, and the other takes over if that node is lost.
+affinity:
+  podAntiAffinity:
+    preferredDuringSchedulingIgnoredDuringExecution:
+      - { weight: 100, podAffinityTerm: ${sameNodeAs('backup')} }`;
   return `${head(plan, 'apps/v1', 'Deployment', name)}
 spec:
-  ${name === 'backup' ? '# A prefix has one writer.\n  replicas: 1\n  strategy: { type: Recreate }' : 'replicas: 2'}
+  replicas: 2
   selector: { matchLabels: { app: ${name} } }
-${podTemplate(name, launchInPod(plan, process), { spec: '', container })}`;
+${podTemplate(name, launchInPod(plan, process), { spec: name === 'backup' ? backup : '', container })}`;
 }
 
-function volume(plan: Plan, id: number): string {
-  return `${head(plan, 'v1', 'PersistentVolumeClaim', `data-member-${id}`, `, member: '${id}'`)}\nspec: ${VOLUME}`;
+function backupAccount(plan: Plan): string {
+  return `${head(plan, 'v1', 'ServiceAccount', 'backup')}
+  # Backups and restores run with this account. To give it an IAM role on EKS:
+  # annotations: { eks.amazonaws.com/role-arn: 'arn:aws:iam::111122223333:role/backup' }`;
 }
 
-function restoreJob(plan: Plan, id: number): string {
-  const spec = `# The restore finds its member by this name.
-hostname: member-${id}
-subdomain: member
-# A new volume may be bound to the node of this pod, which must then suit the member.
-${onSeparateNodes('restore')}`;
-  return job(plan, `${id}`, spec, `persistentVolumeClaim: { claimName: data-member-${id} }`);
-}
-
-function job(plan: Plan, id: string, spec: string, data: string): string {
-  const parts: PodParts = {
-    spec: `restartPolicy: Never\n${spec}`,
-    // The check has to fit beside the members.
-    container: id === 'check' ? '' : "resources: { requests: { cpu: '1', memory: 2Gi } }",
-    variable: '- { name: POINT, value: "POINT" }',
-    volume: `- { name: data, ${data} }`,
-  };
-  return `${head(plan, 'batch/v1', 'Job', `restore-${id}`)}
-spec:
-  backoffLimit: 0
-${podTemplate('restore', restoreOf(plan, addressesOf(plan)), parts)}`;
-}
-
-function onSeparateNodes(app: string): string {
-  return `affinity:
-  podAntiAffinity:
-    requiredDuringSchedulingIgnoredDuringExecution:
-      - { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: ${app} } } }`;
+function sameNodeAs(app: string): string {
+  return `{ topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: ${app} } } }`;
 }
 
 function podTemplate(name: string, { command, variables, probe }: Launch, parts: PodParts): string {
@@ -164,17 +145,16 @@ function podTemplate(name: string, { command, variables, probe }: Launch, parts:
           env:
             ${indented(12, parts.variable)}
             ${indented(12, environment.join('\n'))}
-          envFrom: [{ secretRef: { name: ${name === 'restore' ? 'backup' : name}-variables } }]
+          envFrom: [{ secretRef: { name: ${name}-variables } }]
           ${probe ? `readinessProbe: { httpGet: { path: ${probe.path}, port: ${probe.port} }, periodSeconds: 2 }` : ''}
           ${indented(10, parts.container)}
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:
-            ${name === 'member' || name === 'restore' ? '- { name: data, mountPath: /app/data }' : ''}
+            ${name === 'member' ? '- { name: data, mountPath: /app/data }' : ''}
             - { name: keys, mountPath: /keys, readOnly: true }
             - { name: shm, mountPath: /dev/shm }
             - { name: tmp, mountPath: /tmp }
       volumes:
-        ${parts.volume ?? ''}
         - { name: keys, secret: { secretName: ${name}-keys, defaultMode: 0440 } }
         - { name: shm, emptyDir: { medium: Memory, sizeLimit: 1Gi } }
         - { name: tmp, emptyDir: {} }`;
