@@ -1,10 +1,9 @@
-# The image of all processes. Build it in the project's folder, after `npm run build`. It contains no keys and no data.
+# The image of all processes. `up` builds it from the artifact, which has the production packages, and no keys or data.
 FROM node:24-slim
 WORKDIR /app
-COPY package.json package-lock.json *.tgz ./
-RUN npm ci --omit=dev
+COPY node_modules node_modules
+COPY package.json artifact.json ./
 COPY build build
 COPY deploy deploy
-RUN chmod -R a+rX package.json build deploy
 ENV PATH=/app/node_modules/.bin:$PATH
 USER 1000:1000

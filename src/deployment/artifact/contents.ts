@@ -1,0 +1,86 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { failure } from '../program.ts';
+import type { Entry } from './archive.ts';
+import type { Layout } from './layout.ts';
+import type { ArtifactOptions } from './options.ts';
+import { filesOf } from './package-files.ts';
+import { binsOf, pathFrom } from './package-json.ts';
+import { isLinuxBinary, runsOnLinux } from './platform-packages.ts';
+import { AERON, type Package, requiredBy } from './production-packages.ts';
+
+/** Entries by their paths in the artifact. */
+export interface Contents {
+  readonly shipped: Map<string, Entry>;
+  /** Also has the platform packages of this machine, which the load check needs. */
+  readonly staged: Map<string, Entry>;
+  /** The paths of the user's own files. */
+  readonly own: Set<string>;
+}
+
+export function contentsOf(project: Package, { homes, links }: Layout, options: ArtifactOptions): Contents {
+  const { root, target, architectures } = options;
+  const contents: Contents = { shipped: new Map(), staged: new Map(), own: new Set() };
+  const add = ({ json, isOwn }: Package, path: string, entry: Entry): void => {
+    contents.staged.set(path, entry);
+    if (architectures.some((each) => runsOnLinux(json, each))) {
+      contents.shipped.set(path, entry);
+    }
+    if (isOwn) {
+      contents.own.add(path);
+    }
+  };
+  const link = (to: Package, path: string, file = ''): void =>
+    add(to, path, { link: pathFrom(posix.dirname(path), posix.join(homes.get(to)!, file)) });
+
+  const required = requiredBy(project);
+  for (const [each, home] of homes) {
+    const files = filesOf(each, root);
+    checkPlatform(each, files, required.has(each), options);
+    for (const [path, entry] of files) {
+      add(each, posix.join(home, path), entry);
+    }
+    for (const [name, file] of each === project ? [] : binsOf(each.json)) {
+      const path = `node_modules/.bin/${posix.basename(name)}`;
+      if (files.has(posix.normalize(file)) && (!contents.staged.has(path) || home === `node_modules/${AERON}`)) {
+        link(each, path, file);
+      }
+    }
+  }
+  for (const [path, each] of links) {
+    link(each, path);
+  }
+  for (const path of [`deploy/${target}/Dockerfile`, `deploy/${target}/lib/probe.sh`]) {
+    if (existsSync(join(root, path))) {
+      add(project, path, { file: join(root, path) });
+    }
+  }
+  return contents;
+}
+
+function checkPlatform(
+  { name, json }: Package,
+  files: ReadonlyMap<string, Entry>,
+  isRequired: boolean,
+  options: ArtifactOptions,
+): void {
+  const addons = [...files].flatMap(([path, entry]) => (path.endsWith('.node') && 'file' in entry ? entry.file : []));
+  for (const architecture of options.architectures) {
+    const platform = `linux-${architecture}`;
+    if (!runsOnLinux(json, architecture)) {
+      if (isRequired) {
+        throw failure(
+          `"os" or "cpu" of ${name} excludes the servers (${platform}); move it to optionalDependencies or devDependencies`,
+        );
+      }
+    } else if (addons.length > 0 && !addons.some((file) => isLinuxBinary(readFileSync(file), architecture))) {
+      const problem = `${name} has the addon ${pathFrom(options.root, addons[0]!)}, but none for the servers (${platform})`;
+      if (isRequired) {
+        throw failure(
+          `${problem}. Install and deploy on ${platform}, as in CI or a container. If it works without the addon, delete that file`,
+        );
+      }
+      options.report(`WARNING: the optional package ${problem}`);
+    }
+  }
+}

@@ -1,0 +1,103 @@
+import type { AnyNode } from 'acorn';
+import { isCaught, isNamed, propertyOf, walk } from '../../operations/bundle-syntax.ts';
+
+const BRANCH = /Function|^(If|Switch|For|While|Conditional|Logical|Catch|ClassBody|AssignmentPattern)/;
+/** The options, variables and functions whose URL is a module for Node.js. Another one may be a script for browsers. */
+const TAKES_MODULE = /^(service|module|serviceModule|serve|Worker)$/;
+
+export interface Reference {
+  readonly kind: 'import' | 'require' | 'url';
+  readonly specifier: string;
+  /** Whether the module cannot work without it. */
+  readonly isCertain: boolean;
+  /** Whether the module handles its absence. */
+  readonly isCaught: boolean;
+  /** The exports that it may use. */
+  readonly names: Iterable<string>;
+}
+
+export interface ModuleReferences {
+  readonly references: Reference[];
+  /** The strings that end in `.release`. */
+  readonly releases: string[];
+}
+
+/** Finds what a module names with literals. Finds nothing in code that it cannot parse, which is for Node.js to judge. */
+export async function referencesOf(code: string): Promise<ModuleReferences> {
+  const found: ModuleReferences = { references: [], releases: [] };
+  const program = await parseModule(code);
+  if (program === undefined) {
+    return found;
+  }
+  const properties = new Set<string>();
+  walk(program, (node, ancestors) => {
+    const add = (kind: Reference['kind'], source: AnyNode | null | undefined, more: Partial<Reference> = {}): void => {
+      const specifier = textOf(source);
+      if (specifier !== undefined) {
+        const isCertain = ancestors.every((each) => !BRANCH.test(each.type));
+        const hasHandler = isCaught(ancestors) || ancestors.some((each) => propertyOf(each) === 'catch');
+        found.references.push({ kind, specifier, isCertain, isCaught: hasHandler, names: properties, ...more });
+      }
+    };
+    if ('source' in node) {
+      add('import', node.source, { names: importedBy(node) ?? properties });
+    } else if (node.type === 'CallExpression' && isNamed(node.callee, 'require')) {
+      add('require', node.arguments[0]);
+    } else if (node.type === 'NewExpression' && isNamed(node.callee, 'URL') && isModuleUrl(node.arguments[1])) {
+      const isModule = TAKES_MODULE.test(labelOf(ancestors.at(-1)!));
+      add('url', node.arguments[0], isModule ? {} : { isCertain: false });
+    } else if (node.type === 'MemberExpression' || ancestors.at(-1)?.type === 'ObjectPattern') {
+      properties.add(labelOf(node));
+    }
+    const text = node.type === 'TemplateElement' ? node.value.raw : textOf(node);
+    if (text?.endsWith('.release')) {
+      found.releases.push(text);
+    }
+  });
+  return found;
+}
+
+async function parseModule(code: string): Promise<AnyNode | undefined> {
+  const { parse } = await import('acorn');
+  for (const sourceType of ['module', 'commonjs'] as const) {
+    try {
+      return parse(code, { ecmaVersion: 'latest', sourceType });
+    } catch {
+      // It may be of the other type.
+    }
+  }
+  return undefined;
+}
+
+/** Undefined if a node imports the whole namespace. */
+function importedBy(node: AnyNode): string[] | undefined {
+  if (!('specifiers' in node) || node.specifiers.some(({ type }) => type === 'ImportNamespaceSpecifier')) {
+    return undefined;
+  }
+  return node.specifiers.map((each) => labelOf('imported' in each ? each.imported : each.local));
+}
+
+function textOf(node: AnyNode | null | undefined): string | undefined {
+  if (node?.type === 'TemplateLiteral' && node.expressions.length === 0) {
+    return node.quasis[0]!.value.raw;
+  }
+  return node?.type === 'Literal' && typeof node.value === 'string' ? node.value : undefined;
+}
+
+function isModuleUrl(node: AnyNode | undefined): boolean {
+  return node?.type === 'MemberExpression' && node.object.type === 'MetaProperty' && propertyOf(node) === 'url';
+}
+
+/** The name of a property, a variable or a called function. */
+function labelOf(node: AnyNode): string {
+  switch (node.type) {
+    case 'Identifier':
+      return node.name;
+    case 'Property':
+      return labelOf(node.key);
+    case 'VariableDeclarator':
+      return labelOf(node.id);
+    default:
+      return 'callee' in node ? labelOf(node.callee) : (propertyOf(node) ?? '');
+  }
+}

@@ -1,0 +1,13 @@
+export interface ArtifactOptions {
+  /** The project, after `npm run build`. */
+  readonly root: string;
+  readonly target: string;
+  /** The command of each process, by its name. */
+  readonly commands: Readonly<Record<string, readonly string[]>>;
+  /** Those of the Linux servers, as in `process.arch`. */
+  readonly architectures: readonly string[];
+  /** An empty folder, which the caller deletes. */
+  readonly directory: string;
+  readonly report: (text: string) => void;
+  readonly signal?: AbortSignal | undefined;
+}
