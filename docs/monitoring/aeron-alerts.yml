@@ -165,6 +165,14 @@ groups:
           summary: The backup in {{ $labels.store }} is more than a minute behind
           description: Later calls cannot be restored. The output of `aeron backup` has the reason.
 
+      - alert: AeronBackupSnapshotBehind
+        expr: min by (store) (max_over_time(aeron_backup_snapshot_lag_seconds[3m])) > 600
+        for: 20m
+        labels: { severity: warning }
+        annotations:
+          summary: Snapshots do not reach {{ $labels.store }}
+          description: Restores replay more log, and --keep frees no space. The output of `aeron backup` has the reason.
+
       - alert: AeronBackupDown
         expr: count by (store) (count_over_time(aeron_backup_lag_seconds[1d])) unless count by (store) (aeron_backup_lag_seconds)
         for: 2m

@@ -3,6 +3,7 @@ import { renderGroups } from './open-metrics.ts';
 
 interface BackupStatus {
   readonly lagMs: number;
+  readonly snapshotLagMs: number;
   readonly failureCount: number;
 }
 
@@ -21,6 +22,11 @@ export const BACKUP_METRICS: Omit<MetricGroup, 'read'> = {
       type: 'counter',
       help: 'Failed attempts to read the cluster or to use the store.',
     },
+    {
+      name: 'aeron_backup_snapshot_lag_seconds',
+      type: 'gauge',
+      help: 'How long a snapshot has waited for its upload; 0 if the latest one is stored.',
+    },
   ],
 };
 
@@ -29,6 +35,6 @@ export function renderBackupMetrics(
   status: BackupStatus,
   accept: string | undefined,
 ): ReturnType<typeof renderGroups> {
-  const values = [Math.round(status.lagMs) / 1000, status.failureCount];
+  const values = [Math.round(status.lagMs) / 1000, status.failureCount, Math.round(status.snapshotLagMs) / 1000];
   return renderGroups([[BACKUP_METRICS.metrics, values.map((value) => [{ labels: { store }, value }])]], accept);
 }

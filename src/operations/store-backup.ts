@@ -41,7 +41,7 @@ export async function backUpToStore(
 }
 
 export interface ContinuousBackup {
-  readonly status: Readonly<Pick<Uploader, 'lagMs' | 'isUpToDate' | 'failureCount'>>;
+  readonly status: Readonly<Pick<Uploader, 'lagMs' | 'snapshotLagMs' | 'isUpToDate' | 'failureCount'>>;
   /** Keeps the store up to date until the signal is aborted. @throws as `Uploader.follow` */
   run(): Promise<void>;
 }

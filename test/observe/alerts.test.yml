@@ -195,3 +195,18 @@ tests:
             exp_annotations:
               summary: The backup in s3://b/looping is more than a minute behind
               description: Later calls cannot be restored. The output of `aeron backup` has the reason.
+
+  - name: snapshot uploads fail in one store, and only one of two processes fails in another
+    interval: 1m
+    input_series:
+      - { series: 'aeron_backup_snapshot_lag_seconds{store="s3://b/failing"}', values: "0+60x20 0 1320+60x20" }
+      - { series: 'aeron_backup_snapshot_lag_seconds{store="s3://b/pair",instance="a"}', values: "0+60x40" }
+      - { series: 'aeron_backup_snapshot_lag_seconds{store="s3://b/pair",instance="b"}', values: "0+60x5 0x35" }
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: AeronBackupSnapshotBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, store: "s3://b/failing" }
+            exp_annotations:
+              summary: Snapshots do not reach s3://b/failing
+              description: Restores replay more log, and --keep frees no space. The output of `aeron backup` has the reason.

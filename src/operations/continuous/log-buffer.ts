@@ -40,7 +40,16 @@ export class LogBuffer {
     return this.#end.to - this.#from;
   }
 
+  /** The end of the whole entries. */
+  get position(): number {
+    return this.#end.to;
+  }
+
   readonly onBlock: BlockHandler = (buffer, offset, length) => {
+    if (this.#position + length <= this.#from) {
+      this.#position += length;
+      return;
+    }
     forEachFrame(buffer, offset, length, (at, frameLength) => {
       const flags = buffer.u8[at + FrameDescriptor.FLAGS_OFFSET]!;
       const position = this.#position + at - offset;
@@ -48,16 +57,25 @@ export class LogBuffer {
         this.#entryPosition = position;
         this.#entryTimeMs = timeOfEntry(buffer, at + HEADER_LENGTH, frameLength - HEADER_LENGTH) ?? this.#end.timeMs;
       }
-      if (flags & FrameDescriptor.END_FRAG_FLAG) {
+      if (flags & FrameDescriptor.END_FRAG_FLAG && position >= this.#from) {
         this.#end.to = position + FrameDescriptor.alignFrameLength(frameLength);
         this.#end.timeMs = this.#entryTimeMs;
         this.#end.lastEntryPosition = this.#entryPosition;
         this.first ??= { ...this.#end };
       }
     });
-    this.#blocks.push(copyBlock(buffer, offset, length));
+    this.#blocks.push(copyBlock(buffer, offset, length).subarray(Math.max(0, this.#from - this.#position)));
     this.#position += length;
   };
+
+  /** Drops the log before the end of an entry, including what has not arrived yet. */
+  skipTo({ to, timeMs, lastEntryPosition }: LogEnd): void {
+    this.#blocks = [Buffer.concat(this.#blocks).subarray(to - this.#from)];
+    this.#from = to;
+    if (to > this.#end.to) {
+      Object.assign(this.#end, { to, timeMs, lastEntryPosition });
+    }
+  }
 
   take(): LogChunk {
     const all = Buffer.concat(this.#blocks);

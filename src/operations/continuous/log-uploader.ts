@@ -6,6 +6,7 @@ import { LeaderLog } from './leader-log.ts';
 import { LogBuffer } from './log-buffer.ts';
 import { TimelineWriter } from './timeline-writer.ts';
 import { askingOf, type Cluster, monotonicMs, pause, type Session, type UploadJob } from './upload-job.ts';
+import { UploadSchedule } from './upload-schedule.ts';
 
 /** A failed leader must be noticed soon enough to upload its last entries within 15 s. */
 const LEADER_TIMEOUT_NS = 3 * SECOND_NS;
@@ -25,8 +26,8 @@ export class LogUploader {
   readonly #job: UploadJob;
   readonly #id = randomId();
   #isTooSlow = false;
-  /** The latest time at which the stored log was complete. It counts once the snapshot before it is stored too. */
-  #completeMs: number | undefined;
+  /** The role that was last reported. */
+  #isStandby = false;
 
   constructor(job: UploadJob) {
     this.#job = job;
@@ -74,26 +75,37 @@ export class LogUploader {
         await save();
         throw error;
       });
-    let [uploadedMs, refreshedMs, leastBacklog] = [-Infinity, monotonicMs(this.#job), Infinity];
+    const schedule = new UploadSchedule();
+    let [refreshedMs, leastBacklog] = [monotonicMs(this.#job), Infinity];
     await this.#addReleases(writer);
     while (!isOver() && !writer.isDamaged) {
       const askedMs = monotonicMs(this.#job);
       const position = await ask(leader.recordedPosition());
       const hasAll = await ask(leader.read(buffer, position));
-      // After a quiet interval, the next entry is uploaded at once. `findSettledPoint` relies on that.
-      const isDue = !hasAll || (buffer.length > 0 && askedMs - uploadedMs >= INTERVAL_MS);
-      const isStale = hasAll && buffer.length > 0 ? isDue : askedMs - refreshedMs >= INTERVAL_MS;
+      schedule.onRead(hasAll ? buffer.position : position, askedMs, writer.end.to);
+      if (!hasAll) {
+        schedule.onFull(askedMs);
+      }
+      const isDue = (): boolean => buffer.length > 0 && askedMs >= schedule.dueMs(writer.isStandby);
+      // A standby with a full buffer cannot read on, so it keeps looking for the upload that empties it.
+      const isAdopted = (isDue() || !hasAll) && (await this.#adoptLog({ leader, writer }, buffer, schedule));
+      const mustUpload = isDue() && (hasAll || !isAdopted);
+      const isStale = (hasAll && (mustUpload || isAdopted)) || askedMs - refreshedMs >= INTERVAL_MS;
       if (isStale) {
         await ask(leader.refresh());
         refreshedMs = askedMs;
       }
-      if (isDue || isStale) {
-        const isStored = await writer.addLog(buffer.take(), leader, true);
-        uploadedMs = hasAll && isStored ? askedMs : -Infinity;
+      if (mustUpload || (isStale && buffer.length === 0)) {
+        if (await writer.addLog(buffer.take(), leader, true)) {
+          schedule.onStored(writer.end.to, hasAll ? askedMs : -Infinity);
+          this.#reportRole(writer);
+        }
+      }
+      if (mustUpload || isStale) {
         await this.#addReleases(writer);
       }
-      if (hasAll) {
-        this.#onCaughtUp(writer, buffer, askedMs);
+      this.#onProgress(writer, schedule);
+      if (hasAll || !(mustUpload || isAdopted)) {
         await pause(this.#job);
       }
       const backlog = position - writer.end.to;
@@ -107,23 +119,52 @@ export class LogUploader {
       }
     }
     try {
-      await ask(leader.read(buffer, await ask(leader.recordedPosition())));
+      const position = await ask(leader.recordedPosition());
+      while (!(await ask(leader.read(buffer, position))) && isOver()) {
+        await writer.addLog(buffer.take(), leader, true);
+      }
       await save();
     } catch (error) {
       this.#job.events.warn(`the backup stops at position ${writer.end.to}: ${messageOf(error)}`);
     }
   }
 
-  #onCaughtUp(writer: TimelineWriter, buffer: LogBuffer, askedMs: number): void {
+  /** Drops the entries that another process has stored, and returns whether there were any. */
+  async #adoptLog({ leader, writer }: Session, buffer: LogBuffer, schedule: UploadSchedule): Promise<boolean> {
+    const manifest = await writer.adoptLog().catch((error: unknown) => {
+      writer.queueLog(buffer.take(), leader, true);
+      throw error;
+    });
+    if (manifest === undefined) {
+      return false;
+    }
+    const ageMs = writer.isStandby ? leader.clusterTimeMs - manifest.takenMs : Infinity;
+    buffer.skipTo(writer.end);
+    schedule.onStored(writer.end.to, monotonicMs(this.#job) - ageMs);
+    this.#reportRole(writer);
+    return true;
+  }
+
+  #reportRole({ isStandby }: TimelineWriter): void {
     const { events, store } = this.#job;
-    this.#completeMs = buffer.length === 0 ? askedMs : this.#completeMs;
-    if (!writer.isRestorable || this.#completeMs === undefined) {
+    if (isStandby !== this.#isStandby) {
+      this.#isStandby = isStandby;
+      events.note(
+        isStandby ? `Standing by: another process uploads to ${store.url}` : `Taking over the uploads to ${store.url}`,
+      );
+    }
+  }
+
+  /** Complete log counts once the snapshot before it is stored too. */
+  #onProgress(writer: TimelineWriter, { completeMs }: UploadSchedule): void {
+    const { events, store } = this.#job;
+    if (!writer.isRestorable || completeMs === undefined) {
       return;
     }
     if (!this.isUpToDate) {
       events.note(`${store.url} is up to date at position ${writer.end.to}, on timeline ${writer.identity.timeline}`);
     }
-    this.safeMs = this.#completeMs;
+    this.safeMs = completeMs;
     this.isUpToDate = true;
   }
 
@@ -148,11 +189,12 @@ export class LogUploader {
           );
         }
       }
+    } else {
+      await writer.adoptLog();
     }
     await writer.checkSameLog(leader, run);
     await run(leader.open(writer.end.to));
     this.#isTooSlow = false;
-    this.#completeMs = undefined;
     this.session = { leader, writer };
     return this.session;
   }

@@ -11,10 +11,7 @@ export async function checkStore({ events, store }: UploadJob, { writer }: Sessi
       `a restored cluster has added timeline ${latest} to ${store.url}. To restore this one, add --timeline ${timeline}`,
     );
   }
-  const { isComplete, hasOtherWriter } = await writer.audit();
-  if (hasOtherWriter) {
-    events.warn(`another process also backs up to ${store.url}. That is safe, but stores the log twice`);
-  }
+  const isComplete = await writer.audit();
   if (!isComplete) {
     writer.isDamaged = true;
     events.warn(

@@ -9,6 +9,9 @@
  *
  * Only committed log is stored, and that is the same on all members of a timeline. So objects may overlap, and neither a
  * second writer nor a repeated upload needs a lock. A manifest is written after its data.
+ *
+ * Several processes all read the log, and drop what they find in the store. The one that wrote the last chunk uploads the
+ * next; the others wait a little longer (UploadSchedule). A wrong guess only stores a chunk twice.
  */
 export { BackupStore } from './backup-store.ts';
 export { download } from './download.ts';

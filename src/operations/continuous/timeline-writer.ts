@@ -30,6 +30,8 @@ export class TimelineWriter {
   snapshotPosition = -1;
   /** Set when objects that it has counted on are lost. A new writer uploads them again. */
   isDamaged = false;
+  /** Whether the last chunk is from another process that was going to upload more. */
+  isStandby = false;
   readonly #store: BackupStore<UploadKey>;
   readonly #path: string;
   readonly #id: string;
@@ -38,7 +40,7 @@ export class TimelineWriter {
   #facts: string | undefined;
   /** A chunk whose upload has failed. It may be the only copy left. */
   #pending: { chunk: LogChunk; manifest: Omit<LogManifest, 'data'> } | undefined;
-  /** The data lengths in the manifests that `audit` has read, by name; -1 for a damaged one. */
+  /** The data lengths in the manifests that were read, by name; -1 for a damaged one. */
   #lengths: Map<string, number>;
 
   /** @param id tells the objects of this process from those of others */
@@ -111,14 +113,54 @@ export class TimelineWriter {
     }
   }
 
+  /**
+   * Moves `end` past the log that other processes have stored, and returns the last manifest if it has moved. Of several
+   * chunks with one end, all processes take the same for the last, so one of them continues.
+   */
+  async adoptLog(): Promise<LogManifest | undefined> {
+    const chunks = await this.#chunksFrom(this.end.to);
+    const chain = chainFrom(this.end.to, chunks);
+    const last = chunks.findLast(({ to }) => to === (chain.at(-1) ?? this.end).to);
+    if (last === undefined || (last.writer === this.#id && chain.length === 0)) {
+      this.isStandby = false;
+      return undefined;
+    }
+    let manifest: LogManifest | undefined;
+    for (const { name, dataLength } of [
+      ...chain.filter((each) => each !== last && !this.#lengths.has(each.name)),
+      last,
+    ]) {
+      manifest = await this.#store.manifest<LogManifest>(name).catch(ignoreDamage);
+      this.#lengths.set(name, manifest?.data.storedLength ?? -1);
+      if (manifest?.data.storedLength !== dataLength) {
+        this.isStandby = false;
+        return undefined;
+      }
+    }
+    const { isFollowing = false, lastEntryPosition, facts } = manifest!;
+    this.isStandby = isFollowing && last.writer !== this.#id;
+    if (chain.length === 0) {
+      return undefined;
+    }
+    this.end = { to: last.to, timeMs: last.timeMs, lastEntryPosition };
+    this.#facts = JSON.stringify(facts);
+    return manifest;
+  }
+
   /** An empty chunk is stored only if the facts have changed. Returns whether it has stored anything. */
   async addLog(chunk: LogChunk, leader: LeaderLog, isFollowing: boolean): Promise<boolean> {
+    const isNew = this.queueLog(chunk, leader, isFollowing);
+    await this.flush();
+    return isNew;
+  }
+
+  /** As `addLog`, but leaves the upload to `flush`. */
+  queueLog(chunk: LogChunk, leader: LeaderLog, isFollowing: boolean): boolean {
     const manifest = { ...leader.describe(), lastEntryPosition: chunk.lastEntryPosition, isFollowing };
     if (chunk.bytes.length === 0 && JSON.stringify(manifest.facts) === this.#facts) {
       return false;
     }
     this.#pending = { chunk, manifest };
-    await this.flush();
     return true;
   }
 
@@ -131,12 +173,15 @@ export class TimelineWriter {
       this.#pending = undefined;
       this.#facts = JSON.stringify(manifest.facts);
       this.end = range;
+      this.isStandby = false;
     }
   }
 
-  /** Whether the store has a snapshot already, from another writer or from an upload whose reply was lost. */
-  async adoptSnapshot(position: number): Promise<boolean> {
-    const found = await this.#store.lastComplete((await this.#snapshots()).filter(({ to }) => to === position));
+  /** Whether the store has a snapshot in a range of positions already, from another writer or from an upload whose reply was lost. */
+  async adoptSnapshot(first: number, last: number = first): Promise<boolean> {
+    const found = await this.#store.lastComplete(
+      (await this.#snapshots()).filter(({ to }) => to >= first && to <= last),
+    );
     this.snapshotPosition = found?.to ?? this.snapshotPosition;
     return found !== undefined;
   }
@@ -159,12 +204,12 @@ export class TimelineWriter {
     }
   }
 
-  /** Checks that the objects for a restore up to `end` are still there, and whether another process is adding the same log. */
-  async audit(): Promise<{ isComplete: boolean; hasOtherWriter: boolean }> {
+  /** Checks that the objects for a restore up to `end` are still there. */
+  async audit(): Promise<boolean> {
     const { end, snapshotPosition } = this;
     const snapshot = await this.#store.lastComplete(await this.#snapshots());
     if (snapshot === undefined || snapshot.to < snapshotPosition) {
-      return { isComplete: false, hasOtherWriter: false };
+      return false;
     }
     this.#releases = await this.#completeReleases();
     const lengths = new Map<string, number>();
@@ -174,12 +219,7 @@ export class TimelineWriter {
     }
     this.#lengths = lengths;
     const chunks = await this.#chunksFrom(snapshot.to);
-    const writers = chunks.slice(-8).map(({ writer }) => writer);
-    return {
-      isComplete: (chainFrom(snapshot.to, chunks).at(-1) ?? snapshot).to >= end.to,
-      // A restart or a single backup changes the writer at most twice.
-      hasOtherWriter: writers.filter((id, index) => id === this.#id && (writers[index + 1] ?? id) !== id).length > 1,
-    };
+    return (chainFrom(snapshot.to, chunks).at(-1) ?? snapshot).to >= end.to;
   }
 
   async #completeReleases(): Promise<string[]> {

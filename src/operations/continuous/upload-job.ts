@@ -23,6 +23,7 @@ export interface UploadJob {
   readonly events: BackupEvents;
   readonly signal: AbortSignal;
   readonly maxBacklogGrowth?: number;
+  readonly snapshotTakeoverMs?: number;
 }
 
 /** A leader, which may have failed since, and the timeline to which its log is added. */

@@ -44,6 +44,10 @@ export class Uploader {
     return monotonicMs(this.#job) - (this.#log.safeMs ?? -Infinity);
   }
 
+  get snapshotLagMs(): number {
+    return this.#snapshots.lagMs;
+  }
+
   /** Whether the store has caught up since the last failure. */
   get isUpToDate(): boolean {
     return this.#log.isUpToDate && this.lagMs < MINUTE_MS;

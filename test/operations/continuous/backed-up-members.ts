@@ -28,7 +28,7 @@ export class BackedUpMembers extends PurgingMembers {
   objects = new MemoryStore();
   readonly warnings: string[] = [];
   /** An upload waits for the result, in virtual time. */
-  delay: (name: string) => Promise<void> | undefined = () => undefined;
+  delay: (name: string, uploader: Uploader) => Promise<void> | undefined = () => undefined;
   readonly #events: BackupEvents = { note() {}, progress() {}, warn: (message) => this.warnings.push(message) };
   #busyCount = 0;
   #hostCount = 0;
@@ -71,14 +71,14 @@ export class BackedUpMembers extends PurgingMembers {
     const store = new BackupStore(this.objects, key);
     const put = store.put.bind(store);
     store.put = async (name, ...rest) => {
-      await this.delay(name);
+      await this.delay(name, uploader);
       this.#busyCount++;
       await put(name, ...rest).finally(() => this.#busyCount--);
     };
     const stop = new AbortController();
     const { signal } = stop;
     const retention = { count: Infinity, ageMs: Infinity };
-    const uploader = new Uploader({
+    const uploader: Uploader = new Uploader({
       platform,
       store,
       retention,

@@ -113,7 +113,6 @@ describe('A continuous backup', () => {
     for (let round = 0; round < 4; round++) {
       await assertSafe(three);
     }
-    await three.until(() => /another process/.test(three.warnings.join()));
     await second.stop();
     three.objects.objects.clear();
     await three.snapshots(1);
