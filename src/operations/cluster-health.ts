@@ -18,6 +18,14 @@ type Answer = BackupOffer & { readonly endpoint: string; readonly position: numb
 /** The leader of a cluster whose members have all caught up, or a sentence that says what is wrong. */
 export type Health = { readonly leaderMemberId: number; readonly problem?: undefined } | { readonly problem: string };
 
+/** The members as the cluster lists them, each with the address for clients. The list is empty if none answers. */
+export interface Survey {
+  readonly members: readonly { readonly id: number; readonly address: string; readonly answers: boolean }[];
+  readonly leaderMemberId?: number;
+  /** Undefined if the required members answer, and all that answer have caught up with one leader. */
+  readonly problem?: string;
+}
+
 /** Asks the members of a cluster how far they have the log. */
 export class ClusterHealth implements AsyncDisposable {
   /** The consensus endpoints of all members by id, once one has answered. Those that the user has given are preferred. */
@@ -63,27 +71,44 @@ export class ClusterHealth implements AsyncDisposable {
 
   /** Checks whether all members follow one leader, and have what its log had a moment ago. */
   async check(): Promise<Health> {
-    const before = await this.#askAll();
-    if (typeof before === 'string') {
-      return { problem: before };
+    const { problem, leaderMemberId } = await this.survey();
+    return problem === undefined ? { leaderMemberId: leaderMemberId! } : { problem };
+  }
+
+  /** @param required the ids of the members that must answer; by default all */
+  async survey(required?: readonly number[]): Promise<Survey> {
+    const answers = await this.#askAll();
+    const [first] = answers;
+    if (first === undefined) {
+      return { members: [], problem: silenceAt(this.#endpoints[0]!) };
     }
+    const members = first.members.all
+      .filter(({ id }) => this.members.has(id))
+      .map(({ id, endpoints }) => ({
+        id,
+        address: endpoints.ingress,
+        answers: answers.some(({ memberId }) => memberId === id),
+      }));
+    const silent = members.find(({ id, answers }) => !answers && (required?.includes(id) ?? true));
+    const problem = silent ? silenceAt(this.members.get(silent.id)!) : await this.#lagOf(answers);
+    return { members, leaderMemberId: first.leaderMemberId, problem };
+  }
+
+  async #lagOf(before: readonly Answer[]): Promise<string | undefined> {
     const { leaderMemberId } = before[0]!;
     const leader = before.find(({ memberId }) => memberId === leaderMemberId);
     for (let round = 1; ; round++) {
       await setTimeout(POLL_MS, undefined, { signal: this.#signal });
-      const after = await this.#askAll();
-      if (typeof after === 'string') {
-        return { problem: after };
+      const after = await Promise.all(before.map(({ endpoint }) => this.ask(endpoint)));
+      if (!after.every((answer) => answer !== undefined)) {
+        return silenceAt(before[after.indexOf(undefined)]!.endpoint);
       }
       if (leader === undefined || [...before, ...after].some((answer) => answer.leaderMemberId !== leaderMemberId)) {
-        return { problem: 'the members are electing a leader' };
+        return 'the members are electing a leader';
       }
       const late = after.find(({ position }) => position < leader.position);
-      if (late === undefined) {
-        return { leaderMemberId };
-      }
-      if (round === MAX_ROUNDS) {
-        return { problem: `member ${late.memberId} has not caught up with the log of the leader` };
+      if (late === undefined || round === MAX_ROUNDS) {
+        return late && `member ${late.memberId} has not caught up with the log of the leader`;
       }
     }
   }
@@ -113,11 +138,14 @@ export class ClusterHealth implements AsyncDisposable {
     await this.#connection[Symbol.asyncDispose]();
   }
 
-  /** Returns the answers of all members, or what is wrong with one. */
-  async #askAll(): Promise<readonly Answer[] | string> {
+  get #endpoints(): string[] {
+    return [...new Set(this.members.size > 0 ? this.members.values() : this.#connection.context.endpoints)];
+  }
+
+  async #askAll(): Promise<readonly Answer[]> {
     const askEach = async (endpoints: readonly string[]) =>
       (await Promise.all(endpoints.map((each) => this.ask(each)))).filter((answer) => answer !== undefined);
-    const asked = [...new Set(this.members.size > 0 ? this.members.values() : this.#connection.context.endpoints)];
+    const asked = this.#endpoints;
     const answers = await askEach(asked);
     const answerOf = (id: number) => answers.find(({ memberId }) => memberId === id);
     const listed = answers[0]?.members.all;
@@ -126,10 +154,7 @@ export class ClusterHealth implements AsyncDisposable {
       this.members = new Map(listed.map(({ id, endpoints }) => [id, known(id) ?? endpoints.consensus]));
       answers.push(...(await askEach([...this.members.values()].filter((each) => !asked.includes(each)))));
     }
-    const silent = listed === undefined ? asked[0] : [...this.members].find(([id]) => answerOf(id) === undefined)?.[1];
-    return silent === undefined
-      ? [...this.members.keys()].map((id) => answerOf(id)!)
-      : `no member answers at ${silent}: it is not running, is still catching up, or has no leader`;
+    return [...this.members.keys()].flatMap((id) => answerOf(id) ?? []);
   }
 
   *#ask(endpoint: string): Procedure<Answer> {
@@ -161,6 +186,10 @@ export class ClusterHealth implements AsyncDisposable {
       return undefined;
     }
   }
+}
+
+function silenceAt(endpoint: string): string {
+  return `no member answers at ${endpoint}: it is not running, is still catching up, or has no leader`;
 }
 
 function* recordedBy({ archive, offer }: MemberArchive): Procedure<number> {

@@ -1,8 +1,8 @@
 export { backupsIn, withTemporaryDirectory } from './backup-folder.ts';
 export { packageRootOf } from './build-release.ts';
-export { ClusterHealth } from './cluster-health.ts';
+export { ClusterHealth, type Survey } from './cluster-health.ts';
 export { parseAddresses } from './connection.ts';
-export type { BackupEvents } from './continuous/mod.ts';
+export { type BackupEvents, BackupStore } from './continuous/mod.ts';
 export { CredentialFolder } from './credential-folder.ts';
 export { deployWith, releasesWith } from './deploy.ts';
 export { manageEffects } from './manage-effects.ts';
@@ -10,9 +10,20 @@ export * from './mod.ts';
 export { copyForReading, followForReading } from './reading-copy.ts';
 export { RestartSteps } from './restart-steps.ts';
 export { restoreMembers } from './restore.ts';
+export { withClient } from './reviewed-deploy.ts';
+export { COMPARISON_MS, type RestartedCluster, restartInTurn, untilHealthy } from './rolling-restart.ts';
 export { runEsbuild } from './run-esbuild.ts';
 export { definitionIn, kitServiceIn, serviceOf } from './service-module.ts';
 export { skipCall } from './skip-call.ts';
-export { createBackupKeys, describeBackupKeys, isStoreUrl, parseStoreUrl } from './store/mod.ts';
+export {
+  createBackupKeys,
+  describeBackupKeys,
+  isStoreUrl,
+  openStore,
+  parseStoreUrl,
+  readRestoreKey,
+  readUploadKey,
+} from './store/mod.ts';
 export { backUpToStore, type ContinuousBackup, prepareContinuousBackup } from './store-backup.ts';
 export { backUp, hasWrongClock } from './take-backup.ts';
+export { systemClock, type WaitClock, type Waiter, waitUntil } from './waiter.ts';

@@ -1,7 +1,6 @@
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { AeronError, messageOf, printable } from '../agrona/internal.ts';
 import { callerOf } from '../kit/client/mod.ts';
 import { type Release, readRelease } from '../kit/code/release/mod.ts';
@@ -15,12 +14,8 @@ import { type AdminOptions, parseAddresses } from './connection.ts';
 import { releasesWith } from './deploy.ts';
 import { lockDirectory } from './lock-directory.ts';
 import { withClient } from './reviewed-deploy.ts';
-
-const POLL_MS = 100;
-/** The time after which a rollout says what it waits for. */
-const QUIET_MS = 2000;
-/** The time that a member gets after catching up to compare its digests with those of the others. */
-const COMPARISON_MS = 1500;
+import { COMPARISON_MS, type RestartedCluster, restartInTurn, untilHealthy } from './rolling-restart.ts';
+import { systemClock, type Waiter, waitUntil } from './waiter.ts';
 
 export interface RolloutOptions {
   /** Restarts a member with the new program. The rollout then waits until the old process has exited. */
@@ -58,20 +53,23 @@ export async function rollOut(admin: AdminOptions, options: RolloutOptions): Pro
 class Rollout {
   readonly #admin: AdminOptions;
   readonly #health: ClusterHealth;
-  readonly #timeoutMs: number;
+  readonly #waiter: Waiter;
   readonly #report: (text: string) => void;
   readonly #replaced: number[] = [];
 
   constructor(admin: AdminOptions, health: ClusterHealth, { timeout = '10m', onProgress = () => {} }: RolloutOptions) {
     this.#admin = admin;
     this.#health = health;
-    this.#timeoutMs = durationMs(timeout);
+    const timeoutMs = durationMs(timeout);
+    const timedOut = (reason: string): Error => this.#stop(`after ${timeoutMs / 1000} s (--timeout), ${reason}`);
+    this.#waiter = { clock: systemClock(admin.signal), timeoutMs, report: onProgress, timedOut };
     this.#report = onProgress;
   }
 
   async run({ service: wanted, release: file, preflight, replace }: RolloutOptions): Promise<void> {
     const release = file === undefined ? undefined : readRelease(file, nativePlatform().files);
-    this.#report(`All members have the log, and member ${await this.#untilHealthy()} leads.`);
+    const { leaderMemberId } = await untilHealthy(this.#health, this.#waiter);
+    this.#report(`All members have the log, and member ${leaderMemberId} leads.`);
     const initial = await this.#facts(() => undefined);
     if (wanted !== undefined && !isDue(wanted, initial)) {
       this.#report(`Version ${wanted.version} of service '${wanted.name}' is active already.`);
@@ -82,13 +80,17 @@ class Rollout {
     }
     await preflight?.();
     const left = () => [...this.#health.members.keys()].filter((id) => !this.#replaced.includes(id));
-    for (let leader = await this.#untilHealthy(); left().length > 0; ) {
-      const id = left().find((each) => each !== leader) ?? leader;
-      await this.#replace(id, id === leader, replace);
-      leader = await this.#untilHealthy();
-      this.#replaced.push(id);
-      this.#report(`Member ${id} has caught up.`);
-      await this.#compare();
+    const cluster: RestartedCluster = {
+      survey: () => this.#health.survey(),
+      restart: (id, isLeader) => this.#replace(id, isLeader, replace),
+      verify: (id) => {
+        this.#replaced.push(id);
+        return this.#compare();
+      },
+    };
+    // Members may be added meanwhile.
+    while (left().length > 0) {
+      await restartInTurn(cluster, left(), this.#waiter);
     }
     const { service, version, upgrade } = await this.#facts(({ upgrade }) =>
       upgrade?.stage === 'stuck' ? undefined : upgrade?.reason,
@@ -131,24 +133,13 @@ class Rollout {
     } catch (cause) {
       throw this.#stop(messageOf(cause), { cause });
     }
-    await this.#until(async () =>
+    await waitUntil(this.#waiter, async () =>
       (await this.#health.isSameProcess(endpoint)) ? `the old process of member ${id} has not exited` : undefined,
     );
   }
 
-  /** Waits until all members have the log, and returns their leader. */
-  async #untilHealthy(): Promise<number> {
-    let leader = 0;
-    await this.#until(async () => {
-      const health = await this.#health.check();
-      leader = health.problem === undefined ? health.leaderMemberId : leader;
-      return health.problem;
-    });
-    return leader;
-  }
-
   async #compare(): Promise<void> {
-    await setTimeout(COMPARISON_MS, undefined, { signal: this.#admin.signal });
+    await this.#waiter.clock.sleep(COMPARISON_MS);
     await this.#facts(() => undefined);
   }
 
@@ -158,13 +149,13 @@ class Rollout {
     await using client = await connect<Service>({
       members: parseAddresses(members).map(({ ingress }) => ingress),
       name: 'aeron rollout',
-      giveUpAfter: this.#timeoutMs,
+      giveUpAfter: this.#waiter.timeoutMs,
       ...(signal && { signal }),
       credentials,
       ...(credentialsSupplier && { credentialsSupplier }),
     });
     const caller = callerOf(client);
-    await this.#until(async () => {
+    await waitUntil(this.#waiter, async () => {
       const { divergence } = caller.latestFacts!;
       if (divergence !== undefined) {
         throw this.#stop(`the members have diverged (see docs/operate/divergence.md): ${divergence}`);
@@ -173,23 +164,6 @@ class Rollout {
       return reasonToWait(caller.latestFacts!);
     });
     return caller.latestFacts!;
-  }
-
-  /** Waits until there is no reason to, and reports each reason that lasts. */
-  async #until(reasonToWait: () => Promise<string | undefined>): Promise<void> {
-    const startMs = performance.now();
-    let told: string | undefined;
-    for (let reason = await reasonToWait(); reason !== undefined; reason = await reasonToWait()) {
-      const waitedMs = performance.now() - startMs;
-      if (waitedMs >= this.#timeoutMs) {
-        throw this.#stop(`after ${this.#timeoutMs / 1000} s (--timeout), ${reason}`);
-      }
-      if (reason !== told && waitedMs >= QUIET_MS) {
-        told = reason;
-        this.#report(`Waiting: ${printable(reason)}.`);
-      }
-      await setTimeout(POLL_MS, undefined, { signal: this.#admin.signal });
-    }
   }
 
   #stop(reason: string, options?: ErrorOptions): AeronError {
