@@ -61,6 +61,7 @@ const code = {
       ]),
     ),
     aeron: 'src/cli/main.ts',
+    'deployment-task': 'src/cli/deployment/task-main.ts',
     // Threads are started from files beside the code that starts them.
     'node-thread': 'src/launch/thread/node-thread.ts',
     'stand-in-thread': 'src/launch/thread/stand-in-thread.ts',

@@ -1,5 +1,6 @@
 import { BACKUP_COMMANDS } from './backup-commands.ts';
 import { type Command, command } from './command.ts';
+import { DEPLOYMENT_COMMANDS } from './deployment-commands.ts';
 import { address, count, credentials, duration, list, modulePath, moment, text, toggle } from './flags.ts';
 import { printVersion } from './help.ts';
 import { RELEASE_COMMANDS } from './release-commands.ts';
@@ -98,6 +99,7 @@ export const COMMANDS: readonly Command[] = [
       '--target. See docs/operate/targets.md.',
     run: async (line) => (await import('./targets/target-command.ts')).target(line),
   }),
+  ...DEPLOYMENT_COMMANDS,
   command({
     names: ['media-driver'],
     group: 'components',

@@ -64,7 +64,7 @@ async function withCluster({ cluster }: Command, line: Line): Promise<Line> {
     return (await import('./targets/select-cluster.ts')).selectCluster(use, line);
   }
   // The files may be those of another cluster than the one that the user has in mind.
-  if (line.flags['target'] !== undefined) {
+  if (cluster !== undefined && line.flags['target'] !== undefined) {
     throw new UsageError('takes either --target or a directory; remove one');
   }
   return line;

@@ -34,7 +34,7 @@ export interface Secrets {
 export interface Version {
   /** Hashes of the program and of all the rest, as in '3f9c1a7b-e204d1'. */
   readonly id: string;
-  /** The path of a .tar.gz with the program and its packages. It has no secrets, and nothing of deploy/ but the Dockerfile. */
+  /** The path of a .tar.gz with the program and its packages. It has deploy/<target> too, but no secrets. */
   readonly archive: string;
   /** The files in deploy/<target>, by their paths below it. */
   readonly configuration: Readonly<Record<string, string>>;
@@ -45,6 +45,8 @@ export interface Version {
 export interface InstanceState {
   /** The version with which it starts, also one from the scripts of aeron-ts 0.4. Undefined if it has none. */
   readonly version: string | undefined;
+  /** Set if a start was cut short, so that it may have another version. */
+  readonly isSwitching?: boolean;
   /** Changes whenever the process starts again. Undefined if it is stopped or has exited, but not while a start is under way. */
   readonly runId: string | undefined;
   /** Whether it runs and passes its probe, if it has one. */

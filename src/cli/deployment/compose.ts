@@ -1,4 +1,4 @@
-import { instancesOf, type Launch, launchOf, type Plan, restoreOf, STOP_SECONDS } from './plan.ts';
+import { instancesOf, type Launch, launchOf, type Plan, STOP_SECONDS } from './plan.ts';
 
 /** Returns the Compose file, which is the same on every machine. */
 export function composeFile(plan: Plan): string {
@@ -10,11 +10,6 @@ export function composeFile(plan: Plan): string {
       serviceOf(plan, name, launchOf(plan, process, { keys: '/keys', id }), `${keys}.env`, volumes),
     );
   });
-  if (plan.backup !== undefined) {
-    const folder = `/run/${plan.name}-restore`;
-    const volumes = [`${folder}/keys:/keys:ro`, data];
-    services.push(serviceOf(plan, 'restore', restoreOf(plan, plan.members), `${folder}/restore.env`, volumes));
-  }
   return `# For Compose 2.30 or later. Each service has a profile, so that a machine starts only those that are named.
 name: ${plan.name}
 
@@ -50,7 +45,7 @@ function serviceOf(plan: Plan, name: string, launch: Launch, variableFile: strin
     '<<: *process',
     `profiles: [only-${name}]`,
     `entrypoint: ${JSON.stringify(command)}`,
-    `restart: ${name === 'restore' ? "'no'" : 'unless-stopped'}`,
+    'restart: unless-stopped',
     'environment:',
     ...Object.entries(variables).map(([variable, value]) => `  ${variable}: "${value}"`),
     `env_file: [{ path: ${variableFile}, format: raw, required: false }]`,

@@ -144,20 +144,11 @@ export function launchOf(plan: Plan, { name, command, ready }: Process, { keys, 
   }
 }
 
-/** The restore of the members of one container. */
-export function restoreOf({ target, backup }: Plan, members: readonly string[]): Launch {
-  return {
-    command: ['bash', `deploy/${target}/lib/restore-member.sh`],
-    variables: { TARGET: target, MEMBERS: members.join(), BACKUP: backup!, AERON_BACKUP_KEY: '/keys/restore.key' },
-    probe: undefined,
-  };
-}
-
-/** Where a process runs with systemd and Compose: a member on its machine, the backup on the first one, and others on all. */
+/** Where a process runs with systemd and Compose: a member on its machine, the backup on the first two, and others on all. */
 export function instancesOf({ hosts }: Plan, { name }: Process): { name: string; id: string; hosts: string[] }[] {
   return name === 'member'
     ? hosts.map((host, id) => ({ name: `member-${id}`, id: `${id}`, hosts: [host] }))
-    : [{ name, id: '', hosts: name === 'backup' ? [hosts[0]!] : [...new Set(hosts)] }];
+    : [{ name, id: '', hosts: [...new Set(hosts)].slice(0, name === 'backup' ? 2 : undefined) }];
 }
 
 export function hasGateway({ processes }: Plan): boolean {

@@ -8,8 +8,11 @@ import type { Plan, Process } from './plan.ts';
 const STORE_VARIABLES = `AWS_ACCESS_KEY_ID=
 AWS_SECRET_ACCESS_KEY=
 AWS_REGION=
+# For the role of the machine or pod, delete both key lines, and run: npm install @aws-sdk/credential-provider-node
 # For a store other than Amazon S3:
 # AWS_ENDPOINT_URL=https://s3.example.com
+# Behind a proxy:
+# HTTPS_PROXY=http://proxy.example.com:3128
 `;
 
 /** Creates the key and the file of variables of each process, unless they exist. Returns what the user has left to do. */

@@ -1,59 +1,114 @@
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
+import { printable } from '../../agrona/internal.ts';
 import { UsageError } from '../arguments.ts';
 import { composeFile } from './compose.ts';
+import { type Files, isEdited, outOfDate, readFiles, update } from './generated-files.ts';
 import { kubernetesFiles } from './kubernetes.ts';
 import { nginxFile } from './nginx.ts';
-import { type DeployedTarget, hasGateway, instancesOf, launchOf, type Plan, planOf } from './plan.ts';
+import { type DeployedTarget, hasGateway, type Plan, planOf } from './plan.ts';
 import { createSecrets } from './secrets.ts';
 import { systemdFiles } from './systemd.ts';
 
-const STAMP = '# Written by `aeron target add`, which keeps this file once you edit it.';
 const SETTINGS = 'lib/settings.sh';
+const WAIT_SECONDS = 600;
+/** The files of aeron-ts 0.4 that work only with each other. */
+const TIED_TO_SCRIPTS =
+  /^(up|restore|Dockerfile|kubernetes\/(processes|check|restore)\.yaml|lib\/(common|kubernetes|on-machine|over-ssh|restore-member)\.sh)$/;
+
+/** Returns undefined unless the project declares `aeron.processes`. @throws UsageError */
+export function readPlan(root: string, target: string, settings: DeployedTarget): Plan | undefined {
+  const { name = basename(root), aeron } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8').trimStart());
+  return aeron?.processes === undefined ? undefined : planOf(name, aeron.processes, target, settings);
+}
 
 /**
  * Writes deploy/<target> and the secrets that it needs, if the project declares `aeron.processes`. Returns lines for the user.
  * @throws UsageError
  */
 export function writeDeployment(root: string, target: string, settings: DeployedTarget): string[] {
-  const { name = basename(root), aeron } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8').trimStart());
-  if (aeron?.processes === undefined) {
+  const plan = readPlan(root, target, settings);
+  if (plan === undefined) {
     return [];
   }
-  const plan = planOf(name, aeron.processes, target, settings);
   const folder = `deploy/${target}`;
-  const present = readFiles(join(root, folder));
-  const earlierName = /^NAME='(.*)'$/m.exec(present[SETTINGS] ?? '')?.[1] ?? plan.name;
-  if (earlierName !== plan.name) {
-    throw new UsageError(
-      `${folder} is for '${earlierName}', and '${plan.name}' would be a new, empty cluster. Change the name in ` +
-        `package.json back, or delete ${folder} if nothing is deployed`,
-    );
-  }
+  const present = readPresent(root, plan);
   const tasks = createSecrets(root, plan);
-  const kept = update(join(root, folder), present, filesOf(plan));
+  const tied = Object.keys(present).filter((path) => TIED_TO_SCRIPTS.test(path) && isEdited(present[path]!));
+  if ('lib/common.sh' in present && tied.length > 0) {
+    return [
+      ...tied.map((path) => keptWarning(plan, path)),
+      `WARNING: until then, nothing in ${folder} follows the target, because its scripts need their other files.`,
+      ...tasks,
+    ];
+  }
+  const wanted = filesOf(root, plan);
+  update(join(root, folder), present, wanted);
   return [
     `Wrote ${folder} for these processes: ${plan.processes.map((each) => each.name).join(', ')}.`,
-    ...kept.map(
-      (path) =>
-        `WARNING: ${folder}/${path} is out of date, and was kept because you edited it. Move it away, add the target again, and repeat your edits.`,
-    ),
+    ...outOfDate(readPresent(root, plan), wanted).map((path) => keptWarning(plan, path)),
     ...(plan.backup === undefined ? ['None of them takes backups. For that, add --backup s3://bucket/prefix.'] : []),
     ...tasks,
     `To deploy: ${folder}/up systemd (or compose, or kubernetes)`,
   ];
 }
 
-function filesOf(plan: Plan): Record<string, string> {
+/**
+ * Returns the files of deploy/<target>.
+ * @param used matches the paths that the chosen format needs
+ * @throws UsageError if `aeron target add` would change one of those
+ */
+export function readConfiguration(root: string, plan: Plan, used: RegExp, warn: (text: string) => void): Files {
+  const present = readPresent(root, plan);
+  const paths = outOfDate(present, filesOf(root, plan)).filter((path) => used.test(path));
+  const stale =
+    'lib/common.sh' in present ? 'up' : paths.find((path) => !(path in present && isEdited(present[path]!)));
+  if (stale !== undefined) {
+    throw new UsageError(`deploy/${plan.target}/${stale} is out of date. Run: npx aeron target add ${plan.target}`);
+  }
+  for (const path of paths) {
+    warn(keptWarning(plan, path));
+  }
+  return present;
+}
+
+/** @throws UsageError */
+export function timeoutMsOf({ target }: Plan, files: Files): number {
+  const seconds = /^WAIT_SECONDS=["']?([^\s"']*)/m.exec(files[SETTINGS] ?? '')?.[1] ?? `${WAIT_SECONDS}`;
+  if (!/^[1-9]\d{0,5}$/.test(seconds)) {
+    throw new UsageError(`WAIT_SECONDS=${printable(seconds)} in deploy/${target}/${SETTINGS} must be from 1 to 999999`);
+  }
+  return 1000 * Number(seconds);
+}
+
+function readPresent(root: string, { name, target }: Plan): Files {
+  const folder = `deploy/${target}`;
+  const present = readFiles(join(root, folder));
+  const earlierName = /^NAME='(.*)'$/m.exec(present[SETTINGS] ?? '')?.[1] ?? name;
+  if (earlierName !== name) {
+    throw new UsageError(
+      `${folder} is for '${earlierName}', and '${name}' would be a new, empty cluster. Change the name in ` +
+        `package.json back, or delete ${folder} if nothing is deployed`,
+    );
+  }
+  return present;
+}
+
+function keptWarning({ target }: Plan, path: string): string {
+  return `WARNING: deploy/${target}/${path} is out of date, and was kept because you edited it. Move it away, add the target again, and repeat your edits.`;
+}
+
+function filesOf(root: string, plan: Plan): Files {
   const home = dirname(createRequire(import.meta.url).resolve('aeron-ts/package.json'));
   return {
     ...readFiles(join(home, 'samples', 'deploy')),
-    // Many projects ignore lib/, and bash cannot read CRLF.
+    up: scriptOf(root, plan, 'up'),
+    restore: scriptOf(root, plan, 'restore-cluster'),
+    // Many projects ignore lib/, and a shell cannot read CRLF.
     '.gitignore': '!lib/\n',
     '.gitattributes': '* text=auto eol=lf\n',
-    [SETTINGS]: scriptSettings(plan),
+    [SETTINGS]: `NAME='${plan.name}'\n# How long a process may take to become ready.\nWAIT_SECONDS=${WAIT_SECONDS}\n`,
     ...systemdFiles(plan),
     'compose.yaml': composeFile(plan),
     ...kubernetesFiles(plan),
@@ -61,64 +116,12 @@ function filesOf(plan: Plan): Record<string, string> {
   };
 }
 
-function scriptSettings(plan: Plan): string {
-  const [members, ...others] = plan.processes.map((process) =>
-    instancesOf(plan, process).flatMap(({ name, id, hosts }) => {
-      const { probe } = launchOf(plan, process, { keys: '', id });
-      return hosts.map((host) => `${host},${name},${probe ? probe.port + probe.path : ''}`);
-    }),
-  );
-  return `NAME='${plan.name}'
-USER_PREFIX='${plan.userPrefix}'
-TARGET='${plan.target}'
-MEMBERS='${plan.members.join()}'
-MEMBER_IDS='${[...plan.members.keys()].join(' ')}'
-BACKUP='${plan.backup ?? ''}'
-PROCESSES='${plan.processes.map(({ name }) => name).join(' ')}'
-KEYS='${plan.keyFolder}'
-BACKUP_KEYS='credentials/backup'
-VARIABLES='${plan.variableFolder}'
-# How long a process may take to become ready.
-WAIT_SECONDS=600
-# For systemd and Compose. Each instance is a machine, a name and a readiness probe.
-HOSTS='${[...new Set(plan.hosts)].join(' ')}'
-MEMBER_INSTANCES='${members!.join(' ')}'
-OTHER_INSTANCES='${others.flat().join(' ')}'
+/** Not through npx, which would offer a stranger's package if aeron-ts is not installed. A monorepo has it further up. */
+function scriptOf(root: string, { target }: Plan, command: string): string {
+  const paths = [0, 1, 2, 3, 4].map((depth) => `${'../'.repeat(depth)}node_modules/aeron-ts/build/dist/aeron.js`);
+  const program = paths.find((path) => existsSync(join(root, path))) ?? paths[0];
+  return `#!/bin/sh
+export INIT_CWD="$PWD"
+cd "$(dirname "$0")/../.." && exec node ${program} ${command} --target ${target} "$@"
 `;
-}
-
-/** Replaces or deletes the files that the user has not edited. Returns the paths of edited files that are out of date. */
-function update(folder: string, present: Record<string, string>, wanted: Record<string, string>): string[] {
-  const kept: string[] = [];
-  for (const path of Object.keys({ ...present, ...wanted })) {
-    const [before, text, file] = [present[path], wanted[path], join(folder, path)];
-    if (before !== undefined && before !== stamped(before.replace(new RegExp(`^${STAMP}.*\n`, 'm'), ''))) {
-      if (text !== undefined && !before.includes(stampOf(text))) {
-        kept.push(path);
-      }
-    } else if (text === undefined) {
-      rmSync(file);
-    } else {
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, stamped(text), { mode: text.startsWith('#!') ? 0o755 : 0o644 });
-    }
-  }
-  return kept;
-}
-
-function stampOf(text: string): string {
-  return `${STAMP} (${createHash('sha256').update(text).digest('hex').slice(0, 8)})\n`;
-}
-
-function stamped(text: string): string {
-  return text.replace(/^(#!.*\n)?/, (interpreter) => interpreter + stampOf(text));
-}
-
-function readFiles(folder: string): Record<string, string> {
-  const paths = existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : [];
-  return Object.fromEntries(
-    paths
-      .filter((path) => statSync(join(folder, path)).isFile())
-      .map((path) => [path, readFileSync(join(folder, path), 'utf8')]),
-  );
 }

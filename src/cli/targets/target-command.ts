@@ -3,6 +3,7 @@ import { isAbsolute, join, relative } from 'node:path';
 import { messageOf, printable } from '../../agrona/internal.ts';
 import { createBackupKeys, describeBackupKeys, isStoreUrl } from '../../operations/internal.ts';
 import { type CommandLine, type Target, UsageError } from '../arguments.ts';
+import { warnOfScripts } from '../deployment/generated-files.ts';
 import { writeDeployment } from '../deployment/write-deployment.ts';
 import { aligned } from '../output/terminal.ts';
 import { setJsonValue } from './edit-json.ts';
@@ -10,6 +11,7 @@ import { devTarget } from './select-cluster.ts';
 import {
   ADD_EXAMPLE,
   addressesOf,
+  deployedAs,
   findUsualKey,
   isClusterMembers,
   type Project,
@@ -52,6 +54,7 @@ function list(project: Project): number {
   } else if (exitCode === 0) {
     console.error(`This project has no targets. Add one, as in: ${ADD_EXAMPLE}`);
   }
+  warnOfScripts(project.root);
   return exitCode;
 }
 
@@ -83,14 +86,9 @@ async function add(project: Project, name: string, members: string | undefined, 
     isStoreUrl(added.backup ?? '') && !lacksKeys
       ? await createBackupKeys(relative('.', join(root, 'credentials')))
       : undefined;
-  // First, so that a refusal leaves the target unchanged. The templates cannot start members with other port layouts.
-  const deployment = isClusterMembers(added.members)
-    ? []
-    : writeDeployment(root, name, {
-        ...added,
-        members: addressesOf(added),
-        credentials: added.credentials && relative(root, added.credentials),
-      });
+  // First, so that a refusal leaves the target unchanged.
+  const deployed = deployedAs(added);
+  const deployment = deployed === undefined ? [] : writeDeployment(root, name, deployed);
   const at = ['aeron', 'targets', name];
   const changes = { ...fields, ...(flags.origin && { origin: added.origin }) };
   replaceFile(

@@ -1,11 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { didYouMean, messageOf, printable } from '../../agrona/internal.ts';
 import { Members } from '../../cluster/protocol/mod.ts';
 import { parseMembers } from '../../launch/internal.ts';
 import { isStoreUrl, packageRootOf, parseStoreUrl } from '../../operations/internal.ts';
 import { describeCredentials } from '../../protocol/internal.ts';
 import { type Target, UsageError } from '../arguments.ts';
+import type { DeployedTarget } from '../deployment/plan.ts';
 
 /** The name of the cluster that `aeron dev` runs. */
 export const DEV = 'dev';
@@ -115,6 +116,12 @@ export function membersOf({ members }: Target): TargetMember[] {
 
 export function addressesOf(target: Target): string[] {
   return membersOf(target).map(({ address }) => address);
+}
+
+/** Undefined for other port layouts, with which the templates cannot start members. */
+export function deployedAs(target: Target): DeployedTarget | undefined {
+  const credentials = target.credentials && relative(target.root, target.credentials);
+  return isClusterMembers(target.members) ? undefined : { ...target, members: addressesOf(target), credentials };
 }
 
 /** Whether a list has the format of upstream's `aeron.cluster.members`. */

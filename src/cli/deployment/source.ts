@@ -1,0 +1,92 @@
+import { spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { buildArtifact, type Secrets, type Source, type Store, type Version } from '../../deployment/mod.ts';
+import { UsageError } from '../arguments.ts';
+import { launchOf, type Plan, type Process } from './plan.ts';
+
+/** systemd, Compose and Kubernetes read only this form in the same way. */
+const VARIABLE = /^([A-Za-z_]\w*)=([^"'\s\\][^\p{Cc}\\]*)$/u;
+
+/**
+ * Reads the keys and variables of a project, which is built only on demand.
+ * @param directory a temporary folder
+ * @throws UsageError
+ */
+export function sourceOf(
+  root: string,
+  plan: Plan,
+  configuration: Version['configuration'],
+  directory: string,
+  signal: AbortSignal,
+): Source {
+  const { target, processes } = plan;
+  const secrets = Object.fromEntries(processes.map((each) => [each.name, secretsOf(root, plan, each)]));
+  const installed = Object.entries(configuration).filter(([path]) => !/^(lib\/|up$|restore$)/.test(path));
+  const settings = createHash('sha256')
+    .update(JSON.stringify([installed.sort(), secrets]))
+    .digest('hex')
+    .slice(0, 8);
+  const build = async (architectures: readonly string[]): Promise<Version> => {
+    await runBuild(root, signal);
+    const commands = Object.fromEntries(
+      processes.map((it) => [it.name, launchOf(plan, it, { keys: '', id: '0' }).command]),
+    );
+    const { archive, hash } = await buildArtifact({
+      root,
+      target,
+      commands,
+      architectures,
+      directory,
+      report: console.log,
+      signal,
+    });
+    return { id: `${hash.slice(0, 8)}-${settings}`, archive, configuration, secrets };
+  };
+  let built: Promise<Version> | undefined;
+  return { settings, secrets, store: storeOf(root, plan), build: (architectures) => (built ??= build(architectures)) };
+}
+
+export function storeOf(root: string, { backup, variableFolder }: Plan): Store | undefined {
+  return backup === undefined
+    ? undefined
+    : { url: backup, variables: readVariables(root, `${variableFolder}/backup.env`) };
+}
+
+async function runBuild(cwd: string, signal: AbortSignal): Promise<void> {
+  const [code] = await once(spawn('npm', ['run', '--silent', 'build'], { cwd, stdio: 'inherit', signal }), 'exit');
+  if (code !== 0) {
+    throw new UsageError('nothing was changed, because `npm run build` failed');
+  }
+}
+
+function secretsOf(root: string, { keyFolder, variableFolder }: Plan, { name }: Process): Secrets {
+  const paths = [`${keyFolder}/${name}.key`, ...(name === 'backup' ? ['credentials/backup/upload.key'] : [])];
+  return {
+    keys: Object.fromEntries(paths.map((path) => [basename(path), readSecret(root, path)])),
+    variables: readVariables(root, `${variableFolder}/${name}.env`),
+  };
+}
+
+function readVariables(root: string, path: string): Record<string, string> {
+  const lines = new TextDecoder().decode(readSecret(root, path)).split('\n');
+  const pairs = lines.flatMap((line, index) => {
+    const [, name, value] = VARIABLE.exec(line.trim()) ?? [];
+    if (name === undefined && !/^\s*(#|$)/.test(line)) {
+      throw new UsageError(
+        `line ${index + 1} of ${path} needs a value, written as NAME=value without quotes or backslashes. Delete the line if it needs none`,
+      );
+    }
+    return name === undefined ? [] : [[name, value]];
+  });
+  return Object.fromEntries(pairs);
+}
+
+function readSecret(root: string, path: string): Buffer {
+  if (!existsSync(resolve(root, path))) {
+    throw new UsageError(`there is no ${path}; git ignores it, so copy it from where the target was added`);
+  }
+  return readFileSync(resolve(root, path));
+}

@@ -1,0 +1,96 @@
+import { PassThrough } from 'node:stream';
+import { failure, type ProgramOptions, runProgram } from '../program.ts';
+
+/** The exit code with which ssh itself fails. */
+export const NO_CONNECTION = 255;
+const HEARTBEAT_MS = 10_000;
+/** How long a lock outlives a command whose machine has lost its power or its network. */
+const LOCK_SECONDS = 120;
+const OPTIONS: readonly string[] = [
+  'ControlMaster=auto',
+  'ControlPath=~/.ssh/aeron-%C',
+  'ControlPersist=10',
+  'ConnectTimeout=10',
+  'ServerAliveInterval=10',
+].flatMap((option) => ['-o', option]);
+
+export function quote(text: string): string {
+  return `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+/** Runs bash scripts as root on one machine. Their text is visible to its users, so secrets go to standard input. */
+export class Ssh {
+  readonly host: string;
+  readonly #name: string;
+  readonly #signal: AbortSignal;
+  readonly #heartbeats = new PassThrough();
+  #session: Promise<unknown> | undefined;
+  #isLocked: boolean = false;
+
+  constructor(host: string, name: string, signal: AbortSignal) {
+    this.host = host;
+    this.#name = name;
+    this.#signal = signal;
+  }
+
+  get isLocked(): boolean {
+    return this.#isLocked;
+  }
+
+  /** A session holds the lock, so that no failure can leave it behind. It waits for the last change of an interrupted run. */
+  lock(owner: string): Promise<void> {
+    const file = `/run/${this.#name}.lock`;
+    const script = `umask 077; exec 9>> ${file}
+      flock -w 3 9 || { echo "$(< ${file}) is deploying ${this.#name}. Wait for that; the lock of a lost connection ends within ${LOCK_SECONDS} s" >&2; exit 1; }
+      echo ${quote(owner)} > ${file}
+      flock ${file}.step true
+      echo locked
+      while read -r -t ${LOCK_SECONDS}; do :; done`;
+    const timer = setInterval(() => this.#heartbeats.writable && this.#heartbeats.write('\n'), HEARTBEAT_MS);
+    return new Promise((resolve, reject) => {
+      const onLine = (line: string): void => {
+        if (line === 'locked') {
+          this.#isLocked = true;
+          resolve();
+        }
+      };
+      this.#session = this.#run('lock', '', script, { input: this.#heartbeats, onLine })
+        .then(() => reject(failure(`ssh ${this.host} did not run its command; check ~/.ssh/config`)), reject)
+        .finally(() => {
+          clearInterval(timer);
+          this.#isLocked = false;
+        });
+    });
+  }
+
+  async unlock(): Promise<void> {
+    this.#heartbeats.end();
+    await this.#session;
+  }
+
+  /** @param step names the script in errors, and in the machine's list of processes */
+  async read(step: string, script: string): Promise<string> {
+    this.#checkLock();
+    // A login script may print something too.
+    return (await this.#run(step, '', `echo aeron-output\n${script}`, {})).replace(/^.*?aeron-output\n/s, '');
+  }
+
+  async change(step: string, script: string, options: ProgramOptions = {}): Promise<void> {
+    this.#checkLock();
+    await this.#run(step, `flock -o /run/${this.#name}.lock.step`, script, options);
+  }
+
+  #checkLock(): void {
+    this.#signal.throwIfAborted();
+    if (!this.#isLocked) {
+      throw failure(`the connection to ${this.host} was lost`);
+    }
+  }
+
+  #run(step: string, wrapper: string, script: string, options: ProgramOptions): Promise<string> {
+    const bash = `bash -euo pipefail -c ${quote(`umask 022\n${script}`)} ${quote(`aeron ${step}`)}`;
+    const command = `$([ $(id -u) = 0 ] || echo sudo -n) ${wrapper} ${bash}`;
+    const title = `the step '${step}' on ${this.host}`;
+    return runProgram(['ssh', ...OPTIONS, this.host, command], { ...options, title, signal: this.#signal });
+  }
+}

@@ -1,0 +1,96 @@
+import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  BackupStore,
+  openStore,
+  type RestoreOptions,
+  readUploadKey,
+  restoreMembers,
+} from '../../operations/internal.ts';
+import { nativePlatform } from '../../platform/native/internal.ts';
+import { failure } from '../program.ts';
+import type { TaskContext } from './tasks.ts';
+
+const DATA = 'data';
+
+export interface BackupWish extends Pick<RestoreOptions, 'until' | 'timeline' | 'beforeMigration'> {
+  readonly from: string;
+  /** The contents of the restore key. */
+  readonly key: string;
+}
+
+export interface BackupPoint {
+  readonly timeline: string;
+  readonly position: number;
+  readonly timeMs: number;
+}
+
+/** Returns the timelines in a store. @param key the contents of the upload key */
+export async function stored(
+  { signal, print }: TaskContext,
+  { url, key }: { readonly url: string; readonly key: string },
+): Promise<{ cluster: string; id: string }[]> {
+  const store = new BackupStore(openStore(url, { signal, onRetry: print }), await readUploadKey(key));
+  return (await store.timelines()).map(({ cluster, id }) => ({ cluster, id }));
+}
+
+/** Downloads and verifies a backup. */
+export function check(context: TaskContext, wish: BackupWish): Promise<BackupPoint> {
+  const confirm: RestoreOptions['confirm'] = ({ laterCallCount }) => {
+    context.print(`Going back to before the migration leaves out ${laterCallCount} later call(s) of this backup.`);
+    return true;
+  };
+  return restore(context, { ...wish, ...(wish.beforeMigration && { confirm }) });
+}
+
+/** Restores a member beside its present data. */
+export async function stage(context: TaskContext, { id, ...wish }: BackupWish & { id: number }): Promise<BackupPoint> {
+  const folder = stageOf(id);
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder);
+  try {
+    return await restore(context, wish, (service) => [join(folder, `${service ?? 'member'}-${id}`)]);
+  } catch (error) {
+    rmSync(folder, { recursive: true, force: true });
+    throw error;
+  }
+}
+
+/** Sets the data of a member aside, and puts what `stage` has written in its place. */
+export async function swap({ print }: TaskContext, id: number): Promise<void> {
+  const { files } = nativePlatform();
+  for (const name of readdirSync(stageOf(id))) {
+    if (existsSync(join(DATA, name))) {
+      const aside = join(realpathSync(DATA), 'replaced', new Date().toISOString().replaceAll(':', '-'));
+      mkdirSync(aside, { recursive: true });
+      files.syncDirectory(join(aside, '..'));
+      renameSync(join(DATA, name), join(aside, name));
+      files.syncDirectory(aside);
+      print(`The old data of ${name} is in ${aside}. Delete it when you no longer need it.`);
+    }
+    renameSync(join(stageOf(id), name), join(DATA, name));
+  }
+  files.syncDirectory(DATA);
+  rmSync(stageOf(id), { recursive: true });
+}
+
+function stageOf(id: number): string {
+  return join(DATA, `restoring${id}`);
+}
+
+async function restore(
+  { members, signal, print }: TaskContext,
+  options: RestoreOptions,
+  places?: (service: string | undefined) => string[],
+): Promise<BackupPoint> {
+  const events = { note: print, warn: (text: string) => print(`WARNING: ${text}`), progress: () => {} };
+  const [result] = await restoreMembers({ ...options, memberCount: members.length }, { events, places, signal });
+  const { timeline, position, timeMs, missingReleases } = result!;
+  if (missingReleases !== undefined) {
+    throw failure(
+      `the backup lacks the code of its service (${missingReleases.join(', ')}), because the cluster allowed plain text. Use ` +
+        '`aeron restore` on each machine, and copy those releases as it says',
+    );
+  }
+  return { timeline: timeline!, position, timeMs };
+}
