@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { posix } from 'node:path';
 import { failure } from '../program.ts';
 import type { Entry } from './archive.ts';
 import type { Layout } from './layout.ts';
@@ -19,7 +19,7 @@ export interface Contents {
 }
 
 export function contentsOf(project: Package, { homes, links }: Layout, options: ArtifactOptions): Contents {
-  const { root, target, architectures } = options;
+  const { architectures } = options;
   const contents: Contents = { shipped: new Map(), staged: new Map(), own: new Set() };
   const add = ({ json, isOwn }: Package, path: string, entry: Entry): void => {
     contents.staged.set(path, entry);
@@ -35,7 +35,7 @@ export function contentsOf(project: Package, { homes, links }: Layout, options: 
 
   const required = requiredBy(project);
   for (const [each, home] of homes) {
-    const files = filesOf(each, root);
+    const files = filesOf(each, options);
     checkPlatform(each, files, required.has(each), options);
     for (const [path, entry] of files) {
       add(each, posix.join(home, path), entry);
@@ -49,11 +49,6 @@ export function contentsOf(project: Package, { homes, links }: Layout, options: 
   }
   for (const [path, each] of links) {
     link(each, path);
-  }
-  for (const path of [`deploy/${target}/Dockerfile`, `deploy/${target}/lib/probe.sh`]) {
-    if (existsSync(join(root, path))) {
-      add(project, path, { file: join(root, path) });
-    }
   }
   return contents;
 }

@@ -35,12 +35,6 @@ export function describeMember(
   }
   const [release] = candidates;
   if (release === undefined) {
-    const missing = [...releases].find((each) => /^(\.\.?|build|dist)\//.test(each));
-    if (servesKit && missing !== undefined) {
-      throw failure(
-        `the member names ${missing}, but build/ has no release; let \`npm run build\` write it there with \`aeron build --out\``,
-      );
-    }
     return { release, isKit: servesKit };
   }
   try {

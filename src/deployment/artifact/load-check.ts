@@ -9,7 +9,7 @@ import { type NodeCommand, parseCommand } from './node-command.ts';
 import type { ArtifactOptions } from './options.ts';
 import { type PackageJson, pathFrom, readJson } from './package-json.ts';
 
-const SCRIPT = /\.[cm]?[jt]s$/;
+const CODE = /^[^/:][^:]*\.([cm]?[jt]s|release)$/;
 /** A package may also throw for lack of a variable or a server that production has. */
 const INCOMPLETE = /MODULE_NOT_FOUND|^ERR_(PACKAGE_|REQUIRE_ESM|DLOPEN_FAILED)/;
 const IMPORTS_AERON = /\bfrom\s*["']aeron-ts(\/(kit|cluster))?["']/;
@@ -65,7 +65,7 @@ export class LoadCheck {
       const { file, error } = await loader.request('link', specifier, from, kind === 'require');
       this.#judge(name, step, error);
       const key = [file, onError, !step.isBehindUrl].join();
-      if (file === undefined || visited.has(key)) {
+      if (file === undefined || file.endsWith('.release') || visited.has(key)) {
         continue;
       }
       visited.add(key);
@@ -105,14 +105,12 @@ export class LoadCheck {
       const step: Step = { ...start, kind: 'require', specifier: `./${path}` };
       const { file, error } = await loader.request('link', step.specifier, step.from, true);
       this.#judge(name, step, error);
-      if (!path.endsWith('.release')) {
-        steps.push({
-          ...start,
-          kind: 'import',
-          specifier: pathToFileURL(file!).href,
-          onError: hasHooks ? 'warn' : 'refuse',
-        });
-      }
+      steps.push({
+        ...start,
+        kind: 'import',
+        specifier: pathToFileURL(file!).href,
+        onError: hasHooks ? 'warn' : 'refuse',
+      });
     }
     return steps;
   }
@@ -141,8 +139,9 @@ export class LoadCheck {
       return 'Only build/ and production packages are shipped, without keys and data. Let `npm run build` write the file to build/, or list it in "files" of its package';
     }
     const { devDependencies = {} } = readJson<PackageJson>(join(this.#folder, 'package.json'));
-    const reason = name in devDependencies ? 'is only in devDependencies' : 'must be a production dependency';
-    return `${name} ${reason}; run: npm install --save-prod ${name}`;
+    // `npm install <name>` would replace a local package with the registry's of that name.
+    const change = name in devDependencies ? `Move ${name} from devDependencies` : `Add ${name}`;
+    return `${change} to dependencies in package.json, and run: npm install`;
   }
 }
 
@@ -160,7 +159,7 @@ async function stepsFrom(file: string, parent: Step, usage: Usage): Promise<Step
     }
   }
   return references
-    .filter(({ kind, specifier }) => (kind === 'url' ? SCRIPT.test(specifier) : !isBuiltin(specifier)))
+    .filter(({ kind, specifier }) => (kind === 'url' ? CODE.test(specifier) : !isBuiltin(specifier)))
     .map(({ kind, specifier, isCertain, isCaught }) => {
       const url = kind === 'url' ? new URL(specifier, pathToFileURL(file)) : undefined;
       const isNeeded = isCertain || (url !== undefined && isServiceModule(url));

@@ -37,7 +37,7 @@ process.on('message', async ({ action, specifier, from, isRequire }) => {
     const require = Module.createRequire(from);
     const url = isRequire ? pathToFileURL(require.resolve(specifier)).href : import.meta.resolve(specifier, from);
     const file = url.startsWith('file:') ? fileURLToPath(url) : undefined;
-    if (/\\.(json|node)$/.test(url)) require.resolve(file);
+    if (/\\.(json|node|release)$/.test(url)) require.resolve(file);
     else if (action === 'load') await (isRequire ? require(file) : import(url));
     else if (!isRequire) await link(url);
     send({ file });

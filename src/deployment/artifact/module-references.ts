@@ -2,8 +2,8 @@ import type { AnyNode } from 'acorn';
 import { isCaught, isNamed, propertyOf, walk } from '../../operations/bundle-syntax.ts';
 
 const BRANCH = /Function|^(If|Switch|For|While|Conditional|Logical|Catch|ClassBody|AssignmentPattern)/;
-/** The options, variables and functions whose URL is a module for Node.js. Another one may be a script for browsers. */
-const TAKES_MODULE = /^(service|module|serviceModule|serve|Worker)$/;
+/** The options, variables and functions whose URL is code for Node.js. Another one may be a script for browsers. */
+const TAKES_CODE = /^(service|module|serviceModule|release|serve|Worker)$/;
 
 export interface Reference {
   readonly kind: 'import' | 'require' | 'url';
@@ -44,7 +44,7 @@ export async function referencesOf(code: string): Promise<ModuleReferences> {
     } else if (node.type === 'CallExpression' && isNamed(node.callee, 'require')) {
       add('require', node.arguments[0]);
     } else if (node.type === 'NewExpression' && isNamed(node.callee, 'URL') && isModuleUrl(node.arguments[1])) {
-      const isModule = TAKES_MODULE.test(labelOf(ancestors.at(-1)!));
+      const isModule = TAKES_CODE.test(labelOf(ancestors.at(-1)!));
       add('url', node.arguments[0], isModule ? {} : { isCertain: false });
     } else if (node.type === 'MemberExpression' || ancestors.at(-1)?.type === 'ObjectPattern') {
       properties.add(labelOf(node));

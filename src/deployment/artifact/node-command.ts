@@ -2,8 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, join, posix } from 'node:path';
 
 const PRELOAD = /^(-r|--require|--import|--(experimental-)?loader)$/;
-const TAKES_VALUE =
-  /^(-C|--(conditions|env-file(-if-exists)?|title|disable-warning|unhandled-rejections|dns-result-order))$/;
+const TAKES_VALUE = /^(-C|--(conditions|env-file.*|redirect-warnings|.*-(dir|directory|config|path)))$/;
 const AFFECTS_LOADING = /^(-C|--conditions|--(no-)?experimental-(.*modules?|.*types?|sqlite))$/;
 
 export interface NodeCommand {
@@ -21,7 +20,9 @@ export function parseCommand([program = '', ...words]: readonly string[], folder
   const isNode = posix.basename(program) === 'node';
   while (isNode && words[0]?.startsWith('-')) {
     const [flag = '', attached] = words.shift()!.split(/=(.*)/);
-    const value = attached ?? (PRELOAD.test(flag) || TAKES_VALUE.test(flag) ? words.shift() : undefined);
+    // Node.js has too many flags to list, but a plain word before a script can only be a value.
+    const seemsValue = /^\w[\w-]*$/.test(words[0] ?? '') && words.some((word) => /\.[cm]?js$|^build\//.test(word));
+    const value = attached ?? (PRELOAD.test(flag) || TAKES_VALUE.test(flag) || seemsValue ? words.shift() : undefined);
     if (/^(-e|-p|--eval|--print|--run)$/.test(flag)) {
       return undefined;
     }

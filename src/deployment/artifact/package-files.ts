@@ -1,25 +1,30 @@
 import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
 import type { Entry } from './archive.ts';
+import type { ArtifactOptions } from './options.ts';
 import { binsOf, matcherOf, pathFrom } from './package-json.ts';
 import { AERON, type Package } from './production-packages.ts';
 
 const NEVER = /(^|\/)(\.env(rc|\.[^/]*)?|\.npmrc|\.yarnrc(\.yml)?|\.netrc|\.git|\.aeron|\.ssh|\.aws|\.DS_Store)(\/|$)/;
 /** In the user's own folders. Further down, `data` and `credentials` are common names for code. */
-const PRIVATE = /^(\.\.\/)*(credentials|data|deploy|\.cache|\.turbo)(\/|$)|\.(key|token|secret|env|tsbuildinfo)$/;
+const PRIVATE = /^(\.\.\/)*(credentials|data|\.cache|\.turbo)(\/|$)|\.(key|token|secret|env|tsbuildinfo)$/;
 /** The files that mark a member's data, wherever it is. */
 const MEMBER_DATA: readonly string[] = ['archive.catalog', 'recording.log'];
 
-/** The files of a package that are shipped, by their paths in it. Of the project, that is build/. */
-export function filesOf(shipped: Package, root: string): Map<string, Entry> {
+/** The files of a package that are shipped, by their paths in it. Of the project, those are build/ and deploy/<target>/. */
+export function filesOf(shipped: Package, options: ArtifactOptions): Map<string, Entry> {
+  const { root, report } = options;
   const { source, isOwn, json } = shipped;
   const files = new Map<string, Entry>();
   const bins = binsOf(json).map(([, file]) => posix.normalize(file));
-  const { starts, patterns } = selectionOf(shipped, root);
+  const { starts, patterns } = selectionOf(shipped, options);
   const isSelected = matcherOf(patterns);
   const isPrivate = (path: string): boolean => NEVER.test(path) || (isOwn && PRIVATE.test(path));
 
   const visit = (path: string, file: string, above: readonly string[]): void => {
+    if (source === root && isPrivate(path) && !/\.(tsbuildinfo|DS_Store)$/.test(path)) {
+      report(`WARNING: ${path} is not shipped, because it may hold secrets. Pass them as variables of the process`);
+    }
     if (path === 'node_modules' || isPrivate(path) || !existsSync(file)) {
       return;
     }
@@ -56,15 +61,19 @@ export function filesOf(shipped: Package, root: string): Map<string, Entry> {
   return files;
 }
 
-function selectionOf({ name, source, json, isOwn }: Package, root: string): Record<'starts' | 'patterns', string[]> {
+function selectionOf(
+  { name, source, json, isOwn }: Package,
+  { root, target }: ArtifactOptions,
+): Record<'starts' | 'patterns', string[]> {
   if (source === root) {
-    const starts = ['package.json', 'build'];
+    const starts = ['package.json', 'build', `deploy/${target}`];
     return { starts, patterns: starts };
   }
   if (name === AERON) {
     const starts = ['package.json', 'LICENSE', 'NOTICE', 'build/dist'];
     return { starts, patterns: [...starts, '!**/*.map'] };
   }
+  const starts = readdirSync(source).filter((each) => !isOwn || each !== 'deploy');
   const always = ['package.json', 'LICEN?E*', json.main || 'index.js', ...binsOf(json).map(([, file]) => file)];
-  return { starts: readdirSync(source), patterns: isOwn && json.files ? [...json.files, ...always] : ['**'] };
+  return { starts, patterns: isOwn && json.files ? [...json.files, ...always] : ['**'] };
 }
