@@ -97,6 +97,8 @@ async function main(): Promise<number> {
   }
   // No test needs these certificates, and each of several hundred processes would parse them at start-up.
   delete process.env['NODE_EXTRA_CA_CERTS'];
+  // A store without an access key must not look for the role of this machine.
+  process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
   // The first test that installs the package packs it for all.
   const shared = mkdtempSync(join(tmpdir(), 'aeron-packed-'));
   process.env['PACKED_TARBALL'] = join(shared, 'package.tgz');

@@ -75,7 +75,8 @@ async function newUploader(
 ): Promise<Uploader> {
   const retention = checkBackupOptions(options);
   const releases = options.releases === undefined ? () => new Map() : releaseFinder(options.releases, events);
-  const store = new BackupStore(openStore(options.to, storeOptions), await readUploadKey(options.key));
+  const objects = openStore(options.to, { ...storeOptions, onWarning: (message) => events.warn(message) });
+  const store = new BackupStore(objects, await readUploadKey(options.key));
   return new Uploader({ platform: nativePlatform(), store, retention, releases, events, signal });
 }
 

@@ -11,7 +11,7 @@ import { localMembers, memberDirectory } from '../../src/cli/targets/local-membe
 import { parseTarget } from '../../src/cli/targets/target.ts';
 import { MediaDriver } from '../../src/launch/internal.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
-import { FakeS3 } from '../operations/store/fake-s3.ts';
+import { FakeS3, WITHOUT_ROLES } from '../operations/store/fake-s3.ts';
 import { Shell } from './shell.ts';
 
 /** Member 1 is on this machine. Nothing is sent to any of them. */
@@ -34,7 +34,7 @@ class ProjectShell extends Shell {
       this.write(path);
     }
     this.enter('src');
-    this.replace(process, { env: {} });
+    this.replace(process, { env: { ...WITHOUT_ROLES } });
     this.replace(MediaDriver, { launchEmbedded: () => assert.fail('nothing is sent') });
   }
 

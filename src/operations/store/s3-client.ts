@@ -1,11 +1,15 @@
 import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import type { IncomingHttpHeaders } from 'node:http';
+import type { Agent } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { AeronError } from '../../agrona/internal.ts';
 import { type HttpResponse, sendHttpRequest } from './http-request.ts';
 import { readAtMost } from './object-store.ts';
+import { createProxyAgent } from './proxy.ts';
+import { type CredentialProvider, loadRoleProvider } from './role-credentials.ts';
 import { type Failure, S3Error } from './s3-error.ts';
-import { bucketUrlOf, REGION, type S3Settings } from './s3-settings.ts';
+import { bucketUrlOf, type Credentials, REGION, type S3Settings } from './s3-settings.ts';
 import { elementsOf, textOf } from './s3-xml.ts';
 
 const RETRY_DELAYS_MS: readonly number[] = [100, 500, 2000, 4000, 8000];
@@ -50,6 +54,10 @@ export class S3Client {
   readonly #options: S3ClientOptions;
   #settings: S3Settings;
   #skewMs = 0;
+  #agent: Promise<Agent> | undefined;
+  #role: Promise<CredentialProvider> | undefined;
+  /** What each request was last signed with, to keep it out of errors. */
+  readonly #signedWith = new WeakMap<S3Request, Credentials>();
 
   constructor(settings: S3Settings, options: S3ClientOptions) {
     this.#settings = settings;
@@ -87,13 +95,19 @@ export class S3Client {
     const { method, body = EMPTY, signal = this.#options.signal } = request;
     const fail = (error: NodeJS.ErrnoException): never => {
       signal?.throwIfAborted();
+      if (error instanceof AeronError) {
+        throw error;
+      }
       throw this.#errorOf(request, { status: 0, reason: error.code ?? '', detail: error.message });
     };
     const [region, skewMs] = [this.#settings.region, this.#skewMs];
-    const { url, headers } = await this.#sign(request);
+    const credentials = await this.#credentials();
+    this.#signedWith.set(request, credentials);
+    const { url, headers } = await this.#sign(request, credentials);
+    const agent = url.protocol === 'https:' ? await this.#proxyAgent() : undefined;
     signal?.throwIfAborted();
     const { stallTimeoutMs = STALL_TIMEOUT_MS } = this.#options;
-    const response = await sendHttpRequest(url, { method, headers, signal }, body, stallTimeoutMs).catch(fail);
+    const response = await sendHttpRequest(url, { method, headers, signal, agent }, body, stallTimeoutMs).catch(fail);
     const chunks = catching(response.body, fail);
     const storeMs = Date.parse(response.headers.date ?? '');
     this.respondedMs = storeMs || this.nowMs();
@@ -111,6 +125,11 @@ export class S3Client {
     }
     error.isTemporary ||=
       error.code === 'STORE_REFUSED' && (region !== this.#settings.region || skewMs !== this.#skewMs);
+    if (this.#settings.credentials === undefined && /ExpiredToken|TokenRefreshRequired/.test(error.reason)) {
+      // The provider goes by this machine's clock, so its cache must be dropped.
+      this.#role = undefined;
+      error.isTemporary = true;
+    }
     throw error;
   }
 
@@ -139,20 +158,34 @@ export class S3Client {
     return this.#errorOf(request, { status: 0, reason: '', detail: `the response ${problem}` });
   }
 
-  async #sign({
-    method,
-    key,
-    query = {},
-    headers,
-    body = EMPTY,
-  }: S3Request): Promise<{ url: URL; headers: Record<string, string> }> {
+  #proxyAgent(): Promise<Agent> | undefined {
+    const { proxy } = this.#settings;
+    const { stallTimeoutMs = STALL_TIMEOUT_MS, signal } = this.#options;
+    this.#agent ??= proxy && createProxyAgent(proxy, stallTimeoutMs, signal);
+    return this.#agent;
+  }
+
+  async #credentials(): Promise<Credentials> {
+    const { credentials, region } = this.#settings;
+    if (credentials !== undefined) {
+      return credentials;
+    }
+    const agent = await this.#proxyAgent();
+    this.#role ??= loadRoleProvider(region, agent);
+    return (await this.#role)();
+  }
+
+  async #sign(
+    { method, key, query = {}, headers, body = EMPTY }: S3Request,
+    credentials: Credentials,
+  ): Promise<{ url: URL; headers: Record<string, string> }> {
     const { AwsV4Signer } = await import('aws4fetch');
     const path = key === undefined ? '' : `/${key.split('/').map(encode).join('/')}`;
     const search = Object.entries(query)
       .map((pair) => pair.map(encode).join('='))
       .join('&');
     const signed = await new AwsV4Signer({
-      ...this.#settings.credentials,
+      ...credentials,
       service: 's3',
       region: this.#settings.region,
       datetime: new Date(this.nowMs()).toISOString().replace(/[:-]|\.\d+/g, ''),
@@ -169,11 +202,12 @@ export class S3Client {
     return { url: signed.url, headers: Object.fromEntries(signed.headers) };
   }
 
-  #errorOf({ method, key }: S3Request, { status, reason, detail }: Failure): S3Error {
-    const { bucket, prefix, credentials } = this.#settings;
+  #errorOf(request: S3Request, { status, reason, detail }: Failure): S3Error {
+    const { method, key } = request;
+    const { bucket, prefix } = this.#settings;
     // Stores quote requests. The key's id is hidden too, in case it was swapped with the secret.
     const redact = (text: string): string =>
-      Object.values(credentials)
+      Object.values({ ...this.#signedWith.get(request) })
         .reduce<string>((rest, secret) => (secret && secret.length >= 8 ? rest.replaceAll(secret, '***') : rest), text)
         .replace(/\p{Cc}+/gu, ' ')
         .slice(0, 400);

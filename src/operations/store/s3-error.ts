@@ -26,8 +26,14 @@ const RULES: readonly Rule[] = [
   [
     /NoSuchBucket/,
     'STORE_REFUSED',
-    'Create the bucket, or correct its name or AWS_ENDPOINT_URL, which must not include the bucket',
+    'Create the bucket, or correct its name or AWS_ENDPOINT_URL, which must not include the bucket. For virtual-hosted requests, write it as https://{bucket}.host',
   ],
+  [
+    /^0 PROXY_REFUSED/,
+    'STORE_REFUSED',
+    'Check the user and password in HTTPS_PROXY, and that the proxy allows the store, or list the store in NO_PROXY',
+  ],
+  [/^0 PROXY_FAILED/, 'STORE_UNAVAILABLE', 'Check HTTPS_PROXY, or list the store in NO_PROXY'],
   [
     /InvalidAccessKeyId|^401/,
     'STORE_REFUSED',
@@ -37,7 +43,7 @@ const RULES: readonly Rule[] = [
   [
     /ExpiredToken|InvalidToken|TokenRefreshRequired/,
     'STORE_REFUSED',
-    'Renew AWS_SESSION_TOKEN, or use keys that do not expire',
+    'Renew AWS_SESSION_TOKEN, or use a role or keys that do not expire',
   ],
   [/RequestTimeTooSkewed/, 'STORE_REFUSED', "Correct this machine's clock"],
   [/InvalidObjectState/, 'STORE_REFUSED', 'Move the backup out of its archive storage class first'],
@@ -49,7 +55,7 @@ const RULES: readonly Rule[] = [
   [
     /^403/,
     'STORE_REFUSED',
-    'Allow s3:ListBucket and s3:GetObject for this access key. Backups also need s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload, s3:ListBucketMultipartUploads and s3:ListMultipartUploadParts. With SSE-KMS, add kms:Decrypt and kms:GenerateDataKey',
+    'Allow s3:ListBucket and s3:GetObject for this access key or role. Backups also need s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload, s3:ListBucketMultipartUploads and s3:ListMultipartUploadParts. With SSE-KMS, add kms:Decrypt and kms:GenerateDataKey',
   ],
   [/^413/, 'STORE_REFUSED', 'Allow request bodies of 8 MiB in the store and its proxy'],
   [

@@ -1,5 +1,8 @@
 import { AeronError, printable } from '../../agrona/internal.ts';
+import type { ProxySettings } from './proxy.ts';
 
+/** In an endpoint, it asks for virtual-hosted requests. */
+const BUCKET = '{bucket}';
 export const REGION = /^[\w-]{1,64}$/;
 /** S3 allows 1,024 bytes in a key. The other half is for names. */
 const MAX_PREFIX_LENGTH = 512;
@@ -10,15 +13,19 @@ interface StoreLocation {
   readonly prefix: string;
 }
 
+export interface Credentials {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken: string | undefined;
+}
+
 export interface S3Settings extends StoreLocation {
   /** undefined for Amazon S3. */
   readonly endpoint: string | undefined;
   readonly region: string;
-  readonly credentials: {
-    readonly accessKeyId: string;
-    readonly secretAccessKey: string;
-    readonly sessionToken: string | undefined;
-  };
+  /** undefined for those of a role or a profile. */
+  readonly credentials: Credentials | undefined;
+  readonly proxy: ProxySettings | undefined;
 }
 
 /** True for any scheme, so that a mistyped or unsupported URL does not become a local folder of plain text. */
@@ -65,7 +72,7 @@ export function readSettings(url: string, env: NodeJS.ProcessEnv): S3Settings {
     const value = read(name);
     if (value === undefined) {
       throw misconfigured(
-        `${name} is not set. For ${url}, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_ENDPOINT_URL unless it is Amazon S3. Profiles and instance roles are not read`,
+        `${name} is not set. For ${url}, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_ENDPOINT_URL unless it is Amazon S3. To use a role or a profile, set neither key`,
       );
     }
     return value;
@@ -77,21 +84,32 @@ export function readSettings(url: string, env: NodeJS.ProcessEnv): S3Settings {
   }
   const variable = read('AWS_ENDPOINT_URL_S3') === undefined ? 'AWS_ENDPOINT_URL' : 'AWS_ENDPOINT_URL_S3';
   const endpoint = read(variable)?.replace(/\/+$/, '');
-  if (endpoint !== undefined && !(/^https?:\/\/[^@?#]+$/i.test(endpoint) && URL.canParse(endpoint))) {
-    throw misconfigured(`${variable} must have the form https://host or http://host:port, without a password or query`);
+  const address = endpoint?.replace(BUCKET, location.bucket);
+  if (address !== undefined && !(/^https?:\/\/[^@?#{}]+$/i.test(address) && URL.canParse(address))) {
+    throw misconfigured(
+      `${variable} must have the form https://host, http://host:port or https://${BUCKET}.host, without a password or query`,
+    );
   }
-  const credentials = {
-    accessKeyId: required('AWS_ACCESS_KEY_ID'),
-    secretAccessKey: required('AWS_SECRET_ACCESS_KEY'),
-    sessionToken: read('AWS_SESSION_TOKEN'),
+  // The AWS providers read only the variables of the process.
+  const usesRole = env === process.env && (read('AWS_ACCESS_KEY_ID') ?? read('AWS_SECRET_ACCESS_KEY')) === undefined;
+  const credentials = usesRole
+    ? undefined
+    : {
+        accessKeyId: required('AWS_ACCESS_KEY_ID'),
+        secretAccessKey: required('AWS_SECRET_ACCESS_KEY'),
+        sessionToken: read('AWS_SESSION_TOKEN'),
+      };
+  const proxy = {
+    address: (env['https_proxy'] || env['HTTPS_PROXY'] || '').trim(),
+    exceptions: env['no_proxy'] || env['NO_PROXY'] || '',
   };
-  return { ...location, endpoint, region, credentials };
+  return { ...location, endpoint, region, credentials, proxy: proxy.address === '' ? undefined : proxy };
 }
 
 /** The HTTP address of the bucket, without a final slash. */
 export function bucketUrlOf({ bucket, endpoint, region }: S3Settings): string {
   if (endpoint !== undefined) {
-    return `${endpoint}/${bucket}`;
+    return endpoint.includes(BUCKET) ? endpoint.replace(BUCKET, bucket) : `${endpoint}/${bucket}`;
   }
   const host = `s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
   // Amazon's wildcard certificate does not cover names with dots.

@@ -11,6 +11,7 @@ import {
 } from './object-store.ts';
 import { S3Client, type S3ClientOptions, type S3Request } from './s3-client.ts';
 import { S3Error } from './s3-error.ts';
+import { lifecycleAdvice } from './s3-lifecycle.ts';
 import { isPlainPath, readSettings } from './s3-settings.ts';
 import { elementsOf, escapeXml, textOf } from './s3-xml.ts';
 
@@ -32,6 +33,8 @@ const MARKERS = {
 export interface StoreOptions extends S3ClientOptions {
   /** Has the AWS_* variables; `process.env` by default. */
   readonly env?: NodeJS.ProcessEnv;
+  /** Called at most once, if deleted objects keep their space. */
+  readonly onWarning?: (message: string) => void;
   readonly partLength?: number;
   readonly maxParts?: number;
 }
@@ -50,7 +53,9 @@ class S3Store implements ObjectStore {
   readonly #client: S3Client;
   readonly #partLength: number;
   readonly #maxParts: number;
+  readonly #onWarning: StoreOptions['onWarning'];
   #acceptsConditions = true;
+  #isLifecycleChecked = false;
 
   constructor(url: string, options: StoreOptions) {
     const settings = readSettings(url, options.env ?? process.env);
@@ -59,6 +64,7 @@ class S3Store implements ObjectStore {
     this.#client = new S3Client(settings, options);
     this.#partLength = options.partLength ?? PART_LENGTH;
     this.#maxParts = options.maxParts ?? MAX_PARTS;
+    this.#onWarning = options.onWarning;
   }
 
   async *list(prefix: string = '', after: string = ''): AsyncGenerator<StoredObject> {
@@ -135,7 +141,17 @@ class S3Store implements ObjectStore {
   }
 
   async delete(name: string): Promise<void> {
-    await this.#client.call({ method: 'DELETE', key: this.#keyOf(name) }).catch(ignoring('NoSuchKey'));
+    const reply = await this.#client.call({ method: 'DELETE', key: this.#keyOf(name) }).catch(ignoring('NoSuchKey'));
+    // Unlike asking the bucket for its versioning, this needs no permission.
+    if (reply?.headers['x-amz-delete-marker'] === 'true' && !this.#isLifecycleChecked) {
+      this.#isLifecycleChecked = true;
+      const advice = await lifecycleAdvice(this.#client, this.#prefix);
+      if (advice !== undefined) {
+        this.#onWarning?.(
+          `the bucket of ${this.url} has versioning, so --keep frees no space without a lifecycle rule. ${advice}`,
+        );
+      }
+    }
   }
 
   async abortAbandonedUploads(prefix: string = ''): Promise<number> {

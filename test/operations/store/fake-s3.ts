@@ -19,6 +19,13 @@ interface Exchange {
   serve(): Promise<Reply>;
 }
 
+/** In an otherwise empty environment, these keep the AWS providers from the developer's profiles and the metadata address. */
+export const WITHOUT_ROLES: Readonly<Record<string, string>> = {
+  AWS_EC2_METADATA_DISABLED: 'true',
+  AWS_CONFIG_FILE: '/dev/null',
+  AWS_SHARED_CREDENTIALS_FILE: '/dev/null',
+};
+
 /** Sets every variable, so that none of the developer's applies. */
 export function envOf(endpoint: string): Record<string, string> {
   return {

@@ -41,6 +41,32 @@ describe('a store in SeaweedFS', { skip: WITHOUT_SEAWEED }, () => {
     await assert.rejects(namesIn(openStore('s3://missing', s3)), /Create the bucket/);
   });
 
+  it('names the lifecycle rule that a bucket with versioning needs', async () => {
+    const client = new S3Client(readSettings('s3://versioned', s3.env), {});
+    const configure = (what: string, xml: string) =>
+      client.call({ method: 'PUT', query: { [what]: '' }, body: Buffer.from(xml) });
+    const warnings: string[] = [];
+    const putAndDelete = async (name: string): Promise<void> => {
+      const store = openStore('s3://versioned/shop', { env: s3.env, onWarning: (message) => warnings.push(message) });
+      await store.put(name, Buffer.from('x'));
+      await store.delete(name);
+    };
+    const xmlOf = (value: unknown): string =>
+      value instanceof Object
+        ? Object.entries(value)
+            .map(([name, each]) => `<${name}>${xmlOf(each)}</${name}>`)
+            .join('')
+        : `${value}`;
+    await client.call({ method: 'PUT' });
+    await putAndDelete('a');
+    await configure('versioning', xmlOf({ VersioningConfiguration: { Status: 'Enabled' } }));
+    await putAndDelete('b');
+    const Rule = JSON.parse(warnings[0]!.split('Add this to its rules: ')[1]!);
+    await configure('lifecycle', xmlOf({ LifecycleConfiguration: { Rule } }));
+    await putAndDelete('c');
+    assert.equal(warnings.length, 1);
+  });
+
   it('corrects for a clock that is a day ahead', async (t) => {
     const { now } = Date;
     t.mock.method(Date, 'now', () => now() + 86_400_000);
