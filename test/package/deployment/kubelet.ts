@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { chownSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -7,17 +7,18 @@ import type { Child } from '../../interop/child.ts';
 import { ControlPlane } from './control-plane.ts';
 import { buildImage, type Image } from './image.ts';
 import { outputOf, pathOf } from './programs.ts';
-import type { Mount, Runtime, Sandbox, World } from './world.ts';
+import { type Mount, type Runtime, type Sandbox, type World, writeScript } from './world.ts';
 
 const NAMESPACE = 'tickets-production';
 const API = `/api/v1/namespaces/${NAMESPACE}`;
+const BACK_OFF_MS = 1000;
 
 interface Container {
   name: string;
   image: string;
   command: string[];
   env: { name: string; value?: string; valueFrom?: { fieldRef: { fieldPath: string } } }[];
-  envFrom: { secretRef: { name: string } }[];
+  envFrom?: { secretRef: { name: string } }[];
   volumeMounts: { name: string; mountPath: string; readOnly?: boolean }[];
   securityContext: { readOnlyRootFilesystem: boolean };
   readinessProbe?: { httpGet: { path: string; port: number } };
@@ -31,28 +32,52 @@ interface Volume {
 }
 
 interface Pod {
-  metadata: { name: string; labels: Record<string, string>; deletionTimestamp?: string };
+  metadata: { name: string; uid: string; labels: Record<string, string>; deletionTimestamp?: string };
   spec: {
     nodeName?: string;
     hostname?: string;
     subdomain?: string;
     restartPolicy: string;
+    serviceAccountName: string;
     securityContext: { fsGroup: number };
     containers: [Container];
     volumes: Volume[];
   };
-  status: { phase: string };
+  status: { phase: string; conditions?: { type: string; status: string }[] };
+}
+
+interface RunningPod {
+  readonly sandbox: Sandbox;
+  readonly launch: () => Child;
+  child: Child;
+  restartCount: number;
+  restartAtMs: number | undefined;
+  probeAtMs: number;
+  isReady: boolean;
+  isStopping: boolean;
 }
 
 /** Stands in for the scheduler, the nodes and the registry: runs the pods that real controllers create, each at a new address. */
 export class Kubelet implements Runtime {
   readonly variables: NodeJS.ProcessEnv;
+  /** Otherwise, a container that exits by itself fails the test. */
+  toleratesCrashes = false;
+  /** The names of the pods whose running containers were stopped because of a deletion, in order. */
+  readonly stopped: string[] = [];
+  /** The names of pods that remain after their deletion, as during a long shutdown. */
+  readonly lingering = new Set<string>();
+  readonly registry = new Map<string, Image>();
   readonly #world: World;
   readonly #plane: ControlPlane;
   readonly #built = new Map<string, Image>();
-  readonly #pushed = new Map<string, Image>();
   readonly #claims = new Map<string, string>();
-  readonly #pods = new Map<string, { child: Child; sandbox: Sandbox }>();
+  readonly #pods = new Map<string, RunningPod>();
+  readonly #held = new Set<string>();
+  /** The last status of each pod, by its uid. */
+  readonly #reported = new Map<string, string>();
+  /** Has a script for each pod, which runs its arguments there. */
+  readonly #entries: string;
+  #isDestroying = false;
 
   constructor(world: World) {
     this.#world = world;
@@ -60,8 +85,20 @@ export class Kubelet implements Runtime {
     this.variables = { ...this.#plane.variables, IMAGE: 'registry.example.com/tickets' };
     const unpack = `if [ $1 = build ]; then cd "$(mktemp -d -p '${world.disks}')" && tar -xzf - || exit; fi`;
     world.standIn('docker', (words, directory) => this.#docker(words, directory), unpack);
-    const usual = `case "$*" in exec* | *' logs '*) ;; *) exec '${pathOf('kubectl')}' "$@" ;; esac`;
-    world.standIn('kubectl', (words) => this.#execOrLogs(words), usual);
+    this.#entries = world.newFolder();
+    const route = `case " $* " in
+      *' exec '*)
+        case " $* " in *' --stdin '* | *' -i '*) ;; *) exec < /dev/null ;; esac
+        while [ "$2" != -- ]; do shift; done
+        pod=$1; shift 2; exec '${this.#entries}'/"$pod" "$@" ;;
+      *' logs '*) ;;
+      *) exec '${pathOf('kubectl')}' "$@" ;;
+    esac`;
+    world.standIn(
+      'kubectl',
+      async (words) => this.#pods.get(words.findLast((it) => it[0] !== '-')!)!.child.output,
+      route,
+    );
   }
 
   async start(): Promise<this> {
@@ -70,7 +107,7 @@ export class Kubelet implements Runtime {
     let isRunning = true;
     const loop = async () => {
       for (; isRunning; await setTimeout(250)) {
-        for (const pod of (await this.#get<{ items: Pod[] }>('pods')).items) {
+        for (const pod of await this.pods()) {
           await this.#reconcile(pod);
         }
       }
@@ -83,35 +120,66 @@ export class Kubelet implements Runtime {
   }
 
   async destroy(): Promise<void> {
+    this.#isDestroying = true;
     await this.#world.killAll();
-    for (const kinds of ['deployment,statefulset --cascade=foreground', 'pvc,secret,service']) {
-      await outputOf(this.#plane.run(`kubectl delete --namespace ${NAMESPACE} --all ${kinds}`));
+    for (const kinds of ['deployment,statefulset --cascade=foreground', 'pod,pvc,secret,service,configmap,lease']) {
+      await this.kubectl(`delete --all ${kinds}`);
     }
     for (const folder of this.#claims.values()) {
       rmSync(folder, { recursive: true });
     }
     this.#claims.clear();
+    this.#isDestroying = false;
+  }
+
+  kubectl(words: string): Promise<string> {
+    return outputOf(this.#plane.run(`kubectl --namespace ${NAMESPACE} ${words}`));
+  }
+
+  async pods(app?: string): Promise<Pod[]> {
+    return (await this.#get<{ items: Pod[] }>(app ? `pods?labelSelector=app%3D${app}` : 'pods')).items;
+  }
+
+  async readyMembers(): Promise<string[]> {
+    return (await this.pods('member'))
+      .filter(
+        ({ metadata, status }) =>
+          !metadata.deletionTimestamp && status.conditions?.some((it) => it.type === 'Ready' && it.status === 'True'),
+      )
+      .map(({ metadata }) => metadata.name);
+  }
+
+  async crash(pod: string): Promise<void> {
+    await this.#world.stop(this.#pods.get(pod)!.child, 'SIGKILL');
+  }
+
+  /** Kills the container. Until `release`, it does not restart, and a new pod of that name finds no node. */
+  async holdDown(pod: string): Promise<void> {
+    this.#held.add(pod);
+    await this.crash(pod);
+  }
+
+  release(pod: string): void {
+    this.#held.delete(pod);
   }
 
   async secretNames(): Promise<string[]> {
     return (await this.#get<{ items: Pick<Pod, 'metadata'>[] }>('secrets')).items.map(({ metadata }) => metadata.name);
   }
 
-  async #docker(words: string[], directory: string): Promise<undefined> {
-    assert.match(words.join(' '), /^(build --tag \S+ --file \S+ -|push \S+)$/);
+  async #docker(words: string[], directory: string): Promise<string> {
+    assert.match(
+      words.join(' '),
+      /^(build --tag \S+ --file \S+ (--platform linux\/\w+ )?-|push \S+|manifest inspect \S+)$/,
+    );
     if (words[0] === 'build') {
       this.#built.set(words[2]!, await buildImage(this.#world, directory, words[4]!));
+    } else if (words[0] === 'push') {
+      this.registry.set(words[1]!, this.#built.get(words[1]!)!);
     } else {
-      this.#pushed.set(words[1]!, this.#built.get(words[1]!)!);
+      assert(this.registry.has(words[2]!), 'no such manifest');
     }
-  }
-
-  async #execOrLogs(words: string[]): Promise<string> {
-    assert(words.includes(NAMESPACE));
-    if (words[0] === 'exec') {
-      return outputOf(this.#world.run(this.#pods.get(words[3]!)!.sandbox, words.slice(5)));
-    }
-    return [...this.#pods].findLast(([name]) => `job/${name}`.startsWith(words.at(-1)!))![1].child.output;
+    return '{}';
   }
 
   async #get<T>(path: string): Promise<T> {
@@ -125,24 +193,60 @@ export class Kubelet implements Runtime {
     if (deletionTimestamp !== undefined) {
       if (running?.child.ended === false) {
         // In the background, because pods stop at the same time.
-        if ([...this.#world.services].some(({ child }) => child === running.child)) {
+        if (!running.isStopping) {
+          running.isStopping = true;
+          this.stopped.push(name);
           this.#world.stop(running.child).catch(this.#world.fail);
         }
-      } else {
+      } else if (!this.lingering.has(name)) {
         this.#remove(name);
         await this.#plane.request('DELETE', `${path}?gracePeriodSeconds=0`);
       }
+    } else if (running !== undefined) {
+      await this.#supervise(pod, running);
     } else if (pod.spec.nodeName === undefined) {
-      await this.#plane.request('POST', `${path}/binding`, { metadata: { name }, target: { name: 'node' } });
+      if (!this.#held.has(name)) {
+        await this.#plane.request('POST', `${path}/binding`, { metadata: { name }, target: { name: 'node' } });
+      }
+    } else if (this.registry.has(pod.spec.containers[0].image)) {
       await this.#start(pod);
-    } else if (pod.status.phase === 'Pending') {
-      const status = await statusOf(pod, running!.child, running!.sandbox);
-      if (status !== undefined) {
-        await this.#plane.request('PATCH', `${path}/status`, { status });
+    } else {
+      await this.#report(pod, 'Pending', { waiting: { reason: 'ErrImagePull', message: 'manifest unknown' } });
+    }
+  }
+
+  async #supervise(pod: Pod, running: RunningPod): Promise<void> {
+    if (!running.child.ended) {
+      if (Date.now() >= running.probeAtMs) {
+        running.isReady = await passesProbes(pod, running.sandbox);
+        running.probeAtMs = Date.now() + (running.isReady ? 2000 : 200);
       }
-      if (running!.child.ended) {
-        this.#unmount(running!.sandbox);
-      }
+      return this.#report(pod, 'Running', { running: {} }, running);
+    }
+    running.isReady = false;
+    if (pod.spec.restartPolicy === 'Never') {
+      const exitCode = await running.child.exit();
+      this.#unmount(running.sandbox);
+      return this.#report(pod, exitCode === 0 ? 'Succeeded' : 'Failed', { terminated: { exitCode } });
+    }
+    await this.#report(pod, 'Running', { waiting: { reason: 'CrashLoopBackOff' } }, running);
+    running.restartAtMs ??= Date.now() + BACK_OFF_MS * 2 ** running.restartCount;
+    if (Date.now() >= running.restartAtMs && !this.#held.has(pod.metadata.name) && !this.#isDestroying) {
+      running.child = running.launch();
+      running.restartCount++;
+      running.restartAtMs = undefined;
+    }
+  }
+
+  async #report({ metadata, spec }: Pod, phase: string, state: object, running?: RunningPod): Promise<void> {
+    const [{ name, image }] = spec.containers;
+    const { isReady = false, restartCount = 0 } = running ?? {};
+    const containerStatuses = [{ name, image, imageID: '', ready: isReady, restartCount, state }];
+    if (this.#reported.get(metadata.uid) !== JSON.stringify(containerStatuses)) {
+      this.#reported.set(metadata.uid, JSON.stringify(containerStatuses));
+      const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False', lastTransitionTime: new Date() }];
+      const status = { phase, conditions, containerStatuses };
+      await this.#plane.request('PATCH', `${API}/pods/${metadata.name}/status`, { status });
     }
   }
 
@@ -150,6 +254,7 @@ export class Kubelet implements Runtime {
     const { sandbox } = this.#pods.get(name) ?? {};
     if (sandbox !== undefined) {
       this.#pods.delete(name);
+      rmSync(join(this.#entries, name));
       this.#unmount(sandbox);
       sandbox.host.disconnect();
     }
@@ -164,7 +269,7 @@ export class Kubelet implements Runtime {
   async #start({ metadata, spec }: Pod): Promise<void> {
     const [container] = spec.containers;
     const variables: Record<string, string> = {};
-    for (const { secretRef } of container.envFrom) {
+    for (const { secretRef } of container.envFrom ?? []) {
       Object.assign(variables, Object.fromEntries(await this.#secret(secretRef.name)));
     }
     for (const { name, value = '', valueFrom } of container.env) {
@@ -178,15 +283,17 @@ export class Kubelet implements Runtime {
     }
     const fullName = spec.subdomain && `${spec.hostname}.${spec.subdomain}.${NAMESPACE}.svc.cluster.local`;
     const sandbox = {
-      ...this.#pushed.get(container.image)!(this.#world.addHost(fullName ?? container.name), variables, mounts),
+      ...this.registry.get(container.image)!(this.#world.addHost(fullName ?? container.name), variables, mounts),
       isReadOnly: container.securityContext.readOnlyRootFilesystem,
     };
     const command = container.command.map((word) => word.replace(/\$\((\w+)\)/g, (_, name) => variables[name]!));
-    const child =
-      spec.restartPolicy === 'Never'
+    const launch = () =>
+      spec.restartPolicy === 'Never' || this.toleratesCrashes
         ? this.#world.run(sandbox, command)
         : this.#world.serve(container.name, sandbox, command);
-    this.#pods.set(metadata.name, { child, sandbox });
+    const initial = { restartCount: 0, restartAtMs: undefined, probeAtMs: 0, isReady: false, isStopping: false };
+    this.#pods.set(metadata.name, { sandbox, launch, child: launch(), ...initial });
+    writeScript(join(this.#entries, metadata.name), this.#world.entryTo(sandbox));
   }
 
   async #folderOf({ secret, persistentVolumeClaim: claim }: Volume, group: number): Promise<string> {
@@ -194,6 +301,10 @@ export class Kubelet implements Runtime {
     chownSync(folder, 0, group);
     if (claim !== undefined) {
       await this.#get(`persistentvolumeclaims/${claim.claimName}`);
+      const isInUse = [...this.#pods.values()].some(
+        ({ sandbox, child }) => !child.ended && sandbox.mounts!.some(([from]) => from === folder),
+      );
+      assert(!isInUse, `two pods use ${claim.claimName}`);
       this.#claims.set(claim.claimName, folder);
     }
     for (const [name, content] of secret ? await this.#secret(secret.secretName) : []) {
@@ -208,16 +319,11 @@ export class Kubelet implements Runtime {
   }
 }
 
-/** Returns undefined while a job runs, or another pod fails a probe. */
-async function statusOf({ spec }: Pod, child: Child, { host }: Sandbox): Promise<object | undefined> {
-  if (spec.restartPolicy === 'Never') {
-    return child.ended ? { phase: (await child.exit()) === 0 ? 'Succeeded' : 'Failed' } : undefined;
-  }
+async function passesProbes({ spec }: Pod, { host }: Sandbox): Promise<boolean> {
   const [{ readinessProbe, livenessProbe }] = spec.containers;
-  const curl = ['netns', 'exec', host.namespace, 'curl', '--fail', '--max-time', '1', '--noproxy', '*'];
-  const isReady = [readinessProbe?.httpGet, livenessProbe?.httpGet].every(
-    (probe) => !probe || spawnSync('ip', [...curl, `http://${host.address}:${probe.port}${probe.path}`]).status === 0,
+  const urls = [readinessProbe?.httpGet, livenessProbe?.httpGet].flatMap((probe) =>
+    probe ? `http://${host.address}:${probe.port}${probe.path}` : [],
   );
-  const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: new Date() }];
-  return isReady ? { phase: 'Running', conditions } : undefined;
+  const curl = ['netns', 'exec', host.namespace, 'curl', '--fail', '--fail-early', '--max-time', '5', '--noproxy', '*'];
+  return urls.length === 0 || new Promise((resolve) => execFile('ip', [...curl, ...urls], (error) => resolve(!error)));
 }
