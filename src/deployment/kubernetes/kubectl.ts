@@ -42,7 +42,7 @@ export class Kubectl {
     if (items.length === 0) {
       return [];
     }
-    const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+    const input = items.map((item) => JSON.stringify(item)).join('\n');
     return parseObjects(await this.run([...words, '--filename=-', '--output=json'], { input }));
   }
 
