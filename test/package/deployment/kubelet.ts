@@ -62,8 +62,8 @@ export class Kubelet implements Runtime {
   readonly variables: NodeJS.ProcessEnv;
   /** Otherwise, a container that exits by itself fails the test. */
   toleratesCrashes = false;
-  /** The names of the pods whose running containers were stopped because of a deletion, in order. */
-  readonly stopped: string[] = [];
+  /** Each deletion of the pod of a running member, with the number of members that were left ready. */
+  readonly disruptions: { name: string; othersReady: number }[] = [];
   /** The names of pods that remain after their deletion, as during a long shutdown. */
   readonly lingering = new Set<string>();
   readonly registry = new Map<string, Image>();
@@ -195,7 +195,9 @@ export class Kubelet implements Runtime {
         // In the background, because pods stop at the same time.
         if (!running.isStopping) {
           running.isStopping = true;
-          this.stopped.push(name);
+          if (pod.metadata.labels['app'] === 'member') {
+            this.disruptions.push({ name, othersReady: (await this.readyMembers()).length });
+          }
           this.#world.stop(running.child).catch(this.#world.fail);
         }
       } else if (!this.lingering.has(name)) {

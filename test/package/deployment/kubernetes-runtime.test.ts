@@ -60,7 +60,7 @@ describe('The Kubernetes runtime, with a real API server and controllers', { ski
   afterEach(async () => {
     await Promise.all(opened.splice(0).map((runtime) => runtime[Symbol.asyncDispose]()));
     await Promise.race([world.failure, undefined]);
-    kubelet.stopped.length = 0;
+    kubelet.disruptions.length = 0;
   });
   after(() => place.clear());
 
@@ -110,7 +110,7 @@ describe('The Kubernetes runtime, with a real API server and controllers', { ski
     return lines.join('\n');
   }
 
-  const stoppedMembers = () => kubelet.stopped.filter((name) => name.startsWith('member'));
+  const stoppedMembers = () => kubelet.disruptions.map(({ name }) => name);
   const tags = async () => (await kubelet.pods('member')).map(({ spec }) => spec.containers[0].image.split(':')[1]);
   const expectTags = (...expected: string[]) => eventually(async () => assert.deepEqual(await tags(), expected));
   const expectReady = (count: number) =>
@@ -128,7 +128,7 @@ describe('The Kubernetes runtime, with a real API server and controllers', { ski
     await runtime.install(versionWith('one', SERVER));
     assert.deepEqual(await runtime.state(MEMBERS[0]!), { version: undefined, runId: undefined, isReady: false });
     await start(runtime, [...MEMBERS, BACKUP], 'one');
-    assert.deepEqual(kubelet.stopped, []);
+    assert.deepEqual(stoppedMembers(), []);
     assert.equal((await kubelet.pods('backup')).length, 2);
     assert.equal(`${await runtime.readFile(MEMBERS[1]!, 'build/server.js')}`, SERVER);
     assert.equal(await runtime.readFile(MEMBERS[1]!, 'absent'), undefined);
@@ -207,7 +207,7 @@ describe('The Kubernetes runtime, with a real API server and controllers', { ski
     await assert.rejects(install('minReady', 'minRedy'), /unknown field "spec.minRedySeconds"/);
     await assert.rejects(install('app: backup', 'app: other'), /processes.yaml has no workload 'backup'/);
     await assert.rejects(runtime.start(MEMBERS[0]!, 'two'), /version two is not installed/);
-    await install('image: IMAGE', "image: 'IMAGE' # edited");
+    await install('# annotations', 'annotations');
     kubelet.registry.delete('registry.example.com/tickets:two');
     await assert.rejects(run(runtime, 'two', 'true'), /cannot run .*tickets:two.*ErrImagePull: manifest unknown/);
     await install('# annotations', 'annotations');
@@ -258,14 +258,16 @@ describe('The Kubernetes runtime, with a real API server and controllers', { ski
       await expectTags('one', 'one', tag);
       await expectReady(ready);
     }
-    kubelet.stopped.length = 0;
+    kubelet.disruptions.length = 0;
     const { runtime, inventory } = await lock();
     assert.deepEqual(inventory.obsolete, [{ name: 'gateway', process: 'gateway' }]);
     await runtime.stop(inventory.obsolete);
     await kubelet.kubectl('delete pod member-2');
     await expectReady(3);
-    kubelet.stopped.splice(0, Infinity, ...stoppedMembers().filter((name) => name !== 'member-2'));
-    await runtime.install(versionWith('edited', SERVER, () => earlier));
+    assert(kubelet.disruptions.splice(0).every(({ name }) => name === 'member-2'));
+    await runtime.install(
+      versionWith('edited', SERVER, () => earlier.replaceAll('image: IMAGE', "image: 'IMAGE' # edited")),
+    );
     await runtime.install(versionWith('two', SERVER));
     await start(runtime, [MEMBERS[0]!, BACKUP], 'two');
     await runtime[Symbol.asyncDispose]();
