@@ -12,6 +12,7 @@ import { Kubelet } from './kubelet.ts';
 import { Machines } from './machines.ts';
 import { outputOf, without } from './programs.ts';
 import { Project, STEPS, type Template } from './project.ts';
+import { StoreGate } from './store-gate.ts';
 import { type Runtime, World } from './world.ts';
 
 const PROGRAMS = { systemd: [], compose: ['docker-compose'], kubernetes: KUBERNETES_PROGRAMS };
@@ -36,13 +37,12 @@ export function testDeployment(template: Template, format: Format, { title, run 
     project.write('data/local', LOCAL_DATA);
     project.write('.aeron/local', LOCAL_DATA);
     await project.addTarget();
-    const variables = { ...store.env, AWS_ENDPOINT_URL: await world.expose(store.env['AWS_ENDPOINT_URL']!) };
-    const lines = Object.entries(variables)
-      .filter(([, value]) => value)
-      .map((pair) => pair.join('='));
-    project.write(STEPS[4]!.split(' ')[1]!, lines.join('\n'));
-    const runtime = format === 'kubernetes' ? await new Kubelet(world).start() : new Machines(world);
-    await Promise.race([run(new Deployment(world, runtime, template, format), test), world.failure]);
+    const gate = new StoreGate();
+    const endpoint = await gate.listen(place, store.env['AWS_ENDPOINT_URL']!);
+    const variables = { ...store.env, AWS_ENDPOINT_URL: await world.expose(endpoint) };
+    project.writeVariables(STEPS[4]!.split(' ')[1]!, variables);
+    const runtime = await (format === 'kubernetes' ? new Kubelet(world) : new Machines(world)).start();
+    await Promise.race([run(new Deployment(world, runtime, gate, template, format), test), world.failure]);
   });
 }
 
@@ -50,21 +50,24 @@ export function testDeployment(template: Template, format: Format, { title, run 
 export class Deployment {
   readonly world: World;
   readonly runtime: Runtime;
+  readonly gate: StoreGate;
   readonly template: Template;
   readonly #format: Format;
 
-  constructor(world: World, runtime: Runtime, template: Template, format: Format) {
+  constructor(world: World, runtime: Runtime, gate: StoreGate, template: Template, format: Format) {
     this.world = world;
     this.runtime = runtime;
+    this.gate = gate;
     this.template = template;
     this.#format = format;
   }
 
+  startUp(): Child {
+    return this.#start(STEPS[5]!.replace('systemd', this.#format));
+  }
+
   async up(): Promise<void> {
-    assert.match(
-      await outputOf(this.#start(STEPS[5]!.replace('systemd', this.#format))),
-      /is running, and is backed up/,
-    );
+    assert.match(await outputOf(this.startUp()), /is running, and is backed up/);
     // The production checklist advises this, so later updates and restores must work with it.
     this.world.project.write('credentials/env/production/member.env', 'AERON_CLUSTER_JOIN=true\n');
     await this.checkSecrets();
@@ -97,7 +100,7 @@ export class Deployment {
       const find = "find /etc /keys /opt /app /run -readable '(' -name '*.key' -o -name '*.env' ')' 2> /dev/null; true";
       const paths = (await outputOf(world.run(sandbox, ['sh', '-c', find]))).trim().split('\n');
       const isBackup = name === 'backup';
-      assert.deepEqual(paths.map((path) => basename(path)).sort(), [
+      assert.deepEqual([...new Set(paths.map((path) => basename(path)))].sort(), [
         `${name}.key`,
         ...(isBackup ? ['upload.key'] : []),
       ]);

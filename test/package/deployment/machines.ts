@@ -1,150 +1,122 @@
-import assert from 'node:assert/strict';
-import { chmodSync, readFileSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { chmodSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import type { Child } from '../../interop/child.ts';
-import { buildImage, type Image } from './image.ts';
-import { outputOf, pathOf } from './programs.ts';
-import { type Mount, type Runtime, type Sandbox, SYSTEM_PATH, type World, writeScript } from './world.ts';
+import { FakeDocker } from './fake-docker.ts';
+import { FakeSystemd } from './fake-systemd.ts';
+import { type Runtime, type Sandbox, SYSTEM_PATH, type World } from './world.ts';
 
-interface ComposeService {
-  readonly image: string;
-  readonly network_mode: string;
-  readonly entrypoint: string[];
-  readonly environment: Record<string, string>;
-  readonly volumes: { source: string; target: string; read_only?: boolean }[];
-  readonly healthcheck?: { test: string[] };
+/** A command that `up` or `restore` runs over SSH. */
+export interface Step {
+  /** Such as 'start member-0'. */
+  readonly name: string;
+  readonly machine: string;
 }
+
+/** Whether a step fails before or after it has taken effect. */
+export type Fault = 'before' | 'after';
+
+interface Machine {
+  readonly sandbox: Sandbox;
+  /** Keeps the namespaces that each ssh command enters. */
+  readonly login: Child;
+  readonly systemd: FakeSystemd;
+  readonly docker: FakeDocker;
+}
+
+/** The umask of a hardened machine, on which a deployment must set every permission itself. */
+const UMASK = '077';
 
 /** The machines a, b and c. Stand-ins for ssh, systemctl and docker run what the installed units and Compose file say. */
 export class Machines implements Runtime {
   readonly variables: NodeJS.ProcessEnv = {};
+  /** Each step waits for this. */
+  onStep: (step: Step) => Promise<Fault | undefined> = async () => undefined;
   readonly #world: World;
   readonly #machines = new Map<string, Machine>();
 
   constructor(world: World) {
     this.#world = world;
-    writeScript(
-      join(world.tools, 'ssh'),
-      'while [ "$1" = -o ]; do shift 2; done; host=$1; shift; exec "$0-$host" sh -c "$*"',
-    );
-    world.standIn('systemctl', (words, _, name) => this.#machines.get(name)!.systemctl(words));
-    world.standIn('docker', (words, directory, name) => this.#machines.get(name)!.docker(words, directory));
-    this.#create();
+    const on = (name: string): Machine => this.#machines.get(name)!;
+    world.standIn('systemctl', (words, _, name) => on(name).systemd.systemctl(words), FakeSystemd.SHELL);
+    world.standIn('journalctl', async (words, _, name) => on(name).systemd.journalctl(words));
+    world.standIn('docker', (words, directory, name) => on(name).docker.run(words, directory), FakeDocker.SHELL);
+  }
+
+  async start(): Promise<this> {
+    const server = createServer((socket) => {
+      const answer = async (line: string): Promise<void> => {
+        const [machine = '', ...words] = line.split(' ');
+        const fault = await this.onStep({ machine, name: words.join(' ') });
+        socket.end(`${fault ?? 'none'} ${this.#machines.get(machine)?.login.pid ?? ''}\n`);
+      };
+      createInterface({ input: socket })
+        .on('error', () => {})
+        .once('line', (line) => answer(line).catch(this.#world.fail));
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    this.#world.place.onClear(() => server.close());
+    writeFileSync(join(this.#world.tools, 'ssh'), sshScript((server.address() as AddressInfo).port), { mode: 0o755 });
+    await this.add('a', 'b', 'c');
+    return this;
+  }
+
+  async add(...names: string[]): Promise<void> {
+    const world = this.#world;
+    for (const name of names) {
+      const sharedMemory = world.place.makeDirectory(world.place.directory());
+      chmodSync(sharedMemory, 0o1777);
+      const sandbox: Sandbox = { host: world.addHost(name), root: world.newRoot(), sharedMemory, umask: UMASK };
+      const withTools: Sandbox = { ...sandbox, mounts: [[world.tools, '/stand-ins', 'ro']] };
+      const login = world.run(withTools, ['sh', '-c', 'echo booted; exec cat']);
+      await login.line(/^booted$/);
+      const [systemd, docker] = [new FakeSystemd(world, sandbox), new FakeDocker(world, sandbox)];
+      this.#machines.set(name, { sandbox, login, systemd, docker });
+    }
+  }
+
+  /** The machine loses its power and its disk. */
+  async lose(name: string): Promise<void> {
+    const { sandbox, login, systemd, docker } = this.#machines.get(name)!;
+    this.#machines.delete(name);
+    const daemons = [...systemd.daemons.values(), ...docker.daemons.values()];
+    await Promise.all([login.kill(), ...daemons.map((daemon) => daemon.stop('SIGKILL'))]);
+    sandbox.host.disconnect();
+    rmSync(sandbox.root, { recursive: true });
   }
 
   async destroy(): Promise<void> {
-    await this.#world.killAll();
-    for (const { sandbox } of this.#machines.values()) {
-      sandbox.host.disconnect();
-      rmSync(sandbox.root, { recursive: true });
-    }
-    this.#create();
+    const names = [...this.#machines.keys()];
+    await Promise.all(names.map((name) => this.lose(name)));
+    await this.add(...names);
+  }
+
+  /** Where this process finds a file of a machine. */
+  pathOf(name: string, path: string): string {
+    return join(this.#machines.get(name)!.sandbox.root, path);
   }
 
   /** Runs the health checks of Compose, and returns their exit codes. */
   checkHealth(): Promise<number[]> {
-    const checks = [...this.#machines.values()].flatMap(({ healthChecks }) => [...healthChecks.values()]);
+    const checks = [...this.#machines.values()].flatMap(({ docker }) => [...docker.healthChecks.values()]);
     return Promise.all(checks.map((check) => check().exit()));
   }
-
-  #create(): void {
-    for (const name of ['a', 'b', 'c']) {
-      this.#machines.set(name, new Machine(this.#world, name));
-    }
-  }
 }
 
-class Machine {
-  readonly sandbox: Sandbox;
-  readonly healthChecks = new Map<string, () => Child>();
-  readonly #world: World;
-  readonly #running = new Map<string, Child>();
-  readonly #images = new Map<string, Image>();
-
-  constructor(world: World, name: string) {
-    this.#world = world;
-    const sharedMemory = world.place.makeDirectory(world.place.directory());
-    chmodSync(sharedMemory, 0o1777);
-    // The umask of a hardened machine, on which the scripts must set every permission themselves.
-    this.sandbox = { host: world.addHost(name), root: world.newRoot(), sharedMemory, umask: '077' };
-    const variables = { MACHINE: name, PATH: `/stand-ins:${SYSTEM_PATH}` };
-    const login = world.entryTo({ ...this.sandbox, variables, mounts: [[world.tools, '/stand-ins', 'ro']] });
-    writeScript(join(world.tools, `ssh-${name}`), login);
-  }
-
-  async systemctl(words: string[]): Promise<undefined> {
-    const [action, unit] = [words[0]!, words.at(-1)!];
-    assert.match(words.join(' '), /^(daemon-reload|(enable --quiet|disable --quiet --now|restart) \S+)$/);
-    if (action === 'restart' || action === 'disable') {
-      await this.#stop(unit);
-    }
-    if (action === 'restart') {
-      this.#running.set(unit, this.#startUnit(unit));
-    }
-  }
-
-  async docker(words: string[], directory: string): Promise<string | undefined> {
-    const line = words.join(' ');
-    const [, tag, dockerfile] = /^build --tag (\S+) --file (\S+) \.$/.exec(line) ?? [];
-    if (tag !== undefined) {
-      this.#images.set(tag, await buildImage(this.#world, join(this.sandbox.root, directory), dockerfile!));
-      return undefined;
-    }
-    const [, file = '', action, name = ''] =
-      /^compose --file (\S+) (up --detach --force-recreate|stop|run --rm -T) (\S+)$/.exec(line) ?? assert.fail(line);
-    await this.#stop(name);
-    if (action === 'stop') {
-      return undefined;
-    }
-    const { image, network_mode, entrypoint, environment, volumes, healthcheck } = await this.#serviceOf(file, name);
-    assert.equal(network_mode, 'host');
-    const mounts = volumes.map(
-      (it): Mount => [join(this.sandbox.root, it.source), it.target, it.read_only ? 'ro' : 'rw'],
-    );
-    const container = this.#images.get(image)!(this.sandbox.host, environment, mounts);
-    if (action!.startsWith('run')) {
-      return outputOf(this.#world.run(container, entrypoint));
-    }
-    this.#running.set(name, this.#world.serve(name.split('-')[0]!, container, entrypoint));
-    if (healthcheck !== undefined) {
-      this.healthChecks.set(name, () => this.#world.run(container, healthcheck.test.slice(1)));
-    }
-    return undefined;
-  }
-
-  async #stop(name: string): Promise<void> {
-    await this.#world.stop(this.#running.get(name));
-  }
-
-  async #serviceOf(file: string, name: string): Promise<ComposeService> {
-    const sandbox: Sandbox = { ...this.sandbox, mounts: [[pathOf('docker-compose'), '/tools/docker-compose', 'ro']] };
-    const config = this.#world.run(sandbox, ['docker-compose', '--file', file, 'config', '--format', 'json', name]);
-    return JSON.parse(await outputOf(config)).services[name];
-  }
-
-  #startUnit(unit: string): Child {
-    const { root } = this.sandbox;
-    const [, name, instance = ''] = /(\w+)(?:@(\d))?\.service$/.exec(unit)!;
-    const read = (path: string) => readFileSync(join(root, path), 'utf8');
-    const settings = pairsOf(read(`etc/systemd/system/${unit.replace(/@\d/, '@')}`).replaceAll('%i', instance));
-    const all = (key: string) => settings.filter(([each]) => each === key).map(([, value]) => value);
-    const temporary = all('PrivateTmp')[0] === 'yes' ? ['/tmp', '/var/tmp'] : [];
-    const sandbox: Sandbox = {
-      ...this.sandbox,
-      umask: all('UMask')[0]!,
-      user: all('User')[0]!,
-      directory: all('WorkingDirectory')[0]!,
-      isReadOnly: all('ProtectSystem')[0] === 'strict',
-      variables: Object.fromEntries([...all('Environment'), ...all('EnvironmentFile').map(read)].flatMap(pairsOf)),
-      mounts: [
-        ...all('ReadWritePaths').map((path): Mount => [join(root, path), path, 'rw']),
-        ...temporary.map((path): Mount => [this.#world.newFolder(0o1777), path, 'rw']),
-      ],
-    };
-    return this.#world.serve(name!, sandbox, all('ExecStart')[0]!.split(' '));
-  }
-}
-
-function pairsOf(text: string): [string, string][] {
-  return [...text.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name!, value!]);
+function sshScript(port: number): string {
+  return `#!/bin/bash -e
+    while [ "$1" = -o ]; do shift 2; done
+    host=$1; shift
+    [[ $* =~ \\'aeron\\ ([^\\']*)\\'$ ]] || true
+    { echo "$host \${BASH_REMATCH[1]}" >&3; read -r fault pid <&3; } 3<> /dev/tcp/127.0.0.1/${port}
+    [ -n "$pid" ] || { echo "ssh: connect to host $host port 22: No route to host" >&2; exit 255; }
+    umask ${UMASK}
+    set -- nsenter --target $pid --mount --net --root --wd /usr/bin/env -i MACHINE=$host PATH=/stand-ins:${SYSTEM_PATH} sh -c "$*"
+    case $fault in
+      none) exec "$@" ;;
+      before) echo 'injected fault' >&2; exit 1 ;;
+      after) "$@" > /dev/null; echo 'injected fault' >&2; exit 255 ;;
+    esac\n`;
 }

@@ -32,16 +32,25 @@ export class Project {
   readonly packages: string;
   readonly #place: Place;
 
-  private constructor(place: Place, parent: string) {
+  private constructor(place: Place) {
+    const parent = mkdtempSync(join(tmpdir(), 'aeron-project-'));
+    place.undoWhateverHappens(() => rmSync(parent, { recursive: true, force: true }));
     this.#place = place;
     this.folder = join(parent, 'tickets');
     this.packages = join(parent, 'production');
   }
 
+  /** Has only aeron-ts and its bundler. */
+  static createEmpty(place: Place): Project {
+    const project = new Project(place);
+    mkdirSync(project.packages);
+    install(project.pathOf('node_modules'), ['esbuild']);
+    return project;
+  }
+
   static async create(place: Place, template: Template): Promise<Project> {
-    const parent = mkdtempSync(join(tmpdir(), 'aeron-project-'));
-    place.undoWhateverHappens(() => rmSync(parent, { recursive: true, force: true }));
-    const project = new Project(place, parent);
+    const project = new Project(place);
+    const parent = dirname(project.folder);
     // Without a package.json beside it, this counts as installed from a registry, and `aeron new` need not pack it again.
     install(join(parent, 'node_modules'), []);
     await outputOf(project.start(STEPS[0]!.replace(/shop$/, template), {}, parent));
@@ -77,6 +86,12 @@ export class Project {
   write(file: string, text: string): void {
     mkdirSync(dirname(this.pathOf(file)), { recursive: true });
     writeFileSync(this.pathOf(file), text);
+  }
+
+  /** Leaves out the empty ones. */
+  writeVariables(file: string, variables: Readonly<Record<string, string>>): void {
+    const pairs = Object.entries(variables).filter(([, value]) => value);
+    this.write(file, pairs.map((pair) => `${pair.join('=')}\n`).join(''));
   }
 }
 

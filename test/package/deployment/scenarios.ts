@@ -8,7 +8,7 @@ import { openSite, type Site } from './site.ts';
 const sites = new WeakMap<object, Site>();
 
 /** Raises a number in the state of the ledger or the position keeper. */
-async function raise(deployment: Deployment): Promise<{ before: number; after: number }> {
+export async function raise(deployment: Deployment): Promise<{ before: number; after: number }> {
   const { world, template } = deployment;
   if (template === 'clustered-service') {
     const [, added, total] = /grown by (\d+) to (\d+)/.exec(await deployment.onLaptop('node build/client.js 0.2'))!;
@@ -29,8 +29,8 @@ export const LOSS: Scenario = {
     const { world, runtime } = deployment;
     await deployment.up();
     const { after } = await raise(deployment);
-    // It uploads the rest when it stops.
-    assert.equal(await world.stop(world.service('backup').child), 0);
+    // They upload the rest when they stop.
+    assert.deepEqual(await Promise.all(world.servicesOf('backup').map(({ child }) => world.stop(child))), [0, 0]);
     await runtime.destroy();
     await deployment.restore();
     assert.equal((await raise(deployment)).before, after);
@@ -41,7 +41,7 @@ export const LIFE: Scenario = {
   title: 'is updated, loses nothing in failed or needless restores, and goes back in time',
   async run(deployment, test) {
     const { world } = deployment;
-    const members = () => [...world.services].filter(({ name }) => name === 'member');
+    const members = () => world.servicesOf('member');
     await deployment.up();
     const first = await raise(deployment);
     const time = new Date().toISOString();
@@ -75,15 +75,16 @@ export const LIFE: Scenario = {
       assert.match(refused.output, /was written with the backup key .* was not stopped and keeps its data/s);
       assert(running.every(({ child }) => !child.ended));
 
-      // The key becomes wrong after the check.
-      world.project.write('changing.key', world.project.read('credentials/backup/restore.key'));
-      const failed = deployment.startRestore('--key changing.key');
-      await until('the cluster stops', () => failed.ended || world.services.size < running.length);
-      world.project.write('changing.key', world.project.read('other/backup/restore.key'));
+      // The store becomes unreadable after the check.
+      const failed = deployment.startRestore();
+      await failed.line(/^Stopping/, 300_000);
+      await until('the backups stop', () => running.every(({ name, child }) => name !== 'backup' || child.ended));
+      deployment.gate.isOpen = false;
+      await failed.line(/^Starting member/, 300_000);
+      deployment.gate.isOpen = true;
       assert.equal(await failed.exit(300_000), 1);
-      assert.match(failed.output, /is stopped.* run: deploy\/production\/up/);
+      assert.match(failed.output, /No data was replaced\. tickets-production is running again/);
       await deployment.checkSecrets();
-      await deployment.up();
       await continues();
     });
 

@@ -12,6 +12,8 @@ import type { Project } from './project.ts';
 import { relay } from './relay.ts';
 
 export const SYSTEM_PATH = '/tools:/usr/sbin:/usr/bin';
+/** Longer than any test. */
+export const LIFETIME_MS = 3_600_000;
 /** conda-forge's Node.js loads its libraries from `../lib` or `./lib`. */
 const NODE_LIBRARIES: Mount[] = existsSync(join(process.execPath, '../../conda-meta'))
   ? [[join(process.execPath, '../../lib'), '/tools/lib', 'ro']]
@@ -41,7 +43,7 @@ export interface Runtime {
   destroy(): Promise<void>;
 }
 
-interface Service {
+export interface Service {
   /** That of its process in package.json. */
   readonly name: string;
   readonly child: Child;
@@ -63,6 +65,8 @@ export class World {
   /** Rejects when a service exits by itself, or a stand-in fails in the background. */
   readonly failure: Promise<never>;
   fail!: (error: unknown) => void;
+  /** Lets services exit by themselves. */
+  toleratesCrashes = false;
   readonly #hosts: Hosts;
   readonly #standIns = new Map<string, StandIn>();
   #count = 0;
@@ -176,14 +180,20 @@ export class World {
   serve(name: string, sandbox: Sandbox, command: readonly string[]): Child {
     const service = { name, sandbox, child: this.run(sandbox, command) };
     this.services.add(service);
-    service.child
-      .exit(3_600_000)
-      .then((code) => this.services.has(service) && this.fail(new Error(`${service.child.name} exited with ${code}`)));
+    service.child.exit(LIFETIME_MS).then((code) => {
+      if (this.services.delete(service) && !this.toleratesCrashes) {
+        this.fail(new Error(`${service.child.name} exited with ${code}`));
+      }
+    });
     return service.child;
   }
 
   service(name: string): Service {
-    return [...this.services].findLast((each) => each.name === name)!;
+    return this.servicesOf(name).at(-1)!;
+  }
+
+  servicesOf(name: string): Service[] {
+    return [...this.services].filter((each) => each.name === name);
   }
 
   async stop(child: Child | undefined, signal: NodeJS.Signals = 'SIGTERM'): Promise<number | undefined> {
@@ -228,6 +238,6 @@ function createMountPoint(source: string, path: string): void {
   }
 }
 
-function quoted(...words: string[]): string {
+export function quoted(...words: string[]): string {
   return words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ');
 }
