@@ -19,13 +19,20 @@ const SERVER = `import { connect, serve } from 'aeron-ts/kit';
   await client.close();
   await member.close();`;
 
+/** `up` ends at the push, once the image is built. */
+const DOCKER = `#!/bin/sh
+  [ $1 = build ] || { echo no registry >&2; exit 1; }
+  shift
+  exec ${BUILDAH} build --pull-never --tag shop "$@"`;
+
 /** Commits this machine's Node.js, with its libraries and without npm, under the name of the base image. */
 const CREATE_BASE = `
   base=$(${BUILDAH} mount $(${BUILDAH} from --name base scratch))
   install -D ${process.execPath} $base/usr/local/bin/node
   install -D /usr/bin/env $base/usr/bin/env
   install -d -m 1777 $base/tmp
-  for file in $(ldd ${process.execPath} /usr/bin/env ${ROOT}/node_modules/@koromix/*/linux_${process.arch}/*.node | grep -o '/[^ ]* '); do
+  # Node.js comes last, because it may bring newer libraries.
+  for file in $(ldd /usr/bin/env ${ROOT}/node_modules/@koromix/*/linux_${process.arch}/*.node ${process.execPath} | grep -o '/[^ ]* '); do
     case $file in */ld-linux*) install -D $file $base$file ;; *) install -D -t $base/usr/lib $file ;; esac
   done
   ${BUILDAH} config --env PATH=/usr/local/bin:/usr/bin base
@@ -46,6 +53,8 @@ it('builds and runs the generated Dockerfile, for a project with a workspace and
     {
       ...packageAt('hooks', { bin: 'index.js' }, '#!/bin/sh\n'),
       ...packageAt('packages/pricing', {}, 'exports.fee = 2;'),
+      '../bin/kubectl': '#!/bin/sh\n[ $1 != config ] || echo test',
+      '../bin/docker': DOCKER,
       'shop.js': SERVICE,
       'build/server.js': SERVER,
     },
@@ -59,9 +68,10 @@ it('builds and runs the generated Dockerfile, for a project with a workspace and
     ${aeron} credentials init
     ${aeron} target add production 127.0.0.1:9000
     ${CREATE_BASE}`);
-  await project.sh('npm run build');
-  const { archive } = await project.build();
-  await withoutNetwork(`${BUILDAH} build --pull-never --tag shop --file deploy/production/Dockerfile - < ${archive}`);
+  await assert.rejects(
+    withoutNetwork('chmod +x ../bin/*; PATH=$PWD/../bin:$PATH IMAGE=localhost/shop deploy/production/up kubernetes'),
+    /docker push failed: no registry/,
+  );
 
   const output = await withoutNetwork(`install -d -o 1000 ../data ../shm
     ${BUILDAH} from --pull-never --name member shop
