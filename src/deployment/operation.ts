@@ -83,6 +83,9 @@ export class Operation implements OperationParts {
 
   async installSource(): Promise<void> {
     const version = await this.source.build(this.inventory.architectures);
+    if (this.version === version.id) {
+      return;
+    }
     this.operator.report(`Installing version ${version.id}.`);
     await this.runtime.install(version);
     this.version = version.id;

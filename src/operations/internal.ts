@@ -1,5 +1,6 @@
 export { backupsIn, withTemporaryDirectory } from './backup-folder.ts';
 export { packageRootOf } from './build-release.ts';
+export { isCaught, isNamed, propertyOf, walk } from './bundle-syntax.ts';
 export { ClusterHealth, type Survey } from './cluster-health.ts';
 export { parseAddresses } from './connection.ts';
 export { type BackupEvents, BackupStore } from './continuous/mod.ts';

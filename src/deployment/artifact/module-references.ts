@@ -1,5 +1,5 @@
 import type { AnyNode } from 'acorn';
-import { isCaught, isNamed, propertyOf, walk } from '../../operations/bundle-syntax.ts';
+import { isCaught, isNamed, propertyOf, walk } from '../../operations/internal.ts';
 
 const BRANCH = /Function|^(If|Switch|For|While|Conditional|Logical|Catch|ClassBody|AssignmentPattern)/;
 /** The options, variables and functions whose URL is code for Node.js. Another one may be a script for browsers. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { callerOf } from '../../kit/client/mod.ts';
 import { fingerprintOf, haveSameProgram, parseRelease, type Release, variantsOf } from '../../kit/code/release/mod.ts';
-import type { ServiceFacts } from '../../kit/encoding/mod.ts';
+import { COMPARING_IMAGES, type ServiceFacts } from '../../kit/encoding/mod.ts';
 import { acceptedBy, declarationOf, reportLines, undeclaredIn } from '../../kit/host/mod.ts';
 import {
   ClusterAdmin,
@@ -58,6 +58,11 @@ export function status({ members, signal }: TaskContext): Promise<CodeStatus> {
 export async function review(context: TaskContext, { earlier, compare }: ReviewRequest): Promise<Review> {
   const own = ownRelease()!;
   const { active, runsOwn, isDeployedByUp, upgrade } = await status(context);
+  // Only afterwards does a pending upgrade mean that the code has changed.
+  if (earlier === undefined && upgrade?.reason.startsWith(COMPARING_IMAGES)) {
+    await setTimeout(500, undefined, { signal: context.signal });
+    return review(context, { compare });
+  }
   const isNew = earlier === undefined ? upgrade !== undefined : !isSameProgram(own, earlier);
   if (runsOwn || !(isNew || isDeployedByUp)) {
     return { isChange: false };

@@ -60,7 +60,7 @@ export { type FormatRule, hasRule, type LogFormat, NEWEST_FORMAT } from './log-f
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
 export { requestsStamp, withStampRequest } from './query-stamp.ts';
 export { roughLength } from './rough-length.ts';
-export { type ServiceFacts, timelineOf, type UpgradeFacts } from './service-facts.ts';
+export { COMPARING_IMAGES, type ServiceFacts, timelineOf, type UpgradeFacts } from './service-facts.ts';
 export { areEqual, difference, show } from './show.ts';
 export { decodeSkipMessage, encodeSkipMessage, isPlace, type SkipMessage } from './skip-messages.ts';
 export { parseSlotKey, type SlotKey, slotKey } from './slot-key.ts';

@@ -36,6 +36,9 @@ export function timelineOf(identity: ServiceFacts['identity']): string | undefin
   return identity && `${identity.clusterId}.${identity.timeline}`;
 }
 
+/** Begins the `reason` while the leader does not know yet whether its image asks for a switch. */
+export const COMPARING_IMAGES = 'the leader compares';
+
 /** How far the switch to the next version has got. */
 export interface UpgradeFacts {
   readonly version: number;

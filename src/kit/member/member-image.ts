@@ -14,6 +14,7 @@ import {
   rulesOf,
   withRules,
 } from '../code/release/mod.ts';
+import { COMPARING_IMAGES } from '../encoding/mod.ts';
 import {
   type Activation,
   type Image,
@@ -93,7 +94,7 @@ export class MemberImage implements Image {
       return likeness;
     };
     const request = this.#decide({ table, active, directory, isLeader, compare });
-    const reason = `the leader compares ${nameOfRelease(own.hash)} with the last image`;
+    const reason = `${COMPARING_IMAGES} ${nameOfRelease(own.hash)} with the last image`;
     return isPending ? { isPending, facts: { version: own.version, stage: 'waiting', reason } } : request;
   }
 
