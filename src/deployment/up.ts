@@ -163,8 +163,14 @@ class Update {
       return earlier();
     } catch (cause) {
       operator.signal.throwIfAborted();
+      // An exit may be why another step has failed.
+      const exit =
+        this.#supervisor.failed.size > 0 ? undefined : await this.#supervisor.checkRunning().catch(messageOf);
       const outcome = await this.#switches.undo(() => this.#reasonToStay());
-      throw failure([messageOf(cause), ...outcome, 'Fix the cause, and repeat the command.'].join('\n'), { cause });
+      throw failure(
+        [messageOf(cause), ...(exit ? [exit] : []), ...outcome, 'Fix the cause, and repeat the command.'].join('\n'),
+        { cause },
+      );
     }
   }
 

@@ -13,7 +13,7 @@ import {
 } from '../../operations/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { readManifest } from '../artifact/manifest.ts';
-import type { TaskContext } from './tasks.ts';
+import type { TaskContext } from './context.ts';
 
 /** Outlasts the upload that an interrupted run has abandoned. */
 const BUSY_SECONDS = 30;

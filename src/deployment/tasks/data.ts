@@ -9,7 +9,7 @@ import {
 } from '../../operations/internal.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { failure } from '../program.ts';
-import type { TaskContext } from './tasks.ts';
+import type { TaskContext } from './context.ts';
 
 const DATA = 'data';
 

@@ -1,18 +1,11 @@
-import type { WhatIf } from '../../kit/history/mod.ts';
 import { ClusterAdmin, ClusterHealth, type Survey } from '../../operations/internal.ts';
 import { type Manifest, readManifest } from '../artifact/manifest.ts';
 import { deploy, review, status } from './code.ts';
+import type { TaskContext } from './context.ts';
 import { check, stage, stored, swap } from './data.ts';
 
 /** Begins the last line of a task's output, which has its `TaskOutcome` as JSON. */
 export const OUTCOME = 'aeron-task-outcome ';
-
-export interface TaskContext {
-  readonly members: readonly string[];
-  readonly signal: AbortSignal;
-  readonly print: (text: string) => void;
-  readonly printComparison: (comparison: WhatIf) => void;
-}
 
 export interface TaskRequest {
   readonly name: keyof Tasks;
