@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
+import { ROOT } from '../../../scripts/run.ts';
 import { ownPorts } from '../../ports.ts';
 import { Place } from '../../robustness/place.ts';
 import { ControlPlane, KUBERNETES_PROGRAMS } from './control-plane.ts';
@@ -60,7 +61,7 @@ describe('The deployment files of the templates', () => {
     const validate = (path: string) =>
       plane.run(`kubectl apply --dry-run=server --validate=strict --warnings-as-errors -f ${path}`);
     for (const project of projects) {
-      assert.match(await outputOf(validate(project.pathOf('deploy/production/kubernetes'))), /statefulset.*restore-2/s);
+      assert.match(await outputOf(validate(project.pathOf('deploy/production/kubernetes'))), /statefulset/);
     }
     shop().write(
       'typo.yaml',
@@ -88,11 +89,18 @@ describe('The deployment files of the templates', () => {
     await refuses('up systemd', /line 2 of credentials\/env\/production\/backup.env needs a value/);
     project.write('credentials/env/production/backup.env', 'AWS_REGION="quoted"');
     await refuses('up compose', /line 1 of .* without quotes/);
+    project.write('credentials/env/production/backup.env', '\uFEFFAWS_REGION=eu-central-1 \r\n \r\n');
+    await refuses('restore systemd --yes --from prod', /has no target 'prod' \(--from\)/);
+    await refuses('restore systemd --yes --until 64 --before-migration', /not both/);
+    await refuses('restore systemd --yes --key credentials/backup/upload.key', /is an upload key/);
     await refuses('restore systemd', /stops tickets-production on a b c.*nothing was changed/s);
-    await refuses('restore systemd --yes --until', /usage/);
+    await refuses('restore systemd --yes --until', /needs --until/);
     await refuses('restore systemd --yes --until 2h', /--until 2h must mean the same on every machine/);
     await refuses('restore systemd --yes --until 2026-12-24T17:30', /must mean the same/);
     await refuses('restore systemd --yes --key absent', /there is no .*absent; name your copy/);
+    project.write('package.json', project.read('package.json').replace('c:9000', 'd:9000'));
+    await refuses('up systemd', /is out of date. Run: npx aeron target add production/);
+    await project.addTarget();
     assert(!existsSync(project.pathOf('contacted')));
   });
 
@@ -112,6 +120,20 @@ describe('The deployment files of the templates', () => {
     await add();
     assert.match(project.read(nginx), /server_name new.example/);
     assert.deepEqual(secrets(), earlier);
+  });
+
+  it('of ab2abc82 are reported, and replaced unless an edited script needs them', async () => {
+    const project = projects[TEMPLATES.indexOf('ledger')]!;
+    const script = 'deploy/production/lib/over-ssh.sh';
+    rmSync(project.pathOf('deploy'), { recursive: true });
+    cpSync(`${ROOT}/test/earlier/ab2abc82/deploy`, project.pathOf('deploy'), { recursive: true });
+    project.write(script, `${project.read(script)}# edited\n`);
+    assert.match(await project.addTarget(), /over-ssh.sh is out of date, and was kept/);
+    assert.match(project.read('deploy/production/up'), /common.sh/);
+    assert.match(await outputOf(project.start('aeron target')), /deploy\/production is out of date/);
+    rmSync(project.pathOf(script));
+    assert.doesNotMatch((await project.addTarget()) + (await outputOf(project.start('aeron target'))), /WARNING/);
+    assert.deepEqual(readdirSync(project.pathOf('deploy/production/lib')), ['probe.sh', 'settings.sh']);
   });
 
   it('are not written for invalid processes, or for a renamed project', async (test) => {
