@@ -165,7 +165,7 @@ const MODULES: Readonly<Record<string, Module>> = {
     access: 'node',
     libraries: ['acorn', 'age-encryption', 'aws4fetch', 'esbuild'],
   },
-  deployment: { imports: 'all', folders: 'artifact tasks machines kubernetes', access: 'node' },
+  deployment: { imports: 'all', folders: 'artifact tasks machines kubernetes', access: 'node', libraries: ['acorn'] },
   dev: { imports: 'all', access: 'node', libraries: ['esbuild'] },
   simulation: { imports: 'all', folders: 'transport archive cluster standby testing' },
   cli: {
