@@ -53,7 +53,9 @@ class Restore {
     const earlier = history.restore?.wish === wish && history.restore.hasSwapped ? history.restore : undefined;
     // A restored cluster that serves may have acknowledged calls, so it is not restored a second time.
     if (earlier !== undefined && (await this.#supervisor.unready(members)).length < members.length) {
-      operator.report('The last run has restored this backup already. Starting what it has left stopped.');
+      operator.report(
+        'The last run has restored this backup already, so this one only finishes it. Another run would restore it anew.',
+      );
       await this.#useVersion(earlier.version);
     } else {
       const point = await this.#step(() => this.#check(), `${deployment.name} was not stopped and keeps its data.`);
@@ -71,8 +73,11 @@ class Restore {
       await this.#start(instances, () => operation.version);
       await (await ServiceCode.of(operation)).activate(true);
       await this.#supervisor.checkSteady();
-      await operation.finish(instances);
     }, `The data is restored. Repeat the command, or if the program needs a fix, run deploy/${deployment.target}/up.`);
+    // An error would invite a repeat, which restores again if only the answer was lost.
+    await operation.finish(instances).catch((error) => {
+      operator.report(`WARNING: ${messageOf(error)}\nThe restore is complete, and the next \`up\` cleans up after it.`);
+    });
   }
 
   async #step<Result>(run: () => Promise<Result>, consequence: string): Promise<Result> {
@@ -186,7 +191,10 @@ class Restore {
         () => (running.length > 0 ? 'is running again' : 'is stopped, as before'),
         (error) => `did not start again (${messageOf(error)}); to start it, run deploy/${deployment.target}/up`,
       );
-      throw failure(`${messageOf(cause)}\nNo data was replaced. ${deployment.name} ${outcome}.`, { cause });
+      throw failure(
+        `${messageOf(cause)}\nNo data was replaced. ${deployment.name} ${outcome}. You can delete any data/restoring* that is left.`,
+        { cause },
+      );
     }
   }
 

@@ -31,7 +31,7 @@ async function withEachFault(
       const machines = await prepare();
       const message = await run(machines, { fault: { at, kind } }).then(() => 'success', String);
       try {
-        assert.notEqual(message, 'success');
+        assert(message !== 'success' || /WARNING: planted/.test(machines.output.join()));
         await check(machines, { step, kind, at }, message);
         assert.deepEqual(machines.violations, []);
       } catch (cause) {
@@ -248,11 +248,11 @@ describe('restore', () => {
           await assert.rejects(up(machines.parts('old', OLD)), /repeat deploy\/production\/restore/);
         }
         const served = machines.isServing && dataOf()[0];
-        await restoreCluster(machines.parts('new', NEW), LATEST);
+        if (message !== 'success') await restoreCluster(machines.parts('new', NEW), LATEST);
         assert.deepEqual(machines.running(), ['old']);
         assert.match(dataOf().join(), /^restored at \d+$/);
         assert(machines.disks.every(({ aside }) => aside.includes('original')));
-        if (served && served !== 'original' && !step.startsWith('record')) {
+        if (served && served !== 'original') {
           assert.deepEqual(dataOf(), [served], 'calls to the restored cluster were set aside');
         }
       },
