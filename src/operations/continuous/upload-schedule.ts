@@ -35,8 +35,12 @@ export class UploadSchedule {
    * age, also for a standby.
    */
   dueMs(isStandby: boolean): number {
-    const { completeMs = -Infinity } = this;
-    const regularMs = Math.max(completeMs, Math.min(completeMs, this.#uploadedMs) + INTERVAL_MS);
+    if (this.completeMs === undefined) {
+      return -Infinity;
+    }
+    // Nothing is read during an upload, so counting from `completeMs` would take over early after every overlap.
+    const sinceMs = Math.min(this.#ends[0]?.timeMs ?? Infinity, this.#uploadedMs);
+    const regularMs = Math.max(this.completeMs, sinceMs + INTERVAL_MS);
     return Math.min(regularMs, this.#fullMs) + (isStandby ? TAKEOVER_MS : 0);
   }
 

@@ -9,13 +9,14 @@ import { BackedUpMembers, SNAPSHOT } from './backed-up-members.ts';
 
 const NEVER = new Promise<void>(() => {});
 
-/** Starts two backups at the same instant. An upload takes a second. */
+/** Starts two backups at the same instant. */
 async function startPair(three: BackedUpMembers) {
   const { scheduler } = three.cluster.members[0]!.host.process('timer').platform;
   const options = { snapshotTakeoverMs: 30_000 };
   const machines = [await three.machine(options), await three.machine(options)];
   const pair = {
     uploaders: machines.map(({ uploader }) => uploader),
+    uploadMs: 1000,
     /** The last one to upload log. */
     active: machines[0]!.uploader,
     fault: (_name: string, _uploader: Uploader): Promise<void> | undefined => undefined,
@@ -29,7 +30,10 @@ async function startPair(three: BackedUpMembers) {
   };
   three.delay = (name, uploader) => {
     pair.active = name.includes('/log/') ? uploader : pair.active;
-    return pair.fault(name, uploader) ?? new Promise((resolve) => scheduler.after(1000, resolve, { keepAlive: true }));
+    return (
+      pair.fault(name, uploader) ??
+      new Promise((resolve) => scheduler.after(pair.uploadMs, resolve, { keepAlive: true }))
+    );
   };
   const running = machines.map(({ uploader, connection }) => uploader.follow(connection));
   await three.settle(5 * SECOND_NS);
@@ -93,6 +97,18 @@ describe('Two continuous backups', () => {
     await pair.stop(...others);
     assert.equal(await three.restorable(), three.commitPosition);
     assert.deepEqual(three.warnings, []);
+  });
+
+  it('stop overlapping once uploads take less than two seconds again', async () => {
+    const three = await BackedUpMembers.start();
+    const pair = await startPair(three);
+    pair.uploadMs = 3000;
+    await keepCalling(three, 12, []);
+    pair.uploadMs = 1500;
+    await keepCalling(three, 1, []);
+    const position = three.commitPosition;
+    await keepCalling(three, 22, []);
+    assertStoredOnce(three, position);
   });
 
   it('store full chunks once, and the rest when both are stopped', async () => {
