@@ -110,7 +110,8 @@ export class Machine {
       }),
       `echo ${manager.format} > ${this.#opt}/format; sync -f . ${etc}; touch .installed; sync .`,
     ];
-    await this.ssh.change('install', 'eval "$(cat)"', { input: script.join('\n') });
+    // With the braces, bash runs nothing of a script that a lost connection has cut short, perhaps within a path.
+    await this.ssh.change('install', 'eval "$(cat)"', { input: ['{', ...script, '}'].join('\n') });
     this.#contents = { ...contents, versions: [...contents.versions, id] };
   }
 
@@ -181,6 +182,7 @@ export class Machine {
         ${this.#select(version)}
         ln -sfn $folder ${opt}/current
         for process in ${this.#processes.join(' ')}; do
+          [ -d ${etc}/versions/$version/$process ] || continue
           mkdir -p ${etc}/$process; rm -f ${etc}/$process.env
           ln -sf ${etc}/versions/$version/$process/*.key ${etc}/$process/
         done
