@@ -43,6 +43,8 @@ const FLAGS: Readonly<Record<string, string>> = {
   restore: 'to members until timeline before-migration yes check service timeout key',
   recover: 'to confirm members',
   standby: 'dir service address credentials',
+  up: 'rollback yes no-compare target',
+  'restore-cluster': 'until before-migration timeline from key yes target',
   rollout: 'replace service replay from timeout check credentials',
   gateway:
     'listen service origins responses deadline tls-cert tls-key jwt-keys jwt-issuer jwt-audience jwt-claims allow-anonymous authenticate credentials',
