@@ -20,7 +20,7 @@ import {
   versionOf,
   type Workload,
 } from './objects.ts';
-import { TaskPods } from './task-pods.ts';
+import { TASK_LABEL, TaskPods } from './task-pods.ts';
 import { APPLY_ON_SERVER, Versions } from './versions.ts';
 
 const REPOSITORY = /^([A-Za-z0-9.-]+(:[0-9]+)?\/)?[a-z0-9][a-z0-9._/-]*$/;
@@ -169,7 +169,7 @@ export class KubernetesRuntime implements Runtime {
       );
     }
     if (instances.length > 0) {
-      await this.#kubectl.waitForExit(`app in (${instances.map(({ process }) => process)})`);
+      await this.#kubectl.waitForExit(`app in (${instances.map(({ process }) => process)}),!${TASK_LABEL}`);
     }
   }
 

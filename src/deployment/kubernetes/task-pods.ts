@@ -16,7 +16,7 @@ import {
 import type { Versions } from './versions.ts';
 
 /** Its value is the member whose volume the pod has, or SCRATCH. */
-const TASK_LABEL = 'aeron-ts/task';
+export const TASK_LABEL = 'aeron-ts/task';
 const SCRATCH = 'scratch';
 const WITH_VOLUME = `${TASK_LABEL},${TASK_LABEL}!=${SCRATCH}`;
 /** Ends the idle pods of a run that was killed, unless the next run deletes them sooner. */

@@ -60,8 +60,6 @@ interface RunningPod {
 /** Stands in for the scheduler, the nodes and the registry: runs the pods that real controllers create, each at a new address. */
 export class Kubelet implements Runtime {
   readonly variables: NodeJS.ProcessEnv;
-  /** Otherwise, a container that exits by itself fails the test. */
-  toleratesCrashes = false;
   /** Each deletion of the pod of a running member, with the number of members that were left ready. */
   readonly disruptions: { name: string; othersReady: number }[] = [];
   /** The names of pods that remain after their deletion, as during a long shutdown. */
@@ -290,7 +288,7 @@ export class Kubelet implements Runtime {
     };
     const command = container.command.map((word) => word.replace(/\$\((\w+)\)/g, (_, name) => variables[name]!));
     const launch = () =>
-      spec.restartPolicy === 'Never' || this.toleratesCrashes
+      spec.restartPolicy === 'Never'
         ? this.#world.run(sandbox, command)
         : this.#world.serve(container.name, sandbox, command);
     const initial = { restartCount: 0, restartAtMs: undefined, probeAtMs: 0, isReady: false, isStopping: false };

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
+import type { Child } from '../../interop/child.ts';
 import { testDeployment } from './deployment.ts';
 import { eventually } from './https.ts';
 import { Kubelet } from './kubelet.ts';
+import { LIFETIME_MS } from './world.ts';
 
 /** Longer than the StatefulSet's minReadySeconds, after which a controller would go on. */
 const HOLD_MS = 15_000;
@@ -13,7 +15,8 @@ testDeployment('ledger', 'kubernetes', {
     const { world, runtime: kubelet } = deployment;
     assert(kubelet instanceof Kubelet);
     const images = async () => (await kubelet.pods('member')).map(({ spec }) => spec.containers[0].image);
-    await deployment.up();
+    const succeeds = async (up: Child) => assert.equal(await up.exit(LIFETIME_MS), 0, up.output);
+    await succeeds(deployment.startUp());
 
     for (const down of ['member-0', 'member-1', 'member-2']) {
       const [earlier] = await images();
@@ -21,17 +24,17 @@ testDeployment('ledger', 'kubernetes', {
       await eventually(async () => assert.equal((await kubelet.readyMembers()).length, 2));
       kubelet.disruptions.length = 0;
       world.project.write('credentials/env/production/member.env', `AERON_CLUSTER_JOIN=true\nROUND=${down}\n`);
-      const hold = async () => {
-        await eventually(async () => assert((await images()).some((image) => image !== earlier)));
-        await setTimeout(HOLD_MS);
-        assert.deepEqual(
-          kubelet.disruptions,
-          [],
-          `members were stopped while ${down} was down: ${JSON.stringify(kubelet.disruptions)}`,
-        );
-        kubelet.release(down);
-      };
-      await Promise.all([deployment.up(), hold()]);
+      const up = deployment.startUp();
+      await up.line(/Starting member/, LIFETIME_MS);
+      await eventually(async () => assert((await images()).some((image) => image !== earlier)));
+      await setTimeout(HOLD_MS);
+      assert.deepEqual(
+        kubelet.disruptions,
+        [],
+        `members were stopped while ${down} was down: ${JSON.stringify(kubelet.disruptions)}`,
+      );
+      kubelet.release(down);
+      await succeeds(up);
 
       test.diagnostic(`with ${down} down: ${JSON.stringify(kubelet.disruptions)}`);
       assert.deepEqual(
@@ -43,10 +46,12 @@ testDeployment('ledger', 'kubernetes', {
     }
 
     const working = await images();
-    kubelet.toleratesCrashes = true;
+    world.toleratesCrashes = true;
     kubelet.disruptions.length = 0;
     world.project.write('credentials/env/production/member.env', 'NODE_OPTIONS=--require=/absent\n');
-    await assert.rejects(deployment.up(), /Cannot find module.*Every process has its earlier version/s);
+    const broken = deployment.startUp();
+    assert.equal(await broken.exit(LIFETIME_MS), 1);
+    assert.match(broken.output, /Cannot find module.*Every process has its earlier version/s);
     assert(kubelet.disruptions.every(({ othersReady }) => othersReady === 2));
     await kubelet.kubectl('delete pod member-1');
     await eventually(async () => assert.equal((await kubelet.readyMembers()).length, 3));

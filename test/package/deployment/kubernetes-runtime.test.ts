@@ -54,7 +54,7 @@ describe('The Kubernetes runtime, with a real API server and controllers', { ski
   before(async () => {
     world = new World(place, await Project.create(place, 'ledger'));
     kubelet = await new Kubelet(world).start();
-    kubelet.toleratesCrashes = true;
+    world.toleratesCrashes = true;
     Object.assign(process.env, kubelet.variables, { PATH: `${world.tools}:${process.env['PATH']}` });
   });
   afterEach(async () => {
