@@ -1,3 +1,4 @@
+import { messageOf } from '../agrona/internal.ts';
 import { nameOfRelease } from '../kit/host/mod.ts';
 import { COMPARISON_MS, waitUntil } from '../operations/internal.ts';
 import type { Manifest } from './artifact/manifest.ts';
@@ -35,7 +36,14 @@ export class ServiceCode {
   async review(earlier: Instance | undefined, compare: boolean): Promise<void> {
     const { runtime, operator } = this.#operation;
     const { isKit, release } = this.#manifest;
-    this.#initial = isKit ? await this.#status() : undefined;
+    try {
+      this.#initial = isKit ? await this.#status() : undefined;
+    } catch (cause) {
+      throw failure(
+        `${messageOf(cause)}\nIf the service needs this version in order to work, stop all members first.`,
+        { cause },
+      );
+    }
     if (release === undefined || this.#initial!.runsOwn) {
       return;
     }

@@ -154,10 +154,13 @@ class Update {
         compare,
       );
       if (this.#wasServing) {
-        await this.#startClients(({ process }) => process === 'backup' || deployment.workers.includes(process));
+        await this.#startClients(
+          (it) => ['backup', ...deployment.workers].includes(it.process) && !this.#isFailingBackup(it),
+        );
       }
       await this.#restartMembers();
       await this.#code.activate(earlier().length === 0 && survey.members.length === members.length);
+      await this.#startClients((it) => !this.#isFailingBackup(it));
       await this.#startClients(() => true);
       await this.#supervisor.checkSteady();
       return earlier();
@@ -166,7 +169,8 @@ class Update {
       // An exit may be why another step has failed.
       const exit =
         this.#supervisor.failed.size > 0 ? undefined : await this.#supervisor.checkRunning().catch(messageOf);
-      const outcome = await this.#switches.undo(() => this.#reasonToStay());
+      const failed = [...this.#supervisor.failed];
+      const outcome = await this.#switches.undo(() => this.#reasonToStay(failed));
       throw failure(
         [messageOf(cause), ...(exit ? [exit] : []), ...outcome, 'Fix the cause, and repeat the command.'].join('\n'),
         { cause },
@@ -174,7 +178,16 @@ class Update {
     }
   }
 
-  async #reasonToStay(): Promise<string | undefined> {
+  /** An outage of the store must not keep a fix from the other processes. */
+  #isFailingBackup(instance: Instance): boolean {
+    const { version, isReady } = this.#before.get(instance)!;
+    return instance.process === 'backup' && version !== undefined && !isReady;
+  }
+
+  async #reasonToStay(failed: readonly Instance[]): Promise<string | undefined> {
+    if (failed.length > 0 && failed.every((it) => this.#isFailingBackup(it))) {
+      return 'The backup was failing before.';
+    }
     if (!this.#wasServing) {
       return 'The cluster was not serving before.';
     }

@@ -156,6 +156,22 @@ describe('up', () => {
     );
   });
 
+  it('updates all but the backup while the store is down', async () => {
+    const machines = await deployed();
+    machines.isStoreDown = true;
+    await assert.rejects(up(machines.parts('new', OLD)), /not ready: backup.*was failing before/s);
+    assert.deepEqual(machines.running(/member|gateway|worker/), ['new']);
+  });
+
+  it('says how to update a service that does not answer', async () => {
+    const machines = await deployed();
+    machines.hungVersion = 'old';
+    await assert.rejects(up(machines.parts('new', OLD)), /stop all members first/);
+    for (const id of machines.hosts.keys()) machines.stopMember(id);
+    await up(machines.parts('new', OLD));
+    assert.deepEqual(machines.running(), ['new']);
+  });
+
   it('loses data only with consent', async () => {
     const machines = await deployed();
     const program = { ...NEW, losesData: true };

@@ -45,6 +45,9 @@ export class TestMachines {
   /** The time of the last entry that a restore finds. */
   pointMs = 0;
   hasBackup = false;
+  isStoreDown = false;
+  /** The version with which the service answers no call. */
+  hungVersion: string | undefined;
   readonly #programs = new Map<string, Program>();
   readonly #processes = new Map<string, { version: string; startMs: number | undefined }>();
   readonly #installed = new Set<string>();
@@ -210,7 +213,7 @@ export class TestMachines {
     const ageMs = this.#ageOf(key);
     const passes =
       memberId === undefined
-        ? this.#answering.length > 0
+        ? this.#answering.length > 0 && !(this.isStoreDown && key.startsWith('backup'))
         : this.#answering.includes(memberId) && this.listed.get(memberId) === machine;
     return {
       version: this.#processes.get(key)?.version,
@@ -264,6 +267,7 @@ export class TestMachines {
       case 'survey':
         return this.#survey(input);
       case 'status': {
+        assert.notEqual(this.running(/member/).join(), this.hungVersion, 'the service does not answer');
         const upgrade = isAsked ? { stage: this.#common ? 'stuck' : 'waiting', reason: 'no switch' } : undefined;
         return {
           service: 'shop',
