@@ -1,3 +1,5 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { PassThrough } from 'node:stream';
 import { failure, type ProgramOptions, runProgram } from '../program.ts';
 
@@ -6,9 +8,10 @@ export const NO_CONNECTION = 255;
 const HEARTBEAT_MS = 10_000;
 /** How long a lock outlives a command whose machine has lost its power or its network. */
 const LOCK_SECONDS = 120;
+/** The path of a socket has about 100 bytes, and ssh interprets spaces and %. */
+const FITS_CONTROL_PATH = /^[\w/.-]{1,55}$/;
 const OPTIONS: readonly string[] = [
   'ControlMaster=auto',
-  'ControlPath=~/.ssh/aeron-%C',
   'ControlPersist=10',
   'ConnectTimeout=10',
   'ServerAliveInterval=10',
@@ -24,6 +27,8 @@ export class Ssh {
   readonly #name: string;
   readonly #signal: AbortSignal;
   readonly #heartbeats = new PassThrough();
+  /** Has the socket of the shared connection while the lock's session lasts. */
+  #folder: string = '';
   #session: Promise<unknown> | undefined;
   #isLocked: boolean = false;
 
@@ -46,6 +51,7 @@ export class Ssh {
       flock ${file}.step true
       echo locked
       while read -r -t ${LOCK_SECONDS}; do :; done`;
+    this.#folder = mkdtempSync(`${FITS_CONTROL_PATH.test(tmpdir()) ? tmpdir() : '/tmp'}/aeron-ssh-`);
     const timer = setInterval(() => this.#heartbeats.writable && this.#heartbeats.write('\n'), HEARTBEAT_MS);
     return new Promise((resolve, reject) => {
       const onLine = (line: string): void => {
@@ -59,6 +65,7 @@ export class Ssh {
         .finally(() => {
           clearInterval(timer);
           this.#isLocked = false;
+          rmSync(this.#folder, { recursive: true, force: true });
         });
     });
   }
@@ -91,6 +98,7 @@ export class Ssh {
     const bash = `bash -euo pipefail -c ${quote(`umask 022\n${script}`)} ${quote(`aeron ${step}`)}`;
     const command = `$([ $(id -u) = 0 ] || echo sudo -n) ${wrapper} ${bash}`;
     const title = `the step '${step}' on ${this.host}`;
-    return runProgram(['ssh', ...OPTIONS, this.host, command], { ...options, title, signal: this.#signal });
+    const words = ['ssh', ...OPTIONS, '-o', `ControlPath=${this.#folder}/socket`, this.host, command];
+    return runProgram(words, { ...options, title, signal: this.#signal });
   }
 }
