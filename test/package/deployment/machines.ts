@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import type { Child } from '../../interop/child.ts';
 import { FakeDocker } from './fake-docker.ts';
 import { FakeSystemd } from './fake-systemd.ts';
-import { type Runtime, type Sandbox, SYSTEM_PATH, type World } from './world.ts';
+import { type Runtime, type Sandbox, SYSTEM_PATH, type World, writeScript } from './world.ts';
 
 /** A command that `up` or `restore` runs over SSH. */
 export interface Step {
@@ -43,6 +43,8 @@ export class Machines implements Runtime {
     world.standIn('systemctl', (words, _, name) => on(name).systemd.systemctl(words), FakeSystemd.SHELL);
     world.standIn('journalctl', async (words, _, name) => on(name).systemd.journalctl(words));
     world.standIn('docker', (words, directory, name) => on(name).docker.run(words, directory), FakeDocker.SHELL);
+    // The machines share their file system with all other tests.
+    writeScript(join(world.tools, 'sync'), '[ "$1" != -f ] || shift; exec /usr/bin/sync "$@"');
   }
 
   async start(): Promise<this> {
@@ -113,7 +115,8 @@ function sshScript(port: number): string {
     { echo "$host \${BASH_REMATCH[1]}" >&3; read -r fault pid <&3; } 3<> /dev/tcp/127.0.0.1/${port}
     [ -n "$pid" ] || { echo "ssh: connect to host $host port 22: No route to host" >&2; exit 255; }
     umask ${UMASK}
-    set -- nsenter --target $pid --mount --net --root --wd /usr/bin/env -i MACHINE=$host PATH=/stand-ins:${SYSTEM_PATH} sh -c "$*"
+    set -- nsenter --target $pid --mount --net --root --wd /usr/bin/env -i \\
+      MACHINE=$host PATH=/stand-ins:${SYSTEM_PATH} NODE_COMPILE_CACHE=/var/tmp sh -c "$*"
     case $fault in
       none) exec "$@" ;;
       before) echo 'injected fault' >&2; exit 1 ;;
