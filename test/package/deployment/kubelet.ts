@@ -76,6 +76,7 @@ export class Kubelet implements Runtime {
   /** Has a script for each pod, which runs its arguments there. */
   readonly #entries: string;
   #isDestroying = false;
+  #isRunning = true;
 
   constructor(world: World) {
     this.#world = world;
@@ -102,18 +103,15 @@ export class Kubelet implements Runtime {
   async start(): Promise<this> {
     await this.#plane.start();
     this.#plane.startControllers();
-    let isRunning = true;
     const loop = async () => {
-      for (; isRunning; await setTimeout(250)) {
+      for (; this.#isRunning; await setTimeout(250)) {
         for (const pod of await this.pods()) {
           await this.#reconcile(pod);
         }
       }
     };
     loop().catch(this.#world.fail);
-    this.#world.place.onClear(() => {
-      isRunning = false;
-    });
+    this.#stopOnClear();
     return this;
   }
 
@@ -163,6 +161,13 @@ export class Kubelet implements Runtime {
 
   async secretNames(): Promise<string[]> {
     return (await this.#get<{ items: Pick<Pod, 'metadata'>[] }>('secrets')).items.map(({ metadata }) => metadata.name);
+  }
+
+  /** Cleanups run last first, so this follows each launch. Otherwise, containers that they kill would be restarted. */
+  #stopOnClear(): void {
+    this.#world.place.onClear(() => {
+      this.#isRunning = false;
+    });
   }
 
   async #docker(words: string[], directory: string): Promise<string> {
@@ -233,6 +238,7 @@ export class Kubelet implements Runtime {
     running.restartAtMs ??= Date.now() + BACK_OFF_MS * 2 ** running.restartCount;
     if (Date.now() >= running.restartAtMs && !this.#held.has(pod.metadata.name) && !this.#isDestroying) {
       running.child = running.launch();
+      this.#stopOnClear();
       running.restartCount++;
       running.restartAtMs = undefined;
     }
@@ -293,6 +299,7 @@ export class Kubelet implements Runtime {
         : this.#world.serve(container.name, sandbox, command);
     const initial = { restartCount: 0, restartAtMs: undefined, probeAtMs: 0, isReady: false, isStopping: false };
     this.#pods.set(metadata.name, { sandbox, launch, child: launch(), ...initial });
+    this.#stopOnClear();
     writeScript(join(this.#entries, metadata.name), this.#world.entryTo(sandbox));
   }
 
