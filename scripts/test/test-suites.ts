@@ -32,8 +32,8 @@ const ONLY_WITH_ALL: readonly RegExp[] = [
   /^kit\/(upgrade\/(rollout|switch)|full-(memory|disk)|host\/(members-differ|dispute)|history\/(history|tables)|table\/million-rows)\.slow$/,
   /^(security\/(suites|processes)|launch\/(verify-determinism|node)|observe\/explain\/situations)\.slow$/,
   /^(cli\/transfer\/processes|playground\/play|samples\/shop-payments|cluster\/consensus\/(extension|missing-files))\.slow$/,
-  /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention))\.slow$/,
-  /^package\/(samples|template-from-git|deployment\/(compose|kubernetes|matrix-.*))$/,
+  /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention|standby))\.slow$/,
+  /^package\/(samples|template-from-git|deployment\/(compose|kubernetes.*|matrix-.*))$/,
   /^package\/upgrade\/(\w+-shop|ab2abc82-ledger)\.slow$/,
   /^ci\/other-mutants$/,
 ];
