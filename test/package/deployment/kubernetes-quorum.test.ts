@@ -16,7 +16,8 @@ testDeployment('ledger', 'kubernetes', {
     assert(kubelet instanceof Kubelet);
     const images = async () => (await kubelet.pods('member')).map(({ spec }) => spec.containers[0].image);
     const succeeds = async (up: Child) => assert.equal(await up.exit(LIFETIME_MS), 0, up.output);
-    await succeeds(deployment.startUp());
+    // In steps, because a test that reports nothing for ten minutes counts as hung.
+    await test.test('starts', () => succeeds(deployment.startUp()));
 
     for (const down of ['member-0', 'member-1', 'member-2']) {
       const [earlier] = await images();
@@ -34,7 +35,7 @@ testDeployment('ledger', 'kubernetes', {
         `members were stopped while ${down} was down: ${JSON.stringify(kubelet.disruptions)}`,
       );
       kubelet.release(down);
-      await succeeds(up);
+      await test.test(`completes when ${down} is back`, () => succeeds(up));
 
       test.diagnostic(`with ${down} down: ${JSON.stringify(kubelet.disruptions)}`);
       assert.deepEqual(
