@@ -114,11 +114,25 @@ class Restore {
     const point = await operation.call('check', this.#wish, this.#store);
     operation.operator.report(`The backup can be restored up to ${describe(point)}.`);
     await this.#checkOwnStore(point);
-    if (this.#wish.beforeMigration) {
-      await operation.confirm('Start a new timeline without the later calls?', 'the restore was not confirmed');
-    }
+    await this.#confirmLeftOut();
     await this.#chooseProgram(point);
     return point;
+  }
+
+  async #confirmLeftOut(): Promise<void> {
+    const operation = this.#operation;
+    if (this.#wish.beforeMigration) {
+      await operation.confirm('Start a new timeline without the later calls?', 'the restore was not confirmed');
+    } else if (!this.#isCopy && this.#wish.until === undefined) {
+      const states = await this.#supervisor.states(operation.members);
+      if ([...states.values()].some(({ isReady }) => isReady)) {
+        operation.operator.report(
+          'WARNING: the cluster still serves. Calls that the backup lacks when it stops will be only in data/replaced. That ' +
+            'includes the last ones of any client that is not part of this deployment, so stop those first.',
+        );
+        await operation.confirm('Replace the serving cluster?', 'the restore was not confirmed');
+      }
+    }
   }
 
   /** A prefix holds one cluster, and a copy is the cluster of its original. */

@@ -79,7 +79,7 @@ export class ServiceCode {
     if (!this.#manifest.isKit) {
       return;
     }
-    const { waiter, deployment } = this.#operation;
+    const { waiter } = this.#operation;
     let status!: CodeStatus;
     const poll = async (): Promise<string | undefined> => {
       status = await this.#status();
@@ -101,8 +101,8 @@ export class ServiceCode {
     waiter.report(`Service '${service}' runs ${running}.`);
     if (active !== undefined && !runsOwn) {
       waiter.report(
-        'That is the code from a deploy, a rollback or a restore, and not that of this build. It stays until the code of a ' +
-          `build changes, or you run: npx aeron deploy --target ${deployment.target}`,
+        `That is the code from a deploy, a rollback or a restore, and not that of version ${this.#operation.version}. It stays ` +
+          'until the next deploy, or an `up` with changed service code.',
       );
     }
   }

@@ -32,6 +32,9 @@ export async function up(parts: OperationParts, { rollback, compare = true }: Up
   const states = await supervisor.states(operation.instances);
   const installed = operation.members.filter((member) => states.get(member)!.version !== undefined);
   checkMachines(operation, installed);
+  if (operation.unreachable) {
+    parts.operator.report(`Continuing without ${operation.unreachable}.`);
+  }
   let { instances } = operation;
   if (rollback) {
     const { id, processes } = await chooseEarlier(operation, states);

@@ -250,7 +250,7 @@ describe('restore', () => {
   it('loses no data with a fault in each step and then a crash, and can be repeated', () =>
     withEachFault(
       deployed,
-      (machines, options) => restoreCluster(machines.parts('new', NEW, options), LATEST),
+      (machines, options) => restoreCluster(machines.parts('new', NEW, { ...options, answer: true }), LATEST),
       async (machines, { at, step, kind }, message) => {
         machines.crash(at % 3);
         const dataOf = () => [...new Set(machines.disks.map(({ data }) => data))];
@@ -264,7 +264,7 @@ describe('restore', () => {
           await assert.rejects(up(machines.parts('old', OLD)), /repeat deploy\/production\/restore/);
         }
         const served = machines.isServing && dataOf()[0];
-        if (message !== 'success') await restoreCluster(machines.parts('new', NEW), LATEST);
+        if (message !== 'success') await restoreCluster(machines.parts('new', NEW, { answer: true }), LATEST);
         assert.deepEqual(machines.running(), ['old']);
         assert.match(dataOf().join(), /^restored at \d+$/);
         assert(machines.disks.every(({ aside }) => aside.includes('original')));
@@ -274,11 +274,17 @@ describe('restore', () => {
       },
     ));
 
+  it('asks before it replaces a serving cluster, whose last calls the backup may lack', async () => {
+    const machines = await deployed();
+    await assert.rejects(restoreCluster(machines.parts('old', OLD, { answer: false }), LATEST), /was not stopped/);
+    assert.match(machines.output.join(), /still serves/);
+  });
+
   it('starts the version that ran at the restored point', async () => {
     const machines = await deployed();
     machines.pointMs = machines.nowMs;
     await up(machines.parts('new', NEW));
-    await restoreCluster(machines.parts('unfinished', NEW), LATEST);
+    await restoreCluster(machines.parts('unfinished', NEW, { answer: true }), LATEST);
     assert.deepEqual(machines.running(), ['new']);
     await restoreCluster(machines.parts('unfinished', NEW, { answer: true }), { ...LATEST, beforeMigration: true });
     assert.deepEqual(machines.running(), ['old']);
@@ -286,6 +292,7 @@ describe('restore', () => {
 
   it('asks before other code replays the backup of a plain service', async () => {
     const machines = await deployed(3, {});
+    for (const id of machines.hosts.keys()) machines.stopMember(id);
     await assert.rejects(
       restoreCluster(machines.parts('new', {}, { settings: 'other' }), LATEST),
       /check out the code/,

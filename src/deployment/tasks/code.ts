@@ -71,6 +71,7 @@ export async function review(context: TaskContext, { earlier, compare }: ReviewR
     context.print('The new release is not tried beforehand, because the cluster does not store its current code.');
     return { isChange: active !== undefined };
   }
+  context.print('Reviewing the new release beside the members.');
   let result: Review = { isChange: true };
   await deployOwn(context, {
     dryRun: true,

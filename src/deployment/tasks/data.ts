@@ -37,7 +37,9 @@ export async function stored(
 /** Downloads and verifies a backup. */
 export function check(context: TaskContext, wish: BackupWish): Promise<BackupPoint> {
   const confirm: RestoreOptions['confirm'] = ({ laterCallCount }) => {
-    context.print(`Going back to before the migration leaves out ${laterCallCount} later call(s) of this backup.`);
+    context.print(
+      `Going back to before the migration leaves out ${laterCallCount} later call(s) of this backup, and all since.`,
+    );
     return true;
   };
   return restore(context, { ...wish, ...(wish.beforeMigration && { confirm }) });
