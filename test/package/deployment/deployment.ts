@@ -67,7 +67,10 @@ export class Deployment {
   }
 
   async up(): Promise<void> {
-    assert.match(await outputOf(this.startUp()), /is running, and is backed up/);
+    const command = this.startUp();
+    // On a busy machine, a rolling restart takes longer than `outputOf` waits.
+    await command.exit(540_000);
+    assert.match(await outputOf(command), /is running, and is backed up/);
     // The production checklist advises this, so later updates and restores must work with it.
     this.world.project.write('credentials/env/production/member.env', 'AERON_CLUSTER_JOIN=true\n');
     await this.checkSecrets();
