@@ -247,13 +247,13 @@ export const ERROR_CODES = {
     'In a simulation, a process has used its platform after it was killed.',
     'Start a new process on the simulated host.',
   ],
-  DEPLOY_INTERRUPTED: [
-    'Failovers or a stalled upload have interrupted a deploy. The previous code keeps serving.',
-    'Deploy again.',
-  ],
   DEPLOYMENT_FAILED: [
     'A step of `aeron up` or `aeron restore-cluster` failed.',
     'The message says what runs now. Fix the cause, and repeat the command.',
+  ],
+  DEPLOY_INTERRUPTED: [
+    'Failovers or a stalled upload have interrupted a deploy. The previous code keeps serving.',
+    'Deploy again.',
   ],
   DEPLOY_IN_PROGRESS: [
     'Another deploy is running, or has completed since this one began.',
