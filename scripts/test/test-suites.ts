@@ -33,8 +33,8 @@ const ONLY_WITH_ALL: readonly RegExp[] = [
   /^(security\/(suites|processes)|launch\/(verify-determinism|node)|observe\/explain\/situations)\.slow$/,
   /^(cli\/transfer\/processes|playground\/play|samples\/shop-payments|cluster\/consensus\/(extension|missing-files))\.slow$/,
   /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention|standby))\.slow$/,
-  /^package\/(samples|template-from-git|deployment\/(compose|kubernetes.*|matrix-.*))$/,
-  /^package\/upgrade\/(\w+-shop|ab2abc82-ledger)\.slow$/,
+  /^package\/(samples|template-from-git|deployment\/(systemd|compose|kubernetes.*|matrix-.*))$/,
+  /^package\/upgrade\/\w+-(shop|ledger)\.slow$/,
   /^ci\/other-mutants$/,
 ];
 
