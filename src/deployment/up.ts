@@ -63,6 +63,13 @@ export async function up(parts: OperationParts, { rollback, compare = true }: Up
     await operation.runtime.stop(operation.instances.filter((instance) => !instances.includes(instance)));
     await operation.finish(instances);
   } catch (cause) {
+    // If the rollback was recorded, a repeat would undo it.
+    if (rollback) {
+      parts.operator.report(
+        `WARNING: ${messageOf(cause)}\nThe rollback is complete, and the next \`up\` cleans up after it.`,
+      );
+      return skipped;
+    }
     throw failure(`${messageOf(cause)}\nVersion ${operation.version} is running. Repeat the command to clean up.`, {
       cause,
     });

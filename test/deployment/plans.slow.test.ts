@@ -238,6 +238,18 @@ describe('up', () => {
     assert.deepEqual([machines.running(), machines.active], [['new'], 'r2']);
   });
 
+  it('asks for no repeat of a rollback whose last step has failed', async () => {
+    const rollBack = async (options: RunOptions) => {
+      const machines = await deployed();
+      await up(machines.parts('new', NEW));
+      await up(machines.parts('unused', {}, options), { rollback: true });
+      return machines;
+    };
+    const machines = await rollBack({ fault: { at: (await rollBack({})).steps.length - 1, kind: 'fails' } });
+    assert.match(machines.output.join(), /WARNING: planted in record c/);
+    assert.deepEqual(machines.running(), ['old']);
+  });
+
   it('rolls an unfinished update back to the last success', async () => {
     const machines = await deployed();
     await assert.rejects(up(machines.parts('new', { ...NEW, broken: /gateway/ })));
