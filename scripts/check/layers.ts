@@ -1,4 +1,4 @@
-import { dirname, join } from 'node:path';
+import { dirname, join } from 'node:path/posix';
 import { importsOf, type SourceFile, withoutComments } from './imports.ts';
 
 interface Module {
@@ -37,11 +37,16 @@ const MODULES: Readonly<Record<string, Module>> = {
   sbe: { imports: [] },
   platform: { imports: ['platform/timers'] },
   'platform/timers': { imports: [], access: 'globals' },
+  'platform/paths': { imports: [], access: 'globals' },
+  'platform/traits': { imports: [], access: 'globals' },
   'platform/options': { imports: ['platform'] },
   'platform/guard': { imports: ['platform'], access: 'globals' },
   'platform/native': { imports: ['platform', 'platform/timers'], access: 'node' },
   'platform/simulated': { imports: ['platform'] },
-  agrona: { imports: ['sbe', 'platform'], folders: 'buffers time counters errors options agents files security' },
+  agrona: {
+    imports: ['sbe', 'platform', 'platform/paths'],
+    folders: 'buffers time counters errors options agents files security',
+  },
   protocol: { imports: ['sbe', 'platform', 'agrona'], folders: 'status frames commands security' },
   events: { imports: ['sbe', 'platform', 'agrona', 'protocol'] },
   client: { imports: BASE },
@@ -77,7 +82,7 @@ const MODULES: Readonly<Record<string, Module>> = {
     folders: 'core member services log clients extension replicated snapshots peers handlers actions start sides',
   },
   'cluster/tool': { imports: [...CLUSTER, 'cluster/purge', 'cluster/admin'] },
-  threads: { imports: ['platform', 'agrona', 'platform/native', 'cluster/service'], access: 'node' },
+  threads: { imports: ['platform', 'platform/traits', 'agrona', 'platform/native', 'cluster/service'], access: 'node' },
   replay: { imports: [...BASE, 'client', 'archive/server', 'cluster/codecs', 'cluster/files', 'cluster/service'] },
   'replay/worker': { imports: REPLAY_TOOL, access: 'node' },
   'replay/determinism': { imports: [...REPLAY_TOOL, 'kit/codecs'] },

@@ -1,15 +1,15 @@
 import type { Platform } from '../platform/mod.ts';
+import { anchorPath, resolvePath } from '../platform/paths/mod.ts';
 
-/** Returns the path starting at the root, without `.`, `..` and doubled slashes. Symbolic links are not resolved. */
+/**
+ * Returns the path starting at the root, without `.`, `..` and doubled slashes. Symbolic links are not resolved. The separator is
+ * '/' on every system, as in 'C:/data'.
+ */
 export function absolutePath(platform: Platform, path: string): string {
-  const whole = path.startsWith('/') ? path : `${platform.environment.currentDirectory}/${path}`;
-  const parts: string[] = [];
-  for (const part of whole.split('/')) {
-    if (part === '..') {
-      parts.pop();
-    } else if (part !== '' && part !== '.') {
-      parts.push(part);
-    }
-  }
-  return `/${parts.join('/')}`;
+  return resolvePath(path, () => platform.environment.currentDirectory);
+}
+
+/** Returns an absolute path of the same file, even if `..` follows a symbolic link. Use `absolutePath` to compare paths. */
+export function anchoredPath(platform: Platform, path: string): string {
+  return anchorPath(path, () => platform.environment.currentDirectory);
 }

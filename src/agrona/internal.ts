@@ -1,7 +1,8 @@
 /** Exports for other modules of this package. `mod.ts` has the exports for programs, and is the manual. */
 
 export { AeronError, type AeronErrorCode, AeronEvent } from '../platform/mod.ts';
-export { absolutePath } from './absolute-path.ts';
+export { parentOf, pathOfUrl, withSlashes } from '../platform/paths/mod.ts';
+export { absolutePath, anchoredPath } from './absolute-path.ts';
 export { type Agent, AgentTerminationError, CompositeAgent } from './agents/agent.ts';
 export { AgentInvoker } from './agents/agent-invoker.ts';
 export { AgentLoop } from './agents/agent-loop.ts';

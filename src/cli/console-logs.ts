@@ -1,11 +1,12 @@
 import { existsSync, statSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
-import { AeronError, printable } from '../agrona/internal.ts';
+import { basename, join } from 'node:path';
+import { AeronError, absolutePath, printable, withSlashes } from '../agrona/internal.ts';
 import { memberCountFile } from '../cluster/protocol/mod.ts';
 import type { LogReader } from '../console/mod.ts';
 import { callAt, historyOf, openState, type Source } from '../kit/history/mod.ts';
 import { readServiceNote } from '../kit/host/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
+import { hasUnixTools } from '../platform/traits/mod.ts';
 
 /** Guesses the name of a service from that of its module or directory: 'shop.js', 'data/shop-0'. */
 const nameIn = (path: string) => basename(path).replace(/(-\d+|\.\w+)$/, '');
@@ -21,18 +22,18 @@ export function newLogReader(given: readonly string[], module: string | undefine
     if (given.length === 0 && module === undefined && statSync(directory).uid !== process.getuid?.()) {
       throw new AeronError(
         'CONFIGURATION',
-        `${directory} belongs to another user, and showing its data runs the code that it names. If you trust that code, name the ` +
+        `${directory} ${hasUnixTools() ? 'belongs' : 'may belong'} to another user, and showing its data runs the code that it names. If you trust that code, name the ` +
           `directory: aeron console ${directory}`,
       );
     }
     return { directory, module };
   };
   return {
-    directories: given.map((directory) => resolve(directory)),
+    directories: given.map((directory) => absolutePath(nativePlatform(), directory)),
     serviceIn(directory) {
       const noted = readServiceNote(directory, nativePlatform())?.name;
       // `serveMember` notes the member count too, in directories such as 'member-0'.
-      const isOfEarlierKit = existsSync(memberCountFile(directory)) && !/\/member-\d+$/.test(directory);
+      const isOfEarlierKit = existsSync(memberCountFile(directory)) && !/\/member-\d+$/.test(withSlashes(directory));
       const isOfKit = noted !== undefined || module !== undefined || isOfEarlierKit;
       const hasLog = isOfKit && existsSync(join(directory, 'archive'));
       return hasLog ? printable(noted ?? nameIn(module ?? directory)) : undefined;

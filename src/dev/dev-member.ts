@@ -1,7 +1,7 @@
 /** The program of a member of `aeron dev`. */
-import { rmSync } from 'node:fs';
 import { AeronError, messageOf } from '../agrona/internal.ts';
 import { type LogFields, type ServedMember, serve } from '../kit/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
 import type { MemberMessage, MemberStart } from './member-processes.ts';
 
 const { release, ...options }: MemberStart = JSON.parse(process.argv[2]!);
@@ -14,13 +14,20 @@ let member: ServedMember | undefined;
 function onOrphaned(): void {
   try {
     if (member !== undefined) {
-      rmSync(member.aeronDirectoryName, { recursive: true, force: true });
+      nativePlatform().files.removeTree(member.aeronDirectoryName);
     }
   } finally {
     process.kill(process.pid, 'SIGKILL');
   }
 }
 
+process.on('message', () => {
+  if (!process.emit('SIGTERM', 'SIGTERM')) {
+    process.kill(process.pid, 'SIGTERM');
+  }
+});
+// Tells a crash from a kill, which have the same exit code on Windows.
+process.on('uncaughtExceptionMonitor', (error) => void send({ kind: 'failed', text: messageOf(error) }));
 process.on('disconnect', onOrphaned);
 if (!process.connected) {
   onOrphaned();

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
+import { withSlashes } from '../agrona/internal.ts';
 import { packageRootOf, runEsbuild } from '../operations/internal.ts';
 import type { DevProject } from './project.ts';
 
@@ -94,7 +95,7 @@ const externalPackages = (unbundled: ReadonlySet<string>): Plugin => ({
   name: 'external-packages',
   setup(build) {
     build.onResolve({ filter: /^[^./]/ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
-      if (pluginData === externalPackages) {
+      if (pluginData === externalPackages || isAbsolute(path)) {
         return undefined;
       }
       if (/^(aeron-ts(\/|$)|\w+:)/.test(path)) {
@@ -106,7 +107,7 @@ const externalPackages = (unbundled: ReadonlySet<string>): Plugin => ({
       }
       const root = packageRootOf(dirname(found.path)) ?? '';
       const isExternal =
-        found.path.includes('/node_modules/') ||
+        withSlashes(found.path).includes('/node_modules/') ||
         (isJavaScript(found.path) && unbundled.has(root) && root !== packageRootOf(resolveDir));
       // The bundle lies elsewhere than its importers, and may not see their packages.
       return isExternal ? { path: pathToFileURL(found.path).href, external: true } : undefined;

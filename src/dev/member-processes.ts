@@ -1,10 +1,11 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { messageOf } from '../agrona/internal.ts';
 import type { ServeOptions } from '../kit/mod.ts';
 import { AeronError } from '../platform/mod.ts';
-import { threadFile } from '../platform/native/internal.ts';
+import { nativePlatform, threadFile } from '../platform/native/internal.ts';
+import { wasKilled } from '../platform/traits/mod.ts';
 
 /** Long enough for the others to elect a new leader first. */
 const RESTART_DELAY_MS = 2000;
@@ -48,7 +49,8 @@ export class MemberProcesses {
     this.#isStopped = true;
     const stopped = [...this.#running.values()].map(async (child) => {
       const timer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS);
-      child.kill('SIGTERM');
+      // Not a signal, which on Windows would kill it. If this fails, it has exited.
+      child.send('stop', () => {});
       await once(child, 'close');
       clearTimeout(timer);
     });
@@ -87,8 +89,12 @@ export class MemberProcesses {
           reject(new AeronError('CONFIGURATION', `member ${member} failed to start: ${text}`));
           return;
         }
-        rmSync(aeronDirectoryName, { recursive: true, force: true });
-        if (signal === 'SIGKILL' || code === 0) {
+        try {
+          nativePlatform().files.removeTree(aeronDirectoryName);
+        } catch (error) {
+          this.#report({ kind: 'log', member, text: messageOf(error) }); // Its next start tries again.
+        }
+        if ((failure === undefined && wasKilled(code, signal)) || code === 0) {
           this.#report({ kind: 'killed', member });
           setTimeout(() => this.#restart(member), this.#running.size === 0 ? 0 : RESTART_DELAY_MS).unref();
         } else {

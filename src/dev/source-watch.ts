@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import { messageOf } from '../agrona/internal.ts';
+import { messageOf, withSlashes } from '../agrona/internal.ts';
 import { addConfigFiles } from './config-files.ts';
 
 const RETRY_INTERVAL_MS = 1000;
@@ -29,7 +29,7 @@ export class SourceWatch {
     }
     const stamps = new Map<string, string>();
     const add = (path: string): boolean => {
-      const isNew = !stamps.has(path) && !path.includes('/node_modules/');
+      const isNew = !stamps.has(path) && !withSlashes(path).includes('/node_modules/');
       if (isNew) {
         stamps.set(path, stampOf(path));
       }

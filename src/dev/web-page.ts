@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, extname, join, relative } from 'node:path';
+import { withSlashes } from '../agrona/internal.ts';
 import { runEsbuild } from '../operations/internal.ts';
 import type { DevProject } from './project.ts';
 
@@ -35,7 +36,8 @@ export class WebPage {
     const files = new Map<string, Uint8Array>();
     onFile(directory);
     if (existsSync(join(directory, 'index.html'))) {
-      for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
+      for (const entry of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
+        const name = withSlashes(entry);
         const path = join(directory, name);
         if (extname(name) in CONTENT_TYPES && !/(^|\/)(\.|node_modules\/)/.test(name) && statSync(path).isFile()) {
           onFile(path);
@@ -54,7 +56,7 @@ export class WebPage {
         loader: Object.fromEntries(Object.keys(ASSET_TYPES).map((extension) => [extension, 'dataurl'])),
       });
       for (const { path, contents } of outputFiles) {
-        files.set(`/${relative(directory, path)}`, contents);
+        files.set(`/${withSlashes(relative(directory, path))}`, contents);
       }
     }
     this.#files = files;

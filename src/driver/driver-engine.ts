@@ -1,6 +1,7 @@
 import {
   type Agent,
   AgentInvoker,
+  anchoredPath,
   CompositeAgent,
   createIdleStrategy,
   forOption,
@@ -382,8 +383,7 @@ function openNamesOrClose(runtime: DriverRuntime): DriverNames | undefined {
 function directoryOf(platform: Platform, options: DriverOptions): string {
   const { environment } = platform;
   const name = options.aeronDirectoryName ?? CommonContext.defaultAeronDirectoryName(environment);
-  const trimmed = name.length > 1 ? name.replace(/\/+$/, '') : name;
-  return trimmed.startsWith('/') ? trimmed : `${environment.currentDirectory}/${trimmed}`;
+  return anchoredPath(platform, name);
 }
 
 function describeConfiguration(options: DriverOptions, aeronDirectoryName: string): string {

@@ -1,3 +1,4 @@
+import { absolutePath } from '../agrona/internal.ts';
 import { ArchiveMarkFile } from '../archive/server/mod.ts';
 import { ClusterMarkFile, MemberDirectory } from '../cluster/files/mod.ts';
 import { AeronError, type Platform } from '../platform/mod.ts';
@@ -59,7 +60,7 @@ export function findRunning(platform: Platform, known: Iterable<string>, found: 
   }
   for (const place of new Set([environment.sharedMemoryDirectory, environment.temporaryDirectory])) {
     if (place !== undefined) {
-      unlessRefused(() => search(platform, place, 1, found));
+      unlessRefused(() => search(platform, absolutePath(platform, place), 1, found));
     }
   }
   const pids = unlessRefused(() => files.list('/proc')) ?? [];

@@ -1,5 +1,6 @@
 import { isBuiltin } from 'node:module';
 import type { BuildOptions, Plugin } from 'esbuild';
+import { withSlashes } from '../agrona/internal.ts';
 import { type Bundle, COMPILE, NODE_MODULES, PACKAGE_MODULES, POWER } from '../kit/code/release/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { parseBundle } from './bundle-syntax.ts';
@@ -119,7 +120,7 @@ function importRules(): Plugin {
         }
         const name = path.replace(/^(node:)?/, 'node:');
         // Libraries get stubs of the other modules.
-        return NODE_MODULES.has(name) || importer.includes('/node_modules/')
+        return NODE_MODULES.has(name) || withSlashes(importer).includes('/node_modules/')
           ? { path: name, external: true }
           : refusal(`a service cannot import '${path}'`);
       });

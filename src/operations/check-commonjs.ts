@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire, SourceMap } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import type { AnyNode } from 'acorn';
+import { withSlashes } from '../agrona/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import {
   isCaught,
@@ -82,7 +83,9 @@ function checkLoad(output: Output, separated: Separated, watched: readonly strin
     const found = resolved(specifier, join(output.root, file));
     // Libraries try other packages and addons for speed, and compute the same without them.
     if (found !== undefined && (!isInstalled(file) || (specifier.startsWith('.') && !found.endsWith('.node')))) {
-      const advice = isInstalled(file) ? `Import '${found.replace(/^.*node_modules[\\/]/, '')}' first` : BY_NAME;
+      const advice = isInstalled(file)
+        ? `Import '${withSlashes(found).replace(/^.*node_modules\//, '')}' first`
+        : BY_NAME;
       throw refusal(
         output,
         position,

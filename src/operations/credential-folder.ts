@@ -52,6 +52,7 @@ export class CredentialFolder {
 
   /** Creates the credentials 'member', 'operator' and 'client'. */
   init(allowPlaintext = false): void {
+    nativePlatform(); // Refuses an unsupported machine before anything is written.
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     if (existsSync(this.pathOf(MEMBER))) {
       throw refusal(

@@ -2,6 +2,7 @@ import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setImmediate, setTimeout } from 'node:timers/promises';
+import { withSlashes } from '../agrona/internal.ts';
 import { readUndoPoints } from '../cluster/files/mod.ts';
 import { Members, readMemberCount, writeMemberCount } from '../cluster/protocol/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
@@ -211,7 +212,9 @@ function serviceAt(directory: string, source: string): string | undefined {
     backupAt(directory)?.service ??
     readServiceNote(directory, nativePlatform())?.name ??
     serviceIn({ files, snapshots });
-  if (name === undefined ? snapshots.length === 0 && countCalls(files, 0, Infinity) > 0 : name.includes('/')) {
+  if (
+    name === undefined ? snapshots.length === 0 && countCalls(files, 0, Infinity) > 0 : withSlashes(name).includes('/')
+  ) {
     throw new AeronError(
       'RESTORE_REFUSED',
       `${source} does not record the name of its service: add --to data/<service>-<member id>`,

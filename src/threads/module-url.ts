@@ -9,6 +9,7 @@ export function moduleUrl(module: string | URL): string {
   const location = String(module);
   // `file://${path}` is not the URL of a path that has a '#', '?' or '%'.
   const path = location.replace(/^file:\/\//, '');
-  const isUrl = /^[a-z][a-z\d+.-]*:/i.test(location);
+  // A single letter is a drive.
+  const isUrl = /^[a-z][a-z\d+.-]+:/i.test(location);
   return isUrl && !existsSync(path) ? location : pathToFileURL(path).href;
 }

@@ -2,6 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { parentPort } from 'node:worker_threads';
 import { AeronError, messageOf } from '../agrona/internal.ts';
 import { lowerProcessPriority, requireNode, threadFile } from '../platform/native/internal.ts';
+import { hasAborted } from '../platform/traits/mod.ts';
 import { type CrossingError, describeError, errorOf } from './crossing.ts';
 import type { ThreadFailure } from './task-relay.ts';
 
@@ -14,8 +15,6 @@ import type { ThreadFailure } from './task-relay.ts';
 
 /** The interval between two reports of a task. It is shorter in the first second, so that the first results do not wait. */
 const REPORT_INTERVAL_MS = 100;
-/** The signals that end a process whose memory is full: from V8, and from the system. */
-const MEMORY_SIGNALS: ReadonlySet<unknown> = new Set(['SIGABRT', 'SIGTRAP', 'SIGILL', 'SIGKILL']);
 
 /** Sends the progress of a task to its caller, if a report is due. A long task calls it often. */
 export type Report<Progress> = (progress: () => Progress) => void;
@@ -76,7 +75,9 @@ export class TaskProcess<T extends Tasks> {
       });
       child.once('close', (code, signal) => {
         const how = `the process of ${file} has ended with ${signal ?? `the code ${code}`}`;
-        this.#end(MEMORY_SIGNALS.has(signal) ? memoryFull(how) : new AeronError('THREAD_ENDED', how));
+        // From V8, or from the system.
+        const isFull = hasAborted(code, signal) || signal === 'SIGKILL';
+        this.#end(isFull ? memoryFull(how) : new AeronError('THREAD_ENDED', how));
         resolve();
       });
     });

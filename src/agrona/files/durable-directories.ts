@@ -1,4 +1,5 @@
 import type { FileSystem } from '../../platform/mod.ts';
+import { parentOf } from '../../platform/paths/mod.ts';
 
 /**
  * Creates a directory and its missing parents, and syncs their entries, so that they still exist after a power failure.
@@ -8,20 +9,14 @@ import type { FileSystem } from '../../platform/mod.ts';
  */
 export function makeDurableDirectories(files: FileSystem, path: string): void {
   const missing: string[] = [];
-  for (let directory = withoutSlashes(path); !files.exists(directory); directory = parentOf(directory)) {
+  for (let directory = path; !files.exists(directory); directory = parentOf(directory)) {
+    if (parentOf(directory) === directory) {
+      break; // There is no such drive, which the next call reports.
+    }
     missing.push(directory);
   }
   files.makeDirectories(path);
   for (const directory of missing) {
     files.syncDirectory(parentOf(directory));
   }
-}
-
-function withoutSlashes(path: string): string {
-  return path.replace(/(?<=.)\/+$/, '');
-}
-
-function parentOf(directory: string): string {
-  const end = directory.lastIndexOf('/');
-  return end < 0 ? '.' : directory.slice(0, Math.max(end, 1));
 }

@@ -1,4 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
+import { withSlashes } from '../../platform/paths/mod.ts';
 import { formatDuration, formatSize, parseDuration, parseSize } from './units.ts';
 
 /**
@@ -96,7 +97,7 @@ export function path<D extends string | undefined = undefined>(
 
 /** Rejects the home directory of a shell, which would become a directory that is called ~ here. */
 function homeComplaint(value: string): string | undefined {
-  return /^~(?=\/|$)/.test(value)
+  return /^~(?=\/|$)/.test(withSlashes(value))
     ? `only a shell replaces '~': write the whole path; './${value}' is a directory that is called ~`
     : undefined;
 }

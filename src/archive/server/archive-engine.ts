@@ -2,6 +2,7 @@ import {
   AeronError,
   AgentInvoker,
   type AgentTerminationError,
+  anchoredPath,
   block,
   CachedEpochClock,
   countedErrorHandler,
@@ -141,8 +142,8 @@ class Launch {
     const { options, platform } = this;
     const { files } = platform;
     const idleStrategy = options.idleStrategy ?? createIdleStrategy(options.idleStrategyName, platform);
-    const archiveDir = absolute(platform, options.archiveDir);
-    const markFileDir = absolute(platform, options.markFileDir ?? archiveDir);
+    const archiveDir = anchoredPath(platform, options.archiveDir);
+    const markFileDir = anchoredPath(platform, options.markFileDir ?? archiveDir);
     const recordChecksum = options.recordChecksum === undefined ? undefined : newChecksum(options.recordChecksum);
     const replayChecksum = options.replayChecksum === undefined ? undefined : newChecksum(options.replayChecksum);
     if (options.deleteArchiveOnStart) {
@@ -390,9 +391,4 @@ function closeCounters({ counters }: ArchiveContext): void {
   for (const counter of counters.all) {
     counter.close();
   }
-}
-
-function absolute(platform: Platform, path: string): string {
-  const trimmed = path.length > 1 ? path.replace(/\/+$/, '') : path;
-  return trimmed.startsWith('/') ? trimmed : `${platform.environment.currentDirectory}/${trimmed}`;
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { withSlashes } from '../../agrona/internal.ts';
 
 const STAMP = '# Written by `aeron target add`, which keeps this file once you edit it.';
 
@@ -57,6 +58,6 @@ export function readFiles(folder: string): Files {
   return Object.fromEntries(
     paths
       .filter((path) => statSync(join(folder, path)).isFile())
-      .map((path) => [path, readFileSync(join(folder, path), 'utf8')]),
+      .map((path) => [withSlashes(path), readFileSync(join(folder, path), 'utf8').replaceAll('\r\n', '\n')]),
   );
 }

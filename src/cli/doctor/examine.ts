@@ -2,6 +2,7 @@ import { checkHosts, checkPaths, checkPorts, checkTemporaryPorts } from './addre
 import type { Facts, Finding } from './facts.ts';
 import { checkClock, checkNode, checkOpenFiles } from './machine-checks.ts';
 import { checkBusyThreads, checkOptions, checkSocketBuffers, checkTimeouts } from './option-checks.ts';
+import { forPowerShell } from './powershell-advice.ts';
 import {
   checkClockJumps,
   checkClocksOfMembers,
@@ -46,7 +47,8 @@ const CHECKS: ReadonlyArray<(facts: Facts) => readonly Finding[]> = [
 
 /** Returns all problems, errors first. */
 export function examine(facts: Facts): Finding[] {
-  const findings = CHECKS.flatMap((check) => check(facts));
+  const found = CHECKS.flatMap((check) => check(facts));
+  const findings = facts.machine.system === 'other' ? found.map(forPowerShell) : found;
   return ['error', 'warning'].flatMap((severity) => findings.filter((finding) => finding.severity === severity));
 }
 
@@ -56,8 +58,8 @@ export function findUnchecked({ machine: { system }, running: { unseen } }: Fact
     return [];
   }
   const why =
-    system === 'darwin'
-      ? 'macOS does not tell about them.'
+    system !== 'linux'
+      ? `${system === 'darwin' ? 'macOS' : 'This system'} does not tell about them.`
       : 'They belong to other users or containers: run this command as root, and in those containers.';
   return [`Threads, open files and lost datagrams of the processes ${unseen.join(', ')} were not checked. ${why}`];
 }

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { availableParallelism, totalmem } from 'node:os';
 import { probeSocketBuffers, type SystemSocketBuffers } from '../../driver/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
+import { hasUnixTools } from '../../platform/traits/mod.ts';
 import { packageInfo } from '../package-info.ts';
 
 const CLOCK_SOURCES = '/sys/devices/system/clocksource/clocksource0';
@@ -10,7 +11,7 @@ const CLOCK_SAMPLES = 20;
 const READS_PER_SAMPLE = 100;
 
 export interface MachineFacts {
-  readonly system: 'linux' | 'darwin';
+  readonly system: 'linux' | 'darwin' | 'other';
   readonly isContainer: boolean;
   readonly nodeVersion: string;
   /** The oldest version of Node.js that the package supports. */
@@ -39,13 +40,14 @@ export function readMachine(platform: Platform): MachineFacts {
   return {
     nodeVersion: process.versions.node,
     neededNodeVersion: packageInfo().engines.node.replace('>=', ''),
-    system: name.startsWith('darwin') ? 'darwin' : 'linux',
+    system: !hasUnixTools() ? 'other' : name.startsWith('darwin') ? 'darwin' : 'linux',
     isContainer:
       environment.get('KUBERNETES_SERVICE_HOST') !== undefined ||
       ['/.dockerenv', '/run/.containerenv'].some((path) => files.exists(path)),
     cores: Math.min(availableParallelism(), coresOfQuota(platform)),
     memoryLimit: memoryLimit > 0 && memoryLimit < totalmem() ? memoryLimit : undefined,
-    maxOpenFiles: Number(execFileSync('/bin/sh', ['-c', 'ulimit -n'], { encoding: 'utf8' })) || Infinity,
+    maxOpenFiles:
+      (hasUnixTools() && Number(execFileSync('/bin/sh', ['-c', 'ulimit -n'], { encoding: 'utf8' }))) || Infinity,
     clockReadNs: measureClock(platform),
     clockSource: current === undefined ? undefined : { current, available: available?.split(' ') ?? [] },
     socketBuffers: probeSocketBuffers(platform),

@@ -65,7 +65,7 @@ export function checkLogs(facts: Facts): Finding[] {
     }));
 }
 
-export function checkRemains({ space: { remains } }: Facts): Finding[] {
+export function checkRemains({ machine: { system }, space: { remains } }: Facts): Finding[] {
   const sum = remains.reduce((total, { length }) => total + length, 0);
   if (!remains.some(({ totalLength }) => sum >= Math.min(MAX_REMAINS, totalLength / 10))) {
     return [];
@@ -73,7 +73,9 @@ export function checkRemains({ space: { remains } }: Facts): Finding[] {
   const directories = remains.map(({ directory }) => directory);
   const places = remains.length === 1 ? 'a directory' : `${remains.length} directories`;
   const what = `media drivers that have ended left ${bytesText(sum)} in ${places}`;
-  return [{ severity: 'warning', what, advice: `rm -r ${directories.join(' ')}` }];
+  const list =
+    system === 'other' ? directories.map((each) => `'${each.replaceAll("'", "''")}'`).join() : directories.join(' ');
+  return [{ severity: 'warning', what, advice: `rm -r ${list}` }];
 }
 
 function longestLogOf({ consensusModule, driver }: Facts['options']): number {

@@ -74,7 +74,7 @@ function isDriverAlive(platform: Platform, directory: string): boolean {
 
 function readFileSystem({ files, name }: Platform, directory: string): FileSystemFacts {
   let place = directory;
-  while (!files.exists(place)) {
+  while (!files.exists(place) && place !== dirname(place)) {
     place = dirname(place);
   }
   return {

@@ -62,11 +62,17 @@ export async function newProject({
     own,
     tarball === undefined ? `^${own.version}` : `file:${tarball}`,
   );
+  let undo = (): void => {};
   try {
-    mkdirSync(folder, { recursive: true });
+    const isNew = mkdirSync(folder, { recursive: true }) !== undefined;
     if (readdirSync(folder).length > 0) {
       throw new UsageError(`${folder} is not empty; name a new folder`);
     }
+    undo = () => {
+      for (const path of isNew ? [folder] : readdirSync(folder).map((name) => join(folder, name))) {
+        rmSync(path, { recursive: true, force: true, maxRetries: 3 });
+      }
+    };
     for (const [path, content] of files) {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), content);
@@ -76,6 +82,7 @@ export async function newProject({
       pack(home, own, resolve(folder));
     }
   } catch (error) {
+    undo(); // Otherwise the next attempt would be refused.
     throw error instanceof UsageError
       ? error
       : new UsageError(`cannot write to ${folder}: ${(error as Error).message}`);
@@ -84,7 +91,7 @@ export async function newProject({
     [
       `${folder} has a replicated service. Next:`,
       '',
-      ...(resolve(folder) === resolve() ? [] : [`  cd ${folder}`]),
+      ...(resolve(folder) === resolve() ? [] : [`  cd ${folder.includes(' ') ? `"${folder}"` : folder}`]),
       '  npm install',
       `  ${next.command}`,
       '',

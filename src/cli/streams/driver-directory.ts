@@ -1,4 +1,4 @@
-import { didYouMean, findOption, withReadOnlyMappings } from '../../agrona/internal.ts';
+import { didYouMean, findOption, withReadOnlyMappings, withSlashes } from '../../agrona/internal.ts';
 import { AERON_OPTIONS } from '../../client/internal.ts';
 import { withProperties } from '../../launch/internal.ts';
 import { Observer } from '../../observe/mod.ts';
@@ -37,7 +37,7 @@ export async function driverDirectory(
 /** Creates the error for an unknown argument. A path was probably meant as the directory of a driver. */
 export function unknownArgument(word: string, known: readonly string[] = []): UsageError {
   return new UsageError(
-    word.includes('/')
+    withSlashes(word).includes('/')
       ? `unknown argument '${word}'; name the directory of the driver with -Daeron.dir=${word.replace(/^aeron\.dir=/, '')}`
       : `unknown argument '${word}'${didYouMean(word.replace(/=.*$/, ''), known)}`,
   );

@@ -1,6 +1,6 @@
 import { existsSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative } from 'node:path';
-import { messageOf, printable } from '../../agrona/internal.ts';
+import { messageOf, printable, withSlashes } from '../../agrona/internal.ts';
 import { createBackupKeys, describeBackupKeys, isStoreUrl } from '../../operations/internal.ts';
 import { type CommandLine, type Target, UsageError } from '../arguments.ts';
 import { warnOfScripts } from '../deployment/generated-files.ts';
@@ -61,7 +61,7 @@ function list(project: Project): number {
 function rowOf(target: Target): string[] {
   const { name, root, credentials, backup, origin } = target;
   return [name, addressesOf(target).join(), credentials, backup, origin].map((cell = '-') =>
-    printable(cell.startsWith(`${root}/`) ? relative(root, cell) : cell),
+    printable(cell.startsWith(join(root, '/')) ? relative(root, cell) : cell),
   );
 }
 
@@ -135,7 +135,7 @@ function refuseSharedPrefix({ entries }: Project, { name, backup = '' }: Target)
 /** Paths on the command line are relative to the working directory, and those in package.json to that file. */
 function fieldsOf(root: string, members: string | undefined, flags: Line['flags']): Record<string, unknown> {
   const fromRoot = (path: string | undefined): string | undefined =>
-    !path || isAbsolute(path) || isStoreUrl(path) ? path : relative(root, path) || '.';
+    !path || isAbsolute(path) || isStoreUrl(path) ? path : withSlashes(relative(root, path)) || '.';
   const fields = {
     members: members === undefined || isClusterMembers(members) ? members : members.trim().split(/\s*,\s*/),
     credentials: fromRoot(flags.credentials),

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { didYouMean, messageOf, printable } from '../../agrona/internal.ts';
+import { didYouMean, messageOf, printable, withSlashes } from '../../agrona/internal.ts';
 import { Members } from '../../cluster/protocol/mod.ts';
 import { parseMembers } from '../../launch/internal.ts';
 import { isStoreUrl, packageRootOf, parseStoreUrl } from '../../operations/internal.ts';
@@ -120,7 +120,7 @@ export function addressesOf(target: Target): string[] {
 
 /** Undefined for other port layouts, with which the templates cannot start members. */
 export function deployedAs(target: Target): DeployedTarget | undefined {
-  const credentials = target.credentials && relative(target.root, target.credentials);
+  const credentials = target.credentials && withSlashes(relative(target.root, target.credentials));
   return isClusterMembers(target.members) ? undefined : { ...target, members: addressesOf(target), credentials };
 }
 

@@ -1,7 +1,7 @@
 /* The commands whose use of a cluster depends on their arguments. Every command loads this file, so it imports no components. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { didYouMean, printable } from '../../agrona/internal.ts';
+import { didYouMean, printable, withSlashes } from '../../agrona/internal.ts';
 import { UsageError } from '../arguments.ts';
 import type { ClusterUse, ClusterUseOf } from '../command.ts';
 
@@ -28,7 +28,7 @@ function listsMembers(hasDirectory: boolean): ClusterUse {
 /** `[dir] [path]`. A path into the state has slashes only in keys, as in files.get("a/b"). */
 export const readsState: ClusterUseOf = ({ words: [first = '', ...rest], flags }) => {
   const isOfCluster = (flags['target'] ?? flags['members']) !== undefined;
-  const hasDirectory = /^[^([]*\//.test(first) || (!isOfCluster && existsSync(first)) || rest.length > 0;
+  const hasDirectory = /^[^([]*\//.test(withSlashes(first)) || (!isOfCluster && existsSync(first)) || rest.length > 0;
   if (flags['members'] !== undefined) {
     return listsMembers(hasDirectory);
   }

@@ -1,4 +1,4 @@
-import { withFile } from '../../agrona/internal.ts';
+import { withFile, withSlashes } from '../../agrona/internal.ts';
 import type { FileSystem } from '../../platform/mod.ts';
 
 /** The side files of a member, by the directory that they are in. */
@@ -79,7 +79,7 @@ export class MemberDirectory {
   static ofCluster(files: FileSystem, clusterDir: string): MemberDirectory {
     return new MemberDirectory(
       files,
-      clusterDir.replace(/(^|\/)[^/]*\/?$/, (_, slash) => (slash ? '' : '.')),
+      withSlashes(clusterDir).replace(/(^|\/)[^/]*\/?$/, (_, slash) => (slash ? '' : '.')),
       clusterDir,
     );
   }

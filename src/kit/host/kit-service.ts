@@ -1,4 +1,4 @@
-import { AeronEvent, type AtomicBuffer } from '../../agrona/internal.ts';
+import { AeronEvent, type AtomicBuffer, withSlashes } from '../../agrona/internal.ts';
 import type { ExclusivePublication, Image } from '../../client/internal.ts';
 import { readMemberCount, writeMemberCount } from '../../cluster/protocol/mod.ts';
 import {
@@ -478,7 +478,7 @@ export class KitService implements ClusteredService {
 
   get #directory(): string {
     const { clusterDir } = this.#cluster.context;
-    return this.#options.directory ?? clusterDir.slice(0, clusterDir.lastIndexOf('/'));
+    return this.#options.directory ?? clusterDir.slice(0, withSlashes(clusterDir).lastIndexOf('/'));
   }
 
   #entry(timestamp: bigint): LogEntry {

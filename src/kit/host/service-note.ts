@@ -1,3 +1,4 @@
+import { pathOfUrl } from '../../agrona/internal.ts';
 import { MemberDirectory } from '../../cluster/files/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
@@ -53,9 +54,7 @@ export function readServiceNote(directory: string, { files }: Platform): Service
 /** Hashes the file of a module, without those that it imports. Returns undefined if it cannot be read. */
 export function hashOfModule(module: string | undefined, { files }: Platform): number | undefined {
   try {
-    return module === undefined
-      ? undefined
-      : hashOf(files.readWhole(decodeURIComponent(new URL(module).pathname)), 0) >>> 0;
+    return module === undefined ? undefined : hashOf(files.readWhole(pathOfUrl(module)), 0) >>> 0;
   } catch {
     return undefined;
   }

@@ -1,4 +1,4 @@
-import { MIB, messageOf } from '../../agrona/internal.ts';
+import { MIB, messageOf, parentOf } from '../../agrona/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 
 const CHECK_INTERVAL_MS = 1000;
@@ -60,6 +60,7 @@ export class FullDisk {
 
   #freeSpace(path: string): number {
     const { files } = this.#platform;
-    return files.exists(path) ? files.usableSpace(path) : this.#freeSpace(path.slice(0, path.lastIndexOf('/')) || '/');
+    const parent = parentOf(path);
+    return files.exists(path) || parent === path ? files.usableSpace(path) : this.#freeSpace(parent);
   }
 }

@@ -1,4 +1,4 @@
-import { AeronError, MIB } from '../../agrona/internal.ts';
+import { AeronError, MIB, parentOf } from '../../agrona/internal.ts';
 import type { MemberDirectory } from '../../cluster/files/mod.ts';
 import { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from '../../cluster/protocol/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
@@ -39,7 +39,7 @@ export function checkMemberCount(
 }
 
 export function checkMemory(aeronDirectoryName: string, { files }: Platform): void {
-  const parent = aeronDirectoryName.slice(0, aeronDirectoryName.lastIndexOf('/'));
+  const parent = parentOf(aeronDirectoryName);
   const free = files.exists(parent) ? files.usableSpace(parent) : Infinity;
   if (free < MIN_MEMORY) {
     throw new AeronError(

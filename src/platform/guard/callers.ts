@@ -23,3 +23,8 @@ export function callersOf(above: unknown, depth = MAX_DEPTH): string[] {
 export function isOfNode(caller: string | undefined): boolean {
   return /(^|\()node:/.test(caller ?? '');
 }
+
+/** Whether a caller is part of an installed package. */
+export function isOfLibrary(caller: string = ''): boolean {
+  return caller.includes('/node_modules/') || caller.includes('\\node_modules\\');
+}

@@ -1,5 +1,5 @@
 import { AeronError } from '../mod.ts';
-import { callersOf, isOfNode } from './callers.ts';
+import { callersOf, isOfLibrary, isOfNode } from './callers.ts';
 import { type Advice, PROMISE_INSTEAD } from './refused-calls.ts';
 import type { TimeZone } from './time-zone.ts';
 
@@ -172,12 +172,12 @@ export function notePromise(promise: Promise<unknown>): void {
 
 function isAllowedToLibrary(call: string, callers: readonly string[]): boolean {
   const caller = callers.find((each) => !isOfNode(each)) ?? '';
-  return guard.running?.allowedToLibraries?.test(call) === true && caller.includes('/node_modules/');
+  return guard.running?.allowedToLibraries?.test(call) === true && isOfLibrary(caller);
 }
 
 function notDeterministic(what: string, instead: Advice, callers: readonly string[], above: unknown): AeronError {
   const own = callers.filter((caller) => !isOfNode(caller));
-  const user = own.find((caller) => !/[\\/]node_modules[\\/]/.test(caller));
+  const user = own.find((caller) => !isOfLibrary(caller));
   const places = [...new Set([own[0], user])].filter((place) => place !== undefined);
   const { name, isOfKit } = guard.running!;
   const advice = typeof instead === 'string' ? instead : instead[isOfKit ? 'kit' : 'clustered'];

@@ -1,5 +1,5 @@
 import { AeronError } from '../mod.ts';
-import { callersOf } from './callers.ts';
+import { callersOf, isOfLibrary } from './callers.ts';
 import { guard, unguarded } from './guarded.ts';
 import { fromWallTime, RELEASE_ZONE } from './time-zone.ts';
 import { LOCAL_CALLS } from './zoned-dates.ts';
@@ -91,6 +91,6 @@ export function isAvailable({ kind }: Substitute): boolean {
 export function isGranted({ kind }: Substitute, above: unknown): boolean {
   return (
     (kind === 'local time' && guard.timeZone === RELEASE_ZONE) ||
-    unguarded(callersOf, above, CALLER_DEPTH)[0]?.includes('/node_modules/') === true
+    isOfLibrary(unguarded(callersOf, above, CALLER_DEPTH)[0])
   );
 }

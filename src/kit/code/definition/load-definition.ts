@@ -1,3 +1,4 @@
+import { pathOfUrl, withSlashes } from '../../../agrona/internal.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, firstNewest, versionsOf } from '../../definition/mod.ts';
 import { findOutlined, type Outline } from './outline.ts';
@@ -53,7 +54,7 @@ function reasonOf({ name, message, code }: Error & { readonly code?: string }, m
   if (code === 'ERR_UNKNOWN_FILE_EXTENSION' && /\.[cm]?ts$/.test(module)) {
     return 'this version of Node.js does not run TypeScript; compile the module and name its .js file, or use Node.js 22.18 or later';
   }
-  if (code === 'ERR_MODULE_NOT_FOUND' && message.includes(`'${decodeURIComponent(new URL(module).pathname)}'`)) {
+  if (code === 'ERR_MODULE_NOT_FOUND' && withSlashes(message).includes(`'${pathOfUrl(module)}'`)) {
     return (
       "there is no such file; write new URL('./service.js', import.meta.url) for a file in the directory of your program. If it is TypeScript, compile it " +
       'first, or name the .ts file if your Node.js runs that'

@@ -1,3 +1,4 @@
+import { pathOfUrl } from '../../../agrona/internal.ts';
 import type { FileSystem } from '../../../platform/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
 import { hashOf } from '../../encoding/mod.ts';
@@ -20,7 +21,7 @@ export function loadedCode(service: AnyService, module: string, files: FileSyste
   const code = new Map<string, number>();
   const urls = new Set(module.startsWith('file:') ? [module] : []);
   for (const url of urls) {
-    const path = decodeURIComponent(new URL(url).pathname);
+    const path = pathOfUrl(url);
     const content = code.size < MAX_FILES ? attempt(() => contentOf(path, files)) : undefined;
     if (content !== undefined) {
       code.set(path, hashOf(content, 0));

@@ -81,6 +81,11 @@ export function parseRelease(bytes: Uint8Array, origin = 'the release'): Release
     );
   }
   const [line, format, hash] = FIRST_LINE.exec(textOf(bytes.subarray(0, MAX_FIRST_LINE_LENGTH))) ?? [];
+  if (line === undefined && /^\/\/ aeron-ts release .*\r\n/.test(textOf(bytes.subarray(0, MAX_FIRST_LINE_LENGTH)))) {
+    throw invalid(
+      "is damaged: its line endings were changed to CRLF; build it again, and for git add '*.release -text' to .gitattributes",
+    );
+  }
   if (line === undefined) {
     throw invalid('is not a release file, or is damaged; create one with `aeron build`');
   }

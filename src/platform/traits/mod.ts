@@ -1,0 +1,22 @@
+/**
+ * # platform/traits
+ *
+ * What tools may expect of the operating system. This needs no native code, so a command can ask before it loads any.
+ */
+
+const IS_UNIX: boolean = process.platform !== 'win32';
+
+/** Whether there are /bin/sh, file modes and owners, and symbolic links for every user. */
+export function hasUnixTools(): boolean {
+  return IS_UNIX;
+}
+
+/** Whether a child process has aborted, as V8 does when its memory is full. Without signals, Node.js exits with 134. */
+export function hasAborted(code: number | null, signal: string | null): boolean {
+  return IS_UNIX ? ['SIGABRT', 'SIGTRAP', 'SIGILL'].includes(signal ?? '') : code === 134;
+}
+
+/** Whether a child process was killed. Windows tells only the killer: others see the exit code 1, or -1 after Stop-Process. */
+export function wasKilled(code: number | null, signal: string | null): boolean {
+  return signal === 'SIGKILL' || (!IS_UNIX && (code === 1 || code === 0xffffffff));
+}
