@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
+import { enforceWindowsFileRules } from '../src/platform/simulated/windows-file-rules.ts';
 import { formatStoryLine, type SeedOutcome, SUITES, type TraceEvent } from '../src/simulation/internal.ts';
 import { electionSuite } from '../test/cluster/consensus/core/election-suite.ts';
 import { explorerSuite } from '../test/cluster/consensus/explorer/explorer-suite.ts';
@@ -15,6 +16,7 @@ const ALL_SUITES = [...SUITES, electionSuite, explorerSuite, kitSuite, changesSu
 const USAGE = `usage: npm run simulate -- [--suite <name>] [--first <seed>] [--seeds <count> | --minutes <minutes>] [--until-failure] [--jobs <threads>] [--simplify]
        npm run simulate -- [--suite <name>] --seed <seed> [--trace] [--simplify]
        npm run simulate -- --story <address of the playground> [--trace] [--run-code]
+--windows gives the disks the file rules of Windows.
 suites: ${ALL_SUITES.map((suite) => `${suite.name} (${suite.description})`).join(', ')}`;
 
 /** Number of lines of a story that are printed when a seed fails. With `--seed`, all are printed. */
@@ -38,6 +40,11 @@ interface Arguments {
 
 /** Plays the run of a seed, one at a time. */
 type Player = (seed: number) => Promise<SeedOutcome>;
+
+const RULES: string[] = process.argv.filter((arg) => arg === '--windows');
+if (RULES.length > 0) {
+  enforceWindowsFileRules();
+}
 
 /** `npm run simulate -- --suite transport --seeds 200`: runs a simulation for each seed, and checks its invariants. */
 if (isMainThread) {
@@ -151,7 +158,7 @@ function newPlayer({ suite, isTraced }: Arguments): Player {
 }
 
 function newPlayerInThread(suite: Suite): Player {
-  const worker = new Worker(new URL(import.meta.url), { workerData: suite.name });
+  const worker = new Worker(new URL(import.meta.url), { workerData: suite.name, argv: RULES });
   return async (seed) => {
     worker.postMessage(seed);
     const [outcome] = await once(worker, 'message');
@@ -186,7 +193,7 @@ function report(suite: Suite, outcome: SeedOutcome, isWhole: boolean, option = '
   }
   if (failure !== undefined) {
     console.log(failure.stack ?? String(failure));
-    console.log(`replay: npm run simulate -- --suite ${suite.name} --seed ${seed} ${option}`);
+    console.log(`replay: npm run simulate -- --suite ${suite.name} --seed ${seed} ${[...RULES, option].join(' ')}`);
   }
   console.log(`--- trace hash ${outcome.traceHash}`);
 }
@@ -195,7 +202,7 @@ function parse(args: readonly string[]): Arguments {
   const options = new Map<string, string>();
   for (let i = 0; i < args.length; i++) {
     const name = args[i]!;
-    if (['--trace', '--simplify', '--until-failure'].includes(name)) {
+    if (['--trace', '--simplify', '--until-failure', '--windows'].includes(name)) {
       options.set(name, '');
     } else if (
       ['--suite', '--seeds', '--seed', '--first', '--minutes', '--jobs'].includes(name) &&

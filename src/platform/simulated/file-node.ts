@@ -73,6 +73,10 @@ export class FileNode {
     return this.#length;
   }
 
+  get isMapped(): boolean {
+    return this.#regions.some(({ mappings }) => mappings > 0);
+  }
+
   /** Number of blocks on the disk that the file occupies. */
   get allocatedBlocks(): number {
     return this.#allocatedCount;

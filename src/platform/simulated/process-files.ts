@@ -120,6 +120,7 @@ export class ProcessFiles implements FileSystem {
         throw new PlatformError('EEXIST', 'makeDirectories', `${made} is a file`);
       }
       if (found.node === undefined) {
+        found.disk.rules?.checkName(made, found.parent!, found.name);
         const node = new DirectoryNode(this.#nowMs());
         this.#change('make', made, found.disk, { directory: found.parent!, name: found.name, node });
       }
@@ -163,6 +164,8 @@ export class ProcessFiles implements FileSystem {
       throw new PlatformError('EINVAL', 'rename', `${to} is within ${from}`);
     }
     refuseReplacement(source.node, target.node, `${from} to ${to}`);
+    source.disk.rules?.checkRename(from, source.node, to, target.node);
+    source.disk.rules?.checkName(to, target.parent, target.name);
     this.#change(
       'rename',
       `${from} to ${to}`,
@@ -260,6 +263,7 @@ export class ProcessFiles implements FileSystem {
     const node = found.node ?? this.#create('open', path, found);
     const { disk } = found;
     if (mode === 'w+') {
+      disk.rules?.checkTruncate(path, node, 0);
       disk.truncate(node, 0);
     }
     disk.retain(node);
@@ -323,6 +327,7 @@ export class ProcessFiles implements FileSystem {
     if (found.parent === undefined) {
       throw new PlatformError('EISDIR', operation, `${path} is a directory`);
     }
+    found.disk.rules?.checkName(path, found.parent, found.name);
     const node = new FileNode(found.disk.isDurable, this.#nowMs());
     this.#change('create', path, found.disk, { directory: found.parent, name: found.name, node });
     return node;
@@ -339,10 +344,11 @@ export class ProcessFiles implements FileSystem {
     this.#unlink(path, found);
   }
 
-  #unlink(path: string, { disk, parent, name }: Found): void {
+  #unlink(path: string, { disk, parent, name, node }: Found): void {
     if (parent === undefined) {
       throw new PlatformError('EBUSY', 'remove', `${path} is the root of a disk`);
     }
+    disk.rules?.beforeRemove(path, parent, name, node!);
     this.#change('remove', path, disk, { directory: parent, name, node: undefined });
   }
 

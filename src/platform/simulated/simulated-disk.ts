@@ -1,6 +1,7 @@
 import { PlatformError } from '../mod.ts';
 import { BLOCK_LENGTH, blockOf, blocksOf, type CrashOptions, type FileNode } from './file-node.ts';
 import type { Prng } from './prng.ts';
+import { WindowsFileRules } from './windows-file-rules.ts';
 
 /** The faults of a disk. Probabilities are from 0 to 1 and apply to each operation. */
 export interface DiskFaults {
@@ -51,6 +52,8 @@ export class SimulatedDisk {
   readonly mountPoint: string;
   readonly isDurable: boolean;
   readonly root: DirectoryNode;
+  /** @internal */
+  readonly rules: WindowsFileRules | undefined;
   readonly #random: Prng;
   #capacityBlocks: number;
   #usedBlocks = 0;
@@ -63,6 +66,7 @@ export class SimulatedDisk {
     this.isDurable = options.isDurable;
     this.#capacityBlocks = blockOf(options.capacityLength);
     this.#random = random;
+    this.rules = WindowsFileRules.ifEnforced(!options.isDurable);
     this.root = new DirectoryNode(nowMs);
   }
 
@@ -191,6 +195,7 @@ export class SimulatedDisk {
     applyToDevice(this.#unsyncedChanges.slice(0, kept));
     this.#unsyncedChanges = [];
     this.#usedBlocks = 0;
+    this.rules?.onCrash();
     this.#restore(this.root, options);
   }
 

@@ -68,6 +68,7 @@ export class SimulatedOpenFile implements OpenFile {
     if (!Number.isSafeInteger(length) || length < 0) {
       throw new PlatformError('EINVAL', 'truncate', `${this.path} cannot have ${length} bytes`);
     }
+    this.#disk.rules?.checkTruncate(this.path, this.#node, length);
     this.#disk.truncate(this.#node, length);
     this.#node.modifiedMs = this.#system.nowMs();
     this.#system.record('truncate', `${this.path} length ${length}`);
@@ -86,11 +87,13 @@ export class SimulatedOpenFile implements OpenFile {
 
   sync(_metadata: boolean): void {
     this.#enter('sync');
+    this.#disk.rules?.checkSync(this.path, this.#isWritable);
     this.#system.sync();
   }
 
   beginSync(_metadata: boolean): void {
     this.#enter('sync');
+    this.#disk.rules?.checkSync(this.path, this.#isWritable);
     if (this.#isSyncing) {
       throw new PlatformError('EBUSY', 'sync', `a sync of ${this.path} is in progress`);
     }
