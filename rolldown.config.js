@@ -1,10 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, sep } from 'node:path';
 
 /*
  * Makes build/dist, which is what `import 'aeron-ts'` loads: the same code as in src/, in few files. Node.js needs up to a
  * millisecond for each file that it loads, and a cluster member would have 800 of them.
  */
+
+const withSlashes = (path) => path.replaceAll(sep, '/');
+const pathPattern = (source) => new RegExp(source.replaceAll('/', '[\\\\/]'));
 
 const { exports } = JSON.parse(readFileSync(new URL('package.json', import.meta.url), 'utf8'));
 const entries = Object.values(exports).filter(
@@ -12,11 +15,11 @@ const entries = Object.values(exports).filter(
 );
 const modules = readdirSync(new URL('src', import.meta.url), { recursive: true })
   .filter((file) => basename(file) === 'internal.ts')
-  .map(dirname);
+  .map((file) => withSlashes(dirname(file)));
 
 /** Returns the licences of the packages that a file contains, as a comment: who copies the file has to copy them too. */
 export function licencesOf({ moduleIds }) {
-  const folders = new Set(moduleIds.map((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id)?.[0]));
+  const folders = new Set(moduleIds.map((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(withSlashes(id))?.[0]));
   folders.delete(undefined);
   // Packages of one project repeat a licence, and append notices to it.
   const packagesByText = new Map();
@@ -46,6 +49,7 @@ function licenceOf(folder) {
 /** Names the file of a module after the module, and not after its `internal.ts`. */
 function nameOfChunk({ name, moduleIds }) {
   const module = moduleIds
+    .map(withSlashes)
     .findLast((id) => id.endsWith('/internal.ts'))
     ?.split('/')
     .at(-2);
@@ -80,14 +84,14 @@ const code = {
   external: ['acorn', 'age-encryption', 'aws4fetch', /^csv-parse/, 'esbuild', 'jose', 'ws'],
   transform: { target: 'es2022' },
   // Whoever imports something of these modules loads all of it. Otherwise there would be three times as many files.
-  treeshake: { moduleSideEffects: [{ test: new RegExp(`/src/(${modules.join('|')})/`), sideEffects: true }] },
+  treeshake: { moduleSideEffects: [{ test: pathPattern(`/src/(${modules.join('|')})/`), sideEffects: true }] },
   output: {
     dir: 'build/dist',
     cleanDir: true,
     entryFileNames: '[name].js',
     chunkFileNames: nameOfChunk,
     // Texts that no code reads. Only programs that import them from 'aeron-ts/platform' load this file.
-    codeSplitting: { groups: [{ name: 'error-codes', test: /\/platform\/error-codes\.ts$/ }] },
+    codeSplitting: { groups: [{ name: 'error-codes', test: pathPattern('/platform/error-codes\\.ts$') }] },
     // Node.js would scan doc comments at each start, and keep them in each thread. Declarations and source maps have them.
     comments: { jsdoc: false },
     sourcemap: true,

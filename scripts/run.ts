@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { typescriptFiles } from './check/imports.ts';
+import { pathFrom, typescriptFiles } from './check/imports.ts';
 
 /** The project's root folder, relative to `build/scripts`. */
 export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -20,6 +20,13 @@ export function run(command: string, args: readonly string[], environment: NodeJ
   return result.status ?? 1;
 }
 
+/** Runs a command of a package in node_modules. On Windows, those in `.bin` would need a shell. */
+export function runTool(packageName: string, command: string, args: readonly string[]): number {
+  const folder = join(ROOT, 'node_modules', packageName);
+  const { bin } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  return run(process.execPath, [join(folder, bin[command]), ...args]);
+}
+
 /** Path of a development tool in node_modules. */
 export function tool(name: string): string {
   return join(ROOT, 'node_modules', '.bin', name);
@@ -34,7 +41,7 @@ export function builtTests(folder: string, except: readonly string[] = []): stri
 export function builtFiles(folder: string, except: readonly string[] = []): string[] {
   const base = join(ROOT, 'build', folder);
   return typescriptFiles(join(ROOT, folder))
-    .map((source) => relative(join(ROOT, folder), source))
+    .map((source) => pathFrom(join(ROOT, folder), source))
     .filter((name) => !except.some((subfolder) => name.startsWith(`${subfolder}/`)))
     .map((name) => join(base, name.replace(/\.ts$/, '.js')))
     .filter(existsSync)

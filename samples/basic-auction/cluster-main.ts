@@ -19,8 +19,11 @@ async function runNode(nodeId: number, { hostnames, portBase, service }: Cluster
     process.env[name] ??= value;
   }
   const barrier = new ShutdownSignalBarrier();
-  // The process that has started all nodes is gone, however it ended.
+  // The process that has started all nodes is stopping, or has died.
   process.on('disconnect', () => barrier.signal());
+  if (process.connected === false) {
+    barrier.signal();
+  }
   process.channel?.unref();
   try {
     const node = await launchAuctionNode({ nodeId, hostnames, portBase, baseDir: process.cwd(), serviceModule });
@@ -41,8 +44,9 @@ async function runAll({ hostnames, words }: ClusterOptions): Promise<number> {
   mkdirSync('logs', { recursive: true });
   const nodes = hostnames.map((_, nodeId) => startNode(nodeId, words));
   new ShutdownSignalBarrier().abortSignal.addEventListener('abort', () => {
-    for (const { child } of nodes) {
-      child.kill('SIGTERM');
+    // Not a signal, which on Windows would kill them.
+    for (const { child } of nodes.filter((each) => each.child.connected)) {
+      child.disconnect();
     }
   });
   const following = setInterval(() => follow(nodes), 200);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { staleFiles } from '../generate/generate.ts';
 import { findMutants, staleMutants } from '../mutation/mutants.ts';
-import { ROOT, run, tool } from '../run.ts';
+import { ROOT, runTool } from '../run.ts';
 import { Sources } from '../test/test-sources.ts';
 import { allTests } from '../test/test-suites.ts';
 import { codesNotInTable, unusedCodes } from './error-codes.ts';
@@ -18,13 +18,19 @@ const guarantees = readFileSync(join(ROOT, 'docs/concepts/guarantees.md'), 'utf8
 const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   [
     'format and lint',
-    () => run(tool('biome'), ['ci', ...(process.stdout.isTTY ? [] : ['--colors=off']), '--error-on-warnings', '.']),
+    () =>
+      runTool('@biomejs/biome', 'biome', [
+        'ci',
+        ...(process.stdout.isTTY ? [] : ['--colors=off']),
+        '--error-on-warnings',
+        '.',
+      ]),
   ],
-  ['types of the console page', () => run(tool('tsc'), ['-p', 'src/console/page'])],
-  ['types of the playground page', () => run(tool('tsc'), ['-p', 'playground/page'])],
-  ['types of the shop page', () => run(tool('tsc'), ['-p', 'samples/shop/src/web'])],
+  ['types of the console page', () => runTool('typescript', 'tsc', ['-p', 'src/console/page'])],
+  ['types of the playground page', () => runTool('typescript', 'tsc', ['-p', 'playground/page'])],
+  ['types of the shop page', () => runTool('typescript', 'tsc', ['-p', 'samples/shop/src/web'])],
   // Biome does not scan imports for a rule that only an override enables, unless the rule is named here.
-  ['import cycles', () => run(tool('biome'), ['lint', '--only=suspicious/noImportCycles', 'src'])],
+  ['import cycles', () => runTool('@biomejs/biome', 'biome', ['lint', '--only=suspicious/noImportCycles', 'src'])],
   ['layers', () => report(layerViolations(sources))],
   ['error codes missing from the table', () => report(codesNotInTable(sources))],
   ['unused error codes', () => report(unusedCodes(sources))],
@@ -32,7 +38,7 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   ['generated files', () => report(staleFiles().map((path) => `${path} is out of date: run \`npm run generate\``))],
   ['tests of the guarantees', () => report(untestedGuarantees(guarantees, allTests(), new Sources()))],
   ['mutants that no longer apply', () => report(staleMutants(findMutants([])))],
-  ['unused exports and dependencies', () => run(tool('knip'), [])],
+  ['unused exports and dependencies', () => runTool('knip', 'knip', [])],
 ];
 
 const failed = checks.filter(([name, check]) => {

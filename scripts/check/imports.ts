@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { withSlashes } from '../../src/platform/paths/mod.ts';
 
 export interface SourceFile {
   /** Relative to src/. */
@@ -9,9 +10,14 @@ export interface SourceFile {
 
 export function readSources(directory: string): SourceFile[] {
   return typescriptFiles(directory).map((file) => ({
-    path: relative(directory, file),
+    path: pathFrom(directory, file),
     text: readFileSync(file, 'utf8'),
   }));
+}
+
+/** A relative path with '/' as its separator. */
+export function pathFrom(directory: string, file: string): string {
+  return withSlashes(relative(directory, file));
 }
 
 /** The specifiers of all imports of a file, including those of types. */

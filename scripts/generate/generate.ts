@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Option, type OptionTable, renderLocalNetwork, renderOptionTable } from '../../src/agrona/internal.ts';
 import { AERON_ARCHIVE_OPTIONS } from '../../src/archive/mod.ts';
 import { ARCHIVE_OPTIONS } from '../../src/archive/server/mod.ts';
@@ -15,7 +15,7 @@ import { EVENT_OPTIONS } from '../../src/events/mod.ts';
 import { BACKUP_METRICS, METRICS, sampleName } from '../../src/observe/mod.ts';
 import { ERROR_CODES, RENAMED_CODES } from '../../src/platform/mod.ts';
 import { generateTypeScript, parseSchema } from '../../src/sbe/mod.ts';
-import { filesBelow } from '../check/imports.ts';
+import { filesBelow, pathFrom } from '../check/imports.ts';
 import { ROOT } from '../run.ts';
 import { cliReference } from './cli-reference.ts';
 import { kitReference } from './kit-reference.ts';
@@ -195,7 +195,7 @@ export function staleFiles(): string[] {
   const existing = CODECS.map(([, folder]) => join(ROOT, folder))
     .filter(existsSync)
     .flatMap(filesBelow);
-  const paths = new Set([...files.keys(), ...existing.map((file) => relative(ROOT, file))]);
+  const paths = new Set([...files.keys(), ...existing.map((file) => pathFrom(ROOT, file))]);
   return [...paths].filter((path) => read(path) !== files.get(path));
 }
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { join, posix, relative } from 'node:path';
-import { importsOf, typescriptFiles, withoutComments } from '../check/imports.ts';
+import { join, posix } from 'node:path';
+import { importsOf, pathFrom, typescriptFiles, withoutComments } from '../check/imports.ts';
 import { ROOT } from '../run.ts';
 
 /** A file that runs in a thread or a process counts as imported by the one that names it. */
@@ -21,7 +21,7 @@ export class Sources {
 
   /** The files in a folder that import a file, directly or indirectly. */
   importersOf(path: string, folder: string): string[] {
-    const files = typescriptFiles(join(ROOT, folder)).map((file) => relative(ROOT, file));
+    const files = typescriptFiles(join(ROOT, folder)).map((file) => pathFrom(ROOT, file));
     return files.filter((file) => this.#closureOf(file).has(path));
   }
 

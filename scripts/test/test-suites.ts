@@ -1,4 +1,5 @@
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
+import { pathFrom } from '../check/imports.ts';
 import { OLDEST_NODE } from '../node-version.ts';
 import { builtTests, ROOT } from '../run.ts';
 
@@ -44,7 +45,7 @@ const CORE_INTEROP =
 
 /** The names of all test files. */
 export function allTests(): string[] {
-  return builtTests('test').map((file) => relative(join(ROOT, 'build', 'test'), file).replace(/\.test\.js$/, ''));
+  return builtTests('test').map((file) => pathFrom(join(ROOT, 'build', 'test'), file).replace(/\.test\.js$/, ''));
 }
 
 export function builtFileOf(name: string): string {

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { withSlashes } from '../../src/platform/paths/mod.ts';
 import { ROOT } from '../run.ts';
 import { affectedTests, changedFiles } from './changed-tests.ts';
 import { prepare } from './prepare.ts';
@@ -120,8 +121,7 @@ function refuseOptionsOfNpm(): void {
 
 /** Accepts what a shell completes: an absolute path, one with './', or that of the built file. */
 function sourcePathOf(part: string): string {
-  return part
-    .replace(join(ROOT, '/'), '')
+  return withSlashes(part.replace(join(ROOT, '/'), ''))
     .replace(/^(\.\/)?(build\/(?=test\/))?/, '')
     .replace(/\.test\.js$/, '.test.ts');
 }

@@ -25,7 +25,7 @@ describe('the installation of the package', () => {
     writeFileSync(join(clone, 'package.json'), JSON.stringify(manifest));
     const lock = { name, version, lockfileVersion: 3, packages: { '': { name, version } } };
     writeFileSync(join(clone, 'package-lock.json'), JSON.stringify(lock));
-    for (const file of ['.npmrc', '.gitignore', 'scripts/prepare.sh']) {
+    for (const file of ['.npmrc', '.gitignore', 'scripts/prepare.mjs']) {
       cpSync(join(ROOT, file), join(clone, file));
     }
     const git = (...words: string[]) => execFileSync('git', ['-C', clone, ...words]);

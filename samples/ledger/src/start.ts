@@ -3,6 +3,7 @@
  * `node build/start.js 1`. Where each has its own machine, run server.js there.
  */
 import { fork } from 'node:child_process';
+import { isatty } from 'node:tty';
 import { members } from './members.js';
 import { stopWithNpm } from './stop-with-npm.js';
 
@@ -19,6 +20,8 @@ for (const each of processes) {
 }
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.on(signal, () => {
-    for (const each of processes) each.kill(signal);
+    // A terminal sends Ctrl-C to all processes itself. On Windows, `kill` would end them before they have shut down.
+    const delayMs = signal === 'SIGINT' && isatty(0) ? 10_000 : 0;
+    for (const each of processes) setTimeout(() => each.kill(signal), delayMs).unref();
   });
 }

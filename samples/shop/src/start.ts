@@ -1,14 +1,15 @@
 /** Starts the production programs on this machine: the members of members.ts, the web server and a worker. */
-import { execFileSync, fork } from 'node:child_process';
+import { execSync, fork } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import { keyOf, members } from './members.js';
 import { stopWithNpm } from './stop-with-npm.js';
 
 stopWithNpm();
 
-if (!existsSync('credentials')) execFileSync('aeron', ['credentials', 'init']);
+if (!existsSync('credentials')) execSync('aeron credentials init');
 for (const role of ['gateway', 'worker']) {
-  if (!existsSync(keyOf(role))) execFileSync('aeron', ['credentials', 'create', role, '--role', role]);
+  if (!existsSync(keyOf(role))) execSync(`aeron credentials create ${role} --role ${role}`);
 }
 
 const env = { GATEWAY_URL: `http://127.0.0.1:${process.env['PORT'] ?? 8080}`, ...process.env };
@@ -21,6 +22,8 @@ for (const each of processes) {
 }
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.on(signal, () => {
-    for (const each of processes) each.kill(signal);
+    // A terminal sends Ctrl-C to all processes itself. On Windows, `kill` would end them before they have shut down.
+    const delayMs = signal === 'SIGINT' && isatty(0) ? 10_000 : 0;
+    for (const each of processes) setTimeout(() => each.kill(signal), delayMs).unref();
   });
 }
