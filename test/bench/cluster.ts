@@ -43,7 +43,7 @@ export function underLoad({ client, window, length = 32, clients = 1, ...members
 }
 
 /** The timeouts of `aeron.timeouts=local-network` one by one, as upstream's members need them. */
-const LOCAL_NETWORK: Options = Object.fromEntries(
+export const LOCAL_NETWORK: Options = Object.fromEntries(
   Object.values({ ...DRIVER_OPTIONS, ...AERON_OPTIONS, ...CONSENSUS_MODULE_OPTIONS } as OptionTable).flatMap(
     ({ localNetwork, property }) => (localNetwork === undefined ? [] : [[property, localNetwork.value]]),
   ),

@@ -13,6 +13,7 @@ import { growth } from './growth.ts';
 import { kit, security } from './kit.ts';
 import { latency } from './latency.ts';
 import type { Side } from './measurement.ts';
+import { network } from './network.ts';
 import { overview } from './overview.ts';
 import { commits, peers, reads } from './peers.ts';
 import { beginProfiles, takeProfile } from './profile.ts';
@@ -40,6 +41,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   counts,
   latency,
   rates,
+  network,
   console: watching,
 };
 
@@ -49,7 +51,8 @@ const USAGE = `usage: npm run bench -- [benchmark ...] [options]
 benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which takes about a minute
   --only <text>     only rows whose names contain this text; given several times, all of them
                     in counts and latency: the floor, and the systems whose names contain any of the texts
-  --rounds <count>  how often each side has its turn; 3 by default, 5 in latency, 1 in overview, counts, peers, commits and reads
+                    in network: a link, such as '30 ms, 1 %' or 'no loss', or a system, such as kit or TCP
+  --rounds <count>  how often each side has its turn; 3 by default, 5 in latency, 1 in overview, counts, network, peers, commits and reads
   --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default, 1 in the overview, 2 in latency,
                     3 in rates, 12 in commits and reads; latency warms up with a fixed number of calls
   --side <side>     one side alone: typescript, java or baseline

@@ -64,16 +64,21 @@ function latestResults(all: readonly KeptResult[], benchmark: string, names: rea
   return latest.every((each) => each !== undefined) ? latest : [];
 }
 
-/** The latest complete run, if any, without the sides of a baseline. */
-function latestRun(all: readonly KeptResult[], name: string, { reportedSides, defaults }: Benchmark): KeptResult[] {
-  return all
+/** The latest complete run of each row, without the sides of a baseline; none while a row lacks one. */
+function latestRun(
+  all: readonly KeptResult[],
+  name: string,
+  { names, reportedSides, defaults }: Benchmark,
+): KeptResult[] {
+  const complete = all
     .filter(({ benchmark, seconds }) => benchmark === name && seconds >= defaults!.seconds)
     .map((result) => ({
       ...result,
       sides: Object.fromEntries(reportedSides!.map((side) => [side, result.sides[side] ?? []])),
     }))
-    .filter(({ sides }) => Object.values(sides).every((rounds) => rounds.length >= defaults!.rounds))
-    .slice(-1);
+    .filter(({ sides }) => Object.values(sides).every((rounds) => rounds.length >= defaults!.rounds));
+  const latest = names.map((row) => complete.findLast((result) => result.name === row));
+  return latest.every((each) => each !== undefined) ? latest : [];
 }
 
 /** The rounds of two runs, for the sides of the second one. */

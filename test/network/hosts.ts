@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
 import type { Place } from '../robustness/place.ts';
+import { Wire, type WireOptions } from './wire.ts';
 
 /** `ip netns exec` puts the files in <this>/<namespace> in the place of those in /etc. */
 const NAMESPACE_FILES = '/etc/netns';
@@ -12,7 +13,7 @@ const DETOUR = 'detour';
 /** The hardware address of no machine. */
 const NOBODY = '02:00:00:00:00:01';
 
-function run(command: 'ip' | 'tc', args: readonly string[]): void {
+function run(command: 'ip' | 'tc' | 'bridge', args: readonly string[]): void {
   const { status, stderr, error } = spawnSync(command, args, { encoding: 'utf8' });
   if (status !== 0) {
     throw new Error(`${command} ${args.join(' ')}: ${error?.message ?? stderr}`);
@@ -142,20 +143,46 @@ export class Hosts {
   async startDetour(module: string, ...args: readonly string[]): Promise<Child> {
     const program = new Host(this.#place, 'the hub', '', this.#hub).node(module, [DETOUR, ...args]);
     await program.line(/^READY/);
-    ip('-n', this.#hub, 'link', 'set', DETOUR, 'master', BRIDGE);
+    this.#addReturn(DETOUR);
+    return program;
+  }
+
+  /** Sends all that a machine sends through a wire of its own. Call it after all machines were added. */
+  async addWire(host: Host, options: WireOptions): Promise<Wire> {
+    const port = this.#ports.get(host)!;
+    const wire = new Wire(this.#hub, port);
+    await wire.start(this.#place, options);
+    this.#addReturn(wire.exit);
+    this.#redirect(host, wire.entrance);
+    // The bridge cannot learn where the machine is, and ARP would add a round trip, or a second if it is lost.
+    const mac = `02:00:00:00:01:${Number(host.address.split('.').at(-1)).toString(16).padStart(2, '0')}`;
+    ip('-n', host.namespace, 'link', 'set', 'eth0', 'address', mac);
+    run('bridge', ['-n', this.#hub, 'fdb', 'replace', mac, 'dev', port, 'master', 'static']);
+    for (const { namespace } of this.#ports.keys()) {
+      ip('-n', namespace, 'neigh', 'replace', host.address, 'lladdr', mac, 'dev', 'eth0', 'nud', 'permanent');
+    }
+    return wire;
+  }
+
+  /** Adds the device on which redirected frames return to the bridge. */
+  #addReturn(device: string): void {
+    ip('-n', this.#hub, 'link', 'set', device, 'master', BRIDGE);
     // What comes back would come here again, and go round forever.
     const off = ['learning', 'flood', 'mcast_flood', 'bcast_flood'].flatMap((option) => [option, 'off']);
-    ip('-n', this.#hub, 'link', 'set', DETOUR, 'type', 'bridge_slave', ...off);
-    ip('-n', this.#hub, 'link', 'set', DETOUR, 'up');
-    return program;
+    ip('-n', this.#hub, 'link', 'set', device, 'type', 'bridge_slave', ...off);
+    ip('-n', this.#hub, 'link', 'set', device, 'up');
   }
 
   /** Lets all that a machine sends take the detour. */
   detour(host: Host): void {
+    this.#redirect(host, DETOUR);
+  }
+
+  #redirect(host: Host, device: string): void {
     const port = this.#ports.get(host)!;
     tc('-n', this.#hub, 'qdisc', 'add', 'dev', port, 'ingress');
     const all = ['protocol', 'all', 'u32', 'match', 'u32', '0', '0'];
-    const redirect = ['action', 'mirred', 'egress', 'redirect', 'dev', DETOUR];
+    const redirect = ['action', 'mirred', 'egress', 'redirect', 'dev', device];
     tc('-n', this.#hub, 'filter', 'add', 'dev', port, 'ingress', ...all, ...redirect);
   }
 
@@ -224,6 +251,11 @@ export class Host {
   /** Takes the machine off the network. What is sent to its address reaches nothing. */
   disconnect(): void {
     ip('-n', this.#namespace, 'link', 'del', 'eth0');
+  }
+
+  /** Chooses the congestion control of new TCP connections to a machine, such as 'cubic'. */
+  setCongestionControl(to: Host, algorithm: string): void {
+    ip('-n', this.#namespace, 'route', 'replace', to.address, 'dev', 'eth0', 'congctl', algorithm);
   }
 
   /** Sets the length of the longest packet that the machine sends. */

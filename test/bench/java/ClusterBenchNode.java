@@ -18,12 +18,16 @@ import org.agrona.DirectBuffer;
  * A whole member of a cluster in one process, configured by upstream's properties, with a service that sends every
  * message back. Prints when it starts, how much it replayed, and what its role is.
  */
-public final class ClusterBenchNode implements ClusteredService {
+public class ClusterBenchNode implements ClusteredService {
     private Cluster cluster;
     private long startedNs;
     private long messages;
 
     public static void main(final String[] args) throws Exception {
+        run(new ClusterBenchNode());
+    }
+
+    static void run(final ClusteredService service) throws InterruptedException {
         final ClusteredMediaDriver driver = ClusteredMediaDriver.launch(
             new MediaDriver.Context()
                 .threadingMode(ThreadingMode.SHARED)
@@ -35,7 +39,7 @@ public final class ClusterBenchNode implements ClusteredService {
         final ClusteredServiceContainer container = ClusteredServiceContainer.launch(
             new ClusteredServiceContainer.Context()
                 .errorHandler(Throwable::printStackTrace)
-                .clusteredService(new ClusterBenchNode()));
+                .clusteredService(service));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             container.close();
             driver.close();
