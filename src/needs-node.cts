@@ -3,6 +3,6 @@
  * import of any name from it, and the program that runs it is told why.
  */
 throw new Error(
-  "aeron-ts: this entry needs Node.js on Linux or macOS; in a browser import 'aeron-ts/client', 'aeron-ts/sbe', " +
+  "aeron-ts: this entry needs Node.js; in a browser import 'aeron-ts/client', 'aeron-ts/sbe', " +
     "'aeron-ts/simulation' or another entry that docs/reference/compatibility.md names",
 );

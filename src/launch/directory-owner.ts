@@ -1,25 +1,12 @@
-import { execFileSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { AeronError, makeDurableDirectories } from '../agrona/internal.ts';
-import { nativePlatform } from '../platform/native/internal.ts';
-
-/** Identifies a process uniquely, even if its pid is reused later. */
-interface ProcessIdentity {
-  readonly pid: number;
-  /** The boot of the machine and the container, within which a pid is valid. */
-  readonly place: string;
-  readonly startedAt: string;
-}
+import {
+  makePrivateDirectory,
+  nativePlatform,
+  type ProcessIdentity,
+  processIdentity,
+} from '../platform/native/internal.ts';
 
 interface Owner extends ProcessIdentity {
   /** The inode of the owned directory. A copy of the directory, such as a backup, has a different one. */
@@ -31,9 +18,6 @@ interface Owner extends ProcessIdentity {
 const FILE_NAME = 'owner.json';
 /** A UUID, or the name of a standby. */
 const DRIVER_SUFFIX = /^([0-9a-f]{8}(-[0-9a-f]{4}){3}|standby)-[0-9a-f]{12}$/;
-/** Indexes of fields in /proc/<pid>/stat, starting with the field after the name. */
-const STATE = 0;
-const START = 19;
 
 /**
  * Marks a directory as owned by this process, until the returned function is called. If the previous owner was killed,
@@ -54,7 +38,9 @@ export function ownDirectory(
 ): () => void {
   const { files } = nativePlatform();
   makeDurableDirectories(files, dirname(directory));
-  if (mkdirSync(directory, { recursive: true, mode }) !== undefined) {
+  if (
+    mode === 0o700 ? makePrivateDirectory(directory) : mkdirSync(directory, { recursive: true, mode }) !== undefined
+  ) {
     files.syncDirectory(dirname(directory));
   }
   const file = join(directory, FILE_NAME);
@@ -71,7 +57,7 @@ export function ownDirectory(
     }
     if (!isRunning) {
       for (const markFile of markFiles) {
-        rmSync(join(directory, markFile), { force: true });
+        files.remove(join(directory, markFile));
       }
     }
   }
@@ -108,30 +94,8 @@ function isSameProcess({ pid, startedAt }: ProcessIdentity): boolean {
   return identityOf(pid)?.startedAt === startedAt;
 }
 
-/** Returns the identity of a process; undefined if there is none, or if it is a zombie. */
 function identityOf(pid: number): ProcessIdentity | undefined {
-  const { bootId } = nativePlatform().processes;
-  try {
-    if (process.platform !== 'linux') {
-      const [, state, startedAt] = /^(\S+)\s+(.+)/.exec(stateByPs(pid)) ?? [];
-      return startedAt === undefined || state!.startsWith('Z') ? undefined : { pid, place: bootId, startedAt };
-    }
-    // The fields follow the name of the program, which is in parentheses and may contain any character.
-    const status = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const fields = status.slice(status.lastIndexOf(')') + 2).split(' ');
-    const isDead = fields[STATE] === 'Z' || fields[STATE] === 'X';
-    return isDead
-      ? undefined
-      : { pid, place: `${bootId} ${readlinkSync('/proc/self/ns/pid')}`, startedAt: fields[START]! };
-  } catch {
-    return undefined;
-  }
-}
-
-/** The text depends on the zone and the locale. With those of the caller, a running owner would look like another process. */
-function stateByPs(pid: number): string {
-  const words = ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)];
-  return execFileSync('/bin/ps', words, { encoding: 'utf8', env: { TZ: 'UTC', LC_ALL: 'C' }, stdio: 'pipe' }).trim();
+  return processIdentity(pid, nativePlatform().processes.bootId);
 }
 
 function writeOwner(file: string, owner: Owner): void {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { AeronError, messageOf } from '../agrona/internal.ts';
 import { MemberDirectory } from '../cluster/files/mod.ts';
-import { nativePlatform } from '../platform/native/internal.ts';
+import { makePrivateDirectory, nativePlatform } from '../platform/native/internal.ts';
 import { syncTree } from './backup/mod.ts';
 
 /** The subdirectory that is filled, and renamed when everything in it is on the device. */
@@ -128,7 +128,7 @@ export async function withDownloadDirectory<T>(
 function makeEmpty(folder: string, subdirectory: string): void {
   rmSync(subdirectory, { recursive: true, force: true });
   mkdirSync(dirname(folder), { recursive: true }); // Parents keep the default mode.
-  mkdirSync(subdirectory, { recursive: true, mode: 0o700 });
+  makePrivateDirectory(subdirectory);
 }
 
 export function sideFiles(directory: string): MemberDirectory {

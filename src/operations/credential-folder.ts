@@ -1,18 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AeronError, CREDENTIAL_ROLES, printable } from '../agrona/internal.ts';
-import { nativePlatform } from '../platform/native/internal.ts';
+import { makePrivateDirectory, nativePlatform, writePrivateFile } from '../platform/native/internal.ts';
 import {
   CREDENTIALS_FORMAT,
   Keyring,
@@ -53,7 +43,7 @@ export class CredentialFolder {
   /** Creates the credentials 'member', 'operator' and 'client'. */
   init(allowPlaintext = false): void {
     nativePlatform(); // Refuses an unsupported machine before anything is written.
-    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+    makePrivateDirectory(this.#directory);
     if (existsSync(this.pathOf(MEMBER))) {
       throw refusal(
         `${this.pathOf(MEMBER)} exists already. To replace its secret, run: aeron credentials rotate member`,
@@ -196,14 +186,8 @@ function ignoreKeys(path: string): void {
 function replace(path: string, line: string): void {
   const temporary = `${path}.secret`;
   rmSync(temporary, { force: true });
-  const descriptor = openSync(temporary, 'wx', 0o600);
-  try {
-    writeFileSync(descriptor, `${line}\n`);
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
-  renameSync(temporary, path);
+  writePrivateFile(temporary, `${line}\n`);
+  nativePlatform().files.rename(temporary, path);
 }
 
 /** Also starts a new series, because this copy of member.key may not list all keys of the name. */

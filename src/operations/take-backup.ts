@@ -4,7 +4,7 @@ import type { Writable } from 'node:stream';
 import { shareMember } from '../cluster/standby/mod.ts';
 import { checkNames, type Duration, durationMs } from '../kit/definition/mod.ts';
 import { AeronError } from '../platform/mod.ts';
-import { nativePlatform } from '../platform/native/internal.ts';
+import { createPrivateFile, nativePlatform } from '../platform/native/internal.ts';
 import { copyFromCluster, syncTree } from './backup/mod.ts';
 import { pack } from './backup-file.ts';
 import {
@@ -115,7 +115,10 @@ export async function backUpToFile(
   }
   const incomplete = `${to}.incomplete`;
   try {
-    const backup = await write(() => createWriteStream(incomplete, { mode: 0o600 }));
+    const backup = await write(() => {
+      rmSync(incomplete, { force: true });
+      return createWriteStream(incomplete, { fd: createPrivateFile(incomplete) });
+    });
     syncTree(nativePlatform().files, incomplete);
     renameSync(incomplete, to);
     nativePlatform().files.syncDirectory(dirname(to));

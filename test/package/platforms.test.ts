@@ -23,7 +23,7 @@ const FORBID_NODE = `
   delete globalThis.process;
   delete globalThis.Buffer;`;
 
-const PRETEND_WINDOWS = `Object.defineProperty(process, 'platform', { value: 'win32' });`;
+const PRETEND_FREEBSD = `Object.defineProperty(process, 'platform', { value: 'freebsd' });`;
 
 /** The output of a module that runs after `preparation`, in a process that can import the package. */
 function run(preparation: string, program: string, ...flags: readonly string[]): string {
@@ -62,14 +62,11 @@ describe('the package without a native platform', () => {
 
   it('throws an error in a browser at these four entry points, which names the others', () => {
     for (const entry of ['aeron-ts', 'aeron-ts/admin', 'aeron-ts/launch', 'aeron-ts/platform/native']) {
-      assert.match(
-        run('', `await import('${entry}')`, '--conditions=browser'),
-        /needs Node\.js on Linux or macOS; in a/,
-      );
+      assert.match(run('', `await import('${entry}')`, '--conditions=browser'), /needs Node\.js; in a/);
     }
   });
 
-  it('can be imported on Windows, and throws an error with advice when a component is launched', () => {
+  it('can be imported on an unsupported system, and throws an error with advice when a component is launched', () => {
     const program = `
       const { Aeron, AeronCluster, Archive, MediaDriver } = await import('aeron-ts');
       const starts = [
@@ -82,13 +79,10 @@ describe('the package without a native platform', () => {
       for (const start of starts) {
         await new Promise((resolve) => resolve(start())).catch(({ code, message }) => console.log(code, message));
       }`;
-    const lines = run(PRETEND_WINDOWS, program).trim().split('\n');
+    const lines = run(PRETEND_FREEBSD, program).trim().split('\n');
     assert.equal(lines.length, 5, lines.join('\n'));
     for (const line of lines) {
-      assert.match(
-        line,
-        /^NO_NATIVE_PLATFORM .* this is win32-\w+; run this program in WSL or in a Linux container, or/,
-      );
+      assert.match(line, /^NO_NATIVE_PLATFORM .* this is freebsd-\w+; run this program in a Linux container, or/);
     }
   });
 

@@ -20,7 +20,7 @@ const RUNTIMES: readonly Runtime[] = [
   ['bun', '--no-install'],
   ['deno', 'run', '--no-lock', '-A'],
 ];
-const WINDOWS = pretend("process, 'platform', { value: 'win32' }");
+const FREEBSD = pretend("process, 'platform', { value: 'freebsd' }");
 const OFFLINE = { DO_NOT_TRACK: '1', DENO_NO_UPDATE_CHECK: '1', BUN_RUNTIME_TRANSPILER_CACHE_PATH: '0' };
 const AERON = '../../dist/aeron';
 const skip =
@@ -106,7 +106,7 @@ describe('Bun and Deno', { skip }, () => {
       assert.match(output, /^closed$/m);
     }
     assert.equal(await run(['deno', 'run', '--no-lock', '--allow-net'], 'http-main', [url]), 'http 0\nsocket 0');
-    assert.match(await run(WINDOWS, 'http-main', [url]), /^http 0/);
+    assert.match(await run(FREEBSD, 'http-main', [url]), /^http 0/);
     await gateway.kill('SIGTERM');
   });
 
@@ -141,13 +141,20 @@ describe('Bun and Deno', { skip }, () => {
   });
 });
 
-describe('Node.js that reports Windows as its platform', () => {
-  it('points to WSL and says what works before it writes a file', async () => {
-    await assertRefuses(WINDOWS, /^NO_NATIVE_PLATFORM .* WSL .*httpClient.*mockCluster/, /WSL/);
-    assert.match(await run(WINDOWS, 'unsecured-main', ['a', ...addresses], 1), /win32-\w+; run this program in WSL/);
+describe('Node.js that reports an unsupported platform', () => {
+  it('points to a Linux container and says what works before it writes a file', async () => {
+    await assertRefuses(
+      FREEBSD,
+      /^NO_NATIVE_PLATFORM .* a Linux container.*httpClient.*mockCluster/,
+      /a Linux container/,
+    );
+    assert.match(
+      await run(FREEBSD, 'unsecured-main', ['a', ...addresses], 1),
+      /freebsd-\w+; run this program in a Linux container/,
+    );
   });
 
   it('runs mockCluster and simulate', async () => {
-    assert.equal(await run(WINDOWS, 'testing-main'), '1\n2');
+    assert.equal(await run(FREEBSD, 'testing-main'), '1\n2');
   });
 });

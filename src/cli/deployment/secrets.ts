@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CredentialFolder } from '../../operations/internal.ts';
+import { makePrivateDirectory, writePrivateFile } from '../../platform/native/internal.ts';
 import { UsageError } from '../arguments.ts';
 import type { Plan, Process } from './plan.ts';
 
@@ -25,7 +26,7 @@ export function createSecrets(root: string, plan: Plan): string[] {
     ];
   }
   const folder = resolve(root, plan.variableFolder);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  makePrivateDirectory(folder);
   writeFileSync(join(folder, '.gitignore'), '*\n');
   return plan.processes.flatMap((process) => {
     const notes = createKey(keys, process);
@@ -59,8 +60,10 @@ function writeVariables(path: string, { name, secrets }: Process): string {
     .filter((secret) => !new RegExp(`^${secret}=`, 'm').test(before))
     .map((secret) => `${secret}=${randomBytes(32).toString('hex')}\n`);
   const text = `${before.trimEnd()}\n${added.join('')}`;
-  if (text !== before || !existsSync(path)) {
-    writeFileSync(path, text, { mode: 0o600 });
+  if (!existsSync(path)) {
+    writePrivateFile(path, text);
+  } else if (text !== before) {
+    writeFileSync(path, text);
   }
   return text;
 }

@@ -5,6 +5,7 @@ import { AeronError, printable } from '../../agrona/internal.ts';
 import { readTable, type Source, type When } from '../../kit/history/mod.ts';
 import type { TextOptions } from '../../kit/transfer/mod.ts';
 import { backUp, withTemporaryDirectory } from '../../operations/internal.ts';
+import { writePrivateFile } from '../../platform/native/internal.ts';
 import type { AdminLine } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
 import { exactTime } from '../moments.ts';
@@ -81,7 +82,8 @@ async function write(file: FileHandle, source: Source, options: TextOptions, lin
 async function writeAtomically<T>(path: string, fill: (file: FileHandle) => Promise<T>): Promise<T> {
   const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;
   try {
-    await using file = await open(partial, 'wx', 0o600);
+    writePrivateFile(partial, '');
+    await using file = await open(partial, 'r+');
     const result = await fill(file);
     await file.sync();
     await rename(partial, path);

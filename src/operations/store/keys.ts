@@ -1,8 +1,9 @@
 import { createHash, createPrivateKey, createPublicKey, hkdfSync, type KeyObject, randomUUID } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
-import { link, mkdir, open, rm, writeFile } from 'node:fs/promises';
+import { link, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { AeronError } from '../../agrona/internal.ts';
+import { makePrivateDirectory, nativePlatform, writePrivateFile } from '../../platform/native/internal.ts';
 import { readAtMost } from './object-store.ts';
 
 /*
@@ -54,7 +55,7 @@ interface BackupKeyFiles {
  */
 export async function createBackupKeys(directory: string): Promise<BackupKeyFiles> {
   const [uploadPath, restorePath] = [pathOf('upload', directory), pathOf('restore', directory)];
-  await mkdir(dirname(uploadPath), { recursive: true, mode: 0o700 });
+  makePrivateDirectory(dirname(uploadPath));
   await createFile(join(dirname(uploadPath), '.gitignore'), '*\n');
   const created = !existsSync(uploadPath) && (await createFile(restorePath, await newRestoreFile()));
   const pair = existsSync(restorePath) ? await derive((await readRestoreKey(restorePath)).identity) : undefined;
@@ -187,7 +188,7 @@ async function createFile(path: string, text: string): Promise<boolean> {
   }
   const temporary = `${path}.${randomUUID()}.secret`;
   try {
-    await writeFile(temporary, text, { mode: 0o600, flush: true });
+    writePrivateFile(temporary, text);
     await link(temporary, path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') {
@@ -197,7 +198,6 @@ async function createFile(path: string, text: string): Promise<boolean> {
   } finally {
     await rm(temporary, { force: true });
   }
-  const directory = await open(dirname(path));
-  await directory.sync().finally(() => directory.close());
+  nativePlatform().files.syncDirectory(dirname(path));
   return true;
 }

@@ -4,6 +4,7 @@ import { PlatformError } from '../mod.ts';
 import { libc } from './libc.ts';
 import { NativeMemory } from './native-memory.ts';
 import { fstatSync, ftruncateSync, statfsSync, writeSync } from './originals.ts';
+import { isWindows } from './system.ts';
 import { fileError, systemError } from './system-error.ts';
 
 const { EINTR, EINVAL, ENOSPC, ENOSYS, ENOTSUP, EOPNOTSUPP } = constants.errno;
@@ -55,16 +56,20 @@ function blockLengthOf(path: string, totalBlocks: number): number {
   if (known?.totalBlocks === totalBlocks) {
     return known.blockLength;
   }
-  const memory = new NativeMemory(STATVFS_LENGTH);
-  if (libc().statvfs(path, memory.address) !== 0) {
-    throw systemError('get the free space of', path);
-  }
-  const blockLength = Number(new DataView(memory.arrayBuffer).getBigUint64(8, true));
+  const blockLength = isWindows ? statfs(path).bsize : fragmentLengthOf(path);
   if (recent.size >= MAX_RECENT) {
     recent.clear();
   }
   recent.set(path, { totalBlocks, blockLength });
   return blockLength;
+}
+
+function fragmentLengthOf(path: string): number {
+  const memory = new NativeMemory(STATVFS_LENGTH);
+  if (libc().statvfs(path, memory.address) !== 0) {
+    throw systemError('get the free space of', path);
+  }
+  return Number(new DataView(memory.arrayBuffer).getBigUint64(8, true));
 }
 
 /**
@@ -98,8 +103,14 @@ function noSpace(path: string, length: number): PlatformError {
 }
 
 function extend(fd: number, path: string, end: number): void {
-  const zeros = new Uint8Array(ZEROS_LENGTH);
   const { size } = fstatSync(fd);
+  if (size >= end) {
+    return;
+  }
+  if (end - size > usableSpace(dirname(path))) {
+    throw noSpace(path, end - size);
+  }
+  const zeros = new Uint8Array(ZEROS_LENGTH);
   try {
     for (let position = size; position < end; ) {
       position += writeSync(fd, zeros, 0, Math.min(ZEROS_LENGTH, end - position), position);

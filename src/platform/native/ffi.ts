@@ -35,6 +35,14 @@ export function loadFfi(): Ffi {
   }
 }
 
+export function functionsOf(library: FfiLibrary, definitions: readonly string[]): Record<string, unknown> {
+  return Object.fromEntries(definitions.map((definition) => [nameOf(definition), library.func(definition)]));
+}
+
+export function nameOf(definition: string): string {
+  return /(\w+)\(/.exec(definition)![1]!;
+}
+
 function adviceFor(code: string | undefined): string {
   switch (code) {
     case 'ERR_DLOPEN_DISABLED':

@@ -6,6 +6,8 @@ import { NativePlatform } from './native-platform.ts';
 export { installInterruptSignal } from './interrupt-signal.ts';
 export { placeDoorbell } from './native-doorbell.ts';
 export { MAX_TIMER_MS } from './native-scheduler.ts';
+export { createPrivateFile, makePrivateDirectory, writePrivateFile } from './private-files.ts';
+export { type ProcessIdentity, processIdentity } from './process-identity.ts';
 export { ReadableAlarm } from './readable-alarm.ts';
 export { findPathMtu } from './route.ts';
 export { requireNode } from './runtime.ts';
@@ -17,7 +19,7 @@ let instance: NativePlatform | undefined;
 
 /**
  * The platform of the machine on which Node runs, with one instance for each thread.
- * @throws AeronError NO_NATIVE_PLATFORM on systems other than Linux and macOS, and on processors other than x64 and
+ * @throws AeronError NO_NATIVE_PLATFORM on systems other than Linux, macOS and Windows, and on processors other than x64 and
  * arm64
  */
 export function nativePlatform(): Platform {

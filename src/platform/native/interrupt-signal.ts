@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import { libc, loadFromProcess } from './libc.ts';
+import { isWindows } from './system.ts';
 
 /** A `struct sigaction`, in an array that is longer than on any system. It begins with the handler and the signal mask. */
 type Action = BigUint64Array;
@@ -18,10 +19,14 @@ const MAX_WAIT_MS = 300;
  * Makes SIGURG, in place of SIGINT, interrupt the latest script that runs with `breakOnSigint`, for the life of the process.
  * Node.js then keeps the thread behind that option, instead of starting one for each script.
  *
- * SIGINT keeps its handler. SIGURG is ignored by default, so a stray one is harmless. Returns false if the program uses it.
+ * SIGINT keeps its handler. SIGURG is ignored by default, so a stray one is harmless. Returns false if the program uses it, and
+ * on Windows, which has no signals.
  * @throws Error if Node.js lacks or forbids the binding
  */
 export function installInterruptSignal(): boolean {
+  if (isWindows) {
+    return false;
+  }
   const { SIGINT, SIGURG } = constants.signals;
   const sigaction = loadFromProcess(['int sigaction(int, void *, void *)'])!['sigaction'] as Sigaction;
   const swap = (signal: number, action: Action | null): Action => {

@@ -1,8 +1,9 @@
 import { constants } from 'node:buffer';
-import { type Ffi, type FfiLibrary, loadFfi } from './ffi.ts';
-import { system } from './system.ts';
+import { type Ffi, functionsOf, loadFfi, nameOf } from './ffi.ts';
+import { isWindows, system } from './system.ts';
 import { uninterrupted } from './thread.ts';
 import { askForShortTimeSlices, hasFilter, SYSCALL, type Syscall } from './time-slice.ts';
+import { windowsLibc } from './windows/windows-libc.ts';
 
 /**
  * Maximum length of an array buffer: 4 GiB in Node 20, more in later versions. A longer view would crash the process.
@@ -11,7 +12,7 @@ export const MAX_VIEW_LENGTH = constants.MAX_LENGTH;
 
 /**
  * The C library, called through FFI. Addresses and lengths are numbers. Functions that return an int return -1 for an
- * error, whose number is then in `errno[0]`. A call takes about 180 ns.
+ * error, whose number is then in `errno[0]`. A call takes about 180 ns. On Windows, `windowsLibc` stands in for it.
  */
 export interface Libc {
   /** The errno of the calling thread. Reading it here is five times as fast as asking the FFI library. */
@@ -168,11 +169,22 @@ export function libc(): Libc {
 
 /** Loads functions that the process already has, such as those of OpenSSL; undefined if one is missing. */
 export function loadFromProcess(definitions: readonly string[]): Record<string, unknown> | undefined {
+  if (isWindows) {
+    const calls = libc() as unknown as Record<string, unknown>;
+    return definitions.every((definition) => nameOf(definition) in calls) ? calls : undefined;
+  }
   return uninterrupted(() => loadOptional(loadFfi(), definitions));
 }
 
 function load(): Libc {
   const ffi = loadFfi();
+  const views = {
+    view: (address: number, length: number) => uninterrupted(() => ffi.view(address, length)),
+    addressOf: (arrayBuffer: ArrayBuffer) => Number(ffi.address(arrayBuffer)),
+  };
+  if (isWindows) {
+    return { ...views, ...windowsLibc() } as Libc;
+  }
   const library = ffi.load(null);
   const definitions = [
     ...PORTABLE,
@@ -192,20 +204,13 @@ function load(): Libc {
   }
   return {
     errno: new Int32Array(ffi.view(errnoAddress, 4)),
-    view: (address: number, length: number) => uninterrupted(() => ffi.view(address, length)),
-    addressOf: (arrayBuffer: ArrayBuffer) => Number(ffi.address(arrayBuffer)),
+    ...views,
     ...loadOptional(ffi, FALLOCATE, 'libc.so.6'),
     ...loadOptional(ffi, GETADDRINFO_A, 'libanl.so.1'),
     asynchronousCalls: system.hasBackgroundSync ? loadOptional(ffi, ASYNCHRONOUS_CALLS, 'librt.so.1') : undefined,
     eventCalls: loadOptional(ffi, EVENT_CALLS),
     ...functions,
   } as unknown as Libc;
-}
-
-function functionsOf(library: FfiLibrary, definitions: readonly string[]): Record<string, unknown> {
-  return Object.fromEntries(
-    definitions.map((definition) => [/(\w+)\(/.exec(definition)![1]!, library.func(definition)]),
-  );
 }
 
 /** Functions of the process itself or, before glibc 2.34, of another library; undefined when they exist nowhere. */

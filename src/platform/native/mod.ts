@@ -1,7 +1,7 @@
 /**
  * # platform/native
  *
- * The `Platform` of the machine that Node runs on: Linux or macOS, x64 or arm64. Plain files, random numbers and timers
+ * The `Platform` of the machine that Node runs on: Linux, macOS or Windows, x64 or arm64. Plain files, random numbers and timers
  * use Node's own modules; mapped files and sockets use system calls through FFI.
  *
  *     NativePlatform
@@ -11,8 +11,8 @@
  *       │                    name-resolution ─ AddressRequest (getaddrinfo_a), names-in-thread
  *       └ NativeClock, NativeProcesses, NativeRandomSource, NativeEnvironment, NativeScheduler, NativeDoorbell
  *
- * Only `libc.ts` uses the FFI library, and only `system.ts`, with `linux.ts` and `darwin.ts`, knows how the systems
- * differ. Everything is loaded on first use.
+ * `libc.ts` loads the C library, and `system.ts` has each system's numbers. `windows/` provides the same functions with Win32
+ * and Winsock, and has what Windows does differently: locks, ACLs and files in use. Everything is loaded on first use.
  *
  *     const platform = nativePlatform();
  *     const socket = platform.network.openUdp({ bind: SocketAddress.of('127.0.0.1', 0) });

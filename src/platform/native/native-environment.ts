@@ -1,5 +1,7 @@
+import { basename } from 'node:path';
 import type { Environment } from '../mod.ts';
 import { cwd, env, execFileSync, hostname, statSync, tmpdir, userInfo, writeSync } from './originals.ts';
+import { isWindows } from './system.ts';
 
 const SHARED_MEMORY = '/dev/shm';
 const STANDARD_OUTPUT = 1;
@@ -36,7 +38,7 @@ export class NativeEnvironment implements Environment {
   }
 
   get programName(): string | undefined {
-    return /([^/]+?)(?:\.[cm]?[jt]s)?$/.exec(process.argv[1] ?? '')?.[1];
+    return /(.+?)(?:\.[cm]?[jt]s)?$/.exec(basename(process.argv[1] ?? ''))?.[1];
   }
 
   get temporaryDirectory(): string {
@@ -44,7 +46,7 @@ export class NativeEnvironment implements Environment {
   }
 
   get sharedMemoryDirectory(): string | undefined {
-    const stat = statSync(SHARED_MEMORY, { throwIfNoEntry: false });
+    const stat = isWindows ? undefined : statSync(SHARED_MEMORY, { throwIfNoEntry: false });
     return stat?.isDirectory() ? SHARED_MEMORY : undefined;
   }
 

@@ -6,8 +6,9 @@ import { reserveSpace } from './disk-space.ts';
 import { libc, MAX_VIEW_LENGTH } from './libc.ts';
 import { syncPath } from './native-open-file.ts';
 import { closeSync, existsSync, fstatSync, ftruncateSync, openSync, unlinkSync } from './originals.ts';
-import { system } from './system.ts';
+import { isWindows, system } from './system.ts';
 import { fileError, systemError } from './system-error.ts';
+import { makeSparse } from './windows/file-calls.ts';
 
 const { EINVAL } = constants.errno;
 const PROT_READ = 1;
@@ -181,6 +182,9 @@ export class NativeMappedFile implements MappedFile {
     const fd = openForMapping(path, 'wx+');
     try {
       if (sparse) {
+        if (isWindows) {
+          makeSparse(fd);
+        }
         ftruncateSync(fd, length);
       } else {
         reserveSpace(fd, path, 0, length);

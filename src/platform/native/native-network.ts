@@ -20,6 +20,8 @@ import { NativeUdpSocket } from './native-udp-socket.ts';
 import { listInterfaces } from './network-interfaces.ts';
 import { findSource } from './route.ts';
 import { SourceCache } from './source-cache.ts';
+import { isWindows } from './system.ts';
+import { listAdapters } from './windows/adapters.ts';
 
 export class NativeNetwork implements Network {
   private readonly sources = new SourceCache();
@@ -39,7 +41,7 @@ export class NativeNetwork implements Network {
   }
 
   interfaces(): NetworkInterface[] {
-    return listInterfaces();
+    return isWindows ? listAdapters() : listInterfaces();
   }
 
   openUdp(options: UdpSocketOptions): UdpSocket {

@@ -12,7 +12,10 @@ import {
   readSync,
   writeSync,
 } from './originals.ts';
+import { isWindows } from './system.ts';
 import { fileError, systemError } from './system-error.ts';
+import { makeSparse } from './windows/file-calls.ts';
+import { lockOnWindows } from './windows/file-lock.ts';
 
 const CLOSED = -1;
 /** LOCK_EX | LOCK_NB */
@@ -21,7 +24,8 @@ const LOCK_WITHOUT_WAITING = 6;
 /** Syncs a file or a directory that is not open. */
 export function syncPath(path: string): void {
   try {
-    const fd = openSync(path, 'r');
+    // Windows syncs only what is open for writing, even a directory.
+    const fd = openSync(path, isWindows ? 'r+' : 'r');
     try {
       fsyncSync(fd);
     } finally {
@@ -38,6 +42,7 @@ export class NativeOpenFile implements OpenFile {
   #fd: number;
   #backgroundSync: BackgroundSync | undefined;
   #isSyncing = false;
+  #unlock: (() => void) | undefined;
 
   constructor(path: string, mode: 'r' | 'r+' | 'w+' | 'wx+') {
     this.path = path;
@@ -45,6 +50,9 @@ export class NativeOpenFile implements OpenFile {
       this.#fd = openSync(path, mode);
     } catch (error) {
       throw fileError('open', path, error);
+    }
+    if (isWindows && mode.startsWith('w')) {
+      makeSparse(this.#fd);
     }
   }
 
@@ -138,6 +146,11 @@ export class NativeOpenFile implements OpenFile {
   }
 
   tryLock(): boolean {
+    if (isWindows) {
+      const fd = this.#openFd('lock');
+      this.#unlock ??= lockOnWindows(fd);
+      return this.#unlock !== undefined;
+    }
     return libc().flock(this.#openFd('lock'), LOCK_WITHOUT_WAITING) === 0;
   }
 
@@ -148,6 +161,7 @@ export class NativeOpenFile implements OpenFile {
         this.#backgroundSync!.end();
       }
       this.#backgroundSync?.free();
+      this.#unlock?.();
       closeSync(this.#fd);
       this.#fd = CLOSED;
     }

@@ -11,14 +11,15 @@ import { NativeNetwork } from './native-network.ts';
 import { NativeProcesses } from './native-processes.ts';
 import { NativeRandomSource } from './native-random-source.ts';
 import { NativeScheduler } from './native-scheduler.ts';
-import { assertSystemIsSupported, system } from './system.ts';
+import { assertSystemIsSupported, isWindows, system } from './system.ts';
 import { Timespec } from './timespec.ts';
+import { WindowsFileSystem } from './windows/windows-file-system.ts';
 
 export class NativePlatform implements Platform {
   readonly name = `${process.platform}-${process.arch}`;
   readonly nodeVersion = process.versions.node;
   readonly clock = new NativeClock();
-  readonly files = new NativeFileSystem();
+  readonly files: NativeFileSystem = isWindows ? new WindowsFileSystem() : new NativeFileSystem();
   readonly network: NativeNetwork;
   readonly processes = new NativeProcesses();
   readonly random = new NativeRandomSource();
@@ -29,7 +30,7 @@ export class NativePlatform implements Platform {
 
   /**
    * @param hasBatchCalls false to avoid sendmmsg, recvmmsg and ppoll, as on systems that do not have them
-   * @throws AeronError NO_NATIVE_PLATFORM on systems other than Linux and macOS, and on processors other than x64 and
+   * @throws AeronError NO_NATIVE_PLATFORM on systems other than Linux, macOS and Windows, and on processors other than x64 and
    * arm64
    */
   constructor(hasBatchCalls = system.hasBatchCalls) {

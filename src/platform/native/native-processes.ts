@@ -1,5 +1,7 @@
 import type { Processes } from '../mod.ts';
 import { execFileSync, readFileSync } from './originals.ts';
+import { isWindows } from './system.ts';
+import { bootTime } from './windows/start-times.ts';
 
 const LARGEST_PID = 0x7fff_ffff;
 
@@ -8,7 +10,7 @@ export class NativeProcesses implements Processes {
   private knownBootId: string | undefined;
 
   get bootId(): string {
-    this.knownBootId ??= readBootId();
+    this.knownBootId ??= isWindows ? bootTime() : readBootId();
     return this.knownBootId;
   }
 

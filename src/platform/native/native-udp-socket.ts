@@ -15,7 +15,7 @@ import { NativeMemory } from './native-memory.ts';
 import type { NativeReceiveBatch } from './native-receive-batch.ts';
 import { encodeAddress, FAMILY_IPV4, MAX_ADDRESS_LENGTH } from './native-socket-address.ts';
 import { SocketOptions } from './socket-options.ts';
-import { system } from './system.ts';
+import { isWindows, system } from './system.ts';
 import { systemError } from './system-error.ts';
 
 const SOCK_DGRAM = 2;
@@ -194,7 +194,7 @@ export class NativeUdpSocket implements UdpSocket {
     const { family } = this.localAddress;
     const memory = new NativeMemory(MAX_ADDRESS_LENGTH);
     const bytes = new Uint8Array(memory.arrayBuffer);
-    if (this.peer !== undefined) {
+    if (this.peer !== undefined && !isWindows) {
       // Linux keeps the source address of the first connection, which may be unreachable for the next peer. Connecting
       // to an address without a family disconnects the socket, which may then lose its port.
       lib.connect(this.fd, memory.address, MAX_ADDRESS_LENGTH);
@@ -318,6 +318,11 @@ function withScope(address: SocketAddress, on: NetworkInterface | undefined): So
 
 /** Binds the socket and returns its actual address. */
 function bindSocket(lib: Libc, fd: number, address: SocketAddress): SocketAddress {
+  if (isWindows && address.isMulticast) {
+    // Windows binds only local addresses, and gives a socket only the groups that it has joined.
+    const any = SocketAddress.fromBytes(new Uint8Array(address.bytes.length), address.port);
+    return address.withPort(bindSocket(lib, fd, any).port);
+  }
   const memory = new NativeMemory(MAX_ADDRESS_LENGTH);
   const length = encodeAddress(new Uint8Array(memory.arrayBuffer), 0, address, address.family);
   if (lib.bind(fd, memory.address, length) !== 0) {

@@ -42,6 +42,14 @@ export function assertRuntimeIsSupported(): void {
     return;
   }
   const { name, key, oldest } = runtime;
+  if (process.platform === 'win32') {
+    // Mapping a file needs a function that node.exe exports.
+    throw new AeronError(
+      'NO_NATIVE_PLATFORM',
+      `on Windows, drivers and clients need Node.js, and this is ${name}; start this program with \`node\`, ` +
+        "or call a gateway with httpClient of 'aeron-ts/kit/browser'",
+    );
+  }
   const version = process.versions[key]!;
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if ((major - oldest[0] || minor - oldest[1]) < 0) {

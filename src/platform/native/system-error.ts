@@ -2,6 +2,7 @@ import { constants } from 'node:os';
 import util from 'node:util';
 import { type AeronErrorCode, PlatformError } from '../mod.ts';
 import { libc } from './libc.ts';
+import { isWindows } from './system.ts';
 
 /** Advice for errors whose standard text does not say what to do. */
 const HINTS: Readonly<Record<string, string>> = {
@@ -22,7 +23,7 @@ const HINTS: Readonly<Record<string, string>> = {
  * (EADDRINUSE); ...".
  */
 export function systemError(operation: string, subject: string, errno = libc().errno[0]!): PlatformError {
-  const [code, words] = lookUp(errno) ?? [`ERRNO_${errno}`, 'unknown error'];
+  const [code, words] = (isWindows ? lookUpOnWindows(errno) : lookUp(errno)) ?? [`ERRNO_${errno}`, 'unknown error'];
   return new PlatformError(code as AeronErrorCode, operation, describe(operation, subject, code, words));
 }
 
@@ -43,6 +44,14 @@ function lookUp(errno: number): [code: string, words: string] | undefined {
   // Deno 2.8 has no such map.
   const code = Object.entries(constants.errno).find(([, number]) => number === errno)?.[0];
   return code === undefined ? undefined : [code, libc().strerror(errno)];
+}
+
+/** There, libuv does not use the numbers of the C library. */
+function lookUpOnWindows(errno: number): [code: string, words: string] | undefined {
+  const numbers: Readonly<Record<string, number>> = constants.errno;
+  return errno < 0
+    ? [`ERRNO_${-errno}`, `an error of Windows, which \`net helpmsg ${-errno}\` explains`]
+    : [...util.getSystemErrorMap().values()].find(([code]) => numbers[code] === errno);
 }
 
 /** The text is capitalised as the system prints it, 'Address already in use', because scripts search for it. */

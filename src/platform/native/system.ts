@@ -3,8 +3,12 @@ import { darwin } from './darwin.ts';
 import { linux } from './linux.ts';
 import { assertRuntimeIsSupported } from './runtime.ts';
 import type { SystemInterface } from './system-interface.ts';
+import { windows } from './windows/windows.ts';
 
-export const system: SystemInterface = process.platform === 'darwin' ? darwin : linux;
+const SYSTEMS: Readonly<Record<string, SystemInterface>> = { linux, darwin, win32: windows };
+
+export const system: SystemInterface = SYSTEMS[process.platform] ?? linux;
+export const isWindows: boolean = system === windows;
 
 /** The major version of `engines.node` in package.json. */
 const MIN_NODE_VERSION = 20;
@@ -20,11 +24,11 @@ export function assertSystemIsSupported(): void {
       `Node.js ${versions.node} is too old for aeron-ts; install Node.js ${MIN_NODE_VERSION} or later`,
     );
   }
-  if (!['linux', 'darwin'].includes(platform) || !['x64', 'arm64'].includes(arch)) {
+  if (!(platform in SYSTEMS) || !['x64', 'arm64'].includes(arch)) {
     throw new AeronError(
       'NO_NATIVE_PLATFORM',
-      `drivers, clients and archives need Linux or macOS on x64 or arm64, and this is ${platform}-${arch}; ` +
-        'run this program in WSL or in a Linux container, or call a gateway with httpClient or socketClient of ' +
+      `drivers, clients and archives need Linux, macOS or Windows on x64 or arm64, and this is ${platform}-${arch}; ` +
+        'run this program in a Linux container, or call a gateway with httpClient or socketClient of ' +
         "'aeron-ts/kit/browser'. SBE codecs, mockCluster and simulations also work here",
     );
   }

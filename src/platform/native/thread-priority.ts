@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { libc } from './libc.ts';
-import { system } from './system.ts';
+import { isWindows, system } from './system.ts';
 import { hasFilter } from './time-slice.ts';
 
 /** The niceness that is added to a thread. It leaves it a quarter of a core that another one wants. */
@@ -27,7 +27,7 @@ export function lowerProcessPriority(): void {
     return;
   }
   const priority = priorityAfter(PROCESS_NICENESS);
-  for (const id of existsSync(THREADS) ? readdirSync(THREADS) : [process.pid]) {
+  for (const id of !isWindows && existsSync(THREADS) ? readdirSync(THREADS) : [process.pid]) {
     try {
       setPriority(Number(id), priority);
     } catch {

@@ -181,11 +181,11 @@ export function openFileContract(makePlatform: MakePlatform): void {
       const { files } = given.platform;
       const path = `${given.scratchDirectory}/list`;
       files.makeDirectories(`${path}/b`);
-      for (const name of ['c', 'B', 'a']) {
+      for (const name of ['c', 'D', 'a']) {
         files.writeWhole(`${path}/${name}`, new Uint8Array(1));
       }
       files.writeWhole(`${path}/b/inner`, new Uint8Array(1));
-      assert.deepEqual(files.list(path), ['B', 'a', 'b', 'c']);
+      assert.deepEqual(files.list(path), ['D', 'a', 'b', 'c']);
       throwsCode('ENOENT', () => files.list(`${path}/none`));
       throwsCode('ENOTDIR', () => files.list(`${path}/a`));
       assert.equal(files.exists(`${path}/a/below`), false);

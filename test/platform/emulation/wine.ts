@@ -1,0 +1,77 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ROOT } from '../../../scripts/run.ts';
+import { Child } from '../../interop/child.ts';
+import type { Emulation } from './emulate.ts';
+
+/** `.ci/run` installs Node.js, koffi and esbuild for Wine here. */
+const INSTALLED = join(ROOT, '.cache', 'windows');
+export const WINDOWS_MODULES: string = join(INSTALLED, 'node_modules');
+export const WITHOUT_WINE: string | false =
+  !existsSync(WINDOWS_MODULES) &&
+  !process.env['CI'] &&
+  'needs Wine and Node.js for Windows: see install_windows in .ci/run';
+
+/** Node.js cannot use the pipes of Linux under Wine, so it has no input, and both its outputs pass through a file. */
+const NODE = `#!/bin/sh
+output=$(mktemp -p "$WINEPREFIX")
+tail -n +1 -f -s 0.1 --pid $$ "$output" &
+exec wine "${INSTALLED}/node/node.exe" "$@" < /dev/null >> "$output" 2>&1
+`;
+
+/** A new Windows machine, which shares the network of this one, and sees its files as drive Z. */
+export class Wine implements Emulation, Disposable {
+  readonly node: string;
+  readonly env: NodeJS.ProcessEnv;
+  /** An empty directory on drive C, from which paths such as /proc do not exist. */
+  readonly home: string;
+  readonly #prefix: string = mkdtempSync(join(tmpdir(), 'aeron-wine-'));
+
+  constructor() {
+    this.node = join(this.#prefix, 'node');
+    this.home = join(this.#prefix, 'drive_c', 'Zoë Smith');
+    this.env = {
+      ...process.env,
+      LC_ALL: 'C.UTF-8',
+      DISPLAY: undefined,
+      NODE_COMPILE_CACHE: undefined,
+      NODE_TEST_CONTEXT: undefined,
+      NODE_OPTIONS: undefined,
+      NODE_PATH: `Z:${WINDOWS_MODULES}`,
+      PATH: `${this.#prefix}:${process.env['PATH']}`,
+      WINEDEBUG: '-all',
+      // Without these, Wine downloads nothing and adds no menu entries.
+      WINEDLLOVERRIDES: 'mscoree,mshtml,winemenubuilder.exe=',
+      WINEPATH: `Z:${INSTALLED}/node`.replaceAll('/', '\\'),
+      WINEPREFIX: this.#prefix,
+    };
+    process.once('exit', () => this[Symbol.dispose]());
+    execFileSync('wine', ['winecfg', '-v', 'win10'], { env: this.env, stdio: 'ignore' });
+    writeFileSync(this.node, NODE, { mode: 0o755 });
+    mkdirSync(this.home);
+  }
+
+  /** Starts a program of `build` in `home`. */
+  start(program: string, words: readonly string[] = [], options: readonly string[] = []): Child {
+    const path = `Z:${join(ROOT, 'build', program)}`;
+    return new Child(`${program} under Wine`, this.node, [...options, path, ...words], this.env, this.home);
+  }
+
+  /** Also ends the processes of this machine. */
+  [Symbol.dispose](): void {
+    if (existsSync(this.#prefix)) {
+      spawnSync('wineserver', ['-k'], { env: this.env });
+      rmSync(this.#prefix, { recursive: true, force: true, maxRetries: 5 });
+    }
+  }
+}
+
+/** Waits for a program, and returns what it has printed. @throws Error unless it succeeds */
+export async function outputOf(child: Child): Promise<string> {
+  if ((await child.exit(540_000)) !== 0) {
+    throw new Error(`${child.name} ${child.state}:\n${child.output.slice(-20_000)}`);
+  }
+  return child.output.trim();
+}
