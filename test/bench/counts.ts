@@ -13,7 +13,15 @@ import { headingOf, median, rowOf, sortedValues } from './table.ts';
 const NAME = 'counts';
 const UNITS = ['command', 'query', 'idle second'] as const;
 const ROLES = ['leader', 'follower', 'client'] as const;
-const COLUMNS = ['duty-cycles', 'agent-polls', 'datagrams-sent', 'thread-switches', 'wake-ups', 'system-calls'];
+const COLUMNS = [
+  'function-calls',
+  'duty-cycles',
+  'agent-polls',
+  'datagrams-sent',
+  'thread-switches',
+  'wake-ups',
+  'system-calls',
+];
 const TOP_SYSTEM_CALLS = 6;
 
 /**
@@ -25,7 +33,7 @@ export const counts: Benchmark = {
   defaults: { rounds: 1, seconds: 4 },
   reportedSides: [floor, ...kits(['typescript'])].map(({ name }) => name),
   run: async ({ only, sides, rounds, seconds }, onResult) => {
-    const systems = selectSystems([floor, ...kits(sides, 'calls/count-cycles-main')], only);
+    const systems = selectSystems([floor, ...kits(sides, true)], only);
     const problem = findPerfProblem();
     if (problem !== undefined) {
       console.error(`System calls and datagrams are unavailable (${problem}): install Linux's perf, and run as root.`);

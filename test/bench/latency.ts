@@ -30,6 +30,7 @@ const ROWS: readonly { readonly title: string; readonly key: string; readonly ba
   { title: 'The same, p99', key: 'p99', base: 'p99' },
   { title: 'CPU time of the members per command', key: 'cpu', base: 'cpu' },
   { title: 'Query, p50', key: 'query-p50', base: 'query-p50' },
+  { title: 'CPU time of the members per query', key: 'query-cpu', base: 'query-cpu' },
   { title: `First ${COLD_COMMANDS} commands, p99 (× the warm floor)`, key: 'cold-p99', base: 'p99' },
   { title: 'Share of a core per member, idle', key: 'idle-share' },
   { title: `The same at ${LIGHT_RATE} commands/s`, key: 'light-share' },
@@ -169,7 +170,9 @@ async function measure({ run, pids, hasQueries }: Target, seconds: number): Prom
   const { p50, p99, calls } = await run({ kind: 'command', seconds });
   Object.assign(result, { p50, p99, cpu: cpuNs() / calls! });
   if (hasQueries) {
-    result['query-p50'] = (await run({ kind: 'query', seconds: seconds / 2 }))['p50']!;
+    const queryCpuNs = trackCpuTime(pids());
+    const queries = await run({ kind: 'query', seconds: seconds / 2 });
+    Object.assign(result, { 'query-p50': queries['p50'], 'query-cpu': queryCpuNs() / queries['calls']! });
   }
   result['light-share'] = await shareDuring(() => run({ kind: 'command', rate: LIGHT_RATE, seconds }));
   await sleep(seconds * 250);

@@ -43,11 +43,11 @@ export function prepareBaseline(clone: string): void {
  */
 export function startScript(stage: Stage, side: Side, script: string, options: Options, preload?: string): Child {
   const folder = side === 'baseline' ? join(BASELINE, 'test', 'bench') : PROGRAMS;
-  const imports = preload === undefined ? [] : [`--import=${pathToFileURL(join(folder, `${preload}.js`))}`];
+  const imports = preload === undefined ? [] : [`--import=${pathToFileURL(resolve(folder, `${preload}.js`))}`];
   return stage.node(`${side} ${script}`, [
     ...profileOptions(),
     ...imports,
-    join(folder, `${script}.js`),
+    resolve(folder, `${script}.js`),
     ...wordsOf(options),
   ]);
 }

@@ -1,9 +1,11 @@
+import { join } from 'node:path';
 import type { Child } from '../../interop/child.ts';
 import type { Options, Stage } from '../../interop/stage.ts';
 import { freePort, ownPorts } from '../../ports.ts';
 import type { Side } from '../measurement.ts';
 import { Members } from '../members.ts';
 import { DISK, startClass, startScript } from '../start-program.ts';
+import { prepareCounting } from './count-functions.ts';
 import { FLOOR, type System } from './systems.ts';
 
 /** Three members and a client, which answers requests. */
@@ -26,15 +28,15 @@ export const floor: System<Processes> = {
 
 /**
  * The kit with and without `module`, of this clone and of the baseline, if they are among `sides`.
- * @param preload a program for every thread to load first
+ * @param isCounting whether the processes count their duty cycles and function calls
  */
-export function kits(sides: readonly Side[], preload?: string): System<Processes>[] {
+export function kits(sides: readonly Side[], isCounting = false): System<Processes>[] {
   return [true, false].flatMap((hasModule) =>
     sides
       .filter((side) => side !== 'java')
       .map((side) => ({
         name: `${side === 'baseline' ? side : 'kit'} ${hasModule ? 'with' : 'without'} module`,
-        start: (stage: Stage) => startKit(stage, side, hasModule, preload),
+        start: (stage: Stage) => startKit(stage, side, hasModule, isCounting),
       })),
   );
 }
@@ -52,10 +54,12 @@ async function ready(child: Child): Promise<Child> {
   return child;
 }
 
-async function startKit(stage: Stage, side: Side, hasModule: boolean, preload?: string): Promise<Processes> {
+async function startKit(stage: Stage, side: Side, hasModule: boolean, isCounting: boolean): Promise<Processes> {
+  const folder = isCounting ? prepareCounting(side) : '';
+  const preload = isCounting ? join(folder, 'calls/count-cycles-main') : undefined;
   const addresses = [0, 10, 20].map((offset) => `localhost:${ownPorts() + offset}`);
   const start = (script: string, options: Options): Promise<Child> =>
-    ready(startScript(stage, side, script, { members: addresses.join(), ...options }, preload));
+    ready(startScript(stage, side, join(folder, script), { members: addresses.join(), ...options }, preload));
   const members = await Promise.all(
     addresses.map((_, member) =>
       start('calls/member-main', { member, hasModule, dir: stage.directory(DISK), driver: stage.directory() }),

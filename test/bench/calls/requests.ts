@@ -4,7 +4,7 @@ import type { Child } from '../../interop/child.ts';
 import type { Options } from '../../interop/stage.ts';
 import { type Measure, measureOf } from '../measurement.ts';
 import { wordsOf } from '../program.ts';
-import { AGENT_POLLS, cycles, DUTY_CYCLES } from './cycles.ts';
+import { AGENT_POLLS, cycles, DUTY_CYCLES, FUNCTION_CALLS } from './cycles.ts';
 import type { Phase } from './phase.ts';
 
 const requestCounts = new WeakMap<Child, number>();
@@ -23,7 +23,11 @@ export async function answerRequests(run?: (phase: Phase) => Promise<Measure>): 
     const kind = /kind=(\w+)/.exec(line)![1];
     const result =
       kind === 'cycles'
-        ? { 'duty-cycles': Atomics.load(cycles, DUTY_CYCLES), 'agent-polls': Atomics.load(cycles, AGENT_POLLS) }
+        ? {
+            'duty-cycles': Atomics.load(cycles, DUTY_CYCLES),
+            'agent-polls': Atomics.load(cycles, AGENT_POLLS),
+            'function-calls': cycles.subarray(FUNCTION_CALLS).reduce((a, b) => a + b),
+          }
         : await run!({ ...measureOf(`PHASE ${line}`), kind } as Phase);
     console.log(['RESULT', ...wordsOf(result)].join(' '));
   }
