@@ -85,6 +85,10 @@ export class Comparison {
   /** The latest value received from each member, by member id. */
   readonly #newestFormats = new Map<number, number>();
 
+  /** The result of `hasNews`, which each duty cycle asks for; undefined after a change of the checks. */
+  #hasNews: boolean | undefined;
+  #isReported: boolean = false;
+
   constructor(service: string, memberIds: () => readonly number[], report: (error: AeronError) => void) {
     this.#service = service;
     this.#memberIds = memberIds;
@@ -146,6 +150,16 @@ export class Comparison {
 
   /** Whether this member should send its digests now, because there is a difference or many digests are pending. */
   get hasNews(): boolean {
+    this.#hasNews ??= this.#findNews();
+    return this.#hasNews;
+  }
+
+  #onChange(): void {
+    this.#hasNews = undefined;
+    this.#isReported = false;
+  }
+
+  #findNews(): boolean {
     let untold = 0;
     for (const check of this.#checks.values()) {
       const { own, token, heard, finding } = check;
@@ -159,6 +173,7 @@ export class Comparison {
 
   /** Adds the digest of this member at a position where all members create one. */
   take(own: Digest): void {
+    this.#onChange();
     if (this.#checks.size === MAX_CHECKS) {
       const checks = [...this.#checks.values()].filter((check) => check.own.position !== this.keptAt);
       const settled = checks.find((check) => check.finding === undefined && !isCorrection(check));
@@ -185,6 +200,7 @@ export class Comparison {
     if (check === undefined) {
       return false;
     }
+    this.#onChange();
     if (isFromService) {
       check.token = digest.token;
       check.answered = digest;
@@ -205,6 +221,7 @@ export class Comparison {
    * their disputed digests again.
    */
   startTerm(): void {
+    this.#onChange();
     for (const check of this.#checks.values()) {
       check.told.clear();
       if (check.finding !== undefined) {
@@ -218,6 +235,11 @@ export class Comparison {
    * member has had time to receive current digests: until then, the log may contain digests from before a restart.
    */
   report(nowNs: number): void {
+    // While all agree, there is nothing to do but to drop checks, which each new digest gives an occasion for.
+    if (this.#isReported && !this.hasNews) {
+      return;
+    }
+    this.#isReported = true;
     this.differsAt = 0;
     for (const [position, check] of this.#checks) {
       const { own, heard, finding } = check;
@@ -234,8 +256,9 @@ export class Comparison {
       }
       const isSettled =
         position !== this.keptAt && (finding === undefined || (finding.wrong === 'others' && !finding.isOpen));
-      if (isSettled && this.#memberIds().every((id) => heard.has(id)) && isSame(own, heard.get(own.memberId))) {
+      if (isSettled && isSame(own, heard.get(own.memberId)) && this.#memberIds().every((id) => heard.has(id))) {
         this.#checks.delete(position);
+        this.#onChange();
       }
     }
   }
