@@ -73,7 +73,9 @@ export class HealthMonitor {
     const { ailment } = health;
     const reason = ailment === 'unavailable service' ? serviceReason : ailment && HEALTH_REASONS[ailment];
     if (reason !== this.#reason || nowNs >= this.#nextReportNs) {
-      this.#nextReportNs = nowNs + health.reports.unitNs / REPORTS_PER_UNIT;
+      // At the same times as the status messages of the driver, so that peers wake once for both.
+      const intervalNs = health.reports.unitNs / REPORTS_PER_UNIT;
+      this.#nextReportNs = (Math.floor(nowNs / intervalNs) + 1) * intervalNs;
       this.#tellPeers();
     }
     if (reason !== this.#reason) {

@@ -8,6 +8,8 @@ import { allowanceForSyncsNs } from './patience.ts';
 
 /** The number of heartbeat intervals within which a lost connection means a closed port. */
 const SOON_INTERVALS = 25;
+/** How often an idle follower repeats its position in a second, or in the heartbeat timeout if that is shorter. */
+const IDLE_REPORTS = 10;
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -98,13 +100,26 @@ export class Followership {
     const state = this.#state;
     const { nowNs } = state;
     const position = Math.max(recordedPosition, this.lastAppendPosition);
-    const isDue = nowNs - this.#timeOfLastSendNs >= state.config.leaderHeartbeatIntervalNs;
+    const isDue = nowNs - this.#timeOfLastSendNs >= this.#repeatIntervalNs(position, isCatchup);
     if (position === this.lastAppendPosition && !isDue && state.thisMember.hasRoom === this.#hadRoom) {
       return;
     }
     this.#sendPosition(position, isCatchup);
     this.lastAppendPosition = position;
     this.#timeOfLastSendNs = nowNs;
+  }
+
+  /**
+   * A committed position is only a sign of life, and each one wakes the leader. Once a heartbeat is late, the messages also find
+   * out whether the leader's port is closed.
+   */
+  #repeatIntervalNs(position: number, isCatchup: boolean): number {
+    const { commitPosition, config } = this.#state;
+    const intervalNs = config.leaderHeartbeatIntervalNs;
+    if (isCatchup || position > commitPosition || this.isLeaderSilent(intervalNs)) {
+      return intervalNs;
+    }
+    return Math.max(intervalNs, Math.min(config.leaderHeartbeatTimeoutNs, SECOND_NS) / IDLE_REPORTS);
   }
 
   #sendPosition(logPosition: number, isCatchup: boolean): void {
