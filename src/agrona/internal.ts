@@ -3,8 +3,11 @@
 export { AeronError, type AeronErrorCode, AeronEvent } from '../platform/mod.ts';
 export { parentOf, pathOfUrl, withSlashes } from '../platform/paths/mod.ts';
 export { absolutePath, anchoredPath } from './absolute-path.ts';
+export type { DispatchedAgent } from './agents/agent.ts';
 export { type Agent, AgentTerminationError, CompositeAgent } from './agents/agent.ts';
+export { AgentInputs } from './agents/agent-inputs.ts';
 export { AgentInvoker } from './agents/agent-invoker.ts';
+export type { LoopDriver } from './agents/agent-loop.ts';
 export { AgentLoop } from './agents/agent-loop.ts';
 export { AgentRunner } from './agents/agent-runner.ts';
 export { DutyCycleTracker } from './agents/duty-cycle-tracker.ts';

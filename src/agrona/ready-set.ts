@@ -10,11 +10,33 @@ export class WorkHint {
   /** The places of the stream in ready sets. */
   entries: ReadyEntry<unknown>[] = [];
   /** Whether any of them may be resting. */
-  isAwaited: boolean = false;
+  private isAwaited: boolean = false;
+  /** The same for those that read the data. */
+  private isDataAwaited: boolean = false;
 
   /** Returns the hint for a log; undefined unless its driver shares hints with this thread. */
   static of(platform: Platform, logFileName: string): WorkHint | undefined {
     return platform.workHints?.get(logFileName) as WorkHint | undefined;
+  }
+
+  /** Makes the next hint wake the entries. */
+  expect(): void {
+    this.isAwaited = true;
+    this.isDataAwaited = true;
+  }
+
+  /** Announces data that concerns only its readers: no window or limit has to move yet. */
+  giveData(): void {
+    if (this.isDataAwaited) {
+      this.isDataAwaited = false;
+      const { entries } = this;
+      for (let i = 0; i < entries.length; i++) {
+        const entry = entries[i]!;
+        if (entry.set.readsData) {
+          entry.set.wake(entry);
+        }
+      }
+    }
   }
 
   give(): void {
@@ -42,10 +64,18 @@ export interface ReadyEntry<T> {
  * deadline. One without a hint never rests.
  */
 export class ReadySet<T> {
+  /** Whether `WorkHint.giveData` wakes its entries. */
+  readonly readsData: boolean;
+  /** Set whenever an entry wakes. */
+  hasWoken: boolean = true;
   private readonly entries: Map<T, ReadyEntry<T>> = new Map();
   private readonly listed: ReadyEntry<T>[] = [];
   private hasListedResting: boolean = false;
   private sweepDeadlineNs: number = Number.POSITIVE_INFINITY;
+
+  constructor({ readsData }: { readonly readsData: boolean } = { readsData: false }) {
+    this.readsData = readsData;
+  }
 
   add(item: T, hint: WorkHint | undefined): void {
     const entry = { set: this, item, hint, isResting: false, isListed: false, untilNs: Number.POSITIVE_INFINITY };
@@ -89,13 +119,14 @@ export class ReadySet<T> {
     entry.untilNs = Math.floor(untilNs / MILLISECOND_NS) * MILLISECOND_NS;
     if (entry.untilNs > nowNs && entry.hint !== undefined) {
       entry.isResting = true;
-      entry.hint.isAwaited = true;
+      entry.hint.expect();
       this.hasListedResting = true;
       this.sweepDeadlineNs = Math.min(this.sweepDeadlineNs, entry.untilNs);
     }
   }
 
   wake(entry: ReadyEntry<T>): void {
+    this.hasWoken = true;
     entry.isResting = false;
     if (!entry.isListed) {
       entry.isListed = true;

@@ -1,4 +1,4 @@
-import { AgentInvoker, type CountersReader, NULL_VALUE } from '../agrona/internal.ts';
+import { type AgentInputs, AgentInvoker, type CountersReader, NULL_VALUE } from '../agrona/internal.ts';
 import type { ClientCommands } from './client-commands.ts';
 import { ClientConductor } from './client-conductor.ts';
 import type { ConcurrentPublication } from './concurrent-publication.ts';
@@ -43,6 +43,8 @@ export class Aeron {
    * undefined.
    */
   readonly conductorAgentInvoker: AgentInvoker | undefined;
+  /** @internal */
+  readonly inputs: AgentInputs;
   readonly #conductor: ClientConductor;
   readonly #commands: ClientCommands;
   readonly #invoker: AgentInvoker;
@@ -52,6 +54,7 @@ export class Aeron {
     this.context = context;
     this.#conductor = new ClientConductor(context, connection);
     this.#commands = this.#conductor.commands;
+    this.inputs = this.#conductor.inputs;
     this.clientId = this.#conductor.clientId;
     this.#invoker = new AgentInvoker(context.errorHandler, undefined, this.#conductor);
     this.conductorAgentInvoker = context.useConductorAgentInvoker ? this.#invoker : undefined;

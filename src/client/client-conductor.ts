@@ -1,6 +1,7 @@
 import {
   AeronError,
   type Agent,
+  type AgentInputs,
   AgentTerminationError,
   absolutePath,
   CountersReader,
@@ -75,6 +76,10 @@ export class ClientConductor implements Agent, AnswersAgent {
   /** The longest time between two duty cycles while no command is awaited, in milliseconds. */
   get idleSleepMs(): number {
     return this.#context.idleSleepDurationNs / MILLISECOND_NS;
+  }
+
+  get inputs(): AgentInputs {
+    return this.#resources.inputs;
   }
 
   doWork(): number {

@@ -1,4 +1,4 @@
-import { AeronError, messageOf, SECOND_NS } from '../agrona/internal.ts';
+import { AeronError, AgentInputs, messageOf, SECOND_NS } from '../agrona/internal.ts';
 import type { LogBuffers } from '../protocol/internal.ts';
 import type { ClientHandlers } from './client-handlers.ts';
 import type { ConcurrentPublication } from './concurrent-publication.ts';
@@ -30,6 +30,7 @@ export class ClientResources {
   readonly pendingChannels = new Map<number, string>();
   /** Session ids that the program has not fetched yet. */
   readonly sessionIds = new Map<number, number>();
+  readonly inputs: AgentInputs = new AgentInputs();
   readonly #added = new Map<number, Resource>();
   readonly #context: AeronContext;
   readonly #clientId: number;
@@ -142,6 +143,7 @@ export class ClientResources {
   #closeSubscription(subscription: Subscription, lingerNs: number): void {
     const images = subscription.closeImages();
     for (const image of images) {
+      this.inputs.remove(image);
       this.#logs.release(image.correlationId, lingerNs);
     }
     for (const image of images) {

@@ -150,6 +150,7 @@ export class ConcurrentPublication extends Publication {
     }
     const termCount = LogBufferDescriptor.computeTermCount(claimedTermId, this.initialTermId);
     LogBufferDescriptor.rotateLog(this.metaData, termCount, claimedTermId);
+    this.inputs?.raise();
     return ADMIN_ACTION;
   }
 

@@ -96,7 +96,9 @@ export class DriverEventsHandler implements DriverEventsListener {
     });
     // Local publishers write to the log without the driver.
     const isLocal = ready.sourceIdentity === ChannelParameters.IPC_CHANNEL;
-    subscription.addImage(image, isLocal ? undefined : WorkHint.of(context.platform, ready.logFileName));
+    const hint = WorkHint.of(context.platform, ready.logFileName);
+    subscription.addImage(image, isLocal ? undefined : hint);
+    resources.inputs.add(image, hint);
     handlers.call(() => subscription.availableImageHandler?.(image));
   }
 
@@ -105,6 +107,7 @@ export class DriverEventsHandler implements DriverEventsListener {
     const subscription = resources.get(Subscription, subscriptionRegistrationId);
     const image = subscription?.removeImage(correlationId);
     if (image !== undefined) {
+      resources.inputs.remove(image);
       resources.releaseLog(correlationId);
       handlers.call(() => subscription?.unavailableImageHandler?.(image));
     }
@@ -169,6 +172,7 @@ export class DriverEventsHandler implements DriverEventsListener {
       const hint = WorkHint.of(client.platform, ready.logFileName);
       const publication = create({
         hint,
+        inputs: resources.inputs,
         client,
         channel,
         streamId: ready.streamId,

@@ -199,6 +199,7 @@ export class ExclusivePublication extends Publication {
       return MAX_POSITION_EXCEEDED;
     }
     this.rotateTerm();
+    this.inputs?.raise();
     return ADMIN_ACTION;
   }
 

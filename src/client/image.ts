@@ -178,6 +178,12 @@ export class Image {
     );
   }
 
+  /** @internal Whether a frame is waiting at the position. */
+  get hasFrame(): boolean {
+    const { position } = this;
+    return !this.isClosed && this.activeTermBuffer(position).i32[(position & (this.termBufferLength - 1)) >>> 2]! > 0;
+  }
+
   /** Polls like `poll`, but stops before a fragment that begins at or beyond `limitPosition`. */
   boundedPoll(handler: FragmentHandler, limitPosition: number, fragmentLimit: number): number {
     if (this.isClosed) {

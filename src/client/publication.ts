@@ -1,4 +1,4 @@
-import { AeronError, type AtomicBuffer, type WorkHint } from '../agrona/internal.ts';
+import { AeronError, type AgentInputs, type AtomicBuffer, type WorkHint } from '../agrona/internal.ts';
 import type { Doorbell, Platform } from '../platform/mod.ts';
 import {
   ChannelEndpointStatus,
@@ -51,6 +51,8 @@ export interface PublicationParameters {
   readonly logBuffers: LogBuffers;
   /** @internal */
   readonly hint?: WorkHint | undefined;
+  /** @internal */
+  readonly inputs?: AgentInputs | undefined;
 }
 
 /**
@@ -115,6 +117,8 @@ export abstract class Publication {
   protected readonly client: PublicationClient;
   /** @internal Announces each write to a driver in this thread. */
   protected readonly hint: WorkHint | undefined;
+  /** @internal Raised at the end of a term, where the caller has to offer again. */
+  protected readonly inputs: AgentInputs | undefined;
   protected readonly termBuffers: TermBuffers;
   protected readonly metaData: AtomicBuffer;
   protected readonly frames: FrameWriter;
@@ -137,6 +141,7 @@ export abstract class Publication {
     const { logBuffers } = parameters;
     this.client = parameters.client;
     this.hint = parameters.hint;
+    this.inputs = parameters.inputs;
     this.channel = parameters.channel;
     this.streamId = parameters.streamId;
     this.sessionId = parameters.sessionId;
@@ -416,7 +421,7 @@ export abstract class Publication {
     const limit = positionVolatile(this.countersValues, this.positionLimitIndex);
     if (this.hint !== undefined) {
       // Without a cached limit, each offer comes here, so that the short paths need no check for a hint.
-      this.hint.give();
+      this.hint.giveData();
       return limit;
     }
     this.limitWord = limit | 0;

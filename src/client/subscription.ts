@@ -47,7 +47,7 @@ export class Subscription {
   private readonly client: SubscriptionClient;
   /** Replaced, never modified, so that a running poll continues with the images with which it began. */
   private currentImages = NO_IMAGES;
-  private readonly readySet: ReadySet<Image> = new ReadySet();
+  private readonly readySet: ReadySet<Image> = new ReadySet({ readsData: true });
   private nextImage = 0;
   private resolvedChannel: string | undefined;
 

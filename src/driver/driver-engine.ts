@@ -1,11 +1,10 @@
 import {
-  type Agent,
   AgentInvoker,
   anchoredPath,
-  CompositeAgent,
   createIdleStrategy,
   forOption,
   type IdleStrategy,
+  type LoopDriver,
   MILLISECOND_NS,
   type Option,
   type OptionSources,
@@ -19,7 +18,7 @@ import { refuseSecuredDriver } from './channel/protections.ts';
 import { DriverConductor } from './conductor/driver-conductor.ts';
 import { RequestQueue } from './conductor/request-queue.ts';
 import { validateOptions, validateSocketBufferLengths } from './configuration-checks.ts';
-import type { DriverContext } from './driver-context.ts';
+import { DriverCycle } from './driver-cycle.ts';
 import { DRIVER_OPTIONS, type DriverOptions, type GivenDriverOptions } from './driver-options.ts';
 import { DriverRuntime } from './driver-runtime.ts';
 import { recreateDirectory } from './logs/driver-directory.ts';
@@ -27,18 +26,9 @@ import { DriverMemory } from './logs/driver-memory.ts';
 import { probeSocketBuffers } from './media/system-socket-buffers.ts';
 import { type DriverNames, openNames } from './names/open-names.ts';
 import { Receiver } from './receiver/receiver.ts';
-import { RoutineWork } from './routine-work.ts';
 import { Sender } from './sender/sender.ts';
 
-/** Clients read the driver's responses once per millisecond, and may need several steps to act on one. */
-const SETTLING_NS = 20 * MILLISECOND_NS;
 const CLIENT_INTERVAL_NS = 4 * MILLISECOND_NS;
-/**
- * The maximum age of the notes for a stand-in. With thousands of streams, updating them takes up to one percent of the
- * time.
- */
-const NOTES_INTERVAL_NS = 100 * MILLISECOND_NS;
-const NOTES_INTERVAL_PER_DATAGRAM_NS = 50_000;
 
 /**
  * A media driver without a thread of its own. It owns an Aeron directory, and serves the clients of that directory
@@ -57,11 +47,9 @@ export class DriverEngine {
   readonly sharedAgentInvoker: AgentInvoker;
   readonly #conductor: DriverConductor;
   readonly #runtime: DriverRuntime;
-  /** The work count of the receiver in its last duty cycle. */
-  #receivedCount = 0;
+  readonly #cycle: DriverCycle;
   readonly #doorbell: Doorbell | undefined;
   readonly #sender: Sender;
-  #isSenderDeferred = false;
 
   private constructor(runtime: DriverRuntime, options: DriverOptions) {
     const resolver = openNamesOrClose(runtime);
@@ -76,17 +64,15 @@ export class DriverEngine {
     this.#doorbell = context.platform.doorbell(context.aeronDirectoryName);
     this.#doorbell?.driver?.attach(context.readableSockets.poller);
     this.#conductor = this.#newConductor(sender, receiver, requests, resolver?.names);
-    const agents = new CompositeAgent([
-      this.#unlessDeferred(sender),
-      readability(context),
-      this.#counted(receiver),
-      ...(resolver === undefined ? [] : [resolver.agent]),
-      this.#conductor,
-      ...(context.security === undefined ? [] : [context.security]),
-      ...notesForStandIn(context, sender, receiver),
-    ]);
-    const agent = this.#newAgent(agents);
-    this.sharedAgentInvoker = new AgentInvoker(runtime.logErrorHandler, runtime.errorCounter, agent);
+    this.#cycle = new DriverCycle({
+      runtime,
+      sender,
+      receiver,
+      resolver: resolver?.agent,
+      conductor: this.#conductor,
+      doorbell: this.#doorbell,
+    });
+    this.sharedAgentInvoker = new AgentInvoker(runtime.logErrorHandler, runtime.errorCounter, this.#cycle);
   }
 
   /**
@@ -167,7 +153,7 @@ export class DriverEngine {
     const { logErrorHandler, errorCounter } = this.#runtime;
     const invoker = new AgentInvoker(logErrorHandler, errorCounter, this.#sender);
     invoker.start();
-    this.#isSenderDeferred = true;
+    this.#cycle.isSenderDeferred = true;
     return () => {
       const workCount = this.sharedAgentInvoker.isRunning ? invoker.invoke() : 0;
       if (workCount > 0) {
@@ -175,6 +161,11 @@ export class DriverEngine {
       }
       return workCount;
     };
+  }
+
+  /** @internal For `AgentLoop.dispatchBy`. */
+  get loopDriver(): LoopDriver {
+    return this.#cycle;
   }
 
   /**
@@ -203,23 +194,16 @@ export class DriverEngine {
   }
 
   #newQuiet(localClientCount: number, nextDeadlineNs: () => number): Required<Quiet> {
-    const { clientProxy, context } = this.#runtime;
-    const quietCount = (): number => localClientCount + this.#conductor.countRinging(this.#doorbell?.driver);
-    let responseCount = 0;
-    let settledNs = 0;
+    const { context } = this.#runtime;
+    const quietCount = (): number =>
+      localClientCount +
+      (this.#conductor.isAlone(localClientCount) ? 0 : this.#conductor.countRinging(this.#doorbell?.driver));
     return {
       parkNs: () => Math.min(this.#conductor.quietParkNs(quietCount()), nextDeadlineNs() - this.#nanoTime()),
       isAlone: () => this.#conductor.isAlone(quietCount()),
-      receivedCount: () => this.#receivedCount,
+      receivedCount: () => this.#cycle.receivedCount,
       nanoTime: () => this.#nanoTime(),
-      isSettled: () => {
-        const nowNs = context.cachedNanoClock.nanoTime();
-        if (clientProxy.sentCount !== responseCount) {
-          responseCount = clientProxy.sentCount;
-          settledNs = nowNs + SETTLING_NS;
-        }
-        return nowNs >= settledNs;
-      },
+      isSettled: () => this.#cycle.isSettled,
       onWake: () => {
         context.readableSockets.hasWaited = true;
       },
@@ -248,100 +232,6 @@ export class DriverEngine {
   #nanoTime(): number {
     return this.#runtime.context.platform.clock.nanoTime();
   }
-
-  #unlessDeferred(sender: Sender): Agent {
-    return {
-      roleName: sender.roleName,
-      onStart: () => sender.onStart(),
-      doWork: () => (this.#isSenderDeferred ? 0 : sender.doWork()),
-      onClose: () => sender.onClose(),
-    };
-  }
-
-  #counted(receiver: Receiver): Agent {
-    return {
-      roleName: receiver.roleName,
-      onStart: () => receiver.onStart(),
-      doWork: () => {
-        this.#receivedCount = receiver.doWork();
-        return this.#receivedCount;
-      },
-      onClose: () => receiver.onClose(),
-    };
-  }
-
-  #newAgent(agents: CompositeAgent): Agent {
-    const runtime = this.#runtime;
-    const conductor = this.#conductor;
-    const doorbell = this.#doorbell;
-    const routine = new RoutineWork(runtime.context);
-    return {
-      roleName: agents.roleName,
-      onStart: () => agents.onStart(),
-      doWork: () => {
-        doorbell?.driver?.clear();
-        const workCount = agents.doWork();
-        if (workCount > 0 && doorbell !== undefined) {
-          const isRoutine = workCount === routine.take(conductor.silentCheckCount);
-          if (isRoutine && conductor.isAlone(conductor.countRinging(doorbell.driver))) {
-            return 0;
-          }
-          // There is new data in images, more space for publications, or a response for clients.
-          doorbell.ring();
-        }
-        return workCount;
-      },
-      // Clients in other threads may need the driver sooner, but they wake it, or `newIdleStrategy` counts them.
-      nextDeadlineNs: () => this.#nanoTime() + this.#conductor.quietParkNs(Number.POSITIVE_INFINITY),
-      onClose: () => {
-        try {
-          agents.onClose();
-        } finally {
-          runtime.close();
-        }
-      },
-    };
-  }
-}
-
-/**
- * Checks which sockets are readable, between the sender and the receiver: datagrams that the driver sends to itself
- * then arrive in the same duty cycle.
- */
-function readability({ readableSockets }: DriverContext): Agent {
-  return {
-    roleName: 'poller',
-    doWork: () => {
-      readableSockets.refresh();
-      return 0;
-    },
-  };
-}
-
-/**
- * Shows the stand-in of this thread, if it has one, that the thread is running, and regularly updates the datagrams
- * that the stand-in would send.
- */
-function notesForStandIn(context: DriverContext, sender: Sender, receiver: Receiver): Agent[] {
-  const { standIn } = context.platform;
-  if (standIn === undefined) {
-    return [];
-  }
-  let deadlineNs = 0;
-  const repeat = () => {
-    sender.repeatHeartbeats();
-    receiver.repeatStatusMessages();
-  };
-  const doWork = () => {
-    standIn.beat();
-    const nowNs = context.cachedNanoClock.nanoTime();
-    if (nowNs >= deadlineNs) {
-      standIn.note(true, repeat);
-      deadlineNs = nowNs + NOTES_INTERVAL_NS + standIn.datagramCount * NOTES_INTERVAL_PER_DATAGRAM_NS;
-    }
-    return 0;
-  };
-  return [{ roleName: 'notes for the stand-in', doWork }];
 }
 
 function newRuntime(platform: Platform, options: DriverOptions, aeronDirectoryName: string): DriverRuntime {

@@ -60,6 +60,8 @@ export const TERMINATION_NS = 10_000_000_000;
  * heartbeats, of which some may be lost.
  */
 const FAREWELL_NS = 500_000_000;
+/** The work count of a few short messages. The driver counts bytes. */
+const LIGHT_WORK = 1024;
 
 /**
  * Runs the components of a node in one thread: the media driver first, then its clients. While one component waits, for
@@ -130,6 +132,9 @@ export class NodeLoop {
       clients[0]?.idleStrategy(platform) ??
       createIdleStrategy('backoff', platform, { initArgs: BACKOFF_AMONG_THREADS });
     this.#loop = new AgentLoop(this.#threadIdleStrategy, clients.length > 0 ? this.#driver?.deferSender() : undefined);
+    if (this.#driver !== undefined && clients.length > 0 && platform.workHints !== undefined) {
+      this.#loop.dispatchBy(this.#driver.loopDriver);
+    }
     this.sleep = this.#driver?.newSleeper(clients.length, () => this.#loop.nextDeadlineNs());
     try {
       if (this.#driver !== undefined) {
@@ -208,13 +213,19 @@ export class NodeLoop {
     return this.#loop.doWork();
   }
 
+  /** Whether the thread may sleep after a duty cycle. After much work, more is likely to have arrived. */
+  isDrainedAfter(workCount: number): boolean {
+    return workCount === 0 || (workCount < LIGHT_WORK && this.#loop.isDrained);
+  }
+
   /**
    * Runs the node in the current thread until it ends or is told to end, then closes it.
    * @throws its `failure`
    */
   run(): void {
     while (this.isRunning && !this.#isToldToEnd()) {
-      this.#threadIdleStrategy.idle(this.#loop.doWork());
+      const workCount = this.#loop.doWork();
+      this.#threadIdleStrategy.idle(this.isDrainedAfter(workCount) ? 0 : workCount);
     }
     const failure = this.#isToldToEnd() ? undefined : this.failure;
     this.close();

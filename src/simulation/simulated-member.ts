@@ -350,6 +350,7 @@ export class SimulatedMember {
     const driver = launchDriver(world);
     const loop = new AgentLoop(driver.newIdleStrategy(), driver.deferSender());
     const { idleStrategy } = loop;
+    loop.dispatchBy(driver.loopDriver);
     this.#endings.push({ of: node, close: () => loop.close() });
     const work = () => {
       this.#compute(node.platform);

@@ -1,10 +1,33 @@
+import { MILLISECOND_NS } from '../numbers.ts';
+import type { DispatchedAgent } from './agent.ts';
+import { AgentInputs } from './agent-inputs.ts';
 import type { AgentInvoker } from './agent-invoker.ts';
 import type { IdleStrategy } from './idle-strategy.ts';
+
+/** How long duty cycles may leave out an agent. Its timeouts and the requests of operators give no hint. */
+const LONGEST_REST_NS = 10 * MILLISECOND_NS;
+
+/** The media driver of a loop, which is its first agent. */
+export interface LoopDriver {
+  /** The time at which the current duty cycle began. */
+  readonly nowNs: number;
+  /** Whether it has nothing to do until a datagram arrives or a deadline comes. */
+  readonly isDrained: boolean;
+  /** Whether hints announce all news for its clients: they all run in this thread, and no resource or limit has just changed. */
+  hintsAll(localClientCount: number): boolean;
+}
 
 interface Member {
   readonly invoker: AgentInvoker;
   /** Whether the agent is on the call stack: it waits, and the other agents run meanwhile. */
   isBusy: boolean;
+  /** Its agent, if duty cycles may leave it out. */
+  readonly dispatched: DispatchedAgent | undefined;
+  /** Whether it has nothing to do before an input or `dueNs`. */
+  isResting: boolean;
+  /** While it rests: its `nextDeadlineNs`. */
+  deadlineNs: number;
+  dueNs: number;
 }
 
 /**
@@ -36,6 +59,9 @@ export class AgentLoop {
   #waiting = 0;
   #isClosed = false;
   readonly #endCycle: (() => number) | undefined;
+  #driver: LoopDriver | undefined;
+  /** Whether each agent with a part in the last duty cycle has finished its work. */
+  #isFinished: boolean = false;
 
   /**
    * @param threadIdleStrategy idles the thread when no component has work
@@ -60,9 +86,31 @@ export class AgentLoop {
     };
   }
 
+  /**
+   * From now on, an agent without input or a due deadline is left out of duty cycles, while the driver `hintsAll`.
+   * @internal
+   */
+  dispatchBy(driver: LoopDriver): void {
+    this.#driver = driver;
+  }
+
+  /**
+   * Whether another duty cycle would find no work, although the last one had some.
+   * @internal
+   */
+  get isDrained(): boolean {
+    return this.#isFinished && this.#driver?.isDrained === true;
+  }
+
   /** Adds an agent, and starts it if needed while the others continue to run. */
   add(invoker: AgentInvoker): void {
-    const member = { invoker, isBusy: true };
+    const agent = invoker.agent as DispatchedAgent;
+    // Components can share an Aeron client.
+    const hasOwnInputs =
+      agent.inputs instanceof AgentInputs &&
+      !this.#members.some(({ dispatched }) => dispatched?.inputs === agent.inputs);
+    const dispatched = hasOwnInputs ? agent : undefined;
+    const member = { invoker, isBusy: true, dispatched, isResting: false, deadlineNs: 0, dueNs: 0 };
     this.#members.push(member);
     try {
       invoker.start();
@@ -78,26 +126,35 @@ export class AgentLoop {
 
   /** Runs one duty cycle of each agent that is not on the call stack. Returns the work count. */
   doWork(): number {
-    let workCount = 0;
-    for (let i = 0; i < this.#members.length; i++) {
-      const member = this.#members[i]!;
-      if (!member.isBusy) {
-        member.isBusy = true;
-        try {
-          workCount += member.invoker.invoke();
-        } finally {
-          member.isBusy = false;
-        }
+    const members = this.#members;
+    let workCount = members.length > 0 ? this.#invoke(members[0]!) : 0;
+    const driver = this.#driver;
+    const isByEvent = this.#waiting === 0 && driver?.hintsAll(members.length - 1) === true;
+    this.#isFinished = isByEvent;
+    for (let i = 1; i < members.length; i++) {
+      const member = members[i]!;
+      if (isByEvent && member.dispatched !== undefined && !member.isBusy && member.invoker.isRunning) {
+        workCount += this.#dispatch(member, member.dispatched, driver.nowNs);
+      } else {
+        this.#isFinished = false;
+        workCount += this.#invoke(member);
       }
     }
-    return workCount + (this.#endCycle?.() ?? 0);
+    workCount += this.#endCycle?.() ?? 0;
+    for (let i = 1; this.#isFinished && i < members.length; i++) {
+      this.#isFinished = !members[i]!.dispatched!.inputs.isRaised;
+    }
+    return workCount;
   }
 
   /** The earliest deadline of the agents (`Agent.nextDeadlineNs`); the current time while one of them waits. */
   nextDeadlineNs(): number {
     let deadlineNs = this.#waiting > 0 ? 0 : Number.POSITIVE_INFINITY;
-    for (const { invoker } of this.#members) {
-      deadlineNs = Math.min(deadlineNs, invoker.agent.nextDeadlineNs?.() ?? deadlineNs);
+    for (let i = 0; i < this.#members.length; i++) {
+      const member = this.#members[i]!;
+      const isKnown = member.isResting && !member.dispatched!.inputs.isRaised;
+      const ownNs = isKnown ? member.deadlineNs : member.invoker.agent.nextDeadlineNs?.();
+      deadlineNs = Math.min(deadlineNs, ownNs ?? deadlineNs);
     }
     return deadlineNs;
   }
@@ -119,10 +176,41 @@ export class AgentLoop {
       return;
     }
     this.#isClosed = true;
+    this.#driver = undefined;
     for (let member = this.#members.at(-1); member !== undefined; member = this.#members.at(-1)) {
       member.isBusy = true;
       member.invoker.close();
       this.#members.pop();
     }
+  }
+
+  #invoke(member: Member): number {
+    if (member.isBusy) {
+      return 0;
+    }
+    member.isResting = false;
+    member.isBusy = true;
+    try {
+      return member.invoker.invoke();
+    } finally {
+      member.isBusy = false;
+    }
+  }
+
+  #dispatch(member: Member, agent: DispatchedAgent, nowNs: number): number {
+    const { inputs } = agent;
+    if (member.isResting && !inputs.isRaised && nowNs < member.dueNs && !agent.hasInput(nowNs)) {
+      return 0;
+    }
+    inputs.beginCycle();
+    const workCount = this.#invoke(member);
+    inputs.endCycle(workCount);
+    this.#isFinished &&= inputs.isFinished;
+    if (!inputs.isRaised && member.invoker.isRunning) {
+      member.isResting = true;
+      member.deadlineNs = agent.nextDeadlineNs?.() ?? Number.POSITIVE_INFINITY;
+      member.dueNs = Math.min(member.deadlineNs, nowNs + LONGEST_REST_NS);
+    }
+    return workCount;
   }
 }

@@ -1,4 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
+import type { AgentInputs } from './agent-inputs.ts';
 
 /**
  * An active component. Its runner calls `onStart` once, then `doWork` repeatedly, and then `onClose` once, all in one
@@ -22,6 +23,13 @@ export interface Agent {
    */
   prepareToClose?(): boolean;
   onClose?(): void;
+}
+
+/** An agent that an `AgentLoop` leaves out while it has no input and no due deadline. */
+export interface DispatchedAgent extends Agent {
+  readonly inputs: AgentInputs;
+  /** Whether it has to run for something that gives no hint, such as a counter or a file. */
+  hasInput(nowNs: number): boolean;
 }
 
 /** An agent throws this in `doWork` to terminate. Unless `isExpected` is true, it counts as an error. */

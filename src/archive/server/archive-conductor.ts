@@ -1,11 +1,12 @@
 import {
-  type Agent,
+  type AgentInputs,
   AgentInvoker,
   AgentTerminationError,
   ALLOW_ALL,
   AtomicBuffer,
   authenticatorOf,
   DENY_ALL,
+  type DispatchedAgent,
   MILLISECOND_NS,
 } from '../../agrona/internal.ts';
 import { type Subscription, unexpectedClose } from '../../client/internal.ts';
@@ -20,6 +21,7 @@ import { ControlRequests } from './control/control-requests.ts';
 import { type ConnectRequest, ControlSessionAdapter, versionComplaint } from './control/control-session-adapter.ts';
 import { Listings } from './control/listings.ts';
 import type { RecordingEventsProxy } from './recording/recording-events-proxy.ts';
+import type { RecordingSession } from './recording/recording-session.ts';
 import { Recordings } from './recording/recordings.ts';
 import { Replays } from './replay/replays.ts';
 import { Replications } from './replication/replications.ts';
@@ -35,6 +37,9 @@ import { stripChannel } from './stripped-channel.ts';
 const MAX_CONTROL_SESSIONS = 1024;
 /** The interval at which an idle archive verifies the next 64 KiB of recorded data: 5 GB per day. */
 const SCRUB_INTERVAL_MS = 1000;
+
+const isResting = (session: Session): boolean => session.isResting === true;
+const isSteady = (session: RecordingSession): boolean => session.isSteady;
 
 export interface ArchiveConductorOptions {
   readonly context: ArchiveContext;
@@ -57,8 +62,9 @@ export interface ArchiveConductorOptions {
  * Recorder and replayer call the rest of the archive only when a session ends, so each could have a thread of its own.
  * The conductor terminates when the driver is lost. Upstream: `ArchiveConductor`, `SharedModeArchiveConductor`.
  */
-export class ArchiveConductor extends SessionWorker<Session> implements Agent {
+export class ArchiveConductor extends SessionWorker<Session> implements DispatchedAgent {
   override readonly roleName = 'archive-conductor';
+  readonly inputs: AgentInputs;
   private readonly options: ArchiveConductorOptions;
   private readonly context: ArchiveContext;
   private readonly recordings: Recordings;
@@ -72,12 +78,14 @@ export class ArchiveConductor extends SessionWorker<Session> implements Agent {
   private tickDeadlineNs = Number.NEGATIVE_INFINITY;
   private readonly scrubbing: Generator | undefined;
   private scrubTimeMs = 0;
+  private areSessionsResting: boolean = false;
 
   constructor(options: ArchiveConductorOptions) {
     const { context } = options;
     super(context.errorHandler);
     this.options = options;
     this.context = context;
+    this.inputs = context.aeron.inputs;
     this.nextSessionId = context.platform.random.nextInt32() >>> 1;
     const addSession = (session: Session) => this.addSession(session);
     const deletions = new Deletions(context, addSession);
@@ -138,14 +146,23 @@ export class ArchiveConductor extends SessionWorker<Session> implements Agent {
     workCount += super.doWork();
     workCount += this.replayerInvoker.invoke();
     workCount += this.invokeDriver();
-    workCount += this.recorderInvoker.invoke();
+    const recordedCount = this.recorderInvoker.invoke();
     workCount += this.invokeClient() + this.invokeDriver();
+    const { recorder } = this.recordings;
+    this.inputs.isFinished =
+      workCount === 0 && this.every(isResting) && this.replays.replayer.every(isResting) && recorder.every(isSteady);
+    this.areSessionsResting = this.inputs.isFinished && recorder.every(isResting);
+    workCount += recordedCount;
     const nowMs = context.clock.epochTimeMs();
     if (workCount === 0 && nowMs >= this.scrubTimeMs) {
       this.scrubTimeMs = nowMs + SCRUB_INTERVAL_MS;
       this.scrubbing?.next();
     }
     return workCount;
+  }
+
+  hasInput(): boolean {
+    return !this.areSessionsResting;
   }
 
   /** Image handler for the control subscriptions. */

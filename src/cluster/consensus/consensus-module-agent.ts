@@ -1,6 +1,7 @@
 import {
-  type Agent,
+  type AgentInputs,
   AgentTerminationError,
+  type DispatchedAgent,
   DutyCycleTracker,
   messageOf,
   NULL_VALUE,
@@ -21,8 +22,9 @@ import { type ConnectionListener, connectMember } from './start/member-connectio
  * The agent of a member: it connects, starts, runs and terminates the member. It never blocks: procedures that have to
  * wait take their next step in the next duty cycle. Upstream: `io.aeron.cluster.ConsensusModuleAgent`.
  */
-export class ConsensusModuleAgent implements Agent, ConnectionListener {
+export class ConsensusModuleAgent implements DispatchedAgent, ConnectionListener {
   readonly roleName: string;
+  readonly inputs: AgentInputs;
   readonly #context: ConsensusModuleContext;
   readonly #resources: Resources;
   readonly #liveness: Liveness;
@@ -40,6 +42,7 @@ export class ConsensusModuleAgent implements Agent, ConnectionListener {
   constructor(context: ConsensusModuleContext, resources: Resources) {
     const { maxCycleTime, cycleTimeExceededCount } = resources.counters;
     this.roleName = context.agentRoleName;
+    this.inputs = resources.aeron.inputs;
     this.#context = context;
     this.#resources = resources;
     this.#liveness = new Liveness(context, resources);
@@ -68,6 +71,7 @@ export class ConsensusModuleAgent implements Agent, ConnectionListener {
         return this.#startWork();
       }
       const workCount = this.#member!.rounds.work(nowNs);
+      this.inputs.isFinished = this.#member?.rounds.isFinished === true;
       this.#clusterTimeConsumer?.(this.#context.clock.time());
       return workCount;
     } catch (error) {
@@ -78,17 +82,23 @@ export class ConsensusModuleAgent implements Agent, ConnectionListener {
     }
   }
 
+  hasInput(nowNs: number): boolean {
+    return this.#clusterTimeConsumer !== undefined || this.#member?.rounds.hasInput(nowNs) !== false;
+  }
+
   nextDeadlineNs(): number {
     return this.#starting === undefined && this.#member !== undefined ? this.#member.rounds.nextDeadlineNs() : 0;
   }
 
   /** A leader hands over first. */
   prepareToClose(): boolean {
+    this.inputs.raise();
     return this.#member?.farewell.poll() ?? true;
   }
 
   /** Asks for a change as `cluster-tool` does; see `ChangeRequests`. Returns undefined while the member starts. */
   askForChange(id: bigint, change: Change): ChangeAnswer | undefined {
+    this.inputs.raise();
     return this.#member?.changes.ask(id, change);
   }
 

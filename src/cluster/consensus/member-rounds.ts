@@ -65,6 +65,8 @@ export interface MemberRoundsParts extends MemberBase {
  * passes the time to the core. Every 10 ms it also checks connections, sessions, timeouts and requests of operators.
  */
 export class MemberRounds {
+  /** Whether the last duty cycle has only passed messages on, which takes no further one. */
+  isFinished: boolean = false;
   readonly #p: MemberRoundsParts;
   readonly #tick: Tick = {
     type: 'tick',
@@ -91,42 +93,48 @@ export class MemberRounds {
   work(nowNs: number): number {
     const { core, logSide, peers } = this.#p;
     let workCount = 0;
+    let messageCount = 0;
+    const wasFinished = this.isFinished;
+    this.isFinished = false;
     try {
       workCount += this.#slowTickWork(nowNs);
-      workCount += peers.consensus.poll();
+      messageCount += peers.consensus.poll();
       workCount += logSide.pollServices() + this.#p.changes.poll();
-      workCount += logSide.work(nowNs);
-      if (core.isLeader) {
-        workCount += this.#lead();
-      } else if (!core.isInElection) {
-        workCount += this.#ingressWork();
+      messageCount += logSide.work(nowNs);
+      if (!core.isInElection && !core.isLeader) {
+        messageCount += this.#ingressWork();
+      } else if (!core.isInElection && this.#p.state.is(ConsensusModuleState.ACTIVE)) {
+        // Until the log is back-pressured. When the disk is full, timers and services wait, and clients are refused.
+        workCount += logSide.lead();
+        messageCount += this.#ingressWork();
       }
       workCount += this.#procedureWork();
-      this.#tickCore();
+      // Reads and their checks bypass the core.
+      if (!(wasFinished && messageCount > 0 && workCount === 0 && this.#isTickCurrent)) {
+        this.#tickCore();
+      }
       workCount += this.#p.extension?.work(nowNs) ?? 0;
+      this.isFinished = workCount === 0 && !logSide.isBehind && !this.#isBusy && this.#p.extension === undefined;
     } catch (error) {
       this.#onError(error);
     }
-    return workCount;
+    return workCount + messageCount;
+  }
+
+  /** See `DispatchedAgent.hasInput`. */
+  hasInput(nowNs: number): boolean {
+    const hasRecorded = this.#p.logSide.recording.position !== this.#tick.appendPosition;
+    return !this.isFinished || hasRecorded || nowNs >= this.#slowTickDeadlineNs;
   }
 
   /** See `Agent.nextDeadlineNs`. The deadline is now, unless the member is only waiting for messages. */
   nextDeadlineNs(): number {
-    const { background, clients, context, core, logSide, procedures, state } = this.#p;
+    const { background, context, core, logSide } = this.#p;
     const { nowNs } = core;
     if (core.isAwaitingRoom && background.isEmpty) {
       return nowNs + SLOW_TICK_INTERVAL_NS;
     }
-    const isWaiting =
-      core.isInElection ||
-      core.isHandingOver ||
-      this.#p.changes.isDue ||
-      this.#isEager(nowNs) ||
-      !state.is(ConsensusModuleState.ACTIVE) ||
-      !procedures.isEmpty ||
-      !background.isEmpty ||
-      clients.sessions.haveNews(core.isLeader);
-    if (isWaiting) {
+    if (this.#isEager(nowNs) || this.#isBusy) {
       return nowNs;
     }
     const nextTimerNs = core.isLeader
@@ -238,6 +246,20 @@ export class MemberRounds {
     }
   }
 
+  /** Whether the member waits for something else than messages. */
+  get #isBusy(): boolean {
+    const { background, changes, clients, core, procedures, state } = this.#p;
+    return (
+      core.isInElection ||
+      core.isHandingOver ||
+      changes.isDue ||
+      !state.is(ConsensusModuleState.ACTIVE) ||
+      !procedures.isEmpty ||
+      !background.isEmpty ||
+      clients.sessions.haveNews(core.isLeader)
+    );
+  }
+
   #isEager(nowNs: number): boolean {
     return nowNs - this.#timeOfLastElectionNs < EAGER_FOR_NS;
   }
@@ -286,15 +308,6 @@ export class MemberRounds {
     return workCount;
   }
 
-  /**
-   * Appends timers, messages of services and messages of clients to the log, until it is back-pressured. When the disk
-   * is full, timers and services wait, and clients are refused.
-   */
-  #lead(): number {
-    const { core, logSide, state } = this.#p;
-    return core.isInElection || !state.is(ConsensusModuleState.ACTIVE) ? 0 : logSide.lead() + this.#ingressWork();
-  }
-
   /** Handles an error that a client has caused here, so that the rest of the duty cycle still runs. */
   #ingressWork(): number {
     try {
@@ -325,6 +338,20 @@ export class MemberRounds {
       logSide.failures.report(error);
       return 1;
     }
+  }
+
+  /** Whether the core has nothing to learn but the time, which the next slow tick brings at the latest. */
+  get #isTickCurrent(): boolean {
+    const { core, logSide, state } = this.#p;
+    const { log } = logSide;
+    const tick = this.#tick;
+    return (
+      core.hasTicked &&
+      tick.moduleState === state.value &&
+      tick.appendPosition === log.recording.position &&
+      tick.logPosition === log.appliedPosition &&
+      tick.publicationPosition === log.publishedPosition
+    );
   }
 
   #tickCore(): void {

@@ -1,9 +1,10 @@
 import {
   AeronError,
-  type Agent,
+  type AgentInputs,
   type AgentInvoker,
   AgentTerminationError,
   block,
+  type DispatchedAgent,
   type IdleStrategy,
   MILLISECOND_NS,
   messageOf,
@@ -55,9 +56,10 @@ const TERMINATION_ACK_ATTEMPTS = 5;
  *
  * Upstream: `io.aeron.cluster.service.ClusteredServiceAgent`.
  */
-export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
+export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleListener {
   readonly roleName: string;
   readonly reads: PendingReads;
+  readonly inputs: AgentInputs;
   private readonly resources: ContainerResources;
   private readonly aeron: Aeron;
   private readonly aeronInvoker: AgentInvoker;
@@ -84,6 +86,8 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
   /** Created once, so that a duty cycle allocates nothing. */
   private readonly backgroundWork = () => this.service.doBackgroundWork!(this.backgroundWorkNs);
   private lastSlowTickNs = 0;
+  /** The commit position, if the last poll has applied the log up to there. */
+  private reachedPosition: number = NULL_POSITION;
 
   /** Adds the streams to and from the consensus module, and waits for the driver. */
   constructor(resources: ContainerResources) {
@@ -93,6 +97,7 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
     this.resources = resources;
     this.roleName = resources.serviceName;
     this.aeron = aeron;
+    this.inputs = aeron.inputs;
     this.aeronInvoker = aeron.conductorAgentInvoker!;
     this.service = service;
     const { controlChannel, consensusModuleStreamId, serviceStreamId } = options;
@@ -141,14 +146,16 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
     }
   }
 
+  hasInput(): boolean {
+    return !this.inputs.isFinished || this.aeron.isClosed || this.commitPosition!.get() !== this.reachedPosition;
+  }
+
   nextDeadlineNs(): number {
     if (!this.isServiceActive || this.join !== undefined || this.logHandler.isAwaitingSession) {
       return this.lastSlowTickNs;
     }
     const laterNs = this.laterSnapshot?.nextDeadlineNs ?? Number.POSITIVE_INFINITY;
-    return this.service.doBackgroundWork === undefined || this.cluster.isAtRest?.() === true
-      ? laterNs
-      : Math.min(laterNs, this.backgroundWorkNs + BACKGROUND_WORK_INTERVAL_NS);
+    return this.isAtRest ? laterNs : Math.min(laterNs, this.backgroundWorkNs + BACKGROUND_WORK_INTERVAL_NS);
   }
 
   prepareToClose(): boolean {
@@ -193,13 +200,18 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
     this.acks.request(logPosition);
   }
 
+  private get isAtRest(): boolean {
+    return this.service.doBackgroundWork === undefined || this.cluster.isAtRest?.() === true;
+  }
+
   private doServiceWork(nowNs: number): number {
     let workCount = 0;
     if (this.checkForClockTick(nowNs)) {
       workCount += this.pollConsensusModule();
       this.handlerTimes?.tick();
     }
-    workCount += this.join === undefined ? this.pollLog() : this.pollJoin(this.join);
+    this.reachedPosition = NULL_POSITION;
+    const logCount = this.join === undefined ? this.pollLog() : this.pollJoin(this.join);
     if (this.laterSnapshot !== undefined) {
       workCount += this.pollLaterSnapshot(this.laterSnapshot, nowNs);
     }
@@ -207,7 +219,13 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
     if (backgroundCount > 0) {
       this.handlerTimes?.finish('doBackgroundWork');
     }
-    return workCount + backgroundCount;
+    this.inputs.isFinished =
+      backgroundCount === 0 &&
+      this.reachedPosition !== NULL_POSITION &&
+      this.activeLog === undefined &&
+      this.terminationPosition === NULL_POSITION &&
+      this.isAtRest;
+    return workCount + logCount + backgroundCount;
   }
 
   /** Starts the service as soon as a consensus module has published the recovery state. */
@@ -323,6 +341,8 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
     }
     const { log } = join;
     this.join = undefined;
+    // Data in the log is no news before it is committed.
+    this.inputs.remove(image);
     this.logHandler.isStandby = log.isStandby;
     this.logAdapter.join(image, this.activeLog?.logPosition ?? log.maxLogPosition);
     cluster.memberId = log.memberId;
@@ -355,7 +375,9 @@ export class ClusteredServiceAgent implements Agent, ConsensusModuleListener {
         this.handlerTimes?.end();
       }
     }
-    const answered = this.reads.runConfirmed(logAdapter.image.position);
+    const { position } = logAdapter.image;
+    this.reachedPosition = position >= limit ? limit : NULL_POSITION;
+    const answered = this.reads.runConfirmed(position);
     if (answered > 0) {
       this.handlerTimes?.end();
     }

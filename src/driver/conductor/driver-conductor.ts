@@ -171,8 +171,15 @@ export class DriverConductor implements Agent, ConductorRequests {
     this.#timeOfLastToDriverPositionChangeNs = nowNs;
   }
 
-  doWork(): number {
-    const nowNs = this.#ctx.platform.clock.nanoTime();
+  /** Whether no command, request or stream waits for the next duty cycle. */
+  get isDrained(): boolean {
+    const { readyImages, readyPublications, readyIpcPublications } = this.#resources;
+    const streamCount = readyImages.ready().length + readyPublications.ready().length;
+    const hasIpcWork = readyIpcPublications.ready().some(({ item }) => !item.isLimitSettled);
+    return streamCount === 0 && !hasIpcWork && this.#ctx.requests.isEmpty && this.#ctx.toDriverCommands.size() === 0;
+  }
+
+  doWork(nowNs: number = this.#ctx.platform.clock.nanoTime()): number {
     this.#trackTime(nowNs);
     let workCount = this.#processTimers(nowNs);
     workCount += this.#drainRequests();
@@ -348,11 +355,12 @@ export class DriverConductor implements Agent, ConductorRequests {
   }
 
   #trackStreamPositions(nowNs: number): number {
-    const { readyImages, readyPublications, ipcPublications } = this.#resources;
+    const { readyImages, readyPublications, readyIpcPublications } = this.#resources;
     if (this.#isSpaceScarce !== this.#ctx.logFactory.isScarce) {
       this.#isSpaceScarce = !this.#isSpaceScarce;
       readyImages.wakeAll();
       readyPublications.wakeAll();
+      readyIpcPublications.wakeAll();
     }
     let workCount = 0;
     for (const entry of readyImages.ready()) {
@@ -373,11 +381,14 @@ export class DriverConductor implements Agent, ConductorRequests {
         this.#onStreamError(entry.item, error);
       }
     }
-    for (let i = 0; i < ipcPublications.length; i++) {
+    for (const entry of readyIpcPublications.ready()) {
       try {
-        workCount += ipcPublications[i]!.updatePublisherLimit();
+        workCount += entry.item.updatePublisherLimit();
+        if (entry.item.isLimitSettled) {
+          readyIpcPublications.rest(entry);
+        }
       } catch (error) {
-        this.#onStreamError(ipcPublications[i]!, error);
+        this.#onStreamError(entry.item, error);
       }
     }
     return workCount;

@@ -20,6 +20,7 @@ export class DriverResources implements PublicationDirectory {
   readonly networkPublications: NetworkPublication[] = [];
   readonly publicationImages: PublicationImage[] = [];
   readonly readyPublications: ReadySet<NetworkPublication> = new ReadySet();
+  readonly readyIpcPublications: ReadySet<IpcPublication> = new ReadySet({ readsData: true });
   readonly readyImages: ReadySet<PublicationImage> = new ReadySet();
   readonly subscriptionLinks: SubscriptionLink[] = [];
   readonly counterLinks: CounterLink[] = [];

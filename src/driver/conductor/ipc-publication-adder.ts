@@ -82,6 +82,7 @@ export class IpcPublicationAdder {
     }
     this.#restrictResponseSubscription(params, publication);
     resources.ipcPublications.push(publication);
+    resources.readyIpcPublications.add(publication, publication.hint);
     resources.sessionIds.add(params.sessionId, command.streamId, IPC_CANONICAL_FORM);
     return publication;
   }

@@ -17,6 +17,10 @@ export interface ConductorRequests extends EndpointResolver, ControlResolver, Im
 export class RequestQueue implements ConductorRequests {
   #requests: ((conductor: ConductorRequests) => void)[] = [];
 
+  get isEmpty(): boolean {
+    return this.#requests.length === 0;
+  }
+
   /**
    * Passes all requests to the conductor, including those added meanwhile. An error in one request does not affect the
    * others. Returns the number of requests.

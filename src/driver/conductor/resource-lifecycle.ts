@@ -73,7 +73,12 @@ export class ResourceLifecycle {
       (image) => this.#resources.readyImages.remove(image),
     );
     this.#endCoolDowns(nowNs);
-    this.#checkStreams(ipcPublications, nowNs, (publication) => this.#onIpcPublicationLinger(publication));
+    this.#checkStreams(
+      ipcPublications,
+      nowNs,
+      (publication) => this.#onIpcPublicationLinger(publication),
+      (publication) => this.#resources.readyIpcPublications.remove(publication),
+    );
     this.#removeGone(counterLinks, ({ registrationId, counter }) => {
       this.#ctx.clientProxy.onUnavailableCounter(registrationId, counter.id);
       counter.close();

@@ -93,8 +93,7 @@ export class Receiver implements Agent, PendingSetups {
     this.reResolutionDeadlineNs = nowNs + this.ctx.reResolutionCheckIntervalNs;
   }
 
-  doWork(): number {
-    const nowNs = this.ctx.platform.clock.nanoTime();
+  doWork(nowNs: number = this.ctx.platform.clock.nanoTime()): number {
     this.cachedNanoClock.update(nowNs);
     this.dutyCycleTracker.measureAndUpdate(nowNs);
 

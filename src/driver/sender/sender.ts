@@ -41,7 +41,7 @@ export class Sender implements Agent {
   private readonly shortSends: AtomicCounter;
   private readonly statusMessageReadTimeoutNs: number;
   private publications: StreamSender[] = [];
-  private readonly readySet: ReadySet<StreamSender> = new ReadySet();
+  private readonly readySet: ReadySet<StreamSender> = new ReadySet({ readsData: true });
   private roundRobinIndex = 0;
   private dutyCycleCounter = 0;
   private controlPollDeadlineNs = 0;
@@ -70,9 +70,13 @@ export class Sender implements Agent {
     this.reResolutionDeadlineNs = nowNs + this.context.reResolutionCheckIntervalNs;
   }
 
-  doWork(): number {
+  /** Whether every publication rests. */
+  get isDrained(): boolean {
+    return this.readySet.ready().length === 0;
+  }
+
+  doWork(nowNs: number = this.context.platform.clock.nanoTime()): number {
     const { context } = this;
-    const nowNs = context.platform.clock.nanoTime();
     context.cachedNanoClock.update(nowNs);
     this.dutyCycleTracker.measureAndUpdate(nowNs);
 
@@ -169,9 +173,7 @@ export class Sender implements Agent {
     for (let i = 0; i < length; i++) {
       const entry = ready[index]!;
       const sent = entry.item.send(nowNs, this.publications.length < MANY_STREAMS);
-      if (sent === 0) {
-        this.readySet.rest(entry, nowNs, entry.item.idleUntilNs);
-      }
+      this.readySet.rest(entry, nowNs, entry.item.idleUntilNs);
       bytesSent += sent;
       index = index + 1 === length ? 0 : index + 1;
     }

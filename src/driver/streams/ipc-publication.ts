@@ -1,4 +1,4 @@
-import type { AtomicCounter } from '../../agrona/internal.ts';
+import { type AtomicCounter, WorkHint } from '../../agrona/internal.ts';
 import { ChannelParameters, SystemCounterDescriptor } from '../../protocol/internal.ts';
 import type { PublicationParams } from '../channel/publication-params.ts';
 import type { DriverContext } from '../driver-context.ts';
@@ -40,6 +40,7 @@ export class IpcPublication implements Stream {
   readonly isExclusive: boolean;
   readonly params: PublicationParams;
   readonly rawLog: RawLog;
+  readonly hint: WorkHint = new WorkHint();
   private readonly context: DriverContext;
   private readonly log: PublicationLog;
   private readonly subscribers: Subscribers;
@@ -53,6 +54,8 @@ export class IpcPublication implements Stream {
    * message.
    */
   private tripLimit = 0;
+  /** Whether the subscribers have set the limit, rather than a lack of space or of subscribers. */
+  private isLimitedByWindow: boolean = false;
   private coolDownEndNs: number | undefined;
 
   constructor(options: IpcPublicationOptions) {
@@ -68,6 +71,7 @@ export class IpcPublication implements Stream {
     this.windowLength = params.publicationWindowLength;
     this.consumerPosition = publisherLimit.get();
     this.subscribers = new Subscribers(params);
+    context.platform.workHints?.set(rawLog.fileName, this.hint);
     this.log = new PublicationLog({
       context,
       rawLog,
@@ -87,6 +91,16 @@ export class IpcPublication implements Stream {
     return this.log.publisherLimit.id;
   }
 
+  /** Whether the limit stays as it is until the next hint, even if the subscribers read everything. */
+  get isLimitSettled(): boolean {
+    return (
+      this.currentState !== 'ACTIVE' ||
+      (this.hint.publisherCount === this.refCount &&
+        this.isLimitedByWindow &&
+        this.log.producerPosition() + this.windowLength < this.tripLimit)
+    );
+  }
+
   get isAcceptingSubscribers(): boolean {
     if (this.coolDownEndNs !== undefined) {
       return false;
@@ -102,11 +116,13 @@ export class IpcPublication implements Stream {
   }
 
   addSubscriber(subscriber: Subscriber, position: ReadablePosition, nowNs: number): void {
+    this.hint.give();
     this.subscribers.add(subscriber, position, nowNs);
     this.log.setConnected(true);
   }
 
   removeSubscriber(subscriber: Subscriber, position: ReadablePosition): void {
+    this.hint.give();
     this.subscribers.remove(subscriber, position);
     if (this.subscribers.isEmpty) {
       this.log.setConnected(false);
@@ -115,11 +131,14 @@ export class IpcPublication implements Stream {
 
   /** Adds a publisher. */
   incRef(): void {
+    this.hint.give();
     this.refCount++;
   }
 
   /** Removes a publisher. The stream ends with the last one. */
   decRef(): void {
+    this.hint.give();
+    this.hint.publisherCount--;
     if (--this.refCount === 0) {
       this.log.end();
       if (!this.log.isRevoked) {
@@ -138,6 +157,7 @@ export class IpcPublication implements Stream {
    * timeout.
    */
   startCoolDown(nowNs: number): void {
+    this.hint.give();
     this.log.setConnected(false);
     this.subscribers.close();
     this.coolDownEndNs = nowNs + this.context.imageLivenessTimeoutNs;
@@ -159,6 +179,7 @@ export class IpcPublication implements Stream {
       return 0;
     }
     const producerPosition = this.log.updatePublisherPosition();
+    this.isLimitedByWindow = false;
     if (!this.subscribers.isEmpty) {
       return this.followSubscribers(producerPosition);
     }
@@ -186,6 +207,7 @@ export class IpcPublication implements Stream {
   }
 
   close(): void {
+    this.context.platform.workHints?.delete(this.rawLog.fileName);
     this.log.close();
     this.subscribers.close();
   }
@@ -197,6 +219,7 @@ export class IpcPublication implements Stream {
 
     const windowLimit = minPosition + this.windowLength;
     const newLimit = limitBySpace(this.rawLog, producerPosition, windowLimit);
+    this.isLimitedByWindow = newLimit === windowLimit;
     const tripLimit = newLimit < windowLimit ? log.publisherLimit.get() + 1 : this.tripLimit;
     if (newLimit < tripLimit) {
       return 0;

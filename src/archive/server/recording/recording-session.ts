@@ -91,6 +91,15 @@ export class RecordingSession implements Session, LimitPosition {
     return this.isDone;
   }
 
+  /** Whether only data or the end of a sync will give it work. */
+  get isSteady(): boolean {
+    return this.state === 'RECORDING' && this.abortReason === undefined && this.writer.isReady;
+  }
+
+  get isResting(): boolean {
+    return this.isSteady && this.recorded === this.image.position;
+  }
+
   /** The position up to which the image is recorded. */
   get(): number {
     return this.recorded;

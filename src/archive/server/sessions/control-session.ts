@@ -126,6 +126,10 @@ export class ControlSession implements Session, SessionProxy {
     return this.currentState === 'DONE';
   }
 
+  get isResting(): boolean {
+    return this.currentState === 'ACTIVE' && this.responseQueue.length === 0;
+  }
+
   /** Whether the client has not been authenticated yet. It may never be. */
   get isWaiting(): boolean {
     return this.currentState !== 'AUTHENTICATED' && this.currentState !== 'ACTIVE' && this.currentState !== 'DONE';

@@ -15,6 +15,10 @@ export abstract class SessionWorker<T extends Session> implements Agent {
     this.errorHandler = errorHandler;
   }
 
+  every(condition: (session: T) => boolean): boolean {
+    return this.sessions.every(condition);
+  }
+
   doWork(): number {
     const { sessions } = this;
     let workCount = 0;

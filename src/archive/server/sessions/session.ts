@@ -2,6 +2,8 @@
 export interface Session {
   /** Whether the session has finished and is to be closed. */
   readonly isDone: boolean;
+  /** Whether it only waits for its image or a timeout. By default, it needs every duty cycle. */
+  readonly isResting?: boolean;
   /** Does the session's part of a duty cycle. Returns the amount of work done. */
   doWork(): number;
   /** Ends the session early. */

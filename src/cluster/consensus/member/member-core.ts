@@ -23,6 +23,8 @@ export class MemberCore implements MemberView {
   onEarlyEvent: ((event: ConsensusEvent) => void) | undefined;
   /** Whether this leader takes no new work, because too many members are stopping. */
   isHeld = false;
+  /** Whether the last event was a tick. */
+  hasTicked: boolean = false;
   readonly #context: ConsensusModuleContext;
   /** The core leaves out pauses by itself, and needs to know how long a sync has really taken. */
   readonly #clockOfCore: Clock;
@@ -51,6 +53,7 @@ export class MemberCore implements MemberView {
       this.onEarlyEvent?.(event);
       return;
     }
+    this.hasTicked = event.type === 'tick';
     this.#core.step(this.#clockOfCore.nanoTime(), event);
     this.#core.perform(this.#executor!);
     this.#roster.follow(this.#core.membership, this.#core.leaderMemberId);

@@ -1,4 +1,4 @@
-import type { AtomicCounter } from '../../../agrona/internal.ts';
+import type { AgentInputs, AtomicCounter } from '../../../agrona/internal.ts';
 import { ConsensusModuleState, SnapshotDuration } from '../../protocol/mod.ts';
 import { LogHandler } from '../handlers/log-handler.ts';
 import { ServiceHandler } from '../handlers/service-handler.ts';
@@ -57,6 +57,9 @@ export class LogSide {
   readonly snapshots: SnapshotTaker;
   readonly handler: LogHandler;
   readonly log: MemberLog;
+  /** Whether the last `work` has left a part of the log that may be applied. */
+  isBehind: boolean = false;
+  readonly #inputs: AgentInputs;
   readonly #base: MemberBase;
   readonly #core: MemberCore;
   readonly #commitPosition: AtomicCounter;
@@ -69,6 +72,7 @@ export class LogSide {
     const { aeron, counters, recordingLog } = resources;
     const { archive } = connections;
     const { serviceCount } = context;
+    this.#inputs = aeron.inputs;
     this.#base = base;
     this.#core = core;
     this.#commitPosition = counters.commitPosition;
@@ -147,7 +151,10 @@ export class LogSide {
     const { state, step } = this.#base;
     const { log } = this;
     let workCount = log.observe(nowNs, state.is(ConsensusModuleState.SNAPSHOT));
+    this.isBehind = false;
     if (log.adapter.image !== undefined && state.isActiveOrSuspended) {
+      // Data in the log is no news before it is recorded and committed.
+      this.#inputs.remove(log.adapter.image);
       const fragments = this.#pollLog();
       workCount += fragments;
       if (fragments === 0 && !log.isReplaying && log.adapter.isImageClosed) {
@@ -189,6 +196,7 @@ export class LogSide {
     for (let polls = 0; polls < POLLS_WHEN_BEHIND && fragments === polls * context.logFragmentLimit; polls++) {
       fragments += state.isActiveOrSuspended ? log.poll(limit) : 0;
     }
+    this.isBehind = log.appliedPosition < limit;
     return fragments;
   }
 }

@@ -97,6 +97,8 @@ export class PublicationImage implements Stream {
   private currentState: StreamState = 'ACTIVE';
   private timeOfLastStateChangeNs: number;
   private isInvalidPacketReported = false;
+  /** The position up to which data in order concerns only the subscribers: consuming it causes no status message. */
+  private quietLimit: number = -1;
 
   constructor(options: PublicationImageOptions) {
     const { context, channelEndpoint, rawLog, congestionControl, sessionId, streamId } = options;
@@ -166,6 +168,10 @@ export class PublicationImage implements Stream {
     return this.log.rebuilt === this.log.hwm && this.congestionControl instanceof StaticWindowCongestionControl;
   }
 
+  private get hasFixedWindow(): boolean {
+    return this.congestionControl instanceof StaticWindowCongestionControl;
+  }
+
   // ---- Called by the conductor ----
 
   /** Whether the last `trackRebuild` has left nothing to do until the next hint. */
@@ -173,6 +179,7 @@ export class PublicationImage implements Stream {
     const { log } = this;
     return (
       this.currentState !== 'ACTIVE' ||
+      (log.rebuilt === log.hwm && log.hwm <= this.quietLimit) ||
       (this.isSteady && this.subscribers.minPosition === log.hwm && log.spaceEnd > log.hwm + this.maxWindowLength)
     );
   }
@@ -231,6 +238,8 @@ export class PublicationImage implements Stream {
       lossRecovery.lossFound,
     );
     const windowLength = outcomeWindowLength(outcome);
+    const isQuiet = this.hasFixedWindow && log.spaceEnd === Number.MAX_SAFE_INTEGER;
+    this.quietLimit = isQuiet ? statusMessages.position + (windowLength >> 2) : -1;
     if (
       outcomeForcesStatusMessage(outcome) ||
       minPosition > statusMessages.position + (windowLength >> 2) ||
@@ -311,7 +320,6 @@ export class PublicationImage implements Stream {
     transportIndex: number,
     source: SocketAddress,
   ): number {
-    this.hint.give();
     const { log, statusMessages, sources } = this;
     if (statusMessages.isRejected) {
       return 0;
@@ -324,6 +332,7 @@ export class PublicationImage implements Stream {
     const termOffset = DataHeaderFlyweight.termOffset(buffer, offset);
     const position = log.positionOf(DataHeaderFlyweight.termId(buffer, offset), termOffset);
     if (this.isOverrun(position, length, coveredLength)) {
+      this.hint.give();
       this.flowControlOverRuns.incrementRelease();
       return length;
     }
@@ -343,8 +352,15 @@ export class PublicationImage implements Stream {
     if (this.timestampOffset >= 0) {
       stampReceiveTime(buffer, offset, length, this.timestampOffset, this.context.platform.clock.epochTimeNs());
     }
+    const isInOrder = position === log.hwm && position === log.rebuilt;
     log.insert(position, termOffset, buffer, offset, length, position + coveredLength);
     this.hint.position = log.hwm;
+    if (isInOrder && log.hwm <= this.quietLimit) {
+      log.proposeRebuilt(log.hwm);
+      this.hint.giveData();
+    } else {
+      this.hint.give();
+    }
     return length;
   }
 
@@ -442,7 +458,11 @@ export class PublicationImage implements Stream {
       return;
     }
     this.sources.onPacket(transportIndex, source);
-    if (DataHeaderFlyweight.isEndOfStream(buffer, offset)) {
+    const isEndOfStream = DataHeaderFlyweight.isEndOfStream(buffer, offset);
+    if (isEndOfStream || position > this.log.hwm) {
+      this.hint.give();
+    }
+    if (isEndOfStream) {
       this.sources.onEndOfStream(transportIndex, position, DataHeaderFlyweight.isRevoked(buffer, offset));
     }
     this.log.proposeHwm(position);
@@ -489,6 +509,7 @@ export class PublicationImage implements Stream {
 
   private transitionTo(state: StreamState, nowNs: number): void {
     this.hint.give();
+    this.quietLimit = -1;
     this.currentState = state;
     this.timeOfLastStateChangeNs = nowNs;
   }

@@ -10,6 +10,9 @@ import type { ReadablePosition, Stream, StreamCheck, StreamState, Subscriber, Su
 import { Subscribers } from '../subscribers.ts';
 import { StreamSender, type StreamSenderOptions } from './stream-sender.ts';
 
+/** While publishers give hints, their limit moves in steps of up to this length, instead of with each message. */
+const MAX_TRIP_GAIN = 16 * 1024;
+
 /** Parameters for creating a network publication. It takes ownership of the counters and the flow control. */
 export interface NetworkPublicationOptions extends Omit<StreamSenderOptions, 'spies' | 'isDrained'> {
   readonly isExclusive: boolean;
@@ -123,6 +126,7 @@ export class NetworkPublication implements Stream {
   }
 
   removeSubscriber(subscriber: Subscriber, position: ReadablePosition): void {
+    this.hint.give();
     this.spies.remove(subscriber, position);
     this.updateConnected();
   }
@@ -163,6 +167,7 @@ export class NetworkPublication implements Stream {
     if (this.updateConnected()) {
       return this.followConsumers(producerPosition, senderPosition);
     }
+    this.streamSender.tripPosition = 0;
     if (log.publisherLimit.get() <= senderPosition) {
       return 0;
     }
@@ -191,11 +196,7 @@ export class NetworkPublication implements Stream {
   }
 
   private isDrained(): boolean {
-    return (
-      this.hint.publisherCount === this.refCount &&
-      this.spies.isEmpty &&
-      this.log.producerPosition() === this.streamSender.position
-    );
+    return this.hint.publisherCount === this.refCount && this.log.producerPosition() === this.streamSender.position;
   }
 
   /** Updates whether the stream is connected, for publishers, and returns that. An ended stream stays disconnected. */
@@ -213,7 +214,10 @@ export class NetworkPublication implements Stream {
     const minPosition = Math.min(senderPosition, spies.minPosition);
     const newLimit = limitBySpace(this.rawLog, producerPosition, minPosition + this.params.publicationWindowLength);
     const limit = log.publisherLimit.get();
-    this.isLimitSettled = newLimit === limit && limit > producerPosition;
+    const { publicationWindowLength: windowLength } = this.params;
+    const gain = newLimit === minPosition + windowLength ? Math.min(windowLength >> 3, MAX_TRIP_GAIN) : 0;
+    this.streamSender.tripPosition = minPosition + gain;
+    this.isLimitSettled = newLimit === limit && limit > producerPosition && senderPosition <= minPosition + gain;
     if (newLimit <= limit) {
       return 0;
     }
@@ -222,6 +226,7 @@ export class NetworkPublication implements Stream {
       return 1;
     }
     log.publisherLimit.setRelease(newLimit);
+    this.isLimitSettled = newLimit > producerPosition && senderPosition < minPosition + gain;
     // While half of the window is free, nobody waits for the limit. To count it as work would cost a duty cycle for each message.
     return limit - producerPosition > this.params.publicationWindowLength >> 1 ? 0 : 1;
   }

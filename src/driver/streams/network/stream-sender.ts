@@ -51,6 +51,8 @@ const REFUSAL_TIMEOUT_NS = 10 * MILLISECOND_NS;
  * whose position is a whole term below their own.
  */
 const NOTE_INTERVAL_OF_TERM = 1 / 4;
+/** How often a resting publication lets a flow control with several receivers check its timeouts. */
+const FLOW_CONTROL_INTERVAL_NS = 10 * MILLISECOND_NS;
 /** The time without data after which a heartbeat is sent. */
 const HEARTBEAT_INTERVAL_NS = 100 * MILLISECOND_NS;
 
@@ -113,6 +115,8 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   hasReceivedEndOfStream = false;
   /** The position at which the stream ends; Infinity while there are publishers. Set by the publication. */
   endPosition = Number.POSITIVE_INFINITY;
+  /** The position from which the limit of the publishers has to follow. Set by the publication. */
+  tripPosition: number = 0;
   private readonly context: DriverContext;
   private readonly nanoClock: NanoClock;
   private readonly registrationId: number;
@@ -146,6 +150,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   private isAtLimit = false;
   private hasInitialConnection = false;
   private hasSentSetup = false;
+  private timeOfIdleNs: number = 0;
   /** The position at which the stand-in needs a new heartbeat. */
   private nextNotePosition = Number.POSITIVE_INFINITY;
   /** The time at which the receiver's port was first found closed since the last status message. */
@@ -216,11 +221,11 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
 
   /** The time until which there is nothing to do without a hint. Other flow controls have timeouts of their own. */
   get idleUntilNs(): number {
-    return this.isDrained() &&
-      !this.isSetupElicited &&
-      !this.isResending &&
-      this.flowControl instanceof UnicastFlowControl
+    return this.isDrained() && !this.isSetupElicited && !this.isResending && this.hasInitialConnection
       ? Math.min(
+          this.flowControl instanceof UnicastFlowControl
+            ? Number.POSITIVE_INFINITY
+            : this.timeOfIdleNs + FLOW_CONTROL_INTERVAL_NS,
           this.heartbeatDeadlineNs,
           this.livenessTracker.timeOfOldestNs + this.context.publicationConnectionTimeoutNs,
         )
@@ -432,6 +437,9 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
       this.isTrackingSenderLimits = true;
       this.position += bytesSent;
       this.senderPosition.setRelease(this.position);
+      if (this.position >= this.tripPosition) {
+        this.hint.give();
+      }
       if (this.position >= this.nextNotePosition) {
         this.noteHeartbeat();
       }
@@ -494,15 +502,23 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
    */
   private onIdle(nowNs: number): void {
     let { limit } = this;
+    const wasConnected = this.isConnected;
+    this.timeOfIdleNs = nowNs;
     if (this.params.spiesSimulateConnection && !this.hasReceivers && !this.spies.isEmpty) {
       this.spies.readPositions();
       this.position = Math.max(this.position, this.spies.maxPosition);
       this.senderPosition.setRelease(this.position);
       limit = this.position;
+      if (limit >= this.tripPosition) {
+        this.hint.give();
+      }
     }
     this.updateLimit(this.flowControl.onIdle(nowNs, limit, this.position, this.isEndOfStream));
     this.livenessTracker.onIdle(nowNs, this.context.publicationConnectionTimeoutNs);
     this.hasReceivers = this.livenessTracker.hasReceivers;
+    if (this.isConnected !== wasConnected) {
+      this.hint.give();
+    }
   }
 
   private updateLimit(newLimit: number): void {
