@@ -163,6 +163,11 @@ export class DriverEngine {
     };
   }
 
+  /** @internal Whether a sleep on the sockets would end at once. */
+  get hasDatagrams(): boolean {
+    return this.#runtime.context.readableSockets.poller.wait(0) > 0;
+  }
+
   /** @internal For `AgentLoop.dispatchBy`. */
   get loopDriver(): LoopDriver {
     return this.#cycle;

@@ -60,8 +60,6 @@ export const TERMINATION_NS = 10_000_000_000;
  * heartbeats, of which some may be lost.
  */
 const FAREWELL_NS = 500_000_000;
-/** The work count of a few short messages. The driver counts bytes. */
-const LIGHT_WORK = 1024;
 
 /**
  * Runs the components of a node in one thread: the media driver first, then its clients. While one component waits, for
@@ -213,9 +211,9 @@ export class NodeLoop {
     return this.#loop.doWork();
   }
 
-  /** Whether the thread may sleep after a duty cycle. After much work, more is likely to have arrived. */
+  /** See `AgentLoop.isDrainedAfter`. */
   isDrainedAfter(workCount: number): boolean {
-    return workCount === 0 || (workCount < LIGHT_WORK && this.#loop.isDrained);
+    return this.#loop.isDrainedAfter(workCount);
   }
 
   /**

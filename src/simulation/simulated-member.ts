@@ -354,7 +354,8 @@ export class SimulatedMember {
     this.#endings.push({ of: node, close: () => loop.close() });
     const work = () => {
       this.#compute(node.platform);
-      return loop.doWork();
+      const workCount = loop.doWork();
+      return workCount > 0 && loop.isDrainedAfter(workCount) && !driver.hasDatagrams ? 0 : workCount;
     };
     node.run(work, sleepUntilDue(loop, platform.clock));
     runStandIn(node, notes, AERON_DIRECTORY);

@@ -6,6 +6,8 @@ import type { IdleStrategy } from './idle-strategy.ts';
 
 /** How long duty cycles may leave out an agent. Its timeouts and the requests of operators give no hint. */
 const LONGEST_REST_NS = 10 * MILLISECOND_NS;
+/** The work count of a few short messages. The driver counts bytes. */
+const LIGHT_WORK = 1024;
 
 /** The media driver of a loop, which is its first agent. */
 export interface LoopDriver {
@@ -95,11 +97,11 @@ export class AgentLoop {
   }
 
   /**
-   * Whether another duty cycle would find no work, although the last one had some.
+   * Whether the thread may sleep on its sockets after a duty cycle. After much work, more is likely to have arrived.
    * @internal
    */
-  get isDrained(): boolean {
-    return this.#isFinished && this.#driver?.isDrained === true;
+  isDrainedAfter(workCount: number): boolean {
+    return workCount === 0 || (workCount < LIGHT_WORK && this.#isFinished && this.#driver?.isDrained === true);
   }
 
   /** Adds an agent, and starts it if needed while the others continue to run. */
