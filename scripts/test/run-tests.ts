@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { nodeOf } from '../node-version.ts';
 import { ROOT } from '../run.ts';
-import type { Group } from './test-groups.ts';
+import { type Group, SIMULATION_FLAGS } from './test-groups.ts';
 import type { Report } from './test-reporter.ts';
 import { builtFileOf } from './test-suites.ts';
 import type { Time } from './test-times.ts';
@@ -54,7 +54,7 @@ export async function runTests(
     for (let group = queue.shift(); group !== undefined; group = queue.shift()) {
       for (let rest = group.names; rest.length > 0; ) {
         const names = group.isIsolated ? rest.slice(0, 1) : rest;
-        rest = rest.slice(await runProcess(names, group.node, hangMs, onFile.bind(undefined, group)));
+        rest = rest.slice(await runProcess({ ...group, names }, hangMs, onFile.bind(undefined, group)));
       }
     }
   };
@@ -73,19 +73,27 @@ export async function runTests(
 
 /** Returns the number of files that the process has reached: not all, if one crashed or hung. */
 async function runProcess(
-  names: readonly string[],
-  node: string | undefined,
+  { names, node, isSimulated }: Group,
   hangMs: number,
   onFile: (name: string, result: FileResult, time: Time) => void,
 ): Promise<number> {
   const reporter = `--test-reporter=${new URL('./test-reporter.js', import.meta.url)}`;
   const program = node === undefined ? process.execPath : nodeOf(node);
-  const child = spawn(program, [reporter, 'build/scripts/test/test-process-main.js', ...names.map(builtFileOf)], {
-    cwd: ROOT,
-    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-    // Below `node --test`, this variable would replace the reporter.
-    env: { ...process.env, NODE_TEST_CONTEXT: undefined, ...(node !== undefined && variablesFor(program)) },
-  });
+  const child = spawn(
+    program,
+    [
+      ...(isSimulated ? SIMULATION_FLAGS : []),
+      reporter,
+      'build/scripts/test/test-process-main.js',
+      ...names.map(builtFileOf),
+    ],
+    {
+      cwd: ROOT,
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+      // Below `node --test`, this variable would replace the reporter.
+      env: { ...process.env, NODE_TEST_CONTEXT: undefined, ...(node !== undefined && variablesFor(program)) },
+    },
+  );
   let reached = 0;
   let result: FileResult = { pass: [], fail: [], skipped: [] };
   let startMs = performance.now();

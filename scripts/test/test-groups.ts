@@ -9,7 +9,16 @@ export interface Group {
   readonly node?: string;
   /** Whether each file gets a new process. */
   readonly isIsolated?: boolean;
+  /** Whether its files start no real components, and so may run with `SIMULATION_FLAGS`. */
+  readonly isSimulated?: boolean;
 }
+
+/** Simulations make much garbage, and the other cores are busy with other tests. */
+export const SIMULATION_FLAGS: readonly string[] = [
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--single-threaded-gc',
+];
 
 /** Files share a process for at most this many seconds, so that no group is much longer than the others. */
 const MAX_SHARED_SECONDS = 90;
@@ -52,7 +61,7 @@ export function groupTests(runs: readonly TestRun[], times: Times, sources: Sour
     const key = `${node} ${sharingKey(name, sources)}`;
     let group = open.get(key);
     if (group === undefined || (!isIsolated && lengthOf([...group.names, name], times) > MAX_SHARED_SECONDS)) {
-      group = { names: [], node, isIsolated };
+      group = { names: [], node, isIsolated, isSimulated: !isIsolated && key.endsWith('/') };
       groups.push(group);
       open.set(key, group);
     }

@@ -37,6 +37,7 @@ const ONLY_WITH_ALL: readonly RegExp[] = [
   /^package\/(samples|template-from-git|deployment\/(systemd|compose|kubernetes.*|matrix-.*))$/,
   /^package\/upgrade\/\w+-(shop|ledger)\.slow$/,
   /^ci\/other-mutants$/,
+  /^platform\/emulation\/windows-all-/,
 ];
 
 /** The interop tests of every CI run: Java in every slot, the stored formats, upgrades, and the quickest other files. */
@@ -67,7 +68,7 @@ export function isInDefaultCi(name: string): boolean {
 
 /** The runs of a test in CI. */
 export function ciRunsOf(name: string): TestRun[] {
-  const nodes = new Set([suiteOf(name) === 'slow' ? NEWEST_NODE : undefined]);
+  const nodes = new Set([['slow', 'ci'].includes(suiteOf(name)) ? NEWEST_NODE : undefined]);
   for (const [node, pattern] of REPEATED) {
     if (pattern.test(name)) {
       nodes.add(node);
