@@ -4,6 +4,7 @@ import { closeSync, ftruncateSync, mkdtempSync, readFileSync, rmSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it, mock } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { type Platform, PlatformError, SocketAddress } from '../../src/platform/mod.ts';
 import { loadFfi } from '../../src/platform/native/ffi.ts';
@@ -17,6 +18,8 @@ import { platformContract } from './contract.ts';
 
 /** Only Linux has UDP_SEGMENT. */
 const SKIP_SEGMENTS = process.platform !== 'linux';
+const IS_WINDOWS = process.platform === 'win32';
+const SKIP_REGIONS = IS_WINDOWS && 'each file has its own array buffer on Windows';
 const SO_NO_CHECK = 11;
 const IPV4_MTU_MAX = 65_535;
 const ONE_SECOND_NS = 1_000_000_000;
@@ -111,7 +114,7 @@ describe('the native platform', () => {
   const permission = process.allowedNodeEnvironmentFlags.has('--permission')
     ? '--permission'
     : '--experimental-permission';
-  const built = new URL('../..', import.meta.url).pathname;
+  const built = fileURLToPath(new URL('../..', import.meta.url));
   const restrictions = [
     [['--no-addons'], /; start Node\.js without --no-addons/],
     [[permission, '--allow-fs-read=*'], /; start Node\.js .*with --allow-addons if it has --permission/],
@@ -135,7 +138,7 @@ describe('the native platform', () => {
     const length = platform.files.totalSpace(scratchDirectory) + 2 ** 20;
     const available = (error: unknown) => {
       assert(error instanceof PlatformError);
-      assert.match(error.message, new RegExp(`${length} bytes for ${path}: only \\d+ bytes are free`));
+      assert.match(error.message.replace(path, 'it'), new RegExp(`${length} bytes for it: only \\d+ bytes are free`));
       return error.code === 'ENOSPC';
     };
     assert.throws(() => platform.files.createMapped(path, length), available);
@@ -184,7 +187,7 @@ describe('the native platform', () => {
     throwsCode('EBADF', () => second.arrayBuffer);
   });
 
-  it('maps long files into one array buffer', () => {
+  it('maps long files into one array buffer', { skip: SKIP_REGIONS }, () => {
     const length = 2 ** 20 + 1;
     const files = [1, 2, 3].map((i) => platform.files.createMapped(`${scratchDirectory}/long${i}`, length));
     const bytes = files.map(({ arrayBuffer, byteOffset }) => new Uint8Array(arrayBuffer, byteOffset, length));
@@ -209,7 +212,9 @@ describe('the native platform', () => {
     again.unmap();
   });
 
-  it('creates no array buffer for the shortest stream log, which a node could never free', () => {
+  it('creates no array buffer for the shortest stream log, which a node could never free', {
+    skip: SKIP_REGIONS,
+  }, () => {
     const [first, second] = [1, 2].map((i) => {
       const log = platform.files.createMapped(`${scratchDirectory}/short${i}`, 3 * 64 * 1024 + 4096);
       const { arrayBuffer } = log;
@@ -361,7 +366,7 @@ describe('the native platform', () => {
   it('reports that a process has ended', () => {
     const { pid } = spawnSync(process.execPath, ['-e', '']);
     assert.equal(platform.processes.isAlive(pid), false);
-    assert(platform.processes.isAlive(1), "another user's process is alive too");
+    assert(platform.processes.isAlive(IS_WINDOWS ? 4 : 1), "another user's process is alive too");
   });
 
   it('calls a callback soon and in order, unless it is cancelled', async () => {

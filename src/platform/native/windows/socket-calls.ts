@@ -16,6 +16,7 @@ const WSADATA_LENGTH = 408;
 const AF_INET = 2;
 const SOCK_DGRAM = 2;
 const IPPROTO_IP = 0;
+const IPPROTO_IPV6 = 41;
 /** Without this flag, Windows serializes the calls that several threads make on one socket. */
 const WSA_FLAG_OVERLAPPED = 0x1;
 const WSA_FLAG_NO_HANDLE_INHERIT = 0x80;
@@ -103,6 +104,10 @@ export function socketCalls(api: Win32, ffi: Ffi): SocketCalls {
 
     /** Of `struct ip_mreqn { group; address; index }`, Winsock takes the address for sending, and the first two for a group. */
     setsockopt(fd, level, name, value, length) {
+      if (level === IPPROTO_IPV6 && name === windows.ipv6TrafficClass) {
+        // Only a QoS policy can mark datagrams. Winsock ignores the option for IPv4, but refuses this one.
+        return 0;
+      }
       if (level === IPPROTO_IP && name === windows.ipMulticastInterface) {
         return checked(api.setsockopt(fd, level, name, value + 4, 4));
       }

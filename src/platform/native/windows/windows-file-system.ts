@@ -17,6 +17,8 @@ import { win32 } from './win32.ts';
 /** The pauses between attempts double up to this, so a call gives up after a quarter of a second. */
 const MAX_PAUSE_MS = 128;
 const IN_USE: readonly string[] = ['EPERM', 'EBUSY', 'EACCES', 'ENOTEMPTY'];
+/** libuv reports ERROR_INVALID_FUNCTION as EISDIR. */
+const CANNOT_SYNC: readonly string[] = ['EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'];
 /** UV_FS_O_TEMPORARY, which is FILE_FLAG_DELETE_ON_CLOSE. */
 const DELETE_ON_CLOSE = 0x40;
 
@@ -55,6 +57,20 @@ export class WindowsFileSystem extends NativeFileSystem {
       retry('remove', path, () => rmdirSync(path));
     } catch (error) {
       if (!AeronError.hasCode(error, 'ENOENT')) {
+        throw error;
+      }
+    }
+  }
+
+  /**
+   * Network drives cannot sync a directory, and users may create one in C:\ without the right to sync that. NTFS has one journal for
+   * a volume, which the next sync of a file also writes.
+   */
+  override syncDirectory(path: string): void {
+    try {
+      super.syncDirectory(path);
+    } catch (error) {
+      if (!CANNOT_SYNC.includes((error as PlatformError).code) || this.stat(path)?.kind !== 'directory') {
         throw error;
       }
     }
