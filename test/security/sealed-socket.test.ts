@@ -26,6 +26,25 @@ describe('A secured socket', () => {
     assert.doesNotMatch(Buffer.concat([...a.packets, ...b.packets]).toString('latin1'), /question|answer|client/);
   });
 
+  it('sends a setup frame, but no data, before a client has confirmed the session', (test) => {
+    const setup = '\0\0\0\0\0\0\x05\0';
+    const bob = issue('client:bob');
+    for (const [credentials, expected] of [
+      [ADA, [`member:member ${setup}`]],
+      [bob, []],
+      [{ ...bob, id: ADA.id }, []],
+    ] as const) {
+      const { world, a, b } = sealedPair(credentials, MEMBER, 'client:ada');
+      const lost = test.mock.method(a.socket, 'send', () => true);
+      b.send(setup);
+      world.advance(0.1 * SECOND_NS);
+      // Only the second initiation arrives.
+      lost.mock.mockImplementationOnce(Object.getPrototypeOf(a.socket).send);
+      b.send('secret');
+      assert.deepEqual(a.received, expected);
+    }
+  });
+
   it('reports an answer that the system refuses to send', (test) => {
     const { a, b } = sealedPair(ADA, MEMBER, 'any');
     test.mock.method(b.socket, 'send', () => {

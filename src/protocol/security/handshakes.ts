@@ -83,7 +83,7 @@ export class Handshakes {
     }
   }
 
-  /** Returns the session if the packet completes a handshake of this side. @throws PlatformError */
+  /** Returns the session that the packet creates. One with a `response` has yet to be confirmed. @throws PlatformError */
   onPacket(packet: Uint8Array, source: SocketAddress): Session | undefined {
     const { cryptography, keyring } = this.#context;
     const key = keyring.keys.find((each) =>
@@ -102,8 +102,9 @@ export class Handshakes {
       return link && this.#onResponse(link, index, message);
     }
     if (type === PacketType.INITIATION) {
-      this.#onInitiation(key, view.getInt32(SENDER_OFFSET, true), message, source);
-    } else if (link?.find(index) === undefined) {
+      return this.#onInitiation(key, view.getInt32(SENDER_OFFSET, true), message, source);
+    }
+    if (link?.find(index) === undefined) {
       this.#onUnknownSession(key, type, source);
     }
     return undefined;
@@ -161,21 +162,21 @@ export class Handshakes {
     }
   }
 
-  #onInitiation(key: ClusterKey, remoteIndex: number, message: Uint8Array, source: SocketAddress): void {
+  #onInitiation(key: ClusterKey, remoteIndex: number, message: Uint8Array, source: SocketAddress): Session | undefined {
     const earlier = this.links.get(source.key)?.sessions.find((session) => session.remoteIndex === remoteIndex);
     if (earlier?.response !== undefined) {
       this.#send(earlier.response, source);
-      return;
+      return undefined;
     }
     if (key.responder === undefined || !this.#mayAgree(source)) {
-      return;
+      return undefined;
     }
     const context = this.#context;
     const received = readInitiation(context.cryptography, prologueOf(remoteIndex), key.responder.keyPair, message);
     const id = new TextDecoder().decode(received?.payload).trimEnd();
     if (received === undefined || !CREDENTIAL_ID.test(id)) {
       context.onRefusal('damaged', source);
-      return;
+      return undefined;
     }
     const verdict = this.#judge(id, source);
     const localIndex = this.#newIndex();
@@ -183,10 +184,10 @@ export class Handshakes {
     payload.set([verdict, localIndex]);
     const result = received.respond(this.#newKeyPair(), key.responder.pskOf(id), new Uint8Array(payload.buffer));
     const response = this.#packet(key, PacketType.RESPONSE, remoteIndex, NO_INDEX, result.message);
-    if (verdict === Verdict.ACCEPTED) {
-      this.linkTo(source)?.add(this.#newSession(result, key, id, localIndex, remoteIndex, response));
-    }
+    const link = verdict === Verdict.ACCEPTED ? this.linkTo(source) : undefined;
+    link?.add(this.#newSession(result, key, id, localIndex, remoteIndex, response));
     this.#send(response, source);
+    return link?.find(localIndex);
   }
 
   #onResponse(link: PeerLink, localIndex: number, message: Uint8Array): Session | undefined {

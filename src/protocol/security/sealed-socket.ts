@@ -7,6 +7,7 @@ import {
   type SocketAddress,
   type UdpSocket,
 } from '../../platform/mod.ts';
+import { HDR_TYPE_SETUP, TYPE_FIELD_OFFSET } from '../frames/header-flyweight.ts';
 import { Handshakes } from './handshakes.ts';
 import {
   counterOf,
@@ -171,7 +172,9 @@ export class SealedSocket {
       return this.#onData(batch.memory, slot, offset, length, source);
     } else if (length === HANDSHAKE_LENGTH) {
       const session = this.#handshakes.onPacket(buffer.u8.subarray(offset, offset + length), source);
-      if (session !== undefined) {
+      if (session?.response !== undefined) {
+        this.#sendSetupEarly(this.#handshakes.linkTo(source)!, session);
+      } else if (session !== undefined) {
         this.#sendSealed(session, batch.memory, 0, 0, source);
         this.#confirm(this.#handshakes.linkTo(source)!, session);
       }
@@ -203,6 +206,20 @@ export class SealedSocket {
     }
     this.peers[slot] = session.peer;
     return length === OVERHEAD ? NO_DATAGRAM : length - OVERHEAD;
+  }
+
+  /**
+   * Sends the setup frame of a client's egress right behind the response, which saves a round trip. Only the holder of the
+   * credential can read it. Data still waits for the confirmation, without which a session has only weak forward secrecy.
+   * The frame stays held, since the initiation may have been a replay.
+   */
+  #sendSetupEarly({ held, address }: PeerLink, session: Session): void {
+    const { cipher, clock } = this.#context;
+    const setup = held.findLast(({ bytes }) => bytes[TYPE_FIELD_OFFSET] === HDR_TYPE_SETUP);
+    if (this.#isForOnePeer && setup !== undefined && clock.nanoTime() - setup.timeNs < DOUBT_NS) {
+      cipher.buffer.u8.set(setup.bytes, HEADER_LENGTH);
+      this.#sendSealed(session, cipher.memory, HEADER_LENGTH, setup.bytes.length, address);
+    }
   }
 
   #confirm(link: PeerLink, session: Session): void {
