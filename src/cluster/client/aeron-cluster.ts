@@ -77,6 +77,8 @@ export interface ConnectHints {
   readonly likelyLeader?: number | undefined;
   /** Gives up early if no member has connected to the egress this long after the request, as happens behind NAT. */
   readonly egressTimeoutNs?: number | undefined;
+  /** @internal Asks the other members as well once the attempt has taken this long. No member may be listed twice. */
+  readonly askAllAfterNs?: number | undefined;
 }
 
 const S = SessionState;
@@ -192,13 +194,13 @@ export class AeronCluster {
    */
   static async connect(
     options: AeronClusterOptions = {},
-    { signal, likelyLeader, egressTimeoutNs }: ConnectHints = {},
+    { signal, likelyLeader, egressTimeoutNs, askAllAfterNs }: ConnectHints = {},
   ): Promise<AeronCluster> {
     const context = createContext(options);
     signal?.throwIfAborted();
     const wait = new Wait(context.platform, signal);
     const aeron = context.aeron ?? (await connectAeron(context, wait));
-    const connect = new AsyncConnect(context, aeron, likelyLeader, egressTimeoutNs);
+    const connect = new AsyncConnect(context, aeron, likelyLeader, egressTimeoutNs, askAllAfterNs);
     const bell = context.platform.doorbell(aeron.context.aeronDirectoryName);
     try {
       for (;;) {
@@ -662,9 +664,15 @@ export class AsyncConnect {
   readonly #connecting: Connecting;
 
   /** @internal Created by `AeronCluster.asyncConnect`. */
-  constructor(context: AeronClusterContext, aeron: Aeron, likelyLeader?: number, egressTimeoutNs?: number) {
+  constructor(
+    context: AeronClusterContext,
+    aeron: Aeron,
+    likelyLeader?: number,
+    egressTimeoutNs?: number,
+    askAllAfterNs?: number,
+  ) {
     const ownsAeron = context.aeron === undefined || context.ownsAeronClient;
-    this.#connecting = new Connecting(context, aeron, ownsAeron, likelyLeader, egressTimeoutNs);
+    this.#connecting = new Connecting(context, aeron, ownsAeron, likelyLeader, egressTimeoutNs, askAllAfterNs);
   }
 
   get context(): AeronClusterContext {

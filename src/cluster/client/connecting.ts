@@ -70,6 +70,9 @@ export interface OpenSession {
  *                                        │                                challenge    │
  *                                        └───── redirect, or connection lost ──────────┤
  *                                                                           OK: session open
+ *
+ * A redirect repeats the handshake and the setup of the egress. With `askAllAfterNs`, the other members get a spare request
+ * meanwhile, and whichever answers as the leader takes the place of the first.
  */
 export class Connecting {
   readonly context: AeronClusterContext;
@@ -99,6 +102,10 @@ export class Connecting {
   #redirectDeadlineNs = 0;
   #correlationId = NULL_VALUE;
   #clusterSessionId = NULL_VALUE;
+  /** The time from which spare requests are sent; Infinity once the first request is settled. */
+  #askAllNs: number;
+  /** The correlation id of each spare request; NULL_VALUE after its answer. */
+  readonly #spares: Map<IngressPublication, number> = new Map();
 
   /** @param likelyLeader the member to try first, for as long as after a redirect to it */
   constructor(
@@ -107,6 +114,7 @@ export class Connecting {
     ownsAeron: boolean,
     likelyLeader = NULL_VALUE,
     egressTimeoutNs = Infinity,
+    askAllAfterNs = Infinity,
   ) {
     this.context = context;
     this.#aeron = aeron;
@@ -114,6 +122,7 @@ export class Connecting {
     this.#deadlineNs = this.#nowNs + context.messageTimeoutNs;
     this.#egressTimeoutNs = egressTimeoutNs;
     this.#usesResponses = isResponseEgress(context.egressChannel);
+    this.#askAllNs = this.#usesResponses ? Infinity : this.#nowNs + askAllAfterNs;
     if (this.#usesResponses) {
       this.#state = S.CREATE_INGRESS_PUBLICATIONS;
     }
@@ -269,20 +278,64 @@ export class Connecting {
   }
 
   #prepareConnectRequest(responseChannel: string): void {
+    this.#correlationId = this.#encodeConnectRequest(responseChannel);
+    this.#state = S.SEND_MESSAGE;
+  }
+
+  /** Returns its correlation id. */
+  #encodeConnectRequest(responseChannel: string): number {
     const { credentialsSupplier, clientName, egressStreamId } = this.context;
     const credentials = credentialsSupplier.encodedCredentials();
-    this.#correlationId = this.#nextCorrelationId();
+    const correlationId = this.#nextCorrelationId();
     this.#buffer = AtomicBuffer.allocate(MAX_REQUEST_LENGTH + credentials.length);
     const request = new SessionConnectRequestEncoder()
       .wrapAndApplyHeader(this.#buffer, 0, this.#messageHeader)
-      .correlationId(BigInt(this.#correlationId))
+      .correlationId(BigInt(correlationId))
       .responseStreamId(egressStreamId)
       .version(PROTOCOL_SEMANTIC_VERSION)
       .responseChannel(responseChannel)
       .putEncodedCredentials(credentials)
       .clientInfo(`name=${clientName} version=aeron-ts`);
     this.#messageLength = MessageHeaderEncoder.ENCODED_LENGTH + request.encodedLength();
-    this.#state = S.SEND_MESSAGE;
+    return correlationId;
+  }
+
+  #sendSpareRequests(): void {
+    for (const ingress of this.#ingresses.values()) {
+      const publication = ingress === this.#ingress || this.#spares.has(ingress) ? undefined : ingress.poll();
+      if (publication?.isConnected === true) {
+        const correlationId = this.#encodeConnectRequest(this.#egress!.tryResolveChannelEndpointPort()!);
+        if (publication.offer(this.#buffer, 0, this.#messageLength) > 0) {
+          publication.doorbell?.driver?.ring();
+          this.#spares.set(ingress, correlationId);
+        }
+      }
+    }
+  }
+
+  /** Continues with a member's spare request, if that is unanswered: another one could open a second session. */
+  #switchToSpare(ingress: IngressPublication | undefined): boolean {
+    const correlationId = ingress && this.#spares.get(ingress);
+    if (correlationId === undefined || correlationId === NULL_VALUE) {
+      return false;
+    }
+    this.#spares.delete(ingress!);
+    this.#ingress = ingress;
+    this.#correlationId = correlationId;
+    this.#state = S.POLL_RESPONSE;
+    return true;
+  }
+
+  /** Returns whether the polled message answers the current request, which a spare one may become by that. */
+  #acceptAnswer({ correlationId, eventCode }: EgressPoller): boolean {
+    for (const [ingress, spareId] of this.#spares) {
+      if (spareId === correlationId && (eventCode === EventCode.REDIRECT || eventCode === EventCode.CLOSED)) {
+        this.#spares.set(ingress, NULL_VALUE);
+      } else if (spareId === correlationId) {
+        this.#switchToSpare(ingress);
+      }
+    }
+    return correlationId === this.#correlationId;
   }
 
   #prepareChallengeResponse(): void {
@@ -318,13 +371,16 @@ export class Connecting {
 
   #pollResponse(): void {
     const poller = this.#egressPoller!;
-    if (poller.poll() <= 0 || !poller.isPollComplete || poller.correlationId !== this.#correlationId) {
+    if (poller.poll() <= 0 || !poller.isPollComplete || !this.#acceptAnswer(poller)) {
       if (!this.#ingress!.publication!.isConnected) {
         // The member ended before it answered. The next leader gets a new request.
         this.#requestAgain();
+      } else if (this.#nowNs >= this.#askAllNs) {
+        this.#sendSpareRequests();
       }
       return;
     }
+    this.#askAllNs = Infinity;
     if (poller.isChallenged) {
       this.#prepareChallengeResponse();
       return;
@@ -349,6 +405,10 @@ export class Connecting {
   }
 
   #requestAgain(): void {
+    this.#askAllNs = Infinity;
+    if ([...this.#spares.keys()].some((ingress) => this.#switchToSpare(ingress))) {
+      return;
+    }
     this.#state = S.AWAIT_PUBLICATION_CONNECTED;
     for (const [memberId, ingress] of this.#ingresses) {
       // A response subscription stays tied to the first publication that has answered it.
@@ -370,6 +430,12 @@ export class Connecting {
         `redirected to member ${leaderMemberId}, for which the cluster gave no endpoint: '${ingressEndpoints}'`,
       );
     }
+    // The client may know the leader under another id, or by another name.
+    const asked = [...known.values()].find(({ channel }) => channel === leader.channel) ?? known.get(leaderMemberId);
+    if (this.#switchToSpare(asked)) {
+      return;
+    }
+    this.#spares.clear();
     this.#requestAgain();
     const knownLeader = known.get(leaderMemberId);
     if (knownLeader?.channel === leader.channel && knownLeader.error === undefined) {
@@ -383,6 +449,7 @@ export class Connecting {
   }
 
   #tryAlone(memberId: number): void {
+    this.#askAllNs = Infinity;
     this.#redirectedTo = memberId;
     this.#redirectDeadlineNs =
       this.#nowNs + Math.min(this.context.messageTimeoutNs * REDIRECT_PATIENCE, LONGEST_REDIRECT_PATIENCE_NS);

@@ -18,6 +18,8 @@ const MESSAGES_PER_TERM = 8;
 const MIN_TERM_LENGTH = 64 * KIB;
 /** The timeout of one attempt to open a session, in milliseconds. */
 const ATTEMPT_MS = 5000;
+/** On a local network, a redirect is over by then, and costs less than a publication from every member. */
+const ASK_ALL_AFTER_NS: number = 20 * MILLISECOND_NS;
 
 /** The route to each cluster, by the `openings` that its clients share. */
 const routes = new WeakMap<object, EgressRoute>();
@@ -62,6 +64,8 @@ export async function createSessionOpener(
   const termLength = Math.max(MIN_TERM_LENGTH, 2 ** Math.ceil(Math.log2(maxMessageLength * MESSAGES_PER_TERM)));
   const route = routes.get(openings) ?? new EgressRoute();
   routes.set(openings, route);
+  // Only for the first session: later, all clients may reconnect at once, and know a member by two names.
+  let askAllAfterNs: number | undefined = ASK_ALL_AFTER_NS;
   const open: SessionOpener['open'] = async (signal, clientOptions, memberId) => {
     const address = options.address ?? (await ownAddress(known.hosts, platform, signal));
     const clusterOptions = {
@@ -79,13 +83,14 @@ export async function createSessionOpener(
       const egressChannel = extendEgress(`aeron:udp?${egress}|term-length=${termLength}`);
       const egressTimeoutNs = options.nat === undefined ? route.probeNs(address) : undefined;
       try {
-        const hints = { signal, likelyLeader: openings.leaderMemberId, egressTimeoutNs };
+        const hints = { signal, likelyLeader: openings.leaderMemberId, egressTimeoutNs, askAllAfterNs };
         const session = await ClusterClient.connect({ ...clusterOptions, egressChannel, aeron }, hints);
         // Behind NAT, the next session is usually needed because this leader is gone.
         openings.leaderMemberId = isNat ? undefined : session.leaderMemberId;
         if (!isNat) {
           route.onReached(address);
         }
+        askAllAfterNs = undefined;
         known.onSession(session, clusterOptions.ingressEndpoints);
         return session;
       } catch (error) {

@@ -52,9 +52,15 @@ export function refusing(text: string, error: Error = REFUSAL) {
   return (description: string) => !description.includes(text) || assert.fail(error);
 }
 
-export function connecting(options: AeronClusterOptions = {}, likelyLeader?: number) {
+export function connecting(options: AeronClusterOptions = {}, likelyLeader?: number, askAllAfterNs?: number) {
   const aeron = new FakeAeron();
-  const connect = new AsyncConnect(createContext({ ...optionsOf(aeron), ...options }), aeron.client, likelyLeader);
+  const connect = new AsyncConnect(
+    createContext({ ...optionsOf(aeron), ...options }),
+    aeron.client,
+    likelyLeader,
+    undefined,
+    askAllAfterNs,
+  );
   const poll = (afterNs = 0) => {
     aeron.time.nowNs += afterNs;
     return Array.from({ length: 6 }, () => connect.poll()).find(Boolean);
