@@ -8,8 +8,8 @@ import { allowanceForSyncsNs } from './patience.ts';
 
 /** The number of heartbeat intervals within which a lost connection means a closed port. */
 const SOON_INTERVALS = 25;
-/** How often an idle follower repeats its position in a second, or in the heartbeat timeout if that is shorter. */
-const IDLE_REPORTS = 10;
+/** The interval at which an idle follower repeats its position, if ten of them fit into the heartbeat timeout. */
+const IDLE_INTERVAL_NS = SECOND_NS / 10;
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -119,7 +119,7 @@ export class Followership {
     if (isCatchup || position > commitPosition || this.isLeaderSilent(intervalNs)) {
       return intervalNs;
     }
-    return Math.max(intervalNs, Math.min(config.leaderHeartbeatTimeoutNs, SECOND_NS) / IDLE_REPORTS);
+    return config.leaderHeartbeatTimeoutNs < SECOND_NS ? intervalNs : Math.max(intervalNs, IDLE_INTERVAL_NS);
   }
 
   #sendPosition(logPosition: number, isCatchup: boolean): void {
