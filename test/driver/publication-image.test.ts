@@ -275,10 +275,10 @@ describe('an image of a publication', () => {
     assert.equal(side.image.sources.isEndOfStream, false);
   });
 
-  it('ends at once when the publication was revoked', () => {
+  it('ends at once when the publication was revoked, although data is missing', () => {
     const [side, sender] = connected();
     sender.data(0, PAYLOAD);
-    sender.heartbeat(FRAME, DataHeaderFlyweight.BEGIN_END_EOS_AND_REVOKED_FLAGS);
+    sender.heartbeat(2 * FRAME, DataHeaderFlyweight.BEGIN_END_EOS_AND_REVOKED_FLAGS);
     side.until('revoked', () => LogBufferDescriptor.isPublicationRevoked(side.image.rawLog.metaData));
     assert.equal(side.counter(SystemCounterDescriptor.PUBLICATION_IMAGES_REVOKED), 1);
     assert.equal(side.check(), 'keep');

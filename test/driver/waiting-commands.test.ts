@@ -74,7 +74,7 @@ describe('a command of a client', () => {
 it('the conductor gets each request of sender and receiver once, in order, also those that it causes itself', () => {
   const queue = new RequestQueue();
   const names = Object.getOwnPropertyNames(RequestQueue.prototype).filter(
-    (name) => !/^(?:constructor|drain)$/.test(name),
+    (name) => !/^(?:constructor|drain|isEmpty)$/.test(name),
   );
   const request = (name: string, ...args: unknown[]) => (queue[name as never] as (...all: unknown[]) => void)(...args);
   const got: unknown[][] = [];

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { AgentInputs } from '../../../src/agrona/internal.ts';
 import { AtomicBuffer, type AtomicCounter, CountersManager, rethrowingErrorHandler } from '../../../src/agrona/mod.ts';
 import {
   type Aeron,
@@ -137,6 +138,7 @@ export class FakeAeron {
     this.time.platform.clock,
   );
   dutyCycles = 0;
+  readonly inputs = new AgentInputs();
   readonly conductorAgentInvoker = { invoke: () => void this.dutyCycles++ };
   isClosed = false;
   lastCorrelationId = 1000;
