@@ -625,6 +625,7 @@ export const DRIVER_OPTIONS = defineOptions({
     [
       'static',
       'cubic',
+      'adaptive',
       'io.aeron.driver.DefaultCongestionControlSupplier',
       'io.aeron.driver.ext.CubicCongestionControlSupplier',
       'default',
@@ -638,7 +639,8 @@ export const DRIVER_OPTIONS = defineOptions({
       description:
         'Congestion control of channels without `cc=`: how far a sender may be ahead of the subscribers. `static`: ' +
         'always by `initialWindowLength`. `cubic`: by less after data was lost, as with TCP, so that other traffic ' +
-        'keeps its share.',
+        'keeps its share. `adaptive`: the window, the timing of NAKs and the pace of sending follow the measured path; ' +
+        'the default of members, standbys and their clients.',
     },
   ),
   cubicMeasureRtt: Option.boolean({

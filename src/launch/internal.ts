@@ -57,3 +57,4 @@ export { launchStandbyIn, watchStandby } from './standby-directory.ts';
 setDefaultPlatform(nativePlatform);
 
 export { loadAuthenticator } from './authenticator-module.ts';
+export { catchupChannelFor, withNetworkDefaults } from './network-defaults.ts';

@@ -4,9 +4,11 @@ import { Option } from '../agrona/internal.ts';
 import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { CommonContext } from '../protocol/internal.ts';
+import { withProperties } from '../threads/mod.ts';
 import { ClusterStandby, type ClusterStandbyOptions } from './cluster-standby.ts';
 import { ownDirectory, removeAbandoned } from './directory-owner.ts';
 import type { LaunchSettings } from './launch-settings.ts';
+import { catchupChannelFor, withNetworkDefaults } from './network-defaults.ts';
 import type { StandbyWatch } from './standby-watch.ts';
 
 /** Upstream's defaults are those of a backup that may pause for a minute, and whose operator frees its disk. */
@@ -42,14 +44,21 @@ export async function launchStandbyIn(
   })
     .filter(([property]) => environment.get(Option.variableOf(property)) === undefined)
     .map(([property, value]) => [property, { value, origin: 'the defaults of a standby' }] as const);
+  const platform = withProperties(nativePlatform(), settings.properties ?? new Map());
+  const driver = withNetworkDefaults(options.driver ?? {}, platform);
   const leaveDirectory = ownDirectory(path, [], 0o700);
   try {
     removeAbandoned(base);
     const standby = await ClusterStandby.launch(
       {
         ...options,
+        driver,
         archive: { archiveDir: `${path}/archive` },
-        standby: { ...options.standby, clusterDir: `${path}/cluster` },
+        standby: {
+          catchupChannel: catchupChannelFor(driver, platform),
+          ...options.standby,
+          clusterDir: `${path}/cluster`,
+        },
       },
       { ...settings, properties: new Map([...preset, ...(settings.properties ?? [])]) },
     );

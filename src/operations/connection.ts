@@ -9,7 +9,7 @@ import {
 import { Aeron, Wait } from '../client/internal.ts';
 import { type Asking, createAdminContext } from '../cluster/admin/mod.ts';
 import { type MemberEndpoints, Members, parseMemberEndpoints } from '../cluster/protocol/mod.ts';
-import { complete, MediaDriver } from '../launch/internal.ts';
+import { catchupChannelFor, complete, MediaDriver, withNetworkDefaults } from '../launch/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { findCredentials } from '../protocol/internal.ts';
 
@@ -43,7 +43,9 @@ export async function openConnection(
 ): Promise<Connection> {
   const platform = nativePlatform();
   const endpoints = parseAddresses(members).map(({ consensus }) => consensus);
+  const driverOptions = withNetworkDefaults({ credentials }, platform);
   const context = createAdminContext(platform, endpoints, {
+    catchupChannel: catchupChannelFor(driverOptions, platform),
     clusterBackupResponseTimeoutNs: timeoutNs,
     clusterBackupProgressTimeoutNs: timeoutNs,
     credentialsSupplier,
@@ -61,7 +63,7 @@ export async function openConnection(
       platform.environment.warn(error.message);
     }
   };
-  const driver = await MediaDriver.launchEmbedded({ credentials, errorHandler }, { platform });
+  const driver = await MediaDriver.launchEmbedded({ ...driverOptions, errorHandler }, { platform });
   try {
     // Members that exit cause errors, which show as missing responses.
     const handlers = { errorHandler: () => {}, subscriberErrorHandler: rethrowingErrorHandler };

@@ -47,7 +47,8 @@ export const ADMIN_OPTIONS = defineOptions({
     property: 'aeron.cluster.backup.catchup.channel',
     default: 'aeron:udp?alias=backup|cc=cubic',
     description:
-      'Channel on which log and snapshots arrive, without its endpoint. On a long link, raise `so-rcvbuf` and `rcv-wnd` here.',
+      'Channel on which log and snapshots arrive, without its endpoint. `aeron standby`, `openStandby` and the backup ' +
+      'tools omit `cc`, so that the window adapts to the link. Elsewhere, raise `so-rcvbuf` and `rcv-wnd` for a long link.',
   }),
   clusterArchiveContext: Option.object<Omit<AeronArchiveOptions, 'aeron' | 'ownsAeronClient'>>({
     defaultText: 'answers arrive at a free port',

@@ -1,5 +1,6 @@
 import { AeronEvent } from '../../agrona/internal.ts';
 import { ChannelEndpointStatus, LogBufferDescriptor, SetupFlyweight } from '../../protocol/internal.ts';
+import { isAdaptiveChannel } from '../channel/adaptive-channel.ts';
 import {
   getSubscriptionParams,
   type InferableBoolean,
@@ -205,6 +206,11 @@ export class ImageCreator {
         selectCongestionControl(ctx, scope, {
           name: udpChannel.channelUri.get('cc'),
           defaults: ctx,
+          isAdaptive:
+            isAdaptiveChannel(ctx, udpChannel) &&
+            first.params.isReliable &&
+            !request.sourceAddress.isLoopback &&
+            !request.controlAddress.isMulticast,
           termLength: request.termLength,
           mtuLength: request.mtuLength,
           windowLength: udpChannel.receiverWindowLengthOrDefault(ctx.initialWindowLength),

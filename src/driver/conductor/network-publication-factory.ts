@@ -1,5 +1,6 @@
 import type { AtomicCounter } from '../../agrona/internal.ts';
 import { type PublicationMessage, SystemCounterDescriptor } from '../../protocol/internal.ts';
+import { isAdaptiveChannel } from '../channel/adaptive-channel.ts';
 import type { PublicationParams } from '../channel/publication-params.ts';
 import {
   allocateFlowControlReceivers,
@@ -11,6 +12,7 @@ import {
   allocateSenderPosition,
   type StreamCounterScope,
 } from '../counters/stream-counters.ts';
+import { AdaptiveMulticastFlowControl } from '../flow-control/adaptive-multicast-flow-control.ts';
 import { newCustomFlowControl } from '../flow-control/custom-flow-control.ts';
 import type { FlowControl, FlowControlSupplier } from '../flow-control/flow-control.ts';
 import {
@@ -72,6 +74,7 @@ export class NetworkPublicationFactory {
         ...this.#newCounters(own, scope, spec.isExclusive, startingPosition(params)),
         streamId: command.streamId,
         flowControl,
+        isAdaptive: isAdaptiveChannel(ctx, udpChannel),
         retransmitHandler: this.#newRetransmitHandler(udpChannel, params),
         transmitBuffers: this.#transmitBuffers,
         isExclusive: spec.isExclusive,
@@ -88,6 +91,14 @@ export class NetworkPublicationFactory {
 
   #newFlowControl(udpChannel: UdpChannel, scope: StreamCounterScope): FlowControl {
     const ctx = this.#ctx;
+    const isMaxByDefault =
+      udpChannel.channelUri.get('fc') === undefined && strategyOf(ctx.multicastFlowControlStrategy) === 'max';
+    if (udpChannel.hasGroupSemantics && isMaxByDefault && isAdaptiveChannel(ctx, udpChannel)) {
+      return new AdaptiveMulticastFlowControl(
+        ctx.multicastFlowControlRetransmitReceiverWindowMultiple,
+        ctx.initialWindowLength,
+      );
+    }
     const supplier = udpChannel.hasGroupSemantics ? this.#multicastFlowControl : defaultUnicastFlowControlSupplier;
     return supplier({
       udpChannel,

@@ -1,4 +1,5 @@
 import { AeronError, type AtomicCounter } from '../../agrona/internal.ts';
+import { AdaptiveCongestionControl } from './adaptive-congestion-control.ts';
 import type { CongestionControl } from './congestion-control.ts';
 import { CubicCongestionControl, type CubicOptions } from './cubic-congestion-control.ts';
 import { StaticWindowCongestionControl } from './static-window-congestion-control.ts';
@@ -11,6 +12,8 @@ export interface CongestionControlParams {
   /** The value of the channel's `cc` parameter. */
   readonly name: string | undefined;
   readonly defaults: CubicOptions & { readonly congestionControlSupplier: string };
+  /** Whether the image adapts to its path, whatever `name` and `defaults` say. */
+  readonly isAdaptive?: boolean;
   readonly termLength: number;
   readonly mtuLength: number;
   /** The channel's `rcv-wnd`, or the driver's `aeron.rcv.initial.window.length`. */
@@ -32,6 +35,9 @@ export function newCongestionControl(params: CongestionControlParams): Congestio
   const { name, defaults, mtuLength, newCounter, nowNs } = params;
   checkCongestionControl(name);
   const maxWindowLength = maxWindowLengthOf(params);
+  if (params.isAdaptive === true) {
+    return new AdaptiveCongestionControl(maxWindowLength, params.termLength, mtuLength);
+  }
   if ((name ?? defaultName(defaults.congestionControlSupplier)) === 'static') {
     return new StaticWindowCongestionControl(maxWindowLength);
   }

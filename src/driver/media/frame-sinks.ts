@@ -37,7 +37,7 @@ export interface ControlFrameSink {
   /** Processes a status message that requests a setup frame. */
   onSetupRequest(buffer: AtomicBuffer, offset: number, source: SocketAddress): void;
   /** Processes a NAK whose offset and length are possible in a term of this stream. */
-  onNak(buffer: AtomicBuffer, offset: number): void;
+  onNak(buffer: AtomicBuffer, offset: number, source: SocketAddress): void;
   onRttMeasurement(buffer: AtomicBuffer, offset: number): void;
   /** @param destinationRegistrationId the destination from which the frame came, or -1 when it is unknown. */
   onError(buffer: AtomicBuffer, offset: number, source: SocketAddress, destinationRegistrationId: number): void;

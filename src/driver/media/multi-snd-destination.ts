@@ -84,6 +84,11 @@ export abstract class MultiSndDestination {
     return minSent;
   }
 
+  /** Returns the address of the destination that equals `source`, always as the same object. */
+  addressOf(source: SocketAddress): SocketAddress | undefined {
+    return this.destinations.find(({ address }) => address?.equals(source))?.address;
+  }
+
   abstract onStatusMessage(buffer: AtomicBuffer, offset: number, source: SocketAddress): void;
 
   /** Returns the registration id of the destination that has sent an error frame, or -1. */

@@ -284,7 +284,7 @@ export class SendChannelEndpoint extends UdpChannelTransport {
       return;
     }
     this.nakMessagesReceived.incrementRelease();
-    publication.onNak(buffer, offset);
+    publication.onNak(buffer, offset, source);
   }
 
   protected onRttMeasurement(buffer: AtomicBuffer, offset: number, _source: SocketAddress): void {
@@ -328,6 +328,11 @@ export class SendChannelEndpoint extends UdpChannelTransport {
       this.checkFamily(address, channelUri.toString());
     }
     this.manualDestination?.addDestination(channelUri.get('endpoint')!, address, registrationId);
+  }
+
+  /** Returns the destination from which feedback has come; undefined when its source is not the address of any. */
+  destinationAt(source: SocketAddress): SocketAddress | undefined {
+    return this.multiSndDestination?.addressOf(source);
   }
 
   /** Whether a destination was added with this 'host:port'. */

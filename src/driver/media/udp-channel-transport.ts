@@ -17,6 +17,7 @@ import {
   SystemCounterDescriptor,
   validateFrame,
 } from '../../protocol/internal.ts';
+import { isAdaptiveChannel } from '../channel/adaptive-channel.ts';
 import type { DriverContext } from '../driver-context.ts';
 import type { DatagramBatch } from './datagram-batch.ts';
 import { logFrame } from './frame-events.ts';
@@ -349,7 +350,7 @@ export abstract class UdpChannelTransport {
    * their length, so twice the length of the channel is requested, as far as the system allows it.
    *
    * Any number of senders may know a port that was chosen by the user, such as the clients of a cluster. While this thread does
-   * not run, the heartbeats of hundreds of them would overflow the buffer for one window.
+   * not run, the heartbeats of hundreds of them would overflow the buffer for one window. So would a window that grows.
    *
    * If a machine of the local network is off, Linux keeps 208 KiB in the send buffer for three seconds, repeatedly. So
    * the send buffer has the maximum length when there are several destinations, unless the user has set its length:
@@ -358,7 +359,8 @@ export abstract class UdpChannelTransport {
   private openSocket(options: UdpSocketOptions): UdpSocket {
     const { socketRcvbufLength, socketSndbufLength, context } = this;
     const roomForWindow = Math.min(2 * socketRcvbufLength, context.osMaxSocketRcvbufLength);
-    const roomForSenders = options.bind.port === 0 ? 0 : Math.min(MANY_SENDERS_LENGTH, context.osMaxSocketRcvbufLength);
+    const isOneWindow = options.bind.port === 0 && !isAdaptiveChannel(context, this.udpChannel);
+    const roomForSenders = isOneWindow ? 0 : Math.min(MANY_SENDERS_LENGTH, context.osMaxSocketRcvbufLength);
     const roomForLostMachines = this.udpChannel.isMultiDestination ? context.osMaxSocketSndbufLength : 0;
     return context.platform.network.openUdp({
       ...options,

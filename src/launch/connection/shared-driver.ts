@@ -2,6 +2,7 @@ import { AeronError, MIB, MILLISECOND_NS, rethrowingErrorHandler } from '../../a
 import { Aeron, Wait } from '../../client/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { MediaDriver } from '../media-driver.ts';
+import { withNetworkDefaults } from '../network-defaults.ts';
 import { Openings } from './openings.ts';
 
 /** The length of the counters buffer, for a driver with 5 MB of memory. The driver's default needs 40 MB. */
@@ -64,12 +65,15 @@ export class SharedDriver {
     this.#launched =
       aeronDirectoryName === undefined
         ? MediaDriver.launchEmbedded(
-            {
-              counterValuesBufferLength: COUNTERS_LENGTH,
-              statusMessageTimeoutNs: STATUS_INTERVAL_NS,
-              credentials,
-              errorHandler,
-            },
+            withNetworkDefaults(
+              {
+                counterValuesBufferLength: COUNTERS_LENGTH,
+                statusMessageTimeoutNs: STATUS_INTERVAL_NS,
+                credentials,
+                errorHandler,
+              },
+              place.platform,
+            ),
             { timeouts },
           )
         : Promise.resolve(undefined);

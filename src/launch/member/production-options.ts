@@ -1,9 +1,11 @@
 import { MIB, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import type { ConsensusModuleOptions } from '../../cluster/consensus/mod.ts';
 import type { MemberDirectory } from '../../cluster/files/mod.ts';
+import { defaultPlatform } from '../../platform/mod.ts';
 import { moduleUrl } from '../../threads/mod.ts';
 import type { ClusterNodeOptions } from '../cluster-node.ts';
 import { endpointsOf, type MemberAddress } from '../member-addresses.ts';
+import { withNetworkDefaults } from '../network-defaults.ts';
 import type { MemberOptions } from './member-options.ts';
 
 /**
@@ -53,13 +55,16 @@ export function productionOptions(
   const { member, join, fileSyncLevel = 1, credentials, authenticator, node = {} } = options;
   const replicationChannel = `aeron:udp?endpoint=${address.host}:0`;
   return {
-    driver: {
-      aeronDirectoryName,
-      ipcTermBufferLength: TERM_LENGTH,
-      lowStorageWarningThreshold: 0,
-      ...node.driver,
-      ...(credentials !== undefined && { credentials }),
-    },
+    driver: withNetworkDefaults(
+      {
+        aeronDirectoryName,
+        ipcTermBufferLength: TERM_LENGTH,
+        lowStorageWarningThreshold: 0,
+        ...node.driver,
+        ...(credentials !== undefined && { credentials }),
+      },
+      defaultPlatform(),
+    ),
     archive: {
       archiveDir,
       controlChannel: `aeron:udp?endpoint=${endpointsOf(address).at(-1)}`,

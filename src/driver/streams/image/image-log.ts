@@ -33,8 +33,9 @@ export class ImageLog {
   rebuilt: number;
   /** The position up to which space is allocated on the file system. */
   spaceEnd: number;
+  /** The number of bytes beyond `hwm` for which space is allocated. */
+  maxWindowLength: number;
   private readonly positionBitsToShift: number;
-  private readonly maxWindowLength: number;
   private readonly hwmPosition: AtomicCounter;
   private readonly rebuildPosition: AtomicCounter;
   private cleanPosition: number;

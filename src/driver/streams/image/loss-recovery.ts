@@ -1,10 +1,12 @@
 import type { AtomicCounter } from '../../../agrona/internal.ts';
 import { SystemCounterDescriptor, TermGapFiller } from '../../../protocol/internal.ts';
+import type { AdaptiveCongestionControl } from '../../congestion-control/adaptive-congestion-control.ts';
 import type { DriverContext } from '../../driver-context.ts';
 import { LossRecorder, type LossyStream } from '../../logs/loss-recorder.ts';
 import type { Feedback } from '../../media/feedback.ts';
 import type { ImageConnections } from '../../media/image-connection.ts';
 import type { FeedbackDelayGenerator } from '../feedback-delay.ts';
+import { GapTracker } from './gap-tracker.ts';
 import type { ImageLog } from './image-log.ts';
 import { LossDetector } from './loss-detector.ts';
 
@@ -18,6 +20,8 @@ export interface LossRecoveryOptions {
   /** Whether lost data is requested again. The gaps of an unreliable stream are filled with padding instead. */
   readonly isReliable: boolean;
   readonly delayGenerator: FeedbackDelayGenerator;
+  /** With it, all gaps are requested at once, and the round trip replaces `delayGenerator`. */
+  readonly adaptive: AdaptiveCongestionControl | undefined;
   readonly receiverNaksSent: AtomicCounter;
 }
 
@@ -30,6 +34,7 @@ export class LossRecovery {
   private readonly connections: ImageConnections;
   private readonly isReliable: boolean;
   private readonly detector: LossDetector;
+  private readonly tracker: GapTracker | undefined;
   private readonly recorder: LossRecorder;
   private readonly nakMessagesSent: AtomicCounter;
   private readonly receiverNaksSent: AtomicCounter;
@@ -51,6 +56,11 @@ export class LossRecovery {
     this.detector = new LossDetector(options.delayGenerator, (termId, termOffset, length) =>
       this.onGap(termId, termOffset, length),
     );
+    this.tracker =
+      options.adaptive &&
+      new GapTracker(options.log, options.adaptive, (position, length, isFirst) =>
+        this.onTrackedGap(position, length, isFirst),
+      );
     this.recorder = new LossRecorder(context.lossReport, stream);
     this.nakMessagesSent = context.systemCounters.get(SystemCounterDescriptor.NAK_MESSAGES_SENT);
     this.receiverNaksSent = options.receiverNaksSent;
@@ -62,8 +72,16 @@ export class LossRecovery {
     return this.detector.lossFound;
   }
 
+  /** While there is a gap: the time at which the next NAK is due. Upstream's delays are too short to sleep for. */
+  get deadlineNs(): number {
+    return this.tracker?.deadlineNs ?? Number.NEGATIVE_INFINITY;
+  }
+
   /** Searches for a gap from `position` to the end of its term. Returns the position up to which there are none. */
   search(position: number, nowNs: number): number {
+    if (this.tracker !== undefined) {
+      return this.tracker.scan(position, nowNs);
+    }
     const { log, detector } = this;
     const { termLength } = log;
     const termOffset = detector.scan(
@@ -77,8 +95,11 @@ export class LossRecovery {
     return position - (position & (termLength - 1)) + termOffset;
   }
 
-  /** Requests the data that the last search found missing, or fills the gap. Returns 1 when there was a gap. */
-  recover(): number {
+  /** Requests the data that the last search found missing, or fills the gap. Returns the number of gaps. */
+  recover(nowNs: number): number {
+    if (this.tracker !== undefined) {
+      return nowNs < this.tracker.deadlineNs || this.log.isRevoked ? 0 : this.tracker.request(nowNs);
+    }
     if (!this.hasGap || this.log.isRevoked) {
       return 0;
     }
@@ -101,6 +122,16 @@ export class LossRecovery {
     this.termOffset = termOffset;
     this.length = length;
     this.recorder.onGap(termId, termOffset, length, this.context.platform.clock.epochTimeMs());
+  }
+
+  private onTrackedGap(position: number, length: number, isFirst: boolean): void {
+    this.termId = this.log.termIdAt(position);
+    this.termOffset = position & (this.log.termLength - 1);
+    this.length = length;
+    if (isFirst) {
+      this.recorder.onGap(this.termId, this.termOffset, length, this.context.platform.clock.epochTimeMs());
+    }
+    this.sendNak();
   }
 
   private sendNak(): void {

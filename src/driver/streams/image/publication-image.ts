@@ -8,6 +8,7 @@ import {
   SetupFlyweight,
   SystemCounterDescriptor,
 } from '../../../protocol/internal.ts';
+import { AdaptiveCongestionControl } from '../../congestion-control/adaptive-congestion-control.ts';
 import {
   type CongestionControl,
   outcomeForcesStatusMessage,
@@ -84,10 +85,10 @@ export class PublicationImage implements Stream {
   private readonly statusMessages: StatusMessages;
   private readonly lossRecovery: LossRecovery;
   private readonly congestionControl: CongestionControl;
+  private readonly adaptive: AdaptiveCongestionControl | undefined;
   private readonly subscribers: Subscribers;
   private readonly termLength: number;
   private readonly maxMessageLength: number;
-  private readonly maxWindowLength: number;
   /** The offset of the receive timestamp in a data frame, or -1 when the channel has none. */
   private readonly timestampOffset: number;
   private readonly invalidPackets: AtomicCounter;
@@ -114,10 +115,10 @@ export class PublicationImage implements Stream {
     this.hasSendResponseSetup = (options.flags & SetupFlyweight.SEND_RESPONSE_SETUP_FLAG) !== 0;
     this.context = context;
     this.congestionControl = congestionControl;
+    this.adaptive = congestionControl instanceof AdaptiveCongestionControl ? congestionControl : undefined;
     this.subscribers = new Subscribers(options.untetheredTimeouts);
     this.termLength = rawLog.termLength;
     this.maxMessageLength = FrameDescriptor.computeMaxMessageLength(rawLog.termLength);
-    this.maxWindowLength = congestionControl.maxWindowLength();
     this.timestampOffset = udpChannel.isChannelReceiveTimestampEnabled
       ? DataHeaderFlyweight.HEADER_LENGTH + udpChannel.channelReceiveTimestampOffset
       : -1;
@@ -135,7 +136,7 @@ export class PublicationImage implements Stream {
       LogBufferDescriptor.positionBitsToShift(rawLog.termLength),
       options.initialTermId,
     );
-    this.log = new ImageLog({ ...options, position, maxWindowLength: this.maxWindowLength });
+    this.log = new ImageLog({ ...options, position, maxWindowLength: congestionControl.maxWindowLength() });
     context.platform.workHints?.set(rawLog.fileName, this.hint);
     const { connections } = this.sources;
     const feedbackOptions = { context, log: this.log, feedback: channelEndpoint, connections };
@@ -149,6 +150,7 @@ export class PublicationImage implements Stream {
     this.lossRecovery = new LossRecovery({
       ...feedbackOptions,
       stream: this,
+      adaptive: this.adaptive,
       isReliable: options.isReliable,
       delayGenerator: options.delayGenerator,
       receiverNaksSent: options.receiverNaksSent,
@@ -165,11 +167,16 @@ export class PublicationImage implements Stream {
 
   /** Whether only a packet can change the log or the window. Other congestion controls follow the time. */
   private get isSteady(): boolean {
-    return this.log.rebuilt === this.log.hwm && this.congestionControl instanceof StaticWindowCongestionControl;
+    return (
+      this.log.rebuilt === this.log.hwm &&
+      (this.adaptive !== undefined || this.congestionControl instanceof StaticWindowCongestionControl)
+    );
   }
 
   private get hasFixedWindow(): boolean {
-    return this.congestionControl instanceof StaticWindowCongestionControl;
+    return (
+      this.congestionControl instanceof StaticWindowCongestionControl || this.adaptive?.roundTrip.isDistant === false
+    );
   }
 
   // ---- Called by the conductor ----
@@ -180,13 +187,18 @@ export class PublicationImage implements Stream {
     return (
       this.currentState !== 'ACTIVE' ||
       (log.rebuilt === log.hwm && log.hwm <= this.quietLimit) ||
-      (this.isSteady && this.subscribers.minPosition === log.hwm && log.spaceEnd > log.hwm + this.maxWindowLength)
+      (this.isSteady && this.subscribers.minPosition === log.hwm && log.spaceEnd > log.hwm + log.maxWindowLength)
     );
   }
 
   /** Whether there is a gap before the highest received position. */
   get hasGap(): boolean {
     return this.currentState === 'ACTIVE' && this.log.rebuilt < this.log.hwm;
+  }
+
+  /** While `hasGap`: the time at which `trackRebuild` and `sendFeedback` are needed without a hint. */
+  get nakDeadlineNs(): number {
+    return this.lossRecovery.deadlineNs;
   }
 
   get isAcceptingSubscribers(): boolean {
@@ -247,6 +259,10 @@ export class PublicationImage implements Stream {
     ) {
       log.cleanTo(minPosition - this.termLength);
       statusMessages.schedule(minPosition, windowLength);
+      if (this.adaptive !== undefined) {
+        log.maxWindowLength = this.adaptive.maxWindowLength();
+        statusMessages.repeatDelayNs = this.adaptive.statusRepeatDelayNs(nowNs);
+      }
       this.hint.give();
       return 1;
     }
@@ -343,7 +359,7 @@ export class PublicationImage implements Stream {
 
     if (position < statusMessages.sentPosition) {
       this.flowControlUnderRuns.incrementRelease();
-      if (position >= statusMessages.sentPosition - this.maxWindowLength) {
+      if (position >= statusMessages.sentPosition - log.maxWindowLength) {
         sources.onOtherFrame(transportIndex, source);
       }
       return length;
@@ -380,7 +396,7 @@ export class PublicationImage implements Stream {
       this.sources.updateActiveTransportCount();
       workCount++;
     }
-    return workCount + this.lossRecovery.recover() + this.measureRtt(nowNs);
+    return workCount + (isActive ? this.lossRecovery.recover(nowNs) : 0) + this.measureRtt(nowNs);
   }
 
   /** Repeats the last status message, for the notes of a stand-in. */

@@ -33,6 +33,8 @@ export class StatusMessages {
   responseSessionId: number | undefined;
   /** The time after which the next periodic message is due. */
   deadlineNs: number = 0;
+  /** The time after which a scheduled message is repeated once, if that is sooner than the interval. */
+  repeatDelayNs: number = Number.POSITIVE_INFINITY;
   private readonly sessionId: number;
   private readonly streamId: number;
   private readonly log: ImageLog;
@@ -107,8 +109,8 @@ export class StatusMessages {
     if (isIntervalOver && this.responseSessionId !== undefined) {
       this.feedback.sendResponseSetup(this.connections, this.sessionId, this.streamId, this.responseSessionId);
     }
+    this.deadlineNs = nowNs + (this.isScheduled ? Math.min(intervalNs, this.repeatDelayNs) : intervalNs);
     this.sendStatusMessage();
-    this.deadlineNs = nowNs + intervalNs;
     return true;
   }
 

@@ -102,8 +102,9 @@ export class PublicationTransmitter {
    * Sends one batch of the log, starting at `position`: whole frames of one term, in datagrams of at most the MTU, and
    * no more than `window` bytes in all. Returns the number of bytes of the stream that were sent, including padding; 0
    * when there is nothing to send, or the first frame is longer than the window (`isWindowTooShort`).
+   * @param to the only destination to send to
    */
-  sendLog(position: number, window: number): number {
+  sendLog(position: number, window: number, to?: SocketAddress): number {
     const index = LogBufferDescriptor.indexByPosition(position, this.positionBitsToShift);
     const termOffset = LogBufferDescriptor.computeTermOffsetFromPosition(position, this.rawLog.termLength);
     const end = this.fillBatch(index, termOffset, window);
@@ -111,7 +112,7 @@ export class PublicationTransmitter {
     if (batch.count === 0) {
       return 0;
     }
-    const sent = this.sendBatch(batch);
+    const sent = to === undefined ? this.sendBatch(batch) : this.channelEndpoint.sendBatchTo(batch, to);
     if (sent === batch.count) {
       return end - termOffset;
     }
@@ -120,10 +121,10 @@ export class PublicationTransmitter {
   }
 
   /** Retransmits `length` bytes from `position`, in as many batches as necessary. Returns the number of bytes sent. */
-  resendLog(position: number, length: number): number {
+  resendLog(position: number, length: number, to?: SocketAddress): number {
     let sent = 0;
     while (sent < length) {
-      const bytes = this.sendLog(position + sent, length - sent);
+      const bytes = this.sendLog(position + sent, length - sent, to);
       if (bytes === 0) {
         break;
       }
@@ -185,10 +186,19 @@ export class PublicationTransmitter {
 
   /** Replies to the RTT measurement of a receiver. */
   sendRttReply(echoTimestampNs: bigint, receiverId: bigint): void {
+    this.sendRttMeasurement(0, echoTimestampNs, receiverId);
+  }
+
+  /** Asks all receivers to echo the current time. */
+  sendRttRequest(): void {
+    this.sendRttMeasurement(RttMeasurementFlyweight.REPLY_FLAG, BigInt(this.clock.nanoTime()), 0n);
+  }
+
+  private sendRttMeasurement(flags: number, echoTimestampNs: bigint, receiverId: bigint): void {
     RttMeasurementFlyweight.encode(
       this.buffers.frameBuffer,
       0,
-      0,
+      flags,
       this.params.sessionId,
       this.streamId,
       echoTimestampNs,
@@ -253,7 +263,7 @@ export class PublicationTransmitter {
     return this.responseAddress === undefined ? 0 : this.channelEndpoint.sendBatchTo(batch, this.responseAddress);
   }
 
-  private termIdAt(position: number): number {
+  termIdAt(position: number): number {
     return LogBufferDescriptor.computeTermIdFromPosition(position, this.positionBitsToShift, this.params.initialTermId);
   }
 }

@@ -29,6 +29,7 @@ import type { ControlFrameSink } from '../../media/frame-sinks.ts';
 import type { SendChannelEndpoint } from '../../media/send-channel-endpoint.ts';
 import { alignedIntervalNs } from '../aligned-interval.ts';
 import type { Subscribers } from '../subscribers.ts';
+import { PacedTransmitter } from './paced-transmitter.ts';
 import { PublicationTransmitter, type TransmitBuffers } from './publication-transmitter.ts';
 import { ReceiverLivenessTracker } from './receiver-liveness-tracker.ts';
 import type { RetransmitHandler, RetransmitSender } from './retransmit-handler.ts';
@@ -82,6 +83,8 @@ export interface StreamSenderOptions {
   readonly senderBpe: AtomicCounter;
   readonly senderNaksReceived: AtomicCounter;
   readonly flowControl: FlowControl;
+  /** Whether data and repairs are paced once a receiver answers from another address than loopback. */
+  readonly isAdaptive?: boolean;
   readonly retransmitHandler: RetransmitHandler;
   readonly transmitBuffers: TransmitBuffers;
   readonly events: PublicationEvents;
@@ -139,6 +142,10 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   private readonly retransmitsSent: AtomicCounter;
   private readonly retransmittedBytes: AtomicCounter;
   private readonly senderFlowControlLimits: AtomicCounter;
+  private readonly isAdaptive: boolean;
+  private paced: PacedTransmitter | undefined = undefined;
+  /** Whether the next heartbeat is an early one, which reveals the loss of the last data. */
+  private isTailUnannounced: boolean = false;
   private limit: number;
   private heartbeatDeadlineNs: number;
   private timeOfLastSetupNs: number;
@@ -171,6 +178,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     this.positionBitsToShift = LogBufferDescriptor.positionBitsToShift(rawLog.termLength);
     this.flowControl = options.flowControl;
     this.retransmitHandler = options.retransmitHandler;
+    this.isAdaptive = options.isAdaptive === true;
     this.events = options.events;
     this.spies = options.spies;
     this.isDrained = options.isDrained;
@@ -212,11 +220,19 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
 
   /** Whether feedback that has arrived since the last `send` may require an action. */
   get isWaiting(): boolean {
-    return this.isAtLimit || this.isSetupElicited;
+    return this.isAtLimit || this.isSetupElicited || (this.paced !== undefined && this.isResending);
   }
 
   get isResending(): boolean {
-    return this.retransmitHandler.isActive;
+    return (
+      this.retransmitHandler.isActive || (this.paced !== undefined && this.timerDeadlineNs < Number.POSITIVE_INFINITY)
+    );
+  }
+
+  /** The time at which `send` has paced data, a repair or an early heartbeat to send; Infinity when there is none. */
+  get timerDeadlineNs(): number {
+    const deadlineNs = this.paced?.deadlineNs ?? Number.POSITIVE_INFINITY;
+    return this.isTailUnannounced ? Math.min(deadlineNs, this.heartbeatDeadlineNs) : deadlineNs;
   }
 
   /** The time until which there is nothing to do without a hint. Other flow controls have timeouts of their own. */
@@ -271,18 +287,19 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     }
   }
 
-  resend(termId: number, termOffset: number, length: number): void {
+  resend(termId: number, termOffset: number, length: number, to?: SocketAddress): number {
     if (!this.canResend(termId, termOffset)) {
-      return;
+      return 0;
     }
     const { sessionId, streamId } = this;
     const channel = this.channelEndpoint.originalUriString;
     this.context.eventLog?.log('RESEND', { sessionId, streamId, termId, termOffset, resendLength: length, channel });
-    const bytesSent = this.transmitter.resendLog(this.positionOf(termId, termOffset), length);
+    const bytesSent = this.transmitter.resendLog(this.positionOf(termId, termOffset), length, to);
     if (bytesSent > 0) {
       this.retransmitsSent.incrementRelease();
       this.retransmittedBytes.getAndAddRelease(bytesSent);
     }
+    return bytesSent;
   }
 
   // ---- Feedback from receivers ----
@@ -332,6 +349,10 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
       this.hasInitialConnection = true;
       this.noteHeartbeat();
     }
+    if (this.isAdaptive && !source.isLoopback) {
+      this.paced ??= this.newPacedTransmitter();
+      this.paced.onFeedback(timeNs, this.position, false);
+    }
     this.updateLimit(
       this.flowControl.onStatusMessage(
         buffer,
@@ -349,12 +370,16 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
    * A NAK for data that cannot be retransmitted is ignored here, so that it does not use up one of the retransmit
    * actions.
    */
-  onNak(buffer: AtomicBuffer, offset: number): void {
+  onNak(buffer: AtomicBuffer, offset: number, source: SocketAddress): void {
     this.hint.give();
     this.senderNaksReceived.incrementRelease();
     const termId = NakFlyweight.termId(buffer, offset);
     const termOffset = NakFlyweight.termOffset(buffer, offset);
     if (!this.canResend(termId, termOffset)) {
+      return;
+    }
+    if (this.paced !== undefined) {
+      this.queueRepair(this.paced, termId, termOffset, NakFlyweight.length(buffer, offset), source);
       return;
     }
     this.retransmitHandler.onNak(
@@ -405,6 +430,9 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
         RttMeasurementFlyweight.echoTimestampNs(buffer, offset),
         RttMeasurementFlyweight.receiverId(buffer, offset),
       );
+    } else {
+      const nowNs = this.context.platform.clock.nanoTime();
+      this.paced?.roundTrip.add(nowNs, nowNs - Number(RttMeasurementFlyweight.echoTimestampNs(buffer, offset)));
     }
   }
 
@@ -412,6 +440,34 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     const { responseCorrelationId } = this.params;
     if (responseCorrelationId !== NULL_VALUE) {
       this.events.onResponseSetup(responseCorrelationId, ResponseSetupFlyweight.responseSessionId(buffer, offset));
+    }
+  }
+
+  private newPacedTransmitter(): PacedTransmitter {
+    return new PacedTransmitter(this.transmitter, this.params.mtuLength, (position, length, to) =>
+      this.resend(this.transmitter.termIdAt(position), position & (this.termLength - 1), length, to),
+    );
+  }
+
+  private queueRepair(
+    paced: PacedTransmitter,
+    termId: number,
+    termOffset: number,
+    nakLength: number,
+    source: SocketAddress,
+  ): void {
+    const nowNs = this.nanoClock.nanoTime();
+    const position = this.positionOf(termId, termOffset);
+    const sentLength = Math.min(nakLength, this.position - position);
+    const length = this.flowControl.maxRetransmissionLength(
+      termOffset,
+      sentLength,
+      this.termLength,
+      this.params.mtuLength,
+    );
+    paced.onFeedback(nowNs, this.position, true);
+    if (!paced.onNak(nowNs, position, length, this.channelEndpoint.destinationAt(source))) {
+      this.context.systemCounters.get(SystemCounterDescriptor.RETRANSMIT_OVERFLOW).increment();
     }
   }
 
@@ -430,10 +486,20 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
 
   private sendData(nowNs: number): number {
     const availableWindow = this.limit - this.position;
-    const bytesSent = availableWindow > 0 ? this.transmitter.sendLog(this.position, availableWindow) : 0;
+    const { paced } = this;
+    let bytesSent = 0;
+    if (paced !== undefined) {
+      bytesSent = paced.send(nowNs, this.position, availableWindow);
+    } else if (availableWindow > 0) {
+      bytesSent = this.transmitter.sendLog(this.position, availableWindow);
+    }
     this.isAtLimit = bytesSent === 0 && (availableWindow <= 0 || this.transmitter.isWindowTooShort);
     if (bytesSent > 0) {
       this.heartbeatDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
+      if (paced !== undefined && nowNs < paced.lossyUntilNs) {
+        this.isTailUnannounced = true;
+        this.heartbeatDeadlineNs = Math.min(this.heartbeatDeadlineNs, nowNs + paced.tailDelayNs);
+      }
       this.isTrackingSenderLimits = true;
       this.position += bytesSent;
       this.senderPosition.setRelease(this.position);
@@ -483,6 +549,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     }
     this.heartbeatDeadlineNs =
       nowNs + (isAligned ? alignedIntervalNs(nowNs, HEARTBEAT_INTERVAL_NS) : HEARTBEAT_INTERVAL_NS);
+    this.isTailUnannounced = false;
     this.heartbeatsSent.incrementRelease();
     this.totalBytesSent.getAndAddRelease(this.transmitter.sendHeartbeat(this.position, this.heartbeatFlags()));
   }

@@ -1,0 +1,14 @@
+import type { DriverContext } from '../driver-context.ts';
+import type { UdpChannel } from '../media/udp-channel.ts';
+
+/** A channel with one of these is tuned by its user. */
+const TUNING_PARAMS = ['cc', 'rcv-wnd', 'nak-delay', 'max-resend'] as const;
+
+/** Whether the streams of a channel adapt to the path, unless their peer has a loopback address. */
+export function isAdaptiveChannel({ congestionControlSupplier }: DriverContext, udpChannel: UdpChannel): boolean {
+  return (
+    congestionControlSupplier === 'adaptive' &&
+    !udpChannel.isMulticast &&
+    TUNING_PARAMS.every((name) => udpChannel.channelUri.get(name) === undefined)
+  );
+}

@@ -1,0 +1,163 @@
+import { FrameDescriptor } from '../../../protocol/internal.ts';
+import type { AdaptiveCongestionControl } from '../../congestion-control/adaptive-congestion-control.ts';
+import type { ImageLog } from './image-log.ts';
+
+/** Further gaps are found when some of these are filled. */
+const MAX_GAPS = 256;
+
+/** Missing data within one term. Parts after its start may have arrived since it was last requested. */
+interface Gap {
+  start: number;
+  end: number;
+  readonly foundNs: number;
+  /** The time of the last NAK, or of the last progress after it; undefined before the first NAK. */
+  requestedNs: number | undefined;
+}
+
+/**
+ * Tracks all gaps of an image, so that one round trip repairs them together. A gap is requested when reordering no longer
+ * explains it, and again when the retransmission is overdue.
+ */
+export class GapTracker {
+  /** The time at which `request` has to be called; Infinity without gaps. */
+  deadlineNs: number = Number.POSITIVE_INFINITY;
+  private readonly log: ImageLog;
+  private readonly control: AdaptiveCongestionControl;
+  private readonly onNak: (position: number, length: number, isFirst: boolean) => void;
+  /** In the order of their positions. */
+  private readonly gaps: Gap[] = [];
+  private scannedPosition: number = 0;
+  /** How late datagrams have recently been that others had overtaken. */
+  private reorderingNs: number = 0;
+
+  constructor(log: ImageLog, control: AdaptiveCongestionControl, onNak: GapTracker['onNak']) {
+    this.log = log;
+    this.control = control;
+    this.onNak = onNak;
+  }
+
+  /** Updates the gaps from the log, which has none before `position`. Returns the position up to which there are none. */
+  scan(position: number, nowNs: number): number {
+    const { gaps } = this;
+    const { hwm } = this.log;
+    let start = this.skipFrames(Math.max(position, this.scannedPosition), hwm);
+    while (start < hwm && gaps.length < MAX_GAPS) {
+      const end = this.skipGap(start, hwm);
+      gaps.push({ start, end, foundNs: nowNs, requestedNs: undefined });
+      start = this.skipFrames(end, hwm);
+    }
+    this.scannedPosition = start;
+    if (gaps.length > 0) {
+      this.trim(position, nowNs);
+    }
+    return gaps.length > 0 ? gaps[0]!.start : start;
+  }
+
+  /** Requests the gaps that are due. Returns the number of NAKs. */
+  request(nowNs: number): number {
+    const { gaps } = this;
+    let count = 0;
+    this.deadlineNs = Number.POSITIVE_INFINITY;
+    for (let i = 0; i < gaps.length; i++) {
+      const gap = gaps[i]!;
+      if (nowNs >= this.dueNs(gap) && this.frameLengthAt(gap.start) <= 0) {
+        this.split(i);
+        const isFirst = gap.requestedNs === undefined;
+        gap.requestedNs = nowNs;
+        this.control.onNak(nowNs, isFirst ? gap.end - gap.start : 0);
+        this.onNak(gap.start, gap.end - gap.start, isFirst);
+        count++;
+      }
+      this.deadlineNs = Math.min(this.deadlineNs, this.dueNs(gap));
+    }
+    return count;
+  }
+
+  private dueNs({ foundNs, requestedNs }: Gap): number {
+    return this.reorderingNs + (requestedNs === undefined ? foundNs : requestedNs + this.control.roundTrip.timeoutNs);
+  }
+
+  /** Removes what has arrived at the start of each gap. */
+  private trim(position: number, nowNs: number): void {
+    const { gaps } = this;
+    let count = 0;
+    let missingLength = Math.max(0, this.log.hwm - this.scannedPosition);
+    this.deadlineNs = Number.POSITIVE_INFINITY;
+    for (const gap of gaps) {
+      const start = this.skipFrames(Math.max(gap.start, position), gap.end);
+      if (start >= gap.end) {
+        this.onFilled(nowNs - gap.foundNs);
+        continue;
+      }
+      if (start > gap.start && gap.requestedNs !== undefined) {
+        gap.requestedNs = nowNs;
+      }
+      gap.start = start;
+      gaps[count++] = gap;
+      missingLength += gap.end - start;
+      this.deadlineNs = Math.min(this.deadlineNs, this.dueNs(gap));
+    }
+    gaps.length = count;
+    this.control.missingLength = missingLength;
+  }
+
+  /** Data that arrives sooner than a retransmission could was only late. */
+  private onFilled(ageNs: number): void {
+    const { baseNs, isMeasured } = this.control.roundTrip;
+    if (isMeasured && ageNs < baseNs * 0.75) {
+      this.reorderingNs = Math.max(this.reorderingNs, ageNs * 1.25);
+    } else {
+      this.reorderingNs = Math.min(this.reorderingNs * 0.98, baseNs);
+    }
+  }
+
+  /** Ends a gap at the first frame within it. What is missing after that becomes the next gap. */
+  private split(index: number): void {
+    const { gaps } = this;
+    const gap = gaps[index]!;
+    const end = this.skipGap(gap.start, gap.end);
+    const start = this.skipFrames(end, gap.end);
+    if (start >= gap.end) {
+      gap.end = end;
+    } else if (gaps.length < MAX_GAPS) {
+      gaps.splice(index + 1, 0, { ...gap, start });
+      gap.end = end;
+    }
+  }
+
+  private skipFrames(start: number, limit: number): number {
+    const { log } = this;
+    let position = start;
+    while (position < limit) {
+      const termBuffer = log.termBufferAt(position);
+      let offset = position & (log.termLength - 1);
+      const termStart = position - offset;
+      const limitOffset = Math.min(limit - termStart, log.termLength);
+      while (offset < limitOffset) {
+        const frameLength = FrameDescriptor.frameLengthVolatile(termBuffer, offset);
+        if (frameLength <= 0) {
+          return termStart + offset;
+        }
+        offset += FrameDescriptor.alignFrameLength(frameLength);
+      }
+      position = termStart + offset;
+    }
+    return position;
+  }
+
+  /** Returns the position of the next frame, the end of the term or `limit`, whichever comes first. */
+  private skipGap(start: number, limit: number): number {
+    const { termLength } = this.log;
+    const end = Math.min(limit, start - (start & (termLength - 1)) + termLength);
+    let position = start + FrameDescriptor.FRAME_ALIGNMENT;
+    while (position < end && this.frameLengthAt(position) === 0) {
+      position += FrameDescriptor.FRAME_ALIGNMENT;
+    }
+    return position;
+  }
+
+  private frameLengthAt(position: number): number {
+    const { log } = this;
+    return FrameDescriptor.frameLengthVolatile(log.termBufferAt(position), position & (log.termLength - 1));
+  }
+}

@@ -1,0 +1,178 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { GivenDriverOptions } from '../../src/driver/mod.ts';
+import { LongLink, MB, MS, type Reception } from './long-link.ts';
+
+const STATIC: GivenDriverOptions = {};
+const ADAPTIVE: GivenDriverOptions = { congestionControlSupplier: 'adaptive' };
+/** A static window carries 1.3 MB/s here. A long round trip needs a large window with few datagrams to simulate. */
+const FAR = { latencyNs: 50 * MS, bandwidth: 4 * MB };
+
+function above(actual: number, limit: number, what: string): void {
+  assert(actual > limit, `${what}: ${actual} is not above ${limit}`);
+}
+
+function below(actual: number, limit: number, what: string): void {
+  assert(actual < limit, `${what}: ${actual} is not below ${limit}`);
+}
+
+/** Starts a stream that always has data, and lets it settle. */
+function saturate(link: LongLink, params: string = ''): Reception {
+  const [reception] = link.stream({ params });
+  link.run(1.3);
+  return reception!;
+}
+
+describe('adaptive congestion control', () => {
+  it('fills a long link without loss', () => {
+    const link = new LongLink(FAR);
+    const bulk = saturate(link);
+    assert.equal(link.run(1).cost, 1);
+    above(bulk.rate, 3.3, 'MB/s');
+  });
+
+  for (const [loss, rate] of [
+    [0.01, 3],
+    [0.05, 1],
+  ] as const) {
+    it(`repairs ${loss * 100} % of loss with one NAK and one retransmission for each gap`, () => {
+      const link = new LongLink({ ...FAR, loss });
+      const bulk = saturate(link);
+      const { cost, naksPerRepair } = link.run(1.5);
+      above(bulk.rate, rate, 'MB/s');
+      below(cost, 1 + 2 * loss, 'bytes per byte');
+      below(naksPerRepair, 1.2, 'NAKs per repair');
+    });
+  }
+
+  it('does not take reordering for loss', () => {
+    const link = new LongLink({ ...FAR, jitterNs: MS, reorder: 0.1, reorderDelayNs: 10 * MS });
+    const bulk = saturate(link);
+    below(link.run(1).cost, 1.01, 'bytes per byte');
+    above(bulk.rate, 3, 'MB/s');
+  });
+
+  it('paces a burst through a buffer that is shorter than it', () => {
+    const link = new LongLink({ queueLength: 30_000 });
+    link.burstCount = 80;
+    const [bursts] = link.stream({ intervalNs: 200 * MS });
+    assert.equal(link.run(0.65).cost, 1);
+    assert.equal(bursts!.delaysMs.length, 160);
+    below(bursts!.percentileMs(1), 40, 'delay in ms');
+  });
+
+  it('backs off at a buffer that is too short to show a delay', () => {
+    const link = new LongLink({ bandwidth: 2 * MB, queueLength: 20_000 });
+    const bulk = saturate(link);
+    below(link.run(1).cost, 1.15, 'bytes per byte');
+    above(bulk.rate, 1.5, 'MB/s');
+  });
+
+  it('shares a deep buffer between copies, and keeps its queue short for a live stream', () => {
+    const link = new LongLink({ bandwidth: 2 * MB, queueLength: 8 * MB });
+    const copies = [...link.stream(), ...link.stream(), ...link.stream()];
+    const [live] = link.stream({ intervalNs: 20 * MS });
+    link.run(6);
+    link.run(3);
+    below(live!.percentileMs(0.9), 60, 'delay in ms');
+    above(Math.min(...copies.map(({ rate }) => rate)), 0.2, 'MB/s of the slowest copy');
+  });
+
+  it('fills the link again after the route has become longer', () => {
+    const link = new LongLink({ bandwidth: 2 * MB });
+    const bulk = saturate(link);
+    link.setPath({ latencyNs: 50 * MS });
+    link.run(4);
+    link.run(1);
+    above(bulk.rate, 1.6, 'MB/s');
+  });
+
+  it('recovers after the socket of a stalled receiver has overflowed', () => {
+    const link = new LongLink(FAR);
+    const bulk = saturate(link);
+    link.receivers[0]!.pause();
+    link.run(0.4);
+    link.receivers[0]!.resume();
+    above(link.world.networkCounts.overflowed, 50, 'dropped datagrams');
+    below(link.run(1.5).cost, 1.2, 'bytes per byte');
+    above(bulk.rate, 2.5, 'MB/s');
+  });
+
+  it('does not take the pauses of busy machines for congestion', () => {
+    const [adaptive, fixed] = [ADAPTIVE, STATIC].map((options) => {
+      const link = new LongLink({ bandwidth: 3 * MB, loss: 0.01 }, { sender: options, receivers: [options] });
+      const [bulk] = link.stream();
+      link.run(0.3);
+      link.keepBusy(link.sender);
+      link.keepBusy(link.receivers[0]!);
+      link.run(2);
+      link.run(2);
+      return bulk!.rate;
+    });
+    above(adaptive!, fixed!, 'MB/s');
+  });
+
+  it('repairs a lost last message without waiting for the periodic heartbeat', () => {
+    const link = new LongLink();
+    const [live] = link.stream({ intervalNs: 300 * MS });
+    link.run(0.297);
+    const delaysMs = [1, 2].map(() => {
+      link.setPath({ isDown: true });
+      link.run(0.006);
+      link.setPath({ isDown: false });
+      link.run(0.294);
+      return live!.percentileMs(1);
+    });
+    above(delaysMs[0]!, 100, 'ms before the path is known to be lossy');
+    above(delaysMs[1]!, 45, 'ms');
+    below(delaysMs[1]!, 65, 'ms');
+  });
+
+  it('leaves no distant receiver behind, and stops waiting for a dead one', () => {
+    const link = new LongLink({ ...FAR, loss: 0.01 }, { receivers: [ADAPTIVE, ADAPTIVE] });
+    link.setPath({ latencyNs: 70 * MS, bandwidth: 2 * MB }, 1);
+    const [near, far] = link.stream();
+    link.run(2);
+    link.run(1);
+    above(far!.rate, 1.4, 'MB/s');
+    link.receivers[1]!.kill();
+    link.run(1);
+    link.run(1);
+    above(near!.rate, 2.5, 'MB/s');
+  });
+
+  it('repeats no retransmission for the frequent NAKs of a static receiver', () => {
+    const link = new LongLink({ ...FAR, loss: 0.02 }, { receivers: [STATIC] });
+    const bulk = saturate(link);
+    below(link.run(1).cost, 1.05, 'bytes per byte');
+    above(bulk.rate, 0.2, 'MB/s');
+  });
+
+  it('speeds up a sender that does not have it', () => {
+    const link = new LongLink({ ...FAR, loss: 0.01 }, { sender: STATIC });
+    const bulk = saturate(link);
+    link.run(1);
+    above(bulk.rate, 2.5, 'MB/s');
+  });
+
+  for (const param of ['cc=static', 'rcv-wnd=128k', 'nak-delay=1ms']) {
+    it(`leaves a channel with ${param} alone`, () => {
+      const link = new LongLink(FAR);
+      const bulk = saturate(link, `|${param}`);
+      link.run(0.5);
+      below(bulk.rate, 1.4, 'MB/s');
+    });
+  }
+
+  it('adds no datagram to an idle stream', () => {
+    const [adaptive, fixed] = [ADAPTIVE, STATIC].map((options) => {
+      const link = new LongLink({}, { sender: options, receivers: [options] });
+      link.stream({ intervalNs: 60_000 * MS });
+      link.run(1.05);
+      const { sent } = link.world.networkCounts;
+      link.run(2);
+      return link.world.networkCounts.sent - sent;
+    });
+    assert.equal(adaptive, fixed);
+  });
+});
