@@ -1,6 +1,7 @@
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.exceptions.TimeoutException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -29,7 +30,7 @@ public final class NetworkClient {
         this.options = options;
         block = new UnsafeBuffer(new byte[Integer.parseInt(options.get("length"))]);
         new Random().nextBytes(block.byteArray());
-        cluster = connect(launchDriver());
+        cluster = connectFirst(launchDriver());
     }
 
     public static void main(final String[] args) throws IOException {
@@ -56,6 +57,15 @@ public final class NetworkClient {
             .aeronDirectoryName(options.get("driver") + drivers++)
             .threadingMode(ThreadingMode.SHARED)
             .termBufferSparseFile(true));
+    }
+
+    /** A request that arrives during the first elections may never be answered. */
+    private AeronCluster connectFirst(final MediaDriver driver) {
+        try {
+            return connect(driver);
+        } catch (final TimeoutException error) {
+            return connect(driver);
+        }
     }
 
     private AeronCluster connect(final MediaDriver driver) {
