@@ -12,7 +12,7 @@ import { dirname, join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import { AeronError, messageOf } from '../agrona/internal.ts';
+import { AeronError, messageOf, withSlashes } from '../agrona/internal.ts';
 
 /*
  * A backup as one file is its directory in a tar archive, compressed by gzip, whose checksum finds any damage. Each file
@@ -41,7 +41,7 @@ async function* blocksOf(directory: string): AsyncGenerator<Buffer> {
   for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()) {
     const stats = statSync(join(directory, name));
     if (stats.isFile()) {
-      yield headerOf(name, stats.size, stats.mtimeMs);
+      yield headerOf(withSlashes(name), stats.size, stats.mtimeMs);
       yield* createReadStream(join(directory, name), { highWaterMark: CHUNK_LENGTH });
       yield ZEROS.subarray(0, paddingAfter(stats.size));
     }
