@@ -16,6 +16,7 @@ export class TutorialNodes {
   readonly portBase: number;
   readonly #aeronParent: string;
   readonly #running = new Map<number, ChildProcess>();
+  readonly #logsClosed: Promise<unknown>[] = [];
 
   constructor() {
     this.directory = mkdtempSync(join(tmpdir(), `aeron-tutorial-${process.pid}-`));
@@ -51,6 +52,8 @@ export class TutorialNodes {
     const log = createWriteStream(this.logFile(nodeId), { flags: 'a' });
     child.stdout!.pipe(log, { end: false });
     child.stderr!.pipe(log, { end: false });
+    child.once('close', () => log.end());
+    this.#logsClosed.push(once(log, 'close'));
     this.#running.set(nodeId, child);
   }
 
@@ -100,6 +103,8 @@ export class TutorialNodes {
   /** Kills all running nodes and deletes their files. */
   async remove(): Promise<void> {
     await Promise.allSettled([...this.#running.keys()].map((nodeId) => this.kill(nodeId)));
+    // Windows cannot remove a directory with an open file.
+    await Promise.allSettled(this.#logsClosed);
     for (const path of [this.directory, this.#aeronParent]) {
       rmSync(path, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 });
     }
