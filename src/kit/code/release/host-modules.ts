@@ -97,5 +97,6 @@ function warnIfFile(specifier: string): void {
 }
 
 function requireBuiltin(specifier: string): unknown {
-  return createRequire('/')(specifier);
+  // A log must replay with the same results on Windows.
+  return createRequire('/')(specifier === 'node:path' ? 'node:path/posix' : specifier);
 }
