@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { callerOf, requestEffects } from '../kit/client/mod.ts';
 import { parseRelease, type Release } from '../kit/code/release/mod.ts';
@@ -7,6 +7,7 @@ import type { AnyService } from '../kit/definition/mod.ts';
 import { connect, type ServiceClient } from '../kit/mod.ts';
 import { deployWith, releasesWith, type SwitchOptions } from '../operations/internal.ts';
 import { AeronError } from '../platform/mod.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
 import { type Checkpoint, DevHistory } from './dev-history.ts';
 import { type MemberEvent, MemberProcesses } from './member-processes.ts';
 import { type DevProject, devDataOf } from './project.ts';
@@ -149,13 +150,13 @@ export class DevCluster {
   }
 
   deleteData(): void {
-    rmSync(this.#dir, { recursive: true, force: true });
+    nativePlatform().files.removeTree(this.#dir);
   }
 
   #store(name: keyof typeof FILES, { bytes }: Pick<Release, 'bytes'>): void {
     const path = this.#pathOf(name);
     writeFileSync(`${path}.tmp`, bytes, { flush: true });
-    renameSync(`${path}.tmp`, path);
+    nativePlatform().files.rename(`${path}.tmp`, path);
   }
 
   #pathOf(name: keyof typeof FILES): string {

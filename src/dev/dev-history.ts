@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { restore } from '../operations/internal.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
 
 /** As many again are kept of those before a change of the version. */
 const MAX_CHECKPOINTS = 20;
@@ -82,10 +83,10 @@ export class DevHistory {
       remove(join(stagedOf(directory), 'set-aside'));
     }
     remove(dataOf(timeline));
-    renameSync(directories[0]!, dataOf(timeline));
+    nativePlatform().files.rename(directories[0]!, dataOf(timeline));
     for (const directory of directories) {
       remove(directory);
-      renameSync(stagedOf(directory), directory);
+      nativePlatform().files.rename(stagedOf(directory), directory);
     }
     if (present !== undefined) {
       this.add(present.version, undefined, present.effects);
@@ -105,7 +106,7 @@ export class DevHistory {
   #write(index: Index): void {
     const path = join(this.#folder, 'index.json');
     writeFileSync(`${path}.tmp`, JSON.stringify(index), { flush: true });
-    renameSync(`${path}.tmp`, path);
+    nativePlatform().files.rename(`${path}.tmp`, path);
     const needed = index.checkpoints.flatMap(({ id, timeline }) => [`${id}.mjs`, `${timeline}.data`]);
     for (const name of readdirSync(this.#folder)) {
       if (!['index.json', `${index.timeline - 1}.data`, ...needed].includes(name)) {
@@ -116,5 +117,5 @@ export class DevHistory {
 }
 
 function remove(path: string): void {
-  rmSync(path, { recursive: true, force: true });
+  nativePlatform().files.removeTree(path);
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { AeronError, messageOf } from '../agrona/internal.ts';
@@ -138,6 +138,6 @@ export function sideFiles(directory: string): MemberDirectory {
 /** Deletes a backup. If the process is killed meanwhile, the rest does not look like a backup. */
 export function deleteBackup(folder: string, { directory }: Backup): void {
   const remains = join(folder, INCOMPLETE);
-  renameSync(directory, remains);
+  nativePlatform().files.rename(directory, remains);
   rmSync(remains, { recursive: true, force: true });
 }

@@ -1,4 +1,4 @@
-import { createReadStream, existsSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setImmediate, setTimeout } from 'node:timers/promises';
@@ -346,7 +346,7 @@ async function createMember(
   await fillFolder(to, fill, (incomplete) => {
     // In this order, `serve` refuses a directory that has only a part of the data.
     for (const name of readdirSync(incomplete).sort()) {
-      renameSync(join(incomplete, name), join(to, name));
+      nativePlatform().files.rename(join(incomplete, name), join(to, name));
     }
   });
   return discarded.map((_, index) => asideIn(to, index));

@@ -1,4 +1,4 @@
-import { createWriteStream, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { createWriteStream, existsSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Writable } from 'node:stream';
 import { shareMember } from '../cluster/standby/mod.ts';
@@ -76,7 +76,7 @@ export async function backUp(admin: AdminOptions, options: BackupOptions, withUn
       (directory) => copyInto(directory, admin, options.releases, since, withUndo),
       (directory, info) => {
         refuseOtherLog(folder, { ...info, directory });
-        renameSync(directory, directoryOf(info));
+        nativePlatform().files.rename(directory, directoryOf(info));
       },
     );
     // A follower that lags, or a clock that was set back, must not cost the most complete backup.
@@ -120,7 +120,7 @@ export async function backUpToFile(
       return createWriteStream(incomplete, { fd: createPrivateFile(incomplete) });
     });
     syncTree(nativePlatform().files, incomplete);
-    renameSync(incomplete, to);
+    nativePlatform().files.rename(incomplete, to);
     nativePlatform().files.syncDirectory(dirname(to));
     return backup;
   } finally {

@@ -1,4 +1,6 @@
-import { type FileHandle, open, writeFile } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { type FileHandle, open, unlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf, printable } from '../../agrona/internal.ts';
 import { callerOf } from '../../kit/client/mod.ts';
@@ -6,7 +8,6 @@ import type { AnyService } from '../../kit/definition/mod.ts';
 import { IMPORT_CALL } from '../../kit/host/mod.ts';
 import { connect } from '../../kit/mod.ts';
 import { type ConversionOptions, momentsIn } from '../../kit/transfer/mod.ts';
-import { withTemporaryDirectory } from '../../operations/internal.ts';
 import type { AdminLine } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
 import { confirmed } from '../confirm.ts';
@@ -153,7 +154,9 @@ async function openFile(path: string): Promise<FileHandle> {
     throw unreadable('it is a directory; name a CSV or JSON Lines file');
   }
   // The copy loses its name before it is filled, so that a killed import leaves no rows behind.
-  const copy = await withTemporaryDirectory((directory) => open(join(directory, 'rows'), 'wx+', 0o600));
+  const name = join(tmpdir(), `aeron-rows-${randomUUID()}`);
+  const copy = await open(name, 'wx+', 0o600);
+  await unlink(name);
   await writeFile(copy, pipe.createReadStream({ autoClose: false })).catch(async (error) => {
     await copy.close();
     throw unreadable(messageOf(error));
