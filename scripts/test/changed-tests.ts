@@ -5,7 +5,7 @@ import type { Sources } from './test-sources.ts';
 
 /** A change of one of these can affect every test. */
 const GLOBAL =
-  /^(package(-lock)?\.json|tsconfig\.json|rolldown\.config\.js|scripts\/test\/test-(process-main|reporter|seed)\.ts)$/;
+  /^(package(-lock)?\.json|tsconfig\.json|rolldown\.config\.js|scripts\/bundle\.mjs|scripts\/test\/test-(process-main|reporter|seed)\.ts)$/;
 /** Code that a test can run without importing it: in the bundle, or as a program. */
 const CODE = /^(src|samples|scripts|playground|create|site)\//;
 /** These take a second together, and check what the manual says about any file, tests included. */

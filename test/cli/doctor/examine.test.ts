@@ -490,3 +490,11 @@ describe('the output of aeron doctor', () => {
     assert.equal(describeFindings(findings, ['d']), 'error: a\n    b\n\nwarning: c\n\nd\n');
   });
 });
+
+describe('aeron doctor without Unix tools', () => {
+  it('advises PowerShell commands, or none', () => {
+    const hosts = [{ host: 'a', address: undefined, isOwn: true, lookUpMs: 1 }];
+    const machine = { system: 'other', clockReadNs: 1e6 } as const;
+    assertFound({ machine, addresses: { hosts } }, /-> Add-Content \$env:\S+hosts "<address> a"/, /-> undefined$/);
+  });
+});
