@@ -30,7 +30,7 @@ async function connectedCluster(fragmentLimit: number) {
   const cluster = SimulatedCluster.launch(world, {
     memberCount: 3,
     newService: echo,
-    archive: { fileSyncLevel: 1, catalogFileSyncLevel: 1, segmentFileLength: 128 * 1024 },
+    fileSyncLevel: 1,
     consensusModule: { logChannel: SHORT_TERMS, ingressFragmentLimit: fragmentLimit, logFragmentLimit: fragmentLimit },
   });
   assert(world.runUntil(() => cluster.leader !== undefined, 60 * SECOND_NS));
