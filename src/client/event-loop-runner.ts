@@ -67,6 +67,10 @@ export class EventLoopRunner {
     }
     const isAwaited = this.#conductor.pending.hasWaiters;
     const hasEnded = this.#invoker.isClosed || (this.#onlyWhileAwaited && !isAwaited);
+    if (doorbell?.rest !== undefined && workCount === 0 && !hasEnded) {
+      this.#next = doorbell.rest(this.#run);
+      return;
+    }
     this.#next = hasEnded
       ? undefined
       : this.#idle.next(this.#run, doorbell, isAwaited ? WHILE_AWAITED : this.#whileIdle);

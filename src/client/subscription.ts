@@ -152,6 +152,16 @@ export class Subscription {
     return this.currentImages.length;
   }
 
+  /** @internal Whether a poll would find a frame. */
+  get hasUnread(): boolean {
+    for (const { item } of this.readySet.ready()) {
+      if (item.hasFrame) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The current images. The array is never modified; a later call may return a new one. */
   get images(): readonly Image[] {
     return this.currentImages;

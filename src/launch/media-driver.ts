@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { AgentInvoker } from '../agrona/internal.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
+import type { Platform } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { ownDirectory, removeAbandoned } from './directory-owner.ts';
 import type { LaunchSettings } from './launch-settings.ts';
@@ -48,11 +49,16 @@ export class MediaDriver extends LaunchedNode {
     if (options.aeronDirectoryName !== undefined) {
       return MediaDriver.launch({ dirDeleteOnShutdown: true, ...options }, settings);
     }
-    const base = aeronDirectoryOf(options, options.platform ?? settings.platform ?? nativePlatform());
-    removeAbandoned(base);
-    const aeronDirectoryName = `${base}-${randomUUID()}`;
+    const aeronDirectoryName = newEmbeddedDirectory(options, options.platform ?? settings.platform ?? nativePlatform());
     const driver = await MediaDriver.launch({ dirDeleteOnShutdown: true, ...options, aeronDirectoryName }, settings);
     ownDirectory(aeronDirectoryName, []);
     return driver;
   }
+}
+
+/** Returns a name for the directory of an embedded driver, and deletes those of killed programs. */
+export function newEmbeddedDirectory(options: GivenDriverOptions, platform: Platform): string {
+  const base = aeronDirectoryOf(options, platform);
+  removeAbandoned(base);
+  return `${base}-${randomUUID()}`;
 }

@@ -56,6 +56,12 @@ export interface Doorbell {
    * sleep: earlier changes do not ring again. Listening does not keep the process alive.
    */
   listen(callback: () => void): ScheduledCall;
+  /**
+   * Only if the driver runs on this event loop. Like `listen`, but it misses no change, skips rings while `hasWork` returns
+   * false, and calls back after about 100 ms at the latest.
+   * @internal
+   */
+  rest?(callback: () => void, hasWork?: () => boolean): ScheduledCall;
   /** The bell for the opposite direction. */
   readonly driver?: DriverBell;
 }
@@ -73,6 +79,8 @@ export interface DriverBell {
   isRegistered(clientId: number): boolean;
   /** Ends the driver's current sleep, or prevents its next one. Only the former takes a system call. */
   ring(): void;
+  /** @internal Only if the driver runs on this event loop: sends an offered message, usually at once. It replaces the ring. */
+  send?(length: number): void;
   /** For the driver: lets a ring end the waits of a poller, as a readable socket would. */
   attach(poller: SocketPoller): void;
   /** For the driver, before each duty cycle: forgets earlier rings, because the cycle will find their work. */
@@ -358,6 +366,8 @@ export interface SocketPoller {
    * callback. Returns false if it cannot promise that now.
    */
   notify?(callback: () => void): boolean;
+  /** @internal Whether the event loop itself waits for `notify`, so that it costs no thread switch. */
+  readonly notifiesDirectly?: boolean;
   close(): void;
 }
 

@@ -102,6 +102,17 @@ export class StandIn {
     }
   }
 
+  /** Like `run`, with a third of the wake-ups. It notices a busy thread up to 100 ms later, which a client's timeouts allow. */
+  runForClient(): void {
+    while (this.#notes.rest(LOOK_INTERVAL_MS * (this.#looks === 0 ? LOOKS_UNTIL_BUSY : 1))) {
+      // Before the first beat, the driver is still starting.
+      if (this.#notes.beats !== 0) {
+        this.#looks ||= LOOKS_UNTIL_BUSY - 1;
+        this.look();
+      }
+    }
+  }
+
   /** Sends the noted datagrams and messages if the thread is busy. Call this every 50 ms. */
   look(): void {
     const { beats } = this.#notes;

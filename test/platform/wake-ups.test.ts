@@ -69,6 +69,20 @@ describe('the poller of Linux', { skip: process.platform !== 'linux' && 'needs e
     assert.ok(await until('the syncs', () => files.every((file) => !file.isSyncing())));
   });
 
+  it('needs no thread to wake the event loop, and reports a datagram again until it is read', async (t) => {
+    const { poller, sendTo } = setUp(t, 1, 0);
+    assert(poller.notifiesDirectly, 'test this version of Node.js, and raise NEWEST_NODE in readable-watch.ts');
+    let count = 0;
+    sendTo(0);
+    for (let round = 1; round <= 3; round++) {
+      assert(poller.notify!(() => count++));
+      for (let turn = 0; turn < 4; turn++) {
+        await new Promise(setImmediate);
+      }
+      assert.equal(count, round);
+    }
+  });
+
   it('wakes the event loop once for each request', async (t) => {
     const { poller, sockets, sendTo } = setUp(t, 1, 0);
     const batch = nativePlatform().network.createReceiveBatch(4, 64);

@@ -9,7 +9,13 @@ import {
   SendQueue,
   Wait,
 } from '../../client/internal.ts';
-import { type DriverBell, defaultPlatform, type Platform, type ScheduledCall } from '../../platform/mod.ts';
+import {
+  type Doorbell,
+  type DriverBell,
+  defaultPlatform,
+  type Platform,
+  type ScheduledCall,
+} from '../../platform/mod.ts';
 import { AdminResponseCode, EventCode } from '../codecs/mod.ts';
 import { ClusterError, isResponseEgress } from '../protocol/mod.ts';
 import { AeronCluster, type ConnectHints, FRAGMENT_LIMIT, SessionState } from './aeron-cluster.ts';
@@ -89,6 +95,8 @@ export class ClusterClient {
   readonly #idle: EventLoopIdle;
   /** Set if the driver relies on this client to wake it. */
   readonly #driverBell: DriverBell | undefined;
+  readonly #doorbell: Doorbell | undefined;
+  #polledImages: readonly unknown[] = [];
   #next: ScheduledCall | undefined;
   readonly #sendQueue: SendQueue;
   readonly #claim = new BufferClaim();
@@ -101,6 +109,7 @@ export class ClusterClient {
     this.#sendQueue = new SendQueue(this.#platform, session.ingressPublication?.doorbell);
     const driverBell = session.ingressPublication?.doorbell?.driver;
     this.#driverBell = driverBell?.isRegistered(session.aeron.clientId) ? driverBell : undefined;
+    this.#doorbell = session.egressSubscription.doorbell;
     this.#inbox = inbox;
     this.#keepAliveIntervalNs = keepAliveIntervalNs;
     this.#lastSentNs = this.#nowNs;
@@ -340,7 +349,21 @@ export class ClusterClient {
       this.#driverBell?.ring();
     }
     this.#idle.isAtRest = this.#driverBell !== undefined && this.#isSteady && !this.session.isPaused;
-    this.#next = this.#idle.next(this.#run, this.session.egressSubscription.doorbell);
+    const egress = this.session.egressSubscription;
+    const bell = this.#doorbell;
+    this.#polledImages = egress.images;
+    this.#next =
+      bell?.rest !== undefined && this.#idle.isAtRest && !egress.hasUnread
+        ? bell.rest(this.#run, this.#hasWork)
+        : this.#idle.next(this.#run, bell);
+  };
+
+  /** A ring is for all clients of the driver, most of which have received nothing. */
+  readonly #hasWork = (): boolean => {
+    const egress = this.session.egressSubscription;
+    return (
+      egress.hasUnread || egress.images !== this.#polledImages || this.session.ingressPublication?.isConnected !== true
+    );
   };
 
   #poll(): number {
@@ -433,14 +456,18 @@ export class ClusterClient {
     if (position === Publication.ADMIN_ACTION) {
       position = this.#offer(bytes);
     }
-    this.#driverBell?.ring();
+    if (position >= 0 && this.#driverBell?.send !== undefined) {
+      this.#driverBell.send(bytes.length);
+    } else {
+      this.#driverBell?.ring();
+    }
     if (position >= 0) {
       this.#lastSentNs = this.#nowNs;
       this.#sentCount++;
       if (this.#idle.isSleepingLonger) {
         this.#next?.cancel();
         this.#idle.listenAgain();
-        this.#next = this.#idle.next(this.#run, this.session.egressSubscription.doorbell);
+        this.#next = this.#idle.next(this.#run, this.#doorbell);
       }
     }
     return position;

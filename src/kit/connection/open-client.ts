@@ -37,7 +37,7 @@ export async function openClient(options: ConnectOptions): Promise<object> {
   checkNumber('version', version ?? 1, 1, 2 ** 31 - 1);
   const giveUpAfterMs = giveUpAfter === undefined ? Infinity : durationMs(giveUpAfter);
   const name = nameOf(options, platform);
-  const opener = await createSessionOpener(options, giveUpAfterMs, (channel) => withClientName(channel, name));
+  const opener = await createSessionOpener(options, giveUpAfterMs, (channel) => withClientName(channel, name), true);
   const caller = new ServiceCaller({
     platform,
     maxInFlight,

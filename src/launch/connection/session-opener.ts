@@ -41,6 +41,7 @@ export async function createSessionOpener(
   options: SessionOptions,
   giveUpAfterMs: number,
   extendEgress = (channel: string): string => channel,
+  prefersEventLoop = false,
 ): Promise<SessionOpener> {
   const { members, aeronDirectoryName, credentials, credentialsSupplier } = options;
   const { maxMessageLength = 128 * KIB, timeouts = 'local-network', platform = defaultPlatform() } = options;
@@ -59,6 +60,7 @@ export async function createSessionOpener(
     timeouts,
     aeronDirectoryName,
     credentials,
+    prefersEventLoop,
   });
   const { openings } = driver;
   const termLength = Math.max(MIN_TERM_LENGTH, 2 ** Math.ceil(Math.log2(maxMessageLength * MESSAGES_PER_TERM)));

@@ -1,8 +1,8 @@
 import { AeronError, MIB, MILLISECOND_NS, rethrowingErrorHandler } from '../../agrona/internal.ts';
 import { Aeron, Wait } from '../../client/internal.ts';
-import type { Platform } from '../../platform/mod.ts';
-import { MediaDriver } from '../media-driver.ts';
+import { derivedPlatform, type Platform } from '../../platform/mod.ts';
 import { withNetworkDefaults } from '../network-defaults.ts';
+import { type ClientDriver, launchClientDriver } from './client-driver.ts';
 import { Openings } from './openings.ts';
 
 /** The length of the counters buffer, for a driver with 5 MB of memory. The driver's default needs 40 MB. */
@@ -28,6 +28,11 @@ interface Place {
   /** The directory of a driver that is already running; undefined to launch one here. */
   readonly aeronDirectoryName: string | undefined;
   readonly credentials?: string | undefined;
+  /**
+   * Whether the driver may run on the event loop. While that is blocked, it accepts no stream from a new leader, so the clients
+   * must be able to ask again for what they have missed.
+   */
+  readonly prefersEventLoop?: boolean;
 }
 
 /**
@@ -44,7 +49,7 @@ export class SharedDriver {
   /** The sessions that are being opened with this cluster, also those of other drivers. */
   readonly openings: Openings;
   readonly #place: Place;
-  readonly #launched: Promise<MediaDriver | undefined>;
+  readonly #launched: Promise<ClientDriver | undefined>;
   #users = 0;
   #refusal: AeronError | undefined;
   #sendError: AeronError | undefined;
@@ -64,17 +69,18 @@ export class SharedDriver {
     };
     this.#launched =
       aeronDirectoryName === undefined
-        ? MediaDriver.launchEmbedded(
+        ? launchClientDriver(
             withNetworkDefaults(
               {
                 counterValuesBufferLength: COUNTERS_LENGTH,
                 statusMessageTimeoutNs: STATUS_INTERVAL_NS,
                 credentials,
                 errorHandler,
+                timeouts,
               },
               place.platform,
             ),
-            { timeouts },
+            place.prefersEventLoop === true,
           )
         : Promise.resolve(undefined);
   }
@@ -139,13 +145,14 @@ export class SharedDriver {
     return this.#place.aeronDirectoryName !== undefined || this.#users < MAX_CLIENTS;
   }
 
-  #isAt({ members, timeouts, aeronDirectoryName, credentials }: Place): boolean {
+  #isAt({ members, timeouts, aeronDirectoryName, credentials, prefersEventLoop }: Place): boolean {
     const own = this.#place;
     return (
       own.members === members &&
       own.timeouts === timeouts &&
       own.aeronDirectoryName === aeronDirectoryName &&
-      own.credentials === credentials
+      own.credentials === credentials &&
+      own.prefersEventLoop === prefersEventLoop
     );
   }
 
@@ -161,10 +168,12 @@ export class SharedDriver {
   async #connect(): Promise<Aeron> {
     const { platform, timeouts, aeronDirectoryName } = this.#place;
     try {
+      const driver = aeronDirectoryName === undefined ? await this.#launched : undefined;
+      const workHints = driver?.workHints;
       const aeron = await Aeron.connect({
-        platform,
+        platform: workHints === undefined ? platform : derivedPlatform(platform, { workHints }),
         timeouts,
-        aeronDirectoryName: aeronDirectoryName ?? (await this.#launched)!.aeronDirectoryName,
+        aeronDirectoryName: aeronDirectoryName ?? driver!.aeronDirectoryName,
         clientName: 'service-client',
         // Sessions notice that the client has closed, and the next attempt to connect reports the cause.
         errorHandler: () => {},

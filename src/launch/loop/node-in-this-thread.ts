@@ -52,17 +52,18 @@ export class NodeInThisThread implements RunningNode {
   }
 
   readonly #turn = (): void => {
-    let workCount = 1;
+    let isDrained = false;
     this.#isAsleep = false;
     this.#idleTurns++;
     try {
-      for (let i = 0; i < ROUNDS_PER_TURN && workCount > 0; i++) {
-        workCount = this.#loop.doWork();
+      for (let i = 0; i < ROUNDS_PER_TURN && !isDrained; i++) {
+        const workCount = this.#loop.doWork();
+        isDrained = this.#loop.isDrainedAfter(workCount);
         this.#idleTurns = workCount > 0 ? 0 : this.#idleTurns;
       }
     } finally {
       // An `errorHandler` may throw. As with a worker thread, this is an uncaught exception, and the node continues to run.
-      this.#afterTurn(workCount === 0);
+      this.#afterTurn(isDrained);
     }
   };
 
@@ -71,6 +72,13 @@ export class NodeInThisThread implements RunningNode {
       this.#isAsleep = false;
       this.#next?.cancel();
       this.#next = this.#scheduler.soon(this.#turn);
+    }
+  };
+
+  readonly #onReadable = (): void => {
+    if (this.#isAsleep && !this.#isClosed) {
+      this.#next?.cancel();
+      this.#turn();
     }
   };
 
@@ -83,7 +91,7 @@ export class NodeInThisThread implements RunningNode {
       this.#end(this.#loop.failure);
       return;
     }
-    const sleepNs = isIdle && !this.#isToldToEnd ? (this.#loop.sleep?.(this.#wake) ?? 0) : 0;
+    const sleepNs = isIdle && !this.#isToldToEnd ? (this.#loop.sleep?.(this.#onReadable) ?? 0) : 0;
     this.#isAsleep = sleepNs > 0;
     this.#next =
       this.#isAsleep || this.#idleTurns >= EAGER_TURNS

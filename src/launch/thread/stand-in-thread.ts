@@ -4,7 +4,11 @@ import { nativePlatform } from '../../platform/native/internal.ts';
 import { StandIn } from '../../protocol/internal.ts';
 import type { ToStandIn } from './start-stand-in.ts';
 
-const { shared, aeronDirectoryName } = workerData as ToStandIn;
-new StandIn(nativePlatform(), new StandInNotes(shared), aeronDirectoryName).run((forMs) =>
-  parentPort!.postMessage(forMs),
-);
+const { shared, aeronDirectoryName, isOfClient } = workerData as ToStandIn;
+const standIn = new StandIn(nativePlatform(), new StandInNotes(shared), aeronDirectoryName);
+if (isOfClient) {
+  parentPort!.postMessage('ready');
+  standIn.runForClient();
+} else {
+  standIn.run((forMs) => parentPort!.postMessage(forMs));
+}

@@ -8,6 +8,8 @@ export interface ToStandIn {
   /** The memory of the `StandInNotes`. */
   readonly shared: SharedArrayBuffer;
   readonly aeronDirectoryName: string;
+  /** The stand-in of a client reports that it runs, and nothing else. */
+  readonly isOfClient?: boolean;
 }
 
 /** The thread needs little memory; by default, Node.js would reserve as much as for a whole program. */
@@ -22,12 +24,7 @@ const START_AFTER_MS = 500;
 export function startStandIn(name: string, node: RunningNode, notes: StandInNotes, warn: (text: string) => void): void {
   const start = nativePlatform().scheduler.after(START_AFTER_MS, () => {
     try {
-      const worker = new Thread(threadFile('stand-in-thread.js', import.meta.url), {
-        workerData: { shared: notes.shared, aeronDirectoryName: node.facts.aeronDirectoryName! } satisfies ToStandIn,
-        name: 'aeron-stand-in',
-        execArgv: [],
-        resourceLimits: RESOURCE_LIMITS,
-      });
+      const worker = newThread({ shared: notes.shared, aeronDirectoryName: node.facts.aeronDirectoryName! });
       worker.on('message', (forMs: number) =>
         warn(`${name} has been blocked for ${forMs / 1000} s, by its disk or by a handler that does not return`),
       );
@@ -42,6 +39,35 @@ export function startStandIn(name: string, node: RunningNode, notes: StandInNote
     notes.end();
   };
   node.ended.then(end, end);
+}
+
+/**
+ * Starts a thread that sends heartbeats for the driver of a client while the event loop is blocked.
+ * @throws AeronError CONFIGURATION in a program that was bundled with this package inside
+ */
+export function startClientStandIn(
+  notes: StandInNotes,
+  aeronDirectoryName: string,
+): { readonly ready: Promise<unknown>; close(): Promise<unknown> } {
+  const worker = newThread({ shared: notes.shared, aeronDirectoryName, isOfClient: true });
+  const exited = new Promise((resolve) => worker.once('exit', resolve));
+  const warn = (error: unknown): void =>
+    nativePlatform().environment.warn(
+      `a client cannot send heartbeats while the event loop is blocked, so it may have to reconnect: ${messageOf(error)}`,
+    );
+  worker.once('error', warn);
+  return {
+    ready: Promise.race([exited, new Promise((resolve) => worker.once('message', resolve))]),
+    close: () => {
+      notes.end();
+      return exited;
+    },
+  };
+}
+
+function newThread(workerData: ToStandIn): Thread {
+  const options = { workerData, name: 'aeron-stand-in', execArgv: [], resourceLimits: RESOURCE_LIMITS };
+  return new Thread(threadFile('stand-in-thread.js', import.meta.url), options);
 }
 
 function describe(name: string, error: unknown): string {

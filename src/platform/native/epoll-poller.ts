@@ -6,6 +6,7 @@ import { NativeMemory } from './native-memory.ts';
 import type { Waker } from './native-socket-poller.ts';
 import type { NativeUdpSocket } from './native-udp-socket.ts';
 import { ReadableAlarm } from './readable-alarm.ts';
+import { ReadableWatch } from './readable-watch.ts';
 import { systemError } from './system-error.ts';
 import { Timespec } from './timespec.ts';
 
@@ -45,7 +46,7 @@ export class EpollPoller implements SocketPoller {
   #syncDescriptor = NONE;
   #wakerDescriptor = NONE;
   #isWakerReadable = false;
-  #alarm: ReadableAlarm | undefined;
+  #alarm: ReadableWatch | ReadableAlarm | undefined;
 
   private constructor(calls: EventCalls, epoll: number) {
     this.#calls = calls;
@@ -111,9 +112,14 @@ export class EpollPoller implements SocketPoller {
     return this.#readable[index];
   }
 
+  get notifiesDirectly(): boolean {
+    this.#alarm ??= ReadableWatch.open(this.#epoll);
+    return this.#alarm instanceof ReadableWatch;
+  }
+
   notify(callback: () => void): boolean {
-    this.#alarm ??= new ReadableAlarm(this.#epoll);
-    return this.#hearsSyncs() && !hasSyncEnded() && this.#alarm.set(callback);
+    this.#alarm ??= ReadableWatch.open(this.#epoll) ?? new ReadableAlarm(this.#epoll);
+    return this.#alarm.set(callback) && this.#hearsSyncs() && !hasSyncEnded();
   }
 
   close(): void {

@@ -18,6 +18,7 @@ interface Placed {
 
 /** The bells of the drivers that this thread has launched. */
 const ownDriverBells = new WeakMap<Placed, NativeDriverBell>();
+const localDoorbells = new Map<string, Doorbell>();
 
 /**
  * A doorbell based on a word that the threads of a process share. Listeners set the word and wait for it to change; the
@@ -89,9 +90,15 @@ export function placeDoorbell(name: string): () => void {
   };
 }
 
+/** Lets this thread alone find the doorbell of a driver on its event loop. Returns a function that removes it. */
+export function placeLocalDoorbell(name: string, doorbell: Doorbell): () => void {
+  localDoorbells.set(name, doorbell);
+  return () => void localDoorbells.delete(name);
+}
+
 export function findDoorbell(name: string): Doorbell | undefined {
   const placed = getEnvironmentData(keyOf(name));
-  return placed === undefined ? undefined : new NativeDoorbell(placed as Placed);
+  return placed === undefined ? localDoorbells.get(name) : new NativeDoorbell(placed as Placed);
 }
 
 function keyOf(name: string): string {

@@ -1,5 +1,6 @@
 /// <reference lib="es2024.sharedmemory" />
 
+import { setImmediate } from './originals.ts';
 import { Thread } from './thread.ts';
 import { threadFile } from './thread-file.ts';
 
@@ -14,7 +15,7 @@ export interface ToAlarm {
 const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 32, maxYoungGenerationSizeMb: 2 };
 
 /**
- * Wakes the event loop when a descriptor is readable. Node.js cannot watch a descriptor without reading it, so a thread does.
+ * Wakes the event loop when a descriptor is readable, from a thread: for runtimes without `ReadableWatch`.
  * It does not keep the process alive.
  */
 export class ReadableAlarm {
@@ -54,6 +55,7 @@ export class ReadableAlarm {
   readonly #ring = (): void => {
     const callback = this.#callback!;
     this.#callback = undefined;
-    callback();
+    // Inside this promise, an exception would become a rejection.
+    setImmediate(callback);
   };
 }
