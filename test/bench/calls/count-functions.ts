@@ -29,7 +29,7 @@ export function prepareCounting(side: Side): string {
 }
 
 /** Makes each function, method and accessor of a module evaluate `counter` first. */
-export function withCounter(code: string, counter: string): string {
+function withCounter(code: string, counter: string): string {
   const insertions: [offset: number, text: string][] = [];
   const visit = (node: AnyNode): void => {
     const body = 'params' in node ? node.body : undefined;

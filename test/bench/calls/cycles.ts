@@ -5,6 +5,7 @@ export const AGENT_POLLS = 1;
 /** The first of these. Each thread has its own, because atomic additions would be slow. */
 export const FUNCTION_CALLS = 2;
 const MAX_THREADS = 64;
+/** @public Imported by the code that `prepareCounting` writes. */
 export const OWN_FUNCTION_CALLS = FUNCTION_CALLS + (threadId % MAX_THREADS);
 const KEY = 'bench-cycles';
 
