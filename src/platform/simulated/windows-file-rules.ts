@@ -1,6 +1,13 @@
 import { PlatformError } from '../mod.ts';
 import type { FileNode } from './file-node.ts';
-import type { DirectoryNode, Node } from './simulated-disk.ts';
+
+/** What the rules need of a directory. */
+interface DirectoryNode {
+  readonly kind: 'directory';
+  readonly entries: ReadonlyMap<string, Node>;
+}
+
+type Node = FileNode | DirectoryNode;
 
 const FORBIDDEN_NAME = /[<>:"|?*\\\p{Cc}]|[. ]$|^(con|prn|aux|nul|com[1-9]|lpt[1-9])(\.|$)/iu;
 
