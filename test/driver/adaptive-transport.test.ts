@@ -112,6 +112,18 @@ describe('adaptive congestion control', () => {
     above(adaptive!, fixed!, 'MB/s');
   });
 
+  it('does not slow a sender with long duty cycles', () => {
+    const [adaptive, fixed] = [ADAPTIVE, STATIC].map((options) => {
+      const link = new LongLink({}, { sender: options, receivers: [options] });
+      const [bulk] = link.stream();
+      link.run(0.3);
+      link.keepBusy(link.sender, MS / 2);
+      link.run(1.5);
+      return bulk!.rate;
+    });
+    above(adaptive!, 0.9 * fixed!, 'MB/s');
+  });
+
   it('repairs a lost last message without waiting for the periodic heartbeat', () => {
     const link = new LongLink();
     const [live] = link.stream({ intervalNs: 300 * MS });

@@ -49,14 +49,14 @@ export class LongLink {
     this.world.link(`receiver-${index}`, 'sender').set(faults);
   }
 
-  /** From now on, a driver runs for up to 10 ms, and then waits for up to 60 ms. */
-  keepBusy(driver: SimulatedMediaDriver): void {
+  /** From now on, a driver runs for up to `runNs`, and then waits for up to 60 ms. */
+  keepBusy(driver: SimulatedMediaDriver, runNs: number = 10 * MS): void {
     const random = this.world.random(driver.host.name);
     const pause = (): void => {
       driver.pause();
       this.world.after(random.below(60 * MS), () => {
         driver.resume();
-        this.world.after(random.below(10 * MS), pause);
+        this.world.after(random.below(runNs), pause);
       });
     };
     pause();

@@ -55,7 +55,7 @@ export class PacedTransmitter {
       const { next } = repairs;
       const length = this.resend(next.position, Math.min(next.end - next.position, allowance), next.to);
       repairs.onSent(length, nowNs);
-      pacer.onSent(length);
+      pacer.onResent(length);
     }
     return 0;
   }

@@ -6,6 +6,8 @@ const GAIN = 1.5;
 /** A burst makes up for a thread that wakes this late. */
 const BURST_NS = 2 * MILLISECOND_NS;
 const MIN_BURST_LENGTH = 16 * KIB;
+/** A thread with long duty cycles catches up by as much as a static window would let it send at once. */
+const LATE_BURST_LENGTH = 128 * KIB;
 const MEASUREMENT_INTERVAL_NS = 250 * MILLISECOND_NS;
 /** The round trip is measured again only after this much data, or a NAK. */
 const MEASUREMENT_INTERVAL_LENGTH = 64 * KIB;
@@ -18,6 +20,8 @@ export class Pacer {
   readonly roundTrip: RoundTrip = new RoundTrip();
   private readonly mtuLength: number;
   private tokens: number = 0;
+  /** Whether the last send has probably left data waiting. */
+  private isBacklogged: boolean = false;
   private bytesPerNs: number = 0;
   /** About the bytes that were sent in the last round trip. */
   private inFlightLength: number = 0;
@@ -52,7 +56,11 @@ export class Pacer {
     this.updatedNs = nowNs;
     this.inFlightLength *= baseNs / (baseNs + elapsedNs);
     this.bytesPerNs = (GAIN * Math.max(openLength + this.inFlightLength, MIN_BURST_LENGTH)) / baseNs;
-    const burstLength = Math.max(this.bytesPerNs * BURST_NS, MIN_BURST_LENGTH, 2 * this.mtuLength);
+    const burstLength = Math.max(
+      this.bytesPerNs * BURST_NS,
+      this.isBacklogged ? LATE_BURST_LENGTH : MIN_BURST_LENGTH,
+      2 * this.mtuLength,
+    );
     this.tokens = Math.min(this.tokens + elapsedNs * this.bytesPerNs, burstLength);
     return this.tokens < this.batchLength ? 0 : Math.floor(this.tokens);
   }
@@ -62,6 +70,14 @@ export class Pacer {
     const sentLength = Math.min(length, this.tokens);
     this.tokens -= sentLength;
     this.inFlightLength += sentLength;
+    this.isBacklogged = this.tokens < this.mtuLength || sentLength > MIN_BURST_LENGTH;
+  }
+
+  /** Like `onSent`, for a repair: new data may still wait behind it. */
+  onResent(length: number): void {
+    const { isBacklogged } = this;
+    this.onSent(length);
+    this.isBacklogged ||= isBacklogged;
   }
 
   /** Returns whether to measure the round trip now; called for feedback, so it needs no timer. */
