@@ -1,6 +1,5 @@
 import { AeronEvent } from '../../agrona/internal.ts';
 import { ChannelEndpointStatus, LogBufferDescriptor, SetupFlyweight } from '../../protocol/internal.ts';
-import { isAdaptiveChannel } from '../channel/adaptive-channel.ts';
 import {
   getSubscriptionParams,
   type InferableBoolean,
@@ -17,6 +16,7 @@ import {
 } from '../counters/stream-counters.ts';
 import { initialiseImageLog } from '../logs/log-initialiser.ts';
 import type { RawLog } from '../logs/raw-log.ts';
+import { isAdaptiveChannel } from '../media/adaptive-channel.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import type { ImageRequest } from '../receiver/data-packet-dispatcher.ts';
 import {

@@ -1,6 +1,5 @@
 import type { AtomicCounter } from '../../agrona/internal.ts';
 import { type PublicationMessage, SystemCounterDescriptor } from '../../protocol/internal.ts';
-import { isAdaptiveChannel } from '../channel/adaptive-channel.ts';
 import type { PublicationParams } from '../channel/publication-params.ts';
 import {
   allocateFlowControlReceivers,
@@ -20,6 +19,7 @@ import {
   multicastFlowControlSupplier,
 } from '../flow-control/flow-control-suppliers.ts';
 import type { RawLog } from '../logs/raw-log.ts';
+import { isAdaptiveChannel } from '../media/adaptive-channel.ts';
 import type { SendChannelEndpoint } from '../media/send-channel-endpoint.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import { StaticDelayGenerator } from '../streams/feedback-delay.ts';

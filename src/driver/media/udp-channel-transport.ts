@@ -17,8 +17,8 @@ import {
   SystemCounterDescriptor,
   validateFrame,
 } from '../../protocol/internal.ts';
-import { isAdaptiveChannel } from '../channel/adaptive-channel.ts';
 import type { DriverContext } from '../driver-context.ts';
+import { isAdaptiveChannel } from './adaptive-channel.ts';
 import type { DatagramBatch } from './datagram-batch.ts';
 import { logFrame } from './frame-events.ts';
 import { anyAddress } from './interface-search.ts';

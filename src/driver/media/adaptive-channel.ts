@@ -1,5 +1,5 @@
 import type { DriverContext } from '../driver-context.ts';
-import type { UdpChannel } from '../media/udp-channel.ts';
+import type { UdpChannel } from './udp-channel.ts';
 
 /** A channel with one of these is tuned by its user. */
 const TUNING_PARAMS = ['cc', 'rcv-wnd', 'nak-delay', 'max-resend'] as const;
