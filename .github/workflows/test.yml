@@ -1,4 +1,4 @@
-# The quick suite on every supported platform. The full check, .ci/run, needs Debian and root.
+# The quick suite on Linux and macOS, and a developer's first steps on Windows. The full check, .ci/run, needs Debian and root.
 name: Test
 
 on:
@@ -42,3 +42,33 @@ jobs:
       - name: Fail over between real processes
         if: matrix.shard == 2
         run: npm run tutorial
+
+  windows:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [22, 26]
+    runs-on: windows-2025
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci
+      - run: npm run example
+      - run: npm run example:aeron
+      - run: npm run tutorial
+      - run: npx aeron new ../bank
+      - run: npm install
+        working-directory: ../bank
+      - run: npm test
+        working-directory: ../bank
+      - name: Follow the quick start
+        run: node build/test/platform/dev-story-main.js ../bank 9100
+      - name: Check the platform's contract
+        if: ${{ !cancelled() }}
+        run: node --test build/test/platform/native.test.js build/test/platform/windows-rules-main.js

@@ -6,7 +6,7 @@ import { outputOf, WITHOUT_WINE, Wine } from './wine.ts';
 const LEFT_OUT: readonly string[] = [
   // Windows has no batch calls, so this suite would repeat the other.
   'without batch calls',
-  // Wine 8 reports no ICMP errors. windows-rules-main.ts injects them.
+  // Wine 8 does not report ICMP errors reliably. windows-rules-main.ts injects them.
   'are reported to a connected socket',
   // Wine 8 binds a UDP socket to any address, also for node:dgram.
   'that no interface has',

@@ -8,7 +8,7 @@ import type { Emulation } from './emulate.ts';
 
 /** `.ci/run` installs Node.js, koffi and esbuild for Wine here. */
 const INSTALLED = join(ROOT, '.cache', 'windows');
-export const WINDOWS_MODULES: string = join(INSTALLED, 'node_modules');
+const WINDOWS_MODULES: string = join(INSTALLED, 'node_modules');
 export const WITHOUT_WINE: string | false =
   !existsSync(WINDOWS_MODULES) &&
   !process.env['CI'] &&
@@ -51,6 +51,14 @@ export class Wine implements Emulation, Disposable {
     execFileSync('wine', ['winecfg', '-v', 'win10'], { env: this.env, stdio: 'ignore' });
     writeFileSync(this.node, NODE, { mode: 0o755 });
     mkdirSync(this.home);
+  }
+
+  /** Programs in Go, such as esbuild, need a library that Wine 8 lacks. This one forwards its function to an older equivalent. */
+  addRandomLibrary(): void {
+    const definition = join(this.#prefix, 'random.def');
+    const library = join(this.#prefix, 'drive_c/windows/system32/bcryptprimitives.dll');
+    writeFileSync(definition, 'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n');
+    execFileSync('ld', ['-m', 'i386pep', '--shared', '-e', '0', definition, '-o', library]);
   }
 
   /** Starts a program of `build` in `home`. */
