@@ -6,7 +6,7 @@
  * Elsewhere, backslashes and colons are ordinary characters.
  */
 
-const IS_WINDOWS: boolean = globalThis.process?.platform === 'win32';
+const IS_WINDOWS: boolean = (globalThis as { process?: { platform: string } }).process?.platform === 'win32';
 const VOLUME = /^([a-z]:|\/\/[^/]+\/[^/]+)/i;
 
 /** Replaces the system's separators with '/'. Use it before a path is matched, or stored for other systems. */
