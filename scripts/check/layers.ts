@@ -41,7 +41,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   'platform/traits': { imports: [], access: 'globals' },
   'platform/options': { imports: ['platform'] },
   'platform/guard': { imports: ['platform'], access: 'globals' },
-  'platform/native': { imports: ['platform', 'platform/timers'], access: 'node' },
+  'platform/native': { imports: ['platform', 'platform/timers'], access: 'node', folders: 'windows' },
   'platform/simulated': { imports: ['platform'] },
   agrona: {
     imports: ['sbe', 'platform', 'platform/paths'],

@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import type { Libc } from '../libc.ts';
+import type { Libc } from '../libc-interface.ts';
 import { CURRENT_PROCESS, fail, type Win32, win32 } from './win32.ts';
 
 const { ENOTSUP } = constants.errno;

@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import type { Ffi } from '../ffi.ts';
-import type { Libc } from '../libc.ts';
+import type { Libc } from '../libc-interface.ts';
 import { performanceNow } from '../originals.ts';
 import { errnoOf, fail, INVALID_HANDLE, type Win32 } from './win32.ts';
 import { windows } from './windows.ts';

@@ -1,5 +1,5 @@
 import type { Ffi } from '../ffi.ts';
-import type { Libc } from '../libc.ts';
+import type { Libc } from '../libc-interface.ts';
 import { CURRENT_PROCESS, type Win32 } from './win32.ts';
 
 /** Windows counts ticks of 100 ns since 1601. */
