@@ -9,10 +9,10 @@ const IMAGE = /\.(?:svg|webp)$/;
 const README_PARTS =
   /^# .*?\n\n(?<sentence>.*?)\n\n(?<command>.*?)\n## Example\n\n(?<code>```ts\n.*?\n```)\n\n(?<usage>.*?)\n(?<playground>## .*?)\n!\[.*?\n(?<rest>## .*)$/s;
 
-/** A heading of docs/README.md, with the pages that are listed under it. */
+/** A heading of docs/README.md, with the pages and subheadings that are listed under it. */
 interface Group {
   readonly text: string;
-  readonly items: { readonly text: string; readonly link: string }[];
+  readonly items: (Group | { readonly text: string; readonly link: string })[];
 }
 
 /**
@@ -71,11 +71,17 @@ function onSite(path: string): string {
 
 function groupsOf(index: string): Group[] {
   const groups: Group[] = [];
-  for (const [, heading, text, target] of index.matchAll(/^## (.*)$|^- \[(.+?)\]\(([^):]+\.md)\)/gm)) {
-    if (heading !== undefined) {
-      groups.push({ text: heading, items: [] });
+  let current: Group | undefined;
+  for (const [, level, heading, text, target] of index.matchAll(/^(###?) (.*)$|^- \[(.+?)\]\(([^):]+\.md)\)/gm)) {
+    if (heading === undefined) {
+      current?.items.push({ text: text!.replaceAll('`', ''), link: onSite(join('/docs', target!)) });
+      continue;
+    }
+    current = { text: heading, items: [] };
+    if (level === '##') {
+      groups.push(current);
     } else {
-      groups.at(-1)?.items.push({ text: text!.replaceAll('`', ''), link: onSite(join('/docs', target!)) });
+      groups.at(-1)?.items.push(current);
     }
   }
   return groups;
