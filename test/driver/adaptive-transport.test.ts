@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { GivenDriverOptions } from '../../src/driver/mod.ts';
+import { Aeron } from '../../src/client/mod.ts';
+import { DriverEngine, type GivenDriverOptions } from '../../src/driver/mod.ts';
+import { derivedPlatform } from '../../src/platform/mod.ts';
 import { LongLink, MB, MS, type Reception } from './long-link.ts';
 
 const STATIC: GivenDriverOptions = {};
@@ -151,6 +153,50 @@ describe('adaptive congestion control', () => {
     link.run(1);
     link.run(1);
     above(near!.rate, 2.5, 'MB/s');
+  });
+
+  for (const [what, sender, params] of [
+    ['is static', STATIC, ''],
+    ['has fc=max', ADAPTIVE, '|fc=max'],
+  ] as const) {
+    it(`does not outrun a slower receiver if their sender ${what}`, () => {
+      const link = new LongLink({ ...FAR, queueLength: 200_000 }, { sender, receivers: [ADAPTIVE, ADAPTIVE] });
+      link.setPath({ bandwidth: 1.5 * MB }, 1);
+      const [near, far] = link.stream({ params, term: '1m' });
+      link.run(2);
+      link.run(1);
+      above(far!.rate, 0.9 * near!.rate, 'MB/s');
+    });
+  }
+
+  it('does not request data that a stalled subscriber has no room for', () => {
+    const link = new LongLink({ latencyNs: MS / 10 }, { receivers: [ADAPTIVE, ADAPTIVE] });
+    link.burstCount = 500;
+    const [, stalled] = link.stream({ intervalNs: 60_000 * MS, term: '1m' });
+    stalled!.isStalled = true;
+    below(link.run(1).cost, 1.1, 'bytes per byte');
+    stalled!.isStalled = false;
+    link.run(0.5);
+    assert.equal(stalled!.delaysMs.length, 500);
+  });
+
+  it('wakes a thread for the rest of a paced message of its own client', () => {
+    const { world, receivers } = new LongLink();
+    const channel = 'aeron:udp?endpoint=10.0.0.2:20000|term-length=1m';
+    const process = world.host('member', { addresses: ['10.0.0.9'] }).process('node');
+    const platform = derivedPlatform(process.platform, { workHints: new Map() });
+    const { sharedAgentInvoker: driver } = DriverEngine.launch({ ...ADAPTIVE, platform });
+    process.run(() => driver.invoke());
+    const [own, remote] = [platform, receivers[0]!.host.process('client').platform].map((each) =>
+      Aeron.connectBlocking({ platform: each, useConductorAgentInvoker: true }),
+    );
+    remote!.asyncAddSubscription(channel, 1);
+    const id = own!.asyncAddExclusivePublication(channel, 1);
+    process.run(() => own!.conductorAgentInvoker!.invoke());
+    world.run(530 * MS);
+    assert(own!.getExclusivePublication(id)!.offer(new Uint8Array(20_000)) > 0);
+    while (driver.invoke() > 0) {}
+    below(driver.agent.nextDeadlineNs!() - platform.clock.nanoTime(), 2 * MS, 'sleep in ns');
   });
 
   it('repeats no retransmission for the frequent NAKs of a static receiver', () => {

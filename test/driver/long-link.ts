@@ -17,6 +17,7 @@ export class Reception {
   delaysMs: number[] = [];
   /** In MB/s. */
   rate: number = 0;
+  isStalled: boolean = false;
 
   percentileMs(fraction: number): number {
     return [...this.delaysMs].sort((a, b) => a - b)[Math.floor((this.delaysMs.length - 1) * fraction)]!;
@@ -106,7 +107,7 @@ export class LongLink {
       const sentNs = buffer.getInt64(offset + 8);
       reception.delaysMs.push((this.world.now - sentNs) / MS);
     };
-    run(() => aeron.getSubscription(id)?.poll(onMessage, 100) ?? 0);
+    run(() => (reception.isStalled ? 0 : (aeron.getSubscription(id)?.poll(onMessage, 100) ?? 0)));
     return reception;
   }
 

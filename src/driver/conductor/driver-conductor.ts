@@ -128,10 +128,9 @@ export class DriverConductor implements Agent, ConductorRequests {
       return QUIET_PARK_NS;
     }
     const isBusy =
-      clients.length > localClientCount ||
-      this.#resources.readyImages.ready().some(({ item }) => item.hasGap) ||
-      this.#resources.readyPublications.ready().some(({ item }) => item.isResending);
-    return isBusy ? 0 : QUIET_PARK_NS;
+      clients.length > localClientCount || this.#resources.readyImages.ready().some(({ item }) => item.hasGap);
+    const { sender, cachedNanoClock } = this.#ctx;
+    return isBusy ? 0 : Math.max(0, Math.min(QUIET_PARK_NS, sender.deadlineNs - cachedNanoClock.nanoTime()));
   }
 
   /** The number of clients that wake the driver, and so need no more polling than those in its thread. */

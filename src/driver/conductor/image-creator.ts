@@ -7,6 +7,7 @@ import {
 } from '../channel/subscription-params.ts';
 import { NetworkSubscriptionLink } from '../clients/subscription-link.ts';
 import { validateInitialWindowLength, validateMtuLength } from '../configuration-checks.ts';
+import { AdaptiveCongestionControl } from '../congestion-control/adaptive-congestion-control.ts';
 import { selectCongestionControl } from '../congestion-control/custom-congestion-control.ts';
 import {
   allocatePerImage,
@@ -218,6 +219,9 @@ export class ImageCreator {
           newCounter: (name) => own(allocatePerImage(countersManager, name, scope)),
         }),
       );
+      if (congestionControl instanceof AdaptiveCongestionControl) {
+        congestionControl.mayGrow = !hasGroupSemantics;
+      }
       return new PublicationImage({
         ...request,
         context: ctx,

@@ -30,6 +30,9 @@ export class AdaptiveCongestionControl implements CongestionControl {
   readonly roundTrip: RoundTrip = new RoundTrip();
   /** The total length of the gaps; set by the loss detector. */
   missingLength: number = 0;
+  /** False while the sender may follow the fastest of several receivers, whose large window would leave the others behind. */
+  mayGrow: boolean = true;
+  readonly mtuLength: number;
   private lossyUntilNs: number = Number.NEGATIVE_INFINITY;
   private readonly window: CongestionWindow;
   private readonly initialLength: number;
@@ -49,6 +52,7 @@ export class AdaptiveCongestionControl implements CongestionControl {
   /** @param initialLength at most half a term */
   constructor(initialLength: number, termLength: number, mtuLength: number) {
     this.initialLength = initialLength;
+    this.mtuLength = mtuLength;
     this.maxLength = Math.max(initialLength, Math.min(termLength >> 1, MAX_WINDOW_LENGTH));
     this.window = new CongestionWindow(this.roundTrip, initialLength, this.maxLength, mtuLength);
     this.peakLength = initialLength;
@@ -101,7 +105,7 @@ export class AdaptiveCongestionControl implements CongestionControl {
 
   onTrackRebuild(_nowNs: number, consumedPosition: number, lastSmPosition: number, hwmPosition: number): number {
     this.hwmPosition = hwmPosition;
-    if (!this.roundTrip.isDistant) {
+    if (!this.roundTrip.isDistant || !this.mayGrow) {
       this.offeredLength = this.initialLength;
       return this.initialLength;
     }

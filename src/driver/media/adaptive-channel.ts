@@ -9,6 +9,7 @@ export function isAdaptiveChannel({ congestionControlSupplier }: DriverContext, 
   return (
     congestionControlSupplier === 'adaptive' &&
     !udpChannel.isMulticast &&
+    udpChannel.channelUri.get('fc')?.startsWith('max') !== true &&
     TUNING_PARAMS.every((name) => udpChannel.channelUri.get(name) === undefined)
   );
 }

@@ -254,6 +254,7 @@ export class DataPacketDispatcher implements DataFrameSink {
     if ((HeaderFlyweight.flags(buffer, offset) & RttMeasurementFlyweight.REPLY_FLAG) !== 0) {
       const controlAddress = this.channelEndpoint.controlAddressFor(transportIndex, source);
       this.channelEndpoint.replyToRttMeasurement(transportIndex, controlAddress, buffer, offset);
+      image.onRttRequest();
     } else {
       image.onRttMeasurement(buffer, offset, source);
     }

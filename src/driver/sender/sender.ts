@@ -70,6 +70,15 @@ export class Sender implements Agent {
     this.reResolutionDeadlineNs = nowNs + this.context.reResolutionCheckIntervalNs;
   }
 
+  /** The earliest `StreamSender.timerDeadlineNs`. A publication that has one does not rest. */
+  get deadlineNs(): number {
+    let deadlineNs = Number.POSITIVE_INFINITY;
+    for (const { item } of this.readySet.ready()) {
+      deadlineNs = Math.min(deadlineNs, item.timerDeadlineNs);
+    }
+    return deadlineNs;
+  }
+
   /** Whether every publication rests. */
   get isDrained(): boolean {
     return this.readySet.ready().length === 0;

@@ -53,19 +53,24 @@ export class GapTracker {
     return gaps.length > 0 ? gaps[0]!.start : start;
   }
 
-  /** Requests the gaps that are due. Returns the number of NAKs. */
-  request(nowNs: number): number {
+  /**
+   * Requests the gaps that are due. Returns the number of NAKs.
+   * @param limit the position beyond which the image would drop a datagram, until its subscribers have read more
+   */
+  request(nowNs: number, limit: number): number {
     const { gaps } = this;
     let count = 0;
     this.deadlineNs = Number.POSITIVE_INFINITY;
     for (let i = 0; i < gaps.length; i++) {
       const gap = gaps[i]!;
-      if (nowNs >= this.dueNs(gap) && this.frameLengthAt(gap.start) <= 0) {
+      const room = limit - gap.start;
+      const fits = room >= Math.min(gap.end - gap.start, this.control.mtuLength);
+      if (fits && nowNs >= this.dueNs(gap) && this.frameLengthAt(gap.start) <= 0) {
         this.split(i);
         const isFirst = gap.requestedNs === undefined;
         gap.requestedNs = nowNs;
         this.control.onNak(nowNs, isFirst ? gap.end - gap.start : 0);
-        this.onNak(gap.start, gap.end - gap.start, isFirst);
+        this.onNak(gap.start, Math.min(gap.end - gap.start, room), isFirst);
         count++;
       }
       this.deadlineNs = Math.min(this.deadlineNs, this.dueNs(gap));

@@ -72,11 +72,6 @@ export class LossRecovery {
     return this.detector.lossFound;
   }
 
-  /** While there is a gap: the time at which the next NAK is due. Upstream's delays are too short to sleep for. */
-  get deadlineNs(): number {
-    return this.tracker?.deadlineNs ?? Number.NEGATIVE_INFINITY;
-  }
-
   /** Searches for a gap from `position` to the end of its term. Returns the position up to which there are none. */
   search(position: number, nowNs: number): number {
     if (this.tracker !== undefined) {
@@ -96,9 +91,9 @@ export class LossRecovery {
   }
 
   /** Requests the data that the last search found missing, or fills the gap. Returns the number of gaps. */
-  recover(nowNs: number): number {
+  recover(nowNs: number, limit: number): number {
     if (this.tracker !== undefined) {
-      return nowNs < this.tracker.deadlineNs || this.log.isRevoked ? 0 : this.tracker.request(nowNs);
+      return nowNs < this.tracker.deadlineNs || this.log.isRevoked ? 0 : this.tracker.request(nowNs, limit);
     }
     if (!this.hasGap || this.log.isRevoked) {
       return 0;

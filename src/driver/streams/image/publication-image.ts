@@ -196,11 +196,6 @@ export class PublicationImage implements Stream {
     return this.currentState === 'ACTIVE' && this.log.rebuilt < this.log.hwm;
   }
 
-  /** While `hasGap`: the time at which `trackRebuild` and `sendFeedback` are needed without a hint. */
-  get nakDeadlineNs(): number {
-    return this.lossRecovery.deadlineNs;
-  }
-
   get isAcceptingSubscribers(): boolean {
     const { currentState } = this;
     return (
@@ -396,12 +391,23 @@ export class PublicationImage implements Stream {
       this.sources.updateActiveTransportCount();
       workCount++;
     }
-    return workCount + (isActive ? this.lossRecovery.recover(nowNs) : 0) + this.measureRtt(nowNs);
+    return (
+      workCount +
+      (isActive ? this.lossRecovery.recover(nowNs, this.statusMessages.sentPosition + this.termLength / 2) : 0) +
+      this.measureRtt(nowNs)
+    );
   }
 
   /** Repeats the last status message, for the notes of a stand-in. */
   repeatStatusMessage(): void {
     this.statusMessages.repeat();
+  }
+
+  /** Called when a sender measures the round trip, which only adaptive ones do. */
+  onRttRequest(): void {
+    if (this.adaptive !== undefined) {
+      this.adaptive.mayGrow = true;
+    }
   }
 
   /** Processes the reply to an RTT measurement. */

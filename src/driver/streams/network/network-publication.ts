@@ -96,11 +96,6 @@ export class NetworkPublication implements Stream {
     return this.refCount === 0 && this.streamSender.hasReceivers;
   }
 
-  /** Whether a receiver has recently requested lost data. */
-  get isResending(): boolean {
-    return this.streamSender.isResending;
-  }
-
   /** The time until which `updatePublisherLimit` has nothing to do without a hint. */
   get idleUntilNs(): number {
     return this.isLimitSettled ? this.streamSender.idleUntilNs : Number.NEGATIVE_INFINITY;

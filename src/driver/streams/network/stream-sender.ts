@@ -224,13 +224,14 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   }
 
   get isResending(): boolean {
-    return (
-      this.retransmitHandler.isActive || (this.paced !== undefined && this.timerDeadlineNs < Number.POSITIVE_INFINITY)
-    );
+    return this.timerDeadlineNs < Number.POSITIVE_INFINITY;
   }
 
   /** The time at which `send` has paced data, a repair or an early heartbeat to send; Infinity when there is none. */
   get timerDeadlineNs(): number {
+    if (this.retransmitHandler.isActive) {
+      return 0;
+    }
     const deadlineNs = this.paced?.deadlineNs ?? Number.POSITIVE_INFINITY;
     return this.isTailUnannounced ? Math.min(deadlineNs, this.heartbeatDeadlineNs) : deadlineNs;
   }
