@@ -110,13 +110,13 @@ export class Followership {
   }
 
   /**
-   * A committed position is only a sign of life, and each one wakes the leader. Once a heartbeat is late, the messages also find
+   * The leader's own commit position is only a sign of life, and each one wakes the leader. Once a heartbeat is late, the messages also find
    * out whether the leader's port is closed.
    */
   #repeatIntervalNs(position: number, isCatchup: boolean): number {
-    const { commitPosition, config } = this.#state;
+    const { config, tenure } = this.#state;
     const intervalNs = config.leaderHeartbeatIntervalNs;
-    if (isCatchup || position > commitPosition || this.isLeaderSilent(intervalNs)) {
+    if (isCatchup || position !== tenure?.commitPosition || this.isLeaderSilent(intervalNs)) {
       return intervalNs;
     }
     return config.leaderHeartbeatTimeoutNs < SECOND_NS ? intervalNs : Math.max(intervalNs, IDLE_INTERVAL_NS);
