@@ -9,13 +9,7 @@ import {
   SendQueue,
   Wait,
 } from '../../client/internal.ts';
-import {
-  type Doorbell,
-  type DriverBell,
-  defaultPlatform,
-  type Platform,
-  type ScheduledCall,
-} from '../../platform/mod.ts';
+import { type DriverBell, defaultPlatform, type Platform, type ScheduledCall } from '../../platform/mod.ts';
 import { AdminResponseCode, EventCode } from '../codecs/mod.ts';
 import { ClusterError, isResponseEgress } from '../protocol/mod.ts';
 import { AeronCluster, type ConnectHints, FRAGMENT_LIMIT, SessionState } from './aeron-cluster.ts';
@@ -95,7 +89,6 @@ export class ClusterClient {
   readonly #idle: EventLoopIdle;
   /** Set if the driver relies on this client to wake it. */
   readonly #driverBell: DriverBell | undefined;
-  readonly #doorbell: Doorbell | undefined;
   #polledImages: readonly unknown[] = [];
   #next: ScheduledCall | undefined;
   readonly #sendQueue: SendQueue;
@@ -109,7 +102,6 @@ export class ClusterClient {
     this.#sendQueue = new SendQueue(this.#platform, session.ingressPublication?.doorbell);
     const driverBell = session.ingressPublication?.doorbell?.driver;
     this.#driverBell = driverBell?.isRegistered(session.aeron.clientId) ? driverBell : undefined;
-    this.#doorbell = session.egressSubscription.doorbell;
     this.#inbox = inbox;
     this.#keepAliveIntervalNs = keepAliveIntervalNs;
     this.#lastSentNs = this.#nowNs;
@@ -350,7 +342,7 @@ export class ClusterClient {
     }
     this.#idle.isAtRest = this.#driverBell !== undefined && this.#isSteady && !this.session.isPaused;
     const egress = this.session.egressSubscription;
-    const bell = this.#doorbell;
+    const bell = egress.doorbell;
     this.#polledImages = egress.images;
     this.#next =
       bell?.rest !== undefined && this.#idle.isAtRest && !egress.hasUnread
@@ -467,7 +459,7 @@ export class ClusterClient {
       if (this.#idle.isSleepingLonger) {
         this.#next?.cancel();
         this.#idle.listenAgain();
-        this.#next = this.#idle.next(this.#run, this.#doorbell);
+        this.#next = this.#idle.next(this.#run, this.session.egressSubscription.doorbell);
       }
     }
     return position;
