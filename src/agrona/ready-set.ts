@@ -10,7 +10,7 @@ export class WorkHint {
   /** The places of the stream in ready sets. */
   entries: ReadyEntry<unknown>[] = [];
   /** Whether any of them may be resting. */
-  private isAwaited: boolean = false;
+  isAwaited: boolean = false;
   /** The same for those that read the data. */
   private isDataAwaited: boolean = false;
 

@@ -30,6 +30,9 @@ export interface Declarations {
 const PRELUDE = `type Fits<Wanted, Given extends Wanted> = Given;
 ${['Was', 'Now'].map(strictAliases).join('')}`;
 
+/** Classes that signatures name, but no entry point exports. Programs can only pass on instances of the current version. */
+const UNEXPORTED_CLASSES = { WorkHint: 'agrona/ready-set', FileNode: 'platform/simulated/file-node' };
+
 function strictAliases(side: string): string {
   return `type Member${side}<M> = M extends (...args: infer A) => infer R ? (...args: A) => R : M;
     type Strict${side}<T> = { [K in keyof T]: Member${side}<T[K]> };`;
@@ -58,6 +61,10 @@ export function changedTypes(
         was.set(path, withChecks(was.get(path)!, name, `import { ${exported} as ${name} } from '${from}';`));
       }
     }
+  }
+  for (const [name, module] of Object.entries(UNEXPORTED_CLASSES)) {
+    const path = `${module}.d.ts`;
+    was.set(path, withChecks(was.get(path)!, name, `import { ${name} } from '${join(work, 'now', module)}.js';`));
   }
   write(join(work, 'was'), was);
   write(join(work, 'now'), new Map([...read(current)].map(([path, text]) => [path, change(text)])));
