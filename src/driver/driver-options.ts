@@ -625,7 +625,6 @@ export const DRIVER_OPTIONS = defineOptions({
     [
       'static',
       'cubic',
-      'adaptive',
       'io.aeron.driver.DefaultCongestionControlSupplier',
       'io.aeron.driver.ext.CubicCongestionControlSupplier',
       'default',
@@ -639,10 +638,16 @@ export const DRIVER_OPTIONS = defineOptions({
       description:
         'Congestion control of channels without `cc=`: how far a sender may be ahead of the subscribers. `static`: ' +
         'always by `initialWindowLength`. `cubic`: by less after data was lost, as with TCP, so that other traffic ' +
-        'keeps its share. `adaptive`: the window, the timing of NAKs and the pace of sending follow the measured path; ' +
-        'the default of members, standbys and their clients.',
+        'keeps its share.',
     },
   ),
+  adaptiveCongestionControl: Option.boolean({
+    property: 'aeron.congestion.control.adaptive',
+    default: false,
+    description:
+      'Let the window, the timing of NAKs and the pace of sending follow the measured path, in place of ' +
+      '`congestionControlSupplier`. Members, standbys and their clients turn this on by default.',
+  }),
   cubicMeasureRtt: Option.boolean({
     property: 'aeron.CubicCongestionControl.measureRtt',
     default: false,

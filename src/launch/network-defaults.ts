@@ -4,6 +4,7 @@ import type { Platform } from '../platform/mod.ts';
 
 /** The options that adaptive congestion control would override. The table of all options would load the driver into this thread. */
 const TUNING: ReadonlyArray<readonly [name: keyof GivenDriverOptions, property: string]> = [
+  ['adaptiveCongestionControl', 'aeron.congestion.control.adaptive'],
   ['congestionControlSupplier', 'aeron.CongestionControl.supplier'],
   ['initialWindowLength', 'aeron.rcv.initial.window.length'],
   ['nakUnicastDelayNs', 'aeron.nak.unicast.delay'],
@@ -20,12 +21,12 @@ export function withNetworkDefaults(options: GivenDriverOptions, { environment }
   const isTuned = TUNING.some(
     ([name, property]) => options[name] !== undefined || environment.get(Option.variableOf(property)),
   );
-  return isTuned ? options : { ...options, congestionControlSupplier: 'adaptive' };
+  return isTuned ? options : { ...options, adaptiveCongestionControl: true };
 }
 
 /** Returns the `catchupChannel` for a driver, or undefined to leave it alone. Upstream's default selects `cc=cubic`. */
 export function catchupChannelFor(driver: GivenDriverOptions, { environment }: Platform): string | undefined {
   const read = (property: string): string | undefined => environment.get(Option.variableOf(property));
-  const isAdaptive = (driver.congestionControlSupplier ?? read('aeron.CongestionControl.supplier')) === 'adaptive';
+  const isAdaptive = driver.adaptiveCongestionControl ?? read('aeron.congestion.control.adaptive') === 'true';
   return isAdaptive && !read('aeron.cluster.backup.catchup.channel') ? 'aeron:udp?alias=backup' : undefined;
 }

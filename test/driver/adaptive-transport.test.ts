@@ -6,7 +6,7 @@ import { derivedPlatform } from '../../src/platform/mod.ts';
 import { LongLink, MB, MS, type Reception } from './long-link.ts';
 
 const STATIC: GivenDriverOptions = {};
-const ADAPTIVE: GivenDriverOptions = { congestionControlSupplier: 'adaptive' };
+const ADAPTIVE: GivenDriverOptions = { adaptiveCongestionControl: true };
 /** A static window carries 1.3 MB/s here. A long round trip needs a large window with few datagrams to simulate. */
 const FAR = { latencyNs: 50 * MS, bandwidth: 4 * MB };
 

@@ -10,7 +10,7 @@ export const MS = 1_000_000;
 export const MB = 1_000_000;
 const FRAME_LENGTH = 1408;
 const LINUX_RMEM_MAX = 212_992;
-const ADAPTIVE: GivenDriverOptions = { congestionControlSupplier: 'adaptive' };
+const ADAPTIVE: GivenDriverOptions = { adaptiveCongestionControl: true };
 
 /** What one subscriber has received since the start of the last `run`. */
 export class Reception {

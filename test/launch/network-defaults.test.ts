@@ -11,7 +11,7 @@ function platformWith(variables: Record<string, string>): Platform {
 
 it('drivers and their backup channels adapt to the network by default', () => {
   const driver = withNetworkDefaults({}, platformWith({}));
-  assert.equal(driver.congestionControlSupplier, 'adaptive');
+  assert.equal(driver.adaptiveCongestionControl, true);
   assert.equal(catchupChannelFor(driver, platformWith({})), 'aeron:udp?alias=backup');
   assert.equal(
     catchupChannelFor(driver, platformWith({ AERON_CLUSTER_BACKUP_CATCHUP_CHANNEL: 'aeron:udp' })),
@@ -22,7 +22,7 @@ it('drivers and their backup channels adapt to the network by default', () => {
 
 it('any option or variable for windows, NAKs or retransmissions keeps its effect', () => {
   const tuning = Object.entries(DRIVER_OPTIONS).filter(([name]) =>
-    /^(nak|retransmit|maxResend|initialWindow|congestionControlSupplier)/.test(name),
+    /^(adaptive|nak|retransmit|maxResend|initialWindow|congestionControlSupplier)/.test(name),
   );
   assert(tuning.length > 0);
   for (const [name, { variables }] of tuning) {

@@ -5,9 +5,9 @@ import type { UdpChannel } from './udp-channel.ts';
 const TUNING_PARAMS = ['cc', 'rcv-wnd', 'nak-delay', 'max-resend'] as const;
 
 /** Whether the streams of a channel adapt to the path, unless their peer has a loopback address. */
-export function isAdaptiveChannel({ congestionControlSupplier }: DriverContext, udpChannel: UdpChannel): boolean {
+export function isAdaptiveChannel({ adaptiveCongestionControl }: DriverContext, udpChannel: UdpChannel): boolean {
   return (
-    congestionControlSupplier === 'adaptive' &&
+    adaptiveCongestionControl &&
     !udpChannel.isMulticast &&
     udpChannel.channelUri.get('fc')?.startsWith('max') !== true &&
     TUNING_PARAMS.every((name) => udpChannel.channelUri.get(name) === undefined)
