@@ -1,13 +1,16 @@
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
+import { uninterrupted } from '../../../src/platform/native/thread.ts';
 
 /** The real C library below the macOS layer. Addresses are numbers. */
-export const ffi = createRequire(`${process.env.AERON_CHECKOUT}/`)(`@koromix/koffi-linux-${process.arch}`);
-export const library = ffi.load(null);
-export const errno = new Int32Array(ffi.view(library.func('uintptr_t __errno_location()')(), 4));
+export const ffi = uninterrupted(() =>
+  createRequire(`${process.env.AERON_CHECKOUT}/`)(`@koromix/koffi-linux-${process.arch}`),
+);
+export const library = uninterrupted(() => ffi.load(null));
+export const errno = new Int32Array(uninterrupted(() => ffi.view(library.func('uintptr_t __errno_location()')(), 4)));
 export const LINUX_ERRNO: Readonly<Record<string, number>> = { ...constants.errno, EHOSTDOWN: 112 };
 
-export const linux = {
+export const linux = uninterrupted(() => ({
   bind: library.func('int bind(int, void *, uint32_t)'),
   fallocate: library.func('int fallocate(int, int, int64_t, int64_t)'),
   fcntl: library.func('int fcntl(int, int, int)'),
@@ -16,10 +19,10 @@ export const linux = {
   getsockopt: library.func('int getsockopt(int, int, int, void *, void *)'),
   munmap: library.func('int munmap(uintptr_t, size_t)'),
   setsockopt: library.func('int setsockopt(int, int, int, void *, uint32_t)'),
-};
+}));
 
-const copyIn = library.func('uintptr_t memcpy(void *, uintptr_t, size_t)');
-const copyOut = library.func('uintptr_t memcpy(uintptr_t, void *, size_t)');
+const copyIn = uninterrupted(() => library.func('uintptr_t memcpy(void *, uintptr_t, size_t)'));
+const copyOut = uninterrupted(() => library.func('uintptr_t memcpy(uintptr_t, void *, size_t)'));
 
 /** Copies, because Node.js keeps each view of foreign memory until the event loop runs. */
 export function read(address: number | bigint, length: number): Buffer {
