@@ -7,7 +7,7 @@ const TAILS: readonly string[] = ['', 'a', 'a b\\c', 'a/b\\', '.\\a\\\\b', '..\\
 
 describe('paths', () => {
   it('resolve as in node:path on Windows', () => {
-    for (const base of ['C:\\Users\\Ada L', 'C:\\', '\\\\server\\share\\home']) {
+    for (const base of ['C:\\Users\\Ada L', 'C:\\', '\\\\server\\share\\base']) {
       for (const path of ['', '\\', '/', 'D:\\', 'D:/', '\\\\nas\\data\\'].flatMap((root) =>
         TAILS.map((tail) => root + tail),
       )) {
@@ -21,10 +21,10 @@ describe('paths', () => {
   });
 
   it('have one spelling on Windows', () => {
-    for (const path of ['c:\\home\\a', 'C:a', '\\\\?\\C:\\home\\a', '/home/a/']) {
+    for (const path of ['c:\\base\\a', 'C:a', '\\\\?\\C:\\base\\a', '/base/a/']) {
       assert.equal(
-        anchorPath(path, () => 'c:\\home', true),
-        'C:/home/a',
+        anchorPath(path, () => 'c:\\base', true),
+        'C:/base/a',
       );
     }
     assert.equal(withSlashes('\\\\?\\UNC\\nas\\data\\a', true), '//nas/data/a');
@@ -33,8 +33,8 @@ describe('paths', () => {
   it('keep backslashes, colons and the meaning of .. on other systems', () => {
     for (const path of [...TAILS, 'C:\\a', '//a/b/..']) {
       assert.equal(
-        resolvePath(path, () => '/home', false),
-        posix.resolve('/home', path),
+        resolvePath(path, () => '/base', false),
+        posix.resolve('/base', path),
       );
     }
     assert.equal(anchorPath('/link/../a/', assert.fail, false), '/link/../a');
