@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, ftruncateSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, describe, it, mock } from 'node:test';
+import { after, before, describe, it, mock } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { type Platform, PlatformError, SocketAddress } from '../../src/platform/mod.ts';
@@ -50,7 +50,10 @@ for (const [name, makePlatform] of [
 
 describe('the native platform', () => {
   const platform = nativePlatform();
-  const scratchDirectory = makeScratchDirectory(platform);
+  let scratchDirectory: string;
+  before(() => {
+    scratchDirectory = makeScratchDirectory(platform);
+  });
   after(() => rmSync(scratchDirectory, { recursive: true, force: true }));
 
   it('has one instance for each thread', () => {
