@@ -36,10 +36,12 @@ export class MemberProcesses {
   ): Promise<void> {
     const args = [String(member), this.members.slice(0, Math.max(member + 1, this.listed)).join(), this.dir];
     const variables = { AERON_EVENT_CLUSTER_LOG: 'ROLE_CHANGE', ...environment };
+    let driverDir: string | undefined;
+    // Clean-ups run in reverse order, and a running member would create new files.
+    this.#place.undoWhateverHappens(() => driverDir && rmSync(driverDir, { recursive: true, force: true }));
     const started = this.#place.node(`test/kit/${program}.js`, args, variables, node);
     this.processes[member] = started;
-    const line = await started.line(/^started with/, PATIENCE_MS);
-    this.#place.undoWhateverHappens(() => rmSync(line.split(' ').at(-1)!, { recursive: true, force: true }));
+    driverDir = (await started.line(/^started with/, PATIENCE_MS)).split(' ').at(-1);
   }
 
   /** Lets the leader take a snapshot, and waits until it has. */
