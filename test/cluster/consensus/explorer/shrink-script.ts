@@ -10,9 +10,13 @@ export function failureOf(lines: readonly string[]): Error | undefined {
   }
 }
 
+/** The first line of the message, without its numbers. */
+export function ruleOf(error: Error | undefined): string | undefined {
+  return error?.message.replace(/-?\d+|\n.*/gs, '');
+}
+
 /** Removes ever smaller parts of a failing script, as long as it breaks the same rule. Its first line stays. */
 export function shrinkScript(script: readonly string[], failure: Error): string[] {
-  const ruleOf = (error: Error | undefined) => error?.message.replace(/-?\d+|\n.*/gs, '');
   let lines = [...script];
   for (let before = Infinity; lines.length < before; ) {
     before = lines.length;
