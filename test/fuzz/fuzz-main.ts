@@ -78,7 +78,7 @@ async function main(): Promise<number> {
       endMs: values.runs === undefined ? Date.now() + shareMs : Number.POSITIVE_INFINITY,
       keeps: values.keep,
     });
-    console.log(`${target}: ${runs} inputs, of which ${corpusLength} reach all code that was reached`);
+    console.log(`${target}: ${runs} inputs, of which ${corpusLength} were kept for reaching new code`);
     if (finding !== undefined) {
       findings++;
       console.log(

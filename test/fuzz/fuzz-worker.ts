@@ -34,7 +34,7 @@ function fuzz({ target: name, seed, runs, endMs, keeps, current }: FuzzOrders): 
   });
   let finding: Finding | undefined = fuzzer.learn([...target.examples(), ...readCorpus(name)]);
   while (finding === undefined && fuzzer.runs < runs && Date.now() < endMs) {
-    finding = fuzzer.search();
+    finding = fuzzer.search(keeps ? undefined : runs);
   }
   if (keeps && finding === undefined) {
     fuzzer.tidy();

@@ -67,8 +67,11 @@ export class Fuzzer {
     return undefined;
   }
 
-  /** Makes some inputs and reads them. */
-  search(): Finding | undefined {
+  /**
+   * Makes some inputs and reads them.
+   * @param lastRun after this many runs, nothing uses the corpus. Finding out which input reached new code is most of the work.
+   */
+  search(lastRun: number = Number.POSITIVE_INFINITY): Finding | undefined {
     const inputs = Array.from({ length: BATCH }, () => mutate(this.#random, this.#known(), this.#known(), this.#words));
     for (const input of inputs) {
       const finding = this.#read(input);
@@ -76,7 +79,7 @@ export class Fuzzer {
         return this.#minimised(finding);
       }
     }
-    return this.#coverage.hasNew(false) ? this.learn(inputs) : undefined;
+    return this.runs < lastRun && this.#coverage.hasNew(false) ? this.learn(inputs) : undefined;
   }
 
   /** Drops inputs that reach nothing that shorter ones do not reach. */
