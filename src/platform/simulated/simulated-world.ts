@@ -13,8 +13,6 @@ const DEFAULT_START_EPOCH_MS = 1_767_225_600_000;
 const ADDRESS_ALIGNMENT = 4096;
 /** How many times pending promises may continue between two rounds. */
 const MICROTASK_TURNS = 20;
-/** Each turn waits for this. A plain value would make one more promise for each. */
-const SETTLED = Promise.resolve();
 
 export interface WorldOptions {
   /** The seed of everything random in the world. */
@@ -278,8 +276,10 @@ export class SimulatedWorld {
   }
 }
 
-async function turns(): Promise<void> {
-  for (let i = 0; i < MICROTASK_TURNS; i++) {
-    await SETTLED;
-  }
+/** Resolving with a thenable takes a turn and, unlike `await`, makes no promise that a test runner would have to follow. */
+function turns(): Promise<unknown> {
+  let left = MICROTASK_TURNS;
+  // biome-ignore lint/suspicious/noThenProperty: see above
+  const turn = { then: (resolve: (next: unknown) => void): void => resolve(--left > 0 ? turn : undefined) };
+  return Promise.resolve<unknown>(turn);
 }
