@@ -47,7 +47,10 @@ const OWN_PROCESS: Readonly<Record<string, string>> = {
 
 /** A slow test that has any of this, or whose helpers have, is not a pure simulation. */
 const REAL =
-  /'node:(child_process|worker_threads|dgram|net|https?)'|\/ports\.ts'|\/native\/|process\.env\[.+\] =|^(before|after)(Each)?\(/m;
+  /'node:(child_process|worker_threads|dgram|net|https?)'|\/ports\.ts'|\/native\/|process\.env\[.+\] = |^(before|after)(Each)?\(/m;
+
+/** These helpers import the native platform, but start nothing with it. */
+const HARMLESS = /^test\/(security\/(keys|capture)|cluster\/consensus\/core\/core-peers)\.ts$/;
 
 /**
  * Returns the groups, longest first. The quick files of a module share processes, and so do all slow simulations, because loading
@@ -92,7 +95,7 @@ function sharingKey(name: string, sources: Sources): string {
     case 'quick':
       return OWN_PROCESS[module]?.split(' ').includes(rest.join('/')) ? name : `${module}/`;
     case 'slow': {
-      const helpers = [...sources.usedBy(name)].filter((path) => !path.startsWith('src/'));
+      const helpers = [...sources.usedBy(name)].filter((path) => !path.startsWith('src/') && !HARMLESS.test(path));
       return helpers.some((path) => REAL.test(sources.textOf(path))) ? name : 'simulations/';
     }
     case 'browser':

@@ -34,8 +34,9 @@ const ONLY_WITH_ALL: readonly RegExp[] = [
   /^(security\/(suites|processes)|launch\/(verify-determinism|node)|observe\/explain\/situations)\.slow$/,
   /^(cli\/transfer\/processes|playground\/play|samples\/shop-payments|cluster\/consensus\/(extension|missing-files))\.slow$/,
   /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention|standby))\.slow$/,
-  /^package\/(samples|template-from-git|deployment\/(systemd|compose|kubernetes.*|matrix-.*))$/,
+  /^package\/(samples|template-from-git|deployment\/(systemd|compose|buildah|kubernetes.*|matrix-.*))$/,
   /^package\/upgrade\/\w+-(shop|ledger)\.slow$/,
+  /^(browser\/(shop|grid)|(cli\/(remote-reading|history)|launch\/components)\.slow)$/,
   /^ci\/other-mutants$/,
   /^platform\/emulation\/windows-all-/,
 ];
@@ -68,7 +69,9 @@ export function isInDefaultCi(name: string): boolean {
 
 /** The runs of a test in CI. */
 export function ciRunsOf(name: string): TestRun[] {
-  const nodes = new Set([['slow', 'ci'].includes(suiteOf(name)) ? NEWEST_NODE : undefined]);
+  // That test compares its own version with the newest.
+  const isOnNewest = ['slow', 'ci'].includes(suiteOf(name)) && name !== 'ci/same-run';
+  const nodes = new Set([isOnNewest ? NEWEST_NODE : undefined]);
   for (const [node, pattern] of REPEATED) {
     if (pattern.test(name)) {
       nodes.add(node);
