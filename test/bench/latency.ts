@@ -4,7 +4,7 @@ import type { Stage } from '../interop/stage.ts';
 import { type Calls, type Phase, runPhase } from './calls/phase.ts';
 import { floor, kits, type Processes, startEcho } from './calls/processes.ts';
 import { request } from './calls/requests.ts';
-import { trackCpuTime } from './calls/scheduler.ts';
+import { HAS_SCHEDULER_COUNTS, trackCpuTime, trackScheduling } from './calls/scheduler.ts';
 import { FLOOR, type System, selectSystems } from './calls/systems.ts';
 import { type Benchmark, inTurn } from './compare.ts';
 import type { Measure, Side } from './measurement.ts';
@@ -24,16 +24,27 @@ const LIGHT_RATE = 100;
 /** For the start of a system and its first commands. */
 const START_LIMIT_SECONDS: number = 100;
 
-/** `base` is the floor's value that a row is divided by. The floor does nothing when idle, so shares have no ratio. */
-const ROWS: readonly { readonly title: string; readonly key: string; readonly base?: string }[] = [
+interface Row {
+  readonly title: string;
+  readonly key: string;
+  /** The floor's value that the row is divided by. The floor does nothing when idle, so shares have no ratio. */
+  readonly base?: string;
+  /** Shows the lowest and the highest round instead of the median. */
+  readonly isRange?: boolean;
+}
+
+const ROWS: readonly Row[] = [
   { title: 'Durable command, p50', key: 'p50', base: 'p50' },
-  { title: 'The same, p99', key: 'p99', base: 'p99' },
+  { title: 'Range of the rounds', key: 'p50', isRange: true },
+  { title: 'Durable command, p99', key: 'p99', base: 'p99' },
   { title: 'CPU time of the members per command', key: 'cpu', base: 'cpu' },
   { title: 'Query, p50', key: 'query-p50', base: 'query-p50' },
+  { title: 'Range of the rounds', key: 'query-p50', isRange: true },
   { title: 'CPU time of the members per query', key: 'query-cpu', base: 'query-cpu' },
   { title: `First ${COLD_COMMANDS} commands, p99 (× the warm floor)`, key: 'cold-p99', base: 'p99' },
   { title: 'Share of a core per member, idle', key: 'idle-share' },
   { title: `The same at ${LIGHT_RATE} commands/s`, key: 'light-share' },
+  { title: 'Wake-ups per second and member, idle', key: 'idle-wake-ups' },
 ];
 
 /** Running members with a connected client. */
@@ -77,19 +88,28 @@ export const latency: Benchmark = {
     onResult({ name: NAME, sides: Object.fromEntries(completed) });
     return failed;
   },
-  heading: (sides) => headingOf(['median (range), × floor', ...sides]),
+  heading: (sides) => headingOf(['median (× floor)', ...sides]),
   rows: ({ sides }) =>
-    ROWS.map(({ title, key, base }) => {
-      const ofFloor = base === undefined ? [] : sortedValues(sides[FLOOR]!, base);
-      const cells = Object.entries(sides).map(([name, rounds]) => {
-        const values = sortedValues(rounds, key);
-        const ratio =
-          name === FLOOR || ofFloor.length === 0 ? '' : `, ${(median(values) / median(ofFloor)).toFixed(2)} ×`;
-        return values.length === 0 ? 'n/a' : spread(key, values) + ratio;
-      });
-      return rowOf([title, ...cells]);
+    ROWS.map((row) => {
+      const cells = Object.entries(sides).map(([name, rounds]) =>
+        cellOf(row, rounds, name === FLOOR ? [] : sides[FLOOR]!),
+      );
+      return rowOf([row.title, ...cells]);
     }).join('\n'),
 };
+
+function cellOf({ key, base, isRange }: Row, rounds: readonly Measure[], floorRounds: readonly Measure[]): string {
+  const show = (value: number): string => (key === 'idle-wake-ups' ? value.toFixed(0) : spread(key, [value]));
+  const values = sortedValues(rounds, key);
+  if (values.length === 0) {
+    return 'n/a';
+  }
+  if (isRange) {
+    return `${show(values[0]!)} to ${show(values.at(-1)!)}`;
+  }
+  const ofFloor = base === undefined ? [] : sortedValues(floorRounds, base);
+  return show(median(values)) + (ofFloor.length === 0 ? '' : ` (${(median(values) / median(ofFloor)).toFixed(1)} ×)`);
+}
 
 /** One side alone is measured without the other systems. */
 function candidates(sides: readonly Side[]): Candidate[] {
@@ -176,6 +196,10 @@ async function measure({ run, pids, hasQueries }: Target, seconds: number): Prom
   }
   result['light-share'] = await shareDuring(() => run({ kind: 'command', rate: LIGHT_RATE, seconds }));
   await sleep(seconds * 250);
+  const scheduled = HAS_SCHEDULER_COUNTS ? trackScheduling(pids()) : undefined;
   result['idle-share'] = await shareDuring(() => sleep(seconds * 1000));
+  if (scheduled !== undefined) {
+    result['idle-wake-ups'] = scheduled().wakeUps / MEMBERS / seconds;
+  }
   return result;
 }
