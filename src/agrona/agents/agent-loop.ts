@@ -126,7 +126,7 @@ export class AgentLoop {
     return !this.#isClosed && this.#members.every(({ invoker }) => invoker.isRunning);
   }
 
-  /** Runs one duty cycle of each agent that is not on the call stack. Returns the work count. */
+  /** Runs one duty cycle of each agent that is neither on the call stack nor resting without input. Returns the work count. */
   doWork(): number {
     const members = this.#members;
     let workCount = members.length > 0 ? this.#invoke(members[0]!) : 0;

@@ -12,6 +12,8 @@ const BATCH_LENGTH = 2048;
 const TICK_NS = 100 * MILLISECOND_NS;
 /** A timer that expires this much too early is kept, because replacing it for each call costs more. */
 const TIMER_SLACK_NS = 10 * MILLISECOND_NS;
+/** After this long without a message or command, only ticks and datagrams wake the driver. */
+const IDLE_AFTER_NS = 200 * MILLISECOND_NS;
 const KEEP_ALIVE = { keepAlive: true };
 
 /**
@@ -35,6 +37,9 @@ export class DriverOnEventLoop implements DriverBell {
   #timerNs: number = Number.POSITIVE_INFINITY;
   #tickNs: number = 0;
   #offerCount: number = 0;
+  /** Whether there was more to do than heartbeats and status messages since the last sleep. */
+  #wasUsed: boolean = true;
+  #idleFromNs: number = 0;
   #unsentLength: number = 0;
   /** Whether the driver may have work that no datagram announces, so that the next turn continues until it is idle. */
   #isBusy: boolean = false;
@@ -69,6 +74,7 @@ export class DriverOnEventLoop implements DriverBell {
   }
 
   send(length: number): void {
+    this.#wasUsed = true;
     this.#unsentLength += length;
     const isDue = ++this.#offerCount <= DIRECT_SENDS || this.#unsentLength >= BATCH_LENGTH;
     if (!isDue || this.#runSender() !== 1) {
@@ -144,6 +150,7 @@ export class DriverOnEventLoop implements DriverBell {
     this.doorbell.isInDutyCycle = true;
     for (let round = 0; round < MAX_ROUNDS && goesOn; round++) {
       workCount = this.#engine.sharedAgentInvoker.invoke();
+      this.#wasUsed ||= workCount > 0;
       const sentCount = this.#sendStep();
       workCount += sentCount;
       goesOn = (isUntilIdle ? workCount : sentCount) > 0;
@@ -157,7 +164,12 @@ export class DriverOnEventLoop implements DriverBell {
     const isInUse = this.#clientId !== undefined && this.#engine.sharedAgentInvoker.isRunning;
     const sleepNs = isInUse ? this.#sleep(this.#turn) : TICK_NS;
     this.#isBusy ||= sleepNs <= MILLISECOND_NS;
-    const deadlineNs = nowNs + Math.max(MILLISECOND_NS, Math.min(sleepNs, this.#tickNs + TIMER_SLACK_NS - nowNs));
+    if (this.#wasUsed) {
+      this.#wasUsed = false;
+      this.#idleFromNs = nowNs + IDLE_AFTER_NS;
+    }
+    const limitNs = this.#isBusy || nowNs < this.#idleFromNs ? sleepNs : TICK_NS;
+    const deadlineNs = nowNs + Math.max(MILLISECOND_NS, Math.min(limitNs, this.#tickNs + TIMER_SLACK_NS - nowNs));
     if (this.#timerNs > deadlineNs + MILLISECOND_NS || this.#timerNs < deadlineNs - TIMER_SLACK_NS) {
       this.#timer?.cancel();
       this.#timerNs = deadlineNs;
