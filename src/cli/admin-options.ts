@@ -3,6 +3,7 @@ import { type CredentialsSupplier, messageOf } from '../agrona/internal.ts';
 import { moduleUrl } from '../launch/internal.ts';
 import { containsKey, describeCredentials } from '../protocol/internal.ts';
 import { type CommandLine, type Target, UsageError } from './arguments.ts';
+import { quoted } from './shell-words.ts';
 
 /** The command line of a command whose first argument is the members of a running cluster. */
 export type AdminLine<Values = unknown> = CommandLine<Values & { credentials: string }>;
@@ -21,7 +22,7 @@ export function clusterArguments({ flags, words, target }: AdminLine): string {
     ...(target === undefined ? [] : ['--target', target.name]),
     ...(flags.credentials === undefined ? [] : ['--credentials', flags.credentials]),
   ]
-    .map((word) => (/^[\w.,:/@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))
+    .map(quoted)
     .join(' ');
 }
 

@@ -1,6 +1,7 @@
 import { messageOf, printable } from '../agrona/internal.ts';
 import { fromJson } from '../kit/http/mod.ts';
 import { UsageError } from './arguments.ts';
+import { QUOTED_JSON } from './shell-words.ts';
 
 const STRING_OR_BIGINT = /"(?:\\.|[^"\\])*"|(?<![\w.])(-?\d+)n\b/g;
 const JSON_START = /^\s*([[{"]|(-?\d+(n|(\.\d+)?(e[+-]?\d+)?)|true|false|null)\s*$)/;
@@ -17,9 +18,7 @@ export function parseCallInput(text: string): unknown {
     return fromJson(text.replace(STRING_OR_BIGINT, (token, digits) => (digits ? `{"$bigint":"${digits}"}` : token)));
   } catch (error) {
     throw new UsageError(
-      printable(
-        `${text.slice(0, 200)} is not valid JSON: ${messageOf(error)}. Quote it like '{"account":"ada","amount":5n}'`,
-      ),
+      printable(`${text.slice(0, 200)} is not valid JSON: ${messageOf(error)}. Quote it like ${QUOTED_JSON}`),
     );
   }
 }

@@ -6,6 +6,7 @@ import { checkRuntime } from './check-runtime.ts';
 import type { Command } from './command.ts';
 import { COMMANDS } from './commands.ts';
 import { helpOf, printVersion, usage } from './help.ts';
+import { checkQuoting } from './shell-words.ts';
 
 type Line = CommandLine<Record<string, unknown>>;
 
@@ -39,6 +40,7 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
   };
   try {
     await checkRuntime(command.names[0]);
+    checkQuoting(rest);
     const given = { ...parseArguments(rest, command.flags, command.tool === undefined), trapSignals };
     const line = await withCluster(command, given);
     explainFlags(command, given);

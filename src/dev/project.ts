@@ -1,10 +1,10 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { messageOf } from '../agrona/internal.ts';
 import { ownDirectory } from '../launch/internal.ts';
 import { CredentialFolder, packageRootOf } from '../operations/internal.ts';
 import { AeronError } from '../platform/mod.ts';
-import { nativePlatform } from '../platform/native/internal.ts';
+import { nativePlatform, readEditedText, storedPathOf } from '../platform/native/internal.ts';
 
 const DEV_DIRECTORY = '.aeron';
 const ADDRESS_FILE = 'running.json';
@@ -66,7 +66,7 @@ export class DevProject {
     if (!existsSync(entry)) {
       throw new AeronError('CONFIGURATION', `${entry} does not exist; name the module that exports the service`);
     }
-    this.entry = realpathSync(entry);
+    this.entry = storedPathOf(entry);
     this.#unlock = ownDirectory(this.directory, [], 0o700);
     writeFileSync(join(this.directory, '.gitignore'), '*\n');
     rmSync(this.moduleDirectory, { recursive: true, force: true });
@@ -115,7 +115,7 @@ function definingFiles(directory: string): string[] {
 
 function readJson<Content>(path: string): Content | undefined {
   try {
-    return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
+    return existsSync(path) ? JSON.parse(readEditedText(path)) : undefined;
   } catch (cause) {
     throw new AeronError('CONFIGURATION', `${path} cannot be read: ${messageOf(cause)}`, { cause });
   }

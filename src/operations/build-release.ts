@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { messageOf } from '../agrona/internal.ts';
 import {
@@ -13,7 +13,7 @@ import {
 import { type AnyService, versionsOf } from '../kit/definition/mod.ts';
 import { guardedLoad, installGuard } from '../platform/guard/mod.ts';
 import { AeronError } from '../platform/mod.ts';
-import { requireNode } from '../platform/native/internal.ts';
+import { requireNode, storedPathOf } from '../platform/native/internal.ts';
 import { bundleService } from './bundle-service.ts';
 import { errorAt } from './run-esbuild.ts';
 
@@ -50,7 +50,7 @@ export async function buildRelease(entry: string, { name, rules, onFile }: Build
   if (!statSync(entry, { throwIfNoEntry: false })?.isFile()) {
     throw new AeronError('BUILD_FAILED', `${entry} is not a file; name the module that exports the service`);
   }
-  const path = realpathSync(entry);
+  const path = storedPathOf(entry);
   const root = packageRootOf(dirname(path)) ?? dirname(path);
   const bundle = await bundleService(path, root, onFile);
   const service = selectService(loadGuarded(bundle, entry, root), entry, name);

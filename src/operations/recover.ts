@@ -1,4 +1,4 @@
-import { join, resolve } from 'node:path';
+import { join, relative } from 'node:path';
 import { type IdentityRecord, NodeStateFile, readIdentityRecord } from '../cluster/files/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform, requireNode } from '../platform/native/internal.ts';
@@ -56,7 +56,7 @@ export async function recover({ from, to, confirm, memberCount }: RecoverOptions
   if (confirm === undefined) {
     return { survivors, best, restored: undefined };
   }
-  if (resolve(confirm) !== resolve(best.name)) {
+  if (relative(confirm, best.name) !== '') {
     throw new AeronError(
       'RESTORE_REFUSED',
       `--confirm ${confirm} does not name the most complete directory, ${best.name}; \`aeron restore\` restores any other`,

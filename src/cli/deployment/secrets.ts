@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CredentialFolder } from '../../operations/internal.ts';
-import { makePrivateDirectory, writePrivateFile } from '../../platform/native/internal.ts';
+import { makePrivateDirectory, readEditedText, writePrivateFile } from '../../platform/native/internal.ts';
 import { UsageError } from '../arguments.ts';
 import type { Plan, Process } from './plan.ts';
 
@@ -55,7 +55,7 @@ function createKey(keys: CredentialFolder, { name, role }: Process): string[] {
 
 function writeVariables(path: string, { name, secrets }: Process): string {
   const initial = `# Variables of the ${name}, as NAME=value without quotes.\n${name === 'backup' ? STORE_VARIABLES : ''}`;
-  const before = existsSync(path) ? readFileSync(path, 'utf8') : initial;
+  const before = existsSync(path) ? readEditedText(path) : initial;
   const added = secrets
     .filter((secret) => !new RegExp(`^${secret}=`, 'm').test(before))
     .map((secret) => `${secret}=${randomBytes(32).toString('hex')}\n`);

@@ -7,6 +7,7 @@ import { CallError, connect, Rejection } from '../../kit/mod.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
 import { parseCallInput } from '../call-input.ts';
+import { QUOTED_JSON } from '../shell-words.ts';
 
 const DEFAULT_TIMEOUT_MS = 15_000;
 const REJECTED = 2;
@@ -19,9 +20,7 @@ export async function call(line: Line): Promise<number> {
   const { flags, words } = line;
   const [name, json, ...rest] = words;
   if (name === undefined || rest.length > 0) {
-    throw new UsageError(
-      `needs a name and at most one input, as in: aeron call deposit '{"account":"ada","amount":5n}'`,
-    );
+    throw new UsageError(`needs a name and at most one input, as in: aeron call deposit ${QUOTED_JSON}`);
   }
   const input = json === undefined ? undefined : parseCallInput(json);
   const user = flags.user === undefined ? undefined : userOf(flags.user);

@@ -1,6 +1,7 @@
 import { findServiceSource } from '../../dev/mod.ts';
 import { declarationOf, reportLines, undeclaredIn } from '../../kit/host/mod.ts';
 import { buildRelease, ClusterAdmin } from '../../operations/internal.ts';
+import { startsWithDrive } from '../../platform/traits/mod.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
 import { confirmed } from '../confirm.ts';
@@ -14,7 +15,7 @@ type Line = AdminLine<
 /** `aeron deploy <members> [source or release]`. */
 export async function deploy(line: Line): Promise<number> {
   const { flags, words } = line;
-  if (!words[0]?.includes(':') || words.length > 2) {
+  if (!words[0]?.includes(':') || startsWithDrive(words[0]) || words.length > 2) {
     throw new UsageError('needs the members of the cluster, as in: aeron deploy a:9000,b:9000,c:9000 src/ledger.ts');
   }
   const file = words[1] ?? findServiceSource();

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../agrona/internal.ts';
 import { type Authenticate, jwt } from '../../kit/http/mod.ts';
+import { startsWithDrive } from '../../platform/traits/mod.ts';
 import { asciiOf } from '../../protocol/internal.ts';
 import { UsageError } from '../arguments.ts';
 
@@ -47,7 +48,7 @@ async function exportedBy(module: string): Promise<Authenticate> {
 }
 
 function keysAt(place: string): string | object {
-  if (URL.canParse(place)) {
+  if (URL.canParse(place) && !startsWithDrive(place)) {
     return place;
   }
   try {

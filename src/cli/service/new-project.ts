@@ -13,6 +13,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { CredentialFolder } from '../../operations/internal.ts';
+import { readEditedText } from '../../platform/native/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 
 /** The project name in the template files. */
@@ -153,7 +154,7 @@ function isOfRegistry(home: string): boolean {
     .map((project) => join(project, 'package.json'))
     .find((path) => existsSync(path));
   const { dependencies, devDependencies } = (
-    manifest === undefined ? {} : JSON.parse(readFileSync(manifest, 'utf8'))
+    manifest === undefined ? {} : JSON.parse(readEditedText(manifest))
   ) as Partial<Manifest>;
   return !/\/|\.tgz$|^(file|link|workspace):/.test({ ...devDependencies, ...dependencies }['aeron-ts'] ?? '');
 }
@@ -166,9 +167,9 @@ function isOfRegistry(home: string): boolean {
 function pack(home: string, own: Manifest, folder: string): void {
   const temporary = mkdtempSync(join(tmpdir(), 'aeron-new-'));
   try {
-    const folders = own.files.filter((pattern) => !pattern.startsWith('!')).map((pattern) => pattern.split('/*')[0]!);
-    for (const path of ['README.md', 'LICENSE', ...folders]) {
-      copy(join(home, path), join(temporary, path));
+    for (const pattern of ['README.md', 'LICENSE', ...own.files.filter((each) => !each.startsWith('!'))]) {
+      const [path, suffix = ''] = pattern.split('/**/*');
+      copy(join(home, path!), join(temporary, path!), suffix);
     }
     writeFileSync(join(temporary, 'package.json'), JSON.stringify({ ...own, scripts: undefined }, undefined, 2));
     // The shell finds npm on every system, and variables avoid quoting.
@@ -179,14 +180,14 @@ function pack(home: string, own: Manifest, folder: string): void {
   }
 }
 
-/** Copies a file or a folder. Unlike `cpSync`, it works in the archives of Yarn. */
-function copy(from: string, to: string): void {
+/** Copies a file, or the files of a folder that end with `suffix`. Unlike `cpSync`, it works in the archives of Yarn. */
+function copy(from: string, to: string, suffix: string): void {
   if (statSync(from).isDirectory()) {
     mkdirSync(to, { recursive: true });
     for (const name of readdirSync(from)) {
-      copy(join(from, name), join(to, name));
+      copy(join(from, name), join(to, name), suffix);
     }
-  } else {
+  } else if (from.endsWith(suffix)) {
     writeFileSync(to, readFileSync(from));
   }
 }

@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { printable } from '../../agrona/internal.ts';
 import { findDevCluster } from '../../dev/mod.ts';
+import { startsWithDrive } from '../../platform/traits/mod.ts';
 import { type CommandLine, type Target, UsageError } from '../arguments.ts';
 import type { ClusterUse } from '../command.ts';
 import { localDirectories, NoLocalFiles } from './local-members.ts';
@@ -40,7 +41,8 @@ function listedMembers({ takes }: ClusterUse, { words: [first = ''], flags }: Li
   if (takes === '--members') {
     return (flags['members'] as string[] | undefined)?.join();
   }
-  return (takes === 'members' || takes === 'addresses') && first.includes(':') ? first : undefined;
+  const hasPort = first.includes(':') && !startsWithDrive(first);
+  return (takes === 'members' || takes === 'addresses') && hasPort ? first : undefined;
 }
 
 function isCompleteRestore({ words, flags }: Line): boolean {

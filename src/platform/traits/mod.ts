@@ -20,3 +20,8 @@ export function hasAborted(code: number | null, signal: string | null): boolean 
 export function wasKilled(code: number | null, signal: string | null): boolean {
   return signal === 'SIGKILL' || (!IS_UNIX && (code === 1 || code === 0xffffffff));
 }
+
+/** Whether a word is a path such as C:\data, whose colon is that of neither a URL nor an address such as c:9000. */
+export function startsWithDrive(word: string): boolean {
+  return !IS_UNIX && /^(\\\\\?\\)?[a-z]:[\\/]/i.test(word);
+}

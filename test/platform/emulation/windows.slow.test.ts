@@ -36,6 +36,10 @@ describe('Under Wine', { skip: WITHOUT_WINE }, () => {
     assert.ok((await passedIn('test/platform/windows-rules-main.js')) > 0);
   });
 
+  it('the command line copes with the shells, paths and editors of Windows', async () => {
+    assert.ok((await passedIn('test/cli/windows-habits-main.js')) > 0);
+  });
+
   it("the README's example sells two tickets", async () => {
     assert.match(await outputOf(wine.start('samples/tickets/kit-main.js', [`localhost:${ownPorts()}`])), /^98$/m);
   });
