@@ -58,7 +58,9 @@ describe('adaptive congestion control', () => {
     const link = new LongLink({ queueLength: 30_000 });
     link.burstCount = 80;
     const [bursts] = link.stream({ intervalNs: 200 * MS });
-    assert.equal(link.run(0.65).cost, 1);
+    assert.equal(link.run(0.45).cost, 1);
+    below(bursts!.percentileMs(1), 100, 'delay in ms while the window opens');
+    assert.equal(link.run(0.4).cost, 1);
     assert.equal(bursts!.delaysMs.length, 160);
     below(bursts!.percentileMs(1), 40, 'delay in ms');
   });
@@ -79,6 +81,21 @@ describe('adaptive congestion control', () => {
     below(live!.percentileMs(0.9), 60, 'delay in ms');
     above(Math.min(...copies.map(({ rate }) => rate)), 0.2, 'MB/s of the slowest copy');
   });
+
+  for (const apartMs of [0, 100]) {
+    it(`lets heartbeats through a link of 2 Mbit/s when three copies start ${apartMs} ms apart`, () => {
+      const link = new LongLink({ bandwidth: MB / 4, queueLength: 8 * MB });
+      link.startDelayNs = 0;
+      const [live] = link.stream({ intervalNs: 100 * MS, term: '64k' });
+      const copies = [1, 2, 3].flatMap(() => {
+        link.run(apartMs / 1000);
+        return link.stream({ term: '256k' });
+      });
+      link.run(4);
+      below(live!.percentileMs(1), 750, 'delay in ms');
+      above(Math.min(...copies.map(({ rate }) => rate)), 0.03, 'MB/s of the slowest copy');
+    });
+  }
 
   it('fills the link again after the route has become longer', () => {
     const link = new LongLink({ bandwidth: 2 * MB });
@@ -193,7 +210,10 @@ describe('adaptive congestion control', () => {
     remote!.asyncAddSubscription(channel, 1);
     const id = own!.asyncAddExclusivePublication(channel, 1);
     process.run(() => own!.conductorAgentInvoker!.invoke());
-    world.run(530 * MS);
+    world.run(230 * MS);
+    // The first message opens the window, which sets the pace.
+    assert(own!.getExclusivePublication(id)!.offer(new Uint8Array(100_000)) > 0);
+    world.run(300 * MS);
     assert(own!.getExclusivePublication(id)!.offer(new Uint8Array(20_000)) > 0);
     while (driver.invoke() > 0) {}
     below(driver.agent.nextDeadlineNs!() - platform.clock.nanoTime(), 2 * MS, 'sleep in ns');

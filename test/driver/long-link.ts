@@ -31,6 +31,8 @@ export class LongLink {
   readonly receivers: SimulatedMediaDriver[];
   /** Publishers send this many messages at each interval; as many as they can if they have none. */
   burstCount: number = 1;
+  /** Publishers wait this long, so that all receivers have joined. */
+  startDelayNs: number = 300 * MS;
   readonly #receptions: Reception[] = [];
 
   /** By default, the round trip is 30 ms, and the link carries 10 MB/s. */
@@ -116,8 +118,7 @@ export class LongLink {
     const id = aeron.asyncAddExclusivePublication(channel, 1);
     const message = AtomicBuffer.allocate(FRAME_LENGTH - 32);
     let count = 0;
-    // All receivers have joined by then.
-    let dueNs = this.world.now + 300 * MS;
+    let dueNs = this.world.now + this.startDelayNs;
     run(() => {
       const publication = aeron.getExclusivePublication(id);
       while (publication && destinations.length > 0) {

@@ -39,7 +39,6 @@ export class AdaptiveCongestionControl implements CongestionControl {
   private readonly maxLength: number;
   private peakLength: number;
   private offeredLength: number;
-  private stepLength: number;
   private hwmPosition: number = 0;
   private nextMeasurementPosition: number = 0;
   private nextMeasurementNs: number = Number.NEGATIVE_INFINITY;
@@ -56,12 +55,11 @@ export class AdaptiveCongestionControl implements CongestionControl {
     this.maxLength = Math.max(initialLength, Math.min(termLength >> 1, MAX_WINDOW_LENGTH));
     this.window = new CongestionWindow(this.roundTrip, initialLength, this.maxLength, mtuLength);
     this.peakLength = initialLength;
-    this.offeredLength = initialLength;
-    this.stepLength = Math.min(initialLength >> 3, MAX_STEP_LENGTH);
+    this.offeredLength = this.window.length;
   }
 
   initialWindowLength(): number {
-    return this.initialLength;
+    return this.mayGrow ? this.window.length : this.initialLength;
   }
 
   /** Returns the largest congestion window so far: no more can arrive beyond the highest position. */
@@ -104,8 +102,9 @@ export class AdaptiveCongestionControl implements CongestionControl {
   }
 
   onTrackRebuild(_nowNs: number, consumedPosition: number, lastSmPosition: number, hwmPosition: number): number {
+    this.window.onData(Math.max(0, hwmPosition - Math.max(this.hwmPosition, lastSmPosition)));
     this.hwmPosition = hwmPosition;
-    if (!this.roundTrip.isDistant || !this.mayGrow) {
+    if ((this.roundTrip.isMeasured && !this.roundTrip.isDistant) || !this.mayGrow) {
       this.offeredLength = this.initialLength;
       return this.initialLength;
     }
@@ -122,6 +121,10 @@ export class AdaptiveCongestionControl implements CongestionControl {
 
   close(): void {}
 
+  private get stepLength(): number {
+    return Math.min(this.window.length >> 3, MAX_STEP_LENGTH);
+  }
+
   private get roundNs(): number {
     return Math.max(this.roundTrip.smoothedNs, SHORTEST_ROUND_NS);
   }
@@ -133,7 +136,6 @@ export class AdaptiveCongestionControl implements CongestionControl {
       const sentLength = this.hwmPosition - this.roundStartPosition;
       window.onRound(sentLength * share, this.roundLostLength * share, this.roundRttNs);
       this.peakLength = Math.max(this.peakLength, window.length);
-      this.stepLength = Math.min(window.length >> 3, MAX_STEP_LENGTH);
     }
     this.roundStartNs = nowNs;
     this.roundStartPosition = this.hwmPosition;

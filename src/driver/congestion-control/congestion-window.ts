@@ -2,6 +2,8 @@ import { MILLISECOND_NS } from '../../agrona/internal.ts';
 import type { RoundTrip } from './round-trip.ts';
 
 const MIN_PACKETS = 8;
+/** These are sent before anything is known about the path. */
+const FIRST_PACKETS = 12;
 /** Each round adds this many packets, times the square root of the packets in the window. */
 const GROWTH = 0.4;
 /** After this many rounds without a sign of congestion, the growth doubles in each further one. */
@@ -26,6 +28,9 @@ const LASTING_REDUCTIONS = 4;
  * Loss at a rate of p therefore settles at n = (0.4 / p)^2: 1600 packets at 1 %, and 64 at 5 %. Random loss costs little,
  * and a buffer that is too short to show a delay still limits the window. Small windows grow by a larger fraction than
  * large ones and shrink by the same, so streams converge to equal shares.
+ *
+ * A new window is small, so that streams that start together do not flood a slow link. It doubles in each round trip until it
+ * has the length of a static window, `initialLength`, or finds a long queue.
  */
 export class CongestionWindow {
   length: number;
@@ -34,20 +39,29 @@ export class CongestionWindow {
   private readonly minLength: number;
   private readonly maxLength: number;
   private readonly mtuLength: number;
+  private isStarting: boolean = true;
   private calmRounds: number = MAX_CALM_ROUNDS;
   /** Whether the next round still shows the effects of the window before a reduction. */
   private isDraining: boolean = false;
-  /** The number of reductions in a row, and the shortest round-trip time after the first. */
+  /** The number of reductions in a row, and the shortest round-trip time since the last that had an effect. */
   private reductions: number = 0;
   private reducedRttNs: number = 0;
 
   constructor(roundTrip: RoundTrip, initialLength: number, maxLength: number, mtuLength: number) {
     this.roundTrip = roundTrip;
-    this.length = initialLength;
+    this.length = Math.min(initialLength, FIRST_PACKETS * mtuLength);
     this.initialLength = initialLength;
     this.minLength = Math.min(initialLength, MIN_PACKETS * mtuLength);
     this.maxLength = maxLength;
     this.mtuLength = mtuLength;
+  }
+
+  /** @param length the bytes by which the stream has advanced */
+  onData(length: number): void {
+    this.isStarting &&= this.length < this.initialLength;
+    if (this.isStarting && this.roundTrip.latestNs - this.roundTrip.baseNs <= MAX_QUEUE_NS) {
+      this.length = Math.min(this.length + length, this.initialLength);
+    }
   }
 
   /**
@@ -68,6 +82,9 @@ export class CongestionWindow {
       return;
     }
     this.reductions = 0;
+    if (this.isStarting && lostLength === 0) {
+      return;
+    }
     const step = GROWTH * Math.sqrt(length * this.mtuLength);
     this.calmRounds = lostLength > step ? 0 : Math.min(this.calmRounds + 1, MAX_CALM_ROUNDS);
     const isWanted = sentLength >= length / 2 || length < this.initialLength;
@@ -80,7 +97,7 @@ export class CongestionWindow {
 
   private onDelay(rttNs: number, isSevere: boolean): void {
     const { length, roundTrip } = this;
-    this.reducedRttNs = ++this.reductions <= 2 ? rttNs : Math.min(this.reducedRttNs, rttNs);
+    this.reducedRttNs = ++this.reductions <= 2 || length > this.minLength ? rttNs : Math.min(this.reducedRttNs, rttNs);
     const isLasting = this.reductions > LASTING_REDUCTIONS;
     if (isLasting && length === this.minLength) {
       // This stream is not the cause: the route is longer, or other traffic keeps the queue full. If the base rose
@@ -94,6 +111,7 @@ export class CongestionWindow {
     const floor = (isSevere && this.reductions > 1) || isLasting ? 0 : Math.min(length, this.initialLength);
     this.resize(Math.max(floor, (length * DRAIN * roundTrip.baseNs) / rttNs));
     this.calmRounds = 0;
+    this.isStarting &&= !isSevere;
     this.isDraining = true;
   }
 

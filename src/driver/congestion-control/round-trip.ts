@@ -20,7 +20,7 @@ export class RoundTrip {
   isDistant: boolean = false;
   /** The mean difference between consecutive samples. A queue changes slowly, while the delays of a busy process jump. */
   jitterNs: number = 0;
-  private latestNs: number = 0;
+  latestNs: number = 0;
   private deviationNs: number = 0;
   private periodMinNs: number = Number.POSITIVE_INFINITY;
   private periodEndNs: number = 0;
