@@ -98,7 +98,7 @@ export class AdaptiveCongestionControl implements CongestionControl {
 
   /** Returns the time after which a status message is repeated: if it is lost, the sender may wait for the next. */
   statusRepeatDelayNs(nowNs: number): number {
-    return nowNs < this.lossyUntilNs ? this.roundNs / 2 : Number.POSITIVE_INFINITY;
+    return nowNs < this.lossyUntilNs ? Math.ceil(this.roundNs / 2) : Number.POSITIVE_INFINITY;
   }
 
   onTrackRebuild(_nowNs: number, consumedPosition: number, lastSmPosition: number, hwmPosition: number): number {

@@ -34,7 +34,7 @@ export class PacedTransmitter {
 
   /** The time from the last data to a heartbeat on a lossy path. Nothing else shows that the last datagram was lost. */
   get tailDelayNs(): number {
-    return Math.max(this.roundTrip.baseNs / 4, SHORTEST_TAIL_DELAY_NS);
+    return Math.max(Math.ceil(this.roundTrip.baseNs / 4), SHORTEST_TAIL_DELAY_NS);
   }
 
   /** Returns the bytes of new data that were sent from `position`, as `PublicationTransmitter.sendLog` does. */
