@@ -89,7 +89,7 @@ export class Leadership {
     if (isHeartbeat && quorumPosition < commitPosition && commitPosition > tenure.backtrackedPosition) {
       tenure.backtrackedPosition = commitPosition;
       const why = this.hasActiveQuorum()
-        ? 'a member has come back with a shorter log'
+        ? 'a member that was ahead is silent, or has come back with a shorter log'
         : `fewer than a quorum were heard of within leaderHeartbeatTimeoutNs=${config.leaderHeartbeatTimeoutNs}, as` +
           ' when they are down, replay their logs, or get no processor time';
       this.#state.report(
