@@ -642,11 +642,11 @@ export const DRIVER_OPTIONS = defineOptions({
     },
   ),
   adaptiveCongestionControl: Option.boolean({
-    property: 'aeron.congestion.control.adaptive',
+    property: 'aeron.adaptive.congestion.control',
     default: false,
     description:
       'Let the window, the timing of NAKs and the pace of sending follow the measured path, in place of ' +
-      '`congestionControlSupplier`. Members, standbys and their clients turn this on by default.',
+      '`congestionControlSupplier`. Members, standbys and their clients turn this on by default. Loopback stays static.',
   }),
   cubicMeasureRtt: Option.boolean({
     property: 'aeron.CubicCongestionControl.measureRtt',

@@ -4,7 +4,7 @@ import type { Platform } from '../platform/mod.ts';
 
 /** The options that adaptive congestion control would override. The table of all options would load the driver into this thread. */
 const TUNING: ReadonlyArray<readonly [name: keyof GivenDriverOptions, property: string]> = [
-  ['adaptiveCongestionControl', 'aeron.congestion.control.adaptive'],
+  ['adaptiveCongestionControl', 'aeron.adaptive.congestion.control'],
   ['congestionControlSupplier', 'aeron.CongestionControl.supplier'],
   ['initialWindowLength', 'aeron.rcv.initial.window.length'],
   ['nakUnicastDelayNs', 'aeron.nak.unicast.delay'],
@@ -27,6 +27,6 @@ export function withNetworkDefaults(options: GivenDriverOptions, { environment }
 /** Returns the `catchupChannel` for a driver, or undefined to leave it alone. Upstream's default selects `cc=cubic`. */
 export function catchupChannelFor(driver: GivenDriverOptions, { environment }: Platform): string | undefined {
   const read = (property: string): string | undefined => environment.get(Option.variableOf(property));
-  const isAdaptive = driver.adaptiveCongestionControl ?? read('aeron.congestion.control.adaptive') === 'true';
+  const isAdaptive = driver.adaptiveCongestionControl ?? read('aeron.adaptive.congestion.control') === 'true';
   return isAdaptive && !read('aeron.cluster.backup.catchup.channel') ? 'aeron:udp?alias=backup' : undefined;
 }

@@ -19,7 +19,7 @@ if (process.argv.includes(INSIDE)) {
   describeOnDrivers(
     'an adaptive driver and a Java driver',
     [
-      { language: 'typescript', properties: { ...LOSSY, 'aeron.congestion.control.adaptive': true } },
+      { language: 'typescript', properties: { ...LOSSY, 'aeron.adaptive.congestion.control': true } },
       { language: 'java', properties: LOSSY },
     ],
     (place, [ours, theirs]) => {

@@ -4,7 +4,7 @@ import { findSuite, formatStoryLine } from '../../src/simulation/internal.ts';
 
 /** The cluster has lossy links that are long enough for pacing. For others, set for example `ADAPTIVE_SEEDS='gray:1 standby:12'`. */
 const SEEDS = process.env['ADAPTIVE_SEEDS'] ?? 'archive:3 cluster:6';
-const ADAPTIVE = { variablesOf: () => ({ AERON_CONGESTION_CONTROL_ADAPTIVE: 'true' }) };
+const ADAPTIVE = { variablesOf: () => ({ AERON_ADAPTIVE_CONGESTION_CONTROL: 'true' }) };
 
 describe('With adaptive streams on every host', () => {
   for (const [name, seed] of SEEDS.split(' ').map((each) => each.split(':'))) {

@@ -12,7 +12,7 @@ it('distant members replicate at the rate of their lossy links, and one catches 
     seed: 1,
     cycleNs: 100_000,
     links: { latencyNs: 30 * MILLISECOND_NS, bandwidth: 4 * MB, queueLength: 8 * MB, loss: 0.01 },
-    variablesOf: () => ({ AERON_CONGESTION_CONTROL_ADAPTIVE: 'true', AERON_TIMEOUTS: 'local-network' }),
+    variablesOf: () => ({ AERON_ADAPTIVE_CONGESTION_CONTROL: 'true', AERON_TIMEOUTS: 'local-network' }),
   });
   const appliedLengths = [0, 0, 0];
   const terms = new Set<unknown>();
