@@ -71,4 +71,4 @@ jobs:
         run: node build/test/platform/dev-story-main.js ../bank 9100
       - name: Check the platform's contract
         if: ${{ !cancelled() }}
-        run: node --test build/test/platform/native.test.js build/test/platform/windows-rules-main.js
+        run: node --test build/test/platform/native.test.js build/test/platform/windows-rules-main.js build/test/cli/windows-habits-main.js

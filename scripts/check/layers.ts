@@ -119,7 +119,7 @@ const MODULES: Readonly<Record<string, Module>> = {
     folders: 'machine leader divergence switch statistics',
   },
   'kit/client': { imports: KIT },
-  'kit/transfer': { imports: [...KIT_BASE, 'kit/encoding', 'kit/table', 'kit/host', 'kit/wire'] },
+  'kit/transfer': { imports: ['platform/traits', ...KIT_BASE, 'kit/encoding', 'kit/table', 'kit/host', 'kit/wire'] },
   'kit/history': {
     imports: [
       ...KIT,

@@ -1,6 +1,6 @@
 /* What the shells of Windows do to arguments that were written for sh. */
 import { printable } from '../agrona/internal.ts';
-import { hasUnixTools } from '../platform/traits/mod.ts';
+import { hasUnixTools, inShellQuotes } from '../platform/traits/mod.ts';
 import { UsageError } from './arguments.ts';
 
 const JSON_EXAMPLE = '{"account":"ada","amount":5n}';
@@ -13,10 +13,7 @@ export const QUOTED_JSON: string = hasUnixTools()
 
 /** Quotes an argument of a suggested command, if it needs that. */
 export function quoted(word: string): string {
-  if (/^[\w.,:/@-]+$/.test(word)) {
-    return word;
-  }
-  return hasUnixTools() ? `'${word.replaceAll("'", `'\\''`)}'` : `"${word}"`;
+  return /^[\w.,:/@-]+$/.test(word) ? word : inShellQuotes(word);
 }
 
 /** Refuses arguments that the shell has changed, which could otherwise become a call's input or a folder's name. @throws UsageError */

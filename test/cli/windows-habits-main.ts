@@ -59,6 +59,7 @@ describe('The command line on Windows', () => {
 
   it('suggests commands that cmd.exe can run', () => {
     assert.equal(quoted('my keys\\operator.key'), '"my keys\\operator.key"');
+    assert.equal(quoted('5" disks\\'), '"5\\" disks\\\\"');
   });
 
   it('takes a drive for neither a host nor a URL', async (test) => {

@@ -1,4 +1,5 @@
 import { didYouMean } from '../../agrona/internal.ts';
+import { inShellQuotes } from '../../platform/traits/mod.ts';
 import { foldedName, type ImportStatus, type OpenRow, type Path, typeOf } from '../host/mod.ts';
 
 /** Returns the names of the fields that a table is known to have. */
@@ -18,7 +19,7 @@ export function fieldsFor(names: readonly string[], fields: readonly string[]): 
 
 /** Writes a name as a word for a shell. */
 export function quoted(name: string): string {
-  return /^[\w.-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
+  return /^[\w.-]+$/.test(name) ? name : inShellQuotes(name);
 }
 
 /** Says what to do about a field that the schema does not have. */

@@ -1,11 +1,11 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { isWindows } from './system.ts';
 
-/** Reads a file that people edit. On Windows, editors and PowerShell may save it with a byte order mark, or as UTF-16. */
+/** Reads a file that people edit. Windows' editors and PowerShell may have saved it with a byte order mark, or as UTF-16. */
 export function readEditedText(path: string): string {
   const bytes = readFileSync(path);
   const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
-  return isWindows ? new TextDecoder(encoding).decode(bytes) : bytes.toString();
+  return new TextDecoder(encoding).decode(bytes);
 }
 
 /** Like `realpathSync`, but on Windows with the letter case that the names have on disk. */

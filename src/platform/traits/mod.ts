@@ -25,3 +25,10 @@ export function wasKilled(code: number | null, signal: string | null): boolean {
 export function startsWithDrive(word: string): boolean {
   return !IS_UNIX && /^(\\\\\?\\)?[a-z]:[\\/]/i.test(word);
 }
+
+/** Puts a word of a suggested command into the quotes that the shells of this system remove. */
+export function inShellQuotes(word: string): string {
+  return IS_UNIX
+    ? `'${word.replaceAll("'", `'\\''`)}'`
+    : `"${word.replace(/(\\*)"/g, '$1$1\\"').replace(/\\+$/, '$&$&')}"`;
+}
