@@ -1,5 +1,6 @@
 /** Each phase yields its figures, so that they are kept if a later one fails. */
 import { equal, notEqual } from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Child } from '../../interop/child.ts';
 import { request } from '../calls/requests.ts';
 import { type Measure, measureOf } from '../measurement.ts';
@@ -9,6 +10,8 @@ import { BLOCK_LENGTH, COPIED_BLOCKS } from './digest.ts';
 import { type EmulatedNetwork, startPair } from './emulated-network.ts';
 
 const CONNECTS: number = 3;
+/** For the copied member to join the live log. Until then, the leader sends it each write twice. */
+const JOIN_MS: number = 1500;
 
 export async function* measureTcp(
   network: EmulatedNetwork,
@@ -31,6 +34,7 @@ export async function* measureCluster(
     const client = programs.startClient();
     await client.line(/^READY/);
     yield await measureCopy(programs, members, client);
+    await sleep(JOIN_MS);
     yield await measureWrites(network, client, seconds);
     yield await measureConnect(network, client);
     yield await measureFailover(members, client);
