@@ -34,16 +34,18 @@ const ONLY_WITH_ALL: readonly RegExp[] = [
   /^(security\/(suites|processes)|launch\/(verify-determinism|node)|observe\/explain\/situations)\.slow$/,
   /^(cli\/transfer\/processes|playground\/play|samples\/shop-payments|cluster\/consensus\/(extension|missing-files))\.slow$/,
   /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention|standby))\.slow$/,
-  /^package\/(samples|template-from-git|deployment\/(systemd|compose|buildah|kubernetes.*|matrix-.*))$/,
+  /^package\/(samples|template-from-git|deployment\/(systemd|compose|buildah|files|kubernetes.*|matrix-.*))$/,
   /^package\/upgrade\/\w+-(shop|ledger)\.slow$/,
-  /^(browser\/(shop|grid)|(cli\/(remote-reading|history)|launch\/components)\.slow)$/,
+  /^browser\/(shop|grid|playground|service)$/,
+  /^(cli\/(remote-reading|history|operate|targets|standby)|launch\/(components|commands)|kit\/history\/committed)\.slow$/,
+  /^(operations\/(cluster-admin|continuous\/commands)|runtimes\/runtimes|docs\/cluster-tutorial)\.slow$/,
   /^ci\/other-mutants$/,
   /^platform\/emulation\/windows-all-/,
 ];
 
 /** The interop tests of every CI run: Java in every slot, the stored formats, upgrades, and the quickest other files. */
 const CORE_INTEROP =
-  /^interop\/(matrix|earlier-(release|rules)|move-to-releases|sbe|archive-files|driver-(samples|names)|persistent-subscription|cluster-(kit|extension|template))$/;
+  /^interop\/(matrix|earlier-(release|rules)|move-to-releases|sbe|archive-files|driver-(samples|names)|persistent-subscription|cluster-(kit|extension))$/;
 
 /** The names of all test files. */
 export function allTests(): string[] {
