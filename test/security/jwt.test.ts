@@ -29,8 +29,8 @@ function newKey(kid?: string) {
 }
 
 const [OLD, NEXT, FOREIGN] = [newKey('old'), newKey('next'), newKey('foreign')];
-const withSecret = (secret: string | Buffer) =>
-  unsigned().setProtectedHeader({ alg: 'HS256' }).sign(Buffer.from(secret));
+const withSecret = (secret: string | Buffer, claims?: object) =>
+  unsigned(claims).setProtectedHeader({ alg: 'HS256' }).sign(Buffer.from(secret));
 const requestWith = (token: string) =>
   new Request('http://localhost/', { headers: { authorization: `Bearer ${token}` } });
 
@@ -168,7 +168,7 @@ describe('saved JWT keys', () => {
 
   it('include a secret with the line break of its file', async () => {
     const secret = 'c0ffee'.repeat(10);
-    const authenticate = jwt({ secret: `${secret}\r\n` });
+    const authenticate = jwt({ secret: `${secret}\r\n`, ...NAMES });
     const verdicts = [secret, `${secret}\r\n`, `${secret}0`].map((each) => verdict(authenticate, withSecret(each)));
     assert.deepEqual(await Promise.all(verdicts), ['ada', 'ada', REFUSED]);
   });
@@ -189,5 +189,38 @@ describe('saved JWT keys', () => {
     for (const keys of [rsa, [rsa], Buffer.from(body, 'base64')]) {
       assert.throws(() => jwt({ keys, ...NAMES }), /pass PEM/);
     }
+  });
+});
+
+describe('A secret without an audience', () => {
+  const secret = 'c0ffee'.repeat(10);
+
+  for (const claim of ['aud', 'client_id', 'azp']) {
+    it(`warns once of tokens with ${claim}, until the audience is set`, async (t) => {
+      const warnings = t.mock.method(process, 'emitWarning', () => {}).mock;
+      const tokens = ['billing\n', 'notes'].map((name) => withSecret(secret, { aud: undefined, [claim]: name }));
+      const verdicts = (authenticate: Authenticate) => Promise.all(tokens.map((token) => verdict(authenticate, token)));
+      assert.deepEqual(await verdicts(jwt({ secret, issuer: 'login' })), ['ada', 'ada']);
+      assert.equal(warnings.callCount(), 1);
+      const warning = warnings.calls[0]!.arguments.join();
+      assert.match(warning, /Set audience \(--jwt-audience\).*AeronWarning$/);
+      assert.doesNotMatch(warning, /billing|notes/);
+
+      assert.deepEqual(await verdicts(jwt({ secret, audience: 'notes' })), [REFUSED, 'ada']);
+      process.env['AERON_JWT_SECRET'] = secret;
+      t.after(() => delete process.env['AERON_JWT_SECRET']);
+      assert.deepEqual(await verdicts((await authenticateOf({ 'jwt-audience': 'notes' }))!), [REFUSED, 'ada']);
+      assert.equal(warnings.callCount(), 1);
+    });
+  }
+
+  it('does not warn of tokens that are invalid or name no application', async (t) => {
+    const warnings = t.mock.method(process, 'emitWarning', () => {}).mock;
+    const authenticate = jwt({ secret });
+    assert.equal(await verdict(authenticate, withSecret(`${secret}0`)), REFUSED);
+    for (const aud of [undefined, null, '', []]) {
+      assert.equal(await verdict(authenticate, withSecret(secret, { aud })), 'ada');
+    }
+    assert.equal(warnings.callCount(), 0);
   });
 });

@@ -31,7 +31,7 @@ describe('JWT verification', () => {
     const token = await sign({ isAdmin: true, email: 'ada@example.com', id: 'root' });
     const { user } = await logInWith(jwt({ keys: publicKey, ...NAMES, claims: ['isAdmin', 'id'] }), token);
     assert.deepEqual(user, { id: 'ada', isAdmin: true });
-    const shared = await logInWith(jwt({ secret: SECRET }), await sign({}, Buffer.from(SECRET)));
+    const shared = await logInWith(jwt({ secret: SECRET, ...NAMES }), await sign({}, Buffer.from(SECRET)));
     assert.deepEqual(shared.user, { id: 'ada' });
   });
 

@@ -17,7 +17,7 @@ export interface JwtOptions {
   readonly issuer?: string | undefined;
   /**
    * The application that tokens must name in `aud`, or else in `client_id` or `azp`. Mandatory with `keys`, because an issuer signs
-   * tokens for other applications too.
+   * tokens for other applications too. With `secret` and no audience, the first token that names an application causes a warning.
    */
   readonly audience?: string | undefined;
   /** The claims that become fields of the user, whose `id` is `sub`. None by default, because each call logs its user. */
@@ -36,6 +36,10 @@ const OPTIONS: Readonly<Record<keyof JwtOptions, true>> = {
 };
 /** Allows for an issuer whose clock is ahead. The gateway still ends a login exactly at `exp`. */
 const CLOCK_TOLERANCE_S = 30;
+/** Quotes no claim: the token may be for the very application that should be refused, and its text is untrusted. */
+const NO_AUDIENCE: string =
+  'jwt() has no audience, so it accepts tokens for every application that shares its secret. Set audience (--jwt-audience) ' +
+  'to the name that tokens for this application have in "aud", or else in "client_id" or "azp"';
 
 type Claims = JWTPayload & { readonly sub: string; readonly exp: number };
 
@@ -47,6 +51,7 @@ export function jwt(options: JwtOptions): (request: Request) => Promise<(AnyUser
   const keys = keysOf(options);
   const { issuer, audience, claims = [], allowAnonymous } = options;
   const checks = { issuer, requiredClaims: ['sub', 'exp'], clockTolerance: CLOCK_TOLERANCE_S };
+  let shouldWarn = audience === undefined;
   return async (request) => {
     const header = request.headers.get('authorization');
     if (header === null && allowAnonymous) {
@@ -57,6 +62,11 @@ export function jwt(options: JwtOptions): (request: Request) => Promise<(AnyUser
       throw notApplied('UNAUTHENTICATED', 'the request has no token; send Authorization: Bearer <token>');
     }
     const payload = await verify(token, keys, checks, audience).catch(refuse);
+    // Not at startup: where tokens name no application, an audience would refuse them all.
+    if (shouldWarn && applicationsOf(payload).some(Boolean)) {
+      shouldWarn = false;
+      process.emitWarning(NO_AUDIENCE, 'AeronWarning');
+    }
     const fields = Object.entries(payload).filter(([name]) => claims.includes(name));
     return { ...Object.fromEntries(fields), id: payload.sub, expiresAt: payload.exp * 1000 };
   };
