@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { messageOf } from '../agrona/internal.ts';
+import { decodeFileText, messageOf } from '../agrona/internal.ts';
 import { ownDirectory } from '../launch/internal.ts';
 import { CredentialFolder, packageRootOf } from '../operations/internal.ts';
 import { AeronError } from '../platform/mod.ts';
-import { nativePlatform, readEditedText, storedPathOf } from '../platform/native/internal.ts';
+import { nativePlatform, storedPathOf } from '../platform/native/internal.ts';
 
 const DEV_DIRECTORY = '.aeron';
 const ADDRESS_FILE = 'running.json';
@@ -115,7 +115,7 @@ function definingFiles(directory: string): string[] {
 
 function readJson<Content>(path: string): Content | undefined {
   try {
-    return existsSync(path) ? JSON.parse(readEditedText(path)) : undefined;
+    return existsSync(path) ? JSON.parse(decodeFileText(readFileSync(path)).text) : undefined;
   } catch (cause) {
     throw new AeronError('CONFIGURATION', `${path} cannot be read: ${messageOf(cause)}`, { cause });
   }

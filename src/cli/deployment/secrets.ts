@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { decodeFileText } from '../../agrona/internal.ts';
 import { CredentialFolder } from '../../operations/internal.ts';
-import { makePrivateDirectory, readEditedText, writePrivateFile } from '../../platform/native/internal.ts';
+import { makePrivateDirectory, writePrivateFile } from '../../platform/native/internal.ts';
 import { UsageError } from '../arguments.ts';
 import type { Plan, Process } from './plan.ts';
 
@@ -55,14 +56,15 @@ function createKey(keys: CredentialFolder, { name, role }: Process): string[] {
 
 function writeVariables(path: string, { name, secrets }: Process): string {
   const initial = `# Variables of the ${name}, as NAME=value without quotes.\n${name === 'backup' ? STORE_VARIABLES : ''}`;
-  const before = existsSync(path) ? readEditedText(path) : initial;
+  const before = existsSync(path) ? decodeFileText(readFileSync(path)).text : initial;
   const added = secrets
     .filter((secret) => !new RegExp(`^${secret}=`, 'm').test(before))
     .map((secret) => `${secret}=${randomBytes(32).toString('hex')}\n`);
   const text = `${before.trimEnd()}\n${added.join('')}`;
   if (!existsSync(path)) {
     writePrivateFile(path, text);
-  } else if (text !== before) {
+  } else if (!readFileSync(path).equals(Buffer.from(text))) {
+    // Also if only the encoding differs: deployments need plain UTF-8.
     writeFileSync(path, text);
   }
   return text;

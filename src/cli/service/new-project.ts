@@ -12,8 +12,8 @@ import {
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import { decodeFileText } from '../../agrona/internal.ts';
 import { CredentialFolder } from '../../operations/internal.ts';
-import { readEditedText } from '../../platform/native/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 
 /** The project name in the template files. */
@@ -154,7 +154,7 @@ function isOfRegistry(home: string): boolean {
     .map((project) => join(project, 'package.json'))
     .find((path) => existsSync(path));
   const { dependencies, devDependencies } = (
-    manifest === undefined ? {} : JSON.parse(readEditedText(manifest))
+    manifest === undefined ? {} : JSON.parse(decodeFileText(readFileSync(manifest)).text)
   ) as Partial<Manifest>;
   return !/\/|\.tgz$|^(file|link|workspace):/.test({ ...devDependencies, ...dependencies }['aeron-ts'] ?? '');
 }

@@ -1,6 +1,6 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { readEditedText } from '../../platform/native/internal.ts';
+import { decodeFileText } from '../../agrona/internal.ts';
 import type { Target } from '../arguments.ts';
 
 const KEY = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'];
@@ -31,7 +31,7 @@ function readVariables({
   credentials = join(root, 'credentials/operator.key'),
 }: Target): NodeJS.ProcessEnv {
   const path = join(dirname(credentials), 'env', name, 'backup.env');
-  const text = existsSync(path) ? readEditedText(path) : '';
+  const text = existsSync(path) ? decodeFileText(readFileSync(path)).text : '';
   return Object.fromEntries(Array.from(text.matchAll(/^(AWS_\w+)=(.+)$/gm), (match) => match.slice(1)));
 }
 

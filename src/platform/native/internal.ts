@@ -8,7 +8,7 @@ export { placeDoorbell, placeLocalDoorbell } from './native-doorbell.ts';
 export { MAX_TIMER_MS } from './native-scheduler.ts';
 export { createPrivateFile, makePrivateDirectory, writePrivateFile } from './private-files.ts';
 export { type ProcessIdentity, processIdentity } from './process-identity.ts';
-export { readEditedText, storedPathOf } from './project-files.ts';
+export { storedPathOf } from './project-files.ts';
 export { ReadableAlarm } from './readable-alarm.ts';
 export { findPathMtu } from './route.ts';
 export { requireNode } from './runtime.ts';

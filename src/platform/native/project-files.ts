@@ -1,12 +1,5 @@
-import { readFileSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { isWindows } from './system.ts';
-
-/** Reads a file that people edit. Windows' editors and PowerShell may have saved it with a byte order mark, or as UTF-16. */
-export function readEditedText(path: string): string {
-  const bytes = readFileSync(path);
-  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
-  return new TextDecoder(encoding).decode(bytes);
-}
 
 /** Like `realpathSync`, but on Windows with the letter case that the names have on disk. */
 export function storedPathOf(path: string): string {
