@@ -1,6 +1,6 @@
 import { didYouMean, printable } from '../agrona/internal.ts';
 import type { ShutdownSignalBarrier } from '../launch/internal.ts';
-import { AeronError } from '../platform/mod.ts';
+import { AeronError, ERROR_CODES, type KnownErrorCode } from '../platform/mod.ts';
 import { type CommandLine, parseArguments, UsageError } from './arguments.ts';
 import { checkRuntime } from './check-runtime.ts';
 import type { Command } from './command.ts';
@@ -50,14 +50,26 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
       console.error(command.interrupted);
       return 1;
     }
-    if (error instanceof UsageError || AeronError.is(error)) {
-      console.error(`aeron ${command.names[0]}: ${error.message}`);
+    const message = error instanceof UsageError || AeronError.is(error) ? error.message : describePathError(error);
+    if (message !== undefined) {
+      console.error(`aeron ${command.names[0]}: ${message}`);
       return 1;
     }
     throw error;
   } finally {
     barrier?.release();
   }
+}
+
+/** Describes an error of Node.js about a path. Returns undefined for other errors, whose stack may point to a bug. */
+function describePathError(error: unknown): string | undefined {
+  const { code, message, path, syscall } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
+  // EMFILE is not about the path, and main.ts reports it.
+  if (syscall === undefined || path === undefined || code === 'EMFILE') {
+    return undefined;
+  }
+  const advice = ERROR_CODES[code as KnownErrorCode]?.join(' ') ?? 'Check the path.';
+  return printable(`${message}. ${advice}`);
 }
 
 async function withCluster({ cluster }: Command, line: Line): Promise<Line> {

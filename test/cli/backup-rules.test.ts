@@ -197,7 +197,7 @@ describe('aeron backup', () => {
     context.after(lockDirectory(`${shell.home}/used`));
     await shell.refuses('backup h0:1 --to ~/used --every 1h', /uses the directory/);
     shell.write('file');
-    await assert.rejects(shell.run('backup h0:1 --to ~/file --every 1h'), { code: 'ENOTDIR' });
+    await shell.refuses('backup h0:1 --to ~/file --every 1h', /ENOTDIR.*~.file.*Correct the path/);
   });
 
   it('fails if the reader of --file - has exited', async (context) => {
