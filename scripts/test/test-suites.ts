@@ -34,7 +34,7 @@ const ONLY_WITH_ALL: readonly RegExp[] = [
   /^(security\/(suites|processes)|launch\/(verify-determinism|node)|observe\/explain\/situations)\.slow$/,
   /^(cli\/transfer\/processes|playground\/play|samples\/shop-payments|cluster\/consensus\/(extension|missing-files))\.slow$/,
   /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention|standby))\.slow$/,
-  /^package\/(samples|template-from-git|deployment\/(systemd|compose|buildah|files|kubernetes.*|matrix-.*))$/,
+  /^package\/(next|samples|template-from-git|deployment\/(systemd|compose|buildah|files|kubernetes.*|matrix-.*))$/,
   /^package\/upgrade\/\w+-(shop|ledger)\.slow$/,
   /^browser\/(shop|grid|playground|service)$/,
   /^(cli\/(remote-reading|history|operate|targets|standby)|launch\/(components|commands)|kit\/history\/committed)\.slow$/,
