@@ -385,7 +385,10 @@ export const COMMANDS: readonly Command[] = [
     cluster: { takes: 'members' },
     flags: {
       dir: text('the data directory of the standby; promote it with `aeron restore`', 'directory'),
-      service: modulePath('runs this service on the log, and takes its snapshots'),
+      service: text(
+        'runs the service on the log, and takes its snapshots: a release from `aeron build`, or the module of a service without releases',
+        'release or module',
+      ),
       address: text('with --service: the address from which members copy its snapshots', 'host:port'),
       credentials,
     },

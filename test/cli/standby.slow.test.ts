@@ -33,7 +33,7 @@ describe('the commands of docs/operate/standbys.md', () => {
     const words = command
       .replace('a:9000,b:9000,c:9000', MEMBERS.join())
       .replace('d:9000', `localhost:${PORT + 10}`)
-      .replace('ledger.js', module)
+      .replace('build/ledger.release', module)
       .replace(/(?<= )(standby|data|site|ledger\.tar\.gz)(?=\/| |$)/g, (name) => join(directory, name));
     // The bundle starts in a fraction of the time.
     return place.node('dist/aeron.js', words.split(' '), environment);
@@ -59,7 +59,7 @@ describe('the commands of docs/operate/standbys.md', () => {
     return { client, close: () => client.close().then(member.close) };
   };
   const FOLLOW = 'standby a:9000,b:9000,c:9000 --dir standby';
-  const WITH_SERVICE = `${FOLLOW} --service ledger.js --address d:9000`;
+  const WITH_SERVICE = `${FOLLOW} --service build/ledger.release --address d:9000`;
 
   it('follow a cluster, take its snapshots, and make a new cluster', async () => {
     const first = await serveIn('data');
