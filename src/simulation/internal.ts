@@ -44,11 +44,21 @@ export {
 } from '../platform/simulated/mod.ts';
 export { type Disturbance, disturb } from './disturb.ts';
 export { Draw } from './draw.ts';
-export { playOrExplain, type RunOutcome } from './shrink.ts';
+export type { RunOutcome, RunSize } from './shrink.ts';
 export { SimulatedArchive } from './simulated-archive.ts';
 export { SimulatedCluster, type SimulatedClusterOptions } from './simulated-cluster.ts';
 export { SimulatedMediaDriver } from './simulated-media-driver.ts';
 export { SimulatedMember } from './simulated-member.ts';
-export { formatStoryLine, type StoryLine } from './story.ts';
+export { formatStoryLine, Story, type StoryLine } from './story.ts';
 export { InvariantError, type SeedOutcome, type Suite, type SuiteOptions } from './suite.ts';
 export { findSuite, SUITES } from './suites.ts';
+export { type RunOptions, runSeeds } from './testing/runner.ts';
+export {
+  AFTERWARDS_MS,
+  CALM_MS,
+  type ClusterUnderTest,
+  COMMON_FAULTS,
+  causeFaults,
+  hitAndRecover,
+  runSteps,
+} from './testing/schedule.ts';

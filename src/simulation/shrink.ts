@@ -5,6 +5,7 @@ import { InvariantError } from './suite.ts';
 /** The options of `simulate` that reproduce a run. */
 export interface RunSize<Fault extends string = string> {
   readonly seed: number;
+  readonly members: number;
   readonly clients: number;
   readonly steps: number;
   readonly faults: readonly Fault[];
@@ -13,6 +14,7 @@ export interface RunSize<Fault extends string = string> {
 export interface RunOutcome {
   readonly failure: unknown;
   readonly story: readonly StoryLine[];
+  readonly hasReachedService: boolean;
 }
 
 /** The maximum number of replays to find a shorter scenario for a failure. */
@@ -27,11 +29,11 @@ const MAX_LINES = 50;
 export async function playOrExplain<Scenario extends RunSize>(
   scenario: Scenario,
   play: (scenario: Scenario) => Promise<RunOutcome>,
-): Promise<void> {
+): Promise<RunOutcome> {
   let smallest = scenario;
   let shortest = await play(scenario);
   if (shortest.failure === undefined) {
-    return;
+    return shortest;
   }
   let candidates = smallerThan(scenario);
   for (let replays = 0; replays < MAX_REPLAYS && candidates.length > 0; replays++) {

@@ -100,7 +100,12 @@ export class SimulatedMember {
 
   /** Whether the member is the leader, and its election has ended. */
   get isLeader(): boolean {
-    return this.hasWon && this.#counters?.find(AeronCounters.CLUSTER_ELECTION_STATE_TYPE_ID)?.get() === ELECTION_CLOSED;
+    return this.hasWon && !this.isInElection;
+  }
+
+  /** @internal Also true while the member is dead. */
+  get isInElection(): boolean {
+    return this.electionState !== ELECTION_CLOSED;
   }
 
   /** @internal Whether it leads, or has won the ballot and prepares to. */

@@ -16,12 +16,11 @@
  * | file | what it has |
  * |---|---|
  * | `mock-cluster.ts` | the service without a cluster |
- * | `simulate.ts` | runs seeds, and minimizes failing scenarios |
+ * | `simulate.ts` | the options, which go to the runner of `simulation` |
  * | `simulated-run.ts` | the run of one seed: the cluster, its clients and its faults |
  * | `reference.ts` | the reference model: the correct state and results at each log position |
  * | `checked-service.ts` | compares a member with the reference |
  * | `history.ts` | records what clients called and received, and checks that it is linearizable |
- * | `disturb.ts` | the faults |
  *
  * @module aeron-ts/kit/testing
  */

@@ -50,6 +50,8 @@ export interface ReferenceOptions {
   /** Creates the version to which the service is upgraded, if there is one. The invariant is then only for that version. */
   readonly next?: (() => AnyService) | undefined;
   readonly invariant: ((state: unknown) => unknown) | undefined;
+  /** Called if an async invariant fails. */
+  readonly onLateFailure?: (error: unknown) => void;
 }
 
 /**
@@ -250,13 +252,21 @@ export class Reference {
     if (handler === undefined || (this.#next !== undefined && !this.isUpgraded)) {
       return;
     }
-    try {
-      if (unguarded(() => this.#options.invariant?.(this.#core.state.raw)) === false) {
+    const refuseFalse = (result: unknown): void => {
+      if (result === false) {
         throw new InvariantError('it returns false');
       }
+    };
+    const broken = (cause: unknown): InvariantError =>
+      new InvariantError(`the invariant does not hold after ${handler}: ${messageOf(cause)}`, { cause });
+    try {
+      const result = unguarded(() => this.#options.invariant?.(this.#core.state.raw));
+      refuseFalse(result);
+      if (result instanceof Promise) {
+        result.then(refuseFalse).catch((error) => this.#options.onLateFailure?.(broken(error)));
+      }
     } catch (error) {
-      const reason = messageOf(error);
-      this.#report(new InvariantError(`the invariant does not hold after ${handler}: ${reason}`, { cause: error }));
+      this.#report(broken(error));
     }
   }
 

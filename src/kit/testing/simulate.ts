@@ -1,11 +1,11 @@
 import { AeronError } from '../../agrona/internal.ts';
-import { type Draw, playOrExplain } from '../../simulation/internal.ts';
+import { type Draw, type RunOptions, runSeeds } from '../../simulation/internal.ts';
 import type { AnyService, EffectsOf, ServiceClient } from '../definition/mod.ts';
 import type { StateOf } from './mock-cluster.ts';
 import { withQuickEffects } from './simulated-effects.ts';
 import { FAULTS, type Fault, play, type Scenario } from './simulated-run.ts';
 
-export interface SimulateOptions<Defined> {
+export interface SimulateOptions<Defined> extends RunOptions {
   /**
    * One step of a client: makes some calls. It must not await anything but the client. Rejections are expected, and end
    * the step; any other error fails the test, so the workload can contain assertions. Take random values from `draw`,
@@ -19,12 +19,6 @@ export interface SimulateOptions<Defined> {
    * must not wait for real timers or I/O. Effects without a fake stay pending.
    */
   readonly effects?: NoInfer<Partial<EffectsOf<Defined>> | ((draw: Draw) => Partial<EffectsOf<Defined>>)>;
-  /** The number of seeds to run, starting with 1, or a list of seeds; 10 by default. */
-  readonly seeds?: number | readonly number[];
-  /** The number of concurrent clients; 3 by default. */
-  readonly clients?: number;
-  /** The number of times that each client runs the workload; 20 by default. */
-  readonly steps?: number;
   /** The number of cluster members; 3 by default. */
   readonly members?: number;
   /** The faults that may occur during the run; all by default. */
@@ -62,40 +56,42 @@ export interface SimulateOptions<Defined> {
  * such a variable by mistake, pass a function that defines the service and contains the variable: each member then has
  * its own copy, and loses it when it is killed.
  *
- * @throws InvariantError with the story, and the options that reproduce it
+ * @throws InvariantError with the story, and the options that reproduce it; AeronError CONFIGURATION
  */
 export async function simulate<Defined>(
   service: Defined | (() => Defined),
   options: SimulateOptions<Defined>,
 ): Promise<void> {
-  const { seeds = 10, clients = 3, steps = 20, members = 3, faults = FAULTS, workload, invariant, previous } = options;
-  if (options.deploy && previous === undefined) {
+  if (options?.deploy === true && options.previous === undefined) {
     throw new AeronError(
       'CONFIGURATION',
       'option deploy needs the option previous: the service that runs before the deploy',
     );
   }
-  const list = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, index) => index + 1) : seeds;
-  for (const seed of list) {
-    const scenario: Scenario = {
-      seed,
-      clients,
-      steps,
-      members,
-      faults,
-      define: definerOf(service),
-      previous: previous === undefined ? undefined : definerOf(previous),
+  const ownOptions = { effects: ['object', 'function'], previous: ['object', 'function'], deploy: ['boolean'] };
+  await runSeeds(options, ownOptions, FAULTS, (size) =>
+    play({
+      ...size,
+      define: definerOf('the service', service),
+      previous: options.previous === undefined ? undefined : definerOf('previous', options.previous),
       isDeploy: options.deploy === true,
       effects: options.effects as Scenario['effects'],
-      workload: workload as Scenario['workload'],
-      invariant: invariant as Scenario['invariant'],
-    };
-    await playOrExplain(scenario, play);
-  }
+      workload: options.workload as Scenario['workload'],
+      invariant: options.invariant as Scenario['invariant'],
+    }),
+  );
 }
 
 /** Leaves out the earlier versions that a definition has: only the option `previous` asks for an upgrade. */
-function definerOf(service: unknown): () => AnyService {
-  return () =>
-    withQuickEffects({ ...((typeof service === 'function' ? service() : service) as AnyService), previous: undefined });
+function definerOf(name: string, service: unknown): () => AnyService {
+  return () => {
+    const defined = (typeof service === 'function' ? service() : service) as AnyService | undefined;
+    if (defined?.effects === undefined) {
+      throw new AeronError(
+        'CONFIGURATION',
+        `${name} must be a result of defineService, or a function that returns one`,
+      );
+    }
+    return withQuickEffects({ ...defined, previous: undefined });
+  };
 }

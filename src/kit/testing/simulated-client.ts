@@ -25,6 +25,9 @@ const MAX_IN_FLIGHT = 1024;
 export class SimulatedClient {
   readonly name: string;
   readonly sent: SentCalls[] = [];
+  /** Whether a call has had a result or a rejection, or the workload has followed a topic or a live query. */
+  hasReachedService = false;
+  isDenied = false;
   readonly #world: SimulatedWorld;
   readonly #cluster: SimulatedCluster;
   readonly #tell: (text: string) => void;
@@ -66,8 +69,12 @@ export class SimulatedClient {
     const caller = this.#caller;
     const sent = this.sent.at(-1)!;
     const members: Record<string | symbol, unknown> = {
-      follow: (topic: string, options?: FollowOptions) => caller.follow(topic, options),
+      follow: (topic: string, options?: FollowOptions) => {
+        this.hasReachedService = true;
+        return caller.follow(topic, options);
+      },
       [WATCH]: (name: string, input: unknown, options?: WatchOptions) => {
+        this.hasReachedService = true;
         this.#watcher ??= this.#connect(this.#driver.host.process(`${this.name}-watches`).platform);
         return this.#watcher.watch(name, input, options);
       },
@@ -109,6 +116,7 @@ export class SimulatedClient {
     caller: ServiceCaller,
   ): Promise<unknown> {
     const note = (outcome: Uint8Array, text: string) => {
+      this.hasReachedService = true;
       sent.clientId ??= caller.clientId;
       // If the service has forgotten the client in the meantime, the sequence numbers have started again.
       if (sent.clientId === caller.clientId) {
@@ -126,6 +134,7 @@ export class SimulatedClient {
         note(rejectionOf(error.code, error.details), `the rejection ${error.code} ${show(error.details)}`);
       } else {
         this.#tell(`${this.name} gets an error from ${operation.name}: ${(error as Error).message}`);
+        this.isDenied ||= isDenial(error);
         if (!hasNumber(error)) {
           sent.operations.splice(sent.operations.indexOf(operation), 1);
         }
@@ -170,4 +179,8 @@ function hasNumber(error: unknown): boolean {
     error instanceof CallError &&
     (error.outcome === 'unknown' || (error.code !== 'CANCELLED' && error.code !== 'MESSAGE_TOO_LONG'))
   );
+}
+
+export function isDenial(error: unknown): boolean {
+  return error instanceof CallError && ['FORBIDDEN_CALL', 'UNAUTHENTICATED'].includes(error.code);
 }

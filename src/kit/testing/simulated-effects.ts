@@ -1,4 +1,3 @@
-import { MILLISECOND_NS } from '../../agrona/internal.ts';
 import type { Draw } from '../../simulation/internal.ts';
 import { effectNames } from '../client/mod.ts';
 import { type AnyEffects, type AnyService, type EffectAttempt, Rejection } from '../definition/mod.ts';
@@ -11,7 +10,7 @@ const SPOILED_ATTEMPTS = 2;
 
 export interface EffectWorld {
   readonly draw: Draw;
-  sleep(ns: number): Promise<void>;
+  sleep(ms: number): Promise<void>;
   tell(text: string): void;
   fail(error: unknown): void;
 }
@@ -30,7 +29,7 @@ export function withQuickEffects(service: AnyService): AnyService {
 export function unreliable(fakes: AnyEffects, { draw, sleep, tell, fail }: EffectWorld): AnyEffects {
   const wrap = (name: string) => async (input: never, attempt: EffectAttempt) => {
     const fault = attempt.attempt <= SPOILED_ATTEMPTS ? draw.pick(['none', 'none', 'lost', 'late']) : 'none';
-    await sleep((draw.between(0, TIMEOUT_MS / 2) + (fault === 'late' ? TIMEOUT_MS : 0)) * MILLISECOND_NS);
+    await sleep(draw.between(0, TIMEOUT_MS / 2) + (fault === 'late' ? TIMEOUT_MS : 0));
     tell(
       `attempt ${attempt.attempt} of effect ${name}(${show(input)}) runs${fault === 'none' ? '' : `; its answer is ${fault}`}`,
     );

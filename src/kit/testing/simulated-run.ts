@@ -1,23 +1,31 @@
 import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import { installGuard } from '../../platform/guard/mod.ts';
 import {
+  AFTERWARDS_MS,
+  CALM_MS,
+  type ClusterUnderTest,
+  COMMON_FAULTS,
+  causeFaults,
   type Disturbance,
   Draw,
   disturb,
+  hitAndRecover,
   InvariantError,
   type RunOutcome,
+  type RunSize,
+  runSteps,
   SimulatedCluster,
   SimulatedMediaDriver,
   type SimulatedMember,
   SimulatedWorld,
-  type StoryLine,
+  Story,
 } from '../../simulation/internal.ts';
 import { type AnyEffects, type AnyService, CallError, Rejection } from '../definition/mod.ts';
 import type { ReleaseSource } from '../host/mod.ts';
 import { checkedService, type Inspection } from './checked-service.ts';
 import { checkHistory } from './history.ts';
 import { Reference } from './reference.ts';
-import { CLIENTS_ADDRESS, SimulatedClient } from './simulated-client.ts';
+import { CLIENTS_ADDRESS, isDenial, SimulatedClient } from './simulated-client.ts';
 import { deployRelease, OPERATOR_STREAM_ID, releaseOf } from './simulated-deploy.ts';
 import { unreliable } from './simulated-effects.ts';
 
@@ -29,24 +37,10 @@ import { unreliable } from './simulated-effects.ts';
  */
 export type Fault = Disturbance | 'restart' | 'reconnect' | 'busy' | 'slow queries';
 
-export const FAULTS: readonly Fault[] = [
-  'kill',
-  'pause',
-  'cut off',
-  'separate',
-  'restart',
-  'reconnect',
-  'busy',
-  'slow queries',
-];
+export const FAULTS: readonly Fault[] = [...COMMON_FAULTS, 'busy', 'slow queries'];
 
 /** The complete definition of a run: the same scenario always gives the same result. */
-export interface Scenario {
-  readonly seed: number;
-  readonly members: number;
-  readonly clients: number;
-  readonly steps: number;
-  readonly faults: readonly Fault[];
+export interface Scenario extends RunSize<Fault> {
   readonly define: () => AnyService;
   /** The previous version of the service, with which the cluster starts. */
   readonly previous: (() => AnyService) | undefined;
@@ -58,17 +52,12 @@ export interface Scenario {
 
 /** The virtual time limit of a run. After the faults have ended, a cluster answers within seconds. */
 const PATIENCE_NS = 600 * SECOND_NS;
-const POLL_NS = 10 * MILLISECOND_NS;
+const POLL_MS = 10;
 /** The number of sessions that the members of `serve` accept. */
 const MAX_SESSIONS = 4000;
 /** The port at which simulated members take the messages of clients. */
 const INGRESS_PORT = 9002;
-const MAX_THINK_MS = 100;
-const MIN_CALM_MS = 50;
-const MAX_CALM_MS = 800;
 const MAX_BUSY_MS = 2000;
-/** How long the members continue to run after the last call, so that short timers expire. */
-const AFTERWARDS_NS = SECOND_NS;
 const WORKERS = 2;
 /** How long a run waits for effects that are requested after the last call, which timers may do without end. */
 const LATER_EFFECTS_NS = 5 * SECOND_NS;
@@ -84,23 +73,24 @@ export async function play(scenario: Scenario): Promise<RunOutcome> {
   }
 }
 
-class SimulatedRun implements Inspection {
+class SimulatedRun implements Inspection, ClusterUnderTest {
   readonly reference: Reference;
   readonly ingressEndpoints: readonly string[];
   readonly releases: ReleaseSource | undefined;
   readonly #scenario: Scenario;
-  readonly #world: SimulatedWorld;
-  readonly #cluster: SimulatedCluster;
+  readonly world: SimulatedWorld;
+  readonly cluster: SimulatedCluster;
   readonly #clients: readonly SimulatedClient[];
   readonly #workers: readonly SimulatedClient[];
   readonly #fakes: AnyEffects;
   readonly #draw: Draw;
-  readonly #story: StoryLine[] = [];
+  readonly story: Story = new Story(() => this.world.now);
   /** The log position of each member's last snapshot. */
   readonly #snapshots: number[] = [];
   /** Creates the definition that each member gets when it starts. */
   readonly #programs: Array<() => AnyService>;
   #failure: unknown;
+  #hasUncaughtDenial = false;
 
   constructor(scenario: Scenario) {
     const { seed, members, clients, faults, define, previous, invariant, effects } = scenario;
@@ -109,14 +99,15 @@ class SimulatedRun implements Inspection {
     this.#programs = new Array(members).fill(previous ?? define);
     this.ingressEndpoints = this.#programs.map((_, id) => `10.0.0.${id + 1}:${INGRESS_PORT}`);
     this.#draw = Draw.seeded(seed, 'faults');
-    this.#world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss: 0.01 } });
+    this.world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss: 0.01 } });
     this.reference = new Reference({
       define: previous ?? define,
       next: previous && define,
-      invariant: (state) => invariant?.(state as never),
+      invariant: invariant as ((state: unknown) => unknown) | undefined,
+      onLateFailure: (error) => this.fail(error),
     });
     const slowQueries = faults.includes('slow queries') ? Draw.seeded(seed, 'slow queries') : undefined;
-    this.#cluster = SimulatedCluster.launch(this.#world, {
+    this.cluster = SimulatedCluster.launch(this.world, {
       memberCount: members,
       newService: (id) => checkedService(this.#programs[id]!(), id, this, slowQueries),
       onError: (_id, _component, error) => {
@@ -130,19 +121,19 @@ class SimulatedRun implements Inspection {
         AERON_CLUSTER_SNAPSHOTS_IN_BACKGROUND: 'true',
       },
     });
-    const tell = (text: string) => this.#tell(text);
-    const driver = SimulatedMediaDriver.launch(this.#world.host('clients', { addresses: [CLIENTS_ADDRESS] }));
+    const tell = (text: string) => this.story.tell(text);
+    const driver = SimulatedMediaDriver.launch(this.world.host('clients', { addresses: [CLIENTS_ADDRESS] }));
     this.#clients = Array.from(
       { length: clients },
-      (_, index) => new SimulatedClient(this.#world, this.#cluster, driver, index + 1, tell),
+      (_, index) => new SimulatedClient(this.world, this.cluster, driver, index + 1, tell),
     );
     this.#workers = Array.from(
       { length: effects === undefined ? 0 : WORKERS },
-      (_, index) => new SimulatedClient(this.#world, this.#cluster, driver, clients + index + 1, tell),
+      (_, index) => new SimulatedClient(this.world, this.cluster, driver, clients + index + 1, tell),
     );
     this.#fakes = unreliable((typeof effects === 'function' ? effects(Draw.seeded(seed, 'fakes')) : effects) ?? {}, {
       draw: Draw.seeded(seed, 'effects'),
-      sleep: (ns) => this.#sleep(ns),
+      sleep: (ms) => this.sleep(ms),
       tell,
       fail: (error) => this.fail(error),
     });
@@ -156,12 +147,16 @@ class SimulatedRun implements Inspection {
       },
       (error) => this.fail(error),
     );
-    const isInTime = await this.#world.settleUntil(() => isOver || this.#failure !== undefined, PATIENCE_NS);
+    const isInTime = await this.world.settleUntil(() => isOver || this.#failure !== undefined, PATIENCE_NS);
     if (!isInTime) {
-      const members = this.#cluster.members.map((member) => member.describe()).join('; ');
+      const members = this.cluster.members.map((member) => member.describe()).join('; ');
       this.fail(new InvariantError(`calls had no answer after ${PATIENCE_NS / SECOND_NS} s: ${members}`));
     }
-    return { failure: this.#failure, story: this.#story };
+    // A workload that catches its denials tests the access rules. One that does not has forgotten its user.
+    const hasReachedService = this.#clients.some(
+      (client) => client.hasReachedService || (client.isDenied && !this.#hasUncaughtDenial),
+    );
+    return { failure: this.#failure, story: this.story.lines, hasReachedService };
   }
 
   fail(error: unknown): void {
@@ -203,6 +198,7 @@ class SimulatedRun implements Inspection {
       this.#startWorker(worker);
     }
     const faults = meanwhile(() => isOver);
+    faults.catch((error) => this.fail(error));
     await Promise.all(this.#clients.map((client) => this.#steps(client, service, phase)));
     isOver = true;
     await faults;
@@ -210,7 +206,7 @@ class SimulatedRun implements Inspection {
       await this.#finishEffects();
     }
     await Promise.all(this.#clients.map((client) => client.close()));
-    await this.#sleep(AFTERWARDS_NS);
+    await this.sleep(AFTERWARDS_MS);
   }
 
   #startWorker(worker: SimulatedClient): void {
@@ -220,153 +216,126 @@ class SimulatedRun implements Inspection {
   async #finishEffects(): Promise<void> {
     const active = () => this.reference.activeEffects(Object.keys(this.#fakes));
     const requested = new Set(active());
-    const endNs = this.#world.now + LATER_EFFECTS_NS;
-    await this.#until(() => active().every((id) => !requested.has(id) && this.#world.now >= endNs));
+    const endNs = this.world.now + LATER_EFFECTS_NS;
+    await this.#until(() => active().every((id) => !requested.has(id) && this.world.now >= endNs));
     await Promise.all(this.#workers.map((worker) => worker.close()));
   }
 
-  async #steps(client: SimulatedClient, service: AnyService, phase: string): Promise<void> {
-    const { seed, steps, workload } = this.#scenario;
-    const draw = Draw.seeded(seed, `${client.name} of version ${service.version}${phase}`);
-    const thinking = draw.fork('thinking');
-    for (let step = 0; step < steps; step++) {
-      await this.#sleep(thinking.between(0, MAX_THINK_MS) * MILLISECOND_NS);
-      try {
-        await workload(client.open(service) as never, draw);
-      } catch (error) {
-        // A client of the old version may call what the new one has removed.
-        if (!isOrdinary(error) && !(phase !== '' && AeronError.hasCode(error, 'UNKNOWN_CALL'))) {
-          throw error;
-        }
-      }
-    }
+  #steps(client: SimulatedClient, service: AnyService, phase: string): Promise<void> {
+    const step = (draw: Draw) => this.#scenario.workload(client.open(service) as never, draw);
+    return runSteps(this, this.#scenario, `${client.name} of version ${service.version}${phase}`, step, (error) => {
+      this.#hasUncaughtDenial ||= isDenial(error);
+      // A client of the old version may call what the new one has removed.
+      return isOrdinary(error) || (phase !== '' && AeronError.hasCode(error, 'UNKNOWN_CALL'));
+    });
   }
 
-  async #disturb(isOver: () => boolean): Promise<void> {
+  #disturb(isOver: () => boolean): Promise<void> {
     const faults = this.#scenario.faults.filter((fault) => fault !== 'slow queries');
-    while (!isOver() && faults.length > 0) {
-      await this.#sleep(this.#draw.between(MIN_CALM_MS, MAX_CALM_MS) * MILLISECOND_NS);
-      const fault = this.#draw.pick(faults);
-      if (fault === 'reconnect') {
-        const client = this.#draw.pick([...this.#clients, ...this.#workers]);
-        this.#tell(`${client.name} loses its session`);
-        await client.close();
-        if (this.#workers.includes(client)) {
-          this.#startWorker(client);
-        }
-        continue;
-      }
-      await this.#until(() => this.#cluster.leader !== undefined);
-      if (fault === 'busy') {
-        await this.#keepBusy(this.#cluster.leader!);
-      } else if (fault === 'restart') {
-        await this.#takeSnapshot();
-        await this.#disturbMember(this.#draw.pick(this.#cluster.members), 'kill');
-      } else {
-        await this.#disturbMember(this.#cluster.leader!, fault);
-      }
-    }
+    const clients = [...this.#clients, ...this.#workers].map((client) => ({
+      name: client.name,
+      dropSession: () =>
+        this.#workers.includes(client) ? client.close().then(() => this.#startWorker(client)) : client.close(),
+    }));
+    return causeFaults(this, faults, clients, this.#draw, isOver, { busy: () => this.#keepBusy() });
   }
 
   /** Has the leader's service compute for a while. The member must remain the leader. */
-  async #keepBusy(leader: SimulatedMember): Promise<void> {
+  async #keepBusy(): Promise<void> {
+    const leader = await this.catchUp();
     const ms = this.#draw.between(1, MAX_BUSY_MS);
-    this.#tell(`the service of member ${leader.id}, the leader, computes for ${ms} ms`);
+    this.story.tell(`the service of member ${leader.id}, the leader, computes for ${ms} ms`);
     const { leadershipTermId } = leader;
     leader.beBusy(ms * MILLISECOND_NS);
-    await this.#sleep(ms * MILLISECOND_NS + SECOND_NS / 10);
-    if (this.#cluster.leader !== leader || leader.leadershipTermId !== leadershipTermId) {
+    await this.sleep(ms + 100);
+    if (this.cluster.leader !== leader || leader.leadershipTermId !== leadershipTermId) {
       throw new InvariantError(`member ${leader.id} has lost its leadership while its service was computing`);
     }
   }
 
-  /** Causes a fault of a member, until another member leads. */
-  async #disturbMember(member: SimulatedMember, disturbance: Disturbance): Promise<void> {
-    this.#tell(`member ${member.id}${member.isLeader ? ', the leader,' : ''} is hit: ${disturbance}`);
-    const restore = disturb(this.#world, this.#cluster, member, disturbance);
-    const { members } = this.#cluster;
-    if (members.length > 1) {
-      await this.#until(() => members.some((other) => other !== member && other.isLeader));
+  async catchUp(): Promise<SimulatedMember> {
+    const { members } = this.cluster;
+    // The leader of two members keeps its role only once the other one follows it.
+    const isReady = (member: SimulatedMember) => member.isRunning && (members.length !== 2 || !member.isInElection);
+    while (!members.every(isReady) || this.cluster.leader === undefined) {
+      await this.sleep(POLL_MS);
     }
-    restore();
-    await this.#until(() => members.every(({ isRunning }) => isRunning) && this.#cluster.leader !== undefined);
-    this.#tell(`member ${member.id} is back, and member ${this.#cluster.leader!.id} leads`);
+    return this.cluster.leader;
   }
 
   /** Waits until all members have taken a snapshot at the same position, and returns that position. */
-  async #takeSnapshot(): Promise<number> {
+  async snapshot(): Promise<number> {
+    await this.catchUp();
     const before = this.#snapshots[0] ?? 0;
-    await this.#until(() => this.#cluster.leader?.takeSnapshot() === true);
+    await this.#until(() => this.cluster.leader?.takeSnapshot() === true);
     await this.#until(
       () =>
         this.#snapshots[0]! > before &&
-        this.#cluster.members.every(({ id }) => this.#snapshots[id] === this.#snapshots[0]),
+        this.cluster.members.every(({ id }) => this.#snapshots[id] === this.#snapshots[0]),
     );
     // The archive and the consensus module still have to record the snapshot.
-    await this.#sleep(SECOND_NS);
-    this.#tell('a snapshot was taken');
+    await this.sleep(1000);
+    this.story.tell('a snapshot was taken');
     return this.#snapshots[0]!;
   }
 
   async #deploy(): Promise<void> {
     const faults = this.#disturb(() => this.reference.isUpgraded).catch((error) => this.fail(error));
     const operator = this.#clients[0]!.connectOn(OPERATOR_STREAM_ID);
-    await this.#sleep(this.#draw.between(MIN_CALM_MS, MAX_CALM_MS) * MILLISECOND_NS);
-    this.#tell('the deploy begins');
-    await deployRelease(operator, () => this.#sleep(POLL_NS));
-    this.#tell('all members switch to the new code');
+    await this.sleep(this.#draw.between(...CALM_MS));
+    this.story.tell('the deploy begins');
+    await deployRelease(operator, () => this.sleep(POLL_MS));
+    this.story.tell('all members switch to the new code');
     await Promise.all([operator.close(), faults]);
   }
 
   /** Gives one member after the other both versions, and waits for the switch. */
   async #replaceMembers(previous: () => AnyService, define: () => AnyService): Promise<void> {
-    const { members } = this.#cluster;
+    const { members } = this.cluster;
     const { version } = define();
     for (const member of this.#draw.some(members, members.length)) {
       await this.#until(() => members.every(({ isActive }) => isActive));
       this.#programs[member.id] = () => ({ ...define(), previous: previous() });
-      this.#tell(`member ${member.id} gets version ${version} of the service`);
-      await this.#disturbMember(member, 'kill');
+      this.story.tell(`member ${member.id} gets version ${version} of the service`);
+      await hitAndRecover(this, member, 'kill');
     }
     await this.#until(() => this.reference.isUpgraded);
-    this.#tell(`all members switch to version ${version} of the service`);
+    this.story.tell(`all members switch to version ${version} of the service`);
   }
 
   /** Stops all members after a snapshot, and restarts them with the new definition. */
   async #restartMembers(define: () => AnyService): Promise<void> {
-    const position = await this.#takeSnapshot();
-    const restores = this.#cluster.members.map((member) => disturb(this.#world, this.#cluster, member, 'kill'));
+    const position = await this.snapshot();
+    const restores = this.cluster.members.map((member) => disturb(this.world, this.cluster, member, 'kill'));
     this.#programs.fill(define);
     this.reference.upgrade(position);
-    this.#tell(`all members start again, with version ${define().version} of the service`);
+    this.story.tell(`all members start again, with version ${define().version} of the service`);
     for (const restore of restores) {
       restore();
     }
-    await this.#until(() => this.#cluster.leader !== undefined);
+    await this.#until(() => this.cluster.leader !== undefined);
+  }
+
+  /** The time limit is that of the whole run. */
+  expect(_what: string, condition: () => boolean): Promise<void> {
+    return this.#until(condition);
   }
 
   async #until(condition: () => boolean): Promise<void> {
     while (!condition()) {
-      await this.#sleep(POLL_NS);
+      await this.sleep(POLL_MS);
     }
   }
 
-  #sleep(ns: number): Promise<void> {
+  sleep(ms: number): Promise<void> {
     return new Promise((resolve) => {
-      this.#world.after(ns, resolve);
+      this.world.after(ms * MILLISECOND_NS, resolve);
     });
-  }
-
-  #tell(text: string): void {
-    this.#story.push({ timeNs: this.#world.now, text });
   }
 }
 
 /** Whether a client has to expect this error: rejections, denials, and calls with an unknown outcome after the loss of a session. */
 function isOrdinary(error: unknown): boolean {
-  return (
-    Rejection.is(error) ||
-    (error instanceof CallError &&
-      (error.outcome === 'unknown' || ['CLOSED', 'FORBIDDEN_CALL', 'UNAUTHENTICATED'].includes(error.code)))
-  );
+  const isLost = error instanceof CallError && (error.outcome === 'unknown' || error.code === 'CLOSED');
+  return Rejection.is(error) || isDenial(error) || isLost;
 }

@@ -2,7 +2,7 @@ import { AeronError, MILLISECOND_NS, messageOf } from '../../agrona/internal.ts'
 import { type ClusteredService, ClusterTimeUnit } from '../../cluster/service/mod.ts';
 import { installGuard } from '../../platform/guard/mod.ts';
 import { SimulatedWorld } from '../../platform/simulated/mod.ts';
-import { type Disturbance, disturb, restart } from '../disturb.ts';
+import { restart } from '../disturb.ts';
 import { SimulatedCluster } from '../simulated-cluster.ts';
 import { SimulatedMediaDriver } from '../simulated-media-driver.ts';
 import type { SimulatedMember } from '../simulated-member.ts';
@@ -12,6 +12,7 @@ import { AppliedLog } from './applied-log.ts';
 import { CheckedService, type Checks } from './checked-service.ts';
 import { MemberCode } from './member-code.ts';
 import { MemorySnapshots } from './memory-snapshots.ts';
+import { type ClusterUnderTest, hit } from './schedule.ts';
 import { type CheckOptions, checkInteger, type ServiceSource } from './test-options.ts';
 import { WorldRunner } from './world-runner.ts';
 
@@ -27,10 +28,9 @@ const PATIENCE_MS = 60_000;
 const QUIET_MS = 5;
 /** A service may keep itself busy forever. */
 const MAX_SETTLE_ROUNDS = 20;
-const ELECTION_CLOSED = 17;
 
 /** A simulated cluster whose services are checked, with the operations that `testCluster` and `simulate` share. */
-export class CheckedCluster<Service extends ClusteredService = ClusteredService> {
+export class CheckedCluster<Service extends ClusteredService = ClusteredService> implements ClusterUnderTest {
   readonly log = new AppliedLog();
   readonly runner: WorldRunner;
   readonly story: Story;
@@ -40,7 +40,7 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
   /** The latest service of each member. */
   readonly services: Array<Pick<CheckedService<Service>, 'service' | 'position' | 'snapshotCount' | 'onTerminate'>> =
     [];
-  readonly #world: SimulatedWorld;
+  readonly world: SimulatedWorld;
   readonly #endGuard: () => void;
   #skippedMs = 0n;
 
@@ -54,11 +54,10 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
   ) {
     const { members = 3, checkSnapshots = true, determinismGuard = true, invariant = () => true } = options;
     checkInteger('members', members, 1, MAX_MEMBERS);
-    checkInteger('seed', seed, 0);
     this.code = new MemberCode(members, source, appVersion);
-    this.#world = new SimulatedWorld({ seed, startEpochMs: START_EPOCH_MS, links: { latencyNs: 200_000, loss } });
-    this.runner = new WorldRunner(this.#world);
-    this.story = new Story(() => this.#world.now);
+    this.world = new SimulatedWorld({ seed, startEpochMs: START_EPOCH_MS, links: { latencyNs: 200_000, loss } });
+    this.runner = new WorldRunner(this.world);
+    this.story = new Story(() => this.world.now);
     const checks: Checks<Service> = {
       log: this.log,
       snapshots: checkSnapshots ? new MemorySnapshots() : undefined,
@@ -68,7 +67,7 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
       snapshotWriters: [],
       fail: (error) => this.runner.fail(error),
     };
-    this.clientDriver = SimulatedMediaDriver.launch(this.#world.host('clients', { addresses: [CLIENTS_ADDRESS] }));
+    this.clientDriver = SimulatedMediaDriver.launch(this.world.host('clients', { addresses: [CLIENTS_ADDRESS] }));
     // One guard for all members, because one that is killed could not remove its own.
     this.#endGuard = installGuard();
     try {
@@ -81,12 +80,17 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
 
   /** The cluster time in milliseconds. */
   get time(): bigint {
-    return BigInt(START_EPOCH_MS + Math.floor(this.#world.now / MILLISECOND_NS)) + this.#skippedMs;
+    return BigInt(START_EPOCH_MS + Math.floor(this.world.now / MILLISECOND_NS)) + this.#skippedMs;
   }
 
   /** The members that have not been killed. */
   get living(): SimulatedMember[] {
     return this.cluster.members.filter(({ isThere }) => isThere);
+  }
+
+  /** Passive between faults, or endless faults would starve a workload that awaits a real timer. */
+  async sleep(ms: number, isOver?: () => boolean): Promise<void> {
+    await this.runner.until(isOver ?? (() => false), ms, isOver !== undefined);
   }
 
   /** @throws AeronError SIMULATION_STUCK if the condition does not hold within a minute of virtual time */
@@ -114,10 +118,8 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
   /** Waits for a leader, and until all living members have applied the log as it is now. */
   async catchUp(): Promise<SimulatedMember> {
     const { position } = this.log;
-    const isCurrent = ({ id, electionState, leadershipTermId }: SimulatedMember): boolean =>
-      this.services[id]!.position >= position &&
-      electionState === ELECTION_CLOSED &&
-      leadershipTermId === this.log.termId;
+    const isCurrent = ({ id, isInElection, leadershipTermId }: SimulatedMember): boolean =>
+      this.services[id]!.position >= position && !isInElection && leadershipTermId === this.log.termId;
     await this.expect(
       'a leader that all members follow',
       () => this.living.every(isCurrent) && this.cluster.leader !== undefined,
@@ -130,7 +132,7 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
     for (let round = 0, position = -1; round < MAX_SETTLE_ROUNDS && position !== this.log.position; round++) {
       position = this.log.position;
       await this.catchUp();
-      await this.runner.sleep(QUIET_MS);
+      await this.sleep(QUIET_MS);
     }
   }
 
@@ -162,20 +164,9 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
     this.story.tell('a snapshot was taken');
   }
 
-  /** Causes a fault, and waits until another member leads if enough are left. Returns a function that ends the fault. */
-  async disturb(member: SimulatedMember, disturbance: Disturbance): Promise<() => void> {
-    this.story.tell(`member ${member.id}${member.isLeader ? ', the leader,' : ''} is hit: ${disturbance}`);
-    const others = this.living.filter((other) => other !== member);
-    const restore = disturb(this.#world, this.cluster, member, disturbance);
-    if (others.length > this.cluster.members.length / 2) {
-      await this.expect('a new leader', () => others.some(({ isLeader }) => isLeader));
-    }
-    return restore;
-  }
-
   /** Kills these members if they live, and starts them from their files. */
   async restart(members: readonly SimulatedMember[]): Promise<void> {
-    await Promise.all(members.map((member) => (members.length === 1 ? this.disturb(member, 'kill') : member.kill())));
+    await Promise.all(members.map((member) => (members.length === 1 ? hit(this, member, 'kill') : member.kill())));
     for (const member of members) {
       restart(this.cluster, member);
     }
@@ -203,7 +194,7 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
   }
 
   private launch(memberCount: number, checks: Checks<Service>): SimulatedCluster {
-    return SimulatedCluster.launch(this.#world, {
+    return SimulatedCluster.launch(this.world, {
       memberCount,
       newService: (id) => {
         const service = new CheckedService(id, this.code.of(id), checks);

@@ -2,8 +2,9 @@ import { AeronError } from '../../agrona/internal.ts';
 import type { ClusteredService } from '../../cluster/service/mod.ts';
 import { CheckedCluster } from './checked-cluster.ts';
 import type { CodeChange } from './member-code.ts';
+import { hit } from './schedule.ts';
 import { SessionClient, type TestClient } from './test-client.ts';
-import { type CheckOptions, checkInteger, checkOptionNames, type ServiceSource } from './test-options.ts';
+import { CHECK_OPTIONS, type CheckOptions, checkInteger, checkOptions, type ServiceSource } from './test-options.ts';
 
 export interface TestClusterOptions<Service = ClusteredService> extends CheckOptions<Service> {
   /** Determines the order of events, and so which member leads; 1 by default. */
@@ -76,7 +77,8 @@ export async function testCluster<Service extends ClusteredService>(
   service: ServiceSource<Service>,
   options: TestClusterOptions<Service> = {},
 ): Promise<UpgradableTestCluster<Service>> {
-  checkOptionNames(options, ['seed', 'appVersion']);
+  checkOptions(options, { seed: [], appVersion: [], ...CHECK_OPTIONS });
+  checkInteger('seed', options.seed ?? 1, 0);
   const checked = new CheckedCluster(service, options, options.seed ?? 1, 0, options.appVersion);
   try {
     await checked.settle();
@@ -146,7 +148,7 @@ class ScriptedCluster<Service extends ClusteredService>
         `killing the leader would leave ${left} of ${members.length} members, which is no majority; ${advice}`,
       );
     }
-    await this.#checked.disturb(leader, 'kill');
+    await hit(this.#checked, leader, 'kill');
     await this.#recover();
     return leader.id;
   }
@@ -186,7 +188,7 @@ class ScriptedCluster<Service extends ClusteredService>
   async #recover(): Promise<void> {
     await this.#checked.catchUp();
     await Promise.all(this.#clients.map((client) => client.followLeader()));
-    await this.#checked.runner.sleep(RECONNECT_MS);
+    await this.#checked.sleep(RECONNECT_MS);
     await this.#checked.settle();
   }
 }

@@ -23,15 +23,34 @@ export interface CheckOptions<Service> {
 export function checkInteger(name: string, value: number, min: number, max = Infinity): void {
   if (!Number.isSafeInteger(value) || value < min || value > max) {
     const range = max === Infinity ? `of at least ${min}` : `from ${min} to ${max}`;
-    throw new AeronError('CONFIGURATION', `${name} must be an integer ${range}, not the ${typeof value} ${value}`);
+    throw wrongValue(name, `an integer ${range}`, value);
   }
 }
 
-/** @throws AeronError CONFIGURATION for an option that is neither one of `CheckOptions` nor one of `others` */
-export function checkOptionNames(options: object, others: readonly string[]): void {
-  for (const name of Object.keys(options)) {
-    checkOneOf('option', name, [...others, 'members', 'invariant', 'checkSnapshots', 'determinismGuard']);
+/** The types that each option may have; none if it has a check of its own. */
+export type OptionTypes = Readonly<Record<string, readonly string[]>>;
+
+export const CHECK_OPTIONS: OptionTypes = { checkSnapshots: ['boolean'], determinismGuard: ['boolean'] };
+
+/** @throws AeronError CONFIGURATION for an option of the wrong type, or one that is not `members`, `invariant` or in `others` */
+export function checkOptions(options: object, others: OptionTypes): void {
+  const known: OptionTypes = { ...others, members: [], invariant: ['function'] };
+  for (const [name, value] of Object.entries(options)) {
+    checkOneOf('option', name, Object.keys(known));
+    const types = known[name]!;
+    if (value !== undefined && types.length > 0 && !types.includes(typeOf(value))) {
+      throw wrongValue(name, `of type ${types.join(' or ')}`, value);
+    }
   }
+}
+
+export function wrongValue(name: string, expected: string, value: unknown): AeronError {
+  const shown = typeof value === 'object' ? `of type ${typeOf(value)}` : `the ${typeof value} ${String(value) || "''"}`;
+  return new AeronError('CONFIGURATION', `${name} must be ${expected}, not ${shown}`);
+}
+
+function typeOf(value: unknown): string {
+  return value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value;
 }
 
 /** @throws AeronError CONFIGURATION */

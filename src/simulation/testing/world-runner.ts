@@ -39,10 +39,6 @@ export class WorldRunner {
     });
   }
 
-  async sleep(ms: number): Promise<void> {
-    await this.until(() => false, ms);
-  }
-
   async #run(): Promise<void> {
     this.#isRunning = true;
     const isDue = ({ condition, deadlineNs }: Waiter): boolean =>
