@@ -87,11 +87,11 @@ describe('the mark file of a component', () => {
       [file.path, platform.files.stat(PATH)!.length, ...observer.header.i32.subarray(0, 8)],
       [PATH, 12_288, VERSION, 0, 5, 0, START_MS, 0, owner.pid, 0],
     );
-    const heartbeats = [0, 999, 1000, 1999, 2000].map((nowMs) => {
+    const heartbeats = [0, 999, 1000, 1999, 2000, 500, 1499, 1500].map((nowMs) => {
       file.keepAlive(nowMs);
       return observer.activityTimestampVolatile();
     });
-    assert.deepEqual(heartbeats, [0, 0, 1000, 1000, 2000]);
+    assert.deepEqual(heartbeats, [0, 0, 1000, 1000, 2000, 500, 500, 1500], 'also after the clock is set back');
   });
 
   it('is on the disk when it is ready, and when its owner has terminated', () => {

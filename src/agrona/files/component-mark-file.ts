@@ -187,7 +187,8 @@ export abstract class ComponentMarkFile {
    * @throws AgentTerminationError like `updateActivityTimestamp`
    */
   keepAlive(nowMs: number): void {
-    if (nowMs >= this.#heartbeatDeadlineMs) {
+    const isClockSetBack = nowMs < this.#heartbeatDeadlineMs - HEARTBEAT_INTERVAL_MS;
+    if (nowMs >= this.#heartbeatDeadlineMs || isClockSetBack) {
       this.#heartbeatDeadlineMs = nowMs + HEARTBEAT_INTERVAL_MS;
       this.updateActivityTimestamp(nowMs);
     }
