@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { decodeFileText } from '../../agrona/internal.ts';
 import { buildArtifact, type Secrets, type Source, type Store, type Version } from '../../deployment/mod.ts';
 import { UsageError } from '../arguments.ts';
 import { launchOf, type Plan, type Process } from './plan.ts';
@@ -71,7 +72,7 @@ function secretsOf(root: string, { keyFolder, variableFolder }: Plan, { name }: 
 }
 
 function readVariables(root: string, path: string): Record<string, string> {
-  const lines = new TextDecoder().decode(readSecret(root, path)).split('\n');
+  const lines = decodeFileText(readSecret(root, path)).text.split('\n');
   const pairs = lines.flatMap((line, index) => {
     const [, name, value] = VARIABLE.exec(line.trim()) ?? [];
     if (name === undefined && !/^\s*(#|$)/.test(line)) {
