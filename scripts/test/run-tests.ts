@@ -26,6 +26,8 @@ interface RunOptions {
 }
 
 const CONCURRENCY = 3;
+/** A deployment keeps a dozen processes running. Several of them leave no time for their work, so one runs at a time. */
+const DEPLOYMENT = /^package\/deployment\/(kubernetes|matrix-|systemd|compose)/;
 
 /**
  * Runs the groups of test files in their order, prints a line for each file, and returns the exit code. Tests often wait for
@@ -50,8 +52,15 @@ export async function runTests(
     print([line, ...result.skipped.map((text) => `          skipped: ${text}`), ...fail].join('\n'));
   };
   const queue = [...groups];
-  const work = async () => {
-    for (let group = queue.shift(); group !== undefined; group = queue.shift()) {
+  const take = (worker: number): Group | undefined => {
+    const index = queue.findIndex(({ names }) => DEPLOYMENT.test(names[0]!) === (worker === 0));
+    if (index >= 0) {
+      return queue.splice(index, 1)[0];
+    }
+    return worker === 0 ? queue.shift() : undefined;
+  };
+  const work = async (_: unknown, worker: number) => {
+    for (let group = take(worker); group !== undefined; group = take(worker)) {
       for (let rest = group.names; rest.length > 0; ) {
         const names = group.isIsolated ? rest.slice(0, 1) : rest;
         rest = rest.slice(await runProcess({ ...group, names }, hangMs, onFile.bind(undefined, group)));
