@@ -100,7 +100,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Service {{ or $labels.exported_service $labels.service }} of member {{ $labels.member }} has been busy for {{ $value | humanizeDuration }}
-          description: "`aeron explain` names the handler. If it never returns, stop the members, correct it, and start them again."
+          description: "`aeron explain` names the handler, and says what to do if it never returns."
 
       - alert: AeronDriverDown
         expr: aeron_driver_up == 0

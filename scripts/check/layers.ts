@@ -89,6 +89,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   observe: {
     imports: [
       'platform',
+      'platform/traits',
       'agrona',
       'protocol',
       'archive/client',

@@ -31,7 +31,7 @@ const REPEATED: readonly (readonly [node: string | undefined, pattern: RegExp])[
 const ONLY_WITH_ALL: readonly RegExp[] = [
   /^kit\/(testing\/planted-bugs|changes|contract\/(faults\.property|clients)|releases\/(processes|stuck|memory|stock|rows|rebuilt-image))\.slow$/,
   /^kit\/(upgrade\/(rollout|switch)|full-(memory|disk)|host\/(members-differ|dispute)|history\/(history|tables)|table\/million-rows)\.slow$/,
-  /^(security\/(suites|processes)|launch\/(verify-determinism|node)|observe\/explain\/situations)\.slow$/,
+  /^(security\/(suites|processes)|launch\/(verify-determinism|node)|observe\/explain\/(situations|remedies-served))\.slow$/,
   /^(cli\/transfer\/processes|playground\/play|samples\/shop-payments|cluster\/consensus\/(extension|missing-files))\.slow$/,
   /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention|standby))\.slow$/,
   /^package\/(next|samples|template-from-git|deployment\/(systemd|compose|buildah|files|kubernetes.*|matrix-.*))$/,

@@ -1,13 +1,18 @@
 import { messageOf } from '../agrona/internal.ts';
 import type { Observation } from '../observe/mod.ts';
+import { findingsOf } from './findings.ts';
 import type { JoinedConsole } from './joined-console.ts';
 import { type ConsoleView, History, type MachineView } from './view/mod.ts';
+
+/** A backlog is a lag when it has lasted for this many looks, of which there is one per second. */
+const LAG_LOOKS = 5;
 
 /** Observes this machine and those of other consoles, and keeps a history of the last minutes. */
 export class Watcher {
   readonly history = new History();
   readonly #observe: () => Observation;
   readonly #joined: readonly JoinedConsole[];
+  #lastLooks: ReadonlyArray<readonly MachineView[]> = [];
   #own: MachineView = { problem: 'it was not looked at yet' };
 
   constructor(observe: () => Observation, joined: readonly JoinedConsole[] = []) {
@@ -30,7 +35,9 @@ export class Watcher {
     for (const joined of this.#joined) {
       void joined.ask();
     }
-    const view = { timeMs: Date.now(), machines: [this.#own, ...this.#joined.map(({ machine }) => machine)] };
+    const machines = [this.#own, ...this.#joined.map(({ machine }) => machine)];
+    const view = { timeMs: Date.now(), machines, findings: findingsOf(machines, this.#lastLooks.at(-LAG_LOOKS)) };
+    this.#lastLooks = [...this.#lastLooks, machines].slice(-LAG_LOOKS);
     this.history.add(view);
     return view;
   }

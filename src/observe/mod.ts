@@ -17,15 +17,16 @@
  *
  * `renderMetrics` formats an observation for Prometheus. `METRICS` is the table of all metrics.
  *
- * `explain` diagnoses the problems of a cluster. It also uses event logs:
+ * `diagnose` applies the one table of rules, for `aeron doctor`, `aeron explain` and the console. It can also use event logs:
  *
- *     readMaterial(directories, logs) -> Facts (what is known of each member) -> rules, in tables -> Explanation
+ *     readMaterial(directories, logs) -> Facts (what is known of each member) -> explain/rules.ts -> findings
  */
 
 export type { HandlerReport, ServiceReport } from '../cluster/protocol/mod.ts';
 export { BACKUP_METRICS, renderBackupMetrics } from './backup-metrics.ts';
+export { diagnose } from './explain/diagnose.ts';
 export type { Evidence } from './explain/event-log.ts';
-export { type Explanation, explain, type NamedFinding } from './explain/explain.ts';
+export { type Explanation, explain } from './explain/explain.ts';
 export { type Material, readMaterial } from './explain/material.ts';
 export type { Metric, MetricGroup, Sample } from './metric-group.ts';
 export { METRICS } from './metrics.ts';

@@ -85,7 +85,7 @@ describe('The console in a browser', { timeout: 540_000 }, () => {
   it('shows that a leader was killed, who leads now, and why', async () => {
     const old = await leaderOn(page);
     await members.nodes[old]!.kill('SIGKILL');
-    const alarm = page.getByRole('link', { name: `Member ${old} is down` });
+    const alarm = page.getByRole('link', { name: `Member ${old} is not running` });
     await alarm.waitFor();
     await page.getByRole('heading', { level: 1, name: new RegExp(`^Member [^${old}] leads$`) }).waitFor();
     await page

@@ -52,7 +52,7 @@ try {
   await showPage(page, 'Cluster');
   const leader = await leaderOn(page);
   await scene.members.processes[leader]!.kill('SIGKILL');
-  await page.getByRole('link', { name: `Member ${leader} is down` }).waitFor();
+  await page.getByRole('link', { name: `Member ${leader} is not running` }).waitFor();
   await page.getByRole('heading', { level: 1, name: new RegExp(`^Member [^${leader}] leads$`) }).waitFor();
   await take(page, 'failover', 860);
 } finally {

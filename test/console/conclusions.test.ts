@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { findingsOf } from '../../src/console/findings.ts';
 import {
   ageText,
   bytesText,
@@ -7,7 +8,6 @@ import {
   clustersOf,
   durationText,
   eventsOf,
-  findingsOf,
   History,
   headlineOf,
   nameOf,
@@ -48,8 +48,8 @@ describe('The headline of the console', () => {
 });
 
 describe('The findings of the console', () => {
-  const findings = (view: ConsoleView, history = new History()) =>
-    findingsOf(view, history).map(({ severity, page, text }) => `${severity}, ${page}: ${text}`);
+  const findings = (view: ConsoleView, earlier?: ConsoleView) =>
+    findingsOf(view.machines, earlier?.machines).map(({ severity, page, text }) => `${severity}, ${page}: ${text}`);
   const slow = (ageMs: number) => ({ handler: 'onTimer', slowRuns: 1, longestMs: 90_000, lastMs: NOW_MS - ageMs });
 
   for (const [what, seen, ...expected] of [
@@ -57,24 +57,53 @@ describe('The findings of the console', () => {
       'disks with less than 10 % and 3 %',
       {
         archives: [
-          ...[100, 99, 30, 29, undefined].map((diskFree) => archive({ directory: '/d', diskFree, diskSize: 1_000 })),
+          ...[100, 99, 30, 29, undefined].map((diskFree) =>
+            archive({ directory: '/d', diskFree: diskFree && diskFree * 2 ** 20, diskSize: 1_000 * 2 ** 20 }),
+          ),
           archive({ diskFree: 0, diskSize: 0 }),
         ],
       },
-      'alarm, archive: The disk of /d on a has only 29 B left',
-      'warning, archive: The disk of /d on a has only 99 B left',
-      'warning, archive: The disk of /d on a has only 30 B left',
+      'alarm, archive: The disk of /d on a has only 29 MiB left.',
+      'warning, archive: The disk of /d on a has only 99 MiB left.',
+      'warning, archive: The disk of /d on a has only 30 MiB left.',
     ],
     [
       'alarms first',
-      { problems: [{ directory: '/x', reason: 'damaged' }], members: [member(0, { isAlive: false })] },
-      'alarm, cluster: Cluster 0 is down',
-      'warning, cluster: /x: damaged',
+      { archives: [archive({ diskFree: 5, diskSize: 100 })], members: [member(0, { isAlive: false })] },
+      'alarm, cluster: Member 0 is not running: it was killed, or its machine has stopped.',
+      'warning, archive: The disk of /node0/archive on a has only 0 MiB left.',
+    ],
+    [
+      'the members of two clusters with the same id apart',
+      {
+        members: [
+          leader(0, { state: 'SUSPENDED' }),
+          leader(0, { directory: '/b', commitPosition: 9e6, appendPosition: 9e6 }),
+          member(1),
+        ],
+      },
+      'alarm, cluster: /node0/cluster: The cluster is suspended: all commands wait until it is resumed.',
+    ],
+    [
+      'a suspension that only a follower shows',
+      { members: [member(1, { state: 'SUSPENDED' })] },
+      'alarm, cluster: The cluster is suspended: all commands wait until it is resumed.',
+    ],
+    [
+      'a member that cannot follow, until it does',
+      {
+        members: [
+          leader(0, { errors: [logged('WARN - member 2 cannot follow: its log is of term 7')] }),
+          member(2),
+          leader(1, { clusterId: 1, errors: [logged('WARN - member 2 cannot follow: its log is of term 7')] }),
+        ],
+      },
+      'alarm, cluster: /node1/cluster: Member 2 has a log with entries that the leader does not have.',
     ],
     [
       'clocks that differ by a second',
       { members: [member(0, { clockDifferenceMs: 999 }), member(1, { clockDifferenceMs: -1_000 })] },
-      'warning, cluster: The clock of member 1 is 1 s slow, compared with most others',
+      'warning, cluster: The clock of member 1 is 1 seconds slow, compared with most other members.',
     ],
     [
       'standbys that do not follow',
@@ -85,8 +114,8 @@ describe('The findings of the console', () => {
           standby({ isAlive: false, heartbeatMs: undefined }),
         ],
       },
-      'warning, cluster: The standby in /standby follows no member',
-      'warning, cluster: The standby in /standby is down',
+      'warning, cluster: The standby in /standby follows no member.',
+      'warning, cluster: The standby in /standby was shut down.',
     ],
     [
       'errors of the last ten minutes',
@@ -96,7 +125,7 @@ describe('The findings of the console', () => {
         ],
         members: [member(0, { services: [service({ errors: [logged('c')] })] })],
       },
-      'warning, errors: 2 kinds of errors in the last 10 minutes on a',
+      'warning, errors: 2 kinds of errors were logged on a in the last 10 minutes.',
     ],
     [
       'slow handlers of the last ten minutes',
@@ -105,7 +134,7 @@ describe('The findings of the console', () => {
           member(id, { services: [service({ slowHandlers: [slow(ageMs)] })] }),
         ),
       },
-      'warning, cluster: Calls were blocked by onTimer of service 0, which took up to 90.0 s on member 0',
+      'warning, cluster: Service 0 has taken up to 90 s for onTimer on member 0: everything else in its thread waited.',
     ],
   ] as const) {
     it(`have ${what}`, () => assert.deepEqual(findings(viewOf(seen)), expected));
@@ -118,25 +147,30 @@ describe('The findings of the console', () => {
     ]);
   });
 
-  it('have lags that last for more than four seconds, except that of a busy service', () => {
-    const services = [
-      service({ position: 700 }),
-      service({ serviceId: 1, position: 0, busyWith: { handler: 'a', forMs: 1 } }),
-    ];
-    const seen = { members: [leader(0, { services }), member(1, { appendPosition: 900 })] };
-    const history = new History();
-    const lagsAt = (ms: number) => {
-      history.add(viewOf(seen, NOW_MS + ms));
-      return findings(viewOf(seen), history).filter((text) => text.includes('lags'));
-    };
-    assert.deepEqual([0, 4_000, 4_001].map(lagsAt), [
-      [],
-      [],
-      [
-        'warning, cluster: Service 0 of member 0 lags behind its log by 300 B',
-        'warning, cluster: Member 1 lags behind the leader by 100 B for more than 4 s',
+  it('have small lags that last, except those of a busy service', () => {
+    const busy = service({ position: 0, busyWith: { handler: 'a', forMs: 1 } });
+    const view = viewOf({
+      members: [
+        leader(0, { services: [service({ position: 700 })] }),
+        member(1, { appendPosition: 900 }),
+        member(2, { services: [busy] }),
       ],
-    ]);
+    });
+    assert.deepEqual(
+      [undefined, view].map((earlier) => findings(view, earlier).slice(1)),
+      [
+        [],
+        [
+          'warning, cluster: Service 0 of member 0 has 300 bytes of the log left to read.',
+          'warning, cluster: Member 1 has 100 bytes of the log left to receive.',
+        ],
+      ],
+    );
+  });
+
+  it('say so if a joined console sends a malformed observation', () => {
+    const members = [member(0, { services: [service({ errors: undefined })] })];
+    assert.match(findings(viewOf({ members })).join(), /^alarm, cluster: The observations cannot be diagnosed: /);
   });
 });
 
@@ -191,10 +225,6 @@ describe('The history of the console', () => {
       history.add(viewOf(bytes === undefined ? {} : sending(bytes), NOW_MS + 2_000 * index));
     }
     assert.deepEqual(history.rates(SENT), [null, null, 100, 0, null, null, null]);
-    assert.deepEqual(
-      [99, 100, 300].map((limit) => history.msAbove(SENT, limit)),
-      [10_000, 8_000, 0],
-    );
   });
 
   it('forgets a series with its last value', () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { clustersOf, durationText, findingsOf, History, membersText, servicesOf } from '../../src/console/view/mod.ts';
+import { findingsOf } from '../../src/console/findings.ts';
+import { clustersOf, durationText, membersText, servicesOf } from '../../src/console/view/mod.ts';
 import type { MemberView } from '../../src/observe/mod.ts';
 import { member, NOW_MS, observation, reporting } from './observations.ts';
 
@@ -41,10 +42,10 @@ describe('a standby in the console', () => {
       clustersOf(view).map(({ members }) => members.length),
       [1],
     );
-    assert.deepEqual(findingsOf(view, new History()), []);
+    assert.deepEqual(findingsOf(view.machines), []);
     assert.deepEqual(
-      findingsOf(viewOf(leader, standby(false)), new History()).map(({ text }) => text),
-      ['The standby in /far/cluster follows no member'],
+      findingsOf(viewOf(leader, standby(false)).machines).map(({ text }) => text),
+      ['The standby in /far/cluster follows no member.'],
     );
   });
 });

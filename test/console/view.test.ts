@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
+import { findingsOf } from '../../src/console/findings.ts';
+import { Watcher } from '../../src/console/mod.ts';
 import {
   type ConsoleView,
   clustersOf,
   difference,
   eventsOf,
-  findingsOf,
   History,
   headlineOf,
   patched,
@@ -22,7 +23,7 @@ const viewOf = (...observations: readonly Observation[]): ConsoleView => ({
   machines: observations.map((each) => ({ observation: each })),
 });
 const ofMembers = (...members: readonly MemberView[]) => viewOf(observation({ members }));
-const textsOf = (view: ConsoleView, history = new History()) => findingsOf(view, history).map(({ text }) => text);
+const textsOf = (view: ConsoleView) => findingsOf(view.machines).map(({ text }) => text);
 
 describe('A patch between two observations', () => {
   const json = fc.letrec((tie) => ({
@@ -56,7 +57,7 @@ describe('The summary of the console', () => {
   it('names the leader when there is no problem', () => {
     const view = ofMembers(member(0), leader, member(2));
     assert.equal(headlineOf(view), 'Member 1 leads');
-    assert.deepEqual(findingsOf(view, new History()), []);
+    assert.deepEqual(textsOf(view), []);
   });
 
   it('names the leader of the latest term when two members claim to lead', () => {
@@ -68,15 +69,15 @@ describe('The summary of the console', () => {
     const view = ofMembers(member(0, { electionState: 'CANVASS' }), member(1, { isAlive: false, role: 'LEADER' }));
     assert.equal(headlineOf(view), 'No leader');
     assert.deepEqual(textsOf(view), [
-      'Cluster 0 has no leader: member 0 is in CANVASS',
-      'Member 1 is down: its last heartbeat was 0 s ago',
+      'Member 1 is not running: it was killed, or its machine has stopped.',
+      'No leader can be elected: 2 of 2 members have to agree, but only member 0 can be reached.',
     ]);
   });
 
   it('reports that a cluster is suspended, but not that it takes a snapshot', () => {
     const texts = (state: string) => textsOf(ofMembers(member(0), { ...leader, state }));
     assert.deepEqual(texts('SNAPSHOT'), []);
-    assert.deepEqual(texts('SUSPENDED'), ['Cluster 0 is suspended: it accepts no messages until it is resumed']);
+    assert.deepEqual(texts('SUSPENDED'), ['The cluster is suspended: all commands wait until it is resumed.']);
   });
 
   it('does not report a missing leader when that may be on a machine that the console does not see', () => {
@@ -86,19 +87,21 @@ describe('The summary of the console', () => {
   });
 
   it('reports a follower that has lacked the same message for seconds, but not one with a message on its way', () => {
-    const history = new History();
-    for (let second = 0; second < 10; second++) {
-      const position = 1_000 + second * 100;
-      const view = ofMembers(
-        { ...leader, appendPosition: position, commitPosition: position },
-        member(0, { appendPosition: position - 100 }),
-        member(2, { appendPosition: 1_000 }),
-      );
-      history.add({ ...view, timeMs: NOW_MS + second * 1_000 });
-      if (second === 9) {
-        assert.deepEqual(textsOf(view, history), ['Member 2 lags behind the leader by 900 B for more than 8 s']);
-      }
-    }
+    let position = 900;
+    const watcher = new Watcher(() => {
+      position += 100;
+      const own = { ...leader, appendPosition: position, commitPosition: position };
+      return observation({ members: [own, member(0, { appendPosition: position - 100 }), member(2)] });
+    });
+    assert.deepEqual(
+      Array.from({ length: 7 }, () =>
+        watcher
+          .look()
+          .findings!.map(({ text }) => text)
+          .join(),
+      ),
+      ['', '', '', '', '', '', 'Member 2 has 600 bytes of the log left to receive.'],
+    );
   });
 
   it('names members with wrong clocks', () => {
@@ -108,8 +111,8 @@ describe('The summary of the console', () => {
       member(2, { clockDifferenceMs: -7_200_000 }),
     );
     assert.deepEqual(textsOf(view), [
-      'The clock of member 1 is 2 d fast, compared with most others',
-      'The clock of member 2 is 2 h slow, compared with most others',
+      'The clock of member 1 is 2 days fast, compared with most other members.',
+      'The clock of member 2 is 2 hours slow, compared with most other members.',
     ]);
   });
 
@@ -120,10 +123,10 @@ describe('The summary of the console', () => {
     ];
     const services = [{ ...service, report: { ...report(), effects: { pausedBy: 'restore', kinds, listed: [] } } }];
     assert.deepEqual(textsOf(ofMembers({ ...leader, services })), [
-      'The effects of shop are paused',
-      "2 'mail' effects of shop gave up",
-      "shop cannot apply the outcome of 1 'mail' effect",
-      "No worker runs the 'mail' effects of shop",
+      'The effects of shop are paused: the cluster was restored, so they may have run already.',
+      "2 'mail' effects of shop gave up.",
+      "The outcome of 1 'mail' effect of shop cannot be applied.",
+      "No worker runs the 'mail' effects of shop.",
     ]);
   });
 
@@ -138,13 +141,13 @@ describe('The summary of the console', () => {
       },
     ];
     assert.deepEqual(textsOf(ofMembers({ ...leader, services }, member(0, { services }))), [
-      "Calls are blocked by command 'rebuild' of service 0, which has run for 3.1 s on members 0, 1",
-      "Calls were blocked by timer 'expire' of service 0, which took up to 0.3 s on members 0, 1",
+      "Service 0 has been busy with command 'rebuild' for 3.1 s on members 0 and 1: everything else in its thread waits.",
+      "Service 0 has taken up to 0.25 s for timer 'expire' on members 0 and 1: everything else in its thread waited.",
     ]);
   });
 
   it('reports services that have ended, errors of the last minutes, and disks that are nearly full', () => {
-    const service = { directory: '/', pid: 1, startMs: 0, isAlive: false, serviceId: 0, errors: [] };
+    const service = { directory: '/', pid: 1, startMs: 0, heartbeatMs: 1, isAlive: false, serviceId: 0, errors: [] };
     const error = { count: 1, firstMs: 0, lastMs: NOW_MS - 1_000, text: 'Error: x', isWarning: false };
     const view = viewOf(
       observation({
@@ -153,9 +156,9 @@ describe('The summary of the console', () => {
       }),
     );
     assert.deepEqual(textsOf(view), [
-      'The disk of /node0/archive on a has only 2.0 GB left',
-      'Service 0 of member 1 is down',
-      'An error in the last 10 minutes on a',
+      'The disk of /node0/archive on a has only 1907 MiB left.',
+      'The process of service 0 of member 1 in / was killed or has crashed.',
+      'An error was logged on a in the last 10 minutes.',
     ]);
   });
 
@@ -181,7 +184,6 @@ describe('The chart history of the console', () => {
     const copy = new History(JSON.parse(JSON.stringify(history)));
     assert.equal(copy.timesMs.length, 900);
     assert.deepEqual(copy.rates('log/0').slice(-2), [10, 10]);
-    assert.equal(copy.msAbove('log/0', 9_900), 8_000);
   });
 
   it('drops members that no longer exist, so that it never grows', () => {

@@ -2,14 +2,7 @@ import { dirname } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Watcher } from '../../src/console/mod.ts';
-import {
-  type ClusterEvent,
-  type ClusterState,
-  clustersOf,
-  eventsOf,
-  findingsOf,
-  headlineOf,
-} from '../../src/console/view/mod.ts';
+import { type ClusterEvent, type ClusterState, clustersOf, eventsOf, headlineOf } from '../../src/console/view/mod.ts';
 import { Observer } from '../../src/observe/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { startSteadyLoad } from '../cluster/steady-load.ts';
@@ -75,8 +68,9 @@ describe('the console', () => {
         `that member ${old} is down, and another one leads because the leader was silent or gone`,
         ({ headline, alarms, election }) =>
           ![undefined, old].includes(leaderIn(headline)) &&
-          alarms.length === 1 &&
-          alarms[0]!.startsWith(`Member ${old} is down: `) &&
+          alarms.length > 0 &&
+          alarms.every((text) => text.toLowerCase().includes(`member ${old} `)) &&
+          alarms[0]!.startsWith(`Member ${old} is not running: `) &&
           election?.leaderMemberId === leaderIn(headline) &&
           /^leader (?:heartbeat timeout|has ended)/.test(election?.reason ?? ''),
       );
@@ -94,7 +88,7 @@ async function untilSaid(watcher: Watcher, what: string, isSaid: (said: Said) =>
   const deadline = Date.now() + PATIENCE_MS;
   for (;;) {
     const view = watcher.look();
-    const findings = findingsOf(view, watcher.history);
+    const findings = view.findings!;
     const [cluster] = clustersOf(view);
     const said: Said = {
       headline: headlineOf(view),

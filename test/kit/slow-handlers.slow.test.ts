@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { examine } from '../../src/cli/doctor/examine.ts';
-import { findingsOf, History } from '../../src/console/view/mod.ts';
+import { findingsOf } from '../../src/console/findings.ts';
 import { connect, type ServiceClient } from '../../src/kit/mod.ts';
 import { explain, Observer } from '../../src/observe/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
@@ -78,21 +78,17 @@ describe('A query of a service that takes long', () => {
 
 it('A command that takes long is named by all tools, which do not call the disk or the process slow', async () => {
   const observer = new Observer(nativePlatform(), { directories: [cluster.dir] });
-  const history = new History();
   /** What `aeron explain`, `aeron doctor` and the console say. */
   const look = (): readonly string[][] => {
     const observation = observer.observe();
     const running = { observation, processes: [], unseen: [], lossySockets: [] };
-    const view = { timeMs: observation.timeMs, machines: [{ observation }] };
-    history.add(view);
     const { findings } = explain([{ observation, lines: [] }]);
+    const unrelated = findings.filter(({ cause }) => /election|no leader|recent errors|filling disk/.test(cause));
     return [
-      findings.filter(({ cause }) => !cause.includes('election')).map(({ sentence }) => sentence),
+      findings.map(({ sentence }) => sentence),
       examine({ ...HEALTHY, running }).map(({ what }) => what),
-      findingsOf(view, history)
-        .filter(({ page }) => page === 'cluster')
-        .map(({ text }) => text),
-    ];
+      findingsOf([{ observation }]).map(({ text }) => text),
+    ].map((texts) => texts.filter((text) => !unrelated.some(({ sentence }) => sentence === text)));
   };
   const said: string[][] = [[], [], []];
   let isBusy = true;
@@ -108,20 +104,17 @@ it('A command that takes long is named by all tools, which do not call the disk 
   await rebuilt;
   // The answer is sent while the members are still in the call.
   let afterwards = look();
-  while (afterwards.flat().some((text) => /(busy with|are blocked by) command 'rebuild'/.test(text))) {
+  while (afterwards.flat().some((text) => /busy with command 'rebuild'/.test(text))) {
     await sleep(100);
     afterwards = look();
   }
   for (const [tool, texts] of said.entries()) {
-    assert(texts.some((text) => /(busy with|are blocked by) command 'rebuild'/.test(text)));
+    assert(texts.some((text) => /busy with command 'rebuild'/.test(text)));
     // A slow machine can make other handlers slow, too.
     assert.deepEqual(
-      texts.filter(
-        (text) =>
-          !/^(Service \S+ has (been busy|taken)|Calls (are|were) blocked by|Cluster .* has no leader) ?/.test(text),
-      ),
+      texts.filter((text) => !/^Service \S+ has (been busy|taken) /.test(text)),
       [],
     );
-    assert.match(afterwards[tool]!.join(), /(has taken up to|were blocked by) .*command 'rebuild'/);
+    assert.match(afterwards[tool]!.join(), /has taken up to .*command 'rebuild'/);
   }
 });

@@ -66,7 +66,7 @@ tests:
           - exp_labels: { severity: critical, job: a, cluster: 0, member: 0, service: 0 }
             exp_annotations:
               summary: Service 0 of member 0 has been busy for 1m 30s
-              description: "`aeron explain` names the handler. If it never returns, stop the members, correct it, and start them again."
+              description: "`aeron explain` names the handler, and says what to do if it never returns."
 
   - name: a cluster elects again and again, and then has no leader
     interval: 15s

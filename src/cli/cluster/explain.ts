@@ -12,7 +12,11 @@ export async function explainCluster(line: CommandLine): Promise<number> {
     const { members = [] } = observation ?? {};
     checkThatOne(members);
     const data = explain([material]);
-    if (members.length === 0 && data.findings.length === 0 && lines.every(({ name }) => name === '')) {
+    if (
+      members.length === 0 &&
+      (lines.length === 0 || data.findings.length === 0) &&
+      lines.every(({ name }) => name === '')
+    ) {
       const reasons = problems.map(({ directory, reason }) => `\n  ${directory}: ${reason}`);
       throw new UsageError(
         `no member of a cluster was found; name directories or event logs of members${reasons.join('')}`,
@@ -55,14 +59,18 @@ function checkThatOne(members: readonly MemberView[]): void {
  *       -> Free space ...
  */
 function describe({ findings, leadership, unknown }: Explanation): string {
-  const paragraphs = findings.map(({ advice, evidence, sentence }) =>
-    [sentence, ...evidence.map(describeEvidence), ...(advice === '' ? [] : [`  -> ${advice}`])].join('\n'),
-  );
-  if (findings.length === 0) {
-    paragraphs.push('Nothing wrong was found in what was read.');
-  }
+  const current = findings.filter(({ severity }) => severity !== 'past').map(describeFinding);
+  const past = findings
+    .filter(({ severity }) => severity === 'past')
+    .map((finding) => `Earlier: ${describeFinding(finding)}`);
+  const paragraphs = [...(current.length === 0 ? ['Nothing wrong was found in what was read.'] : current), ...past];
   const gaps = unknown.map((text) => `Not known: ${text}`);
   return `${[leadership, ...paragraphs, ...gaps].join('\n\n')}\n`;
+}
+
+function describeFinding({ advice, evidence, sentence, severity }: Explanation['findings'][number]): string {
+  const arrow = severity === 'past' ? '-> If it happens again:' : '->';
+  return [sentence, ...evidence.map(describeEvidence), ...(advice === '' ? [] : [`  ${arrow} ${advice}`])].join('\n');
 }
 
 function describeEvidence({ source, text, timeMs }: Evidence): string {

@@ -12,7 +12,9 @@ export function describe(
   risks: readonly Risk[] = [],
 ): string {
   const paragraphs = [
-    ...findings.map(({ advice, severity, what }) => paragraphOf(severity, what, advice)),
+    ...findings.map(({ advice, cause, severity, what }) =>
+      paragraphOf(severity, what, advice && cause ? bySentence(advice) : advice),
+    ),
     ...risks.map(({ advice, appliesTo, what }) => paragraphOf('risk', `${what} (${appliesTo.join(', ')})`, advice)),
   ];
   const remarks = [...(risks.length > 0 ? [ABOUT_RISKS] : []), ...unchecked].map((sentence) =>
@@ -24,4 +26,9 @@ export function describe(
 function paragraphOf(kind: string, what: string, advice: string | undefined): string {
   const text = wrapped(`${kind}: ${what}`).join('\n').replace(kind, emphasised);
   return advice === undefined ? text : `${text}\n    ${advice}`;
+}
+
+/** Gives each sentence a line. Wrapping could break a command, which is there to be copied. */
+function bySentence(advice: string): string {
+  return advice.replace(/\. (?=[A-Z`])/g, '.\n    ');
 }

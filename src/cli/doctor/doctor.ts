@@ -40,11 +40,13 @@ export async function doctor(line: CommandLine): Promise<number> {
   const failure = await trySystemCalls(platform);
   const { findings, unchecked, risks } = await diagnose(platform, line.words.filter(isDirectory), failure);
   const machine = describeMachine();
+  const notes = findings.filter(({ severity }) => severity === 'note');
+  const problems = findings.filter(({ severity }) => severity !== 'note');
   await show(line, () => ({
-    data: { findings, unchecked, risks, machine },
+    data: { findings: problems, notes, unchecked, risks, machine },
     text: `${describe(findings, unchecked, risks)}\nChecked with ${machine}.\n`,
   }));
-  return findings.length === 0 ? 0 : 1;
+  return problems.length === 0 ? 0 : 1;
 }
 
 /** @param failure a system call that has failed. The other checks may need it, but may also name its cause, such as a full disk. */

@@ -3,31 +3,14 @@ import type { Facts, Finding } from './facts.ts';
 import { checkClock, checkNode, checkOpenFiles } from './machine-checks.ts';
 import { checkBusyThreads, checkOptions, checkSocketBuffers, checkTimeouts } from './option-checks.ts';
 import { forPowerShell } from './powershell-advice.ts';
-import {
-  checkClockJumps,
-  checkClocksOfMembers,
-  checkEnded,
-  checkFilesOfProcesses,
-  checkHealthOfMembers,
-  checkLossySockets,
-  checkProblems,
-  checkRunningThreads,
-  checkSendErrors,
-  checkSlowServices,
-} from './running-checks.ts';
+import { checkComponents, checkFilesOfProcesses, checkLossySockets, checkRunningThreads } from './running-checks.ts';
 import { checkLogs, checkRemains, checkSpace } from './space-checks.ts';
 
 /** The checks, which depend only on the facts. */
 const CHECKS: ReadonlyArray<(facts: Facts) => readonly Finding[]> = [
   checkNode,
   checkOptions,
-  checkProblems,
-  checkEnded,
-  checkSendErrors,
-  checkHealthOfMembers,
-  checkClocksOfMembers,
-  checkClockJumps,
-  checkSlowServices,
+  checkComponents,
   checkHosts,
   checkPorts,
   checkTemporaryPorts,
@@ -49,7 +32,9 @@ const CHECKS: ReadonlyArray<(facts: Facts) => readonly Finding[]> = [
 export function examine(facts: Facts): Finding[] {
   const found = CHECKS.flatMap((check) => check(facts));
   const findings = facts.machine.system === 'other' ? found.map(forPowerShell) : found;
-  return ['error', 'warning'].flatMap((severity) => findings.filter((finding) => finding.severity === severity));
+  return ['error', 'warning', 'note'].flatMap((severity) =>
+    findings.filter((finding) => finding.severity === severity),
+  );
 }
 
 /** Lists what could not be checked. */

@@ -15,10 +15,12 @@ export interface Facts {
 
 /** A problem that an operator should fix. */
 export interface Finding {
-  /** An error prevents a component from starting or working. A warning means degraded operation. */
-  readonly severity: 'error' | 'warning';
+  /** An error prevents a component from starting or working. A warning means degraded operation. A note may be normal. */
+  readonly severity: 'error' | 'warning' | 'note';
   /** The problem and its consequences. */
   readonly what: string;
   /** The command or option that fixes it; undefined if `what` already contains it. */
   readonly advice?: string | undefined;
+  /** The name of its rule in src/observe, whose advice consists of sentences. */
+  readonly cause?: string;
 }

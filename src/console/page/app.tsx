@@ -1,6 +1,6 @@
 import type { ComponentChild, ComponentType } from 'preact';
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
-import { ageText, clustersOf, type Finding, findingsOf, headlineOf, membersText, servicesOf } from '../view/mod.ts';
+import { ageText, clustersOf, type Finding, headlineOf, membersText, servicesOf } from '../view/mod.ts';
 import { ArchivePage } from './archive-page.tsx';
 import { ClusterPage } from './cluster-page.tsx';
 import { CountersPage } from './counters-page.tsx';
@@ -46,7 +46,7 @@ export function App() {
       <p class="waiting">Waiting for the console … Browsers allow six connections per host, so close any extra tabs.</p>
     );
   }
-  const findings = findingsOf(live.view, live.history);
+  const { findings = [] } = live.view;
   const services = servicesOf(live.view);
   const hasLogs = (live.view.sources?.length ?? 0) > 0;
   const first = services.length > 0 ? 'service' : hasLogs && clustersOf(live.view).length === 0 ? 'state' : 'cluster';
@@ -145,9 +145,12 @@ function Verdict({
 function Findings({ findings }: { readonly findings: readonly Finding[] }) {
   return (
     <ul>
-      {findings.slice(0, MAX_FINDINGS).map(({ text, page, severity }, i) => (
+      {findings.slice(0, MAX_FINDINGS).map(({ text, advice, page, severity }, i) => (
         <li key={i} class={severity}>
           <a href={`#${page}`}>{text}</a>
+          <span class="advice">
+            {advice.split('`').map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>))}
+          </span>
         </li>
       ))}
       {findings.length > MAX_FINDINGS && <li>{findings.length - MAX_FINDINGS} more</li>}

@@ -5,8 +5,19 @@ import type { LogSource } from './inspection.ts';
 export interface ConsoleView {
   readonly timeMs: number;
   readonly machines: readonly MachineView[];
+  /** The current problems, alarms first. */
+  readonly findings?: readonly Finding[];
   /** The logs whose state and history this console can show, the best one to read first. */
   readonly sources?: readonly LogSource[];
+}
+
+/** A problem that an operator should know about. */
+export interface Finding {
+  readonly severity: 'alarm' | 'warning';
+  readonly text: string;
+  readonly advice: string;
+  /** The page with more details. */
+  readonly page: 'service' | 'cluster' | 'streams' | 'archive' | 'errors' | 'counters';
 }
 
 export interface MachineView {

@@ -89,12 +89,6 @@ export class History {
     });
   }
 
-  /** Returns how long a monotonic series has been above a value, in milliseconds; 0 if it is not. */
-  msAbove(name: string, limit: number): number {
-    const first = this.values(name).findIndex((value) => value !== null && value > limit);
-    return first < 0 ? 0 : this.#timesMs.at(-1)! - this.#timesMs[first]!;
-  }
-
   /** Returns the leader of a term, if the console was running at that time. */
   leaderOf(clusterId: number, leadershipTermId: number): number | undefined {
     return this.#leaders.get(`${clusterId}/${leadershipTermId}`);

@@ -6,12 +6,12 @@
  *
  *     ConsoleView ── difference ──▶ small patch ── patched ──▶ the same ConsoleView in the browser
  *         │                                                        │
- *      History, the last minutes of it                       clustersOf, findingsOf, electionsOf, purgeableIn
+ *      History, the last minutes of it                       clustersOf, headlineOf, electionsOf, purgeableIn
  */
 export { type ClusterState, clustersOf, type MemberState, standbysOf } from './clusters.ts';
-export type { ConsoleView, MachineView } from './console-view.ts';
+export type { ConsoleView, Finding, MachineView } from './console-view.ts';
 export { type ClusterEvent, eventsOf } from './elections.ts';
-export { type Finding, findingsOf, headlineOf } from './findings.ts';
+export { headlineOf } from './headline.ts';
 export { History, type StoredHistory } from './history.ts';
 export * from './inspection.ts';
 export { memberName, nameOf } from './names.ts';

@@ -65,9 +65,9 @@ export function watchHandlers(
       const titles = new TextDecoder().decode(new Uint8Array(running.buffer, TITLES_OFFSET).slice()).split('\n');
       environment.warn(
         `${titles[number - 1]} of service '${service.name}' has not returned for ${(ticks * TICK_MS) / 1000} s, and blocks this member. ` +
-          'The other members run the same call. If it never returns, stop all members, fix the handler, and start them again: ' +
-          `they then apply the call, which is in the log. To skip it instead, which is the only way with a release, run 'aeron skip ${members.join()} ${placeOf(position, run)}' and ` +
-          `restart them. Without the tool, write ${placeOf(position, run)} into a ` +
+          `The other members run the same call, also after a restart. If it never returns, run 'aeron skip ${members.join()} ${placeOf(position, run)}', ` +
+          'and meanwhile kill and restart each member that hangs. Only a service without releases can instead be restarted with a ' +
+          `fixed handler, which applies the call. To skip it without the tool, write ${placeOf(position, run)} into a ` +
           `file ${SKIPPED_CALLS_FILE} in the directory of each member, here ${directory}/${SKIPPED_CALLS_FILE}`,
       );
     }

@@ -1,20 +1,14 @@
 import type { LogLine } from './event-log.ts';
 import type { Facts } from './facts.ts';
-import type { Finding, Rule } from './rule.ts';
+import type { Finding } from './rule.ts';
 
 /** Sessions that ended sooner than this have another cause. */
 const UNANSWERED_MS = 1000;
 /** A parameter that the consensus module adds to the channels of responses to clients. */
 const EGRESS = 'rejoin=false';
 
-/** Reasons why clients were rejected or disconnected. */
-export const CLIENT_RULES: readonly Rule[] = [
-  { cause: 'client with wrong egress', find: findUnreachableClients },
-  { cause: 'silent client', find: findSilentClients },
-];
-
 /** Finds leaders that wait for a client to subscribe to responses until its session times out. */
-function findUnreachableClients({ lines, members }: Facts): Finding[] {
+export function findUnreachableClients({ lines, members }: Facts): Finding[] {
   const connecting = new Map<string, LogLine>();
   let unanswered: readonly [begin: LogLine, end: LogLine] | undefined;
   for (const line of lines) {
@@ -48,6 +42,7 @@ function findUnreachableClients({ lines, members }: Facts): Finding[] {
       advice:
         'egressChannel of the client must contain an address of the client that the members can reach (not localhost, unless ' +
         'they are on the same machine), and its UDP port must be open.',
+      severity: 'past',
       evidence: [
         ...unanswered,
         ...channels.map(({ channel }) => ({
@@ -59,7 +54,7 @@ function findUnreachableClients({ lines, members }: Facts): Finding[] {
   ];
 }
 
-function findSilentClients({ lines }: Facts): Finding[] {
+export function findSilentClients({ lines }: Facts): Finding[] {
   const dropped = lines.filter(
     (line) => line.name === 'APPEND_SESSION_CLOSE' && line.field('closeReason') === 'TIMEOUT',
   );

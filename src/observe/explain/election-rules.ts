@@ -1,17 +1,35 @@
 import { consensusEndpoints, consensusPublications, publicationEvidence } from './consensus-streams.ts';
 import type { LogLine } from './event-log.ts';
 import { type Facts, type MemberFacts, NODE_STARTED } from './facts.ts';
-import { capitalize, type Finding, nameMembers, type Rule } from './rule.ts';
+import { capitalize, type Finding, joinWords, type NamedFinding, nameMembers } from './rule.ts';
 
-/** Reasons for a missing leader, or for a change of leader. */
-export const ELECTION_RULES: readonly Rule[] = [
-  { cause: 'quorum lost', find: findLostQuorum },
-  { cause: 'split vote', find: findSplitVote },
-  { cause: 'unfinished election', find: (facts) => [...findStart(facts), ...facts.members.flatMap(findStep)] },
-  { cause: 'election', find: findElections },
-];
+export function findUnfinishedElection(facts: Facts): Finding[] {
+  return [...findStart(facts), ...facts.members.flatMap(findStep)];
+}
 
-function findLostQuorum(facts: Facts): Finding[] {
+/** Finds running members of which none leads or follows, unless a lost quorum explains that. */
+export function findNoLeader({ members }: Facts, found: readonly NamedFinding[]): Finding[] {
+  const electing = members.filter(({ isElecting, view }) => isElecting && view !== undefined);
+  if (
+    electing.length === 0 ||
+    members.some(({ isSettled }) => isSettled) ||
+    found.some(({ cause }) => cause === 'quorum lost')
+  ) {
+    return [];
+  }
+  const states = electing.map(({ electionState, id }) => `member ${id} is in ${electionState}`);
+  return [
+    {
+      sentence: `No member here leads or follows: ${joinWords(states)}.`,
+      advice:
+        'If this lasts, check that a majority is running, and that the network between the members works without long delays.',
+      evidence: electing.map(({ electionEvidence }) => electionEvidence),
+      isNote: found.some(({ cause }) => cause === 'unfinished election'),
+    },
+  ];
+}
+
+export function findLostQuorum(facts: Facts): Finding[] {
   const { isLeaderless, leader, members, quorum, size, witness } = facts;
   const gone = members.filter((member) => member !== witness && member.isGone(witness));
   const rest = members.filter((member) => !gone.includes(member));
@@ -48,7 +66,7 @@ function findLostQuorum(facts: Facts): Finding[] {
   ];
 }
 
-function findSplitVote(facts: Facts): Finding[] {
+export function findSplitVote(facts: Facts): Finding[] {
   if (facts.leader !== undefined) {
     return [];
   }
@@ -138,7 +156,7 @@ const REASONS: readonly (readonly [pattern: RegExp, meaning: string])[] = [
 ];
 
 /** Explains why members started elections after the newest term. */
-function findElections(facts: Facts): Finding[] {
+export function findElections(facts: Facts): Finding[] {
   const elections = facts.members
     .flatMap((member) => member.last('NEW_ELECTION') ?? [])
     .toSorted((a, b) => a.timeMs - b.timeMs);

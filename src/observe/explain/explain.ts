@@ -1,39 +1,14 @@
 import { printable } from '../../agrona/internal.ts';
-import { CLIENT_RULES } from './client-rules.ts';
-import { ELECTION_RULES } from './election-rules.ts';
+import { diagnose } from './diagnose.ts';
 import { Facts } from './facts.ts';
-import { HEALTH_RULE } from './health-rule.ts';
 import type { Material } from './material.ts';
-import { MEMBER_RULES } from './member-rules.ts';
-import { NETWORK_RULES } from './network-rules.ts';
-import { REPORT_RULES } from './report-rules.ts';
-import { capitalize, type Finding, joinWords, nameMembers, type Rule } from './rule.ts';
-import { SERVICE_RULES } from './service-rules.ts';
-
-/** All rules. Rules about causes precede those about their effects. */
-export const RULES: readonly Rule[] = [
-  ...REPORT_RULES,
-  ...NETWORK_RULES,
-  HEALTH_RULE,
-  ...SERVICE_RULES,
-  ...MEMBER_RULES,
-  ...ELECTION_RULES,
-  ...CLIENT_RULES,
-];
-
-/** Smaller timestamps are relative to the boot of a machine, whose log does not contain an absolute time. */
-const FIRST_DATE_MS = Date.UTC(2001);
-
-/** A finding with the cause that its rule detects. */
-export interface NamedFinding extends Omit<Finding, 'memberIds'> {
-  readonly cause: string;
-}
+import { capitalize, joinWords, type NamedFinding, nameMembers } from './rule.ts';
 
 /** The explanation of a cluster's state. */
 export interface Explanation {
   /** A sentence about the leader, or about its absence. */
   readonly leadership: string;
-  readonly findings: readonly NamedFinding[];
+  readonly findings: ReadonlyArray<Pick<NamedFinding, 'cause' | 'severity' | 'sentence' | 'advice' | 'evidence'>>;
   /** Facts that are unknown, and how to find them out. */
   readonly unknown: readonly string[];
 }
@@ -41,18 +16,9 @@ export interface Explanation {
 /** Explains the state of one cluster from data of several machines. */
 export function explain(materials: readonly Material[]): Explanation {
   const facts = new Facts(materials);
-  const findings = RULES.flatMap(({ cause, find }) =>
-    find(facts).map(({ advice, evidence, sentence }) => ({
-      cause,
-      sentence: printable(sentence),
-      advice: printable(advice),
-      evidence: evidence.map(({ source, text, timeMs = 0 }) => ({
-        source: printable(source),
-        text: printable(text),
-        ...(timeMs > FIRST_DATE_MS && { timeMs: Math.floor(timeMs) }),
-      })),
-    })),
-  );
+  const findings = diagnose(materials)
+    .filter(({ cause }) => cause !== 'unreadable files') // They are listed as unknown.
+    .map(({ advice, cause, evidence, sentence, severity }) => ({ cause, severity, sentence, advice, evidence }));
   const sources = findings.flatMap(({ evidence }) => evidence.map(({ source }) => source));
   const unread = materials
     .flatMap(({ problems = [] }) => problems)

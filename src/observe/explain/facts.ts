@@ -1,5 +1,5 @@
 import { utcDateTime } from '../../agrona/internal.ts';
-import type { ArchiveView, DriverView, ErrorView, MemberView, Observation } from '../observation.ts';
+import type { ArchiveView, DriverView, ErrorView, MemberView } from '../observation.ts';
 import { consensusPublications, endpointOf } from './consensus-streams.ts';
 import type { Evidence, LogLine } from './event-log.ts';
 import type { Material } from './material.ts';
@@ -23,6 +23,9 @@ export const NODE_STARTED = 'node started';
 export class MemberFacts {
   readonly id: number;
   readonly view: MemberView | undefined;
+  readonly earlier: MemberView | undefined;
+  /** The time of `view`, by the clock of the member's machine. */
+  readonly observedMs: number;
   readonly driver: DriverView | undefined;
   readonly archive: ArchiveView | undefined;
   /** The events logged since its last start, in chronological order. */
@@ -30,10 +33,12 @@ export class MemberFacts {
   /** The last message received from each other member. */
   readonly heard: ReadonlyMap<number, LogLine>;
 
-  constructor(id: number, observation: Observation | undefined, lines: readonly LogLine[]) {
-    const view = observation?.members.find(({ memberId }) => memberId === id);
+  constructor(id: number, lines: readonly LogLine[], view?: MemberView, material?: Material) {
+    const observation = material?.observation;
     this.id = id;
     this.view = view;
+    this.earlier = material?.earlier?.members.find(({ directory }) => directory === view?.directory);
+    this.observedMs = observation?.timeMs ?? 0;
     this.driver = observation?.drivers.find(({ directory }) => directory === view?.driverDirectory);
     this.archive = observation?.archives.find(({ driverDirectory }) => driverDirectory === view?.driverDirectory);
     this.lines = lines;
@@ -60,6 +65,16 @@ export class MemberFacts {
   /** False if the member has shut down, was killed or is suspended; undefined if it is unknown. */
   get isRunning(): boolean | undefined {
     return this.view?.isAlive ?? (this.last('STATE_CHANGE')?.newState === 'CLOSED' ? false : undefined);
+  }
+
+  /** Whether the member leads or follows. */
+  get isSettled(): boolean {
+    return this.isRunning !== false && this.electionState === 'CLOSED';
+  }
+
+  /** Whether the member and its driver have exited in an orderly way, as before a planned start. */
+  get isShutDown(): boolean {
+    return this.isRunning === false && this.view?.heartbeatMs === undefined && !this.driver?.isAlive;
   }
 
   /** Whether the member is in an election. */
@@ -94,13 +109,11 @@ export class MemberFacts {
 
   /** The evidence for its election state. */
   get electionEvidence(): Evidence {
-    const { id, view } = this;
-    return (
-      this.last('ELECTION_STATE_CHANGE') ?? {
-        source: `${view?.driverDirectory}/cnc.dat`,
-        text: `member ${id}: election state ${view?.electionState}`,
-      }
-    );
+    return this.last('ELECTION_STATE_CHANGE') ?? this.counterEvidence(`election state ${this.view?.electionState}`);
+  }
+
+  counterEvidence(text: string): Evidence {
+    return { source: `${this.view?.driverDirectory}/cnc.dat`, text: `member ${this.id}: ${text}` };
   }
 
   /** The evidence about its process from the mark file; empty if the file was not read. */
@@ -131,12 +144,15 @@ export class Facts {
   /** The number of members that form a majority. */
   readonly quorum: number;
 
-  constructor(materials: readonly Material[]) {
+  /** @param only the members of this cluster, if the machines have others too */
+  constructor(materials: readonly Material[], only?: readonly MemberView[]) {
     this.lines = sinceStart(materials.flatMap(({ lines }) => lines).toSorted((a, b) => a.timeMs - b.timeMs));
-    const homes = new Map<number, Observation | undefined>();
-    for (const { observation } of materials) {
-      for (const { memberId } of observation?.members.filter(({ standby }) => standby === undefined) ?? []) {
-        homes.set(memberId, observation);
+    const homes = new Map<number, readonly [view?: MemberView, material?: Material]>();
+    for (const material of materials) {
+      for (const view of material.observation?.members ?? []) {
+        if (only?.includes(view) ?? view.standby === undefined) {
+          homes.set(view.memberId, [view, material]);
+        }
       }
     }
     const ids = new Set(homes.keys());
@@ -151,7 +167,7 @@ export class Facts {
       .toSorted((a, b) => a - b)
       .map((id) => {
         const lines = this.lines.filter(({ memberId }) => memberId === id);
-        return new MemberFacts(id, homes.get(id), lines);
+        return new MemberFacts(id, lines, ...(homes.get(id) ?? []));
       });
     this.reports = [...this.#reportsInLines(), ...this.members.flatMap(reportsInFiles)];
     this.size = Math.max(
@@ -166,7 +182,7 @@ export class Facts {
   /** The leader; undefined if there is none, or if it is unknown. */
   get leader(): MemberFacts | undefined {
     const { members } = this;
-    const settled = members.filter(({ electionState, isRunning }) => isRunning !== false && electionState === 'CLOSED');
+    const settled = members.filter(({ isSettled }) => isSettled);
     // A leader that is busy or disconnected does not know yet that a later term has started.
     const [shown] = settled
       .filter(({ view }) => view?.isAlive && view.role === 'LEADER')
@@ -176,6 +192,11 @@ export class Facts {
     }
     // A killed leader does not log that. It is considered the leader for as long as a quorum follows it.
     return settled.find((leader) => members.filter((member) => follows(member, leader)).length >= this.quorum);
+  }
+
+  /** The member whose files show the replicated state best: the leader, or else a follower. */
+  get representative(): MemberFacts | undefined {
+    return [this.leader, ...this.members].find((member) => member?.view !== undefined && member.isSettled);
   }
 
   /** A member that is in an election. */
@@ -230,7 +251,7 @@ function follows(member: MemberFacts, leader: MemberFacts): boolean {
     // Only the log of the leader shows this: followers send it their positions.
     return leader.heard.get(member.id)?.name === 'APPEND_POSITION';
   }
-  return member.isRunning !== false && member.electionState === 'CLOSED' && leaderOf(member) === leader.id;
+  return member.isSettled && leaderOf(member) === leader.id;
 }
 
 /** Releases before 1.53 do not log the leader of an election. */

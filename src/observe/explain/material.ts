@@ -8,6 +8,8 @@ const MAX_QUOTE_LENGTH = 300;
 /** The available data about members from one source, such as a machine. Any part may be missing. */
 export interface Material {
   readonly observation?: Observation | undefined;
+  /** An observation from some seconds before, which tells a lasting backlog from data in flight. */
+  readonly earlier?: Observation | undefined;
   readonly lines: readonly LogLine[];
   /** Files that could not be read. */
   readonly problems?: readonly Problem[];

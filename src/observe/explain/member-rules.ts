@@ -1,28 +1,36 @@
 import { formatDuration, MILLISECOND_NS, utcDateTime } from '../../agrona/internal.ts';
+import { HEALTH_REASONS } from '../../cluster/protocol/mod.ts';
 import { AeronCounters } from '../../protocol/internal.ts';
 import type { Evidence } from './event-log.ts';
 import type { Facts, MemberFacts } from './facts.ts';
-import { type Finding, type Rule, serviceName } from './rule.ts';
+import { type Finding, serviceName } from './rule.ts';
 
 /**
  * A write that takes longer than this is reported, because it delays every response noticeably. Members also send
  * heartbeats at this interval.
  */
 const SLOW_WRITE_NS = 200 * MILLISECOND_NS;
-/** A smaller backlog is normal at any moment, and is not reported. */
+/** A smaller backlog is normal at any moment. It is reported only if an earlier observation shows that it lasts. */
 const LAG_LENGTH = 1024 * 1024;
 
 /** The counter value of a consensus module that has not started its work. */
 const INITIAL_STATE = 0;
 
-/** Reasons why a member is suspended, has stopped, or lags behind the others. */
-export const MEMBER_RULES: readonly Rule[] = [
-  { cause: 'paused process', find: (facts) => [...facts.members.flatMap(findPause), ...findPastPauses(facts)] },
-  { cause: 'late service', find: ({ members }) => members.filter(lacksServices).map(describeLackOfServices) },
-  { cause: 'ended member', find: ({ members }) => members.flatMap(findEnd) },
-  { cause: 'slow disk', find: ({ members }) => members.flatMap(findSlowDisk) },
-  { cause: 'lagging member', find: findLags },
-];
+export function findPauses(facts: Facts): Finding[] {
+  return [...facts.members.flatMap(findPause), ...findPastPauses(facts)];
+}
+
+export function findLateServices({ members }: Facts): Finding[] {
+  return members.filter(lacksServices).map(describeLackOfServices);
+}
+
+export function findEndedMembers({ members }: Facts): Finding[] {
+  return members.flatMap(findEnd);
+}
+
+export function findSlowDisks({ members }: Facts): Finding[] {
+  return members.flatMap(findSlowDisk);
+}
 
 /**
  * Whether the consensus module is waiting for its first service. Upstream's consensus modules neither send heartbeats
@@ -77,6 +85,7 @@ function findPastPauses(facts: Facts): Finding[] {
           'Find the cause: a debugger, a machine that was suspended or short of CPU time or memory, or a service that processed ' +
           'a single message for longer than leaderHeartbeatTimeoutNs.',
         evidence: [election],
+        severity: 'past',
       },
     ];
   });
@@ -104,6 +113,7 @@ function findEnd(member: MemberFacts): Finding[] {
         ...(end === undefined ? [] : [end]),
         ...member.processEvidence,
       ],
+      isNote: member.isShutDown,
     },
   ];
 }
@@ -121,7 +131,7 @@ function findRefusal({ view }: MemberFacts): Evidence | undefined {
 }
 
 /** Finds slow disks. An archive that shares a thread with a service notices the end of a write only when the service returns. */
-function findSlowDisk({ id, driver }: MemberFacts): Finding[] {
+function findSlowDisk({ id, driver, view }: MemberFacts): Finding[] {
   const longest = (type: number) =>
     driver?.counters.filter(({ typeId }) => typeId === type).toSorted((a, b) => b.value - a.value)[0];
   const service = longest(AeronCounters.CLUSTER_CLUSTERED_SERVICE_MAX_CYCLE_TIME_TYPE_ID);
@@ -135,6 +145,8 @@ function findSlowDisk({ id, driver }: MemberFacts): Finding[] {
     {
       sentence: `The disk of member ${id} is slow: a single write of its archive took ${waited}.`,
       memberIds: [id],
+      // The counter has the longest write since the start.
+      severity: view?.unhealthyReason === HEALTH_REASONS['slow disk'] ? undefined : 'past',
       advice:
         'Responses wait until the log is on a majority of the disks. Give the archive its own disk, or find out what else ' +
         'uses it; leaderHeartbeatTimeoutNs must be longer than the slowest write.',
@@ -143,32 +155,30 @@ function findSlowDisk({ id, driver }: MemberFacts): Finding[] {
   ];
 }
 
-function findLags({ leader, members }: Facts): Finding[] {
-  const committed = leader?.view?.commitPosition;
-  if (committed === undefined) {
-    return [];
-  }
-  return members.flatMap(({ id, view }): Finding[] => {
-    if (!view?.isAlive) {
+export function findLags({ leader, members }: Facts): Finding[] {
+  const committed = leader?.view?.commitPosition ?? 0;
+  const due = (now: number, earlier: number | undefined): number => Math.min(now, earlier ?? now - LAG_LENGTH);
+  return members.flatMap(({ earlier, id, view }): Finding[] => {
+    if (!view?.isAlive || view.services.some(({ busyWith }) => busyWith !== undefined)) {
       return [];
     }
     const source = `${view.driverDirectory}/cnc.dat`;
     const { appendPosition, commitPosition = 0, electionState = '', services } = view;
-    if (committed - (appendPosition ?? commitPosition) > LAG_LENGTH) {
+    if ((appendPosition ?? commitPosition) < due(committed, leader?.earlier?.commitPosition)) {
       const text = `member ${id}: ${electionState}, log up to ${appendPosition ?? commitPosition} of ${committed}`;
       return [
         {
           sentence: `Member ${id} has ${committed - (appendPosition ?? commitPosition)} bytes of the log left to receive.`,
-          advice: 'It catches up automatically. Check again after a while whether it makes progress.',
+          advice: 'It catches up automatically. If it makes no progress, check its disk and the link from the leader.',
           evidence: [{ source, text }],
         },
       ];
     }
     return services
-      .filter(({ position = commitPosition }) => commitPosition - position > LAG_LENGTH)
+      .filter(({ position = commitPosition }) => position < due(commitPosition, earlier?.commitPosition))
       .map((service) => ({
         sentence: `Service ${serviceName(service)} of member ${id} has ${commitPosition - service.position!} bytes of the log left to read.`,
-        advice: 'It processes messages more slowly than they arrive.',
+        advice: 'It processes messages more slowly than they arrive. Make its handlers faster, or reduce the load.',
         evidence: [
           { source, text: `service ${serviceName(service)}: log up to ${service.position} of ${commitPosition}` },
         ],

@@ -10,20 +10,16 @@ import {
 } from './consensus-streams.ts';
 import type { Evidence, LogLine } from './event-log.ts';
 import type { Facts, MemberFacts } from './facts.ts';
-import { capitalize, type Finding, joinWords, nameMembers, type Rule } from './rule.ts';
+import { capitalize, type Finding, joinWords, nameMembers } from './rule.ts';
 
 /** The maximum number of bytes in flight between two drivers while they are being read. */
 const IN_FLIGHT_LENGTH = 4096;
+/** If the sender was observed later than this after the receiver, their positions cannot be compared. */
+const IN_FLIGHT_MS = 100;
 /** Smaller differences may come from the clocks of the two machines. */
 const CLOCK_DIFFERENCE_MS = 1000;
 
-/** Reasons why running members cannot communicate. */
-export const NETWORK_RULES: readonly Rule[] = [
-  { cause: 'wrong members string', find: findWrongEndpoints },
-  { cause: 'one-way link', find: findBrokenLinks },
-];
-
-function findWrongEndpoints({ members }: Facts): Finding[] {
+export function findWrongEndpoints({ members }: Facts): Finding[] {
   const observed = members.filter(isObserved);
   return observed.flatMap((member) => {
     const publications = consensusPublications(member.driver);
@@ -41,6 +37,8 @@ function findWrongEndpoints({ members }: Facts): Finding[] {
       {
         sentence: `${capitalize(nameMembers([member]))} sends to ${endpoints}, where no member listens, and nothing to ${nameMembers(missed)}.`,
         advice: 'Give all members the same clusterMembers (aeron.cluster.members), with their actual addresses.',
+        // Members that all have a leader may also be those of two clusters with the same id.
+        isNote: observed.every(({ isSettled }) => isSettled),
         evidence: [
           ...lost.map((publication) => publicationEvidence(member.driver, publication)),
           ...missed.flatMap(({ driver }) =>
@@ -55,7 +53,7 @@ function findWrongEndpoints({ members }: Facts): Finding[] {
 }
 
 /** Finds connections that fail in one or both directions, between a member in an election and another running member. */
-function findBrokenLinks({ leader, members }: Facts): Finding[] {
+export function findBrokenLinks({ leader, members }: Facts): Finding[] {
   return members
     .filter(isCanvassing)
     .flatMap((member) =>
@@ -121,7 +119,9 @@ function readLink(from: Observed, to: Observed): Link[] {
     {
       from: from.id,
       to: to.id,
-      hasLoss: position === undefined || sentPosition - position > IN_FLIGHT_LENGTH,
+      hasLoss:
+        position === undefined ||
+        (sentPosition - position > IN_FLIGHT_LENGTH && from.observedMs - to.observedMs <= IN_FLIGHT_MS),
       evidence: [
         publicationEvidence(from.driver, publication),
         { source: `${to.driver.directory}/cnc.dat`, text: `member ${to.id}: session ${sessionId}, ${received}` },
@@ -165,7 +165,7 @@ function describeLink(sentence: string, evidence: readonly Evidence[]): Finding 
   return {
     sentence: `${sentence}.`,
     advice:
-      'Check the firewalls and routes between their consensus endpoints, for UDP and in both directions, and at the addresses ' +
+      'Check the firewalls and routes between their consensus endpoints, for UDP and in both directions, and the addresses ' +
       'in clusterMembers.',
     evidence,
   };

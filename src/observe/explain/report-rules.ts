@@ -1,7 +1,15 @@
-import type { Evidence } from './event-log.ts';
-import type { MemberFacts, Report } from './facts.ts';
-import { capitalize, type Finding, type Rule } from './rule.ts';
+import { HEALTH_REASONS } from '../../cluster/protocol/mod.ts';
+import type { Facts, MemberFacts, Report } from './facts.ts';
+import { capitalize, type Finding, RECENT_MS, REPEAT_MS } from './rule.ts';
 import { SLOW_HANDLER_ADVICE } from './service-rules.ts';
+
+/** The latest message of one kind from a member whose files were read. */
+interface Message {
+  readonly member: MemberFacts;
+  readonly match: RegExpExecArray;
+  /** Its age now, or when the member was killed. */
+  readonly ageMs: number;
+}
 
 /** A kind of problem that components report themselves. */
 interface Kind {
@@ -11,6 +19,8 @@ interface Kind {
   /** @param who 'member 0', or 'a member' if it is unknown */
   readonly explain: (match: RegExpExecArray, who: string) => string;
   readonly advice: string;
+  /** Whether the problem still exists, since a message stays in the error log; `keepsOut` by default. */
+  readonly lasts?: (message: Message, facts: Facts) => boolean;
   /** Whether the problem prevents a member from participating. Such a problem is over when the member participates. */
   readonly isObstacle?: true;
   /** Whether the counters of a running member give better information. */
@@ -30,7 +40,19 @@ const KINDS: readonly Kind[] = [
     pattern: /member (\d+) cannot follow: its log is of term|the log of the leader lacks what is committed here/,
     explain: ([, other], who) =>
       `${other === undefined ? who : `member ${other}`} has a log with entries that the leader does not have`,
-    advice: 'Follow the advice in the message before clients write more data.',
+    advice:
+      'Keep its data: it may be the only copy of calls that were answered. If most members were started with wrong directories, ' +
+      'stop all, and start them with the right ones. Otherwise, if the others serve and it stays out: stop it, move its data ' +
+      'directory aside, and start it. See "A member cannot follow" in docs/operate/troubleshooting.md.',
+    lasts: (message, { members }) => {
+      const named = members.find(({ id }) => id === Number(message.match[1] ?? message.member.id));
+      if (named === message.member) {
+        return keepsOut(message);
+      }
+      // A leader reports another member only once.
+      const isSameRun = named?.view !== undefined && named.observedMs - named.view.startMs > message.ageMs;
+      return !named?.isSettled && (isSameRun || message.ageMs < RECENT_MS);
+    },
   },
   {
     cause: 'full disk',
@@ -39,6 +61,10 @@ const KINDS: readonly Kind[] = [
     advice:
       'Free space or make the disk larger: the member then continues. If it has stopped, restart it. `aeron cluster-tool <cluster dir> purge` ' +
       'deletes old log and snapshots.',
+    lasts: (message) =>
+      keepsOut(message) ||
+      message.member.view!.unhealthyReason === HEALTH_REASONS['full disk'] ||
+      hasAtMost(message, /continues when there are more than (\d+)/.exec(message.match.input)?.[1]),
   },
   {
     cause: 'filling disk',
@@ -46,6 +72,7 @@ const KINDS: readonly Kind[] = [
     explain: ([, bytes], who) => `${who} has had less than ${bytes} bytes left on its disk`,
     advice:
       'Free space or make the disk larger. The member deletes old log by itself, and refuses new work when the disk is full.',
+    lasts: (message) => hasAtMost(message, message.match[1]),
   },
   {
     cause: 'broken disk',
@@ -59,8 +86,10 @@ const KINDS: readonly Kind[] = [
     explain: ([, wanted, first]) =>
       `a member cannot catch up: it needs the log from position ${wanted}, which was purged up to ${first}`,
     advice:
-      'Delete the archive and cluster directories of the lagging member, and restart it: it then copies the ' +
+      'Take a snapshot. Then move the archive and cluster directories of the lagging member aside, and restart it: it then copies the ' +
       'latest snapshot. Members do that by themselves if the log is purged by the option purgeLog, or by `aeron cluster-tool`.',
+    lasts: (message, { members, size }) =>
+      isRepeated(message) && members.filter(({ isSettled }) => isSettled).length < size,
   },
   {
     cause: 'fallen behind',
@@ -76,14 +105,17 @@ const KINDS: readonly Kind[] = [
       /has sent a message as member \d+, which was ignored|clusterMembers '.*' is invalid|not found in clusterMembers/,
     explain: (_, who) => `${who} has an invalid list of members, or a different one than the others`,
     advice: 'Give all members the same clusterMembers (aeron.cluster.members), and each a clusterMemberId of its own.',
+    lasts: (message) => keepsOut(message) || isRepeated(message),
   },
   {
     cause: 'directory in use',
     isObstacle: true,
-    pattern: /active mark file detected|active media driver detected|existing consensus module detected/i,
-    explain: (_, who) => `${who} does not start, because its directory is in use by a process, or was until recently`,
+    pattern:
+      /active mark file detected|active media driver detected|existing consensus module detected|the member is already running/i,
+    explain: (_, who) =>
+      `${who} does not start, because its port or its directory is in use by a process, or was until recently`,
     advice:
-      'Stop that process, or use another directory. After a kill, the directory is free at once, or after ten seconds if the process was one of upstream.',
+      'Stop that process, or use another port and directory. After a kill, the directory is free at once, or after ten seconds if the process was one of upstream.',
   },
   {
     cause: 'late service',
@@ -91,18 +123,20 @@ const KINDS: readonly Kind[] = [
     pattern: /service=(\S+) has not (?:started|joined)/,
     explain: ([, serviceId], who) => `${who} is waiting for its service ${serviceId}`,
     advice: 'Start its service container; if it is running, see its error log.',
+    lasts: (message) => message.member.isRunning === true && keepsOut(message),
   },
   {
     cause: 'slow service',
     isCounted: true,
-    pattern: /(\w+(?: '[^']*')?) of (service \S+) took ([\d.]+ s)\b.* waited for it/,
+    pattern: /\b(\w+(?: '[^']*')?) of (service \S+) took ([\d.]+ s)\b.* waited for it/,
     explain: ([, handler, service, time], who) => `${who} was blocked for ${time} by ${handler} of ${service}`,
     advice: SLOW_HANDLER_ADVICE,
+    lasts: () => false,
   },
   {
     cause: 'damaged snapshot',
     isObstacle: true,
-    pattern: /snapshot at logPosition=(\d+) .*cannot be loaded/,
+    pattern: /snapshot (?:of service=\d+ )?at logPosition=(\d+) .*cannot be loaded/,
     explain: ([, position], who) =>
       `${who} does not start, because its snapshot at position ${position} cannot be loaded`,
     advice: '`aeron cluster-tool <cluster dir> invalidate-latest-snapshot` makes it start from an earlier one.',
@@ -115,43 +149,67 @@ const KINDS: readonly Kind[] = [
     advice:
       'Give the client a version of Aeron with the same protocol, or valid credentials, or raise maxConcurrentSessions, as ' +
       'the reason says.',
+    lasts: isRepeated,
   },
   {
     cause: 'client with wrong egress',
     pattern: /cannot be answered on responseChannel=(\S+)|failed to connect session response publication: (.*)/,
     explain: ([, channel, why], who) => `${who} cannot answer a client: ${channel ?? why}`,
     advice: 'egressChannel of the client must contain an address of the client that the members can reach.',
+    lasts: isRepeated,
   },
 ];
 
-export const REPORT_RULES: readonly Rule[] = KINDS.map((kind) => ({
-  cause: kind.cause,
-  find: ({ reports }) => findReports(reports, kind),
-}));
-
-/** Creates one finding for each member that reports this problem, with the latest messages. */
-function findReports(reports: readonly Report[], kind: Kind): Finding[] {
-  const found = new Map<MemberFacts | undefined, { match: RegExpExecArray; evidence: Evidence[] }>();
-  for (const { member, source, text, timeMs } of reports) {
-    if (kind.isObstacle && member?.isRunning !== false && member?.electionState === 'CLOSED') {
-      continue;
-    }
-    if (kind.isCounted && member?.view?.isAlive) {
-      continue;
-    }
-    // Each message belongs to the first kind that it matches.
-    const match = KINDS.find(({ pattern }) => pattern.test(text)) === kind ? kind.pattern.exec(text) : null;
-    if (match !== null) {
-      const evidence = [...(found.get(member)?.evidence ?? []), { source, text: lineAround(match), timeMs }].slice(-3);
-      found.set(member, { match, evidence });
-    }
+/** Creates one finding for each member that reports this cause, with the latest messages. */
+export function findReports(facts: Facts, cause: string): Finding[] {
+  const kind = KINDS.find((each) => each.cause === cause);
+  if (kind === undefined) {
+    return [];
   }
-  return [...found].map(([member, { match, evidence }]) => ({
-    sentence: `${capitalize(kind.explain(match, member === undefined ? 'a member' : `member ${member.id}`))}.`,
-    advice: kind.advice,
-    memberIds: member === undefined ? [] : [member.id],
-    evidence,
-  }));
+  const reports = facts.reports
+    .filter((report) => isOfKind(report, kind))
+    .sort((a, b) => (a.timeMs ?? 0) - (b.timeMs ?? 0));
+  return [...new Set(reports.map(({ member }) => member))].map((member) => {
+    const latest = reports.filter((report) => report.member === member).slice(-3);
+    const { text, timeMs = 0 } = latest.at(-1)!;
+    const match = kind.pattern.exec(text)!;
+    const lasts =
+      member?.view === undefined ||
+      (kind.lasts ?? keepsOut)(
+        { member, match, ageMs: (member.view.heartbeatMs ?? member.observedMs) - timeMs },
+        facts,
+      );
+    return {
+      sentence: `${capitalize(kind.explain(match, member === undefined ? 'a member' : `member ${member.id}`))}.`,
+      advice: kind.advice,
+      memberIds: member === undefined ? [] : [member.id],
+      evidence: latest.map((report) => ({ ...report, text: lineAround(kind.pattern.exec(report.text)!) })),
+      severity: lasts ? undefined : 'past',
+      isNote: member?.isShutDown,
+    };
+  });
+}
+
+/** Each message belongs to the first kind that it matches. */
+function isOfKind({ member, text }: Report, kind: Kind): boolean {
+  const isIgnored = (kind.isObstacle && member?.isSettled) || (kind.isCounted && member?.view?.isAlive);
+  return !isIgnored && kind.pattern.test(text) && KINDS.find(({ pattern }) => pattern.test(text)) === kind;
+}
+
+/** Whether the message can be the reason why its member neither leads nor follows. */
+function keepsOut({ ageMs, member }: Message): boolean {
+  const hasExited = member.view!.heartbeatMs === undefined;
+  const hasNeverJoined = member.isRunning === true && (member.view!.elections ?? 0) <= 1;
+  return !member.isSettled && (hasExited || hasNeverJoined || ageMs < REPEAT_MS);
+}
+
+function isRepeated({ ageMs, member }: Message): boolean {
+  return member.isRunning === true && ageMs < REPEAT_MS;
+}
+
+/** Whether the free space of the member is at most the number of bytes that its message has named. */
+function hasAtMost({ member }: Message, bytes: string | undefined): boolean {
+  return (member.archive?.diskFree ?? Infinity) <= Number(bytes ?? 0);
 }
 
 /** Returns the line of a text that contains a match. */

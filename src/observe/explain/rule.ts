@@ -1,8 +1,17 @@
-import type { ServiceView } from '../observation.ts';
+import type { Observation, ServiceView } from '../observation.ts';
 import type { Evidence } from './event-log.ts';
 import type { Facts, MemberFacts } from './facts.ts';
 
-/** A conclusion about a cluster, with its evidence. */
+/** How long a single event, such as a slow run, counts as a current problem. */
+export const RECENT_MS = 600_000;
+/** The same for a message that is repeated at least once a minute while its cause lasts. */
+export const REPEAT_MS = 90_000;
+
+/** An error stops a component or the cluster from working, and a warning degrades it. What is past only explains history. */
+type Severity = 'error' | 'warning' | 'past';
+type Topic = 'cluster' | 'service' | 'archive' | 'errors';
+
+/** A conclusion about a cluster or a machine, with its evidence. */
 export interface Finding {
   readonly sentence: string;
   /** What the operator should do. */
@@ -10,13 +19,31 @@ export interface Finding {
   readonly evidence: readonly Evidence[];
   /** The members that have the problem, if it can make them unhealthy. */
   readonly memberIds?: readonly number[];
+  /** By default, that of the rule. */
+  readonly severity?: Severity | undefined;
+  /** Whether normal operation can cause it, such as a planned shutdown. A script that checks the machine must not fail for that. */
+  readonly isNote?: boolean | undefined;
+}
+
+/** A finding with the properties of its rule. */
+export interface NamedFinding extends Finding {
+  readonly cause: string;
+  readonly severity: Severity;
+  readonly topic: Topic;
+  readonly isNote: boolean;
 }
 
 /** A rule that detects one kind of problem. */
 export interface Rule {
   /** The cause that the rule detects, in a few words. */
   readonly cause: string;
-  readonly find: (facts: Facts) => readonly Finding[];
+  readonly severity: Severity;
+  /** 'cluster' by default. */
+  readonly topic?: Topic;
+  readonly isNote?: boolean;
+  /** @param found the current findings of the preceding rules in this cluster */
+  readonly inCluster?: (facts: Facts, found: readonly NamedFinding[]) => readonly Finding[];
+  readonly onMachine?: (observation: Observation) => readonly Finding[];
 }
 
 /** Lists members: 'member 0', 'members 0 and 2'. */

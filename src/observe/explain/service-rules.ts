@@ -1,15 +1,15 @@
 import { secondsText } from '../../cluster/protocol/mod.ts';
 import type { ServiceView } from '../observation.ts';
 import type { Facts, MemberFacts } from './facts.ts';
-import { type Finding, nameMembers, type Rule, serviceName } from './rule.ts';
+import { type Finding, nameMembers, RECENT_MS, serviceName } from './rule.ts';
 
 export const SLOW_HANDLER_ADVICE = 'Make it smaller, or do its work in parts, by timers.';
-
-/** Reasons why members pause although nothing is wrong with their machines. */
-export const SERVICE_RULES: readonly Rule[] = [
-  { cause: 'busy service', find: findBusyServices },
-  { cause: 'slow service', find: findSlowServices },
-];
+/** The calls of aeron-ts/kit that are in the log, and that `aeron skip` can skip. */
+const LOGGED_CALL = /^(command|timer|outcome) '(?!aeron:)/;
+const SKIP_ADVICE =
+  'a restart runs it again, so skip it: the members log an `aeron skip` command for it, at the latest after a restart. While ' +
+  'that command waits, kill and restart each member that hangs. Then fix the handler, or roll its release back.';
+const RESTART_ADVICE = 'kill the members, correct it, and start them again.';
 
 /** A handler of a service on a particular member. */
 interface Place<T> {
@@ -19,7 +19,7 @@ interface Place<T> {
   readonly what: T;
 }
 
-function findBusyServices(facts: Facts): Finding[] {
+export function findBusyServices(facts: Facts): Finding[] {
   return byHandler(facts, ({ busyWith }) => (busyWith === undefined ? [] : [busyWith])).map((places) => {
     const { name, what } = places[0]!;
     const forMs = Math.max(...places.map((place) => place.what.forMs));
@@ -27,7 +27,8 @@ function findBusyServices(facts: Facts): Finding[] {
       sentence:
         `Service ${name} has been busy with ${what.handler} for ${secondsText(forMs)} on ${nameMembers(places.map(({ member }) => member))}: ` +
         'everything else in its thread waits.',
-      advice: `${SLOW_HANDLER_ADVICE} If it never returns, stop the members, correct it, and start them again.`,
+      advice: `${SLOW_HANDLER_ADVICE} If it never returns, ${LOGGED_CALL.test(what.handler) ? SKIP_ADVICE : RESTART_ADVICE}`,
+      severity: places.some(({ member }) => member.view!.unhealthyReason !== undefined) ? 'error' : undefined,
       memberIds: places.map(({ member }) => member.id),
       evidence: places.map(({ member, what: { handler } }) => ({
         source: `${member.view!.driverDirectory}/cnc.dat`,
@@ -37,8 +38,10 @@ function findBusyServices(facts: Facts): Finding[] {
   });
 }
 
-function findSlowServices(facts: Facts): Finding[] {
-  return byHandler(facts, ({ slowHandlers = [] }) => slowHandlers).map((places) => {
+export function findSlowServices(facts: Facts): Finding[] {
+  return byHandler(facts, ({ slowHandlers = [] }) => slowHandlers).map((all) => {
+    const recent = all.filter((place) => place.member.observedMs - place.what.lastMs < RECENT_MS);
+    const places = recent.length > 0 ? recent : all;
     const { name, what } = places[0]!;
     const longestMs = Math.max(...places.map((place) => place.what.longestMs));
     return {
@@ -46,6 +49,7 @@ function findSlowServices(facts: Facts): Finding[] {
         `Service ${name} has taken up to ${secondsText(longestMs)} for ${what.handler} on ${nameMembers(places.map(({ member }) => member))}: ` +
         'everything else in its thread waited.',
       advice: SLOW_HANDLER_ADVICE,
+      severity: recent.length > 0 ? undefined : 'past',
       evidence: places.map(({ member, what: { handler, lastMs, slowRuns } }) => ({
         source: `${member.view!.driverDirectory}/cnc.dat`,
         text: `member ${member.id}, service ${name}: ${handler} has exceeded its budget, runs: ${slowRuns}`,

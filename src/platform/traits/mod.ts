@@ -4,6 +4,9 @@
  * What tools may expect of the operating system. This needs no native code, so a command can ask before it loads any.
  */
 
+// The console's page imports types from a module that uses this one, and is checked without those of Node.js.
+declare const process: { readonly platform: string };
+
 const IS_UNIX: boolean = process.platform !== 'win32';
 
 /** Whether there are /bin/sh, file modes and owners, and symbolic links for every user. */

@@ -4,10 +4,10 @@ import { MIB, resolveOptions } from '../../../src/agrona/internal.ts';
 import { describe as describeFindings } from '../../../src/cli/doctor/describe.ts';
 import { examine, findUnchecked } from '../../../src/cli/doctor/examine.ts';
 import type { Facts } from '../../../src/cli/doctor/facts.ts';
-import { checkSlowServices } from '../../../src/cli/doctor/running-checks.ts';
+import { checkComponents } from '../../../src/cli/doctor/running-checks.ts';
 import { driverFilesLength } from '../../../src/driver/internal.ts';
 import { DRIVER_OPTIONS } from '../../../src/driver/mod.ts';
-import type { DriverView, MemberView } from '../../../src/observe/mod.ts';
+import type { MemberView } from '../../../src/observe/mod.ts';
 import { SocketAddress } from '../../../src/platform/mod.ts';
 import * as Seen from '../../console/observations.ts';
 import * as Views from '../../observe/views.ts';
@@ -43,7 +43,7 @@ describe('aeron doctor reports', () => {
     assert.deepEqual(findUnchecked(HEALTHY), []);
   });
 
-  it('a service that has blocked its member within the last hour', () => {
+  it('a service that has blocked its member recently', () => {
     const found = (lastMs: number) => {
       const slowHandlers = [{ handler: "command 'rebuild'", slowRuns: 1, longestMs: 3100, lastMs }];
       const services = [{ serviceId: 0, directory: '/c', errors: [], slowHandlers }];
@@ -51,7 +51,7 @@ describe('aeron doctor reports', () => {
         { memberId: 1, isAlive: true, directory: '/c', services, errors: [] },
       ] as unknown as MemberView[];
       const observation = { ...HEALTHY.running.observation, timeMs: Date.UTC(2026), members };
-      return checkSlowServices({ ...HEALTHY, running: { ...HEALTHY.running, observation } }).map(({ what }) => what);
+      return checkComponents({ ...HEALTHY, running: { ...HEALTHY.running, observation } }).map(({ what }) => what);
     };
     assert.match(
       found(Date.UTC(2026) - 1000).join(),
@@ -251,13 +251,13 @@ describe('aeron doctor reports', () => {
   });
 
   it('a driver that was killed, but not one that was closed', () => {
-    const driver = { directory: '/dev/shm/a', isAlive: false } as DriverView;
+    const driver = Views.driver(0, { directory: '/dev/shm/a', isAlive: false });
     const { observation } = HEALTHY.running;
     const killed = { ...observation, drivers: [{ ...driver, heartbeatMs: 1_700_000_000_000 }] };
     assertFound({ running: { observation: { ...observation, drivers: [driver] } } });
     assertFound(
       { running: { observation: killed } },
-      /^error: the media driver in \/dev\/shm\/a was killed .* 2023-11-1\d .* -> aeron media-driver -Daeron\.dir=\/dev\/shm\/a/,
+      /^error: The process of the media driver in \/dev\/shm\/a was killed .* -> Start it again/,
     );
   });
 
@@ -272,14 +272,21 @@ describe('aeron doctor reports', () => {
     };
     const findIn = (member: object, expected: RegExp) => {
       const members = [{ ...view, memberId: 2, services: [], errors: [], ...member } as unknown as MemberView];
-      const observation = { ...HEALTHY.running.observation, drivers: [view as unknown as DriverView], members };
+      const observation = { ...HEALTHY.running.observation, drivers: [Views.driver(0, view)], members };
       assertFound({ running: { observation } }, expected);
     };
-    findIn(
-      {},
-      /^error: process 7, with the media driver, the consensus module of member 2, was killed .*; start its program again -> undefined$/,
+    findIn({}, /^error: Member 2 is not running: it was killed.* -> Start member 2/);
+    findIn({ standsStill: true }, /^error: Member 2 is suspended or blocked: .*`kill -CONT 7`/);
+  });
+
+  it('only notes about a member that has shut down, so that a check before its start passes', () => {
+    const members = [Seen.member(0, { isAlive: false, heartbeatMs: undefined, errors: [Views.logged('EIO')] })];
+    assertFound(
+      { running: { observation: Seen.observation({ members }) } },
+      /^note: Member 0 cannot write/,
+      /^note: Member 0 is not running/,
+      /^note: An error/,
     );
-    findIn({ standsStill: true }, /^error: process 7 of \/a stands still since .* -> kill -CONT 7 /);
   });
 
   it('a member whose clock is wrong', () => {
@@ -297,7 +304,7 @@ describe('aeron doctor reports', () => {
     find(-40);
     find(
       -5_400_000,
-      /^warning: the clock of member 2 is 1\.5 hours slow, compared with most other members -> timedatectl /,
+      /^warning: The clock of member 2 is 1\.5 hours slow, compared with most other members\. -> .*timedatectl/,
     );
   });
 
@@ -307,12 +314,12 @@ describe('aeron doctor reports', () => {
     const members = [0, 1].map((memberId) => ({ ...member, memberId }) as unknown as MemberView);
     assertFound(
       { running: { observation: { ...observation, members } } },
-      /^warning: the clocks of most members have jumped 48\.0 hours .* -> aeron cluster-tool <members> confirm-time /,
+      /^warning: The clocks of most members have jumped 48\.0 hours .* -> .*`aeron cluster-tool <members> confirm-time`/,
     );
   });
 
   it('files that cannot be read, and a service that has ended while its member runs', () => {
-    const driver = { directory: '/dev/shm/a', isAlive: true, counters: [], errors: [] } as unknown as DriverView;
+    const driver = Views.driver(0, { directory: '/dev/shm/a' });
     const service = { serviceId: 0, directory: '/data/cluster', isAlive: false, errors: [] };
     const member = {
       memberId: 2,
@@ -331,7 +338,7 @@ describe('aeron doctor reports', () => {
         },
       },
       /^error: \/x: no component has its files here -> undefined$/,
-      /^error: service 0 of member 2 in \/data\/cluster has ended.* -> aeron clustered-service-container -Daeron\.cluster\.dir=\/data\/cluster /,
+      /^error: The process of service 0 of member 2 in \/data\/cluster has exited/,
     );
   });
 });
@@ -441,7 +448,7 @@ describe('the limits of aeron doctor', () => {
     ],
     [
       'the age of a slow run',
-      3_600_000,
+      600_000,
       -1,
       (ms) => withService({ slowHandlers: [{ handler: 'a', slowRuns: 1, longestMs: 1, lastMs: Seen.NOW_MS - ms }] }),
       /Make it smaller/,

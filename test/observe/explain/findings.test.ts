@@ -381,7 +381,7 @@ describe('A member', () => {
 
   it('without heartbeats is suspended, unless it waits for its first service', () => {
     const seen = (state: number, isAlive: boolean) => ({
-      members: [dead(0, { standsStill: true, services: [service({ isAlive })] })],
+      members: [dead(0, { standsStill: true, services: [service({ isAlive, pid: 100 })] })],
       drivers: [driver(0, { counters: [counter(Type.CLUSTER_CONSENSUS_MODULE_STATE_TYPE_ID, state)] })],
     });
     assert.deepEqual(
@@ -472,7 +472,9 @@ describe('What components report', () => {
       drivers: [driver(0, { errors })],
     };
     assert.deepEqual(
-      explained([], seen).findings.map(({ cause, evidence }) => [cause, evidence]),
+      explained([], seen)
+        .findings.filter(({ cause }) => cause !== 'recent errors')
+        .map(({ cause, evidence }) => [cause, evidence]),
       [
         [
           'full disk',

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { HEALTH_REASONS } from '../../../src/cluster/protocol/mod.ts';
 import { parseEventLog } from '../../../src/observe/explain/event-log.ts';
-import { RULES } from '../../../src/observe/explain/explain.ts';
+import { RULES } from '../../../src/observe/explain/rules.ts';
 import { explain, type MemberView, type Observation } from '../../../src/observe/mod.ts';
 import { AeronCounters } from '../../../src/protocol/mod.ts';
-import { SITUATIONS } from './situations.ts';
+import { REMEDIES, SERVED_CAUSES } from './remedies.ts';
 
 const JAVA_LOGS = new URL('../../../../test/fixtures/event-logs/1.53.0/', import.meta.url);
 
@@ -22,7 +22,7 @@ const SAMPLES: Readonly<Record<string, readonly [log: string, sentence: string]>
   ],
   'directory in use': [
     'java.lang.IllegalStateException: active mark file detected: /c/cluster-mark.dat',
-    'A member does not start, because its directory is in use by a process, or was until recently.',
+    'A member does not start, because its port or its directory is in use by a process, or was until recently.',
   ],
   'late service': [
     '[7.1] CLUSTER: START version="1"\nservice=0 has not started yet: this member waits for it',
@@ -115,7 +115,7 @@ describe('aeron explain, from event logs alone,', () => {
       { unhealthyReason: HEALTH_REASONS['stuck service'], services: [] },
       { unhealthyReason: HEALTH_REASONS['full disk'], services: [busy] },
     ].map((member, memberId) => ({ ...member, memberId, isAlive: true, electionState: 'CLOSED', errors: [] }));
-    const observation = { archives: [], drivers: [], members } as unknown as Observation;
+    const observation = { problems: [], archives: [], drivers: [], members } as unknown as Observation;
     const { findings } = explain([{ lines: [], observation }]);
     assert.deepEqual(
       findings.filter(({ cause }) => cause === 'unhealthy member').map(({ sentence }) => sentence),
@@ -127,7 +127,7 @@ describe('aeron explain, from event logs alone,', () => {
     const members = ['free space', undefined, 'free space'].map((unhealthyReason, memberId) => ({
       ...{ memberId, unhealthyReason, isAlive: true, electionState: 'CLOSED', services: [], errors: [] },
     }));
-    const observation = { archives: [], drivers: [], members } as unknown as Observation;
+    const observation = { problems: [], archives: [], drivers: [], members } as unknown as Observation;
     const [finding] = explain([{ lines: [], observation }]).findings;
     assert.deepEqual([finding?.sentence, finding?.advice], ['Members 0 and 2 are unhealthy.', 'Free space']);
   });
@@ -141,7 +141,7 @@ describe('aeron explain, from event logs alone,', () => {
       { services: [busy(4000)] },
       { services: [service({ slowHandlers: [slow] })], role: 'LEADER', leadershipTermId: 1 },
     ].map((given, memberId) => ({ memberId, isAlive: true, electionState: 'CLOSED', errors: [], ...given }));
-    const observation = { archives: [], drivers: [], members } as unknown as Observation;
+    const observation = { problems: [], archives: [], drivers: [], members } as unknown as Observation;
     const { findings, leadership } = explain([{ lines: [], observation }]);
     // The busy one does not know yet that another one leads.
     assert.equal(leadership, 'Member 2 leads.');
@@ -206,7 +206,7 @@ describe('aeron explain, from event logs alone,', () => {
     const counters = [{ typeId: AeronCounters.CLUSTER_CONSENSUS_MODULE_STATE_TYPE_ID, value: 0 }];
     const driver = { directory: '/a', counters, publications: [], images: [], errors: [] };
     const member = { memberId: 0, driverDirectory: '/a', isAlive: false, standsStill: true, services: [], errors: [] };
-    const observation = { archives: [], drivers: [driver], members: [member] } as unknown as Observation;
+    const observation = { problems: [], archives: [], drivers: [driver], members: [member] } as unknown as Observation;
     const { findings, leadership } = explain([{ lines: [], observation }]);
     assert.equal(leadership, 'There is no leader, because member 0 does not take part.');
     assert.deepEqual(
@@ -231,12 +231,15 @@ describe('aeron explain, from event logs alone,', () => {
       ...{ memberId, driverDirectory, directory: '', isAlive: true, electionState: 'CANVASS', elections: 1 },
       ...{ services: [], errors: [] },
     }));
-    const observation = { archives: [], drivers, members } as unknown as Observation;
+    const observation = { problems: [], archives: [], drivers, members } as unknown as Observation;
     const { findings, leadership } = explain([{ lines: [], observation }]);
     assert.equal(leadership, 'There is no leader; members 0 and 1 look for one.');
     assert.deepEqual(
       findings.map(({ sentence }) => sentence),
-      ['Members 0 and 1 have just started, and are waiting for all 3 members.'],
+      [
+        'Members 0 and 1 have just started, and are waiting for all 3 members.',
+        'No member here leads or follows: member 0 is in CANVASS and member 1 is in CANVASS.',
+      ],
     );
   });
 
@@ -249,16 +252,18 @@ describe('aeron explain, from event logs alone,', () => {
     assert.deepEqual(explain([{ lines: parseEventLog('a', lines.join('\n')) }]).findings, []);
   });
 
-  it('has a test for each of its rules', () => {
-    const tested = new Set([
-      ...Object.keys(SAMPLES),
-      ...Object.keys(SITUATIONS),
-      'lagging member',
-      'busy service',
-      'unhealthy member',
-    ]);
+  it('has a test that follows the advice of each rule about the present', () => {
+    const tested = new Set([...REMEDIES.map(([cause]) => cause), ...SERVED_CAUSES]);
     assert.deepEqual(
-      RULES.map(({ cause }) => cause).filter((cause) => !tested.has(cause)),
+      RULES.filter(({ cause, severity }) => severity !== 'past' && !tested.has(cause)),
+      [],
+    );
+  });
+
+  it('has each of its rules in the manual', () => {
+    const page = readFileSync(new URL('../../../../docs/operate/troubleshooting.md', import.meta.url), 'utf8');
+    assert.deepEqual(
+      RULES.filter(({ cause }) => !page.includes(`\`${cause}\``)),
       [],
     );
   });

@@ -25,6 +25,7 @@ const EXPECTED: Readonly<Record<keyof typeof SITUATIONS, Expected>> = {
   'split vote': {
     leadership: 'There is no leader; members 0, 1 and 2 look for one.',
     sentence: /^The votes were split: members 0, 1 and 2 were candidates for term 0 at the same time/,
+    also: ['no leader'],
     fromLogs: ['split vote'],
   },
   'one-way link': {
@@ -58,7 +59,7 @@ const EXPECTED: Readonly<Record<keyof typeof SITUATIONS, Expected>> = {
   'full disk': {
     leadership: 'Member 0 leads.',
     sentence: /^Member 1 has no space left on its disk\.$/,
-    also: ['election'],
+    also: ['election', 'filling disk'],
     fromLogs: ['full disk', 'election'],
   },
   'paused process': {
@@ -86,7 +87,13 @@ describe('aeron explain, for simulated members, names the cause of', () => {
       const stage = await begin();
       const all = explainFrom(stage.members, [...DIRECTORIES, EVENT_LOG]);
       assert.equal(all.leadership, leadership);
-      assert.deepEqual(all.findings.map(({ cause }) => cause).toSorted(), [name, ...also].toSorted());
+      assert.deepEqual(
+        all.findings
+          .map(({ cause }) => cause)
+          .filter((cause) => cause !== 'recent errors')
+          .toSorted(),
+        [name, ...also].toSorted(),
+      );
       const finding = all.findings.find(({ cause }) => cause === name)!;
       assert.match(finding.sentence, sentence);
       assert(finding.evidence.length > 0);

@@ -11,7 +11,7 @@ import { TextService } from '../../cluster/text-service.ts';
 import { IDLE_NS } from '../../idle-time.ts';
 
 const SECOND_NS = 1_000_000_000;
-const ADDRESSES = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
+export const ADDRESSES = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 /** This file system is another one than that of archive and consensus module, which some situations fill. */
 export const EVENT_LOG = '/dev/shm/events.log';
 
@@ -27,25 +27,33 @@ export class Stage {
   readonly world: SimulatedWorld;
   readonly members: readonly SimulatedMember[];
   readonly messages: string[] = [];
+  /** Addresses and options of the consensus module can be changed for the next start. */
+  options: StageOptions;
   #clients = 0;
 
-  constructor({ fileSyncLevel = 0, links, addressesOf, consensusModuleOf }: StageOptions = {}) {
+  constructor(options: StageOptions = {}) {
+    const { fileSyncLevel = 0, links } = options;
+    const current = () => this.options;
+    this.options = options;
     this.world = new SimulatedWorld({ seed: 5, idleNs: IDLE_NS, ...(links === undefined ? {} : { links }) });
     this.members = ADDRESSES.map((address, id) => {
       const host = this.world.host(`member-${id}`, { addresses: [address] });
       return new SimulatedMember(host, {
         id,
         variables: { AERON_EVENT_CLUSTER_LOG: 'all', AERON_EVENT_LOG_FILENAME: EVENT_LOG },
-        settings: {
-          addresses: addressesOf?.(id) ?? ADDRESSES,
-          fileSyncLevel,
-          serviceCount: 1,
-          consensusModule: {
-            leaderHeartbeatTimeoutNs: 2 * SECOND_NS,
-            electionTimeoutNs: SECOND_NS,
-            startupCanvassTimeoutNs: 4 * SECOND_NS,
-            ...consensusModuleOf?.(id),
-          },
+        get settings() {
+          const { addressesOf, consensusModuleOf } = current();
+          return {
+            addresses: addressesOf?.(id) ?? ADDRESSES,
+            fileSyncLevel,
+            serviceCount: 1,
+            consensusModule: {
+              leaderHeartbeatTimeoutNs: 2 * SECOND_NS,
+              electionTimeoutNs: SECOND_NS,
+              startupCanvassTimeoutNs: 4 * SECOND_NS,
+              ...consensusModuleOf?.(id),
+            },
+          };
         },
       });
     });
@@ -75,7 +83,7 @@ export class Stage {
 
   /** Begins to connect a client. @param egressHost where the members are told to answer; by default the host of the client */
   connect(egressHost?: string): { client: ClusterClient | undefined } {
-    const address = `10.0.0.${100 + this.#clients++}`;
+    const address = `10.0.0.${101 + this.#clients++}`;
     const driver = SimulatedMediaDriver.launch(this.world.host(`client ${address}`, { addresses: [address] }));
     const connection: { client: ClusterClient | undefined } = { client: undefined };
     const converse = async () => {

@@ -1,0 +1,69 @@
+import { findSilentClients, findUnreachableClients } from './client-rules.ts';
+import { findClockJump, findSuspension, findWrongClocks } from './cluster-rules.ts';
+import { findFailedEffects, findKeptOutcomes, findMissingWorkers, findPausedEffects } from './effect-rules.ts';
+import {
+  findElections,
+  findLostQuorum,
+  findNoLeader,
+  findSplitVote,
+  findUnfinishedElection,
+} from './election-rules.ts';
+import { findUnhealthyMembers } from './health-rule.ts';
+import {
+  findDetachedStandbys,
+  findEndedComponents,
+  findLowDisks,
+  findRecentErrors,
+  findSendErrors,
+  findUnreadableFiles,
+} from './machine-rules.ts';
+import { findEndedMembers, findLags, findLateServices, findPauses, findSlowDisks } from './member-rules.ts';
+import { findBrokenLinks, findWrongEndpoints } from './network-rules.ts';
+import type { Rule } from './rule.ts';
+import { findBusyServices, findSlowServices } from './service-rules.ts';
+
+/**
+ * All that `aeron doctor`, `aeron explain` and the console can find. Causes precede their effects. A rule also finds the
+ * messages that report-rules.ts lists for its cause.
+ */
+export const RULES: readonly Rule[] = [
+  { cause: 'unreadable files', severity: 'error', onMachine: findUnreadableFiles },
+  { cause: 'version mismatch', severity: 'error' },
+  { cause: 'other history', severity: 'error' },
+  { cause: 'full disk', severity: 'error', topic: 'archive' },
+  { cause: 'filling disk', severity: 'warning', topic: 'archive', onMachine: findLowDisks },
+  { cause: 'broken disk', severity: 'error', topic: 'archive' },
+  { cause: 'purged log', severity: 'error' },
+  { cause: 'fallen behind', severity: 'error' },
+  { cause: 'directory in use', severity: 'error' },
+  { cause: 'damaged snapshot', severity: 'error' },
+  { cause: 'refused datagram', severity: 'error', topic: 'errors', onMachine: findSendErrors },
+  { cause: 'wrong members string', severity: 'error', inCluster: findWrongEndpoints },
+  { cause: 'one-way link', severity: 'error', inCluster: findBrokenLinks },
+  { cause: 'suspended cluster', severity: 'error', inCluster: findSuspension },
+  { cause: 'busy service', severity: 'warning', inCluster: findBusyServices },
+  { cause: 'slow service', severity: 'warning', inCluster: findSlowServices },
+  { cause: 'paused process', severity: 'error', inCluster: findPauses },
+  { cause: 'late service', severity: 'error', inCluster: findLateServices },
+  { cause: 'ended member', severity: 'error', inCluster: findEndedMembers },
+  { cause: 'ended component', severity: 'error', onMachine: findEndedComponents },
+  { cause: 'slow disk', severity: 'error', topic: 'archive', inCluster: findSlowDisks },
+  { cause: 'unhealthy member', severity: 'error', inCluster: findUnhealthyMembers },
+  { cause: 'lagging member', severity: 'warning', isNote: true, inCluster: findLags },
+  { cause: 'quorum lost', severity: 'error', inCluster: findLostQuorum },
+  { cause: 'split vote', severity: 'error', inCluster: findSplitVote },
+  { cause: 'unfinished election', severity: 'warning', isNote: true, inCluster: findUnfinishedElection },
+  { cause: 'no leader', severity: 'error', inCluster: findNoLeader },
+  { cause: 'election', severity: 'past', inCluster: findElections },
+  { cause: 'wrong clock', severity: 'warning', inCluster: findWrongClocks },
+  { cause: 'clock jump', severity: 'warning', inCluster: findClockJump },
+  { cause: 'detached standby', severity: 'warning', onMachine: findDetachedStandbys },
+  { cause: 'paused effects', severity: 'warning', topic: 'service', inCluster: findPausedEffects },
+  { cause: 'failed effects', severity: 'warning', topic: 'service', inCluster: findFailedEffects },
+  { cause: 'kept outcomes', severity: 'warning', topic: 'service', inCluster: findKeptOutcomes },
+  { cause: 'missing worker', severity: 'warning', topic: 'service', inCluster: findMissingWorkers },
+  { cause: 'refused client', severity: 'warning', isNote: true },
+  { cause: 'client with wrong egress', severity: 'warning', isNote: true, inCluster: findUnreachableClients },
+  { cause: 'silent client', severity: 'past', inCluster: findSilentClients },
+  { cause: 'recent errors', severity: 'warning', isNote: true, topic: 'errors', onMachine: findRecentErrors },
+];
