@@ -18,13 +18,14 @@ const SHAPE: ServiceReport = {
   ],
   topics: [{ name: '', followers: 0, ...COUNTED }],
   clients: [{ name: '', connections: 0, ...COUNTED }],
+  suspended: [''],
   effects: {
     pausedBy: '',
     kinds: [{ name: '', waiting: 0, running: 0, gaveUp: 0, maxPending: 0, oldestMs: 0, lacksWorker: false, kept: 0 }],
     listed: [{ key: '', name: '', status: '', attempts: 0, position: 0, error: '', isKept: false }],
   },
 };
-const OPTIONAL = new Set(['effects', 'pausedBy', 'kept', 'isKept']);
+const OPTIONAL = new Set(['suspended', 'effects', 'pausedBy', 'kept', 'isKept']);
 
 /** Reads the report of the service in a process. Returns undefined if there is none, or if the file is damaged. */
 export function readServiceReport({ files }: Platform, path: string, pid: number): ServiceReport | undefined {

@@ -227,6 +227,9 @@ describe('A joined console', () => {
     watcher.look();
     assert.deepEqual(watcher.look(), {
       timeMs: NOW_MS,
+      findings: [
+        { severity: 'alarm', page: 'cluster', text: `${url} cannot be observed: it has not answered yet`, advice: '' },
+      ],
       machines: [{ observation: SEEN }, { url, problem: 'it has not answered yet' }],
     });
     assert.deepEqual(

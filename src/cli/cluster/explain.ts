@@ -59,7 +59,9 @@ function checkThatOne(members: readonly MemberView[]): void {
  *       -> Free space ...
  */
 function describe({ findings, leadership, unknown }: Explanation): string {
-  const current = findings.filter(({ severity }) => severity !== 'past').map(describeFinding);
+  const current = ['error', 'warning']
+    .flatMap((level) => findings.filter(({ severity }) => severity === level))
+    .map(describeFinding);
   const past = findings
     .filter(({ severity }) => severity === 'past')
     .map((finding) => `Earlier: ${describeFinding(finding)}`);

@@ -29,7 +29,7 @@ export function checkClock({ machine: { clockReadNs, clockSource } }: Facts): Fi
   const isTscAvailable = clockSource?.available.includes('tsc') && clockSource.current !== 'tsc';
   return [
     {
-      severity: 'warning',
+      severity: clockSource?.current === 'tsc' ? 'note' : 'warning',
       what: `reading the time${source} takes ${clockReadNs} ns, and each duty cycle does it several times`,
       advice: isTscAvailable
         ? 'echo tsc | sudo tee /sys/devices/system/clocksource/clocksource0/current_clocksource'

@@ -20,6 +20,8 @@ export interface ServiceReport {
   readonly clients: readonly ClientReport[];
   /** Missing if the service has no effects. */
   readonly effects?: EffectsReport;
+  /** The handlers that do not run since a skip, such as "timer 'sweep'"; missing if there is none. */
+  readonly suspended?: readonly string[];
 }
 
 /** The effects without an outcome. */

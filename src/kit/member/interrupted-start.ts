@@ -68,7 +68,7 @@ export class InterruptedStart {
     environment.warn(
       `the service is on hold until a skip or the next restart; backups still work. Cause: ${describeInterruption(this.#call, members)}`,
     );
-    const reason = `${title} hangs or crashes. Restart the members to retry it, or run: aeron skip ${members.join()} ${place}`;
+    const reason = `${title} hangs or crashes. A restart only retries it. To skip it, run: aeron skip ${members.join()} ${place}`;
     const earliestNs = clock.nanoTime() + minimumNs;
     let end: () => void;
     const ended = new Promise<void>((resolve) => {

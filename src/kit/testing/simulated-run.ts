@@ -150,7 +150,11 @@ class SimulatedRun implements Inspection, ClusterUnderTest {
     const isInTime = await this.world.settleUntil(() => isOver || this.#failure !== undefined, PATIENCE_NS);
     if (!isInTime) {
       const members = this.cluster.members.map((member) => member.describe()).join('; ');
-      this.fail(new InvariantError(`calls had no answer after ${PATIENCE_NS / SECOND_NS} s: ${members}`));
+      this.fail(
+        new InvariantError(
+          `calls had no answer after ${PATIENCE_NS / SECOND_NS} s: ${members}. Does the workload wait for real timers or I/O?`,
+        ),
+      );
     }
     // A workload that catches its denials tests the access rules. One that does not has forgotten its user.
     const hasReachedService = this.#clients.some(

@@ -121,7 +121,7 @@ function explained(error: ConnectTimeoutError, members: readonly string[], addre
     'CLUSTER_CONNECT_TIMEOUT',
     hasAsked
       ? `a member of ${members.join(', ')} has received the request of this client, but no leader has answered. ${refused}Check that a ` +
-          `majority of the members is running. If they cannot reach this client at ${address}, as behind NAT, they need ` +
+          `majority of the members is running. \`aeron doctor\` on a member says if the cluster is suspended. If they cannot reach this client at ${address}, as behind NAT, they need ` +
           'a version of aeron-ts with response channels, and the option nat must not be false; or use socketClient with a gateway'
       : `no member answers at ${members.join(', ')}. ${refused}Check that a majority of the members is running, that all have the same ` +
           'list of members, and that this machine can reach them over UDP. If these members were removed, list one that is left. ' +

@@ -1,7 +1,7 @@
 import { describeClockDifference } from '../../cluster/protocol/mod.ts';
 import { inShellQuotes } from '../../platform/traits/mod.ts';
 import type { Facts } from './facts.ts';
-import { capitalize, type Finding } from './rule.ts';
+import { capitalize, type Finding, TARGET_ADVICE } from './rule.ts';
 
 /** Followers learn of a suspension from the log, so the leader may be on another machine. */
 export function findSuspension({ leader, representative }: Facts): Finding[] {
@@ -43,8 +43,7 @@ export function findClockJump({ members }: Facts): Finding[] {
   return [
     {
       sentence: `The clocks of most members have jumped ${(view.clockJumpMs! / 3_600_000).toFixed(1)} hours ahead of the cluster time.`,
-      advice:
-        'Correct them. Only if they are right, run `aeron cluster-tool <members> confirm-time`, which cannot be undone.',
+      advice: `Correct them. Only if they are right, run \`aeron cluster-tool <members> confirm-time\`, which cannot be undone. ${TARGET_ADVICE}`,
       evidence: [{ source: view.directory, text: `a jump of ${view.clockJumpMs} ms is not confirmed` }],
     },
   ];

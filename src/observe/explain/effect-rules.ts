@@ -1,6 +1,6 @@
 import { type EffectsReport, serviceReportPath } from '../../cluster/protocol/mod.ts';
 import type { Facts } from './facts.ts';
-import type { Finding } from './rule.ts';
+import { type Finding, TARGET_ADVICE } from './rule.ts';
 
 export function findPausedEffects(facts: Facts): Finding[] {
   const reasons = new Map([
@@ -59,10 +59,12 @@ function findInEffects(
       return [];
     }
     const source = serviceReportPath(view!.driverDirectory, view!.clusterId, serviceId);
-    const text = `effects that wait: ${report.effects.kinds.reduce((sum, { waiting }) => sum + waiting, 0)}`;
+    const text = report.effects.kinds
+      .map(({ gaveUp, name, waiting }) => `'${name}': ${waiting} waiting, ${gaveUp} gave up`)
+      .join('; ');
     return describe(report.effects, report.name).map((sentence) => ({
       sentence,
-      advice,
+      advice: advice.includes('<members>') ? `${advice} ${TARGET_ADVICE}` : advice,
       evidence: [{ source, text }],
     }));
   });

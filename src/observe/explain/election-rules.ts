@@ -3,17 +3,18 @@ import type { LogLine } from './event-log.ts';
 import { type Facts, type MemberFacts, NODE_STARTED } from './facts.ts';
 import { capitalize, type Finding, joinWords, type NamedFinding, nameMembers } from './rule.ts';
 
+/** Leaves out members whose replay is stuck in a handler, because waiting may not help them. */
 export function findUnfinishedElection(facts: Facts): Finding[] {
-  return [...findStart(facts), ...facts.members.flatMap(findStep)];
+  return [...findStart(facts), ...facts.members.filter(({ isBusy }) => !isBusy).flatMap(findStep)];
 }
 
-/** Finds running members of which none leads or follows, unless a lost quorum explains that. */
+/** Finds running members of which none leads or follows, unless a lost quorum or a handler explains that. */
 export function findNoLeader({ members }: Facts, found: readonly NamedFinding[]): Finding[] {
   const electing = members.filter(({ isElecting, view }) => isElecting && view !== undefined);
   if (
     electing.length === 0 ||
     members.some(({ isSettled }) => isSettled) ||
-    found.some(({ cause }) => cause === 'quorum lost')
+    found.some(({ cause }) => cause === 'quorum lost' || cause === 'busy service')
   ) {
     return [];
   }

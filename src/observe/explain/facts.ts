@@ -1,5 +1,5 @@
 import { utcDateTime } from '../../agrona/internal.ts';
-import type { ArchiveView, DriverView, ErrorView, MemberView } from '../observation.ts';
+import type { ArchiveView, DriverView, MemberView } from '../observation.ts';
 import { consensusPublications, endpointOf } from './consensus-streams.ts';
 import type { Evidence, LogLine } from './event-log.ts';
 import type { Material } from './material.ts';
@@ -72,6 +72,11 @@ export class MemberFacts {
     return this.isRunning !== false && this.electionState === 'CLOSED';
   }
 
+  /** Whether a handler blocks one of its services. */
+  get isBusy(): boolean {
+    return this.view?.services.some(({ busyWith }) => busyWith !== undefined) === true;
+  }
+
   /** Whether the member and its driver have exited in an orderly way, as before a planned start. */
   get isShutDown(): boolean {
     return this.isRunning === false && this.view?.heartbeatMs === undefined && !this.driver?.isAlive;
@@ -130,6 +135,8 @@ export class MemberFacts {
 /** A message of a component: from an error log, the reason of an event, or its standard output. */
 export interface Report extends Evidence {
   readonly member: MemberFacts | undefined;
+  /** Whether it comes from a service, whose errors can contain any text. */
+  readonly isOfService: boolean;
 }
 
 /** The facts about a cluster, from which the rules draw conclusions. */
@@ -225,7 +232,13 @@ export class Facts {
   #reportsInLines(): Report[] {
     return this.lines.filter(isReport).map((line) => {
       const { memberId, source, text, timeMs } = line;
-      return { source, text, timeMs, member: this.members.find(({ id }) => id === memberId) };
+      return {
+        source,
+        text,
+        timeMs,
+        isOfService: text.includes('HANDLER_FAILED'),
+        member: this.members.find(({ id }) => id === memberId),
+      };
     });
   }
 }
@@ -270,13 +283,9 @@ function isReport(line: LogLine): boolean {
 
 function reportsInFiles(member: MemberFacts): Report[] {
   const { archive, driver, view } = member;
-  const logs: (readonly [directory: string, errors: readonly ErrorView[]])[] = [];
-  for (const component of [view, ...(view?.services ?? []), archive, driver]) {
-    if (component !== undefined) {
-      logs.push([component.directory, component.errors]);
-    }
-  }
-  return logs.flatMap(([directory, errors]) =>
-    errors.map(({ lastMs, text }) => ({ source: `error log in ${directory}`, text, timeMs: lastMs, member })),
-  );
+  const components = [view, ...(view?.services ?? []), archive, driver].flatMap((component) => component ?? []);
+  return components.flatMap((component) => {
+    const origin = { source: `error log in ${component.directory}`, member, isOfService: 'serviceId' in component };
+    return component.errors.map(({ lastMs, text }) => ({ ...origin, text, timeMs: lastMs }));
+  });
 }

@@ -118,11 +118,13 @@ export function findRecentErrors({ archives, drivers, host, members, timeMs }: O
   if (evidence.length === 0) {
     return [];
   }
-  const errors = evidence.length === 1 ? 'An error was' : `${evidence.length} kinds of errors were`;
+  const kinds = new Set(evidence.map(({ text }) => text)).size;
+  const errors = kinds === 1 ? 'An error was' : `${kinds} kinds of errors were`;
   return [
     {
       sentence: `${errors} logged on ${host} in the last ${RECENT_MS / 60_000} minutes.`,
-      advice: '`aeron explain` shows the latest, and the console shows all. Fix those that repeat.',
+      advice:
+        'Read them on the Errors page of the console, or with `aeron cluster-tool <cluster dir> errors`. Fix those that repeat.',
       evidence: evidence.slice(-3),
     },
   ];

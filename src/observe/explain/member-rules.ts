@@ -158,8 +158,8 @@ function findSlowDisk({ id, driver, view }: MemberFacts): Finding[] {
 export function findLags({ leader, members }: Facts): Finding[] {
   const committed = leader?.view?.commitPosition ?? 0;
   const due = (now: number, earlier: number | undefined): number => Math.min(now, earlier ?? now - LAG_LENGTH);
-  return members.flatMap(({ earlier, id, view }): Finding[] => {
-    if (!view?.isAlive || view.services.some(({ busyWith }) => busyWith !== undefined)) {
+  return members.flatMap(({ earlier, id, isBusy, view }): Finding[] => {
+    if (!view?.isAlive || isBusy) {
       return [];
     }
     const source = `${view.driverDirectory}/cnc.dat`;

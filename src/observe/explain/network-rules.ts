@@ -69,6 +69,27 @@ export function findBrokenLinks({ leader, members }: Facts): Finding[] {
     );
 }
 
+/** Finds members on other machines whose drivers no longer answer that of the leader. */
+export function findUnreachableMembers({ leader, members, size }: Facts): Finding[] {
+  const driver = leader?.driver;
+  if (driver === undefined || members.length === size) {
+    return [];
+  }
+  const publications = consensusPublications(driver);
+  // Without a receiver, a driver allows no more than it has sent.
+  const connected = publications.filter(({ limit = Infinity, sentPosition = 0 }) => limit > sentPosition);
+  const lost = new Map(publications.map((publication) => [endpointOf(publication.channel), publication]));
+  for (const { channel } of connected) {
+    lost.delete(endpointOf(channel));
+  }
+  return [...lost].map(([endpoint, publication]) => ({
+    sentence: `The leader, member ${leader!.id}, gets no answer from the member with the consensus endpoint ${endpoint}.`,
+    advice:
+      'Start that member. If it is running, run `aeron doctor` on its machine, and check the network between the two.',
+    evidence: [publicationEvidence(driver, publication)],
+  }));
+}
+
 /** Whether a member is requesting the positions of all others, which it does several times per second. */
 function isCanvassing({ electionState, isRunning }: MemberFacts): boolean {
   return isRunning !== false && electionState === 'CANVASS';

@@ -25,11 +25,14 @@ interface Kind {
   readonly isObstacle?: true;
   /** Whether the counters of a running member give better information. */
   readonly isCounted?: true;
+  /** Whether a service container can report it. */
+  readonly isOfService?: true;
 }
 
 const KINDS: readonly Kind[] = [
   {
     cause: 'version mismatch',
+    isOfService: true,
     pattern: /incompatible version: ([\d.]+)(?: \(appVersion\))? (log|snapshot)=([\d.]+)/,
     explain: ([, own, what, other], who) =>
       `${who} cannot join: its application has version ${own}, and the ${what} is of version ${other}`,
@@ -128,6 +131,7 @@ const KINDS: readonly Kind[] = [
   {
     cause: 'slow service',
     isCounted: true,
+    isOfService: true,
     pattern: /\b(\w+(?: '[^']*')?) of (service \S+) took ([\d.]+ s)\b.* waited for it/,
     explain: ([, handler, service, time], who) => `${who} was blocked for ${time} by ${handler} of ${service}`,
     advice: SLOW_HANDLER_ADVICE,
@@ -191,8 +195,11 @@ export function findReports(facts: Facts, cause: string): Finding[] {
 }
 
 /** Each message belongs to the first kind that it matches. */
-function isOfKind({ member, text }: Report, kind: Kind): boolean {
-  const isIgnored = (kind.isObstacle && member?.isSettled) || (kind.isCounted && member?.view?.isAlive);
+function isOfKind({ isOfService, member, text }: Report, kind: Kind): boolean {
+  const isIgnored =
+    (isOfService && !kind.isOfService) ||
+    (kind.isObstacle && member?.isSettled) ||
+    (kind.isCounted && member?.view?.isAlive);
   return !isIgnored && kind.pattern.test(text) && KINDS.find(({ pattern }) => pattern.test(text)) === kind;
 }
 

@@ -7,6 +7,8 @@ export const RECENT_MS = 600_000;
 /** The same for a message that is repeated at least once a minute while its cause lasts. */
 export const REPEAT_MS = 90_000;
 
+export const TARGET_ADVICE = 'For a secured cluster, write `--target <name>` instead of the addresses of the members.';
+
 /** An error stops a component or the cluster from working, and a warning degrades it. What is past only explains history. */
 type Severity = 'error' | 'warning' | 'past';
 type Topic = 'cluster' | 'service' | 'archive' | 'errors';

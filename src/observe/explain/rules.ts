@@ -18,9 +18,9 @@ import {
   findUnreadableFiles,
 } from './machine-rules.ts';
 import { findEndedMembers, findLags, findLateServices, findPauses, findSlowDisks } from './member-rules.ts';
-import { findBrokenLinks, findWrongEndpoints } from './network-rules.ts';
+import { findBrokenLinks, findUnreachableMembers, findWrongEndpoints } from './network-rules.ts';
 import type { Rule } from './rule.ts';
-import { findBusyServices, findSlowServices } from './service-rules.ts';
+import { findBusyServices, findSlowServices, findSuspendedHandlers } from './service-rules.ts';
 
 /**
  * All that `aeron doctor`, `aeron explain` and the console can find. Causes precede their effects. A rule also finds the
@@ -47,6 +47,7 @@ export const RULES: readonly Rule[] = [
   { cause: 'late service', severity: 'error', inCluster: findLateServices },
   { cause: 'ended member', severity: 'error', inCluster: findEndedMembers },
   { cause: 'ended component', severity: 'error', onMachine: findEndedComponents },
+  { cause: 'unreachable member', severity: 'warning', isNote: true, inCluster: findUnreachableMembers },
   { cause: 'slow disk', severity: 'error', topic: 'archive', inCluster: findSlowDisks },
   { cause: 'unhealthy member', severity: 'error', inCluster: findUnhealthyMembers },
   { cause: 'lagging member', severity: 'warning', isNote: true, inCluster: findLags },
@@ -58,6 +59,7 @@ export const RULES: readonly Rule[] = [
   { cause: 'wrong clock', severity: 'warning', inCluster: findWrongClocks },
   { cause: 'clock jump', severity: 'warning', inCluster: findClockJump },
   { cause: 'detached standby', severity: 'warning', onMachine: findDetachedStandbys },
+  { cause: 'suspended handler', severity: 'warning', topic: 'service', inCluster: findSuspendedHandlers },
   { cause: 'paused effects', severity: 'warning', topic: 'service', inCluster: findPausedEffects },
   { cause: 'failed effects', severity: 'warning', topic: 'service', inCluster: findFailedEffects },
   { cause: 'kept outcomes', severity: 'warning', topic: 'service', inCluster: findKeptOutcomes },

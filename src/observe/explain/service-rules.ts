@@ -1,14 +1,16 @@
 import { secondsText } from '../../cluster/protocol/mod.ts';
 import type { ServiceView } from '../observation.ts';
 import type { Facts, MemberFacts } from './facts.ts';
-import { type Finding, nameMembers, RECENT_MS, serviceName } from './rule.ts';
+import { type Finding, nameMembers, RECENT_MS, serviceName, TARGET_ADVICE } from './rule.ts';
 
 export const SLOW_HANDLER_ADVICE = 'Make it smaller, or do its work in parts, by timers.';
+/** After this time, a member logs that a handler has not returned. */
+const HANG_MS = 5_000;
 /** The calls of aeron-ts/kit that are in the log, and that `aeron skip` can skip. */
 const LOGGED_CALL = /^(command|timer|outcome) '(?!aeron:)/;
 const SKIP_ADVICE =
   'a restart runs it again, so skip it: the members log an `aeron skip` command for it, at the latest after a restart. While ' +
-  'that command waits, kill and restart each member that hangs. Then fix the handler, or roll its release back.';
+  `that command waits, kill and restart each member that hangs. Then fix the handler, or roll its release back. ${TARGET_ADVICE}`;
 const RESTART_ADVICE = 'kill the members, correct it, and start them again.';
 
 /** A handler of a service on a particular member. */
@@ -27,8 +29,11 @@ export function findBusyServices(facts: Facts): Finding[] {
       sentence:
         `Service ${name} has been busy with ${what.handler} for ${secondsText(forMs)} on ${nameMembers(places.map(({ member }) => member))}: ` +
         'everything else in its thread waits.',
-      advice: `${SLOW_HANDLER_ADVICE} If it never returns, ${LOGGED_CALL.test(what.handler) ? SKIP_ADVICE : RESTART_ADVICE}`,
-      severity: places.some(({ member }) => member.view!.unhealthyReason !== undefined) ? 'error' : undefined,
+      advice: `If it never returns, ${LOGGED_CALL.test(what.handler) ? SKIP_ADVICE : RESTART_ADVICE} If it is only slow, do its work in parts.`,
+      severity:
+        forMs >= HANG_MS || places.some(({ member }) => member.view!.unhealthyReason !== undefined)
+          ? 'error'
+          : undefined,
       memberIds: places.map(({ member }) => member.id),
       evidence: places.map(({ member, what: { handler } }) => ({
         source: `${member.view!.driverDirectory}/cnc.dat`,
@@ -57,6 +62,17 @@ export function findSlowServices(facts: Facts): Finding[] {
       })),
     };
   });
+}
+
+/** Finds the handlers that `aeron skip` has suspended. */
+export function findSuspendedHandlers({ representative }: Facts): Finding[] {
+  return (representative?.view?.services ?? []).flatMap((service) =>
+    (service.report?.suspended ?? []).map((handler) => ({
+      sentence: `Service ${serviceName(service)} no longer runs ${handler}, because a call of it was skipped.`,
+      advice: 'Deploy a fix, or roll back. Without credentials, restart the members with the fix.',
+      evidence: [{ source: representative!.view!.driverDirectory, text: `suspended: ${handler}` }],
+    })),
+  );
 }
 
 /** Groups the entries by handler, because all members run the same ones. */

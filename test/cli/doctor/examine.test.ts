@@ -230,6 +230,7 @@ describe('aeron doctor reports', () => {
   });
 
   it('a clock that is slow to read', () => {
+    assertFound({ machine: { clockReadNs: 900 } }, /^note: .* from the clock source tsc/);
     const clockSource = { current: 'hpet', available: ['tsc', 'hpet'] };
     assertFound(
       { machine: { clockReadNs: 900, clockSource } },
@@ -392,7 +393,13 @@ describe('the limits of aeron doctor', () => {
     ['the timeout of sessions', 3e9, -1, withModule('sessionTimeoutNs'), /: clients lose .*=3s$/],
     ['the send buffer', 212_992, 1, withDriver('socketSndbufLength'), /wmem_max=212993$/],
     ['open files', 256, -1, (maxOpenFiles) => ({ machine: { maxOpenFiles } }), /255 files/],
-    ['the clock', 499, 1, (clockReadNs) => ({ machine: { clockReadNs } }), /500 ns.* -> sudo dmesg/],
+    [
+      'the clock',
+      499,
+      1,
+      (clockReadNs) => ({ machine: { clockReadNs, clockSource: undefined } }),
+      /500 ns.* -> sudo dmesg/,
+    ],
     ['memory', filesLength + 320 * MIB, -1, (memoryLimit) => ({ machine: { memoryLimit } }), /limit of memory/],
     [
       'space for a long log of the cluster',

@@ -464,7 +464,7 @@ describe('A member', () => {
 });
 
 describe('What components report', () => {
-  it('is quoted by its line, from the last three error logs that have it', () => {
+  it('is quoted by its line, from the error logs of all but the service, which may quote its users', () => {
     const errors = [logged('Error\nENOSPC and EIO\n  at write')];
     const seen = {
       members: [member(0, { errors, services: [service({ errors })] })],
@@ -478,7 +478,7 @@ describe('What components report', () => {
       [
         [
           'full disk',
-          ['/service', '/node0/archive', '/node0/aeron'].map((directory) => ({
+          ['/node0/cluster', '/node0/archive', '/node0/aeron'].map((directory) => ({
             source: `error log in ${directory}`,
             text: 'ENOSPC and EIO',
             timeMs: NOW_MS,

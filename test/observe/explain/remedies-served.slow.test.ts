@@ -145,6 +145,12 @@ describe('The commands doctor, explain and console show the same finding until i
       await skipped;
     });
     assert.equal(await client.pay(), 1);
+    await tools.check('suspended handler', /no longer runs command 'remind'/, (advice) => {
+      assert.match(advice, /^Deploy a fix/);
+      writeFileSync(RELEASE, feesRelease(1).bytes);
+      return tools.run('deploy', members.join(), RELEASE, '--no-compare');
+    });
+    await client.remind();
   });
 
   it('for an address that the system refuses', { skip: process.platform !== 'linux' }, async (test) => {

@@ -26,6 +26,7 @@ export const SERVED_CAUSES = [
   'kept outcomes',
   'missing worker',
   'busy service',
+  'suspended handler',
   'refused datagram',
   'directory in use',
 ] as const;
@@ -244,7 +245,7 @@ export const REMEDIES: readonly Remedy[] = [
     healthy(),
     async ({ cluster, stage, members }) => {
       void (await stage.client()).send('throw no space left in the car park');
-      await cluster.shows(/errors were logged/, /Fix those that repeat/);
+      await cluster.shows(/error was logged/, /Fix those that repeat/);
       assert.equal(cluster.findings().length, 1, 'the text of a service is not taken for a full disk');
       for (const member of members) {
         member.kill();
@@ -279,6 +280,17 @@ export const REMEDIES: readonly Remedy[] = [
       leader.kill();
       await cluster.shows(/is not running: it was killed/, new RegExp(`^Start member ${leader.id}`));
       cluster.restart(leader);
+    },
+  ],
+  [
+    'unreachable member',
+    healthy(),
+    async ({ cluster, members: [leader, follower] }) => {
+      cluster.hosts.splice(0, 3, leader.host);
+      assert.deepEqual(cluster.findings(), []);
+      follower.kill();
+      await cluster.shows(new RegExp(`no answer from .* ${ADDRESSES[follower.id]}:9003`), /^Start that member/);
+      cluster.restart(follower);
     },
   ],
   [

@@ -118,6 +118,7 @@ export class Statistics implements CallObserver {
     const gaveUp = Array.from(core.outbox.queues.values(), (queue) => queue.gaveUp);
     const hasEffects = core.outbox.length > 0 || Object.keys(core.service.effects).length > 0;
     const effects = hasEffects && reportOutbox(core.outbox, core.service, this.#clock.epochTimeMs(), gaveUp);
+    const suspended = core.releases.active?.suspended;
     return {
       pid: this.#cluster.aeron.context.platform.processes.pid,
       name: core.service.name,
@@ -129,6 +130,7 @@ export class Statistics implements CallObserver {
       topics: this.#reportTopics(nowNs, core, followers),
       clients: this.clients.report(nowNs),
       ...(effects && { effects }),
+      ...(suspended && { suspended }),
     };
   }
 
