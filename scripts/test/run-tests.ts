@@ -7,7 +7,7 @@ import { nodeOf } from '../node-version.ts';
 import { ROOT } from '../run.ts';
 import { type Group, SIMULATION_FLAGS } from './test-groups.ts';
 import type { Report } from './test-reporter.ts';
-import { builtFileOf } from './test-suites.ts';
+import { builtFileOf, runsAlone } from './test-suites.ts';
 import type { Time } from './test-times.ts';
 
 /** The time that a hung process gets to stop its children, before it is killed. */
@@ -26,8 +26,6 @@ interface RunOptions {
 }
 
 const CONCURRENCY = 3;
-/** A deployment keeps a dozen processes running. Several of them leave no time for their work, so one runs at a time. */
-const DEPLOYMENT = /^package\/deployment\/(kubernetes|matrix-|systemd|compose)/;
 
 /**
  * Runs the groups of test files in their order, prints a line for each file, and returns the exit code. Tests often wait for
@@ -51,23 +49,17 @@ export async function runTests(
     const line = `${progress} ${fail.length > 0 ? '✖' : '✔'} ${time.wall.toFixed(1).padStart(5)} s  ${title}`;
     print([line, ...result.skipped.map((text) => `          skipped: ${text}`), ...fail].join('\n'));
   };
-  const queue = [...groups];
-  const take = (worker: number): Group | undefined => {
-    const index = queue.findIndex(({ names }) => DEPLOYMENT.test(names[0]!) === (worker === 0));
-    if (index >= 0) {
-      return queue.splice(index, 1)[0];
-    }
-    return worker === 0 ? queue.shift() : undefined;
-  };
-  const work = async (_: unknown, worker: number) => {
-    for (let group = take(worker); group !== undefined; group = take(worker)) {
+  const work = async (queue: Group[]) => {
+    for (let group = queue.shift(); group !== undefined; group = queue.shift()) {
       for (let rest = group.names; rest.length > 0; ) {
         const names = group.isIsolated ? rest.slice(0, 1) : rest;
         rest = rest.slice(await runProcess({ ...group, names }, hangMs, onFile.bind(undefined, group)));
       }
     }
   };
-  await Promise.all(Array.from({ length: CONCURRENCY }, work));
+  const shared = groups.filter(({ names }) => !names.some(runsAlone));
+  await Promise.all(Array.from({ length: CONCURRENCY }, () => work(shared)));
+  await work(groups.filter(({ names }) => names.some(runsAlone)));
 
   const all = (kind: keyof FileResult) => results.flatMap((result) => result[kind]);
   for (const failure of all('fail')) {

@@ -47,6 +47,10 @@ const ONLY_WITH_ALL: readonly RegExp[] = [
 const CORE_INTEROP =
   /^interop\/(matrix|earlier-(release|rules)|move-to-releases|sbe|archive-files|driver-(samples|names)|persistent-subscription|cluster-(kit|extension))$/;
 
+/** These fill two cores by themselves. Beside other tests, their idle processes leave no time for the work, and steps time out. */
+const ALONE =
+  /^package\/(deployment\/(kubernetes|matrix-|systemd$|compose$)|upgrade\/\w+-(shop|ledger)|template-from-git)|\/windows-all-/;
+
 /** The names of all test files. */
 export function allTests(): string[] {
   return builtTests('test').map((file) => pathFrom(join(ROOT, 'build', 'test'), file).replace(/\.test\.js$/, ''));
@@ -67,6 +71,11 @@ export function suiteOf(name: string): Suite {
 /** Whether `.ci/run` runs a test without `--all`. */
 export function isInDefaultCi(name: string): boolean {
   return suiteOf(name) === 'interop' ? CORE_INTEROP.test(name) : !ONLY_WITH_ALL.some((pattern) => pattern.test(name));
+}
+
+/** Whether a test runs after the others, with the machine to itself. */
+export function runsAlone(name: string): boolean {
+  return ALONE.test(name);
 }
 
 /** The runs of a test in CI. */
