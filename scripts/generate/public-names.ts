@@ -168,7 +168,9 @@ function commandsOf(program: string): string[] {
     commands.flatMap((command) => {
       const text = help(command);
       const words = text.matchAll(/(?<=[\s[`'(])(--?[a-zA-Z][a-z-]*|[a-z]+=)|^ {2,}([a-z][a-z-]*)(?= [^:\n]*:|:)/gm);
-      return [command, ...[...words].map(([, flag, subcommand]) => `${command} ${flag ?? subcommand}`)];
+      // In the help of other commands, such a line is the wrapped description of a flag.
+      const names = [...words].filter(([, flag]) => flag !== undefined || command.endsWith('-tool'));
+      return [command, ...names.map(([, flag, subcommand]) => `${command} ${flag ?? subcommand}`)];
     }),
   );
 }
