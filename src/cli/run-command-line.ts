@@ -1,6 +1,6 @@
 import { didYouMean, printable } from '../agrona/internal.ts';
 import type { ShutdownSignalBarrier } from '../launch/internal.ts';
-import { AeronError, ERROR_CODES, type KnownErrorCode } from '../platform/mod.ts';
+import { AeronError } from '../platform/mod.ts';
 import { type CommandLine, parseArguments, UsageError } from './arguments.ts';
 import { checkRuntime } from './check-runtime.ts';
 import type { Command } from './command.ts';
@@ -68,7 +68,7 @@ function describePathError(error: unknown): string | undefined {
   if (syscall === undefined || path === undefined || code === 'EMFILE') {
     return undefined;
   }
-  const advice = ERROR_CODES[code as KnownErrorCode]?.join(' ') ?? 'Check the path.';
+  const advice = code === 'ENOSPC' ? 'Free space on its disk.' : 'Correct the path, or its permissions.';
   return printable(`${message}. ${advice}`);
 }
 

@@ -318,7 +318,7 @@ describe('a command line', () => {
   it('with an impossible path is refused in one line, with the path and advice', async (context) => {
     const shell = new Shell(context);
     shell.write('file');
-    await shell.refuses('restore ~ --to ~/file', /^aeron restore: ENOTDIR.*~.file.*Correct the path\.\n$/);
+    await shell.refuses('restore ~ --to ~/file', /^aeron restore: ENOTDIR.*~.file.*Correct the path.*\.\n$/);
     await shell.refuses(`restore ~/${'x'.repeat(300)} --check`, /^aeron restore: ENAMETOOLONG.*xxx.*\.\n$/);
   });
 
