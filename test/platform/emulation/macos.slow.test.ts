@@ -58,9 +58,9 @@ describe('Under the rules of macOS', { skip: WITHOUT_MACOS_LAYER }, () => {
       const service = defineService({ name: 'found', state: () => ({}), commands: {} });
       const start = (host) => serve(service, { member: 0, members: [host + ':${ownPorts()}'], dir: '${directory}/data' });
       await start('127.0.0.2').catch(({ message }) => console.log(message));
-      const member = await start('127.0.0.1');
       const { Observer } = await import(${urlOf('observe/mod')});
       const { nativePlatform } = await import(${urlOf('platform/native/mod')});
+      const member = await start('127.0.0.1');
       console.log(new Observer(nativePlatform()).observe().members.map((each) => each.directory).join());
       await member.close();`,
     );
