@@ -23,9 +23,14 @@ function recordingCount(host: SimulatedHost, directory: string = '/archive'): nu
 }
 
 /** Takes a backup from member 0 and reads it. `meanwhile` runs between its steps, with the number of recordings begun. */
-async function backUp(world: SimulatedWorld, since: number, meanwhile: (begun: number) => Promise<void>) {
+async function backUp(
+  world: SimulatedWorld,
+  since: number,
+  meanwhile: (begun: number) => Promise<void>,
+  driverOptions = {},
+) {
   const host = world.host('operator', { addresses: ['10.0.0.9'] });
-  SimulatedMediaDriver.launch(host);
+  SimulatedMediaDriver.launch(host, driverOptions);
   const { platform } = host.process('backup');
   const aeron = Aeron.connectBlocking({
     platform,
@@ -154,5 +159,23 @@ it('A backup copies from an archive that allows only one replay at a time', asyn
   const { offer } = await backUp(world, 0, async () => {
     world.link('member-0', 'operator').set({ bandwidth: 100_000 });
   });
+  assert.equal(offer.snapshots.length, 2);
+});
+
+it('A backup starts again when it has lost the connection to the archive', async () => {
+  const { world } = oneMember();
+  let wasCut = false;
+  const { offer } = await backUp(
+    world,
+    0,
+    async (begun) => {
+      if (begun > 0 && !wasCut) {
+        wasCut = true;
+        world.partition(['operator'], ['member-0']);
+        world.after(2 * SECOND_NS, () => world.heal());
+      }
+    },
+    { imageLivenessTimeoutNs: SECOND_NS, timerIntervalNs: SECOND_NS / 50 },
+  );
   assert.equal(offer.snapshots.length, 2);
 });

@@ -54,7 +54,8 @@ export function* copyFromCluster(
   withUndo = true,
 ): Procedure<ClusterCopy> {
   const { platform } = asking.context;
-  const answer = yield* findSource(asking);
+  let answer = yield* findSource(asking);
+  let purges = 0;
   for (let attempt = 1; ; attempt++) {
     using member = yield* MemberArchive.connect(asking, answer);
     const from = Math.min(
@@ -62,10 +63,17 @@ export function* copyFromCluster(
       (withUndo ? member.offer.undoPoints?.[0]?.position : undefined) ?? Infinity,
     );
     try {
-      return yield* copyOffer(platform, member, directory, attempt <= ATTEMPTS_WITH_OLD_LOG ? from : undefined);
+      return yield* copyOffer(platform, member, directory, purges < ATTEMPTS_WITH_OLD_LOG ? from : undefined);
     } catch (error) {
-      if (attempt === MAX_ATTEMPTS || !isPurged(error)) {
+      // A pause of one second, on either side, can end the connection.
+      const isCutOff = !member.archive.controlResponsePoller.subscription.isConnected && error instanceof ArchiveError;
+      if (attempt === MAX_ATTEMPTS || !(isPurged(error) || isCutOff)) {
         throw error;
+      }
+      if (isPurged(error)) {
+        purges++;
+      } else {
+        answer = yield* findSource(asking);
       }
     }
     platform.files.removeTree(`${directory}/archive`);
