@@ -9,7 +9,7 @@ export function findPausedEffects(facts: Facts): Finding[] {
   ]);
   return findInEffects(
     facts,
-    'Run `aeron effects <members> resume`. After a restore, reconcile with your providers first; on a copy of another cluster, leave them paused.',
+    'On a copy of another cluster, leave them paused. After a restore, reconcile with your providers first. To continue, run `aeron effects <members> resume`.',
     ({ pausedBy }, service) =>
       pausedBy === undefined ? [] : [`The effects of ${service} are paused: ${reasons.get(pausedBy) ?? pausedBy}.`],
   );
@@ -18,7 +18,7 @@ export function findPausedEffects(facts: Facts): Finding[] {
 export function findFailedEffects(facts: Facts): Finding[] {
   return findInEffects(
     facts,
-    '`aeron effects <members>` shows the errors. Remove the cause, and run `aeron effects <members> retry`.',
+    'They may have happened nevertheless. `aeron effects <members>` shows the errors. Remove the cause, and run `aeron effects <members> retry`.',
     ({ kinds }, service) =>
       kinds
         .filter(({ gaveUp }) => gaveUp > 0)
