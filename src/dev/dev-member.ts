@@ -2,6 +2,7 @@
 import { AeronError, messageOf } from '../agrona/internal.ts';
 import { type LogFields, type ServedMember, serve } from '../kit/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
+import { exitProcess } from '../threads/mod.ts';
 import type { MemberMessage, MemberStart } from './member-processes.ts';
 
 const { release, ...options }: MemberStart = JSON.parse(process.argv[2]!);
@@ -38,9 +39,9 @@ try {
   member = await serve(release, { ...options, node, logger: { info() {}, warn: log, error: log } });
   await send({ kind: 'started', aeronDirectoryName: member.aeronDirectoryName });
   await member.closed;
-  process.exit(0);
+  exitProcess(0);
 } catch (error) {
   const advice = AeronError.hasCode(error, 'EADDRINUSE') ? ' with --port' : '. To start without the data, use --reset';
   await send({ kind: 'failed', text: messageOf(error) + advice });
-  process.exit(1);
+  exitProcess(1);
 }

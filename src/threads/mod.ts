@@ -6,6 +6,7 @@
  */
 export { type Callback, type CrossingError, describeError, errorOf, received, sendable } from './crossing.ts';
 export { DirectOutput } from './direct-output.ts';
+export { exitProcess } from './exit.ts';
 export { heap } from './heap.ts';
 export { keepLoopsInterruptible, runWithin } from './interruptible.ts';
 export { moduleUrl } from './module-url.ts';

@@ -5,6 +5,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TaskOutcome, TaskRequest } from '../../deployment/mod.ts';
+import { exitProcess } from '../../threads/mod.ts';
 
 const EXIT_MS = 5000;
 /** These copy the whole state. */
@@ -14,11 +15,11 @@ const lines = createInterface({ input: process.stdin });
 const abandoned = new AbortController();
 lines.on('close', () => {
   abandoned.abort();
-  setTimeout(() => process.exit(1), EXIT_MS).unref();
+  setTimeout(() => exitProcess(1), EXIT_MS).unref();
 });
 process.stdout.on('error', () => lines.close());
 const { variables, ...request }: TaskRequest = JSON.parse((await once(lines, 'line'))[0]);
-process.exit(await (variables === undefined ? runHere(request) : runWith(variables, request)));
+exitProcess(await (variables === undefined ? runHere(request) : runWith(variables, request)));
 
 /** Node.js reads NODE_EXTRA_CA_CERTS only when it starts. */
 async function runWith(more: NodeJS.ProcessEnv, task: TaskRequest): Promise<number> {

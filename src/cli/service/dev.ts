@@ -2,6 +2,7 @@ import { relative } from 'node:path';
 import type { ListenAddress } from '../../agrona/internal.ts';
 import { DevServer, findServiceSource } from '../../dev/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
+import { exitProcess } from '../../threads/mod.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { DevOutput } from '../output/dev-output.ts';
 import { CONSOLE_ADDRESS, startConsole } from '../start-console.ts';
@@ -64,7 +65,7 @@ export async function dev({ flags, words, trapSignals }: Line): Promise<number> 
     stopReading();
     await webConsole?.server.close();
     // They may also have left timers and sockets open.
-    setTimeout(() => process.exit(), 200).unref();
+    setTimeout(() => exitProcess(), 200).unref();
   }
 }
 

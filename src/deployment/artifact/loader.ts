@@ -31,7 +31,7 @@ const link = (url) =>
     .catch((error) => { if (error !== 'linked') throw error; });
 const send = process.send.bind(process);
 process.send = undefined;
-process.on('uncaughtException', () => {}).on('disconnect', () => process.exit());
+process.on('uncaughtException', () => {}).on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
 process.on('message', async ({ action, specifier, from, isRequire }) => {
   try {
     const require = Module.createRequire(from);
