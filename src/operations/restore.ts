@@ -31,6 +31,7 @@ import {
   findRestorePoint,
   findSettledPoint,
   QUIET,
+  waitForMigration,
 } from './continuous/mod.ts';
 import { checkOneTimeline, identityAt } from './log-identity.ts';
 import { isStoreUrl, openStore, readRestoreKey } from './store/mod.ts';
@@ -166,6 +167,10 @@ async function restoreFromStore(url: string, options: RestoreOptions, hooks: Res
     openStore(url, { signal, onRetry: (message) => events.warn(message) }),
     await readRestoreKey(options.key),
   );
+  const sleep = (durationMs: number): Promise<void> => setTimeout(durationMs, undefined, { signal });
+  if (options.beforeMigration) {
+    await waitForMigration(store, options, events, sleep);
+  }
   const found = await findRestorePoint(store, options);
   const { service, members } = found.latest.facts;
   const ids = Members.parse(members).all.map(({ id }) => id);
@@ -173,7 +178,6 @@ async function restoreFromStore(url: string, options: RestoreOptions, hooks: Res
   const targets = places?.(service, memberCount === ids.length ? ids : undefined) ?? [options.to];
   targets.forEach(refuseData);
   const mustAgree = targets[0] !== undefined && memberCount > 1;
-  const sleep = (durationMs: number): Promise<void> => setTimeout(durationMs, undefined, { signal });
   const point = mustAgree ? await findSettledPoint(store, options, found, events, sleep) : found;
   // Weeks of log may follow the point. They stay in the store, and are downloaded only to count their calls.
   const withLaterLog = options.confirm !== undefined;

@@ -16,6 +16,6 @@
 export { BackupStore } from './backup-store.ts';
 export { download } from './download.ts';
 export { type BackupEvents, QUIET } from './events.ts';
-export { findRestorePoint, findSettledPoint } from './restore-point.ts';
+export { findRestorePoint, findSettledPoint, waitForMigration } from './restore-point.ts';
 export type { Retention } from './retention.ts';
 export { Uploader } from './uploader.ts';

@@ -79,6 +79,25 @@ export async function findRestorePoint(store: BackupStore, wish: RestoreWish): P
   return { timeline, snapshots, end, latest, until };
 }
 
+/** The last migration may be in the upload that is pending. Without that, a restore would find none, or undo an earlier one too. */
+export async function waitForMigration(
+  store: BackupStore,
+  { timeline }: RestoreWish,
+  events: BackupEvents,
+  sleep: (durationMs: number) => Promise<unknown>,
+): Promise<void> {
+  const waitMs = pendingUploadMs(await findRestorePoint(store, { timeline }));
+  if (waitMs > 0) {
+    events.note(`Waiting ${Math.ceil(waitMs / 1000)} s for the next upload, which may have the last migration`);
+    await sleep(waitMs);
+  }
+}
+
+/** The time until a running backup has stored what is in the log now. */
+function pendingUploadMs({ end, latest }: RestorePoint): number {
+  return latest.isFollowing ? Math.min(SETTLE_MS, SETTLE_MS - end.ageMs) : 0;
+}
+
 /** Waits for the last upload of a backup that has just lost its cluster. @throws AeronError RESTORE_REFUSED if it keeps growing */
 export async function findSettledPoint(
   store: BackupStore,
@@ -89,9 +108,9 @@ export async function findSettledPoint(
 ): Promise<RestorePoint> {
   let point = found;
   for (let round = 0; round < 2; round++) {
-    const { end, latest, until } = point;
-    const waitMs = Math.min(SETTLE_MS, SETTLE_MS - end.ageMs);
-    if (waitMs <= 0 || !latest.isFollowing || until.position !== undefined || isPast(end, until)) {
+    const { end, until } = point;
+    const waitMs = pendingUploadMs(point);
+    if (waitMs <= 0 || until.position !== undefined || isPast(end, until)) {
       return point;
     }
     events.note(`Waiting ${Math.ceil(waitMs / 1000)} s to see whether the backup still grows`);

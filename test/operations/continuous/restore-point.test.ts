@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { BackupStore, findRestorePoint, findSettledPoint, QUIET } from '../../../src/operations/continuous/mod.ts';
+import {
+  BackupStore,
+  findRestorePoint,
+  findSettledPoint,
+  QUIET,
+  waitForMigration,
+} from '../../../src/operations/continuous/mod.ts';
 import { openStore } from '../../../src/operations/store/mod.ts';
 import { rejection } from '../../robustness/place.ts';
 import { FakeS3 } from '../store/fake-s3.ts';
@@ -63,6 +69,21 @@ describe('The restore point in an object store', () => {
     uploads = Infinity;
     const [wish] = adviceIn(await rejection(settle()));
     assert.deepEqual((await settle(wish)).until, { position: 13 });
+  });
+
+  it('is before the last migration, even if that is still being uploaded', async () => {
+    const made = await withTimelines(1);
+    const wish = { beforeMigration: true };
+    const undoPoints: { position: number }[] = [];
+    for (const position of [15, 25]) {
+      undoPoints.push({ position });
+      const manifest = { isFollowing: true, facts: { identity: { ancestors: [] }, undoPoints } };
+      const range = { from: position - 5, to: position + 5, timeMs: 200 + position };
+      await waitForMigration(made.store, wish, QUIET, () => made.add(1, 'log', range, manifest));
+      assert.deepEqual((await findRestorePoint(made.store, wish)).until, { position });
+    }
+    await made.add(1, 'log', { from: 30, to: 40, timeMs: 300 });
+    await waitForMigration(made.store, wish, QUIET, () => assert.fail('a single backup has no next upload'));
   });
 
   it("waits by the store's clock, whatever this machine's shows", async () => {
