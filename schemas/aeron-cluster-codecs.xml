@@ -663,7 +663,7 @@
   <sbe:message name="PauseIngress" id="30004" description="Asks a client to send nothing until another member leads">
     <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
     <field name="clusterSessionId" id="2" type="clusterSessionId_t"/>
-    <field name="durationMs" id="3" type="int32" description="Longest time of the pause; 0 ends it"/>
+    <field name="durationMs" id="3" type="int32" description="Time within which a leader should end the pause; 0 ends it"/>
   </sbe:message>
 
   <sbe:message name="IngressPaused" id="30005" description="Follows the last message that a client sends before a pause">

@@ -32,6 +32,7 @@ import { type AeronClusterContext, type AeronClusterOptions, aeronOptions, creat
 import { EgressDecoder, type SessionHooks } from './egress-decoder.ts';
 import type { ControlledEgressListenerExtension, EgressListenerExtension } from './egress-listener.ts';
 import { memberChannel, parseIngressEndpoints } from './ingress-endpoints.ts';
+import { IngressPause } from './ingress-pause.ts';
 import { IngressPublication } from './ingress-publication.ts';
 
 export const FRAGMENT_LIMIT = 10;
@@ -132,9 +133,7 @@ export class AeronCluster {
   #ingressEndpoints: string | undefined;
   #ingress: IngressPublication;
   #egressImage: Image;
-  /** The time until which nothing is sent, because the leader hands over; undefined without such a pause. */
-  #pauseEndNs: number | undefined;
-  #isPauseConfirmed = false;
+  readonly #pause: IngressPause;
   readonly #ownsAeron: boolean;
   readonly #header = new SessionHeader();
   readonly #bufferClaim = new BufferClaim();
@@ -153,6 +152,7 @@ export class AeronCluster {
     this.#ownsAeron = session.ownsAeron;
     this.clusterSessionId = session.clusterSessionId;
     this.newLeaderTimeoutNs = session.newLeaderTimeoutNs;
+    this.#pause = new IngressPause(context.platform.clock, session.newLeaderTimeoutNs);
     this.egressSubscription = session.egress;
     this.#egressImage = session.egressImage;
     this.#ingress = session.ingress;
@@ -174,10 +174,7 @@ export class AeronCluster {
         this.#ingressEndpoints &&= ingressEndpoints;
       },
       onUnavailable: (reason) => this.onUnavailable?.(reason),
-      onPause: (durationMs) => {
-        this.#pauseEndNs = this.#nowNs + Math.min(durationMs * MILLISECOND_NS, this.newLeaderTimeoutNs);
-        this.#isPauseConfirmed = false;
-      },
+      onPause: (durationMs) => this.#pause.onAnnounced(durationMs * MILLISECOND_NS),
       onNewLeader: (leadershipTermId, leaderMemberId, ingressEndpoints, header) =>
         this.onNewLeader(leadershipTermId, leaderMemberId, ingressEndpoints, header),
     };
@@ -262,10 +259,7 @@ export class AeronCluster {
 
   /** Whether offers are back-pressured, because the leader is handing the leadership to another member. */
   get isPaused(): boolean {
-    if (this.#pauseEndNs !== undefined && this.#nowNs >= this.#pauseEndNs) {
-      this.#pauseEndNs = undefined;
-    }
-    return this.#pauseEndNs !== undefined;
+    return this.#pause.isActive;
   }
 
   /** The leadership term of the current leader. */
@@ -443,7 +437,7 @@ export class AeronCluster {
    */
   trackIngressPublicationResult(result: number): void {
     if (this.#state === S.CONNECTED) {
-      if ((result === NOT_CONNECTED || result === CLOSED) && !this.isPaused) {
+      if ((result === NOT_CONNECTED || result === CLOSED) && !this.#pause.isOnTime) {
         this.#onDisconnected();
       } else if (result === MAX_POSITION_EXCEEDED) {
         this.#ingress.close();
@@ -469,7 +463,7 @@ export class AeronCluster {
     const channel =
       this.#ingressEndpoints === undefined ? ingressChannel : this.#leaderChannel(leaderMemberId, ingressEndpoints);
     this.#egressImage = header.image ?? this.#egressImage;
-    this.#pauseEndNs = undefined;
+    this.#pause.end();
     this.#state = S.AWAIT_NEW_LEADER_CONNECTION;
     this.#deadlineNs = this.#nowNs + messageTimeoutNs;
     this.#leadershipTermId = leadershipTermId;
@@ -537,7 +531,7 @@ export class AeronCluster {
   #afterPoll(fragments: number): number {
     const { CONNECTED, AWAIT_NEW_LEADER_CONNECTION } = S;
     let workCount = fragments;
-    const isLost = this.#egressImage.isClosed && (!this.isPaused || this.#usesResponses);
+    const isLost = this.#egressImage.isClosed && (!this.#pause.isOnTime || this.#usesResponses);
     if (isLost && (this.#state === CONNECTED || this.#state === AWAIT_NEW_LEADER_CONNECTION)) {
       this.#onDisconnected();
       workCount++;
@@ -548,7 +542,7 @@ export class AeronCluster {
   #pollStateChanges(): number {
     switch (this.#state) {
       case S.CONNECTED:
-        if (this.isPaused && !(this.#usesResponses && this.#isPauseConfirmed)) {
+        if (this.#pause.isOnTime && !(this.#usesResponses && this.#pause.isConfirmed)) {
           // The leader closes its streams, and its successor announces itself.
           return this.#confirmPause();
         }
@@ -592,19 +586,20 @@ export class AeronCluster {
 
   /** Tells the leader that it has all messages of this session. Returns the amount of work done. */
   #confirmPause(): number {
-    if (this.#isPauseConfirmed || this.#ingress.publication?.isConnected !== true) {
+    if (this.#pause.isConfirmed || this.#ingress.publication?.isConnected !== true) {
       return 0;
     }
-    this.#isPauseConfirmed = this.#send(PAUSED_LENGTH, (buffer, offset) => {
+    this.#pause.isConfirmed = this.#send(PAUSED_LENGTH, (buffer, offset) => {
       new IngressPausedEncoder()
         .wrapAndApplyHeader(buffer, offset, this.#messageHeader)
         .leadershipTermId(this.#leadershipTermId)
         .clusterSessionId(this.clusterSessionId);
     });
-    return this.#isPauseConfirmed ? 1 : 0;
+    return this.#pause.isConfirmed ? 1 : 0;
   }
 
   #onDisconnected(): void {
+    this.#pause.end();
     this.#ingress.close();
     this.#state = this.#usesResponses ? S.PENDING_CLOSE : S.AWAIT_NEW_LEADER;
     this.#deadlineNs = this.#nowNs + this.newLeaderTimeoutNs;

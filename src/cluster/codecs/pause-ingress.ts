@@ -42,7 +42,7 @@ export class PauseIngressEncoder {
     return this;
   }
 
-  /** Longest time of the pause; 0 ends it */
+  /** Time within which a leader should end the pause; 0 ends it */
   durationMs(value: number): PauseIngressEncoder {
     this.buffer.view.setInt32(this.offset + 16, value, true);
     return this;
@@ -92,7 +92,7 @@ export class PauseIngressDecoder {
     return getSafeInteger(this.buffer.view, this.offset + 8, true);
   }
 
-  /** Longest time of the pause; 0 ends it */
+  /** Time within which a leader should end the pause; 0 ends it */
   durationMs(): number {
     return this.buffer.view.getInt32(this.offset + 16, true);
   }

@@ -376,8 +376,8 @@ describe('An open session', () => {
   it('confirms each pause once, and sends no messages until it ends', () => {
     const { session, ingress, receive, after, offers } = open();
     for (const [durationMs, endNs] of [
-      [200, 200 * MS],
-      [60_000, 6 * SECOND],
+      [200, 200 * MS + 6 * SECOND],
+      [60_000, 12 * SECOND],
     ] as const) {
       ingress.refusals = new Array(3).fill(BACK_PRESSURED);
       assert.deepEqual([receive(pause(durationMs)), after(0), after(endNs - 1)], [1, '1 CONNECTED', '0 CONNECTED']);
@@ -406,6 +406,26 @@ describe('An open session', () => {
     ingress.isConnected = false;
     egress.image.close();
     assert.deepEqual([session.sendKeepAlive(), after(0), after(MS)], [false, '0 CONNECTED', '1 AWAIT_NEW_LEADER']);
+  });
+
+  it('sends nothing after a pause has overrun, until the leader continues or is lost', () => {
+    const { session, egress, receive, after, offers } = open();
+    receive(pause(1));
+    assert.deepEqual([after(SECOND), offers()], ['0 CONNECTED', new Array(3).fill(BACK_PRESSURED)]);
+    receive(pause(0));
+    assert(session.offer(TEXT) > 0);
+    receive(pause(1));
+    egress.image.close();
+    assert.deepEqual([after(MS), offers()], ['1 AWAIT_NEW_LEADER', new Array(3).fill(CLOSED)]);
+  });
+
+  it('ends a pause 10 s after it has overrun, however long it would wait for a new leader', () => {
+    const { session, receive, after } = open({ newLeaderTimeoutNs: 3600 * SECOND });
+    receive(pause(1000));
+    after(11 * SECOND - 1);
+    assert.equal(session.offer(TEXT), BACK_PRESSURED);
+    after(1);
+    assert(session.offer(TEXT) > 0);
   });
 
   it('learns the members from its leader, if it was given endpoints', () => {
