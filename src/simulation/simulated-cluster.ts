@@ -22,6 +22,8 @@ export interface SimulatedClusterOptions {
   readonly variables?: Readonly<Record<string, string>>;
   /** @internal Returns the `appVersion` of a member each time it starts. */
   readonly appVersionOf?: (memberId: number) => number | undefined;
+  /** @internal False gives each component a process, which can be paused alone. */
+  readonly isOneLoop?: boolean;
   /** Called with errors of the components. */
   readonly onError?: (memberId: number, component: string, error: unknown) => void;
 }
@@ -59,6 +61,7 @@ export class SimulatedCluster {
         settings,
         variables,
         appVersionOf: options.appVersionOf,
+        isOneLoop: options.isOneLoop,
         onError: (component, error) => onError?.(id, component, error),
       });
     });

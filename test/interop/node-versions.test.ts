@@ -63,8 +63,11 @@ it('Members on Node.js 20, 24 and 26, in three time zones, agree on dates and Ma
   const admin = new ClusterAdmin({ members });
   const { digest } = (await client['report']!()) as { digest: string };
   for (const [id, [node]] of MACHINES.entries()) {
-    while ((await admin.health()).problem !== undefined);
-    await admin.transferLeadership(id);
+    // The service of a slower member can still be applying the calls.
+    const expectLate = ({ message }: Error) => assert.match(message, /instead of the successor: try again/);
+    do {
+      while ((await admin.health()).problem !== undefined);
+    } while ((await admin.transferLeadership(id).catch(expectLate)) === undefined);
     assert.deepEqual(await client['report']!(), { count: CALLS, digest, node });
   }
   assert.doesNotMatch(children.map(({ output }) => output).join(), /MEMBERS_DIFFER|ANSWERS_CHANGED/);

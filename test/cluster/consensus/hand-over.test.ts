@@ -22,6 +22,36 @@ async function settled<T>(three: ThreeMembers, promise: Promise<T>): Promise<T> 
   return promise;
 }
 
+/** Returns a function that stops, and returns the number of messages. */
+function keepSending(three: ThreeMembers, intervalNs: number): () => number {
+  let sent = 0;
+  let isSending = true;
+  const send = () => {
+    if (isSending) {
+      sent++;
+      three.send('add 1');
+      three.world.after(intervalNs, send);
+    }
+  };
+  send();
+  return () => {
+    isSending = false;
+    return sent;
+  };
+}
+
+/** Member 0 leads, and the service of member 1 applies nothing for a while. */
+async function withLateService(lateMs: number, timeoutMs = 1000): Promise<ThreeMembers> {
+  const three = new ThreeMembers({
+    isOneLoop: false,
+    consensusModule: { authorisationServiceName: 'ALLOW_ALL', leaderHeartbeatTimeoutNs: timeoutMs * MILLISECOND_NS },
+  });
+  await three.connect('', undefined, { newLeaderTimeoutNs: 10_000 * MILLISECOND_NS });
+  assert.equal((await three.leader()).id, 0);
+  three.world.after(lateMs * MILLISECOND_NS, three.cluster.members[1]!.pauseComponent('service-0'));
+  return three;
+}
+
 describe('a leader that hands over', () => {
   it('loses no message of a client that sends all the time, and reports no problem', async () => {
     const errors: string[] = [];
@@ -30,16 +60,7 @@ describe('a leader that hands over', () => {
       onError: (_, error) => errors.push(error.message),
     });
     await three.connect();
-    let sent = 0;
-    let isSending = true;
-    const send = () => {
-      if (isSending) {
-        sent++;
-        three.send('add 1');
-        three.world.after(MILLISECOND_NS / 2, send);
-      }
-    };
-    send();
+    const stop = keepSending(three, MILLISECOND_NS / 2);
     for (const successor of [2, 1, undefined]) {
       await three.settle(50 * MILLISECOND_NS);
       const before = three.cluster.leader!.id;
@@ -47,10 +68,35 @@ describe('a leader that hands over', () => {
       assert.equal(leaderId, three.cluster.leader!.id);
       assert(successor === undefined ? leaderId !== before : leaderId === successor);
     }
-    isSending = false;
+    const sent = stop();
     await three.until(() => three.messages.length === sent);
     assert.equal(three.messages.at(-1), `sum ${sent}`);
     assert.deepEqual(errors, []);
+  });
+
+  for (const [lateMs, timeoutMs] of [
+    [700, 500],
+    [1100, 1000],
+    [4000, 1000],
+    [4000, 2000],
+  ] as const) {
+    it(`loses no message if its successor is ${lateMs} ms late, with a heartbeat timeout of ${timeoutMs} ms`, async () => {
+      const three = await withLateService(lateMs, timeoutMs);
+      const stop = keepSending(three, 10 * MILLISECOND_NS);
+      await settled(three, Promise.allSettled([three.client.transferLeadership(1)]));
+      const sent = stop();
+      await three.settle();
+      assert(sent > timeoutMs / 10, 'the transfer outlasts the timeout');
+      assert.equal(three.messages.at(-1), `sum ${sent}`);
+    });
+  }
+
+  it('reports success only for a successor that serves', async () => {
+    const three = await withLateService(4000);
+    assert.match(transfer(three.cluster.leader!, '1'), /^255 .* was elected instead of the successor: try again$/);
+    await three.settle(4000 * MILLISECOND_NS);
+    assert.equal(transfer(await three.leader(), '1'), '0 Member [0]: member 1 leads');
+    assert.equal(three.cluster.leader?.id, 1);
   });
 
   it('does so for the tool, which says why when it does not', async () => {

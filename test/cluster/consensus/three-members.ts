@@ -23,6 +23,7 @@ interface ThreeMembersOptions extends Pick<WorldOptions, 'onTrace' | 'idleNs'> {
   /** 3 by default. */
   readonly memberCount?: number;
   readonly useHostNames?: boolean;
+  readonly isOneLoop?: boolean;
   readonly fileSyncLevel?: 0 | 1 | 2;
   readonly variables?: Readonly<Record<string, string>>;
   readonly consensusModule?: ConsensusModuleOptions;
@@ -53,6 +54,7 @@ export class ThreeMembers {
       newService: (id) => newService(id, (line) => this.logs[id]!.push(line)),
       memberCount,
       useHostNames,
+      isOneLoop: options.isOneLoop,
       fileSyncLevel,
       variables,
       onError: (id, component, error) => {

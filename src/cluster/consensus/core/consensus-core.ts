@@ -762,6 +762,7 @@ export class ConsensusCore {
     const state = this.#state;
     this.#followership.updatePosition(state.appendPosition, false);
     state.commit.advanceTo(tick.logPosition);
+    this.#handOver.onFollowing(this.leaderMemberId);
     if (!state.isActiveOrSuspended) {
       return;
     }

@@ -18,7 +18,8 @@ type Phase = 'catching up' | 'pausing' | 'draining' | 'electing';
  *     a successor    clients    the log     the successor asks
  *     is close       stop       stands      for votes at once
  *
- * When that has not happened within `leaderHeartbeatTimeoutNs`, the leader continues.
+ * When that has not happened within `leaderHeartbeatTimeoutNs`, the leader continues. The transfer has succeeded once the
+ * successor has committed an entry: followers complete their election earlier, while it can still step down for a late service.
  */
 export class HandOver {
   readonly #state: CoreState;
@@ -28,6 +29,8 @@ export class HandOver {
   #deadlineNs = 0;
   /** The commit position at the request. Clients do not wait for a member that lacks even that. */
   #startPosition = 0;
+  /** The end of the log when the leader stepped down. */
+  #endPosition = 0;
   /** How the change ends when the successor leads. */
   #status: ChangeEnded['status'] = 'DONE';
 
@@ -119,6 +122,7 @@ export class HandOver {
       return false;
     }
     this.#phase = 'electing';
+    this.#endPosition = state.commitPosition;
     state.sendToOthers({
       type: 'takeOver',
       leadershipTermId: state.appliedTermId,
@@ -166,13 +170,20 @@ export class HandOver {
   }
 
   onElectionComplete(leader: ClusterMember): void {
-    if (this.#phase === 'electing') {
+    const isWanted = this.#named === undefined ? leader !== this.#state.thisMember : leader === this.#named;
+    if (this.#phase === 'electing' && !isWanted) {
       this.#phase = undefined;
-      const isWanted = this.#named === undefined ? leader !== this.#state.thisMember : leader === this.#named;
-      this.#state.endChange(
-        isWanted ? this.#status : 'REFUSED',
-        isWanted ? `member ${leader.id} leads` : `member ${leader.id} was elected instead of the successor: try again`,
-      );
+      this.#state.endChange('REFUSED', `member ${leader.id} was elected instead of the successor: try again`);
+    } else {
+      this.onFollowing(leader.id);
+    }
+  }
+
+  /** Called in every duty cycle of a follower. NOT_LEADER claims no success, so it does not wait for a commit. */
+  onFollowing(leaderId: number): void {
+    if (this.#phase === 'electing' && (this.#status !== 'DONE' || this.#state.commitPosition > this.#endPosition)) {
+      this.#phase = undefined;
+      this.#state.endChange(this.#status, `member ${leaderId} leads`);
     }
   }
 }
