@@ -182,8 +182,10 @@ export class KubernetesRuntime implements Runtime {
     const words = ['logs', '--tail=30', `--container=${containerOf(pod).name}`, pod.metadata.name];
     // A container that has never started has no log.
     const read = (...flags: string[]) => this.#kubectl.run([...words, ...flags]).catch(() => '');
-    const previous = restartsOf(pod) > 0 && faultOf(pod) === undefined ? await read('--previous') : '';
-    return `${previous}${await read()}${describePod(pod)}`;
+    const current = await read();
+    // The container may have restarted since its status was read. While it waits for a restart, both logs are the same.
+    const previous = await read('--previous');
+    return `${previous === current ? '' : previous}${current}${describePod(pod)}`;
   }
 
   async readFile({ name }: Instance, path: string): Promise<Buffer | undefined> {

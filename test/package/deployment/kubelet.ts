@@ -50,6 +50,7 @@ interface RunningPod {
   readonly sandbox: Sandbox;
   readonly launch: () => Child;
   child: Child;
+  previous?: Child;
   restartCount: number;
   restartAtMs: number | undefined;
   probeAtMs: number;
@@ -93,11 +94,7 @@ export class Kubelet implements Runtime {
       *' logs '*) ;;
       *) exec '${pathOf('kubectl')}' "$@" ;;
     esac`;
-    world.standIn(
-      'kubectl',
-      async (words) => this.#pods.get(words.findLast((it) => it[0] !== '-')!)!.child.output,
-      route,
-    );
+    world.standIn('kubectl', async (words) => this.#logs(words), route);
   }
 
   async start(): Promise<this> {
@@ -170,6 +167,11 @@ export class Kubelet implements Runtime {
     });
   }
 
+  #logs(words: string[]): string {
+    const { child, previous } = this.#pods.get(words.findLast((it) => it[0] !== '-')!)!;
+    return (words.includes('--previous') && !child.ended ? previous : child)?.output ?? '';
+  }
+
   async #docker(words: string[], directory: string): Promise<string> {
     assert.match(
       words.join(' '),
@@ -237,6 +239,7 @@ export class Kubelet implements Runtime {
     await this.#report(pod, 'Running', { waiting: { reason: 'CrashLoopBackOff' } }, running);
     running.restartAtMs ??= Date.now() + BACK_OFF_MS * 2 ** running.restartCount;
     if (Date.now() >= running.restartAtMs && !this.#held.has(pod.metadata.name) && !this.#isDestroying) {
+      running.previous = running.child;
       running.child = running.launch();
       this.#stopOnClear();
       running.restartCount++;
