@@ -72,7 +72,8 @@ describe('On arm64', { skip: WITHOUT_ARM64 }, () => {
     await until('all members have joined', () => cluster.leader >= 0 && haveJoined().length === 3);
     await add();
     await cluster.takeSnapshot();
-    await until('all members have the snapshot', () => members().every(({ snapshots }) => snapshots));
+    // A new thread with a low priority takes it, which needs minutes under qemu on a busy machine.
+    await until('all members have the snapshot', () => members().every(({ snapshots }) => snapshots), 360_000);
 
     // From here on, the member on arm64 is needed for the quorum. In the end it leads, and answers from its own state.
     const killed = cluster.leader === 1 ? 1 : 0;
