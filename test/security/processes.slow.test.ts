@@ -143,9 +143,9 @@ describe('Real members', () => {
     // The members run in this thread, so this sees everything that they receive, before decryption.
     NativeUdpSocket.prototype.receive = function (batch: ReceiveBatch) {
       const count = receive.call(this, batch);
-      const { memory, slotLength, lengths } = batch;
+      const { memory, offsets, lengths } = batch;
       for (let i = 0; i < count; i++) {
-        packets.push(Buffer.from(new Uint8Array(memory.arrayBuffer, memory.byteOffset + i * slotLength, lengths[i])));
+        packets.push(Buffer.from(new Uint8Array(memory.arrayBuffer, memory.byteOffset + offsets![i]!, lengths[i])));
       }
       return count;
     };
@@ -160,6 +160,8 @@ describe('Real members', () => {
     await using _first = await serve(diary, { ...options, member: 0 });
     await using _second = await serve(diary, { ...options, member: 1 });
     await using client = await connect<typeof diary>({ members, credentials: JSON.stringify(issue('client:ada')) });
+    // Several datagrams, which Linux delivers in one slot.
+    await client.write(MARKER.padEnd(5000, MARKER));
     const data = () => packets.filter((packet) => packet.readInt32LE(TYPE_OFFSET) === PacketType.DATA);
     do {
       assert.equal(await client.write(MARKER, { idempotencyKey: `${packets.length}` }), MARKER);
