@@ -38,7 +38,7 @@ export class IngressPause {
   onAnnounced(durationNs: number): void {
     this.isConfirmed = false;
     this.#dueNs = this.#clock.nanoTime() + Math.min(durationNs, this.#newLeaderTimeoutNs);
-    this.#endNs = durationNs > 0 ? this.#dueNs + Math.min(MAX_OVERRUN_NS, this.#newLeaderTimeoutNs) : undefined;
+    this.#endNs = durationNs > 0 ? this.#dueNs + MAX_OVERRUN_NS : undefined;
   }
 
   end(): void {

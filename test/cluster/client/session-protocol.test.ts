@@ -376,8 +376,8 @@ describe('An open session', () => {
   it('confirms each pause once, and sends no messages until it ends', () => {
     const { session, ingress, receive, after, offers } = open();
     for (const [durationMs, endNs] of [
-      [200, 200 * MS + 6 * SECOND],
-      [60_000, 12 * SECOND],
+      [200, 200 * MS + 10 * SECOND],
+      [60_000, 16 * SECOND],
     ] as const) {
       ingress.refusals = new Array(3).fill(BACK_PRESSURED);
       assert.deepEqual([receive(pause(durationMs)), after(0), after(endNs - 1)], [1, '1 CONNECTED', '0 CONNECTED']);

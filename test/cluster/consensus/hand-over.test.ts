@@ -44,9 +44,13 @@ function keepSending(three: ThreeMembers, intervalNs: number): () => number {
 async function withLateService(lateMs: number, timeoutMs = 1000): Promise<ThreeMembers> {
   const three = new ThreeMembers({
     isOneLoop: false,
-    consensusModule: { authorisationServiceName: 'ALLOW_ALL', leaderHeartbeatTimeoutNs: timeoutMs * MILLISECOND_NS },
+    consensusModule: {
+      authorisationServiceName: 'ALLOW_ALL',
+      leaderHeartbeatTimeoutNs: timeoutMs * MILLISECOND_NS,
+      leaderHeartbeatIntervalNs: 20 * MILLISECOND_NS,
+    },
   });
-  await three.connect('', undefined, { newLeaderTimeoutNs: 10_000 * MILLISECOND_NS });
+  await three.connect();
   assert.equal((await three.leader()).id, 0);
   three.world.after(lateMs * MILLISECOND_NS, three.cluster.members[1]!.pauseComponent('service-0'));
   return three;
@@ -75,6 +79,7 @@ describe('a leader that hands over', () => {
   });
 
   for (const [lateMs, timeoutMs] of [
+    [4000, 300],
     [700, 500],
     [1100, 1000],
     [4000, 1000],
@@ -85,7 +90,7 @@ describe('a leader that hands over', () => {
       const stop = keepSending(three, 10 * MILLISECOND_NS);
       await settled(three, Promise.allSettled([three.client.transferLeadership(1)]));
       const sent = stop();
-      await three.settle();
+      await three.settle(3000 * MILLISECOND_NS);
       assert(sent > timeoutMs / 10, 'the transfer outlasts the timeout');
       assert.equal(three.messages.at(-1), `sum ${sent}`);
     });
