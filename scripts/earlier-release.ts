@@ -1,6 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { extraCertificates } from './extra-certificates.ts';
 import { ROOT } from './run.ts';
 
 /** The commits that tests run. The runner builds them first, so that no two tests build the same one. */
@@ -25,7 +26,8 @@ export function earlierRelease(commit: (typeof EARLIER_RELEASES)[number]): strin
 function build(commit: string, clone: string): void {
   mkdirSync(dirname(clone), { recursive: true });
   const cwd = mkdtempSync(`${clone}-`);
-  const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd, stdio: 'pipe' });
+  const env = { ...process.env, ...extraCertificates() };
+  const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd, env, stdio: 'pipe' });
   try {
     run('git', 'clone', '--quiet', '--shared', '--no-checkout', ROOT, '.');
     run('git', 'checkout', '--quiet', commit);

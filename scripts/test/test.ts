@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { withSlashes } from '../../src/platform/paths/mod.ts';
+import { setExtraCertificatesAside } from '../extra-certificates.ts';
 import { ROOT } from '../run.ts';
 import { affectedTests, changedFiles } from './changed-tests.ts';
 import { prepare } from './prepare.ts';
@@ -96,8 +97,7 @@ async function main(): Promise<number> {
   if (options.prepare) {
     return 0;
   }
-  // No test needs these certificates, and each of several hundred processes would parse them at start-up.
-  delete process.env['NODE_EXTRA_CA_CERTS'];
+  setExtraCertificatesAside();
   // A store without an access key must not look for the role of this machine.
   process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
   // The first test that installs the package packs it for all.

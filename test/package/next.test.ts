@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { it } from 'node:test';
 import { httpClient, Rejection, watch } from 'aeron-ts/kit/browser';
 import type { bank } from '../../samples/http/bank.ts';
+import { extraCertificates } from '../../scripts/extra-certificates.ts';
 import { ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
 import { ownPorts } from '../ports.ts';
@@ -16,7 +17,8 @@ async function installNext(directory: string): Promise<void> {
   // In the project itself, npm would remove the packed package.
   const prefix = join(directory, 'download');
   const flags = ['--prefix', prefix, '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund'];
-  assert.equal(await new Child('npm install', 'npm', ['install', ...flags, ...PROGRAMS]).exit(LONG_MS), 0);
+  const install = new Child('npm install', 'npm', ['install', ...flags, ...PROGRAMS], extraCertificates());
+  assert.equal(await install.exit(LONG_MS), 0, install.output);
   for (const name of readdirSync(join(prefix, 'node_modules'))) {
     renameSync(join(prefix, 'node_modules', name), join(directory, 'node_modules', name));
   }

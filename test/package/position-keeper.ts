@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { extraCertificates } from '../../scripts/extra-certificates.ts';
 import { ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
 import { ownPorts } from '../ports.ts';
@@ -37,6 +38,7 @@ export class PositionKeeper {
 
   start(command: string, folder = this.folder): Child {
     const environment = {
+      ...(command.includes('npm install') && extraCertificates()),
       MEMBERS: this.members.join(),
       // Otherwise Node.js runs no tests in a process of a test.
       NODE_TEST_CONTEXT: undefined,
