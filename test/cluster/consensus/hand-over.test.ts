@@ -5,6 +5,8 @@ import type { SimulatedMember } from '../../../src/simulation/mod.ts';
 import { ThreeMembers } from './three-members.ts';
 
 const MILLISECOND_NS = 1_000_000;
+const SECOND_NS = 1000 * MILLISECOND_NS;
+const LONG_TIMEOUTS = { publicationConnectionTimeoutNs: 30 * SECOND_NS, imageLivenessTimeoutNs: 30 * SECOND_NS };
 
 function transfer({ host }: SimulatedMember, ...words: string[]): string {
   const lines: string[] = [];
@@ -41,7 +43,7 @@ function keepSending(three: ThreeMembers, intervalNs: number): () => number {
 }
 
 /** Member 0 leads, and the service of member 1 applies nothing for a while. */
-async function withLateService(lateMs: number, timeoutMs = 1000): Promise<ThreeMembers> {
+async function withLateService(lateMs: number, timeoutMs = 1000, client = {}, driver = {}): Promise<ThreeMembers> {
   const three = new ThreeMembers({
     isOneLoop: false,
     consensusModule: {
@@ -50,10 +52,29 @@ async function withLateService(lateMs: number, timeoutMs = 1000): Promise<ThreeM
       leaderHeartbeatIntervalNs: 20 * MILLISECOND_NS,
     },
   });
-  await three.connect();
+  await three.connect('', undefined, client, driver);
   assert.equal((await three.leader()).id, 0);
   three.world.after(lateMs * MILLISECOND_NS, three.cluster.members[1]!.pauseComponent('service-0'));
   return three;
+}
+
+/** Separates the members for longer than a client's pause, as soon as the leader has stepped down. */
+async function transferIntoPartition({ driver = {}, isLeaderCutOff = false }) {
+  const three = await withLateService(4000, 1000, { newLeaderTimeoutNs: 60 * SECOND_NS }, driver);
+  let inDoubt = 0;
+  three.client.on('leaderLost', ({ lastSent }) => (inDoubt = lastSent));
+  const stop = keepSending(three, 100 * MILLISECOND_NS);
+  await three.settle(300 * MILLISECOND_NS);
+  three.client.transferLeadership(1).catch(() => {});
+  await three.until(() => three.cluster.leader?.id !== 0);
+  three.world.partition(['member-0'], ['member-1', 'member-2', ...(isLeaderCutOff ? ['client 10.0.0.100'] : [])]);
+  three.world.partition(['member-1'], ['member-2']);
+  await three.settle(15 * SECOND_NS);
+  three.world.heal();
+  await three.settle(5 * SECOND_NS);
+  const sent = stop();
+  await three.settle();
+  return { lost: sent - Number(three.messages.at(-1)!.split(' ')[1]), inDoubt };
 }
 
 describe('a leader that hands over', () => {
@@ -95,6 +116,19 @@ describe('a leader that hands over', () => {
       assert.equal(three.messages.at(-1), `sum ${sent}`);
     });
   }
+
+  it('loses no message in an election of 15 s, even if the timeouts of the driver are longer', async () => {
+    assert.equal((await transferIntoPartition({ driver: LONG_TIMEOUTS })).lost, 0);
+  });
+
+  it('loses no message if it is cut off after it has stepped down', async () => {
+    assert.equal((await transferIntoPartition({ isLeaderCutOff: true })).lost, 0);
+  });
+
+  it('causes an ordinary failover if it is cut off, and the driver notices that only after the pause', async () => {
+    const { lost, inDoubt } = await transferIntoPartition({ driver: LONG_TIMEOUTS, isLeaderCutOff: true });
+    assert(lost <= inDoubt, `${lost} messages are lost, but leaderLost reports only ${inDoubt}`);
+  });
 
   it('reports success only for a successor that serves', async () => {
     const three = await withLateService(4000);

@@ -88,9 +88,11 @@ export class ThreeMembers {
     egressParameters = '',
     ingressEndpoints = this.cluster.ingressEndpoints,
     options: ClusterClientOptions = {},
+    driverOptions = {},
   ): Promise<void> {
     const address = `10.0.0.${100 + this.#clients++}`;
-    const driver = SimulatedMediaDriver.launch(this.world.host(`client ${address}`, { addresses: [address] }));
+    const host = this.world.host(`client ${address}`, { addresses: [address] });
+    const driver = SimulatedMediaDriver.launch(host, driverOptions);
     let isConnected = false;
     const converse = async () => {
       this.client = await ClusterClient.connect({
