@@ -39,7 +39,8 @@ const LARGE_FRAME = 1056;
 
 /** All requests of our client, on an archive of one language and version. */
 export function describeOperations(title: string, language: Language, version?: AeronVersion): void {
-  const lacksNewerRequests = version !== undefined || (language === 'java' && skipBefore('1.51'));
+  const isTooOld = version !== undefined && `Aeron ${version} lacks this feature`;
+  const lacksNewerRequests = isTooOld || (language === 'java' && skipBefore('1.51'));
   describe(title, () => {
     const stage = new Stage();
     let place: ArchivePlace;
@@ -394,7 +395,7 @@ export function describeOperations(title: string, language: Language, version?: 
 
     it('finds the same recordings when another client connects with a response channel', {
       timeout: LIVE_MS,
-      skip: version !== undefined,
+      skip: isTooOld,
     }, async () => {
       const endpoint = ChannelUri.parse(place.controlChannel).get('endpoint');
       const responsePort = freePort();

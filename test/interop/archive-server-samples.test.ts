@@ -74,7 +74,7 @@ for (const version of [AERON_VERSIONS.current, AERON_VERSIONS.tutorial]) {
 
     it('ReplayMergeSubscriber', {
       timeout: LIVE_MS,
-      skip: version === AERON_VERSIONS.tutorial || skipBefore('1.51'),
+      skip: version === AERON_VERSIONS.tutorial ? `needs Aeron 1.51 or later, not ${version}` : skipBefore('1.51'),
     }, async () => {
       const properties = {
         'aeron.sample.channel': `aeron:udp?endpoint=localhost:${freePort()}`,
