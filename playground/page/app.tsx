@@ -10,9 +10,6 @@ import type { Player } from './player.ts';
 import { PlayButton, Timeline, TraceHash } from './timeline.tsx';
 import { usePlayer } from './use-player.ts';
 
-/** The address of the project's repository, which the build puts here. */
-declare const REPOSITORY: string;
-
 /** The files that the simulated machines run. */
 const PARTS = {
   'media driver': 'src/driver/driver-engine.ts',
@@ -87,11 +84,7 @@ export function Embedded({ player, addressBar }: Props) {
 }
 
 function Source({ of, text = of }: { readonly of: keyof typeof PARTS; readonly text?: string }) {
-  return (
-    <a href={`${REPOSITORY}/blob/main/${PARTS[of]}`} target="_blank" rel="noreferrer">
-      {text}
-    </a>
-  );
+  return <span title={PARTS[of]}>{text}</span>;
 }
 
 function Settings({ player, addressBar }: Props) {

@@ -13,7 +13,7 @@ export function cliReference(): string {
 
 Generated from the command table by \`npm run generate\`.
 
-Run commands with \`npx aeron\`. Unless stated otherwise, they exit with 0 on success and 1 on an error.
+Run commands with \`npx aeron\`, [in a project that has aeron-ts installed](../start/install.md#the-aeron-command). Unless stated otherwise, they exit with 0 on success and 1 on an error.
 
 ${groups.join('\n\n')}
 `;

@@ -12,7 +12,6 @@ const WORK = join(ROOT, 'site', 'build');
 const TOOLS = join(ROOT, 'site', 'node_modules', '.bin');
 const PACKAGE = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
   readonly exports: Readonly<Record<string, string | { readonly types: string }>>;
-  readonly homepage: string;
 };
 
 /**
@@ -24,7 +23,7 @@ process.exitCode = await main();
 async function main(): Promise<number> {
   rmSync(WORK, { recursive: true, force: true });
   rmSync(SITE, { recursive: true, force: true });
-  const pages = writeSitePages(join(WORK, 'pages'), PACKAGE.homepage.replace('#readme', ''));
+  const pages = writeSitePages(join(WORK, 'pages'));
   if (!areWhole(brokenLinks(ROOT, ['SECURITY.md', 'docs', ...pages]))) {
     return 1;
   }

@@ -113,11 +113,9 @@ export function exampleSource(): string {
 }
 
 export async function playgroundFiles(): Promise<Files> {
-  const { homepage } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { readonly homepage: string };
   const define = {
     EXAMPLE_SOURCE: JSON.stringify(exampleSource()),
     EXAMPLE_SCRIPT: JSON.stringify(stripTypes(exampleSource())),
-    REPOSITORY: JSON.stringify(homepage.replace('#readme', '')),
   };
   const transform = { define, target: 'es2022' };
   const treeshake = { moduleSideEffects: false, manualPureFunctions: ['defineEvents'] };

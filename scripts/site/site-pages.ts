@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { filesBelow } from '../check/imports.ts';
 import { ROOT } from '../run.ts';
@@ -6,6 +6,7 @@ import { codeBlocksOf } from './code-blocks.ts';
 
 const INDEX = 'docs/README.md';
 const IMAGE = /\.(?:svg|webp)$/;
+const CODE_OR_LINK = /^```[\s\S]*?^```$|\[([^[\]]*)\]\(([^)#:\s]+)(#[^)]*)?\)/gm;
 const README_PARTS =
   /^# .*?\n\n(?<sentence>.*?)\n\n(?<command>.*?)\n## Example\n\n(?<code>```ts\n.*?\n```)\n\n(?<usage>.*?)\n(?<playground>## .*?)\n!\[.*?\n(?<rest>## .*)$/s;
 
@@ -18,10 +19,9 @@ interface Group {
 /**
  * Writes what the site is made of into a folder: the pages, at the same paths as in the project, and `site.json` with
  * what site/.vitepress/config.mjs needs. Returns the paths of the pages.
- * @param repository the address of the project on its git host
  * @throws Error when a page of docs/ is not listed in docs/README.md
  */
-export function writeSitePages(folder: string, repository: string): string[] {
+export function writeSitePages(folder: string): string[] {
   const write = (path: string, text: string) => {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
@@ -33,7 +33,7 @@ export function writeSitePages(folder: string, repository: string): string[] {
   if (missing.length > 0) {
     throw new Error(`${INDEX} does not list ${missing.join(', ')}`);
   }
-  const linked = (page: string) => withSiteLinks(read(page), page, pages, repository);
+  const linked = (page: string) => withSiteLinks(read(page), page, pages, write);
   const readme = partsOf(linked('README.md'));
   const template = read('site/first-page.md');
   write(
@@ -50,7 +50,7 @@ export function writeSitePages(folder: string, repository: string): string[] {
   }
   write('public/logo.svg', read('docs/pictures/logo.svg'));
   const blocks = pages.flatMap(codeBlocksOf);
-  write('site.json', JSON.stringify({ description: readme['sentence'], repository, sidebar: groupsOf(index), blocks }));
+  write('site.json', JSON.stringify({ description: readme['sentence'], sidebar: groupsOf(index), blocks }));
   return pages;
 }
 
@@ -87,15 +87,26 @@ function groupsOf(index: string): Group[] {
   return groups;
 }
 
-/** Links to files that are not on the site lead to the project's repository. */
-function withSiteLinks(markdown: string, page: string, pages: readonly string[], repository: string): string {
-  return markdown.replace(/^```[\s\S]*?^```$|\]\(([^)#:\s]+)(#[^)]*)?\)/gm, (found, target?: string, anchor = '') => {
+/** Links to files that are not pages lead to copies as plain text, and those to folders are removed. */
+function withSiteLinks(
+  markdown: string,
+  page: string,
+  pages: readonly string[],
+  write: (path: string, text: string) => void,
+): string {
+  return markdown.replace(CODE_OR_LINK, (found, text: string, target?: string, anchor = '') => {
     if (target === undefined) {
       return found;
     }
     const path = join(dirname(page), target);
-    const isOnSite = pages.includes(path) || (path.startsWith('docs/') && IMAGE.test(path));
-    return `](${isOnSite ? onSite(target) : `${repository}/blob/main/${path}`}${anchor})`;
+    if (pages.includes(path) || (path.startsWith('docs/') && IMAGE.test(path))) {
+      return `[${text}](${onSite(target)}${anchor})`;
+    }
+    if (!statSync(join(ROOT, path), { throwIfNoEntry: false })?.isFile()) {
+      return text;
+    }
+    write(`public/${path}.txt`, read(path));
+    return `[${text}](${target}.txt)`;
   });
 }
 

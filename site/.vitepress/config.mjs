@@ -5,7 +5,7 @@ import { asOnGitHost, commandsAlone } from './markdown.mjs';
 import { typesOnHover } from './types-on-hover.mjs';
 
 const read = (path) => readFileSync(new URL(`../build/pages/${path}`, import.meta.url), 'utf8');
-const { description, repository, sidebar, blocks } = JSON.parse(read('site.json'));
+const { description, sidebar, blocks } = JSON.parse(read('site.json'));
 
 export default {
   title: 'aeron-ts',
@@ -38,7 +38,6 @@ export default {
       { text: 'Playground', link: '/playground/index.html', target: '_self' },
       { text: 'API', link: '/api/index.html', target: '_self' },
       { text: 'Changelog', link: '/CHANGELOG' },
-      { text: 'Source', link: repository },
     ],
     // The group of the page that is shown opens by itself.
     sidebar: sidebar.map((group, index) => ({ ...group, collapsed: index > 1 })),

@@ -53,7 +53,7 @@ export class Project {
     const parent = dirname(project.folder);
     // Without a package.json beside it, this counts as installed from a registry, and `aeron new` need not pack it again.
     install(join(parent, 'node_modules'), []);
-    await outputOf(project.start(STEPS[0]!.replace(/shop$/, template), {}, parent));
+    await outputOf(project.start(STEPS[0]!.replace('../', '').replace(/shop$/, template), {}, parent));
     const dependencies = dependenciesOf(project.folder, 'dependencies');
     const tools = [...dependenciesOf(project.folder, 'devDependencies'), '.bin/tsc', '.bin/esbuild'];
     renameSync(join(parent, 'node_modules'), project.packages);
