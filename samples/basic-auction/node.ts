@@ -16,11 +16,12 @@ export interface AuctionNodeOptions {
   readonly serviceModule: URL;
 }
 
-/** The directory of a node's media driver: next to the default one, which `AERON_DIR` can move. */
+/** The directory of a node's media driver: next to `AERON_DIR`, or else in shared memory if that has room. */
 function aeronDirectoryOf(nodeId: number): string {
-  const { environment } = nativePlatform();
-  const base = environment.get('AERON_DIR') ?? CommonContext.defaultAeronDirectoryName(environment);
-  return `${base}-${nodeId}-driver`;
+  const platform = nativePlatform();
+  const base = platform.environment.get('AERON_DIR');
+  const name = `${nodeId}-driver`;
+  return base === undefined ? CommonContext.chooseAeronDirectory(platform, name) : `${base}-${name}`;
 }
 
 /** Prints an error under the name of its component, such as 'Consensus Module'. */

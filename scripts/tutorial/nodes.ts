@@ -2,8 +2,9 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { CommonContext } from '../../src/protocol/mod.ts';
 import { AERON_MAIN, ROOT } from '../run.ts';
 
 const MEMBERS = [0, 1, 2] as const;
@@ -20,7 +21,7 @@ export class TutorialNodes {
 
   constructor() {
     this.directory = mkdtempSync(join(tmpdir(), `aeron-tutorial-${process.pid}-`));
-    const memory = nativePlatform().environment.sharedMemoryDirectory ?? tmpdir();
+    const memory = dirname(CommonContext.chooseAeronDirectory(nativePlatform(), 'tutorial'));
     this.#aeronParent = mkdtempSync(join(memory, `aeron-tutorial-${process.pid}-`));
     // Different from the tutorial's ports, on which the user may run a cluster.
     this.portBase = 10_000 + (process.pid % 40) * 300;

@@ -72,6 +72,7 @@ export {
 export { ensureMarkFileLink, resolveMarkFileDir } from './files/mark-file-link.ts';
 export { isLockedByOwner, lockFile, type OwnerFields, sealFile } from './files/owner-lock.ts';
 export { withReadOnlyMappings } from './files/read-only-mappings.ts';
+export { unlessRefused } from './files/unless-refused.ts';
 export { withFile } from './files/with-file.ts';
 export {
   checkInt32,

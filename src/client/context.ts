@@ -12,7 +12,7 @@ import {
   TIMEOUTS,
 } from '../agrona/internal.ts';
 import { defaultPlatform, type Platform } from '../platform/mod.ts';
-import { CommonContext } from '../protocol/internal.ts';
+import { CommonContext, findAeronDirectory } from '../protocol/internal.ts';
 import type {
   AvailableCounterHandler,
   AvailableImageHandler,
@@ -26,7 +26,7 @@ export const AERON_OPTIONS = defineOptions({
   timeouts: TIMEOUTS,
   aeronDirectoryName: Option.path({
     property: 'aeron.dir',
-    defaultText: '`/dev/shm/aeron-<user>`, or `<temporary directory>/aeron-<user>` where there is no `/dev/shm`',
+    defaultText: '`/dev/shm/aeron-<user>`, or `<temporary directory>/aeron-<user>` if the driver runs there',
     description: 'Directory of the media driver to connect to. It must be the same as in the options of the driver.',
   }),
   driverTimeoutMs: Option.duration({
@@ -153,7 +153,7 @@ export function createContext(options: AeronOptions): AeronContext {
   return {
     ...resolved,
     platform,
-    aeronDirectoryName: resolved.aeronDirectoryName ?? CommonContext.defaultAeronDirectoryName(platform.environment),
+    aeronDirectoryName: resolved.aeronDirectoryName ?? findAeronDirectory(platform),
     errorHandler: resolved.errorHandler ?? ((error) => throwOnEventLoop(platform, error)),
     subscriberErrorHandler: resolved.subscriberErrorHandler ?? resolved.errorHandler ?? rethrowingErrorHandler,
   };

@@ -98,9 +98,10 @@ export class DriverEngine {
    */
   static launchEmbedded(given: GivenDriverOptions = {}, sources?: OptionSources): DriverEngine {
     const platform = given.platform ?? defaultPlatform();
-    const base = CommonContext.defaultAeronDirectoryName(platform.environment);
-    const ownDirectory = `${base}-${platform.random.nextDouble().toString(36).slice(2)}`;
-    return DriverEngine.launch({ ...given, aeronDirectoryName: given.aeronDirectoryName ?? ownDirectory }, sources);
+    const aeronDirectoryName =
+      given.aeronDirectoryName ??
+      CommonContext.chooseAeronDirectory(platform, platform.random.nextDouble().toString(36).slice(2));
+    return DriverEngine.launch({ ...given, aeronDirectoryName }, sources);
   }
 
   /**
@@ -276,8 +277,7 @@ function openNamesOrClose(runtime: DriverRuntime): DriverNames | undefined {
 }
 
 function directoryOf(platform: Platform, options: DriverOptions): string {
-  const { environment } = platform;
-  const name = options.aeronDirectoryName ?? CommonContext.defaultAeronDirectoryName(environment);
+  const name = options.aeronDirectoryName ?? CommonContext.chooseAeronDirectory(platform);
   return anchoredPath(platform, name);
 }
 

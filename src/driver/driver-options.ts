@@ -94,7 +94,8 @@ export const DRIVER_OPTIONS = defineOptions({
   }),
   aeronDirectoryName: Option.path({
     property: 'aeron.dir',
-    defaultText: '`/dev/shm/aeron-<user>`, or `aeron-<user>` in the temporary directory where there is no /dev/shm',
+    defaultText:
+      '`/dev/shm/aeron-<user>`, or `aeron-<user>` in the temporary directory if /dev/shm is missing or read-only',
     description:
       'Directory of the files that the driver and its clients share. Set the same directory for both. Only one ' +
       'driver at a time can use it. Keep it in memory, such as /dev/shm: on a disk, every message causes writes.',

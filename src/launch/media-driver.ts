@@ -1,13 +1,14 @@
 import { randomUUID } from 'node:crypto';
-import type { AgentInvoker } from '../agrona/internal.ts';
+import { type AgentInvoker, absolutePath } from '../agrona/internal.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
 import type { Platform } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
+import { CommonContext, possibleAeronDirectories } from '../protocol/internal.ts';
 import { ownDirectory, removeAbandoned } from './directory-owner.ts';
 import type { LaunchSettings } from './launch-settings.ts';
 import { LaunchedNode, launchNode } from './node.ts';
 import type { RunningNode } from './node-loop.ts';
-import { aeronDirectoryOf } from './node-parts.ts';
+import { namedAeronDirectory } from './node-parts.ts';
 
 /**
  * An embedded media driver. It runs in a worker thread. With `threadingMode` INVOKER, the caller runs it instead, by
@@ -36,7 +37,8 @@ export class MediaDriver extends LaunchedNode {
   }
 
   /**
-   * Launches a driver for this program alone. It creates a new directory next to the default one, or next to AERON_DIR.
+   * Launches a driver for this program alone. It creates a new directory next to AERON_DIR, or else in `/dev/shm` if that has
+   * room, or else in the temporary directory.
    * The directory is deleted when the driver is closed; if the program was killed, the next embedded driver deletes it.
    * Connect clients with its `aeronDirectoryName`.
    *
@@ -58,7 +60,12 @@ export class MediaDriver extends LaunchedNode {
 
 /** Returns a name for the directory of an embedded driver, and deletes those of killed programs. */
 export function newEmbeddedDirectory(options: GivenDriverOptions, platform: Platform): string {
-  const base = aeronDirectoryOf(options, platform);
+  const named = namedAeronDirectory(options, platform);
+  if (named === undefined) {
+    possibleAeronDirectories(platform.environment).forEach(removeAbandoned);
+    return absolutePath(platform, CommonContext.chooseAeronDirectory(platform, randomUUID()));
+  }
+  const base = absolutePath(platform, named);
   removeAbandoned(base);
   return `${base}-${randomUUID()}`;
 }

@@ -90,10 +90,14 @@ const AERON_DIR = defineOptions({
   aeronDirectoryName: Option.path({ property: 'aeron.dir', description: 'Directory of the media driver.' }),
 });
 
+/** Returns the directory that the user has named for a media driver, in its options or in the environment. */
+export function namedAeronDirectory(options: GivenDriverOptions, platform: Platform): string | undefined {
+  return findOption(AERON_DIR, 'aeronDirectoryName', options, platform);
+}
+
 /** Returns the absolute path of the directory that a media driver with these options uses. */
-export function aeronDirectoryOf(options: GivenDriverOptions, platform: Platform): string {
-  const named = findOption(AERON_DIR, 'aeronDirectoryName', options, platform);
-  return absolutePath(platform, named ?? CommonContext.defaultAeronDirectoryName(platform.environment));
+function aeronDirectoryOf(options: GivenDriverOptions, platform: Platform): string {
+  return absolutePath(platform, namedAeronDirectory(options, platform) ?? CommonContext.chooseAeronDirectory(platform));
 }
 
 /**

@@ -3,12 +3,13 @@ import { resolve } from 'node:path';
 import { Option } from '../agrona/internal.ts';
 import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
-import { CommonContext } from '../protocol/internal.ts';
+import { CommonContext, possibleAeronDirectories } from '../protocol/internal.ts';
 import { withProperties } from '../threads/mod.ts';
 import { ClusterStandby, type ClusterStandbyOptions } from './cluster-standby.ts';
 import { ownDirectory, removeAbandoned } from './directory-owner.ts';
 import type { LaunchSettings } from './launch-settings.ts';
 import { catchupChannelFor, withNetworkDefaults } from './network-defaults.ts';
+import { namedAeronDirectory } from './node-parts.ts';
 import type { StandbyWatch } from './standby-watch.ts';
 
 /** Upstream's defaults are those of a backup that may pause for a minute, and whose operator frees its disk. */
@@ -36,19 +37,19 @@ export async function launchStandbyIn(
   const { environment } = nativePlatform();
   const path = resolve(directory);
   const name = createHash('sha256').update(path).digest('hex').slice(0, 12);
-  const base = CommonContext.defaultAeronDirectoryName(environment);
-  const aeronDirectoryName = `${base}-standby-${name}`;
+  const platform = withProperties(nativePlatform(), settings.properties ?? new Map());
+  const isNamed = namedAeronDirectory(options.driver ?? {}, platform) !== undefined;
+  const aeronDirectoryName = isNamed ? undefined : CommonContext.chooseAeronDirectory(platform, `standby-${name}`);
   const preset = Object.entries({
     ...PRESET,
-    'aeron.dir': aeronDirectoryName,
+    ...(aeronDirectoryName !== undefined && { 'aeron.dir': aeronDirectoryName }),
   })
     .filter(([property]) => environment.get(Option.variableOf(property)) === undefined)
     .map(([property, value]) => [property, { value, origin: 'the defaults of a standby' }] as const);
-  const platform = withProperties(nativePlatform(), settings.properties ?? new Map());
   const driver = withNetworkDefaults(options.driver ?? {}, platform);
   const leaveDirectory = ownDirectory(path, [], 0o700);
   try {
-    removeAbandoned(base);
+    possibleAeronDirectories(environment).forEach(removeAbandoned);
     const standby = await ClusterStandby.launch(
       {
         ...options,

@@ -1,10 +1,9 @@
-import { absolutePath } from '../agrona/internal.ts';
+import { absolutePath, unlessRefused } from '../agrona/internal.ts';
 import { ArchiveMarkFile } from '../archive/server/mod.ts';
 import { ClusterMarkFile, MemberDirectory } from '../cluster/files/mod.ts';
 import { AeronError, type Platform } from '../platform/mod.ts';
 import { CncFileDescriptor } from '../protocol/internal.ts';
 import type { Problem } from './observation.ts';
-import { unlessRefused } from './unless-refused.ts';
 
 /** The files that identify the directory of a component. */
 const FILES = {

@@ -1,7 +1,7 @@
+import { unlessRefused } from '../agrona/internal.ts';
 import { BUSY_SERVICE_TYPE_ID, busyForMs, SLOW_HANDLER_TYPE_ID, slowHandlerIn } from '../cluster/protocol/mod.ts';
 import type { Platform } from '../platform/mod.ts';
 import type { DriverCounters } from './driver-counters.ts';
-import { unlessRefused } from './unless-refused.ts';
 
 /** Components write a heartbeat at least once per second. After this time, two are missing. */
 const SILENCE_MS = 2_100;

@@ -149,6 +149,8 @@ export interface FileSystem {
    */
   open(path: string, mode: 'r' | 'r+' | 'w+' | 'wx+'): OpenFile;
   exists(path: string): boolean;
+  /** Whether the path exists, and this process may write to it. Without this method, every existing path counts as writable. */
+  isWritable?(path: string): boolean;
   /** undefined when nothing exists at the path. */
   stat(path: string): FileStat | undefined;
   /** Names of the entries of a directory, sorted. @throws PlatformError ENOENT, ENOTDIR */

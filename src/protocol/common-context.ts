@@ -7,12 +7,14 @@ import {
   NULL_VALUE,
   withFile,
 } from '../agrona/internal.ts';
-import type { Environment, Platform } from '../platform/mod.ts';
+import type { Platform } from '../platform/mod.ts';
 
 import { CncFile, CncNotReady } from './cnc-file.ts';
 import { META_DATA_LENGTH, OWNER_FIELDS, PID_FIELD_OFFSET } from './cnc-file-descriptor.ts';
 import { TERMINATE_DRIVER } from './commands/control-protocol-events.ts';
 import * as TerminateDriver from './commands/terminate-driver-flyweight.ts';
+
+export { chooseAeronDirectory, defaultAeronDirectoryName } from './aeron-directory.ts';
 
 /*
  * The contents of an Aeron directory:
@@ -35,15 +37,6 @@ const MAX_CLIENT_NAME_LENGTH = 100;
 
 /** Interval between checks of a file that is not ready yet. */
 const AWAIT_SLEEP_NS = MILLISECOND_NS;
-
-/**
- * The default Aeron directory: '/dev/shm/aeron-<user>' on systems with `/dev/shm`, otherwise 'aeron-<user>' in the
- * directory for temporary files.
- */
-export function defaultAeronDirectoryName(environment: Environment): string {
-  const base = environment.sharedMemoryDirectory ?? environment.temporaryDirectory.replace(/\/+$/, '');
-  return `${base}/aeron-${environment.userName}`;
-}
 
 /**
  * Whether a driver is alive: it has locked its `cnc.dat`, or, if it is one of upstream's, its last heartbeat there is

@@ -13,6 +13,7 @@
  *     addPublication(ChannelUri.parse(command.channel), command.streamId);
  */
 
+export { findAeronDirectory, placeDriver, possibleAeronDirectories } from './aeron-directory.ts';
 export * as ChannelParameters from './channel-parameters.ts';
 export { ChannelUri } from './channel-uri.ts';
 export { ChannelUriStringBuilder } from './channel-uri-string-builder.ts';

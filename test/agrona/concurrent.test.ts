@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { Worker } from 'node:worker_threads';
@@ -13,6 +12,7 @@ import {
   RingBufferDescriptor,
 } from '../../src/agrona/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { GATE_LENGTH, type WorkerResult, type WorkerTask } from './concurrent-task.ts';
 
 const CAPACITY = 4096;
@@ -27,7 +27,7 @@ interface Crew {
 /** Lets the threads loose on `length` bytes of one mapped file, and gives their results and the memory to `check`. */
 async function withCrew(crew: Crew, check: (results: WorkerResult[], memory: AtomicBuffer) => void): Promise<void> {
   const platform = nativePlatform();
-  const directory = platform.environment.sharedMemoryDirectory ?? tmpdir();
+  const directory = MEMORY_DIRECTORY;
   const path = join(directory, `aeron-agrona-test-${platform.processes.pid}-${platform.random.nextInt32() >>> 0}`);
   const mapping = platform.files.createMapped(path, GATE_LENGTH + crew.length);
   const memory = AtomicBuffer.over(mapping, GATE_LENGTH);

@@ -5,10 +5,10 @@
  *
  *     node build/test/bench/persistent-main.js [rounds]
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { GCProfiler, getHeapStatistics } from 'node:v8';
@@ -23,6 +23,7 @@ import {
   type Publication,
   send,
 } from 'aeron-ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { freePort } from '../ports.ts';
 
 const KINDS = ['Subscription', 'Subscription with FragmentAssembler', 'PersistentSubscription'];
@@ -116,7 +117,7 @@ async function run(kind: string, directory: string): Promise<Result> {
 }
 
 function runInProcess(kind: string): Result {
-  const directory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-bench-'));
+  const directory = mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-bench-'));
   try {
     return JSON.parse(execFileSync(process.execPath, [process.argv[1]!, kind, directory], { encoding: 'utf8' }));
   } finally {

@@ -1,5 +1,4 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   AtomicBuffer,
@@ -12,6 +11,7 @@ import {
 import * as Counters from '../../src/driver/counters/stream-counters.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { CncFile, CommonContext, LossReport } from '../../src/protocol/mod.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 
 export const START_MS = Date.UTC(2026, 0, 2, 3, 4, 5, 678);
 const CHANNEL = 'aeron:udp?endpoint=localhost:20121';
@@ -21,7 +21,7 @@ const CHANNEL = 'aeron:udp?endpoint=localhost:20121';
  * subscribers; an error that came twice; and a loss.
  */
 export class DriverPlace {
-  readonly home = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-cli-'));
+  readonly home = mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-cli-'));
   readonly directory = join(this.home, 'aeron');
 
   constructor() {

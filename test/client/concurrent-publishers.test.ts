@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { FragmentAssembler } from '../../src/client/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { complaintAbout, type PublisherTask, TASK_TERM_LENGTH } from './concurrent-publishers.ts';
 import { COUNTERS_LENGTH, Stream } from './stream.ts';
 
@@ -26,7 +26,7 @@ describe('Concurrent publications of one stream in several threads', () => {
   for (const initialTermId of [5, 0x7fefffff]) {
     it(`lose, tear and reorder no message, from initial term id ${initialTermId} on`, async () => {
       const platform = nativePlatform();
-      const directory = platform.environment.sharedMemoryDirectory ?? tmpdir();
+      const directory = MEMORY_DIRECTORY;
       const name = join(directory, `aeron-client-test-${platform.processes.pid}-${initialTermId}`);
       const [logPath, countersPath] = [`${name}.logbuffer`, `${name}.counters`];
       const memory = platform.files.createMapped(countersPath, COUNTERS_LENGTH);

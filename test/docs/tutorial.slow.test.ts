@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
+import { startInContainer, WITHOUT_CONTAINERS } from '../container.ts';
 import { Child } from '../interop/child.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { ownPorts } from '../ports.ts';
 import { type ConsoleBlock, consoleBlocks, patternOf } from '../samples/console-blocks.ts';
 
@@ -16,7 +18,7 @@ const LONG_MS = 120_000;
 /** Walks through docs/aeron/auction-sample.md as its reader does. */
 class Walk {
   readonly directory = mkdtempSync(join(tmpdir(), 'aeron-walk-'));
-  readonly #memory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-walk-'));
+  readonly #memory = mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-walk-'));
   readonly #portBase = String(ownPorts());
   readonly #children = new Map<string, Child>();
   leader = -1;
@@ -124,8 +126,8 @@ describe('docs/aeron/auction-sample.md', () => {
 });
 
 describe('the tutorial that runs by itself', () => {
-  const tell = (environment: NodeJS.ProcessEnv = {}) =>
-    new Child('tutorial', process.execPath, [join(ROOT, 'build', 'scripts', 'tutorial.js')], environment);
+  const program = join(ROOT, 'build', 'scripts', 'tutorial.js');
+  const tell = (environment: NodeJS.ProcessEnv = {}) => new Child('tutorial', process.execPath, [program], environment);
 
   /** Neither files nor, where that can be seen, processes. */
   function leavesNothing({ pid }: Child): void {
@@ -143,6 +145,14 @@ describe('the tutorial that runs by itself', () => {
     const child = tell();
     assert.equal(await child.exit(280_000), 0, child.output);
     assert.match(child.output, /All three agree\.\n?$/);
+    leavesNothing(child);
+  });
+
+  it('passes in a container with 64 MB of /dev/shm, with one warning', { skip: WITHOUT_CONTAINERS }, async () => {
+    const child = startInContainer('size=64m', [program]);
+    assert.equal(await child.exit(280_000), 0, child.output);
+    assert.match(child.output, /All three agree\.\n?$/);
+    assert.equal(child.output.match(/--shm-size/g)?.length, 1, child.output);
     leavesNothing(child);
   });
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { Aeron } from '../../src/client/mod.ts';
@@ -8,6 +7,7 @@ import { DriverEngine } from '../../src/driver/mod.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { SystemCounterDescriptor } from '../../src/protocol/mod.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 
 const MTU_LENGTH = 1408;
 const DEADLINE_NS = 30e9;
@@ -17,7 +17,7 @@ const WINDOW = Math.floor((128 * 1024) / MTU_LENGTH);
 describe('the socket receive buffer of a receiver', () => {
   it('holds a window of datagrams, also while some are being read', () => {
     const platform = nativePlatform();
-    const parent = mkdtempSync(join(platform.environment.sharedMemoryDirectory ?? tmpdir(), 'aeron-receive-buffer-'));
+    const parent = mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-receive-buffer-'));
     try {
       const aeronDirectoryName = join(parent, 'aeron');
       const driver = DriverEngine.launch({

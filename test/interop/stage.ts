@@ -1,11 +1,11 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AERON_VERSIONS, type AeronVersion, classPath, JAVA_OPTIONS } from '../../scripts/java.ts';
 import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { CountersReader } from '../../src/agrona/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { CncFile, CncFileDescriptor } from '../../src/protocol/mod.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { freePort } from '../ports.ts';
 import { Child } from './child.ts';
 
@@ -57,7 +57,6 @@ const DRIVER_PROPERTIES: Options = {
   'aeron.timer.interval': '100ms',
 };
 const SUPPLIER = 'ChallengeAuthenticator$Supplier';
-const MEMORY_DIRECTORY = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 
 /** Directories that still exist. They are removed when the test process ends for any reason. */
 const directories = new Set<string>();

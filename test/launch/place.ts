@@ -1,7 +1,8 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ClusterNodeOptions } from '../../src/launch/mod.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { freePort } from '../ports.ts';
 
 /** The options and directories of a cluster with one member. `remove` deletes the directories. */
@@ -12,7 +13,7 @@ export class MemberPlace {
 
   constructor() {
     this.home = mkdtempSync(join(tmpdir(), 'aeron-launch-'));
-    this.#memory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-launch-'));
+    this.#memory = mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-launch-'));
   }
 
   get aeronDirectoryName(): string {

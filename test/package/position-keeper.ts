@@ -98,7 +98,7 @@ export class PositionKeeper {
 
   #sharedMemory(): string[] {
     const own = new RegExp(
-      `^aeron-java-\\d-|-member-\\d-(${this.members.map((member) => member.split(':')[1]).join('|')})$`,
+      `^aeron-.*-java-\\d-|-member-\\d-(${this.members.map((member) => member.split(':')[1]).join('|')})$`,
     );
     return existsSync('/dev/shm') ? readdirSync('/dev/shm').filter((name) => own.test(name)) : [];
   }

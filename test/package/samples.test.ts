@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { ownPorts } from '../ports.ts';
 import { PackedProject } from './packed-project.ts';
 
@@ -72,7 +72,7 @@ const PROGRAMS: Programs = {
 
 describe('the samples in an installed package', () => {
   let project: PackedProject;
-  const memory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-samples-'));
+  const memory = mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-samples-'));
   const children: Child[] = [];
   const start = (file: string, ...words: readonly string[]): Child => {
     const isOfAuction = file.startsWith('basic-auction/');

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { closeSync, ftruncateSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it, mock } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
-import { type Platform, PlatformError, SocketAddress } from '../../src/platform/mod.ts';
+import { PlatformError, SocketAddress } from '../../src/platform/mod.ts';
 import { loadFfi } from '../../src/platform/native/ffi.ts';
 import { findPathMtu, nativePlatform } from '../../src/platform/native/internal.ts';
 import { libc } from '../../src/platform/native/libc.ts';
 import type { NativeMemory } from '../../src/platform/native/native-memory.ts';
 import { NativePlatform } from '../../src/platform/native/native-platform.ts';
 import type { NativeUdpSocket } from '../../src/platform/native/native-udp-socket.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { Sockets, throwsCode } from './contract/fixture.ts';
 import { platformContract } from './contract.ts';
 
@@ -26,8 +26,8 @@ const ONE_SECOND_NS = 1_000_000_000;
 const NATIVE_PLATFORM_URL = new URL('../../src/platform/native/native-platform.js', import.meta.url).href;
 const PLATFORM_URL = new URL('../../src/platform/native/mod.js', import.meta.url).href;
 
-function makeScratchDirectory(platform: Platform): string {
-  return mkdtempSync(join(platform.environment.sharedMemoryDirectory ?? tmpdir(), 'aeron-native-test-'));
+function makeScratchDirectory(): string {
+  return mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-native-test-'));
 }
 
 for (const [name, makePlatform] of [
@@ -36,7 +36,7 @@ for (const [name, makePlatform] of [
 ] as const) {
   platformContract(name, () => {
     const platform = makePlatform();
-    const scratchDirectory = makeScratchDirectory(platform);
+    const scratchDirectory = makeScratchDirectory();
     const hasIpv6 = platform.network.interfaces().some(({ address }) => address.host === '::1');
     return {
       platform,
@@ -52,7 +52,7 @@ describe('the native platform', () => {
   const platform = nativePlatform();
   let scratchDirectory: string;
   before(() => {
-    scratchDirectory = makeScratchDirectory(platform);
+    scratchDirectory = makeScratchDirectory();
   });
   after(() => rmSync(scratchDirectory, { recursive: true, force: true }));
 
@@ -253,7 +253,7 @@ describe('the native platform', () => {
   it('reserves no large address range when the process has a limit of memory (ulimit -v)', {
     skip: process.platform !== 'linux',
   }, () => {
-    const scratch = makeScratchDirectory(nativePlatform());
+    const scratch = makeScratchDirectory();
     const program = `
       import { nativePlatform } from '${PLATFORM_URL}';
       const { files } = nativePlatform();

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
@@ -8,8 +8,7 @@ import { Aeron, type AeronOptions } from '../../src/client/mod.ts';
 import type { GivenDriverOptions } from '../../src/driver/mod.ts';
 import { MediaDriver } from '../../src/launch/mod.ts';
 import { Child } from '../interop/child.ts';
-
-const MEMORY_DIRECTORY = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 
 /** Small logs and short timeouts, for drivers that a test starts. */
 export const SMALL_DRIVER = {

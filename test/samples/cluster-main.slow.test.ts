@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
@@ -8,6 +8,7 @@ import { ROOT } from '../../scripts/run.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { CommonContext } from '../../src/protocol/mod.ts';
 import { Child } from '../interop/child.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { ownPorts } from '../ports.ts';
 import { until } from '../robustness/place.ts';
 
@@ -15,7 +16,7 @@ const MAIN = join(ROOT, 'build', 'samples', 'basic-auction', 'cluster-main.js');
 
 describe('the sample basic-auction-cluster', () => {
   const home = mkdtempSync(join(tmpdir(), 'aeron-cluster-main-'));
-  const memory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-cluster-main-'));
+  const memory = mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-cluster-main-'));
   const args = [MAIN, '--hostnames', 'localhost', '--port-base', String(ownPorts())];
   const cluster = new Child('cluster', process.execPath, args, { AERON_DIR: join(memory, 'aeron') }, home);
   after(async () => {

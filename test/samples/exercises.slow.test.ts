@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { ownPorts } from '../ports.ts';
 
 const SAMPLES = join(ROOT, 'build', 'samples', 'basic-auction');
@@ -15,7 +16,7 @@ const LONG_MS = 120_000;
 
 describe('In the exercises of the tutorial,', () => {
   const home = mkdtempSync(join(tmpdir(), 'aeron-exercises-'));
-  const memory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-exercises-'));
+  const memory = mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-exercises-'));
   const children: Child[] = [];
   const start = (file: string, ...words: string[]): Child => {
     const args = [join(SAMPLES, file), '--hostnames', 'localhost', '--port-base', String(PORT_BASE), ...words];

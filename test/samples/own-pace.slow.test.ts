@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
+import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { ownPorts } from '../ports.ts';
 
-const directory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-own-pace-'));
+const directory = mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-own-pace-'));
 after(() => rmSync(directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 }));
 
 it('A slow service does not delay the others of its node when each has a thread of its own', async () => {

@@ -2,10 +2,11 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { ClusteredServiceContainer, ShutdownSignalBarrier } from 'aeron-ts';
+import { nativePlatform } from 'aeron-ts/platform/native';
+import { CommonContext } from 'aeron-ts/protocol';
 import { dir, members } from './settings.js';
 
 const VERSION = '1.47.4';
@@ -40,7 +41,7 @@ export async function serveOnJava(id: number, serviceModule: URL): Promise<void>
   requireJava();
   if (members[id] === undefined) exitWith(`the member must be from 0 to ${members.length - 1}, not ${id}`);
   const barrier = new ShutdownSignalBarrier();
-  const memory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), `aeron-java-${id}-`));
+  const memory = mkdtempSync(CommonContext.chooseAeronDirectory(nativePlatform(), `java-${id}-`));
   const aeronDirectoryName = join(memory, 'driver');
   const clusterDir = resolve(dir, `member-${id}`, 'cluster');
   const options = [...OPENS, ...properties(id, aeronDirectoryName, clusterDir), '-cp', JAR];

@@ -14,9 +14,24 @@ const PROCESS_LENGTH = 128 * MIB;
 const MAX_REMAINS = 256 * MIB;
 const SHARED_MEMORY = '/dev/shm';
 
-/** Checks whether a driver has space for its files, and for one log of each type that the options allow. */
 export function checkSpace(facts: Facts): Finding[] {
-  const { forLaunch } = facts.space;
+  return [...checkFallback(facts), ...checkLaunch(facts)];
+}
+
+function checkFallback({ machine, space: { fallbackReason } }: Facts): Finding[] {
+  if (fallbackReason === undefined) {
+    return [];
+  }
+  const what = `${fallbackReason}, so members and clients use the temporary directory, which can be too slow for production`;
+  const advice = machine.isContainer
+    ? 'docker run --shm-size=1g ...'
+    : `df -h ${SHARED_MEMORY}   # must be a writable tmpfs with 1 GB free; in a container, use --shm-size=1g`;
+  return [{ severity: 'warning', what, advice }];
+}
+
+/** Checks whether a driver has space for its files, and for one log of each type that the options allow. */
+function checkLaunch(facts: Facts): Finding[] {
+  const { forLaunch, fallbackReason } = facts.space;
   const { driver } = facts.options;
   if (forLaunch === undefined || driver === undefined) {
     return [];
@@ -30,11 +45,11 @@ export function checkSpace(facts: Facts): Finding[] {
   if (freeLength < filesLength) {
     const what = `a driver needs ${bytesText(filesLength)} for its files, and there are ${bytesText(freeLength)} for ${directory}`;
     findings.push({ severity: 'error', what, advice });
-  } else if (freeLength < neededLength) {
+  } else if (freeLength < neededLength && fallbackReason === undefined) {
     const what = `${describeShortage(logLength, freeLength - filesLength)}: ${directory}`;
     findings.push({ severity: 'warning', what, advice });
   }
-  if (isInMemory === false) {
+  if (isInMemory === false && fallbackReason === undefined) {
     findings.push({
       severity: 'warning',
       what: `${directory} is on a disk, to which the system writes every message`,

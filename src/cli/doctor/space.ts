@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { absolutePath } from '../../agrona/internal.ts';
 import { type DriverView, Observer } from '../../observe/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
-import { CncFile, CommonContext } from '../../protocol/internal.ts';
+import { CncFile, CommonContext, placeDriver } from '../../protocol/internal.ts';
 
 /** The types of in-memory file systems in Linux: tmpfs, ramfs and hugetlbfs. */
 const IN_MEMORY: readonly number[] = [0x0102_1994, 0x8584_58f6, 0x9584_58f6];
@@ -11,6 +11,8 @@ const BLOCK_LENGTH = 512;
 
 /** The disk space that drivers use and need. Lengths are in bytes. */
 export interface SpaceFacts {
+  /** Why the driver of a new member or client would use the temporary directory instead of shared memory. */
+  readonly fallbackReason?: string | undefined;
   /** The file system for the directory of a new driver; undefined if one is already running there. */
   readonly forLaunch: FileSystemFacts | undefined;
   /** The logs of running drivers. */
@@ -48,9 +50,10 @@ interface Remains {
  * @param drivers the running drivers
  */
 export function readSpace(platform: Platform, named: string | undefined, drivers: readonly DriverView[]): SpaceFacts {
-  const { environment, files } = platform;
-  const directory = absolutePath(platform, named ?? CommonContext.defaultAeronDirectoryName(environment));
+  const { files } = platform;
+  const directory = absolutePath(platform, named ?? placeDriver(platform).directory);
   return {
+    fallbackReason: named === undefined ? placeDriver(platform, 'member').reason : undefined,
     forLaunch: isDriverAlive(platform, directory) ? undefined : readFileSystem(platform, directory),
     logs: drivers.map((driver) => {
       const { length, usedLength } = measure(driver.directory, (name) =>

@@ -1,10 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { release, type } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { AtomicBuffer, messageOf, SECOND_NS } from '../../agrona/internal.ts';
 import { type Platform, SocketAddress, type UdpSocket } from '../../platform/mod.ts';
 import { ReadableAlarm } from '../../platform/native/internal.ts';
+import { placeDriver } from '../../protocol/internal.ts';
 import { packageInfo } from '../package-info.ts';
 import type { Finding } from './facts.ts';
 
@@ -25,8 +26,9 @@ interface Trial {
 /** The calls on which every component depends, by what they do. */
 const STEPS: Readonly<Record<string, (trial: Trial) => void | Promise<void>>> = {
   'call the C library': ({ platform }) => platform.park(1),
-  'share a mapped file'({ platform: { environment, files }, fileIn }) {
-    const path = fileIn(environment.sharedMemoryDirectory ?? environment.temporaryDirectory);
+  'share a mapped file'({ platform, fileIn }) {
+    const { files } = platform;
+    const path = fileIn(dirname(placeDriver(platform, 'doctor').directory));
     const written = files.createMapped(path, FILE_LENGTH, { sparse: true });
     const read = files.map(path, { readOnly: true });
     try {

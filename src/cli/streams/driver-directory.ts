@@ -4,7 +4,7 @@ import { withProperties } from '../../launch/internal.ts';
 import { Observer } from '../../observe/mod.ts';
 import { AeronError, type Platform } from '../../platform/mod.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
-import { CncFile, CommonContext } from '../../protocol/internal.ts';
+import { CncFile, findAeronDirectory } from '../../protocol/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { readProperties } from '../read-properties.ts';
 
@@ -31,7 +31,7 @@ export async function driverDirectory(
     await readProperties(command, { properties, words: [] }, [AERON_OPTIONS]),
   );
   const named = findOption(AERON_OPTIONS, 'aeronDirectoryName', {}, platform);
-  return { platform, path: named ?? CommonContext.defaultAeronDirectoryName(platform.environment) };
+  return { platform, path: named ?? findAeronDirectory(platform) };
 }
 
 /** Creates the error for an unknown argument. A path was probably meant as the directory of a driver. */

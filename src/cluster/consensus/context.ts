@@ -18,7 +18,7 @@ import {
 } from '../../agrona/internal.ts';
 import { type LocalArchiveOptions, localArchiveOptions } from '../../archive/client/mod.ts';
 import { defaultPlatform, type Platform } from '../../platform/mod.ts';
-import { ChannelUri, CommonContext } from '../../protocol/internal.ts';
+import { ChannelUri, findAeronDirectory } from '../../protocol/internal.ts';
 import { BackupQueryDecoder, HeartbeatRequestDecoder, StandbySnapshotDecoder } from '../codecs/mod.ts';
 import { MemberDirectory } from '../files/mod.ts';
 import { ClusterError } from '../protocol/mod.ts';
@@ -116,9 +116,7 @@ export function createContext(given: ConsensusModuleOptions, givenSources?: Opti
     ...options,
     platform,
     aeronDirectoryName:
-      options.aeron?.context.aeronDirectoryName ??
-      options.aeronDirectoryName ??
-      CommonContext.defaultAeronDirectoryName(platform.environment),
+      options.aeron?.context.aeronDirectoryName ?? options.aeronDirectoryName ?? findAeronDirectory(platform),
     clusterServicesDirectoryName: options.clusterServicesDirectoryName || clusterDir,
     directory: options.memberDir
       ? new MemberDirectory(platform.files, options.memberDir, clusterDir)

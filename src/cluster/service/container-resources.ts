@@ -20,7 +20,7 @@ import { type LocalArchiveOptions, localArchiveOptions } from '../../archive/cli
 import type { Aeron } from '../../client/internal.ts';
 import { installGuard } from '../../platform/guard/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
-import { AeronCounters, CommonContext, keyWithSettings, VERSION_INFO } from '../../protocol/internal.ts';
+import { AeronCounters, findAeronDirectory, keyWithSettings, VERSION_INFO } from '../../protocol/internal.ts';
 import { ClusterComponentType, ClusterMarkFile } from '../files/mod.ts';
 import {
   asyncAddServiceCounter,
@@ -74,9 +74,7 @@ export class ContainerResources {
     this.serviceName = options.serviceName ?? `clustered-service-${clusterId}-${serviceId}`;
     this.idleStrategy = options.idleStrategy ?? createIdleStrategy(options.idleStrategyName, platform);
     const aeronDirectoryName =
-      options.aeron?.context.aeronDirectoryName ??
-      options.aeronDirectoryName ??
-      CommonContext.defaultAeronDirectoryName(platform.environment);
+      options.aeron?.context.aeronDirectoryName ?? options.aeronDirectoryName ?? findAeronDirectory(platform);
     this.markFile = claimMarkFile(options, platform);
     let aeron: Aeron | undefined;
     try {

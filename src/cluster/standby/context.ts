@@ -8,7 +8,7 @@ import {
 } from '../../agrona/internal.ts';
 import { type LocalArchiveOptions, localArchiveOptions } from '../../archive/client/mod.ts';
 import { defaultPlatform } from '../../platform/mod.ts';
-import { CommonContext } from '../../protocol/internal.ts';
+import { findAeronDirectory } from '../../protocol/internal.ts';
 import type { AdminContext } from '../admin/mod.ts';
 import { MemberDirectory } from '../files/mod.ts';
 import { STANDBY_OPTIONS, type StandbyOptions } from './options.ts';
@@ -42,7 +42,7 @@ export function createStandbyContext(given: StandbyOptions): StandbyContext {
     platform,
     endpoints,
     directory: MemberDirectory.ofCluster(platform.files, options.clusterDir),
-    aeronDirectoryName: options.aeronDirectoryName ?? CommonContext.defaultAeronDirectoryName(platform.environment),
+    aeronDirectoryName: options.aeronDirectoryName ?? findAeronDirectory(platform),
     credentialsSupplier: options.credentialsSupplier ?? new NullCredentialsSupplier(),
     idleStrategy: options.idleStrategy ?? createIdleStrategy('backoff', platform),
     logger: options.logger ?? (() => {}),

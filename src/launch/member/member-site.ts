@@ -1,7 +1,7 @@
-import { AeronError, absolutePath } from '../../agrona/internal.ts';
+import { AeronError, absolutePath, unlessRefused } from '../../agrona/internal.ts';
 import { MemberDirectory } from '../../cluster/files/mod.ts';
 import { defaultPlatform, type Platform } from '../../platform/mod.ts';
-import { CommonContext } from '../../protocol/internal.ts';
+import { CommonContext, possibleAeronDirectories } from '../../protocol/internal.ts';
 import { withProperties } from '../../threads/mod.ts';
 import { ClusterNode } from '../cluster-node.ts';
 import { ownDirectory } from '../directory-owner.ts';
@@ -39,6 +39,8 @@ export class MemberSite {
   readonly files: MemberDirectory;
   readonly aeronDirectoryName: string;
   readonly fullDisk: FullDisk;
+  /** Where an earlier process of this member may have had its driver. */
+  readonly #earlierDirectories: readonly string[];
   readonly #options: MemberOptions;
   readonly #log: NonNullable<LaunchSettings['log']>;
 
@@ -78,9 +80,10 @@ export class MemberSite {
     const name = `${service ?? 'member'}-${member}`;
     const root = absolutePath(this.platform, `${dir}/${name}`);
     this.files = new MemberDirectory(files, root, node.consensusModule?.clusterDir, node.archive?.archiveDir);
-    this.aeronDirectoryName =
-      node.driver?.aeronDirectoryName ??
-      `${CommonContext.defaultAeronDirectoryName(environment)}-${name}-${address.port}`;
+    const named = node.driver?.aeronDirectoryName;
+    const driverName = `${name}-${address.port}`;
+    this.aeronDirectoryName = named ?? CommonContext.chooseAeronDirectory(this.platform, driverName);
+    this.#earlierDirectories = named === undefined ? possibleAeronDirectories(environment, driverName) : [];
     this.fullDisk = new FullDisk(root, this.aeronDirectoryName, this.platform);
   }
 
@@ -126,6 +129,9 @@ export class MemberSite {
     const { member, timeouts = 'local-network', node = {} } = this.#options;
     // Left by a process that was killed. No running process uses this directory, as it would also hold the ports.
     platform.files.removeTree(aeronDirectoryName);
+    for (const directory of this.#earlierDirectories) {
+      unlessRefused(() => platform.files.removeTree(directory));
+    }
     checkMemory(aeronDirectoryName, platform);
     const clusterMembers = chooseClusterMembers(files, this.addresses, member);
     const options = productionOptions(this.#options, { address, files, aeronDirectoryName, clusterMembers }, hosted);

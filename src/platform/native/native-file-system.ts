@@ -1,9 +1,11 @@
+import { constants } from 'node:fs';
 import { dirname } from 'node:path';
 import type { FileStat, FileSystem, MappedFile, OpenFile } from '../mod.ts';
 import { totalSpace, usableSpace } from './disk-space.ts';
 import { NativeMappedFile } from './native-mapped-file.ts';
 import { NativeOpenFile, syncPath } from './native-open-file.ts';
 import {
+  accessSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -85,6 +87,15 @@ export class NativeFileSystem implements FileSystem {
 
   syncDirectory(path: string): void {
     syncPath(path);
+  }
+
+  isWritable(path: string): boolean {
+    try {
+      accessSync(path, constants.W_OK);
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   usableSpace(path: string): number {

@@ -9,6 +9,7 @@ import os from 'node:os';
  */
 
 export const {
+  accessSync,
   closeSync,
   existsSync,
   fdatasyncSync,

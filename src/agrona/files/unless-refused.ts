@@ -1,4 +1,4 @@
-import { AeronError } from '../platform/mod.ts';
+import { AeronError } from '../../platform/mod.ts';
 
 /** Returns undefined if a file or directory has vanished in the meantime, or if access to it is denied. */
 export function unlessRefused<T>(look: () => T): T | undefined {
