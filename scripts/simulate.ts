@@ -2,16 +2,10 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { enforceWindowsFileRules } from '../src/platform/simulated/windows-file-rules.ts';
-import { formatStoryLine, type SeedOutcome, SUITES, type TraceEvent } from '../src/simulation/internal.ts';
-import { electionSuite } from '../test/cluster/consensus/core/election-suite.ts';
-import { explorerSuite } from '../test/cluster/consensus/explorer/explorer-suite.ts';
-import { operatorSuite } from '../test/kit/mistakes/operator-suite.ts';
-import { deploySuite } from '../test/kit/releases/deploy-suite.ts';
-import { changesSuite, kitSuite } from '../test/kit/simulation/kit-suite.ts';
+import { formatStoryLine, type SeedOutcome, type TraceEvent } from '../src/simulation/internal.ts';
+import { ALL_SUITES } from '../test/simulation/all-suites.ts';
 
 type Suite = (typeof ALL_SUITES)[number];
-
-const ALL_SUITES = [...SUITES, electionSuite, explorerSuite, kitSuite, changesSuite, operatorSuite, deploySuite];
 
 const USAGE = `usage: npm run simulate -- [--suite <name>] [--first <seed>] [--seeds <count> | --minutes <minutes>] [--until-failure] [--jobs <threads>] [--simplify]
        npm run simulate -- [--suite <name>] --seed <seed> [--trace] [--simplify]

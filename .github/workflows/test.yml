@@ -38,7 +38,7 @@ jobs:
       - run: npm ci
       - run: npm run check
         if: matrix.os == 'ubuntu-24.04' && matrix.node == 20 && matrix.shard == 1
-      - run: npm test -- --shard ${{ matrix.shard }}/2
+      - run: npm test -- --quick --shard ${{ matrix.shard }}/2
       - name: Fail over between real processes
         if: matrix.shard == 2
         run: npm run tutorial

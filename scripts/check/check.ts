@@ -5,6 +5,8 @@ import { findMutants, staleMutants } from '../mutation/mutants.ts';
 import { ROOT, runTool } from '../run.ts';
 import { Sources } from '../test/test-sources.ts';
 import { allTests } from '../test/test-suites.ts';
+import { tierCosts, tierProblems } from '../test/test-tiers.ts';
+import { readTimes } from '../test/test-times.ts';
 import { codesNotInTable, unusedCodes } from './error-codes.ts';
 import { untestedGuarantees } from './guarantees.ts';
 import { readSources } from './imports.ts';
@@ -13,6 +15,8 @@ import { unreadOptions } from './unread-options.ts';
 
 const sources = readSources(join(ROOT, 'src'));
 const guarantees = readFileSync(join(ROOT, 'docs/concepts/guarantees.md'), 'utf8');
+const tests = allTests();
+const times = readTimes();
 
 /** `npm run check`: static checks of the sources. The build has checked the types. */
 const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
@@ -36,7 +40,8 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   ['unused error codes', () => report(unusedCodes(sources))],
   ['options that nothing reads', () => report(unreadOptions(sources))],
   ['generated files', () => report(staleFiles().map((path) => `${path} is out of date: run \`npm run generate\``))],
-  ['tests of the guarantees', () => report(untestedGuarantees(guarantees, allTests(), new Sources()))],
+  ['tests of the guarantees', () => report(untestedGuarantees(guarantees, tests, new Sources(), times))],
+  ['test budgets', checkBudgets],
   ['mutants that no longer apply', () => report(staleMutants(findMutants([])))],
   ['unused exports and dependencies', () => runTool('knip', 'knip', [])],
 ];
@@ -50,6 +55,13 @@ if (failed.length > 0) {
   process.exit(1);
 }
 console.log('check passed');
+
+function checkBudgets(): number {
+  for (const [tier, cost] of Object.entries(tierCosts(tests, times))) {
+    console.log(`${tier}: ${cost} CPU seconds`);
+  }
+  return report(tierProblems(tests, times));
+}
 
 function report(problems: readonly string[]): number {
   for (const problem of problems) {

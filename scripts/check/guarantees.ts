@@ -1,15 +1,16 @@
 import type { Sources } from '../test/test-sources.ts';
-import { isInDefaultCi } from '../test/test-suites.ts';
+import { tierOf } from '../test/test-tiers.ts';
+import type { Times } from '../test/test-times.ts';
 
 const PAGE = 'docs/concepts/guarantees.md';
 const HEADING = '## The test behind each guarantee';
 
 /**
  * The rows of the guarantees that name no test, or one that is gone or that default CI leaves out. A row may name a test file, a
- * folder of them, or a simulation suite, whose test is the file that plays its ten seeds.
+ * folder of them, or a simulation suite, whose test is the file that plays its first seeds.
  * @param tests the names of all test files
  */
-export function untestedGuarantees(page: string, tests: readonly string[], sources: Sources): string[] {
+export function untestedGuarantees(page: string, tests: readonly string[], sources: Sources, times: Times): string[] {
   const [, table = ''] = page.split(HEADING);
   const rows = [...table.matchAll(/^\|(.*)\|([^|]*)\|\s*$/gm)].slice(2);
   if (rows.length === 0) {
@@ -20,7 +21,7 @@ export function untestedGuarantees(page: string, tests: readonly string[], sourc
       const path = `test/${name}.test.ts`;
       return reference.startsWith('test/')
         ? path === reference || path.startsWith(`${reference}/`)
-        : sources.textOf(path).includes(`itPassesTenSeeds(${reference}Suite`);
+        : sources.textOf(path).includes(`itPassesSeeds(${reference}Suite`);
     });
   return rows.flatMap(([, guarantee, cell]) => {
     const references = [...cell!.matchAll(/`([^`]+)`/g)].map(([, reference]) => reference!);
@@ -28,11 +29,13 @@ export function untestedGuarantees(page: string, tests: readonly string[], sourc
       const names = testsOf(reference);
       return names.length === 0
         ? [
-            `names \`${reference}\`, which is neither a test file, nor a folder of them, nor a suite with ten seeds in a test`,
+            `names \`${reference}\`, which is neither a test file, nor a folder of them, nor a suite whose seeds a test plays`,
           ]
         : names
-            .filter((name) => !isInDefaultCi(name))
-            .map((name) => `needs ${name}, which default CI leaves out: see scripts/test/test-suites.ts`);
+            .filter((name) => tierOf(name, times) === '--all')
+            .map(
+              (name) => `needs ${name}, which default CI leaves out: add it to the table in scripts/test/test-tiers.ts`,
+            );
     });
     return (references.length === 0 ? ['names no test'] : problems).map(
       (problem) => `${PAGE}: '${guarantee!.trim()}' ${problem}`,

@@ -37,7 +37,7 @@ const OWN_PROCESS: Readonly<Record<string, string>> = {
   driver: 'receive-buffer',
   events: 'shared-file',
   kit: 'defaults host/snapshot-memory host/table-memory http/node-listener shared-driver smoke state/later-calls testing/mock-cluster',
-  launch: 'node-loop',
+  launch: 'node-loop smoke',
   observe: 'liveness',
   platform: 'determinism-guard doorbell guard-advice memory native time-slice',
   protocol: 'files',

@@ -27,26 +27,6 @@ const REPEATED: readonly (readonly [node: string | undefined, pattern: RegExp])[
   [undefined, /^(platform\/thread\.slow|package\/package|kit\/sockets\/socket\.slow)$/],
 ];
 
-/** What only `.ci/run --all` runs. `npm run check` fails if this matches a test that the guarantees name. */
-const ONLY_WITH_ALL: readonly RegExp[] = [
-  /^kit\/(testing\/planted-bugs|changes|contract\/(faults\.property|clients)|releases\/(processes|stuck|memory|stock|rows|rebuilt-image))\.slow$/,
-  /^kit\/(upgrade\/(rollout|switch)|full-(memory|disk)|host\/(members-differ|dispute)|history\/(history|tables)|table\/million-rows)\.slow$/,
-  /^(security\/(suites|processes)|launch\/(verify-determinism|node)|observe\/explain\/(situations|remedies-served))\.slow$/,
-  /^(cli\/transfer\/processes|playground\/play|samples\/shop-payments|cluster\/consensus\/(extension|missing-files))\.slow$/,
-  /^operations\/(store\/seaweed|continuous\/(bad-input|services|retention|standby))\.slow$/,
-  /^package\/(next|samples|template-from-git|deployment\/(systemd|compose|buildah|files|kubernetes.*|matrix-.*))$/,
-  /^package\/upgrade\/\w+-(shop|ledger)\.slow$/,
-  /^browser\/(shop|grid|playground|service)$/,
-  /^(cli\/(remote-reading|history|operate|targets|standby)|launch\/(components|commands)|kit\/history\/committed)\.slow$/,
-  /^(operations\/(cluster-admin|continuous\/commands)|runtimes\/runtimes|docs\/cluster-tutorial)\.slow$/,
-  /^ci\/other-mutants$/,
-  /^platform\/emulation\/windows-all-/,
-];
-
-/** The interop tests of every CI run: Java in every slot, the stored formats, upgrades, and the quickest other files. */
-const CORE_INTEROP =
-  /^interop\/(matrix|earlier-(release|rules)|move-to-releases|sbe|archive-files|driver-(samples|names)|persistent-subscription|cluster-(kit|extension))$/;
-
 /** These fill two cores by themselves. Beside other tests, their idle processes leave no time for the work, and steps time out. */
 const ALONE =
   /^package\/(deployment\/(kubernetes|matrix-|systemd$|compose$)|upgrade\/\w+-(shop|ledger)|template-from-git)|\/windows-all-/;
@@ -66,11 +46,6 @@ export function suiteOf(name: string): Suite {
     return folder;
   }
   return name.endsWith('.slow') || SLOW_FOLDERS.includes(folder) ? 'slow' : 'quick';
-}
-
-/** Whether `.ci/run` runs a test without `--all`. */
-export function isInDefaultCi(name: string): boolean {
-  return suiteOf(name) === 'interop' ? CORE_INTEROP.test(name) : !ONLY_WITH_ALL.some((pattern) => pattern.test(name));
 }
 
 /** Whether a test runs after the others, with the machine to itself. */

@@ -40,3 +40,9 @@ export function writeTimes(times: Times, names: readonly string[]): void {
 export function secondsOf(name: string, times: Times): number {
   return times.get(name)?.wall ?? UNKNOWN_SECONDS;
 }
+
+/** The CPU seconds of a file: 0 without a row, and its wall time if the row has nothing else. */
+export function costOf(name: string, times: Times): number {
+  const { cpu, wall } = times.get(name) ?? { cpu: 0, wall: 0 };
+  return Number.isNaN(cpu) ? wall : cpu;
+}

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,13 +11,15 @@ import { prepare } from './prepare.ts';
 import { runTests } from './run-tests.ts';
 import { type Group, groupTests, lengthOf, shardOf } from './test-groups.ts';
 import { Sources } from './test-sources.ts';
-import { allTests, ciRunsOf, isInDefaultCi, suiteOf } from './test-suites.ts';
+import { allTests, ciRunsOf, suiteOf } from './test-suites.ts';
+import { tierOf } from './test-tiers.ts';
 import { readTimes, type Time, type Times, writeTimes } from './test-times.ts';
 
 const USAGE = `usage: npm test -- [option ...] [part of a path ...]
 
-Runs the quick tests, or only those whose paths contain one of the arguments.
+Runs the fastest tests and two real failovers. With arguments, runs all quick tests whose paths contain one of them.
 
+  --quick        all quick tests
   --slow         the slow tests instead
   --all          the quick and the slow tests; with --ci, every test
   --interop      the tests with Java and with earlier versions instead
@@ -33,6 +36,7 @@ Runs the quick tests, or only those whose paths contain one of the arguments.
 const FLAG = { type: 'boolean' } as const;
 const TEXT = { type: 'string' } as const;
 const OPTIONS = {
+  quick: FLAG,
   slow: FLAG,
   all: FLAG,
   interop: FLAG,
@@ -47,6 +51,9 @@ const OPTIONS = {
   record: FLAG,
   help: { ...FLAG, short: 'h' },
 };
+
+/** The options that choose other tests than those of a plain `npm test`. */
+const SELECTING = ['quick', 'slow', 'all', 'interop', 'browser', 'ci', 'changed', 'since'] as const;
 
 type Options = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>['values'];
 
@@ -65,7 +72,9 @@ async function main(): Promise<number> {
   const sources = new Sources();
   const times = new Map(readTimes());
   const tests = allTests();
-  let names = filter(tests.filter(isInSuite(options)), filters.map(sourcePathOf), options.except === true);
+  const isFirstTier = filters.length === 0 && SELECTING.every((name) => options[name] === undefined);
+  const isChosen = isFirstTier ? (name: string) => tierOf(name, times) === 'npm test' : isInSuite(options, times);
+  let names = filter(tests.filter(isChosen), filters.map(sourcePathOf), options);
   if (options.changed || options.since !== undefined) {
     const changed = changedFiles(options.since ?? 'HEAD');
     const affected = affectedTests(names, changed, sources);
@@ -73,8 +82,8 @@ async function main(): Promise<number> {
     console.log(
       `changed files: ${changed.length}. They can affect ${affected.length} of ${names.length} test files, whose times add up to ${minutes} min.`,
     );
-    for (const name of tests.filter((each) => changed.includes(`test/${each}.test.ts`) && !isInSuite(options)(each))) {
-      console.log(`a changed test is left out: ${adviceFor(name)}`);
+    for (const name of tests.filter((each) => changed.includes(`test/${each}.test.ts`) && !isChosen(each))) {
+      console.log(`a changed test is left out: ${adviceFor(name, options)}`);
     }
     names = affected;
   }
@@ -103,9 +112,16 @@ async function main(): Promise<number> {
   // The first test that installs the package packs it for all.
   const shared = mkdtempSync(join(tmpdir(), 'aeron-packed-'));
   process.env['PACKED_TARBALL'] = join(shared, 'package.tgz');
+  if (groups.some((group) => group.names.includes('ci/fresh-seeds'))) {
+    process.env['FRESH_SEED'] ||= String(randomInt(1e6, 1e8));
+    console.log(`The search with fresh seeds starts at FRESH_SEED=${process.env['FRESH_SEED']}.`);
+  }
   const record = (name: string, time: Time): void => writeTimes(times.set(name, time), tests);
   const code = await runTests(groups, options.record ? { onTime: record } : {});
   rmSync(shared, { recursive: true });
+  if (isFirstTier) {
+    console.log('For the rest, run `npm test -- --quick`, `npm run test:all` or `.ci/run --all`: see CONTRIBUTING.md.');
+  }
   return code;
 }
 
@@ -126,27 +142,28 @@ function sourcePathOf(part: string): string {
     .replace(/\.test\.js$/, '.test.ts');
 }
 
-function adviceFor(name: string): string {
+function adviceFor(name: string, { ci: isCi }: Options): string {
   const suite = suiteOf(name);
-  const options = suite === 'quick' ? 'all' : isInDefaultCi(name) || suite !== 'ci' ? suite : 'ci --all';
+  const options = suite === 'ci' || isCi ? 'ci --all' : suite;
   return `${name} is in the ${suite} suite, which --${options} runs`;
 }
 
-function isInSuite(options: Options): (name: string) => boolean {
+function isInSuite(options: Options, times: Times): (name: string) => boolean {
   if (options.ci) {
-    return (name) => options.all === true || isInDefaultCi(name);
+    return (name) => options.all === true || tierOf(name, times) !== '--all';
   }
-  const named = (['slow', 'interop', 'browser'] as const).filter((suite) => options[suite]);
+  const named = (['quick', 'slow', 'interop', 'browser'] as const).filter((suite) => options[suite]);
   const suites = options.all ? ['quick', 'slow', ...named] : named;
   return (name) => (suites.length === 0 ? suiteOf(name) === 'quick' : suites.includes(suiteOf(name)));
 }
 
-function filter(names: readonly string[], parts: readonly string[], isExcept: boolean): string[] {
+function filter(names: readonly string[], parts: readonly string[], options: Options): string[] {
+  const isExcept = options.except === true;
   const matches = (name: string, part: string): boolean => `test/${name}.test.ts`.includes(part);
   const unknown = parts.find((part) => !names.some((name) => matches(name, part)));
   if (unknown !== undefined) {
     const other = allTests().find((name) => matches(name, unknown));
-    const hint = other === undefined ? '' : `; ${adviceFor(other)}`;
+    const hint = other === undefined ? '' : `; ${adviceFor(other, options)}`;
     throw new Error(`no test of this suite has '${unknown}' in its path${hint}`);
   }
   return names.filter((name) => parts.length === 0 || parts.some((part) => matches(name, part)) !== isExcept);

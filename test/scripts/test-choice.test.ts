@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { untestedGuarantees } from '../../scripts/check/guarantees.ts';
@@ -7,14 +7,15 @@ import { ROOT } from '../../scripts/run.ts';
 import { affectedTests } from '../../scripts/test/changed-tests.ts';
 import { groupTests, lengthOf, shardOf } from '../../scripts/test/test-groups.ts';
 import { Sources } from '../../scripts/test/test-sources.ts';
-import { allTests, ciRunsOf, isInDefaultCi } from '../../scripts/test/test-suites.ts';
+import { allTests, ciRunsOf } from '../../scripts/test/test-suites.ts';
+import { tierCosts, tierOf, tierProblems } from '../../scripts/test/test-tiers.ts';
 import { readTimes } from '../../scripts/test/test-times.ts';
 
 const tests = allTests();
 const sources = new Sources();
+const times = readTimes();
 
 describe('The queue of CI', () => {
-  const times = readTimes();
   const groups = groupTests(tests.flatMap(ciRunsOf), times, sources);
   const groupOf = (name: string) => groups.find(({ names }) => names.includes(name))!;
 
@@ -48,6 +49,48 @@ describe('The queue of CI', () => {
   });
 });
 
+describe('The tiers', () => {
+  const costing = (costs: Record<string, number>) =>
+    new Map(tests.map((name) => [name, { wall: 0, cpu: costs[name] ?? 0 }]));
+
+  it('give `npm test` tests of every module', () => {
+    const modules = readdirSync(join(ROOT, 'src')).filter((name) => !name.includes('.'));
+    const tested = tests.filter((name) => tierOf(name, times) === 'npm test').map((name) => name.split('/')[0]);
+    assert.deepEqual(
+      modules.filter((name) => !tested.includes(name)),
+      [],
+    );
+  });
+
+  it('move a file that has become expensive, unless the table names it', () => {
+    const tiers = (name: string) => [1, 100].map((cost) => tierOf(name, costing({ [name]: cost })));
+    assert.deepEqual(tiers('docs/logo'), ['npm test', 'default CI']);
+    assert.deepEqual(tiers('kit/retention.slow'), ['default CI', '--all']);
+    assert.deepEqual(tiers('kit/reads.slow'), ['default CI', 'default CI']);
+  });
+
+  it('count a file once for each version of Node.js that runs it', () => {
+    assert.deepEqual(tierCosts(tests, costing({ 'kit/smoke': 10 })), { 'npm test': 10, 'default CI': 30 });
+  });
+
+  it('pass the check at their budget, and fail it above', () => {
+    assert.deepEqual(tierProblems(tests, costing({ 'launch/smoke': 250 })), []);
+    assert.match(tierProblems(tests, costing({ 'launch/smoke': 251 })).join(), /^npm test costs 251 .* is 250\./);
+    assert.match(tierProblems(tests, costing({ 'kit/reads.slow': 6001 })).join(), /^default CI costs 6001 /);
+  });
+
+  it('fail the check for a file without a recorded cost, in any suite', () => {
+    for (const name of ['kit/new', 'kit/new.slow', 'interop/new']) {
+      assert.match(tierProblems([...tests, name], costing({})).join(), new RegExp(`^${name} has no recorded cost`));
+    }
+  });
+
+  it('fail the check when a file of the table is gone', () => {
+    const others = tests.filter((name) => name !== 'kit/smoke');
+    assert.match(tierProblems(others, costing({})).join(), /names kit\/smoke, which is not a test file/);
+  });
+});
+
 describe('A change', () => {
   for (const [path, affected, unaffected] of [
     ['src/kit/client/mod.ts', ['kit/client/connect', 'package/package'], ['driver/stand-in']],
@@ -76,23 +119,23 @@ describe('A change', () => {
 
 describe('The check of the guarantees', () => {
   const page = readFileSync(join(ROOT, 'docs/concepts/guarantees.md'), 'utf8');
-  const omitted = tests.find((name) => !isInDefaultCi(name))!;
+  const omitted = tests.find((name) => tierOf(name, times) === '--all')!;
 
   for (const [what, cell, problem] of [
     ['no test', 'Careful reading', /names no test/],
     ['a test that is gone', '`test/kit/gone.test.ts`', /neither a test file/],
     ['a program that no test is', '`test/faults/faults-main.ts`', /neither a test file/],
-    ['an unknown suite', 'Suite `weather`', /ten seeds/],
+    ['an unknown suite', 'Suite `weather`', /nor a suite/],
     ['a test that CI leaves out', `Suite \`kit\`, \`test/${omitted}.test.ts\``, /default CI leaves out/],
   ] as const) {
     it(`fails for a row that names ${what}`, () => {
-      const problems = untestedGuarantees(`${page}| It rains. | ${cell} |\n`, tests, sources);
+      const problems = untestedGuarantees(`${page}| It rains. | ${cell} |\n`, tests, sources, times);
       assert.equal(problems.length, 1, problems.join('\n'));
       assert.match(problems[0]!, problem);
     });
   }
 
   it('fails without the table', () => {
-    assert.match(untestedGuarantees('# Guarantees', tests, sources)[0]!, /no table/);
+    assert.match(untestedGuarantees('# Guarantees', tests, sources, times)[0]!, /no table/);
   });
 });

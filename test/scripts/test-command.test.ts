@@ -29,6 +29,11 @@ describe('npm test', () => {
     assert.match(list(['docs/logo'], { npm_config_browser: 'true', npm_config_all: 'true' }), /^0 .*docs\/logo/);
   });
 
+  it('leaves out expensive quick tests, unless a path or --quick asks for them', () => {
+    const runs = (args: string[]) => list(args).includes('simulation/testing/upgrade');
+    assert.deepEqual([[], ['simulation/testing'], ['--quick']].map(runs), [false, true, true]);
+  });
+
   it('says that a shard is empty', () => {
     assert.equal(list(['docs/logo', '--shard', '2/2']), '0 nothing to run: shard 2/2 is empty\n');
   });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { findSuite, formatStoryLine } from '../../src/simulation/internal.ts';
-import { itPassesTenSeeds, passes } from './suite-seeds.ts';
+import { itPassesSeeds, passes } from './suite-seeds.ts';
 
 const archiveSuite = findSuite('archive');
 
 describe('simulated archives', () => {
-  const outcomeOf = itPassesTenSeeds(archiveSuite, ['fault: crash', 'fault: kill']);
+  const outcomeOf = itPassesSeeds(archiveSuite);
 
   it('behave identically in two runs with the same seed', async () => {
     assert.deepEqual(await passes(archiveSuite, 3), await outcomeOf(3));

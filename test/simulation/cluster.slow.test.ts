@@ -3,12 +3,12 @@ import { describe, it } from 'node:test';
 import { ClusterRun } from '../../src/simulation/cluster/cluster-run.ts';
 import { drawClusterScenario } from '../../src/simulation/cluster/draw-cluster-scenario.ts';
 import { findSuite } from '../../src/simulation/internal.ts';
-import { itPassesTenSeeds, passes } from './suite-seeds.ts';
+import { itPassesSeeds, passes } from './suite-seeds.ts';
 
 const clusterSuite = findSuite('cluster');
 
 describe('simulated clusters', () => {
-  const outcomeOf = itPassesTenSeeds(clusterSuite);
+  const outcomeOf = itPassesSeeds(clusterSuite);
 
   it('lose no answered message, and behave identically in two runs with the same seed', async () => {
     const first = await outcomeOf(6);

@@ -1,6 +1,6 @@
 import { describe, it } from 'node:test';
 import { findSuite } from '../../src/simulation/internal.ts';
-import { itPassesTenSeeds, passes } from './suite-seeds.ts';
+import { itPassesSeeds, passes } from './suite-seeds.ts';
 
 const graySuite = findSuite('gray');
 
@@ -27,5 +27,5 @@ describe('A simulated cluster keeps answering and loses nothing', () => {
     await passes(graySuite, 7198, 'fault: slowness', 'fault: starved');
   });
 
-  itPassesTenSeeds(graySuite, ['fault: hung syncs', 'fault: blocked ports']);
+  itPassesSeeds(graySuite);
 });

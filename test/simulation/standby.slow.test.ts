@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { findSuite, formatStoryLine } from '../../src/simulation/internal.ts';
 import { StandbyRun } from '../../src/simulation/standby/standby-run.ts';
 import { drawStandbyScenario } from '../../src/simulation/standby/standby-scenario.ts';
-import { itPassesTenSeeds } from './suite-seeds.ts';
+import { itPassesSeeds } from './suite-seeds.ts';
 
 const standbySuite = findSuite('standby');
 
@@ -25,5 +25,5 @@ describe('a simulated standby with a service', () => {
 });
 
 describe('simulated standbys', () => {
-  itPassesTenSeeds(standbySuite);
+  itPassesSeeds(standbySuite);
 });

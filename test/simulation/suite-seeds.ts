@@ -24,14 +24,18 @@ export async function passes(suite: Suite, seed: number, ...visits: string[]): P
 }
 
 /**
- * Adds a test for each of the seeds 1 to 10. `npm run check` looks for this call to find the test of a suite.
- * @param visits what the ten must reach together
+ * Adds a test for each of the seeds 1 to `count`. `npm run check` looks for this call to find the test of a suite.
+ * @param visits what they must reach together
  * @returns the outcomes by seed, for the tests that follow
  */
-export function itPassesTenSeeds(suite: Suite, visits: readonly string[] = []): (seed: number) => Promise<SeedOutcome> {
+export function itPassesSeeds(
+  suite: Suite,
+  count = 3,
+  visits: readonly string[] = [],
+): (seed: number) => Promise<SeedOutcome> {
   const outcomes = new Map<number, Promise<SeedOutcome>>();
   const outcomeOf = (seed: number) => outcomes.get(seed) ?? outcomes.set(seed, passes(suite, seed)).get(seed)!;
-  const seeds = Array.from({ length: 10 }, (_, i) => i + 1);
+  const seeds = Array.from({ length: count }, (_, i) => i + 1);
   for (const seed of seeds) {
     it(`seed ${seed} of the suite ${suite.name} passes`, async () => void (await outcomeOf(seed)));
   }

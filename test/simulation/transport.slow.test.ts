@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { findSuite } from '../../src/simulation/internal.ts';
-import { itPassesTenSeeds, passes } from './suite-seeds.ts';
+import { itPassesSeeds, passes } from './suite-seeds.ts';
 
 const transportSuite = findSuite('transport');
 
 describe('simulated publications and subscriptions', () => {
-  const outcomeOf = itPassesTenSeeds(transportSuite);
+  const outcomeOf = itPassesSeeds(transportSuite);
 
   it('report destinations that are refused, and add them later', async () => {
     const { story } = await passes(transportSuite, 129);

@@ -1,14 +1,9 @@
 import { describe, it } from 'node:test';
-import { itPassesTenSeeds, passes } from '../../simulation/suite-seeds.ts';
-import { FAULTS, MISTAKES } from './operator-run.ts';
+import { itPassesSeeds, passes } from '../../simulation/suite-seeds.ts';
 import { operatorSuite } from './operator-suite.ts';
 
 describe('every acknowledged call survives', () => {
-  itPassesTenSeeds(operatorSuite, [
-    ...[...MISTAKES, ...FAULTS].map((fault) => `fault: ${fault}`),
-    'reported: IDENTITY_MISMATCH',
-    'client: timeline changed',
-  ]);
+  itPassesSeeds(operatorSuite);
 
   it('a lost disk while one member lags and the other is cut off', async () => {
     await passes(operatorSuite, 14, 'fault: lost disk', 'fault: lagging member', 'fault: partition');

@@ -1,9 +1,9 @@
 import { describe, it } from 'node:test';
-import { itPassesTenSeeds, passes } from '../../simulation/suite-seeds.ts';
+import { itPassesSeeds, passes } from '../../simulation/suite-seeds.ts';
 import { changesSuite } from './kit-suite.ts';
 
 describe('a service of the kit does what its model does while code and members change', () => {
-  itPassesTenSeeds(changesSuite);
+  itPassesSeeds(changesSuite);
 
   it('when a member is killed in a switch', async () => {
     await passes(changesSuite, 821, 'change: addMember', 'change: removeMember', 'switch: a kill in it');

@@ -1,9 +1,9 @@
 import { describe, it } from 'node:test';
-import { itPassesTenSeeds, passes } from '../../simulation/suite-seeds.ts';
+import { itPassesSeeds, passes } from '../../simulation/suite-seeds.ts';
 import { kitSuite } from './kit-suite.ts';
 
 describe('a service of the kit under faults does what its model does', () => {
-  itPassesTenSeeds(kitSuite);
+  itPassesSeeds(kitSuite);
 
   it('through an upgrade, with lost answers', async () => {
     await passes(kitSuite, 11, 'fault: upgrade', 'fault: answers lost');

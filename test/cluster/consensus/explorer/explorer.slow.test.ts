@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { VotingRight } from '../../../../src/cluster/consensus/core/voting-right.ts';
-import { itPassesTenSeeds } from '../../../simulation/suite-seeds.ts';
+import { itPassesSeeds } from '../../../simulation/suite-seeds.ts';
 import { explorerSuite } from './explorer-suite.ts';
 import { failureOf, ruleOf } from './shrink-script.ts';
 
 describe('the explorer', () => {
   // Every third seed has five members.
-  itPassesTenSeeds(explorerSuite, explorerSuite.visitable);
+  itPassesSeeds(explorerSuite);
 
   it('finds that a member votes without its disk, and shrinks that to a minimal script which passes without the fault', (t) => {
     // A mock would record each call with its stack, and keep every member of every run alive.
