@@ -14,6 +14,7 @@ import {
   isObserved,
   isReady,
   isWorkloadOf,
+  type NodeSelector,
   type Pod,
   type PodTemplate,
   restartsOf,
@@ -24,6 +25,7 @@ import { TASK_LABEL, TaskPods } from './task-pods.ts';
 import { APPLY_ON_SERVER, Versions } from './versions.ts';
 
 const REPOSITORY = /^([A-Za-z0-9.-]+(:[0-9]+)?\/)?[a-z0-9][a-z0-9._/-]*$/;
+const NAMESPACE_FILE = 'kubernetes/namespace.yaml';
 const RECORD = 'aeron-deployment';
 /** Differs for each start of a Deployment, so that its pods are replaced even by the same version. */
 const START_ANNOTATION = 'aeron-ts/start';
@@ -48,6 +50,7 @@ export class KubernetesRuntime implements Runtime {
   readonly #members: MemberSet;
   readonly #tasks: TaskPods;
   #platform = '';
+  #nodeSelector: NodeSelector = {};
   #obsolete: readonly string[] = [];
   /** The version whose services and policies this run has last applied. */
   #sharedVersion: string | undefined;
@@ -81,10 +84,7 @@ export class KubernetesRuntime implements Runtime {
 
   async lock(owner: string): Promise<Inventory> {
     const { name, instances } = this.#deployment;
-    const input = this.#options.configuration['kubernetes/namespace.yaml'];
-    if (input !== undefined) {
-      await this.#unlocked.run(['apply', '--validate=strict', '--filename=-'], { input });
-    }
+    await this.#applyNamespace();
     await this.#lease.acquire(owner, this.#options.report);
     await this.#tasks.deleteAll();
     await this.#versions.load();
@@ -94,7 +94,9 @@ export class KubernetesRuntime implements Runtime {
     await this.#versions.adopt([...all.filter(isWanted), ...obsolete], await this.#kubectl.get<Pod>('pods'));
     await this.#members.takeOver();
     this.#obsolete = obsolete.map(({ metadata }) => metadata.name);
-    this.#platform = process.env['DOCKER_DEFAULT_PLATFORM'] || (await this.#platformOfNodes());
+    const nodes = await this.#architecturesOfNodes();
+    this.#platform = process.env['DOCKER_DEFAULT_PLATFORM'] || this.#platformFor(nodes);
+    this.#nodeSelector = nodeSelectorFor(this.#platform, nodes);
     return {
       unreachable: new Map(),
       architectures: this.#platform.split(',').map(architectureOf),
@@ -117,7 +119,7 @@ export class KubernetesRuntime implements Runtime {
       await runProgram(build, { title: 'docker build', input: createReadStream(version.archive), signal });
       await runProgram(['docker', 'push', image], { title: 'docker push', signal });
     }
-    await this.#versions.install(version, image);
+    await this.#versions.install(version, image, this.#nodeSelector);
   }
 
   async state(instance: Instance): Promise<InstanceState> {
@@ -237,11 +239,33 @@ export class KubernetesRuntime implements Runtime {
     }
   }
 
-  async #platformOfNodes(): Promise<string> {
-    const own = process.arch === 'x64' ? 'amd64' : process.arch;
+  /** The admin of a namespace may change what is in it, but not the Namespace itself. */
+  async #applyNamespace(): Promise<void> {
+    const { configuration, report } = this.#options;
+    const input = configuration[NAMESPACE_FILE];
+    if (input === undefined) {
+      return;
+    }
+    await this.#unlocked.run(['apply', '--validate=strict', '--filename=-'], { input }).catch((error: Error) => {
+      if (!/cannot \w+ resource "namespaces"/.test(error.message)) {
+        throw error;
+      }
+      const { name, target } = this.#deployment;
+      report(
+        `You may not create or change the Namespace ${name}, so it is left as it is. If it is missing or you have edited its ` +
+          `file, ask a cluster admin to run: kubectl apply --filename deploy/${target}/${NAMESPACE_FILE}`,
+      );
+    });
+  }
+
+  async #architecturesOfNodes(): Promise<string[]> {
     const words = ['get', 'nodes', '--output=jsonpath={.items[*].status.nodeInfo.architecture}'];
     // A user may have rights only in the namespace.
-    const found = [...new Set((await this.#kubectl.run(words).catch(() => '')).match(/\w+/g))].sort();
+    return [...new Set((await this.#kubectl.run(words).catch(() => '')).match(/\w+/g))].sort();
+  }
+
+  #platformFor(found: readonly string[]): string {
+    const own = process.arch === 'x64' ? 'amd64' : process.arch;
     const platform = `linux/${found.includes(own) ? own : (found[0] ?? own)}`;
     if (found.length > 1) {
       this.#options.report(
@@ -250,6 +274,14 @@ export class KubernetesRuntime implements Runtime {
     }
     return platform;
   }
+}
+
+/** Keeps pods on the nodes that the image is built for. If there is none, the nodes may emulate its processor. */
+function nodeSelectorFor(platform: string, nodes: readonly string[]): NodeSelector {
+  const built = architectureOf(platform).replace('x64', 'amd64');
+  return !platform.includes(',') && (nodes.length === 0 || nodes.includes(built))
+    ? { 'kubernetes.io/arch': built }
+    : {};
 }
 
 function architectureOf(platform: string): string {

@@ -22,6 +22,8 @@ export interface Container {
   resources?: object;
 }
 
+export type NodeSelector = Readonly<Record<string, string>>;
+
 export interface PodTemplate {
   metadata: Partial<Resource['metadata']>;
   spec: {

@@ -2,9 +2,11 @@ import { failure } from '../program.ts';
 import type { Version } from '../runtime.ts';
 import type { Kubectl } from './kubectl.ts';
 import {
+  type Container,
   containerOf,
   INSTANCE_LABEL,
   isWorkloadOf,
+  type NodeSelector,
   type Pod,
   type Resource,
   VERSION_LABEL,
@@ -62,13 +64,14 @@ export class Versions {
     return structuredClone(workload);
   }
 
-  async install(version: Version, image: string): Promise<void> {
+  /** @param nodeSelector for every pod that runs the image, unless its manifest sets the same labels */
+  async install(version: Version, image: string, nodeSelector: NodeSelector): Promise<void> {
     const kubectl = this.#kubectl;
     const contents = new Map<string, Readonly<Record<string, string | Buffer>>>();
     for (const [process, { keys, variables }] of Object.entries(version.secrets)) {
       contents.set(`${process}-keys`, keys).set(`${process}-variables`, variables);
     }
-    const manifests = await this.#render(version, image, [...contents.keys()]);
+    const manifests = await this.#render(version, image, nodeSelector, [...contents.keys()]);
     const { workloads, shared } = manifests;
     await kubectl.send(['apply', '--dry-run=server', '--validate=strict'], [...shared, ...workloads]);
     const secrets = [...contents].map(([name, files]) => secretOf(name, version.id, files));
@@ -107,13 +110,21 @@ export class Versions {
     }
   }
 
-  async #render({ id, configuration }: Version, image: string, secrets: readonly string[]): Promise<Manifests> {
+  async #render(
+    { id, configuration }: Version,
+    image: string,
+    nodeSelector: NodeSelector,
+    secrets: readonly string[],
+  ): Promise<Manifests> {
     const { target, instances } = this.#kubectl.deployment;
     const path = `deploy/${target}/kubernetes/processes.yaml`;
     const parsed = await this.#kubectl.parse(configuration['kubernetes/processes.yaml'] ?? '', `reading ${path}`);
     const objects: Resource[] = JSON.parse(JSON.stringify(parsed), (key, value) => {
       if (key === 'image' && value === 'IMAGE') {
         return image;
+      }
+      if (Array.isArray(value?.containers) && value.containers.some((it: Container | null) => it?.image === image)) {
+        return { ...value, nodeSelector: { ...nodeSelector, ...value.nodeSelector } };
       }
       return (key === 'name' || key === 'secretName') && secrets.includes(value) ? `${value}-${id}` : value;
     });

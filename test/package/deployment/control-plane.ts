@@ -49,14 +49,14 @@ export class ControlPlane {
     await eventually(() => fetch(`${etcd}/health`));
     this.run(`kube-apiserver --etcd-servers ${etcd} --bind-address 127.0.0.1 --secure-port ${this.#port}
       --advertise-address 127.0.0.1 --endpoint-reconciler-type none --service-cluster-ip-range 10.78.0.0/24
-      --tls-cert-file fullchain.pem --tls-private-key-file privkey.pem --token-auth-file tokens
+      --tls-cert-file fullchain.pem --tls-private-key-file privkey.pem --token-auth-file tokens --authorization-mode RBAC
       --service-account-issuer test --service-account-key-file privkey.pem --service-account-signing-key-file privkey.pem`);
     await eventually(async () => assert.equal(await this.request('GET', '/readyz'), 'ok'));
   }
 
   startControllers(): void {
     this.run(`kube-controller-manager --kubeconfig config --secure-port 0 --leader-elect=false --kube-api-qps 500
-      --controllers statefulset,deployment,replicaset,job,garbagecollector,serviceaccount,pvc-protection`);
+      --controllers statefulset,deployment,replicaset,job,garbagecollector,serviceaccount,pvc-protection,clusterrole-aggregation`);
   }
 
   run(command: string): Child {

@@ -35,6 +35,7 @@ interface Pod {
   metadata: { name: string; uid: string; labels: Record<string, string>; deletionTimestamp?: string };
   spec: {
     nodeName?: string;
+    nodeSelector?: Record<string, string>;
     hostname?: string;
     subdomain?: string;
     restartPolicy: string;

@@ -48,6 +48,7 @@ const skip = Hosts.obstacle ?? without('curl', ...KUBERNETES_PROGRAMS);
 describe('The Kubernetes runtime, with a real API server and controllers', { skip }, () => {
   const place = new Place();
   const opened: KubernetesRuntime[] = [];
+  const reports: string[] = [];
   let world: World;
   let kubelet: Kubelet;
 
@@ -67,7 +68,7 @@ describe('The Kubernetes runtime, with a real API server and controllers', { ski
   async function lock(owner = 'ada', signal = new AbortController().signal) {
     const runtime = await KubernetesRuntime.open(DEPLOYMENT, {
       configuration: kubernetesFiles(PLAN),
-      report() {},
+      report: (text) => void reports.push(text),
       signal,
     });
     opened.push(runtime);
@@ -241,6 +242,51 @@ describe('The Kubernetes runtime, with a real API server and controllers', { ski
     }
     await runtime.finish('two', ['one', 'two']);
     assert.deepEqual(new Set((await kubelet.secretNames()).map((it) => it.split('-').at(-1))), new Set(['one', 'two']));
+  });
+
+  it('deploys as the admin of a namespace that somebody else has created', async (test) => {
+    await kubelet.kubectl('annotate namespace tickets-production kubectl.kubernetes.io/last-applied-configuration-');
+    await kubelet.kubectl('create rolebinding eve --clusterrole=admin --user=eve');
+    const config = JSON.parse(readFileSync(kubelet.variables['KUBECONFIG']!, 'utf8'));
+    config.users[0].user.as = 'eve';
+    process.env['KUBECONFIG'] += '-eve';
+    test.after(() => Object.assign(process.env, kubelet.variables));
+    writeFileSync(process.env['KUBECONFIG']!, JSON.stringify(config));
+    const { runtime } = await lock('eve');
+    assert.match(reports.at(-1)!, /may not create or change the Namespace tickets-production/);
+    await runtime.install(versionWith('eve', SERVER));
+    await start(runtime, [MEMBERS[0]!, BACKUP], 'eve');
+    await runtime.finish('eve', ['one', 'two']);
+  });
+
+  it('keeps pods on the nodes that can run the image', async (test) => {
+    test.after(() => delete process.env['DOCKER_DEFAULT_PLATFORM']);
+    const selectorFor = async (id: string, platform: string, edit?: (yaml: string) => string) => {
+      process.env['DOCKER_DEFAULT_PLATFORM'] = platform;
+      await using runtime = (await lock()).runtime;
+      await runtime.install(versionWith(id, SERVER, edit));
+      await start(runtime, [MEMBERS[0]!], id);
+      return (await kubelet.pods('member'))[0]!.spec.nodeSelector;
+    };
+    const addNode = (architecture: string) => {
+      const node = {
+        apiVersion: 'v1',
+        kind: 'Node',
+        metadata: { name: architecture },
+        status: { nodeInfo: { architecture } },
+      };
+      return runProgram(['kubectl', 'create', '--filename=-'], { input: JSON.stringify(node) });
+    };
+    await addNode('arm64');
+    assert.equal(await selectorFor('emulated', 'linux/amd64'), undefined);
+    await addNode('amd64');
+    const own = process.arch.replace('x64', 'amd64');
+    assert.deepEqual(await selectorFor('mixed', ''), { 'kubernetes.io/arch': own });
+    const withDisk = (yaml: string) => yaml.replaceAll(/^( +)containers:/gm, '$1nodeSelector: { disk: ssd }\n$&');
+    assert.deepEqual(await selectorFor('chosen', 'linux/arm64', withDisk), {
+      'kubernetes.io/arch': 'arm64',
+      disk: 'ssd',
+    });
   });
 
   it('takes over from the scripts of aeron-ts 0.4 after their failed rollout, and can go back to their version', async () => {
