@@ -39,6 +39,7 @@ export function sourceOf(
       root,
       target,
       commands,
+      variables: Object.values(secrets).flatMap(({ variables }) => Object.values(variables)),
       architectures,
       directory,
       report: console.log,

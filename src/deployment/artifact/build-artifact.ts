@@ -9,6 +9,7 @@ import { LoadCheck } from './load-check.ts';
 import { MANIFEST, type Manifest } from './manifest.ts';
 import type { ArtifactOptions } from './options.ts';
 import { findProductionPackages } from './production-packages.ts';
+import { selectFiles } from './selection.ts';
 
 export interface Artifact {
   /** The path of a .tar.gz, which is also the context of the image. */
@@ -35,7 +36,8 @@ export async function buildArtifact(options: ArtifactOptions): Promise<Artifact>
 async function build(options: ArtifactOptions): Promise<Artifact> {
   const { directory, signal } = options;
   const project = await findProductionPackages(options);
-  const { shipped, staged, own } = contentsOf(project, layOut(project), options);
+  const selection = await selectFiles(project, options);
+  const { shipped, staged, own } = contentsOf(project, selection, layOut(project), options);
   const folder = join(directory, 'staged');
   stage(staged, folder);
   const manifest = join(folder, MANIFEST);

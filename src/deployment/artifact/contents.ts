@@ -4,10 +4,10 @@ import { failure } from '../program.ts';
 import type { Entry } from './archive.ts';
 import type { Layout } from './layout.ts';
 import type { ArtifactOptions } from './options.ts';
-import { filesOf } from './package-files.ts';
 import { binsOf, pathFrom } from './package-json.ts';
 import { isLinuxBinary, runsOnLinux } from './platform-packages.ts';
 import { AERON, type Package, requiredBy } from './production-packages.ts';
+import type { Selection } from './selection.ts';
 
 /** Entries by their paths in the artifact. */
 export interface Contents {
@@ -18,7 +18,12 @@ export interface Contents {
   readonly own: Set<string>;
 }
 
-export function contentsOf(project: Package, { homes, links }: Layout, options: ArtifactOptions): Contents {
+export function contentsOf(
+  project: Package,
+  selection: Selection,
+  { homes, links }: Layout,
+  options: ArtifactOptions,
+): Contents {
   const { architectures } = options;
   const contents: Contents = { shipped: new Map(), staged: new Map(), own: new Set() };
   const add = ({ json, isOwn }: Package, path: string, entry: Entry): void => {
@@ -35,7 +40,7 @@ export function contentsOf(project: Package, { homes, links }: Layout, options: 
 
   const required = requiredBy(project);
   for (const [each, home] of homes) {
-    const files = filesOf(each, options);
+    const files = selection.get(each)!;
     checkPlatform(each, files, required.has(each), options);
     for (const [path, entry] of files) {
       add(each, posix.join(home, path), entry);

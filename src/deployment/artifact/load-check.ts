@@ -147,9 +147,9 @@ export class LoadCheck {
 
 /** Returns what one of the user's modules loads, and adds what it refers to to `usage`. */
 async function stepsFrom(file: string, parent: Step, usage: Usage): Promise<Step[]> {
-  const { references, releases } = await referencesOf(readFileSync(file, 'utf8'));
+  const { references, strings } = await referencesOf(readFileSync(file, 'utf8'));
   if (!parent.isBehindUrl) {
-    for (const release of releases) {
+    for (const release of [...strings].filter((text) => text.endsWith('.release'))) {
       usage.releases.add(release);
     }
     for (const name of references.flatMap(({ specifier, names }) =>

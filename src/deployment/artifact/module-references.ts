@@ -18,14 +18,16 @@ export interface Reference {
 
 export interface ModuleReferences {
   readonly references: Reference[];
-  /** The strings that end in `.release`. */
-  readonly releases: string[];
+  /** Its string literals, and the fixed parts of its templates. */
+  readonly strings: Set<string>;
+  /** Whether it computes the name of a package, or cannot be parsed. */
+  mayImportAnyPackage: boolean;
 }
 
 /** Finds what a module names with literals. Finds nothing in code that it cannot parse, which is for Node.js to judge. */
 export async function referencesOf(code: string): Promise<ModuleReferences> {
-  const found: ModuleReferences = { references: [], releases: [] };
   const program = await parseModule(code);
+  const found: ModuleReferences = { references: [], strings: new Set(), mayImportAnyPackage: program === undefined };
   if (program === undefined) {
     return found;
   }
@@ -37,6 +39,8 @@ export async function referencesOf(code: string): Promise<ModuleReferences> {
         const isCertain = ancestors.every((each) => !BRANCH.test(each.type));
         const hasHandler = isCaught(ancestors) || ancestors.some((each) => propertyOf(each) === 'catch');
         found.references.push({ kind, specifier, isCertain, isCaught: hasHandler, names: properties, ...more });
+      } else if (source && kind !== 'url') {
+        found.mayImportAnyPackage ||= !/^['"`][./]/.test(code.slice(source.start, source.end));
       }
     };
     if ('source' in node) {
@@ -50,8 +54,8 @@ export async function referencesOf(code: string): Promise<ModuleReferences> {
       properties.add(labelOf(node));
     }
     const text = node.type === 'TemplateElement' ? node.value.raw : textOf(node);
-    if (text?.endsWith('.release')) {
-      found.releases.push(text);
+    if (text) {
+      found.strings.add(text);
     }
   });
   return found;

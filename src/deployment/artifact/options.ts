@@ -4,6 +4,8 @@ export interface ArtifactOptions {
   readonly target: string;
   /** The command of each process, by its name. */
   readonly commands: Readonly<Record<string, readonly string[]>>;
+  /** The values of the processes' variables, which may name files. */
+  readonly variables?: readonly string[];
   /** Those of the Linux servers, as in `process.arch`. */
   readonly architectures: readonly string[];
   /** An empty folder, which the caller deletes. */

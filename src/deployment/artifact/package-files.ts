@@ -11,7 +11,7 @@ const PRIVATE = /^(\.\.\/)*(credentials|data|\.cache|\.turbo)(\/|$)|\.(key|token
 /** The files that mark a member's data, wherever it is. */
 const MEMBER_DATA: readonly string[] = ['archive.catalog', 'recording.log'];
 
-/** The files of a package that are shipped, by their paths in it. Of the project, those are build/ and deploy/<target>/. */
+/** The files of a package that may be shipped, by their paths in it. Of the project, those are build/ and deploy/<target>/. */
 export function filesOf(shipped: Package, options: ArtifactOptions): Map<string, Entry> {
   const { root, report } = options;
   const { source, isOwn, json } = shipped;
@@ -22,8 +22,10 @@ export function filesOf(shipped: Package, options: ArtifactOptions): Map<string,
   const isPrivate = (path: string): boolean => NEVER.test(path) || (isOwn && PRIVATE.test(path));
 
   const visit = (path: string, file: string, above: readonly string[]): void => {
-    if (source === root && isPrivate(path) && !/\.(tsbuildinfo|DS_Store)$/.test(path)) {
-      report(`WARNING: ${path} is not shipped, because it may hold secrets. Pass them as variables of the process`);
+    if (isOwn && isSelected(path) && isPrivate(path) && !/\.(tsbuildinfo|DS_Store|git|cache|turbo)$/.test(path)) {
+      report(
+        `WARNING: ${pathFrom(root, join(source, path))} is not shipped, because it may hold secrets. Pass them as variables of the process`,
+      );
     }
     if (path === 'node_modules' || isPrivate(path) || !existsSync(file)) {
       return;

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, posix, relative, sep } from 'node:path';
 import { messageOf } from '../../agrona/internal.ts';
 import { failure } from '../program.ts';
 
@@ -9,6 +9,8 @@ export interface PackageJson {
   readonly name?: string;
   readonly version?: string;
   readonly main?: string;
+  readonly exports?: unknown;
+  readonly imports?: unknown;
   readonly bin?: string | Readonly<Record<string, string>>;
   readonly files?: readonly string[];
   readonly workspaces?: string[] | { readonly packages?: string[] };
@@ -55,8 +57,18 @@ export function binsOf({ name = '', bin = {} }: PackageJson): [name: string, fil
   return typeof bin === 'string' ? [[name, bin]] : Object.entries(bin ?? {});
 }
 
-/** Tests a path against `files` or `workspaces`. The last pattern that matches it, or a folder above it, decides. */
-export function matcherOf(patterns: readonly string[]): (path: string) => boolean {
+/** The paths through which a package is loaded. They may have a wildcard, or lack an extension. */
+export function entryPointsOf({ main, bin, exports, imports }: PackageJson): string[] {
+  const pathsIn = (value: unknown): string[] =>
+    typeof value === 'string' ? [posix.normalize(value)] : Object.values(value ?? {}).flatMap(pathsIn);
+  return pathsIn([main || 'index.js', bin, exports, imports]);
+}
+
+/** Tests a path against `files` or `workspaces`. The last pattern that matches it, or unless `isExact` a folder above it, decides. */
+export function matcherOf(
+  patterns: readonly string[],
+  { isExact = false }: { isExact?: boolean } = {},
+): (path: string) => boolean {
   const wildcards: Record<string, string> = { '**/': '(.*/)?', '**': '.*', '*': '[^/]*', '?': '[^/]' };
   const rules = patterns.map((pattern) => {
     const source = pattern
@@ -64,7 +76,7 @@ export function matcherOf(patterns: readonly string[]): (path: string) => boolea
       .replace(/^\.?$/, '**')
       .replace(/\*\*\/?|[*?.+^$()|\\]/g, (token) => wildcards[token] ?? `\\${token}`)
       .replace(/\{(.*?)\}/g, (_, choices: string) => `(${choices.replaceAll(',', '|')})`);
-    return { includes: !pattern.startsWith('!'), expression: new RegExp(`^${source}(/|$)`) };
+    return { includes: !pattern.startsWith('!'), expression: new RegExp(`^${source}${isExact ? '$' : '(/|$)'}`) };
   });
   return (path) => rules.findLast(({ expression }) => expression.test(path))?.includes ?? false;
 }

@@ -87,7 +87,7 @@ export function requiredBy(project: Package): ReadonlySet<Package> {
   return required;
 }
 
-function namesNeededBy(json: PackageJson): string[] {
+export function namesNeededBy(json: PackageJson): string[] {
   const peers = Object.keys(json.peerDependencies ?? {}).filter((name) => !json.peerDependenciesMeta?.[name]?.optional);
   return [...Object.keys({ ...json.dependencies, ...json.optionalDependencies }), ...peers];
 }

@@ -99,7 +99,7 @@ describe('an artifact', () => {
     ];
     const project = new TestProject(
       t,
-      { workspaces: ['lib', 'listed'] },
+      { workspaces: ['lib', 'listed'], ...needs('lib', 'listed') },
       {
         ...Object.fromEntries(secrets.flatMap((path) => [path, `lib/${path}`]).map((path) => [path, 'secret'])),
         ...packageAt('lib'),

@@ -13,7 +13,7 @@ function projectWith(test: TestContext, files: Files): TestProject {
   const imports = { '#own': './build/own.cjs', '#special': { special: './build/server.js' } };
   return new TestProject(
     test,
-    { dependencies: { library: '*' }, devDependencies: { tool: 'file:tool' }, workspaces: ['app'], imports },
+    { dependencies: { library: '*', app: '*' }, devDependencies: { tool: 'file:tool' }, workspaces: ['app'], imports },
     {
       ...packageAt('node_modules/library'),
       ...packageAt('tool'),

@@ -58,6 +58,13 @@ export class TestProject {
     }
   }
 
+  /** Sets PATH of this process until the test ends. */
+  usePath(test: TestContext, path: string): void {
+    const { PATH } = process.env;
+    test.after(() => Object.assign(process.env, { PATH }));
+    process.env['PATH'] = path;
+  }
+
   read(path: string): Buffer {
     return readFileSync(join(this.root, path));
   }

@@ -1,0 +1,227 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
+import { IgnoreRules } from '../../../src/deployment/artifact/ignore-rules.ts';
+import type { ArtifactOptions } from '../../../src/deployment/artifact/options.ts';
+import { type Files, packageAt, TestProject } from './test-project.ts';
+
+const SERVER = 'build/server.js';
+const filled = (paths: string[], content = ''): Files => Object.fromEntries(paths.map((path) => [path, content]));
+const linked = (name: string, json: object = {}, code = ''): Files => ({
+  ...packageAt(name, json, code),
+  [`node_modules/${name}`]: `-> ../${name}`,
+});
+
+/** Leaves out the load check, for speed. */
+async function shipped(project: TestProject, options: Partial<ArtifactOptions> = {}): Promise<string[]> {
+  return (await project.build({ commands: {}, ...options })).paths.map((path) => path.replace('node_modules/', ''));
+}
+
+describe('what git ignores', () => {
+  for (const setting of ['in a repository', 'outside a repository', 'without git']) {
+    it(`is left out of the project, workspaces and linked packages ${setting}`, async (t) => {
+      const homes = ['deploy/production', 'lib', 'lib/out', '../linked'];
+      const secrets = homes.flatMap((home) => ['a.tfstate', 'ssh.pem', 'vault/a.js'].map((name) => `${home}/${name}`));
+      const project = new TestProject(
+        t,
+        { workspaces: ['lib'], dependencies: { linked: '*' } },
+        {
+          '../.gitignore': 'build/\nout/\n*.tfstate\n*.pem\nvault/\nlogin.json',
+          ...filled([...secrets, 'lib/login.json'], '"hunter2"'),
+          ...linked('lib', { main: 'out/main' }),
+          ...packageAt('../linked', { files: ['**/*'], exports: { '.': './index.js', './*': './*' } }),
+          'node_modules/linked': '-> ../../linked',
+          'lib/alias': '-> ../../linked/ssh.pem',
+          'lib/unused.js': "require('./login.json');",
+          'lib/out/main.js':
+            "for (const up of ['', '/..']) console.log('' + require('fs').readFileSync(__dirname + up + '/page'));",
+          'lib/out/page': 'built',
+          'lib/page': 'source',
+          [SERVER]: "import 'lib'; import 'linked';",
+        },
+      );
+      if (setting === 'in a repository') {
+        await project.sh('git init -q ..; git add ..');
+      } else if (setting === 'without git') {
+        await project.sh(
+          'mkdir ../bin; for each in sh tar gzip find cut grep; do ln -s $(command -v $each) ../bin; done',
+        );
+        project.usePath(t, join(project.root, '../bin'));
+      }
+      const { folder, start } = await project.build();
+      assert.equal(await start(), 'built\nsource');
+      assert.equal(await project.sh('grep -rl hunter2 . || true', folder), '');
+      assert.deepEqual(
+        secrets.filter((path) => !project.reports.join().includes(path)),
+        [],
+      );
+    });
+  }
+
+  const outputs: [what: string, ignored: string, paths: string[], json: object, code?: string][] = [
+    [
+      'conditional exports',
+      'out',
+      ['out/esm/a.js', 'out/a.css'],
+      { exports: { import: ['./out/esm/a.js'], default: null } },
+    ],
+    ['wildcard exports', 'out/**', ['out/css/a.css'], { exports: { './*': './out/*' } }],
+    ['files', 'out/*\n*.wasm', ['out/a/b', 'a.wasm'], { files: ['./out/**', '*.wasm', 'src'] }],
+    ['convention', 'dist\nbuild', ['dist/index.html', 'build/Release/a.so'], {}],
+    ['an import', 'generated/', ['src/generated/index.js', 'src/generated/engine'], {}, "require('./src/generated');"],
+    ['a deep import', 'out', ['out/a.js'], {}, "import('lib/out/a.js');"],
+    ['a path', '*.wasm', ['a.wasm'], {}, "read(join(__dirname, 'a.wasm'));"],
+    ['main, beside its source', '*.js', ['src/a.js', 'src/locales/de.js'], { main: 'src/a.js' }],
+    ['main, despite an allowlist', '/*\n!package.json', ['out/a.js', 'out/b'], { main: 'out/a.js' }],
+  ];
+  for (const [what, ignored, paths, json, code] of outputs) {
+    it(`is shipped if it is named by ${what}`, async (t) => {
+      const wanted = paths.map((path) => `lib/${path}`);
+      const project = new TestProject(
+        t,
+        { dependencies: { lib: '*' } },
+        {
+          ...linked('lib', json, code),
+          ...filled([...wanted, 'lib/out/secret.pem', 'lib/src/keys/secret', 'lib/src/secret.js']),
+          'lib/.gitignore': `*.pem\nsrc/keys/*\nsecret.js\n${ignored}`,
+        },
+      );
+      assert.deepEqual(
+        (await shipped(project)).filter((path) => wanted.includes(path) || /secret/.test(path)),
+        wanted.sort(),
+      );
+    });
+  }
+
+  it('is shipped with a warning if it is in build/, or if a setting names it', async (t) => {
+    const named = ['build/a.pem', 'deploy/production/b.pem', 'deploy/production/c.pem'];
+    const project = new TestProject(
+      t,
+      {},
+      {
+        '.gitignore': 'build\ndeploy\nlib\n*.pem',
+        ...filled([...named, 'deploy/production/ssh.pem', 'deploy/production/lib/probe.sh']),
+        'deploy/production/Dockerfile': 'COPY deploy/production/b.pem /etc/ssl',
+        'deploy/production/main.tf': 'file("deploy/production/ssh.pem")',
+      },
+    );
+    const paths = await shipped(project, { variables: ['/app/deploy/production/c.pem'] });
+    assert.deepEqual(
+      paths.filter((path) => /\.(pem|sh)$/.test(path)),
+      [...named, 'deploy/production/lib/probe.sh'],
+    );
+    assert.ok(project.reports[0]!.startsWith(`WARNING: the program includes ${named.join(', ')}, which git ignores`));
+  });
+
+  it('is shipped with a warning if only an import names its folder, until that is listed', async (t) => {
+    const project = new TestProject(
+      t,
+      { dependencies: { lib: '*' } },
+      {
+        '.gitignore': 'build\nout\nlocal',
+        ...linked('lib', { main: 'out/a' }),
+        ...filled(['lib/local/a.js', 'lib/local/b']),
+        'lib/out/a.js': "require('../local/a');",
+      },
+    );
+    await shipped(project);
+    assert.match(
+      project.reports.splice(0).join(),
+      /^WARNING: the program includes lib\/local\/a.js, lib\/local\/b, which/,
+    );
+    project.write(packageAt('lib', { main: 'out/a', files: ['out', 'local'] }));
+    assert.ok((await shipped(project)).includes('lib/local/b'));
+    assert.deepEqual(project.reports, []);
+  });
+
+  it('is shipped once the advice is followed', async (t) => {
+    const maps = Array.from({ length: 30 }, (_, index) => `lib/maps/${index}`);
+    const wanted = ['deploy/production/ca.pem', 'lib/ca.pem', 'lib/page', ...maps];
+    const project = new TestProject(
+      t,
+      { workspaces: ['lib'] },
+      { '.gitignore': '*.pem\nmaps', ...linked('lib'), ...filled(wanted) },
+    );
+    await shipped(project);
+    assert.deepEqual(project.reports.splice(0), [
+      'Left out the workspace lib, because the program does not refer to it. To ship it, add it to "dependencies" in package.json',
+      'Left out deploy/production/ca.pem, which git ignores. To ship a path, list it in "files" of package.json',
+    ]);
+    project.write({
+      'package.json': { workspaces: ['lib'], dependencies: { lib: '*' }, files: ['deploy/production/ca.pem'] },
+    });
+    await shipped(project);
+    assert.deepEqual(project.reports.splice(0), [
+      'Left out lib/ca.pem, lib/maps, which git ignores. To ship a path, list it in "files" of lib/package.json, with everything else that the package needs',
+    ]);
+    project.write(packageAt('lib', { files: ['ca.pem', 'maps', 'page'] }));
+    const paths = await shipped(project);
+    assert.deepEqual([wanted.filter((path) => !paths.includes(path)), project.reports], [[], []]);
+  });
+
+  it('is the same as for git itself', async (t) => {
+    const names = [
+      'x',
+      'x.pem',
+      'X.PEM',
+      '#x',
+      '!x',
+      'x y',
+      'é(1)',
+      '{x,y}',
+      '.x',
+      'x[',
+      'forced.pem',
+      'mine',
+      'local',
+    ];
+    const paths = ['', 'a/', 'a/b/', 'b/', 'b/c/a/'].flatMap((folder) => names.map((name) => folder + name));
+    const patterns =
+      String.raw`x|/x|x/|a|a/|/a/|a/b|a/*|a/**|a/*/|**/a/x|b/**/x|*/x|*.pem|?.pem|[w-y]|[!x].*|[z-a]|#x|\#x|\!x|x\ y|x  |é(1)|{x,y}|.*|x\[|x**`.split(
+        '|',
+      );
+    const project = new TestProject(t, {}, { ...filled(paths), '../global': 'mine' });
+    await project.sh(
+      'git init -q; git add a/forced.pem; git config core.excludesFile $PWD/../global; echo /local > .git/info/exclude',
+    );
+    for (const [index, pattern] of patterns.entries()) {
+      const other = (step: number): string => patterns[(index * step + 3) % patterns.length]!;
+      project.write({ '.gitignore': `${pattern}\r\n!${other(5)}\n`, 'b/.gitignore': `${other(3)}\n!${other(11)}` });
+      const expected = await project.sh(
+        `git config core.ignoreCase ${index % 2}; git ls-files -zoi --exclude-standard`,
+      );
+      const rules = new IgnoreRules(project.root);
+      assert.deepEqual(
+        paths.filter((path) => rules.reasonsFor(join(project.root, path)).length > 0),
+        paths.filter((path) => expected.split('\0').includes(path)),
+      );
+    }
+  });
+});
+
+describe('a workspace that is not declared', () => {
+  const cases: [what: string, isShipped: boolean, code: string, command?: string][] = [
+    ['nothing refers to it', false, "import './infra/a.js'; import('./' + a); // import 'infra'"],
+    ['another workspace imports it', true, "import 'lib';"],
+    ['the program reads its files', true, "serve('../node_modules/infra/public');"],
+    ['the program computes an import', true, 'await import(process.env.PLUGIN);'],
+    ['the program cannot be parsed', true, "import { type A, b } from 'infra';"],
+    ['a process runs its command', true, '', 'provision'],
+  ];
+  for (const [what, isShipped, code, command = 'true'] of cases) {
+    it(`is ${isShipped ? 'shipped' : 'left out'} with its dependencies if ${what}`, async (t) => {
+      const project = new TestProject(
+        t,
+        { workspaces: ['infra', 'lib'] },
+        {
+          ...linked('infra', { bin: { provision: 'index.js' }, dependencies: { cloud: '*' } }),
+          ...linked('lib', {}, "require('infra');"),
+          ...packageAt('node_modules/cloud'),
+          [SERVER]: code,
+        },
+      );
+      const paths = await shipped(project, { commands: { worker: [command] } });
+      assert.deepEqual([paths.includes('infra/index.js'), paths.includes('cloud/index.js')], [isShipped, isShipped]);
+    });
+  }
+});
