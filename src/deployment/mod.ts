@@ -11,6 +11,7 @@
  * progress of its own but `History`: it reads what runs, so that an interrupted run can be repeated.
  */
 export { buildArtifact } from './artifact/build-artifact.ts';
+export { runBuildScript } from './artifact/package-manager.ts';
 export { KubernetesRuntime } from './kubernetes/kubernetes-runtime.ts';
 export { MachinesRuntime } from './machines/machines-runtime.ts';
 export { compose, systemd } from './machines/managers.ts';

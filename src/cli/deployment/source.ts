@@ -1,10 +1,15 @@
-import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { decodeFileText } from '../../agrona/internal.ts';
-import { buildArtifact, type Secrets, type Source, type Store, type Version } from '../../deployment/mod.ts';
+import {
+  buildArtifact,
+  runBuildScript,
+  type Secrets,
+  type Source,
+  type Store,
+  type Version,
+} from '../../deployment/mod.ts';
 import { UsageError } from '../arguments.ts';
 import { launchOf, type Plan, type Process } from './plan.ts';
 
@@ -31,7 +36,10 @@ export function sourceOf(
     .digest('hex')
     .slice(0, 8);
   const build = async (architectures: readonly string[]): Promise<Version> => {
-    await runBuild(root, signal);
+    const problem = await runBuildScript(root, console.log, signal);
+    if (problem !== undefined) {
+      throw new UsageError(`nothing was changed, because ${problem}`);
+    }
     const commands = Object.fromEntries(
       processes.map((it) => [it.name, launchOf(plan, it, { keys: '', id: '0' }).command]),
     );
@@ -55,13 +63,6 @@ export function storeOf(root: string, { backup, variableFolder }: Plan): Store |
   return backup === undefined
     ? undefined
     : { url: backup, variables: readVariables(root, `${variableFolder}/backup.env`) };
-}
-
-async function runBuild(cwd: string, signal: AbortSignal): Promise<void> {
-  const [code] = await once(spawn('npm', ['run', '--silent', 'build'], { cwd, stdio: 'inherit', signal }), 'exit');
-  if (code !== 0) {
-    throw new UsageError('nothing was changed, because `npm run build` failed');
-  }
 }
 
 function secretsOf(root: string, { keyFolder, variableFolder }: Plan, { name }: Process): Secrets {

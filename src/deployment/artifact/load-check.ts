@@ -8,6 +8,7 @@ import { type Reference, referencesOf } from './module-references.ts';
 import { type NodeCommand, parseCommand } from './node-command.ts';
 import type { ArtifactOptions } from './options.ts';
 import { type PackageJson, pathFrom, readJson } from './package-json.ts';
+import { packageManagerOf } from './package-manager.ts';
 
 const CODE = /^[^/:][^:]*\.([cm]?[jt]s|release)$/;
 /** A package may also throw for lack of a variable or a server that production has. */
@@ -136,12 +137,12 @@ export class LoadCheck {
   #adviceFor(missing: string): string {
     const name = /^(@[^/]+\/)?\w[\w.-]*(?=\/|$)/.exec(missing)?.[0];
     if (name === undefined) {
-      return 'Only build/ and production packages are shipped, without keys and data. Let `npm run build` write the file to build/, or list it in "files" of its package';
+      return 'Only build/ and production packages are shipped, without keys and data. Let the build script write the file to build/, or list it in "files" of its package';
     }
     const { devDependencies = {} } = readJson<PackageJson>(join(this.#folder, 'package.json'));
     // `npm install <name>` would replace a local package with the registry's of that name.
     const change = name in devDependencies ? `Move ${name} from devDependencies` : `Add ${name}`;
-    return `${change} to dependencies in package.json, and run: npm install`;
+    return `${change} to dependencies in package.json, and run: ${packageManagerOf(this.#options.root)} install`;
   }
 }
 

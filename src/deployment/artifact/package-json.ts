@@ -14,6 +14,8 @@ export interface PackageJson {
   readonly bin?: string | Readonly<Record<string, string>>;
   readonly files?: readonly string[];
   readonly workspaces?: string[] | { readonly packages?: string[] };
+  readonly packageManager?: string;
+  readonly devEngines?: { readonly packageManager?: { readonly name: string } | { readonly name: string }[] };
   readonly dependencies?: Ranges;
   readonly devDependencies?: Ranges;
   readonly optionalDependencies?: Ranges;

@@ -5,6 +5,7 @@ import { failure } from '../program.ts';
 import { LockFile } from './lock-file.ts';
 import type { ArtifactOptions } from './options.ts';
 import { findPackage, matcherOf, type PackageJson, pathFrom, readJson } from './package-json.ts';
+import { packageManagerOf } from './package-manager.ts';
 import { fetchPackage, inferFromName, isPrebuiltFor } from './platform-packages.ts';
 
 export const AERON = 'aeron-ts';
@@ -50,7 +51,7 @@ export async function findProductionPackages(options: ArtifactOptions): Promise<
         return packages.get(folder) ?? add(name, folder, await fetchPackage(name, locked, options));
       }
     } else if (json.dependencies?.[name] !== undefined) {
-      throw failure(`${dependent} depends on ${name}, which is not installed; run: npm install`);
+      throw failure(`${dependent} depends on ${name}, which is not installed; run: ${packageManagerOf(root)} install`);
     } else if (name === AERON && from === root) {
       return add(name, dirname(createRequire(import.meta.url).resolve('aeron-ts/package.json')));
     }
