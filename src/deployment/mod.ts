@@ -10,6 +10,7 @@
  * Whatever needs the members' network or disks is a task, which the runtime runs there in the installed version. A plan keeps no
  * progress of its own but `History`: it reads what runs, so that an interrupted run can be repeated.
  */
+export { nodeVersionsOfImage } from './artifact/addon-versions.ts';
 export { buildArtifact } from './artifact/build-artifact.ts';
 export { runBuildScript } from './artifact/package-manager.ts';
 export { KubernetesRuntime } from './kubernetes/kubernetes-runtime.ts';

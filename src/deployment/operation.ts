@@ -28,7 +28,7 @@ export interface Source {
   readonly secrets: Version['secrets'];
   /** Where the target is backed up. */
   readonly store: Store | undefined;
-  build(architectures: readonly string[]): Promise<Version>;
+  build(architectures: readonly string[], nodeVersions?: readonly number[]): Promise<Version>;
 }
 
 export interface OperationParts {
@@ -82,7 +82,7 @@ export class Operation implements OperationParts {
   }
 
   async installSource(): Promise<void> {
-    const version = await this.source.build(this.inventory.architectures);
+    const version = await this.source.build(this.inventory.architectures, this.inventory.nodeVersions);
     if (this.version === version.id) {
       return;
     }

@@ -59,6 +59,8 @@ export interface Inventory {
   readonly unreachable: ReadonlyMap<string, string>;
   /** As in `process.arch`. */
   readonly architectures: readonly string[];
+  /** The major versions of the machines' Node.js. Undefined if the processes run in an image. */
+  readonly nodeVersions?: readonly number[] | undefined;
   /** The versions that are completely installed on all reachable machines. */
   readonly versions: readonly string[];
   /** Each copy of what `writeRecord` has stored. */

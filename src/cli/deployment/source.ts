@@ -4,6 +4,7 @@ import { basename, resolve } from 'node:path';
 import { decodeFileText } from '../../agrona/internal.ts';
 import {
   buildArtifact,
+  nodeVersionsOfImage,
   runBuildScript,
   type Secrets,
   type Source,
@@ -35,7 +36,7 @@ export function sourceOf(
     .update(JSON.stringify([installed.sort(), secrets]))
     .digest('hex')
     .slice(0, 8);
-  const build = async (architectures: readonly string[]): Promise<Version> => {
+  const build = async (architectures: readonly string[], nodeVersions?: readonly number[]): Promise<Version> => {
     const problem = await runBuildScript(root, console.log, signal);
     if (problem !== undefined) {
       throw new UsageError(`nothing was changed, because ${problem}`);
@@ -49,6 +50,7 @@ export function sourceOf(
       commands,
       variables: Object.values(secrets).flatMap(({ variables }) => Object.values(variables)),
       architectures,
+      nodeVersions: nodeVersions ?? nodeVersionsOfImage(configuration['Dockerfile'] ?? ''),
       directory,
       report: console.log,
       signal,
@@ -56,7 +58,7 @@ export function sourceOf(
     return { id: `${hash.slice(0, 8)}-${settings}`, archive, configuration, secrets };
   };
   let built: Promise<Version> | undefined;
-  return { settings, secrets, store: storeOf(root, plan), build: (architectures) => (built ??= build(architectures)) };
+  return { settings, secrets, store: storeOf(root, plan), build: (...servers) => (built ??= build(...servers)) };
 }
 
 export function storeOf(root: string, { backup, variableFolder }: Plan): Store | undefined {

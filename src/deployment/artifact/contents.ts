@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { failure } from '../program.ts';
+import { checkAddonVersions } from './addon-versions.ts';
 import type { Entry } from './archive.ts';
 import type { Layout } from './layout.ts';
 import type { ArtifactOptions } from './options.ts';
@@ -59,21 +60,25 @@ export function contentsOf(
 }
 
 function checkPlatform(
-  { name, json }: Package,
+  checked: Package,
   files: ReadonlyMap<string, Entry>,
   isRequired: boolean,
   options: ArtifactOptions,
 ): void {
+  const { name, json } = checked;
   const addons = [...files].flatMap(([path, entry]) => (path.endsWith('.node') && 'file' in entry ? entry.file : []));
   for (const architecture of options.architectures) {
     const platform = `linux-${architecture}`;
+    const fitting = addons.filter((file) => isLinuxBinary(readFileSync(file), architecture));
     if (!runsOnLinux(json, architecture)) {
       if (isRequired) {
         throw failure(
           `"os" or "cpu" of ${name} excludes the servers (${platform}); move it to optionalDependencies or devDependencies`,
         );
       }
-    } else if (addons.length > 0 && !addons.some((file) => isLinuxBinary(readFileSync(file), architecture))) {
+    } else if (fitting.length > 0) {
+      checkAddonVersions(checked, fitting, isRequired, options);
+    } else if (addons.length > 0) {
       const problem = `${name} has the addon ${pathFrom(options.root, addons[0]!)}, but none for the servers (${platform})`;
       if (isRequired) {
         throw failure(

@@ -8,6 +8,8 @@ export interface ArtifactOptions {
   readonly variables?: readonly string[];
   /** Those of the Linux servers, as in `process.arch`. */
   readonly architectures: readonly string[];
+  /** The major versions of Node.js on the servers, as far as they are known. */
+  readonly nodeVersions?: readonly number[];
   /** An empty folder, which the caller deletes. */
   readonly directory: string;
   readonly report: (text: string) => void;

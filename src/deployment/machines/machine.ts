@@ -8,6 +8,8 @@ const ARCHITECTURES: Readonly<Record<string, string>> = { x86_64: 'x64', aarch64
 
 export interface MachineContents {
   readonly architecture: string;
+  /** Empty without Node.js, and undefined if the processes run in an image. */
+  readonly nodeVersions: readonly number[] | undefined;
   readonly versions: readonly string[];
   readonly records: readonly string[];
   readonly obsolete: readonly Instance[];
@@ -53,6 +55,7 @@ export class Machine {
       'inspect',
       `shopt -s nullglob
       echo "machine $(uname -m)"
+      [ ${format} != systemd ] || echo "node $(node --version 2> /dev/null)"
       [ ! -s ${opt}/format ] || echo "format $(< ${opt}/format)"
       [ ! -s ${opt}/history.json ] || echo "record $(< ${opt}/history.json)"
       for file in ${this.#started}/*; do echo "instance \${file##*/}"; done
@@ -76,7 +79,11 @@ export class Machine {
       .filter((name) => /^[a-z]+$/.test(name) && !this.#processes.includes(name))
       .map((name) => ({ name, process: name, machine: this.ssh.host }));
     const [versions, records] = [valuesIn(output, 'version'), valuesIn(output, 'record')];
-    this.#contents = { architecture: ARCHITECTURES[machine] ?? machine, versions, records, obsolete };
+    const nodeVersions =
+      valuesIn(output, 'node')[0]
+        ?.match(/(?<=^v)\d+/)
+        ?.map(Number) ?? (format === 'systemd' ? [] : undefined);
+    this.#contents = { architecture: ARCHITECTURES[machine] ?? machine, nodeVersions, versions, records, obsolete };
     return this.#contents;
   }
 

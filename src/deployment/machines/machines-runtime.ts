@@ -37,6 +37,7 @@ export class MachinesRuntime implements Runtime {
     return {
       unreachable,
       architectures: [...new Set(all.map(({ architecture }) => architecture))].sort(),
+      nodeVersions: all[0]?.nodeVersions && all.flatMap(({ nodeVersions = [] }) => nodeVersions),
       versions: all[0]?.versions.filter((id) => all.every(({ versions }) => versions.includes(id))) ?? [],
       records: all.flatMap(({ records }) => records),
       obsolete: all.flatMap(({ obsolete }) => obsolete),
