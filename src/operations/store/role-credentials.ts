@@ -8,7 +8,10 @@ const STS_TIMEOUT_MS = 5000;
 const KEY_ADVICE =
   'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_ENDPOINT_URL unless the store is Amazon S3';
 
-/** Returns cached credentials, and renews them before they expire. @throws AeronError STORE_REFUSED */
+/** Always worth a retry, because the AWS SDK reports an outage of a credential service in the same way as a missing role. */
+export class RoleError extends AeronError {}
+
+/** Returns cached credentials, and renews them before they expire. @throws RoleError STORE_REFUSED */
 export type CredentialProvider = () => Promise<Credentials>;
 
 /**
@@ -36,7 +39,7 @@ export async function loadRoleProvider(region: string, httpsAgent: Agent | undef
       const { accessKeyId, secretAccessKey, sessionToken } = await provide();
       return { accessKeyId, secretAccessKey, sessionToken };
     } catch (cause) {
-      throw new AeronError(
+      throw new RoleError(
         'STORE_REFUSED',
         `AWS_ACCESS_KEY_ID is not set, and no role or profile supplies credentials (${messageOf(cause)}). Check the role of this machine or container, or ${KEY_ADVICE}`,
         { cause },

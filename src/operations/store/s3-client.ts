@@ -7,7 +7,7 @@ import { AeronError } from '../../agrona/internal.ts';
 import { type HttpResponse, sendHttpRequest } from './http-request.ts';
 import { readAtMost } from './object-store.ts';
 import { createProxyAgent } from './proxy.ts';
-import { type CredentialProvider, loadRoleProvider } from './role-credentials.ts';
+import { type CredentialProvider, loadRoleProvider, RoleError } from './role-credentials.ts';
 import { type Failure, S3Error } from './s3-error.ts';
 import { bucketUrlOf, type Credentials, REGION, type S3Settings } from './s3-settings.ts';
 import { elementsOf, textOf } from './s3-xml.ts';
@@ -147,7 +147,8 @@ export class S3Client {
   async backOff(error: unknown, retries: number): Promise<void> {
     const { retryDelaysMs = RETRY_DELAYS_MS, onRetry, signal } = this.#options;
     const delayMs = retryDelaysMs[retries];
-    if (!(error instanceof S3Error && error.isTemporary) || delayMs === undefined) {
+    const isTemporary = error instanceof RoleError || (error instanceof S3Error && error.isTemporary);
+    if (!isTemporary || delayMs === undefined) {
       throw error;
     }
     onRetry?.(error.message);
