@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -7,6 +7,7 @@ import { ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
 import { PackedProject } from '../package/packed-project.ts';
 import { ownPorts } from '../ports.ts';
+import { copyTree } from './states.ts';
 
 const LONG_MS = 120_000;
 const PORT_BASE = ownPorts();
@@ -61,7 +62,7 @@ describe('programs written for earlier releases', () => {
 
   for (const [state, programs] of Object.entries(PROGRAMS)) {
     it(`compile unchanged and work with the current package: those of ${state}`, async () => {
-      cpSync(join(ROOT, 'test/earlier', state, 'programs'), join(project.directory, state), { recursive: true });
+      copyTree(state, 'programs', join(project.directory, state));
       assert.equal(project.compile(state, { outDir: `build/${state}`, rootDir: state, skipLibCheck: true }), '');
       for (const [file, words, prints] of programs) {
         const environment = { AERON_DIR: join(memory, state), COUNTER_PORT_BASE: String(PORT_BASE + 10) };

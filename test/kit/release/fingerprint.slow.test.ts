@@ -14,6 +14,7 @@ import {
 import { bundleOf } from '../../../src/kit/code/release/release-file.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
 import { SourceProject } from '../../dev/source-project.ts';
+import { copyTree } from '../../earlier/states.ts';
 import { buildWith, skip, type Tool } from '../releases/builds.ts';
 
 const SEED = Number(process.env['PROPERTY_SEED'] ?? 1);
@@ -138,7 +139,9 @@ describe('The fingerprint of a program', { skip }, () => {
 
   for (const sample of ['shop/src/shop.ts', 'ledger/src/ledger.ts', 'order-book/order-book.ts']) {
     it(`is the same for every build of the sample ${sample}`, async () => {
-      const entry = join(ROOT, 'test/earlier/65bcaec4/programs/samples', sample);
+      using project = new SourceProject({});
+      copyTree('65bcaec4', 'programs', project.directory);
+      const entry = project.pathOf(`samples/${sample}`);
       const [first, ...others] = await Promise.all(
         TOOLS.map(async (tool) => fingerprintOf(await buildWith(tool, entry))),
       );
