@@ -1,17 +1,36 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import {
+  AeronArchive,
+  ArchivingMediaDriver,
+  ClusterClient,
+  ClusterNode,
+  connectCluster,
+  messages,
+  send,
+  serveMember,
+} from 'aeron-ts';
+import { ClusterAdmin, restore } from 'aeron-ts/admin';
+import * as kit from 'aeron-ts/kit';
+import { serve } from 'aeron-ts/kit';
 import { CounterService } from '../../samples/counter/counter-service.ts';
 import { ROOT } from '../../scripts/run.ts';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
-import * as kit from '../../src/kit/mod.ts';
-import { AeronArchive, ArchivingMediaDriver, ClusterClient, ClusterNode, messages, send } from '../../src/mod.ts';
-import { ClusterAdmin, restore } from '../../src/operations/mod.ts';
-import { serve } from '../kit/bundled-serve.ts';
 import { FakeS3 } from '../operations/store/fake-s3.ts';
 import { freePort, ownPorts } from '../ports.ts';
 import { until } from '../robustness/place.ts';
@@ -247,6 +266,8 @@ for (const commit of commitsWith('releases')) {
 
 for (const commit of commitsWith('tables')) {
   describe(`A cluster of release ${commit} with tables`, () => {
+    type Depot = kit.Service<unknown, object, { all(): unknown }, unknown, { tags: kit.Topic<unknown> }>;
+
     for (const source of ['directory', 'backup', 'store']) {
       it(`replays its imports and calls by their old rules, from its ${source}`, async () => {
         const { dir, answers } = stored(commit, 'tables');
@@ -271,9 +292,61 @@ for (const commit of commitsWith('tables')) {
         }
         const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
         await using _member = await serve(join(dir, 'depot.release'), { ...as('member'), member: 0, dir: data, node });
-        await using client = await kit.connect<kit.Service<unknown, object, { all(): unknown }>>(as('client'));
-        assert.deepEqual(await client.all(), answers);
+        await using client = await kit.connect<Depot>(as('client'));
+        const { changes, ...state } = answers as { changes?: unknown[] };
+        assert.deepEqual(await client.all(), state);
+        if (changes !== undefined) {
+          const followed: unknown[] = [];
+          for await (const change of client.follow('tags', { after: 0 })) {
+            if (followed.push(change) === changes.length) {
+              break;
+            }
+          }
+          assert.deepEqual(followed, changes);
+        }
       });
     }
+  });
+}
+
+for (const commit of commitsWith('results')) {
+  describe(`A member of serveMember with the recorded results of release ${commit}`, () => {
+    const members = [`localhost:${ownPorts()}`];
+
+    async function start(edit: (source: string) => string) {
+      const { dir, answers } = stored(commit, 'results');
+      const service = join(dir, 'bank.mjs');
+      mkdirSync(join(dir, 'node_modules'));
+      symlinkSync(ROOT, join(dir, 'node_modules/aeron-ts'), 'junction');
+      writeFileSync(service, edit(readFileSync(service, 'utf8')));
+      const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
+      return { dir, answers, member: await serveMember({ member: 0, members, dir, service, node }) };
+    }
+
+    // Only changed code must match every record.
+    for (const [code, addition] of [
+      ['the same code', ''],
+      ['changed code that gives the same results', '// edited\n'],
+    ]) {
+      it(`has the confirmed balance with ${code}`, async () => {
+        const { dir, answers, member } = await start((source) => source + addition);
+        await using _member = member;
+        const { dispatch, encode } = await import(pathToFileURL(join(dir, 'messages.mjs')).href);
+        await using client = await connectCluster({ members });
+        await client.send(encode('Deposit', { amount: 1 }));
+        const { data } = (await client.messages()[Symbol.asyncIterator]().next()).value!;
+        assert.deepEqual(dispatch(data, { Balance: (reply: object) => reply, otherwise: assert.fail }), {
+          balance: (answers as { balance: number }[]).at(-1)!.balance + 1,
+          note: 'booked',
+        });
+      });
+    }
+
+    it('refuses code that gives other results', async () => {
+      await assert.rejects(async () => {
+        const { member } = await start((source) => source.replace('balance += amount', 'balance -= amount'));
+        await member.closed;
+      }, /ANSWERS_CHANGED.*onSessionMessage at log position \d+ .* gives other replies/s);
+    });
   });
 }

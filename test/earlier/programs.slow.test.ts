@@ -7,12 +7,15 @@ import { ROOT } from '../../scripts/run.ts';
 import { Child } from '../interop/child.ts';
 import { PackedProject } from '../package/packed-project.ts';
 import { ownPorts } from '../ports.ts';
-import { copyTree } from './states.ts';
+import { copyTree, STATES } from './states.ts';
 
 const LONG_MS = 120_000;
 const PORT_BASE = ownPorts();
 
-/** The programs that are run, by state, with their arguments and their last line. All others are only compiled. */
+/**
+ * The programs that are run, by state, with their arguments and their last line. All others are only compiled. A program whose files
+ * are the same in several states runs with the first.
+ */
 const PROGRAMS: Readonly<
   Record<string, ReadonlyArray<readonly [file: string, words: readonly string[], prints: RegExp]>>
 > = {
@@ -30,18 +33,9 @@ const PROGRAMS: Readonly<
     ['engines.js', ['engines', String(PORT_BASE + 30)], /^own code: NO_SUCH_LOT$/],
     ['kit.js', ['kit', String(PORT_BASE + 40)], /^a2 is free: true$/],
   ],
-  cd6ada45: [
-    ['samples/hello.js', [], /^hello$/],
-    ['samples/counter/main.js', ['counted', 'to', 'be'], /^to: 1, be: 1$/],
-  ],
-  '65bcaec4': [
-    ['samples/hello.js', [], /^hello$/],
-    ['samples/counter/main.js', ['counted', 'to', 'be'], /^to: 1, be: 1$/],
-  ],
-  ab2abc82: [
-    ['samples/hello.js', [], /^hello$/],
-    ['samples/counter/main.js', ['counted', 'to', 'be'], /^to: 1, be: 1$/],
-  ],
+  cd6ada45: [['samples/hello.js', [], /^hello$/]],
+  '65bcaec4': [['samples/hello.js', [], /^hello$/]],
+  ab2abc82: [['samples/counter/main.js', ['counted', 'to', 'be'], /^to: 1, be: 1$/]],
 };
 
 describe('programs written for earlier releases', () => {
@@ -60,11 +54,11 @@ describe('programs written for earlier releases', () => {
     rmSync(memory, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 });
   });
 
-  for (const [state, programs] of Object.entries(PROGRAMS)) {
+  for (const state of STATES) {
     it(`compile unchanged and work with the current package: those of ${state}`, async () => {
       copyTree(state, 'programs', join(project.directory, state));
       assert.equal(project.compile(state, { outDir: `build/${state}`, rootDir: state, skipLibCheck: true }), '');
-      for (const [file, words, prints] of programs) {
+      for (const [file, words, prints] of PROGRAMS[state] ?? []) {
         const environment = { AERON_DIR: join(memory, state), COUNTER_PORT_BASE: String(PORT_BASE + 10) };
         const child = new Child(
           `${file} of ${state}`,

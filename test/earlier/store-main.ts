@@ -68,4 +68,7 @@ if (existsSync(join(checkout, 'src/kit/table'))) {
   const fakeS3 = new URL('../operations/store/fake-s3.js', import.meta.url).href;
   store('tables', 'store-tables.mjs', (data, answers) => [checkout, data, port, answers, fakeS3]);
 }
+if (existsSync(join(checkout, 'src/cluster/service/replay/replay-check.ts'))) {
+  store('results', 'store-results.mjs', (data, answers) => [checkout, data, port, answers]);
+}
 process.exit();
