@@ -39,7 +39,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     'Edited services': ['cluster/service/edits/random-edits.slow', 'launch/edited-service.slow'],
     Releases: ['kit/changed-code.slow', 'kit/releases/images.slow', 'kit/release/fingerprint.slow'],
     'Earlier programs': ['earlier/programs.slow', 'earlier/types.slow'],
-    'Earlier data': ['earlier/data.slow', 'operations/continuous/stored-format.slow'],
+    'Earlier data': ['earlier/data.slow', 'earlier/up.slow', 'operations/continuous/stored-format.slow'],
 
     // Features, end to end
     'Tutorial and containers': ['docs/tutorial.slow', 'robustness/container'],
@@ -57,12 +57,22 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     Standbys: ['kit/standby.slow'],
     History: ['cli/history.slow'],
     'Administration and targets': ['operations/cluster-admin.slow', 'cli/targets.slow'],
-    'Rolling upgrades': ['kit/upgrade/upgrade.slow', 'interop/earlier-rules'],
-    Deployments: ['deployment/plans.slow', 'deployment/artifact/contents.slow', 'package/deployment/failed-updates'],
+    'Rolling upgrades': [
+      'kit/upgrade/upgrade.slow',
+      'interop/earlier-rules',
+      'package/upgrade/ab2abc82-clustered-service.slow',
+    ],
+    'Deploys and rollbacks': ['kit/releases/deploys.slow'],
+    Deployments: ['deployment/plans.slow', 'package/deployment/failed-updates'],
+    'What a deployment ships': ['deployment/artifact/contents.slow', 'deployment/artifact/selection.slow'],
+    'S3 and its credentials': ['operations/store/access.slow'],
+    'aeron dev': ['dev/dev.slow'],
+    'Doctor, explain and metrics': ['cli/explain.slow', 'observe/metrics-command.slow'],
     'Console, playground and site': ['browser/console', 'browser/playground', 'browser/site'],
 
     // Platforms
     Java: ['interop/matrix', 'interop/archive-files', 'interop/cluster-extension'],
+    'Versions of Node.js': ['ci/same-run'],
     'Bun and Deno': ['runtimes/runtimes.slow'],
     arm64: ['platform/emulation/arm64.slow'],
     macOS: ['platform/emulation/macos.slow'],
