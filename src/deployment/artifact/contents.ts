@@ -40,7 +40,7 @@ export function contentsOf(
     add(to, path, { link: pathFrom(posix.dirname(path), posix.join(homes.get(to)!, file)) });
 
   const required = requiredBy(project);
-  for (const [each, home] of homes) {
+  for (const [each, home] of [...homes].filter(([each]) => selection.has(each))) {
     const files = selection.get(each)!;
     checkPlatform(each, files, required.has(each), options);
     for (const [path, entry] of files) {
@@ -53,7 +53,7 @@ export function contentsOf(
       }
     }
   }
-  for (const [path, each] of links) {
+  for (const [path, each] of [...links].filter(([, each]) => selection.has(each))) {
     link(each, path);
   }
   return contents;

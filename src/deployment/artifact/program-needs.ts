@@ -1,15 +1,17 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Entry } from './archive.ts';
+import { layOut } from './layout.ts';
 import { referencesOf } from './module-references.ts';
 import type { ArtifactOptions } from './options.ts';
 import { filesOf } from './package-files.ts';
 import { binsOf, entryPointsOf, findPackage, matcherOf } from './package-json.ts';
-import { namesNeededBy, type Package } from './production-packages.ts';
+import { AERON, namesNeededBy, type Package } from './production-packages.ts';
 
 export const MODULE = /(?<!\.d)\.[cm]?[jt]s$/;
 const ENDINGS: readonly string[] = ['', '.js', '.json', '.node', '/index.js'];
 const STARTS_PROCESSES = /^build\/.*\.sh$|^deploy\/[^/]+\/(Dockerfile$|compose\.yaml$|nginx|systemd\/|kubernetes\/)/;
+const IMPORTED_PACKAGE = /\b(?:(?:require|require\.resolve|import)\(|import|from)\s*["'`]([@\w][\w./-]*)/g;
 const PATH_IN_ARTIFACT = /\b(deploy|node_modules)\/[^\s"',:;]+/g;
 
 /** Follows the names in a program, from build/, its settings and the entry points of its packages. It runs none of them. */
@@ -22,15 +24,18 @@ export class ProgramNeeds {
   readonly #options: ArtifactOptions;
   /** The package of each of the user's modules. */
   readonly #owners = new Map<string, Package>();
-  /** The workspaces that the project does not declare, each with its name and those of its commands. */
+  /** The modules of the other packages, which are too many to parse. */
+  readonly #installed = new Set<string>();
+  /** The workspaces and hoisted packages that the project does not declare or need so far, each with its name and those of its commands. */
   readonly #undeclared = new Map<Package, string[]>();
 
   private constructor(project: Package, options: ArtifactOptions) {
     this.#project = project;
     this.#options = options;
-    for (const [name, each] of project.dependencies) {
-      if (each.isOwn && !namesNeededBy(project.json).includes(name)) {
-        this.#undeclared.set(each, [name, ...binsOf(each.json).map(([command]) => `.bin/${command}`)]);
+    const declared = [AERON, ...namesNeededBy(project.json)].map((name) => project.dependencies.get(name));
+    for (const [each, home] of layOut(project).homes) {
+      if (home === `node_modules/${each.name}` && !declared.includes(each)) {
+        this.#undeclared.set(each, [each.name, ...binsOf(each.json).map(([command]) => `.bin/${command}`)]);
       }
     }
   }
@@ -52,6 +57,7 @@ export class ProgramNeeds {
     const isProject = added === this.#project;
     const files = filesOf(added, this.#options);
     this.packages.set(added, files);
+    this.#undeclared.delete(added);
     if (added.isOwn) {
       const entryPoints = isProject ? [] : entryPointsOf(added.json);
       const isExported = matcherOf(entryPoints.filter((each) => each.indexOf('*') > 0));
@@ -65,6 +71,13 @@ export class ProgramNeeds {
       }
       for (const path of entryPoints) {
         this.#addFile(join(added.source, path), ENDINGS);
+      }
+    } else if (added.name !== AERON) {
+      for (const [path, entry] of files) {
+        if ('file' in entry && MODULE.test(path)) {
+          this.#installed.add(entry.file);
+          this.files.add(entry.file);
+        }
       }
     }
     for (const each of added.dependencies.values()) {
@@ -87,6 +100,11 @@ export class ProgramNeeds {
   }
 
   async #readModule(file: string): Promise<void> {
+    if (this.#installed.has(file) && this.#undeclared.size > 0) {
+      for (const [, specifier] of readFileSync(file, 'utf8').matchAll(IMPORTED_PACKAGE)) {
+        this.#addName(specifier!, [dirname(file)], []);
+      }
+    }
     const owner = this.#owners.get(file);
     if (owner === undefined) {
       return;
@@ -104,7 +122,7 @@ export class ProgramNeeds {
     }
   }
 
-  /** Adds the workspace and the files that a text can mean in one of the folders. */
+  /** Adds the package and the files that a text can mean in one of the folders. */
   #addName(text: string, folders: readonly string[], endings: readonly string[]): void {
     const specifier = text.split('node_modules/').at(-1)!;
     const [, name = '', path] = /^((?:@[^/]+\/|\.bin\/)?\w[\w.-]*)(\/.*)?$/.exec(specifier) ?? [];

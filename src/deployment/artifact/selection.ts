@@ -14,13 +14,12 @@ export type Selection = ReadonlyMap<Package, ReadonlyMap<string, Entry>>;
 
 /**
  * Of the user's own packages, those that the program names are shipped, each with its source and the files that the program or its
- * package.json names. Source is what git does not ignore. The other workspaces are removed from the project's dependencies.
+ * package.json names. Source is what git does not ignore.
  */
 export async function selectFiles(project: Package, options: ArtifactOptions): Promise<Selection> {
   const needs = await ProgramNeeds.find(project, options);
   for (const [name, each] of project.dependencies) {
     if (!needs.packages.has(each)) {
-      project.dependencies.delete(name);
       options.report(
         `Left out the workspace ${name}, because the program does not refer to it. To ship it, add it to "dependencies" in package.json`,
       );

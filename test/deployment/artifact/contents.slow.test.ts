@@ -99,11 +99,12 @@ describe('an artifact', () => {
     ];
     const project = new TestProject(
       t,
-      { workspaces: ['lib', 'listed'], ...needs('lib', 'listed') },
+      { workspaces: ['lib', 'listed'] },
       {
         ...Object.fromEntries(secrets.flatMap((path) => [path, `lib/${path}`]).map((path) => [path, 'secret'])),
         ...packageAt('lib'),
         ...packageAt('listed', { files: ['{dist,data}/', '!**/*.test.js'] }),
+        'build/server.js': "import 'lib'; import 'listed';",
         'listed/notes': '',
         'listed/data/a': 'secret',
         'listed/dist/a.js': '',

@@ -13,7 +13,7 @@ function projectWith(test: TestContext, files: Files): TestProject {
   const imports = { '#own': './build/own.cjs', '#special': { special: './build/server.js' } };
   return new TestProject(
     test,
-    { dependencies: { library: '*', app: '*' }, devDependencies: { tool: 'file:tool' }, workspaces: ['app'], imports },
+    { dependencies: { library: '*' }, devDependencies: { tool: 'file:tool' }, workspaces: ['app'], imports },
     {
       ...packageAt('node_modules/library'),
       ...packageAt('tool'),
@@ -24,6 +24,9 @@ function projectWith(test: TestContext, files: Files): TestProject {
     },
   );
 }
+
+const findingsOf = ({ reports }: TestProject): string =>
+  reports.filter((each) => !each.startsWith('Left out the workspace app')).join();
 
 describe('the load check', () => {
   const refused: [what: string, files: Files, error?: RegExp, command?: string][] = [
@@ -85,7 +88,7 @@ describe('the load check', () => {
     it(`accepts ${what}`, async (t) => {
       const project = projectWith(t, files);
       await project.build({ commands: { member: command.split(' ') } });
-      assert.match(project.reports.join(), report);
+      assert.match(findingsOf(project), report);
     });
   }
 
@@ -144,7 +147,7 @@ describe('the manifest', () => {
         project.write({ [`build/${name}.release`]: (await buildRelease(join(project.root, 'shop.js'))).release.bytes });
       }
       assert.deepEqual(readManifest((await project.build()).folder), { isKit, release });
-      assert.match(project.reports.join(), what.endsWith('ambiguous') ? /build\/a.release or build\/b.release/ : /^$/);
+      assert.match(findingsOf(project), what.endsWith('ambiguous') ? /build\/a.release or build\/b.release/ : /^$/);
     });
   }
 });

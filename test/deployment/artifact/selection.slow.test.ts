@@ -200,6 +200,24 @@ describe('what git ignores', () => {
 });
 
 describe('a workspace that is not declared', () => {
+  it('is left out, except for its hoisted packages that the program or a package imports', async (t) => {
+    const project = new TestProject(
+      t,
+      { workspaces: ['infra'] },
+      {
+        ...linked('infra', { dependencies: { cloud: '*', b: '*' }, optionalDependencies: { mac: '*' } }),
+        ...packageAt('node_modules/cloud', { dependencies: { a: '*' } }),
+        ...packageAt('node_modules/a', {}, "require('b');"),
+        ...packageAt('node_modules/b', {}, "console.log('b');"),
+        ...packageAt('node_modules/mac', { os: ['darwin'] }),
+        [SERVER]: "import 'a'; import('mac').catch(() => {});",
+      },
+    );
+    const { paths, start } = await project.build();
+    assert.equal(await start(), 'b');
+    assert.doesNotMatch(paths.join(), /infra|cloud|mac/);
+  });
+
   const cases: [what: string, isShipped: boolean, code: string, command?: string][] = [
     ['nothing refers to it', false, "import './infra/a.js'; import('./' + a); // import 'infra'"],
     ['another workspace imports it', true, "import 'lib';"],
