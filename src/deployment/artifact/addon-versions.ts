@@ -1,6 +1,5 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { failure } from '../program.ts';
 import type { ArtifactOptions } from './options.ts';
 import { pathFrom } from './package-json.ts';
 import type { Package } from './production-packages.ts';
@@ -20,36 +19,27 @@ const ABIS: ReadonlyMap<number, number> = new Map([
 ]);
 
 const LOAD_ADDON = `process.dlopen({ exports: {} }, process.argv[1]); process.exit();`;
-/** Succeeds if a package tries its addon while it loads, and survives the failure. */
-const LOAD_WITHOUT_ADDON = `
-let hasTried = false;
-process.exitCode = 1;
-process.dlopen = (_, file) => {
-  hasTried ||= file.startsWith(process.argv[1]);
-  throw Object.assign(new Error('wrong NODE_MODULE_VERSION'), { code: 'ERR_DLOPEN_FAILED' });
-};
-import(process.argv[2]).then(() => process.exit(hasTried ? 0 : 1));`;
 
-/** The major version of Node.js in the last stage of a Dockerfile, if that is based on an official image with a numbered tag. */
+/** The major version of Node.js in the last stage of a Dockerfile, if that is based on an official image with a numbered tag and uses the shipped addons. */
 export function nodeVersionsOfImage(dockerfile: string): number[] {
   const [, image = ''] = [...dockerfile.matchAll(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim)].at(-1) ?? [];
   const [, major] = /(?:^|\/)node:(\d+)/.exec(image) ?? [];
-  return major === undefined ? [] : [Number(major)];
+  const rebuildsAddons = /^[^#\n]*\b(rebuild|node-gyp)\b/m.test(dockerfile);
+  return major === undefined || rebuildsAddons ? [] : [Number(major)];
 }
 
 /**
  * Compares a package's addons for one processor with the servers' Node.js, which the load check does not run.
- * @throws AeronError DEPLOYMENT_FAILED
+ * @returns the problem, if a server can load none of them
  */
 export function checkAddonVersions(
-  { name, source, isOwn }: Package,
+  { name }: Package,
   addons: readonly string[],
-  isRequired: boolean,
   { root, nodeVersions = [], report }: ArtifactOptions,
-): void {
+): string | undefined {
   const abis = addons.map(abiOf);
   if (abis.includes(undefined)) {
-    return;
+    return undefined;
   }
   const majors = abis.map((abi) => [...ABIS].find(([, each]) => each === abi)?.[0]);
   const built = majors[0] === undefined ? `NODE_MODULE_VERSION ${abis[0]}` : `Node.js ${majors[0]}`;
@@ -59,13 +49,13 @@ export function checkAddonVersions(
   const version = unserved.find((each) => ABIS.has(each) || !majors.includes(undefined));
   if (version !== undefined) {
     const problem = `${finding}, but none for the servers' Node.js ${version}. Reinstall the packages and deploy with Node.js ${version}, or change the version on the servers or in the Dockerfile`;
-    if (isRequired && (isOwn || runNode(LOAD_WITHOUT_ADDON, [source, name], source).status !== 0)) {
-      throw failure(`${problem}. If it works without the addon, delete that file`);
-    }
     report(`WARNING: ${problem}`);
-  } else if (nodeVersions.length === 0 || unserved.length > 0) {
+    return problem;
+  }
+  if (nodeVersions.length === 0 || unserved.length > 0) {
     report(`WARNING: ${finding}. Check that the servers run that version`);
   }
+  return undefined;
 }
 
 /** Undefined for Node-API, which works with every version, and for an addon that cannot be examined on this machine. */
@@ -85,10 +75,9 @@ function abiOf(file: string): number | undefined {
   return abi === undefined ? undefined : Number(abi);
 }
 
-function runNode(code: string, words: readonly string[], cwd?: string): { status: number | null; stderr: string } {
+function runNode(code: string, words: readonly string[]): { status: number | null; stderr: string } {
   const env = { NODE_ENV: 'production', PATH: process.env['PATH'] };
   return spawnSync(process.execPath, ['--eval', code, ...words], {
-    cwd,
     env,
     encoding: 'utf8',
     timeout: TIMEOUT_MS,

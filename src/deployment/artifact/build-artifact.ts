@@ -2,7 +2,7 @@ import { constants, copyFileSync, mkdirSync, realpathSync, symlinkSync, writeFil
 import { dirname, join } from 'node:path';
 import { failure } from '../program.ts';
 import { type Entry, writeArchive } from './archive.ts';
-import { contentsOf } from './contents.ts';
+import { type Contents, contentsOf } from './contents.ts';
 import { describeMember } from './describe-member.ts';
 import { layOut } from './layout.ts';
 import { LoadCheck } from './load-check.ts';
@@ -37,11 +37,12 @@ async function build(options: ArtifactOptions): Promise<Artifact> {
   const { directory, signal } = options;
   const project = await findProductionPackages(options);
   const selection = await selectFiles(project, options);
-  const { shipped, staged, own } = contentsOf(project, selection, layOut(project), options);
+  const contents = contentsOf(project, selection, layOut(project), options);
+  const { shipped, staged } = contents;
   const folder = join(directory, 'staged');
   stage(staged, folder);
   const manifest = join(folder, MANIFEST);
-  writeFileSync(manifest, `${JSON.stringify(await checkProcesses(folder, own, options))}\n`);
+  writeFileSync(manifest, `${JSON.stringify(await checkProcesses(folder, contents, options))}\n`);
   shipped.set(MANIFEST, { file: manifest });
   // The copies that were checked are shipped, even if a compiler has changed build/ since.
   for (const [path, entry] of shipped) {
@@ -64,14 +65,14 @@ function stage(entries: ReadonlyMap<string, Entry>, folder: string): void {
   }
 }
 
-async function checkProcesses(folder: string, own: ReadonlySet<string>, options: ArtifactOptions): Promise<Manifest> {
-  const loadCheck = new LoadCheck(folder, own, options);
+async function checkProcesses(folder: string, contents: Contents, options: ArtifactOptions): Promise<Manifest> {
+  const loadCheck = new LoadCheck(folder, contents, options);
   let manifest: Manifest = { release: undefined, isKit: false };
   try {
     for (const [name, command] of Object.entries(options.commands)) {
       const usage = await loadCheck.check(name, command);
       if (name === 'member') {
-        manifest = describeMember(usage, folder, own, options.report);
+        manifest = describeMember(usage, folder, contents.own, options.report);
       }
     }
     return manifest;

@@ -17,6 +17,8 @@ export interface Contents {
   readonly staged: Map<string, Entry>;
   /** The paths of the user's own files. */
   readonly own: Set<string>;
+  /** The addons that a server's Node.js cannot load, each with the reason. */
+  readonly unloadable: Map<string, string>;
 }
 
 export function contentsOf(
@@ -26,7 +28,7 @@ export function contentsOf(
   options: ArtifactOptions,
 ): Contents {
   const { architectures } = options;
-  const contents: Contents = { shipped: new Map(), staged: new Map(), own: new Set() };
+  const contents: Contents = { shipped: new Map(), staged: new Map(), own: new Set(), unloadable: new Map() };
   const add = ({ json, isOwn }: Package, path: string, entry: Entry): void => {
     contents.staged.set(path, entry);
     if (architectures.some((each) => runsOnLinux(json, each))) {
@@ -42,9 +44,12 @@ export function contentsOf(
   const required = requiredBy(project);
   for (const [each, home] of [...homes].filter(([each]) => selection.has(each))) {
     const files = selection.get(each)!;
-    checkPlatform(each, files, required.has(each), options);
+    const problem = checkPlatform(each, files, required.has(each), options);
     for (const [path, entry] of files) {
       add(each, posix.join(home, path), entry);
+      if (problem !== undefined && path.endsWith('.node')) {
+        contents.unloadable.set(posix.join(home, path), problem);
+      }
     }
     for (const [name, file] of each === project ? [] : binsOf(each.json)) {
       const path = `node_modules/.bin/${posix.basename(name)}`;
@@ -59,13 +64,15 @@ export function contentsOf(
   return contents;
 }
 
+/** Returns the problem, if the package's addons are for another version of Node.js. */
 function checkPlatform(
   checked: Package,
   files: ReadonlyMap<string, Entry>,
   isRequired: boolean,
   options: ArtifactOptions,
-): void {
+): string | undefined {
   const { name, json } = checked;
+  let mismatch: string | undefined;
   const addons = [...files].flatMap(([path, entry]) => (path.endsWith('.node') && 'file' in entry ? entry.file : []));
   for (const architecture of options.architectures) {
     const platform = `linux-${architecture}`;
@@ -77,7 +84,7 @@ function checkPlatform(
         );
       }
     } else if (fitting.length > 0) {
-      checkAddonVersions(checked, fitting, isRequired, options);
+      mismatch ??= checkAddonVersions(checked, fitting, options);
     } else if (addons.length > 0) {
       const problem = `${name} has the addon ${pathFrom(options.root, addons[0]!)}, but none for the servers (${platform})`;
       if (isRequired) {
@@ -88,4 +95,5 @@ function checkPlatform(
       options.report(`WARNING: the optional package ${problem}`);
     }
   }
+  return mismatch;
 }

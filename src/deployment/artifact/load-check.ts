@@ -3,6 +3,7 @@ import { isBuiltin } from 'node:module';
 import { join, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { failure } from '../program.ts';
+import type { Contents } from './contents.ts';
 import { Loader, type LoadResult } from './loader.ts';
 import { type Reference, referencesOf } from './module-references.ts';
 import { type NodeCommand, parseCommand } from './node-command.ts';
@@ -35,15 +36,14 @@ interface Step extends Pick<Reference, 'kind' | 'specifier'> {
 /** Links the user's own modules in a staged artifact without running them, and loads the packages that they import. */
 export class LoadCheck {
   readonly #folder: string;
-  readonly #own: ReadonlySet<string>;
+  readonly #contents: Contents;
   readonly #options: ArtifactOptions;
   /** Processes with the same flags share one, so that each package is loaded once. */
   readonly #loaders = new Map<string, Loader>();
 
-  /** @param own the paths of the user's own files in the folder */
-  constructor(folder: string, own: ReadonlySet<string>, options: ArtifactOptions) {
+  constructor(folder: string, contents: Contents, options: ArtifactOptions) {
     this.#folder = folder;
-    this.#own = own;
+    this.#contents = contents;
     this.#options = options;
   }
 
@@ -70,7 +70,7 @@ export class LoadCheck {
         continue;
       }
       visited.add(key);
-      if (this.#own.has(pathFrom(this.#folder, file))) {
+      if (this.#contents.own.has(pathFrom(this.#folder, file))) {
         steps.push(...(await stepsFrom(file, step, usage)));
       } else if (onError === 'refuse' && !step.isProgram && kind !== 'url') {
         const loaded = await loader.request('load', specifier, from, kind === 'require');
@@ -91,7 +91,9 @@ export class LoadCheck {
   }
 
   #loaderFor({ flags }: NodeCommand): Loader {
-    const loader = this.#loaders.get(flags.join()) ?? new Loader(this.#folder, flags, this.#options.signal);
+    const loader =
+      this.#loaders.get(flags.join()) ??
+      new Loader(this.#folder, flags, this.#contents.unloadable, this.#options.signal);
     this.#loaders.set(flags.join(), loader);
     return loader;
   }

@@ -19,12 +19,21 @@ export async function resolve(specifier, context, next) {
 
 const PROGRAM = `
 import Module from 'node:module';
+import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 const moduleOf = (code) => 'data:text/javascript,' + encodeURIComponent(code);
 const home = process.cwd();
 Module.register(moduleOf(${JSON.stringify(HOOKS)}), { data: pathToFileURL(home) + '/' });
 const pathsOf = Module._nodeModulePaths;
 Module._nodeModulePaths = (from) => pathsOf(from).filter((path) => path.startsWith(home));
+// An addon fails here as it would on the servers, so a package can still fall back to JavaScript.
+const unloadable = JSON.parse(process.argv.pop());
+const checkAddon = (file) => {
+  const [, problem] = unloadable.find(([path]) => resolve(home, path) === file) ?? [];
+  if (problem) throw Object.assign(new Error(problem), { code: 'ERR_DLOPEN_FAILED' });
+};
+const { dlopen } = process;
+process.dlopen = (...values) => { checkAddon(values[1]); return dlopen(...values); };
 // Node.js links a whole graph before it evaluates the first module, and evaluates none after one that throws.
 const link = (url) =>
   import(moduleOf([moduleOf('throw "linked" // ' + url), url].map((each) => 'import ' + JSON.stringify(each)).join(';')))
@@ -37,7 +46,7 @@ process.on('message', async ({ action, specifier, from, isRequire }) => {
     const require = Module.createRequire(from);
     const url = isRequire ? pathToFileURL(require.resolve(specifier)).href : import.meta.resolve(specifier, from);
     const file = url.startsWith('file:') ? fileURLToPath(url) : undefined;
-    if (/\\.(json|node|release)$/.test(url)) require.resolve(file);
+    if (/\\.(json|node|release)$/.test(url)) checkAddon(require.resolve(file));
     else if (action === 'load') await (isRequire ? require(file) : import(url));
     else if (!isRequire) await link(url);
     send({ file });
@@ -56,12 +65,19 @@ export interface LoadResult {
 export class Loader {
   readonly #folder: string;
   readonly #flags: readonly string[];
+  readonly #unloadable: string;
   readonly #signal: AbortSignal | undefined;
   #child: ChildProcess | undefined;
 
-  constructor(folder: string, flags: readonly string[], signal: AbortSignal | undefined) {
+  constructor(
+    folder: string,
+    flags: readonly string[],
+    unloadable: ReadonlyMap<string, string>,
+    signal: AbortSignal | undefined,
+  ) {
     this.#folder = folder;
     this.#flags = flags;
+    this.#unloadable = JSON.stringify([...unloadable]);
     this.#signal = signal;
   }
 
@@ -90,7 +106,7 @@ export class Loader {
 
   #start(): ChildProcess {
     const flags = ['--experimental-import-meta-resolve', '--no-global-search-paths', '--input-type=module'];
-    this.#child = spawn(process.execPath, [...this.#flags, ...flags, '--eval', PROGRAM], {
+    this.#child = spawn(process.execPath, [...this.#flags, ...flags, '--eval', PROGRAM, this.#unloadable], {
       cwd: this.#folder,
       env: { NODE_ENV: 'production', PATH: process.env['PATH'] },
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],

@@ -14,13 +14,8 @@ const byCall = (abi: number): string => `void node_module_register(void *); stat
   static struct { int abi, flags; void *handle, *file, *init, *rest[4]; } module = { ${abi}, 0, 0, "a", init };
   __attribute__((constructor)) static void load(void) { node_module_register(&module); }`;
 
-async function projectWith(
-  test: TestContext,
-  sources: string[],
-  code = LAZY,
-  field = 'dependencies',
-): Promise<TestProject> {
-  const project = new TestProject(test, { [field]: { a: '*' } }, packageAt('node_modules/a', {}, code));
+async function projectWith(test: TestContext, sources: string[]): Promise<TestProject> {
+  const project = new TestProject(test, { dependencies: { a: '*' } }, packageAt('node_modules/a', {}, LAZY));
   for (const [index, source] of sources.entries()) {
     project.write({ 'a.c': source });
     await project.sh(`cc -shared -fPIC -o node_modules/a/${index}.node a.c`);
@@ -38,15 +33,15 @@ describe('a native addon', { skip: process.platform !== 'linux' && 'compiles add
     ['a symbol', bySymbol],
     ['a call', byCall],
   ] as const) {
-    it(`that registers by ${how} must fit every server, whether or not it loads here`, async (t) => {
+    it(`that registers by ${how} is compared with every server, whether or not it loads here`, async (t) => {
       const local = await projectWith(t, [sourceFor(ABI)]);
-      await assert.rejects(reportsFor(local, HERE, 21), {
-        code: 'DEPLOYMENT_FAILED',
-        message: new RegExp(`node_modules/a/0.node for Node.js ${HERE}, but none for the servers' Node.js 21`),
-      });
+      assert.match(
+        await reportsFor(local, HERE, 21),
+        new RegExp(`^WARNING.*a/0.node for Node.js ${HERE}, but none for the servers' Node.js 21`),
+      );
       assert.equal(await reportsFor(local, HERE), '');
       const foreign = await projectWith(t, [sourceFor(120)]);
-      await assert.rejects(reportsFor(foreign, HERE), /for Node.js 21, but none/);
+      assert.match(await reportsFor(foreign, HERE), /for Node.js 21, but none/);
       assert.equal(await reportsFor(foreign, 21), '');
     });
   }
@@ -56,18 +51,24 @@ describe('a native addon', { skip: process.platform !== 'linux' && 'compiles add
     assert.equal(await reportsFor(await projectWith(t, [bySymbol(127), bySymbol(137)]), 22, 24), '');
   });
 
-  it('causes a warning if the package can do without it, or is optional', async (t) => {
-    const sources = [bySymbol(ABI)];
-    await assert.rejects(reportsFor(await projectWith(t, sources, "require('./0.node');"), 21), /but none/);
-    assert.match(
-      await reportsFor(await projectWith(t, sources, "try { require('./0.node'); } catch {}"), 21),
-      /^WARNING.* but none/,
-    );
-    assert.match(
-      await reportsFor(await projectWith(t, sources, LAZY, 'optionalDependencies'), 21),
-      /^WARNING.* but none/,
-    );
-  });
+  const EAGER = "require('./0.node');";
+  const cases: [what: string, isRefused: boolean, program: string, code: string][] = [
+    ['a package loads it at the start', true, "require('a');", EAGER],
+    ['the program loads it at the start', true, "require('a/0.node');", ''],
+    ['its package is not imported', false, '', EAGER],
+    ['it is loaded on demand', false, "require('a');", LAZY],
+    ['its package catches the error', false, "require('a');", `try { ${EAGER} } catch {}`],
+    ['the program catches the error', false, "try { require('a'); } catch {}", EAGER],
+  ];
+  for (const [what, isRefused, program, code] of cases) {
+    it(`for another version ${isRefused ? 'is refused' : 'causes a warning'} if ${what}`, async (t) => {
+      const project = await projectWith(t, [byCall(ABI)]);
+      project.write({ 'build/a.cjs': program, 'node_modules/a/index.js': code });
+      const built = project.build({ nodeVersions: [21], commands: { member: ['node', 'build/a.cjs'] } });
+      await (isRefused ? assert.rejects(built, /would not start.* but none for the servers' Node.js 21/) : built);
+      assert.match(project.reports.join(), /^WARNING.* but none/);
+    });
+  }
 
   it('causes a warning if the versions cannot be compared', async (t) => {
     const project = await projectWith(t, [bySymbol(999)]);
@@ -82,7 +83,8 @@ it("reads an image's version of Node.js from its last stage", () => {
     'FROM node:20 AS a\nfrom --platform=a b/node:22.1',
     'FROM node:20\nFROM debian:12',
     'FROM node:lts',
+    'FROM node:24\nRUN npm rebuild',
     '',
   ];
-  assert.deepEqual(files.map(nodeVersionsOfImage), [[24], [22], [], [], []]);
+  assert.deepEqual(files.map(nodeVersionsOfImage), [[24], [22], [], [], [], []]);
 });

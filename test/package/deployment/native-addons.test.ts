@@ -10,8 +10,13 @@ for (const [format, version] of [
     const { project } = target.surroundings.world;
     project.write('a.c', 'void node_register_module_v120(void) {}');
     await outputOf(project.start('cc -shared -fPIC -o build/a.node a.c'));
+    project.write('build/addon.cjs', "require('./a.node');");
+    target.surroundings.source.edit({ prologue: "import './addon.cjs';" });
     const output = await target.run('up', 1);
-    assert.match(output, new RegExp(`build/a.node for Node.js 21, but none for the servers' Node.js ${version}`));
+    assert.match(
+      output,
+      new RegExp(`would not start.*build/a.node for Node.js 21, but none for the servers' Node.js ${version}`),
+    );
     assert.doesNotMatch(output, /Installing/);
   });
 }
