@@ -1,6 +1,6 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, sep } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import { failure } from '../program.ts';
 import { LockFile } from './lock-file.ts';
 import type { ArtifactOptions } from './options.ts';
@@ -20,6 +20,8 @@ export interface Package {
   readonly json: PackageJson;
   /** A working directory of the user's: the project, a workspace or a linked package. */
   readonly isOwn: boolean;
+  /** The user's folder, if this is a package manager's copy of it. */
+  origin?: string | undefined;
   /** By the names under which it imports them. */
   readonly dependencies: Map<string, Package>;
 }
@@ -68,11 +70,20 @@ export async function findProductionPackages(options: ArtifactOptions): Promise<
       if (dependency !== undefined) {
         lock.checkInstalled(name, each.folder, dependency.json);
         each.dependencies.set(name, dependency);
+        dependency.origin ??= dependency.isOwn || name === AERON ? undefined : originOf(name, each);
       }
     }
   }
   connectOptionalPeers(packages);
   return project;
+}
+
+/** The folder of a `file:` dependency of one of the user's packages. */
+function originOf(name: string, { json, isOwn, folder, origin }: Package): string | undefined {
+  const range = json.optionalDependencies?.[name] ?? json.dependencies?.[name] ?? '';
+  const path = resolve(origin ?? folder, range.replace(/^file:/, ''));
+  const isFolder = /^(file:|[./])/.test(range) && existsSync(join(path, 'package.json'));
+  return (isOwn || origin) && isFolder ? realpathSync(path) : undefined;
 }
 
 /** The packages that are not only reached through optional dependencies. */

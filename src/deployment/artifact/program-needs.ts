@@ -58,7 +58,7 @@ export class ProgramNeeds {
     const files = filesOf(added, this.#options);
     this.packages.set(added, files);
     this.#undeclared.delete(added);
-    if (added.isOwn) {
+    if (added.isOwn || added.origin) {
       const entryPoints = isProject ? [] : entryPointsOf(added.json);
       const isExported = matcherOf(entryPoints.filter((each) => each.indexOf('*') > 0));
       for (const [path, entry] of files) {

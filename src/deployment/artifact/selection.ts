@@ -28,24 +28,26 @@ export async function selectFiles(project: Package, options: ArtifactOptions): P
   return new Map(
     [...needs.packages].map(([each, files]) => [
       each,
-      each.isOwn ? selectOwn(each, files, needs.files, options) : files,
+      each.isOwn || each.origin ? selectOwn(each, files, needs.files, options) : files,
     ]),
   );
 }
 
 function selectOwn(
-  { source, json }: Package,
+  { source, origin = source, json }: Package,
   files: ReadonlyMap<string, Entry>,
   named: ReadonlySet<string>,
   { root, target, report }: ArtifactOptions,
 ): Map<string, Entry> {
-  const rules = new IgnoreRules(source);
+  const rules = new IgnoreRules(origin);
   const realOf = (path: string): string => {
     const entry = files.get(path);
     return entry && 'file' in entry ? entry.file : realpathSync(join(source, path));
   };
   const reasonsFor = (path: string, child = ''): string[] =>
-    [...new Set([join(source, path), realOf(path)])].flatMap((each) => rules.reasonsFor(join(each, child)));
+    [...new Set([join(origin, path), ...(origin === source ? [realOf(path)] : [])])].flatMap((each) =>
+      rules.reasonsFor(join(each, child)),
+    );
   const generated = ['up', 'Dockerfile', 'lib/probe.sh'].map((name) => `deploy/${target}/${name}`);
   const entryPoints = entryPointsOf(json).filter((each) => !each.startsWith('*'));
   const exported = entryPoints.filter((each) => /\/\*$/.test(each));
@@ -76,9 +78,9 @@ function selectOwn(
   // An ignored folder that only an import names may not be built output after all.
   const isOutput = matcherOf(['build', 'dist', ...generated, ...entryPoints.flatMap((each) => [each, `${each}.js`])]);
   const kept = ignoredBeside(modules.filter(isOutput)).filter((path) => !leftOut.has(path) && !isListed(path));
-  const home = pathFrom(root, source);
+  const home = pathFrom(root, origin);
   const rest = json.files || source === root ? '' : ', with everything else that the package needs';
-  const list = `"files" of ${posix.join(home, 'package.json')}${rest}`;
+  const list = `"files" of ${posix.join(home, 'package.json')}${rest}${origin === source ? '' : ', and reinstall it'}`;
   if (kept.length > 0) {
     report(
       `WARNING: the program includes ${summarize(new Set(kept), paths, home)}, which git ignores. Pass secrets as variables of the process, and list other files in ${list}`,

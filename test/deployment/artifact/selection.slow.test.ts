@@ -58,6 +58,24 @@ describe('what git ignores', () => {
     });
   }
 
+  it("is left out of a package manager's copies of folders", async (t) => {
+    const folders = (parent: string): Files => ({
+      ...packageAt(`${parent}/a`, { dependencies: { b: 'file:../b' } }, "require('b');"),
+      ...packageAt(`${parent}/b`, { main: 'out/b.js' }),
+      ...filled(['a/ssh.pem', 'a/data/page', 'b/out/b.js', 'b/out/ssh.pem'].map((path) => `${parent}/${path}`)),
+    });
+    const project = new TestProject(
+      t,
+      { dependencies: { a: 'file:../a' } },
+      { '../.gitignore': 'node_modules\nout\n*.pem', ...folders('..'), ...folders('node_modules') },
+    );
+    assert.deepEqual(
+      (await shipped(project)).filter((path) => /pem|page|out/.test(path)),
+      ['a/data/page', 'b/out/b.js'],
+    );
+    assert.match(project.reports.join(), /Left out \.\.\/a\/ssh.pem.*Left out \.\.\/b\/out\/ssh.pem/);
+  });
+
   const outputs: [what: string, ignored: string, paths: string[], json: object, code?: string][] = [
     [
       'conditional exports',

@@ -23,13 +23,16 @@ for (const [name, download, range, json] of MANAGERS) {
       type: 'module',
       private: true,
       workspaces: ['packages/*'],
-      dependencies: { pricing: range },
+      dependencies: { pricing: range, tax: 'file:../tax' },
       aeron: { processes: { member: { command: 'node build/server.js' } } },
       ...json,
     };
     const project = new TestProject(t, manifest, {
       ...packageAt('packages/pricing', { main: 'out/index.js' }),
       ...packageAt('packages/infra'),
+      ...packageAt('../tax'),
+      '../tax/ssh.pem': '',
+      '../.gitignore': '*.pem',
       'packages/pricing/ssh.pem': '',
       'packages/infra/ssh.pem': '',
       '.gitignore': 'build\nout\n*.pem',
@@ -37,7 +40,7 @@ for (const [name, download, range, json] of MANAGERS) {
       '.yarnrc': 'disable-self-update-check true',
       'pnpm-workspace.yaml': 'packages: [packages/*]\nupdateNotifier: false\noffline: true',
       'build.sh': `cd packages/pricing; mkdir out; echo "console.log('$npm_config_user_agent')" > out/index.js`,
-      'build/server.js': "import 'pricing';",
+      'build/server.js': "import 'pricing'; import 'tax';",
       '../bin/kubectl': '#!/bin/sh\n[ $1 != config ] || echo test',
       // `up` ends once it has handed over the files of the image.
       '../bin/docker': '#!/bin/sh\nmkdir $HOME/image; tar -xzf - -C $HOME/image; exit 1',
