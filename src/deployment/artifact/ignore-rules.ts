@@ -5,7 +5,22 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { ancestorsOf } from './package-json.ts';
 
 const WILDCARDS: Readonly<Record<string, string>> = { '**/': '(.*/)?', '/**': '/.+', '*': '[^/]*', '?': '[^/]' };
-const TOKEN = /(?<=^|\/)\*\*\/|\/\*\*$|\\.|\[[!^]?[\w.+#~-]+\]|[^\w/]/g;
+const TOKEN =
+  /(?<=^|\/)\*\*\/|\/\*\*$|\\.|\[(?:[!^]|(?![!^]))(?:\]|(?!\]))(?:\[:\w+:\]|\\.|(?!\[:\w+:\])[^\]\\])*\]|[^\w/]/g;
+const CLASSES: Readonly<Record<string, string>> = {
+  alnum: 'a-zA-Z0-9',
+  alpha: 'a-zA-Z',
+  blank: ' \t',
+  cntrl: '\x7f\0-\x1f',
+  digit: '0-9',
+  graph: '!-~',
+  lower: 'a-z',
+  print: ' -~',
+  punct: '!-/:-@[-`{-~',
+  space: ' \t\n\r',
+  upper: 'A-Z',
+  xdigit: '0-9a-fA-F',
+};
 
 interface Rule {
   readonly folder: string;
@@ -62,7 +77,7 @@ export class IgnoreRules {
   #matches(path: string, ending: '' | '/'): Rule[] {
     const withSlashes = path.replaceAll(sep, '/') + ending;
     const rules = this.#rulesIn(dirname(path)).filter(({ folder, expression }) =>
-      expression.test(withSlashes.slice(folder.length)),
+      expression.test(bytesOf(withSlashes.slice(folder.length))),
     );
     return rules.slice(rules.findLastIndex(({ line }) => line.startsWith('!')) + 1);
   }
@@ -70,10 +85,10 @@ export class IgnoreRules {
   #rulesIn(folder: string): readonly Rule[] {
     if (!this.#rules.has(folder)) {
       const read = (file: string): Rule[] =>
-        (existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [])
-          .map((line) => line.replace(/^\uFEFF|(?<!\\)\s+$/g, ''))
+        (existsSync(file) ? readFileSync(file, 'utf8').split(/\r?\n|\r$/) : [])
+          .map((line) => line.replace(/^\uFEFF|(\\.)| +$/g, '$1'))
           .filter((line) => /^[^#]/.test(line))
-          .flatMap((line) => parseRule(line, join(folder, sep), this.#ignoresCase) ?? []);
+          .map((line) => parseRule(line, join(folder, sep), this.#ignoresCase));
       const isTop = dirname(folder) === folder || existsSync(join(folder, '.git'));
       const inherited = isTop ? this.#excludeFiles.flatMap(read) : this.#rulesIn(dirname(folder));
       this.#rules.set(folder, [...inherited, ...read(join(folder, '.gitignore'))]);
@@ -83,16 +98,33 @@ export class IgnoreRules {
 }
 
 /** See gitignore(5). An invalid pattern matches nothing. */
-function parseRule(line: string, folder: string, ignoresCase: boolean): Rule | undefined {
-  const pattern = line.replace(/^!|\/$/g, '');
-  const literal = (token: string): string => token.at(-1)!.replace(/\W/, '\\$&');
+function parseRule(line: string, folder: string, ignoresCase: boolean): Rule {
+  const pattern = bytesOf(line)
+    .replace(/^!|\/$/g, '')
+    .replace(/(?<!\\)\*{3,}/g, '**');
   const source = (
     pattern.includes('/') ? pattern.replace(/^\/\*\*$/, '**/*').replace(/^\//, '') : `**/${pattern}`
-  ).replace(TOKEN, (token) => WILDCARDS[token] ?? (/^\[./.test(token) ? token.replace('[!', '[^') : literal(token)));
-  try {
-    const expression = new RegExp(`^${source}(?<!/)${line.endsWith('/') ? '/' : '/?'}$`, ignoresCase ? 'is' : 's');
-    return { folder, line, expression, isBlanket: /(^|\/)\*+(\.[cm]?js)?$/.test(pattern) };
-  } catch {
-    return undefined;
+  ).replace(TOKEN, (token) => WILDCARDS[token] ?? translate(token));
+  const expression = new RegExp(`^${source}(?<!/)${line.endsWith('/') ? '/' : '/?'}$`, ignoresCase ? 'is' : 's');
+  return { folder, line, expression, isBlanket: /(^|\/)\*+(\.[cm]?js)?$/.test(pattern) };
+}
+
+/** The regular expression for one character, or for a set in brackets. */
+function translate(token: string): string {
+  const literal = (text: string): string => text.at(-1)!.replace(/\W/, '\\$&');
+  const [, negation, set] = /^\[([!^])?(.+)\]$/.exec(token) ?? [];
+  if (set === undefined) {
+    return token === '[' || token === '\\' ? '[]' : literal(token);
   }
+  const members = set.replace(
+    /\[:(\w+):\]|\\?(.)(?:-\\?(.))?/g,
+    (_, name: string | undefined, from: string, to: string = from) =>
+      name ? (CLASSES[name] ?? '') : `${literal(from)}-${literal(to < from ? from : to)}`,
+  );
+  return `(?!/)[${negation ? '^' : ''}${members}]`;
+}
+
+/** For git, a wildcard matches bytes, not characters. */
+function bytesOf(text: string): string {
+  return /^[ -~]*$/.test(text) ? text : Buffer.from(text).toString('latin1');
 }

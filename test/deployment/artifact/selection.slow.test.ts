@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { IgnoreRules } from '../../../src/deployment/artifact/ignore-rules.ts';
 import type { ArtifactOptions } from '../../../src/deployment/artifact/options.ts';
+import { Draw } from '../../../src/simulation/internal.ts';
 import { type Files, packageAt, TestProject } from './test-project.ts';
 
 const SERVER = 'build/server.js';
@@ -175,6 +176,44 @@ describe('what git ignores', () => {
     project.write(packageAt('lib', { files: ['ca.pem', 'maps', 'page'] }));
     const paths = await shipped(project);
     assert.deepEqual([wanted.filter((path) => !paths.includes(path)), project.reports], [[], []]);
+  });
+
+  it('is the same as for git check-ignore with random patterns', async (t) => {
+    const draw = Draw.seeded(Number(process.env['PROPERTY_SEED'] ?? 1), 'gitignore');
+    const some = (most: number, make: () => string): string[] => Array.from({ length: draw.between(1, most) }, make);
+    const letters = [...'aaaaabbb1A-_ !#[]\té'];
+    const tokens = [
+      ...letters,
+      ...'////******??\\',
+      ...String.raw`**/ /** [a-b] [!a] [^1] [b-a] []a] [a!] [_-] [\]] [[:digit:]] [![:upper:]]`.split(' '),
+    ];
+    // git can let `a**` cross folders, contrary to gitignore(5).
+    const line = (): string =>
+      draw.pick(['', '', '', '!']) +
+      some(4, () => draw.pick(tokens))
+        .join('')
+        .replace(/(?<=[^/*]\*)\*+/g, '');
+    const name = (): string => some(2, () => draw.pick(letters)).join('');
+    const texts = Array.from({ length: 150 }, () => some(4, line).join(draw.pick(['\n', '\r\n'])));
+    const paths = texts.flatMap((_, index) => some(20, () => [index, ...some(3, name)].join('/')));
+    const project = new TestProject(
+      t,
+      {},
+      { ...Object.fromEntries(texts.map((text, index) => [`${index}/.gitignore`, text])), paths: paths.join('\0') },
+    );
+    const ignored = new Set(
+      (
+        await project.sh(
+          'git init -q; git config core.ignoreCase false; git config core.excludesFile none; git check-ignore -z --stdin < paths',
+        )
+      ).split('\0'),
+    );
+    const rules = new IgnoreRules(project.root);
+    const wrong = paths.filter((path) => rules.reasonsFor(join(project.root, path)).length > 0 !== ignored.has(path));
+    assert.deepEqual(
+      wrong.map((path) => JSON.stringify([path, ignored.has(path), texts[Number.parseInt(path, 10)]])),
+      [],
+    );
   });
 
   it('is the same as for git itself', async (t) => {
