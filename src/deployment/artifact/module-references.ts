@@ -20,6 +20,8 @@ export interface ModuleReferences {
   readonly references: Reference[];
   /** Its string literals, and the fixed parts of its templates. */
   readonly strings: Set<string>;
+  /** The paths that it spells from its own folder, up to their first computed part. */
+  readonly paths: Set<string>;
   /** Whether it computes the name of a package, or cannot be parsed. */
   mayImportAnyPackage: boolean;
 }
@@ -27,7 +29,12 @@ export interface ModuleReferences {
 /** Finds what a module names with literals. Finds nothing in code that it cannot parse, which is for Node.js to judge. */
 export async function referencesOf(code: string): Promise<ModuleReferences> {
   const program = await parseModule(code);
-  const found: ModuleReferences = { references: [], strings: new Set(), mayImportAnyPackage: program === undefined };
+  const found: ModuleReferences = {
+    references: [],
+    strings: new Set(),
+    paths: new Set(),
+    mayImportAnyPackage: program === undefined,
+  };
   if (program === undefined) {
     return found;
   }
@@ -56,6 +63,10 @@ export async function referencesOf(code: string): Promise<ModuleReferences> {
     const text = node.type === 'TemplateElement' ? node.value.raw : textOf(node);
     if (text) {
       found.strings.add(text);
+    }
+    const path = text ?? pathFromDirname(node) ?? '';
+    if (/^\.\.?\//.test(path)) {
+      found.paths.add(path);
     }
   });
   return found;
@@ -86,6 +97,18 @@ function textOf(node: AnyNode | null | undefined): string | undefined {
     return node.quasis[0]!.value.raw;
   }
   return node?.type === 'Literal' && typeof node.value === 'string' ? node.value : undefined;
+}
+
+/** The relative path in `join(__dirname, 'a', 'b')`, `__dirname + '/a'` or such a template. */
+function pathFromDirname(node: AnyNode): string | undefined {
+  const isDirname = (each: AnyNode | undefined): boolean => each !== undefined && /^(__)?dirname$/.test(labelOf(each));
+  if (node.type === 'TemplateLiteral' && isDirname(node.expressions[0])) {
+    return `.${node.quasis[1]!.value.raw}`;
+  }
+  const [first, ...rest] =
+    node.type === 'BinaryExpression' ? [node.left, node.right] : node.type === 'CallExpression' ? node.arguments : [];
+  const parts = ['.', ...rest.map(textOf), undefined];
+  return isDirname(first) ? parts.slice(0, parts.indexOf(undefined)).join('/') : undefined;
 }
 
 function isModuleUrl(node: AnyNode | undefined): boolean {

@@ -20,6 +20,8 @@ export class ProgramNeeds {
   readonly packages = new Map<Package, Map<string, Entry>>();
   /** The real paths of the files that are named. */
   readonly files = new Set<string>();
+  /** The absolute paths that code spells from its own folder, which may be those of folders. */
+  readonly paths = new Set<string>();
   readonly #project: Package;
   readonly #options: ArtifactOptions;
   /** The package of each of the user's modules. */
@@ -109,12 +111,16 @@ export class ProgramNeeds {
     if (owner === undefined) {
       return;
     }
-    const { references, strings, mayImportAnyPackage } = await referencesOf(readFileSync(file, 'utf8'));
+    const { references, strings, paths, mayImportAnyPackage } = await referencesOf(readFileSync(file, 'utf8'));
     for (const each of mayImportAnyPackage && MODULE.test(file) ? this.#undeclared.keys() : []) {
       this.#addPackage(each);
     }
     for (const { specifier } of references) {
       this.#addName(specifier, [dirname(file)], specifier.includes('/') ? ENDINGS : []);
+    }
+    for (const path of paths) {
+      this.paths.add(resolve(dirname(file), path));
+      this.#addFile(resolve(dirname(file), path), ['']);
     }
     for (const text of strings) {
       // A plain word is rarely the name of a file.

@@ -28,7 +28,7 @@ export async function selectFiles(project: Package, options: ArtifactOptions): P
   return new Map(
     [...needs.packages].map(([each, files]) => [
       each,
-      each.isOwn || each.origin ? selectOwn(each, files, needs.files, options) : files,
+      each.isOwn || each.origin ? selectOwn(each, files, needs, options) : files,
     ]),
   );
 }
@@ -36,7 +36,7 @@ export async function selectFiles(project: Package, options: ArtifactOptions): P
 function selectOwn(
   { source, origin = source, json }: Package,
   files: ReadonlyMap<string, Entry>,
-  named: ReadonlySet<string>,
+  needs: ProgramNeeds,
   { root, target, report }: ArtifactOptions,
 ): Map<string, Entry> {
   const rules = new IgnoreRules(origin);
@@ -61,23 +61,26 @@ function selectOwn(
   // `dist/**` names a folder, and `**` names nothing.
   const names = patterns.map((each) => each.replace(/(^|\/)[*/]*$/, '')).filter((each) => !/^!?\.?$/.test(each));
   const isListed = matcherOf(names, { isExact: true });
-  const isNamed = (path: string): boolean => isListed(path) || named.has(realOf(path));
+  const isNamed = (path: string): boolean => isListed(path) || needs.files.has(realOf(path));
 
   // What is ignored for the same reasons as a named module or folder is built output too. So `dist/` gives way, but `*.pem` does not.
   const paths = [...files.keys()];
   const folders = [...new Set(paths.flatMap((path) => ancestorsOf(posix.dirname(path))))];
-  const ofFolders = folders.filter(isListed).flatMap((folder) => reasonsFor(folder, 'index.js'));
-  const ignoredBeside = (modules: readonly string[]): string[] => {
+  const ignoredBeside = (modules: readonly string[], isBuilt: (folder: string) => boolean): string[] => {
+    const ofFolders = folders.filter(isBuilt).flatMap((folder) => reasonsFor(folder, 'index.js'));
     const built = new Set([...ofFolders, ...modules.flatMap((path) => reasonsFor(path))]);
     // What a link within the package leads to is judged by its own path.
     return paths.filter((path) => 'file' in files.get(path)! && reasonsFor(path).some((reason) => !built.has(reason)));
   };
   const modules = paths.filter((path) => (MODULE.test(path) || generated.includes(path)) && isNamed(path));
-  const leftOut = new Set(ignoredBeside(modules).filter((path) => !isNamed(path)));
+  const isNamedFolder = (path: string): boolean => isListed(path) || needs.paths.has(join(source, path));
+  const leftOut = new Set(ignoredBeside(modules, isNamedFolder).filter((path) => !isNamed(path)));
 
-  // An ignored folder that only an import names may not be built output after all.
+  // An ignored folder that only code names may not be built output after all.
   const isOutput = matcherOf(['build', 'dist', ...generated, ...entryPoints.flatMap((each) => [each, `${each}.js`])]);
-  const kept = ignoredBeside(modules.filter(isOutput)).filter((path) => !leftOut.has(path) && !isListed(path));
+  const kept = ignoredBeside(modules.filter(isOutput), isListed).filter(
+    (path) => !leftOut.has(path) && !isListed(path),
+  );
   const home = pathFrom(root, origin);
   const rest = json.files || source === root ? '' : ', with everything else that the package needs';
   const list = `"files" of ${posix.join(home, 'package.json')}${rest}${origin === source ? '' : ', and reinstall it'}`;

@@ -90,6 +90,14 @@ describe('what git ignores', () => {
     ['an import', 'generated/', ['src/generated/index.js', 'src/generated/engine'], {}, "require('./src/generated');"],
     ['a deep import', 'out', ['out/a.js'], {}, "import('lib/out/a.js');"],
     ['a path', '*.wasm', ['a.wasm'], {}, "read(join(__dirname, 'a.wasm'));"],
+    [
+      'paths from __dirname',
+      '*.wasm\nout',
+      ['a.wasm', 'src/b.wasm', 'out/1.sql'],
+      {},
+      `read(__dirname + '/a.wasm', join(import.meta.dirname, 'src', 'b.wasm'), \`\${__dirname}/out\`, url + '/src/keys', './src');`,
+    ],
+    ['a computed import', 'out', ['out/de.json'], {}, "require('./out/' + language);"],
     ['main, beside its source', '*.js', ['src/a.js', 'src/locales/de.js'], { main: 'src/a.js' }],
     ['main, despite an allowlist', '/*\n!package.json', ['out/a.js', 'out/b'], { main: 'out/a.js' }],
   ];
