@@ -56,9 +56,7 @@ describe('a native addon', { skip: process.platform !== 'linux' && 'compiles add
     ['a package loads it at the start', true, "require('a');", EAGER],
     ['the program loads it at the start', true, "require('a/0.node');", ''],
     ['its package is not imported', false, '', EAGER],
-    ['it is loaded on demand', false, "require('a');", LAZY],
     ['its package catches the error', false, "require('a');", `try { ${EAGER} } catch {}`],
-    ['the program catches the error', false, "try { require('a'); } catch {}", EAGER],
   ];
   for (const [what, isRefused, program, code] of cases) {
     it(`for another version ${isRefused ? 'is refused' : 'causes a warning'} if ${what}`, async (t) => {

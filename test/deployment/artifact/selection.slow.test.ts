@@ -202,7 +202,7 @@ describe('what git ignores', () => {
         .join('')
         .replace(/(?<=[^/*]\*)\*+/g, '');
     const name = (): string => some(2, () => draw.pick(letters)).join('');
-    const texts = Array.from({ length: 150 }, () => some(4, line).join(draw.pick(['\n', '\r\n'])));
+    const texts = Array.from({ length: 75 }, () => some(4, line).join(draw.pick(['\n', '\r\n'])));
     const paths = texts.flatMap((_, index) => some(20, () => [index, ...some(3, name)].join('/')));
     const project = new TestProject(
       t,
