@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createWriteStream, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createWriteStream, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
@@ -20,6 +20,7 @@ export class TutorialNodes {
   readonly #logsClosed: Promise<unknown>[] = [];
 
   constructor() {
+    mkdirSync(tmpdir(), { recursive: true });
     this.directory = mkdtempSync(join(tmpdir(), `aeron-tutorial-${process.pid}-`));
     const memory = dirname(CommonContext.chooseAeronDirectory(nativePlatform(), 'tutorial'));
     this.#aeronParent = mkdtempSync(join(memory, `aeron-tutorial-${process.pid}-`));

@@ -1,4 +1,4 @@
-import { MIB, unlessRefused, withReadOnlyMappings } from '../agrona/internal.ts';
+import { absolutePath, MIB, parentOf, unlessRefused, withReadOnlyMappings } from '../agrona/internal.ts';
 import type { Environment, FileSystem, Platform } from '../platform/mod.ts';
 import { CncFile } from './cnc-file.ts';
 
@@ -8,8 +8,10 @@ const MIN_LENGTH = 128 * MIB;
 /** The directory for a new driver. */
 interface Placement {
   readonly directory: string;
-  /** Why it is not in shared memory, on a system where it should be. */
+  /** Why shared memory does not suit it, on a system where it should. */
   readonly reason?: string;
+  /** Whether it stays there all the same, because the temporary directory is no better. */
+  readonly isStuck?: boolean;
 }
 
 const warned = new WeakSet<FileSystem>();
@@ -37,13 +39,16 @@ export function possibleAeronDirectories(environment: Environment, name?: string
  */
 export function chooseAeronDirectory(platform: Platform, name?: string): string {
   const { environment, files } = platform;
-  const { directory, reason } = placeDriver(platform, name);
+  const { directory, reason, isStuck } = placeDriver(platform, name);
   if (reason !== undefined && !warned.has(files)) {
     warned.add(files);
     if (!isFallbackInUse(platform)) {
+      const temporary = environment.temporaryDirectory;
+      const outcome = isStuck
+        ? `and ${temporary} is read-only or has no more room. Set TMPDIR to a writable directory with free space`
+        : `so media drivers keep their files in ${temporary}, which can be slower`;
       environment.warn(
-        `${reason}, so media drivers keep their files in ${environment.temporaryDirectory}, which can be slower. ` +
-          'In production, provide a writable /dev/shm of 1 GB, such as with docker run --shm-size=1g.',
+        `${reason}, ${outcome}. In production, provide a writable /dev/shm of 1 GB, such as with docker run --shm-size=1g.`,
       );
     }
   }
@@ -59,21 +64,25 @@ export function placeDriver(platform: Platform, name?: string): Placement {
   if (memory === undefined) {
     return { directory: fallback, ...(platform.name.startsWith('linux') && { reason: '/dev/shm is missing' }) };
   }
-  if (!isWritable(temporary)) {
-    return { directory: usual };
-  }
-  if (!isWritable(memory)) {
-    return { directory: fallback, reason: `${memory} is read-only` };
-  }
   const free = files.usableSpace(memory);
   // A driver that restarts after a crash gets back the space of its old files.
-  const room = files.exists(usual) ? files.totalSpace(memory) : free;
-  return name === undefined || room >= MIN_LENGTH || files.usableSpace(temporary) <= room
-    ? { directory: usual }
-    : {
-        directory: fallback,
-        reason: `${memory} has ${Math.floor(free / MIB)} MiB free, less than ${MIN_LENGTH / MIB} MiB`,
-      };
+  const room = !isWritable(memory) ? -1 : files.exists(usual) ? files.totalSpace(memory) : free;
+  if (room >= (name === undefined ? 0 : MIN_LENGTH)) {
+    return { directory: usual };
+  }
+  const reason =
+    room < 0
+      ? `${memory} is read-only`
+      : `${memory} has ${Math.floor(free / MIB)} MiB free, less than ${MIN_LENGTH / MIB} MiB`;
+  // The driver creates the temporary directory if necessary.
+  const existing = nearestExisting(files, absolutePath(platform, temporary));
+  const isBetter = isWritable(existing) && files.usableSpace(existing) > room;
+  return { directory: isBetter ? fallback : usual, reason, isStuck: !isBetter };
+}
+
+function nearestExisting(files: FileSystem, path: string): string {
+  const parent = parentOf(path);
+  return files.exists(path) || parent === path ? path : nearestExisting(files, parent);
 }
 
 /** The directory for a client or tool that was given none: where the default driver is, or else where it would start. */

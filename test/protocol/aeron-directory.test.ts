@@ -8,15 +8,19 @@ import { CommonContext } from '../../src/protocol/mod.ts';
 
 const MIB = 1024 * 1024;
 
-function machine(memoryMib: number, { diskMib = 4096, readOnly = '', hasMemory = true, name = 'linux-x64' } = {}) {
+function machine(
+  memoryMib: number,
+  { diskMib = 4096, readOnly = '', hasMemory = true, name = 'linux-x64', TMPDIR = '/tmp' } = {},
+) {
   const disks = { '/dev/shm': { capacityLength: memoryMib * MIB }, '/': { capacityLength: diskMib * MIB } };
   const host = new SimulatedWorld({ seed: 1 }).host('a', { disks });
   const warnings: string[] = [];
   const newProcess = () => {
     const { platform } = host.process('program');
-    platform.files.isWritable = (path) => path !== readOnly;
+    platform.files.isWritable = (path) => path !== readOnly && platform.files.exists(path);
     const environment = {
       ...platform.environment,
+      temporaryDirectory: TMPDIR,
       userName: 'ada',
       sharedMemoryDirectory: hasMemory ? '/dev/shm' : undefined,
       warn: (text: string) => void warnings.push(text),
@@ -39,8 +43,8 @@ describe('The directory of a new driver', () => {
     ['a read-only /dev/shm', 1024, { readOnly: '/dev/shm' }, '/tmp', '/tmp', '/dev/shm is read-only'],
     ['no /dev/shm on Linux', 1024, { hasMemory: false }, '/tmp', '/tmp', '/dev/shm is missing'],
     ['no /dev/shm on macOS', 1024, { hasMemory: false, name: 'darwin-arm64' }, '/tmp', '/tmp'],
-    ['little room, and a read-only /tmp', 64, { readOnly: '/tmp' }, '/dev/shm', '/dev/shm'],
-    ['little room, and less in /tmp', 64, { diskMib: 32 }, '/dev/shm', '/dev/shm'],
+    ['little room, and a read-only /tmp', 64, { readOnly: '/tmp' }, '/dev/shm', '/dev/shm', '/dev/shm has 64 MiB free'],
+    ['little room, and less in /tmp', 64, { diskMib: 32 }, '/dev/shm', '/dev/shm', '/dev/shm has 64 MiB free'],
   ] as const) {
     it(`with ${what} is in ${own}, and the default one in ${shared}`, () => {
       const { choose, warnings } = machine(memoryMib, options);
@@ -60,6 +64,14 @@ describe('The directory of a new driver', () => {
     platform.files.makeDirectories('/dev/shm/aeron-ada-a');
     platform.files.open('/dev/shm/aeron-ada-a/log', 'w+').allocate(0, 200 * MIB);
     assert.deepEqual([choose('a'), choose('b')], ['/dev/shm/aeron-ada-a', '/tmp/aeron-ada-b']);
+  });
+
+  it('follows TMPDIR as the warning advises, even if that does not exist yet', () => {
+    const stuck = machine(64, { readOnly: '/tmp' });
+    stuck.choose('a');
+    assert.match(stuck.warnings[0]!, /\/tmp is read-only .* Set TMPDIR/);
+    const { platform } = machine(64, { readOnly: '/tmp', TMPDIR: '/scratch/new' });
+    assert.match(DriverEngine.launchEmbedded({ platform }).aeronDirectoryName, /^\/scratch\/new\/aeron-ada-/);
   });
 
   it('is the one that the user has named', () => {

@@ -22,7 +22,7 @@ function checkFallback({ machine, space: { fallbackReason } }: Facts): Finding[]
   if (fallbackReason === undefined) {
     return [];
   }
-  const what = `${fallbackReason}, so members and clients use the temporary directory, which can be too slow for production`;
+  const what = `${fallbackReason}, so members and clients that start now use the temporary directory, which can be too slow for production`;
   const advice = machine.isContainer
     ? 'docker run --shm-size=1g ...'
     : `df -h ${SHARED_MEMORY}   # must be a writable tmpfs with 1 GB free; in a container, use --shm-size=1g`;

@@ -12,7 +12,7 @@ const BLOCK_LENGTH = 512;
 /** The disk space that drivers use and need. Lengths are in bytes. */
 export interface SpaceFacts {
   /** Why the driver of a new member or client would use the temporary directory instead of shared memory. */
-  readonly fallbackReason?: string | undefined;
+  readonly fallbackReason?: string;
   /** The file system for the directory of a new driver; undefined if one is already running there. */
   readonly forLaunch: FileSystemFacts | undefined;
   /** The logs of running drivers. */
@@ -52,9 +52,12 @@ interface Remains {
 export function readSpace(platform: Platform, named: string | undefined, drivers: readonly DriverView[]): SpaceFacts {
   const { files } = platform;
   const directory = absolutePath(platform, named ?? placeDriver(platform).directory);
+  const forLaunch = isDriverAlive(platform, directory) ? undefined : readFileSystem(platform, directory);
+  const { reason, isStuck } = placeDriver(platform, 'member');
+  const needsSharedMemory = named === undefined || forLaunch?.isInMemory === false;
   return {
-    fallbackReason: named === undefined ? placeDriver(platform, 'member').reason : undefined,
-    forLaunch: isDriverAlive(platform, directory) ? undefined : readFileSystem(platform, directory),
+    ...(reason !== undefined && needsSharedMemory && !isStuck && { fallbackReason: reason }),
+    forLaunch,
     logs: drivers.map((driver) => {
       const { length, usedLength } = measure(driver.directory, (name) =>
         name.endsWith(CommonContext.LOG_BUFFER_SUFFIX),
