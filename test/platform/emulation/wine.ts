@@ -14,11 +14,14 @@ export const WITHOUT_WINE: string | false =
   !process.env['CI'] &&
   'needs Wine and Node.js for Windows: see install_windows in .ci/run';
 
-/** Node.js cannot use the pipes of Linux under Wine, so it has no input, and both its outputs pass through a file. */
+/**
+ * Node.js cannot use the pipes of Linux under Wine, so it has no input, and both its outputs pass through a file. Debian's Wine has
+ * no preloader, so a process fails to start if its heap happens to cover a fixed address of Windows. `setarch -R` prevents that.
+ */
 const NODE = `#!/bin/sh
 output=$(mktemp -p "$WINEPREFIX")
 tail -n +1 -f -s 0.1 --pid $$ "$output" &
-exec wine "${INSTALLED}/node/node.exe" "$@" < /dev/null >> "$output" 2>&1
+exec setarch -R wine "${INSTALLED}/node/node.exe" "$@" < /dev/null >> "$output" 2>&1
 `;
 
 /** A new Windows machine, which shares the network of this one, and sees its files as drive Z. */
@@ -48,7 +51,7 @@ export class Wine implements Emulation, Disposable {
       WINEPREFIX: this.#prefix,
     };
     process.once('exit', () => this[Symbol.dispose]());
-    execFileSync('wine', ['winecfg', '-v', 'win10'], { env: this.env, stdio: 'ignore' });
+    execFileSync('setarch', ['-R', 'wine', 'winecfg', '-v', 'win10'], { env: this.env, stdio: 'ignore' });
     writeFileSync(this.node, NODE, { mode: 0o755 });
     mkdirSync(this.home);
   }
