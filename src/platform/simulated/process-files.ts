@@ -215,6 +215,10 @@ export class ProcessFiles implements FileSystem {
     this.#host.record('sync directory', path);
   }
 
+  isWritable(path: string): boolean {
+    return this.exists(path);
+  }
+
   usableSpace(path: string): number {
     this.#gate('usableSpace');
     return this.#existing('usableSpace', path).disk.usableLength;
