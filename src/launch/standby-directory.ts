@@ -64,7 +64,7 @@ export async function launchStandbyIn(
       { ...settings, properties: new Map([...preset, ...(settings.properties ?? [])]) },
     );
     standby.ended.then(leaveDirectory, leaveDirectory);
-    if (standby.aeronDirectoryName === aeronDirectoryName) {
+    if (aeronDirectoryName !== undefined) {
       ownDirectory(aeronDirectoryName, [], undefined, path);
     }
     return standby;
