@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { AeronError, makeDurableDirectories } from '../agrona/internal.ts';
+import { AeronError, makeDurableDirectories, unlessRefused } from '../agrona/internal.ts';
 import {
   makePrivateDirectory,
   nativePlatform,
@@ -73,7 +73,7 @@ export function ownDirectory(
  */
 export function removeAbandoned(base: string): void {
   const parent = dirname(base);
-  const names = existsSync(parent) ? readdirSync(parent) : [];
+  const names = unlessRefused(() => nativePlatform().files.list(parent)) ?? [];
   const own = identityOf(process.pid);
   for (const name of names) {
     const isOne = name.startsWith(`${basename(base)}-`) && DRIVER_SUFFIX.test(name.slice(basename(base).length + 1));

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
@@ -51,6 +51,12 @@ describe('In a container', { skip: WITHOUT_CONTAINERS }, () => {
       readdirSync(TMPDIR).filter((name) => name.startsWith('aeron')),
       [],
     );
+  });
+
+  it('with room in /dev/shm, an embedded driver needs no access to the temporary directory', async () => {
+    chmodSync(TMPDIR, 0);
+    place.onClear(() => chmodSync(TMPDIR, 0o700));
+    assert.match(await run('size=1g', 'samples/hello.js'), /^hello$/m);
   });
 
   it('tools find the default driver in the temporary directory, whatever their own /dev/shm is', async () => {
