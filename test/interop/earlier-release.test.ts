@@ -58,7 +58,7 @@ for (const commit of ['b98a5020', 'cd6ada45', 'ab2abc82'] as const) {
       await later.kill('SIGTERM');
       const old = run(earlier);
       assert.notEqual(await old.exit(), 0);
-      assert.match(old.output, /has the data of a cluster of 1\.7 members|format 7/);
+      assert.match(old.output, /has the data of a cluster of 1\.8 members|format 8/);
     });
 
     it('can be replaced one by one and back, without a lost call or a wrong accusation', {

@@ -33,6 +33,7 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
   outcomes: true,
   migrate: true,
   drops: true,
+  strictness: true,
   previous: true,
   limits: true,
   hidden: true,

@@ -53,6 +53,11 @@ export interface Definition<
    */
   readonly drops?: { readonly [version: number]: readonly string[] } | undefined;
   /**
+   * Which rules of aeron-ts refuse a call, from 4 to 7. By default, a new cluster enforces all, and an upgraded one keeps its own and
+   * warns of the others. It affects results, so change it like a handler. See docs/reference/compatibility.md.
+   */
+  readonly strictness?: number | undefined;
+  /**
    * The definition of the version before. With it, the members can be replaced one by one while the service runs: they continue
    * with that version until all of them have this one, and then switch at one position of the log. See docs/operate/rolling-upgrades.md.
    */
@@ -134,6 +139,7 @@ export interface Service<
   readonly outcomes: Readonly<Record<string, AnyHandler>>;
   readonly migrate: { readonly [version: number]: (state: never) => unknown };
   readonly drops?: { readonly [version: number]: readonly string[] } | undefined;
+  readonly strictness?: number | undefined;
   readonly previous?: Service | undefined;
   readonly limits: ServiceLimits;
   readonly hidden: readonly string[];

@@ -33,9 +33,7 @@
  * - Handlers can request effects. Snapshots contain the outbox, and the call 'aeron:effects' is built in.
  * - `Queries` change nothing and need not be logged. `CallsAfterQueries` skips their sequence numbers.
  * - `ExpireData` drops old topic messages and stored results.
- * - Validator issues, rejections and failures have a maximum length.
  * - An error thrown by a check of zod is treated like one of the handler.
- * - While growth is limited, idempotency keys and long outcomes count as growth. Commands that remove data have a reserve for keys.
  *
  * Changes in format 6:
  *
@@ -48,21 +46,18 @@
  * - The call 'aeron:import' is built in, and snapshots contain the progress of imports.
  * - The state may have tables, whose pages follow it in a snapshot.
  *
- * Later changes are in `FIRST_FORMATS`.
+ * Later abilities are in `FIRST_FORMATS`. A rule that refuses what used to work belongs in `log-rules.ts`: from format 8, a log
+ * that adopts a format keeps its strictness, and snapshots contain that.
  */
-export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6 | 7;
+export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
 
-export const NEWEST_FORMAT: LogFormat = 7;
+export const NEWEST_FORMAT: LogFormat = 8;
 
 /** The format with which each rule begins. */
 const FIRST_FORMATS = {
   /** The state may have tables. */
   tables: 6,
-  /** A handler fails if it reads the declaration of a table. */
-  unreadableDeclarations: 7,
-  /** A write fails if the schema of a table changes the row that it is given, and would do so again. */
-  repeatableSchemas: 7,
-  /** Many writes of one call are undone and hashed as a whole, and a call's arrays of rows and growth of tables have limits. */
+  /** Many writes of one call are undone and hashed as a whole. */
   boundedTableCalls: 7,
   /** Tables have `deleteRange`, and `update` can remove fields. */
   tableRemovals: 7,

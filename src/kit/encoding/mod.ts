@@ -57,6 +57,7 @@ export { keyDigest } from './key-digest.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
 export { KIND, kindOf, PROPERTIES, TABLE, type TableSummary } from './kinds.ts';
 export { type FormatRule, hasRule, type LogFormat, NEWEST_FORMAT } from './log-format.ts';
+export { LogRules } from './log-rules.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
 export { requestsStamp, withStampRequest } from './query-stamp.ts';
 export { roughLength } from './rough-length.ts';

@@ -384,7 +384,7 @@ export class KitService implements ClusteredService {
     if (event !== undefined) {
       this.#onSwitchEvent(event, entry);
     } else if (message.kind === 'useFormat') {
-      this.upgrade.useFormat(message.format, entry.position, message.timeZone);
+      this.upgrade.useFormat(message.format, entry.position, message.timeZone, message.keepsStrictness);
       this.#noteFormat();
       this.#coordinator.format.onChosen();
       this.#coordinator.advance(entry);

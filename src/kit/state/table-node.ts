@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import { type FormatRule, hasRule, TABLE, valueStep } from '../encoding/mod.ts';
+import { type FormatRule, hasRule, type LogRules, TABLE, valueStep } from '../encoding/mod.ts';
 import { type Change, type Span, type TableAccess, TableStore, TableView, type Version } from '../table/mod.ts';
 import { TrackedNode } from './transaction.ts';
 
@@ -79,16 +79,13 @@ class CallAccess implements TableAccess {
     this.call = node.transaction.call;
   }
 
-  get repeatsSchema(): boolean {
-    return hasRule(this.node.transaction.format, 'repeatableSchemas');
+  get rules(): LogRules {
+    return this.node.transaction.rules;
   }
 
   get maxReadLength(): number {
-    const { format, isWritable, tableLimits } = this.node.transaction;
-    if (!isWritable) {
-      return Math.max(MAX_READ_LENGTH, tableLimits.heapLength / 4);
-    }
-    return hasRule(format, 'boundedTableCalls') ? MAX_READ_LENGTH : Infinity;
+    const { isWritable, tableLimits } = this.node.transaction;
+    return isWritable ? MAX_READ_LENGTH : Math.max(MAX_READ_LENGTH, tableLimits.heapLength / 4);
   }
 
   check(): void {

@@ -1,4 +1,4 @@
-import { explained, type LogFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
+import { explained, type LogFormat, LogRules, NEWEST_FORMAT } from '../encoding/mod.ts';
 import { copyState, storeOf, type Tables, tablesIn } from '../table/mod.ts';
 import { ArrayNode } from './array-node.ts';
 import { type CallNotes, mayChange, notesOf } from './call-notes.ts';
@@ -23,8 +23,8 @@ export class TrackedState<S> {
   hash = 0;
   /** False in a copy that is compared with no member. It saves the time, and `hash` means nothing. */
   isHashed = true;
-  /** The format of the log whose entries change the state. */
-  format: LogFormat;
+  /** Those of the log whose entries change the state. */
+  readonly rules: LogRules;
   /** Called before each commit, which may still fail. It must not throw. */
   beforeCommit: (() => void) | undefined;
   readonly #transaction: Transaction;
@@ -35,8 +35,8 @@ export class TrackedState<S> {
    * @throws AeronError NOT_PLAIN_DATA
    */
   constructor(state: S, format: LogFormat = NEWEST_FORMAT, isDecoded = false) {
-    this.format = format;
-    this.#transaction = new Transaction(createNode, format);
+    this.rules = new LogRules(format);
+    this.#transaction = new Transaction(createNode, this.rules);
     this.raw = isDecoded ? state : (copyOf(state as object) as S);
     this.tables = tablesIn(this.raw);
   }
@@ -138,7 +138,7 @@ export class TrackedState<S> {
   #begin(isWritable: boolean): S {
     if (!this.#isOpen || this.#transaction.isWritable !== isWritable) {
       this.rollback();
-      this.#transaction.format = this.format;
+      this.#transaction.format = this.rules.format;
       this.#transaction.isWritable = isWritable;
       this.#isOpen = true;
     }

@@ -5,9 +5,9 @@ import {
   explained,
   fillCopy,
   hashOf,
-  hasRule,
   isOwn,
   type LogFormat,
+  type LogRules,
   roughLength,
 } from '../encoding/mod.ts';
 import type { Change, TableStore } from '../table/mod.ts';
@@ -193,6 +193,7 @@ export class Transaction {
   listener: { onCommit(transaction: Transaction): void } | undefined;
   /** The format of the log entry that the call belongs to. It can only change between calls. */
   format: LogFormat;
+  readonly rules: LogRules;
   readonly createNode: (stored: object, transaction: Transaction, parent?: TrackedNode, key?: unknown) => TrackedNode;
   /**
    * The nodes of this call that are not cached, followed by those of earlier calls. Most calls begin with the same objects as
@@ -227,8 +228,9 @@ export class Transaction {
   /** Sees each write to a table, which may still be rolled back. */
   onRowChange: ((store: TableStore, change: Change) => void) | undefined;
 
-  constructor(createNode: Transaction['createNode'], format: LogFormat) {
-    this.format = format;
+  constructor(createNode: Transaction['createNode'], rules: LogRules) {
+    this.format = rules.format;
+    this.rules = rules;
     this.createNode = createNode;
   }
 
@@ -354,8 +356,8 @@ export class Transaction {
 
   /** Ends a call that could never be committed, before its rows take all memory. @throws AeronError STATE_TOO_LARGE */
   checkTableGrowth(): void {
-    if (this.growth > this.tableLimits.maxStateLength && hasRule(this.format, 'boundedTableCalls')) {
-      throw stateTooLarge(this.growth);
+    if (this.growth > this.tableLimits.maxStateLength) {
+      this.rules.violate('temporaryGrowth', () => stateTooLarge(this.growth));
     }
   }
 

@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import { propertyStep } from '../encoding/mod.ts';
+import { type LogRules, propertyStep } from '../encoding/mod.ts';
 import type { TableStore } from './store.ts';
 
 /** The results of `table()`. */
@@ -7,6 +7,7 @@ const empty = new WeakSet<TableStore>();
 /** The fields of an initial state that a table fills, by the `state` function: other versions may use it as a constant. */
 const fields = new WeakMap<TableStore, WeakMap<object, string>>();
 let running: object | undefined;
+let runningRules: LogRules | undefined;
 
 export function declareEmpty(store: TableStore): void {
   empty.add(store);
@@ -23,8 +24,9 @@ export function declareTables(state: object, tables: ReadonlyMap<string, TableSt
  * A declaration has the name and the type of its table, but none of the rows that calls write.
  * @param state the `state` function of the service whose handler begins; undefined when it has ended
  */
-export function refuseDeclarations(state: object | undefined): void {
+export function refuseDeclarations(state: object | undefined, rules?: LogRules): void {
   running = state;
+  runningRules = rules;
 }
 
 /** @throws AeronError STALE_STATE */
@@ -32,9 +34,13 @@ export function checkReadable(store: TableStore): void {
   const field = running && fields.get(store)?.get(running);
   if (field !== undefined || (running !== undefined && empty.has(store))) {
     const path = field === undefined ? "the table in the handler's `state`" : `state${propertyStep(field)}`;
-    throw new AeronError(
-      'STALE_STATE',
-      `this is only the declaration of a table, without the rows that calls have written; read ${path} instead`,
+    runningRules?.violate(
+      'readDeclarations',
+      () =>
+        new AeronError(
+          'STALE_STATE',
+          `this is only the declaration of a table, without the rows that calls have written; read ${path} instead`,
+        ),
     );
   }
 }

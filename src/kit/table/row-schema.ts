@@ -1,10 +1,14 @@
+import { messageOf } from '../../agrona/internal.ts';
 import { ignoringRejections } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { ValidationIssue, Validator } from '../definition/mod.ts';
-import { explained, unorderedHashOf } from '../encoding/mod.ts';
+import { decode, encode, explained, type LogRules, unorderedHashOf } from '../encoding/mod.ts';
 import type { Row } from './row-codec.ts';
 
 const MAX_ISSUE_LENGTH = 250;
+const SAMPLE_INTERVAL = 64;
+/** The number of rows that `sampleRow` has got for each schema. */
+const rowCounts = new WeakMap<RowSchema, number>();
 
 /** A validator, or a function that returns the row to store or throws. */
 export type RowSchema = Validator | ((row: never) => unknown);
@@ -49,6 +53,20 @@ export function repeatableRow(schema: RowSchema | undefined, given: unknown, tit
     }
   }
   return row;
+}
+
+/** Warns of a row that `repeatableRow` would refuse. That takes a copy, so after the first rows it checks only a few. */
+export function sampleRow(schema: RowSchema, row: Row, title: string, rules: LogRules): void {
+  const count = rowCounts.get(schema) ?? 0;
+  rowCounts.set(schema, count + 1);
+  if (count < SAMPLE_INTERVAL || count % SAMPLE_INTERVAL === 0) {
+    try {
+      const copy = decode(encode(row)) as Row;
+      checkStoredRow(schema, copy, title, hashesOf(copy));
+    } catch (error) {
+      rules.refuses('changingSchemas', () => messageOf(error));
+    }
+  }
 }
 
 /** Whether a schema is missing, or only gives the type: `(row) => row`. */

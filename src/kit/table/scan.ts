@@ -1,4 +1,4 @@
-import { type FormatRule, ViewIterator } from '../encoding/mod.ts';
+import { type FormatRule, type LogRules, ViewIterator } from '../encoding/mod.ts';
 import type { Key } from './page.ts';
 import { continueAfter, invalidRange, type Range, type Span } from './range.ts';
 import type { Row } from './row-codec.ts';
@@ -10,8 +10,8 @@ const ROW_OVERHEAD = 100;
 
 /** Connects a table to the call that uses it. */
 export interface TableAccess {
-  /** See `TableStore.prepare`. */
-  readonly repeatsSchema: boolean;
+  /** Undefined outside of calls. */
+  readonly rules?: LogRules;
   /** The estimated heap that one array of rows may take, in bytes. */
   readonly maxReadLength: number;
   /** Throws if the table must not be used any more. */
@@ -72,10 +72,13 @@ export class Scan extends ViewIterator<Row> {
       if (room < 0) {
         // A live query must run again when there are fewer rows.
         this.access.onRead(range, true);
-        throw invalidRange(
-          store,
-          `it has ${Math.min(wanted, rows.length + 1 + this.remaining)} rows, and only ${rows.length} of them fit into one array; use scan(), count(), deleteRange() or a limit`,
+        this.access.rules?.violate('longRanges', () =>
+          invalidRange(
+            store,
+            `it has ${Math.min(wanted, rows.length + 1 + this.remaining)} rows, and only ${rows.length} of them fit into one array; use scan(), count(), deleteRange() or a limit`,
+          ),
         );
+        room = Infinity;
       }
       rows.push(store.rowAt(store.primary, place));
     }

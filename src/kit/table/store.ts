@@ -1,11 +1,11 @@
 import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
-import { hashOf, show, type TableSummary } from '../encoding/mod.ts';
+import { hashOf, type LogRules, show, type TableSummary } from '../encoding/mod.ts';
 import { fieldsLengthAt, IndexBuilder, indexValue } from './index-builder.ts';
 import { END, encodeField, MAX_KEY_LENGTH } from './keys.ts';
 import { type Key, MAX_VALUE_LENGTH } from './page.ts';
 import { type Row, RowCodec, type Shape } from './row-codec.ts';
-import { checkedRow, invalidRow, isIdentity, type RowSchema, repeatableRow } from './row-schema.ts';
+import { checkedRow, invalidRow, isIdentity, type RowSchema, repeatableRow, sampleRow } from './row-schema.ts';
 import { Place, Tree } from './tree.ts';
 
 /** The definition of a primary key or an index. */
@@ -153,12 +153,14 @@ export class TableStore implements TableSummary {
 
   /**
    * Checks a new row, or the replacement of one, and changes nothing.
-   * @param repeatsSchema whether a schema that changes its argument is detected
+   * @param rules those of the call, if a schema that changes its argument is to be detected
    * @throws AeronError INVALID_ROW, INVALID_KEY, NOT_PLAIN_DATA; Rejection DUPLICATE_KEY
    */
-  prepare(before: Version | undefined, given: unknown, repeatsSchema: boolean = false): Change {
+  prepare(before: Version | undefined, given: unknown, rules?: LogRules): Change {
     const { indexes, title, revision } = this;
-    const row = (repeatsSchema && !this.keepsRows ? repeatableRow : checkedRow)(this.schema, given, title);
+    const mayChange = rules !== undefined && !this.keepsRows;
+    const isStrict = mayChange && rules.enforces('changingSchemas');
+    const row = (isStrict ? repeatableRow : checkedRow)(this.schema, given, title);
     const shape = Object.keys(row);
     const bytes = this.codec.encode(row, shape);
     if (bytes.length > MAX_VALUE_LENGTH) {
@@ -171,6 +173,9 @@ export class TableStore implements TableSummary {
       throw invalidRow(title, 'a getter in it writes to the table');
     }
     const after = this.versionOf(bytes, shape, before);
+    if (mayChange && !isStrict) {
+      sampleRow(this.schema!, after.row, title, rules);
+    }
     if (before !== undefined && before.keys[0] !== after.keys[0]) {
       throw invalidRow(title, 'an update cannot change the key; delete the row and insert a new one');
     }

@@ -102,7 +102,7 @@ export class TableView extends IndexView {
 
   insert(row: unknown): Row {
     this.#access.checkWritable();
-    const change = this.#store.prepare(undefined, row, this.#access.repeatsSchema);
+    const change = this.#store.prepare(undefined, row, this.#access.rules);
     this.#access.apply(change);
     return change.after!.row;
   }
@@ -129,7 +129,7 @@ export class TableView extends IndexView {
     for (const [name, value] of fields) {
       setProperty(merged, name, value);
     }
-    const change = store.prepare(before, merged, this.#access.repeatsSchema);
+    const change = store.prepare(before, merged, this.#access.rules);
     const dropped = fields.find(([name]) => !Object.hasOwn(change.after!.row, name));
     if (dropped !== undefined) {
       throw invalidRow(store.title, `its schema has no field '${dropped[0]}'`);
@@ -186,7 +186,6 @@ export class TableView extends IndexView {
 /** Returns a table for use outside of calls. One that is only declared cannot be changed, because modules may share it. */
 export function viewOf(store: TableStore): TableView {
   const view = new TableView(store, {
-    repeatsSchema: false,
     maxReadLength: Infinity,
     check: () => checkReadable(store),
     onRead() {},

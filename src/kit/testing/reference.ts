@@ -123,7 +123,7 @@ export class Reference {
         this.#unchecked = `the migration to version ${this.#core.service.version}`;
       }
     } else if (message.kind === 'useFormat') {
-      this.#core.useFormat(message.format as LogFormat, message.timeZone);
+      this.#core.useFormat(message.format as LogFormat, message.timeZone, message.keepsStrictness);
     } else if (message.kind === 'openClient') {
       this.#core.openClient(sender!, entry);
     } else if (message.kind === 'calls') {

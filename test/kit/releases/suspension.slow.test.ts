@@ -114,12 +114,12 @@ describe('A skip in a release', () => {
       await client.pay();
       await site.sleep(2000);
       for (const { core } of services) {
-        core.state.format = 5;
+        core.state.rules.format = 5;
       }
       await deploy(sweeping(2), { dryRun: true });
       assert.equal(services[0]!.format, 5);
       await deploy(sweeping(2));
-      assert.equal(services[site.cluster.leader!.id]!.format, 7);
+      assert.equal(services[site.cluster.leader!.id]!.format, 8);
       await agree();
     });
   });

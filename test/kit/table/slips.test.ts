@@ -114,7 +114,7 @@ describe('A schema that changes its argument', () => {
     const state = new TrackedState({ items }, 6);
     state.writable.items.insert(item());
     state.commit();
-    state.format = 7;
+    state.rules.format = 7;
     assert.throws(() => state.writable.items.update(1, { at: new Date(1) }), { code: 'INVALID_ROW' });
     assert.equal(state.writable.items.get(1)!.price, 500);
   });

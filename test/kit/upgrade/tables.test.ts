@@ -206,7 +206,7 @@ describe('Tables at a restart with an edited definition', () => {
       restarted.commit();
       return restarted.service.format;
     });
-    assert.deepEqual(formats, [5, 7]);
+    assert.deepEqual(formats, [5, 8]);
   });
 
   it('keep that hour in format 6, unless they are followed or the code is switched', () => {
@@ -220,8 +220,8 @@ describe('Tables at a restart with an edited definition', () => {
     });
     assert.deepEqual(formats, [
       [1, 6],
-      [1, 7],
-      [2, 7],
+      [1, 8],
+      [2, 8],
     ]);
   });
 

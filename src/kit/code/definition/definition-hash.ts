@@ -6,7 +6,7 @@ import { hashOf } from '../../encoding/mod.ts';
  * the validators.
  */
 export function hashOfDefinition(
-  { state, commands, queries, timers, migrate, topics, limits, effects, outcomes }: AnyService,
+  { state, commands, queries, timers, migrate, topics, limits, effects, outcomes, strictness }: AnyService,
   read = (source: string): unknown => source,
 ): number {
   // Without effects, the hash is that of earlier releases.
@@ -23,5 +23,6 @@ export function hashOfDefinition(
       .filter(([, each]) => accessOf(each) !== undefined)
       .map(([name, { access, when }]) => [name, access, read(String(when))]),
   );
-  return hashOf([read(String(state)), sources, histories, limits, ...rules, ...(hasEffects ? [effects] : [])], 0) >>> 0;
+  const later = [...(hasEffects ? [effects] : []), ...(strictness === undefined ? [] : [strictness])];
+  return hashOf([read(String(state)), sources, histories, limits, ...rules, ...later], 0) >>> 0;
 }

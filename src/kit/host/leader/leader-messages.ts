@@ -44,11 +44,12 @@ export class LeaderMessages {
     this.#cluster = cluster;
   }
 
-  useFormat(nowMs: number, format: LogFormat): void {
+  useFormat(nowMs: number, format: LogFormat, keepsStrictness = false): void {
     this.#tell(nowMs, (buffer) => {
       const encoder = new UseFormatEncoder().wrapAndApplyHeader(buffer, 0, header).format(format);
       if (format >= 6) {
-        encoder.putPayload(encodeValue(unguarded(localTimeZone)));
+        const zone = unguarded(localTimeZone);
+        encoder.putPayload(encodeValue(keepsStrictness ? [zone, true] : zone));
       }
       return encoder;
     });

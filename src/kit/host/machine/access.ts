@@ -12,7 +12,7 @@ import {
   type Topic,
   type User,
 } from '../../definition/mod.ts';
-import { areEqual, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { areEqual } from '../../encoding/mod.ts';
 import { validated } from './validation.ts';
 
 /** A refusal by an access rule. It is not a bug, so members do not log it. */
@@ -104,7 +104,7 @@ export function admit(service: AnyService, access: Access | undefined, caller: C
     return caller.user ?? undefined;
   }
   try {
-    return ignoringRejections(validated, service.user, caller.user, NEWEST_FORMAT) as User;
+    return ignoringRejections(validated, service.user, caller.user, undefined) as User;
   } catch (error) {
     if (!Rejection.is<{ path: string; message: string }[]>(error, 'INVALID_INPUT')) {
       throw error;

@@ -29,7 +29,12 @@ export type ClientMessage =
   | { readonly kind: 'unfollow'; readonly topic: string }
   | { readonly kind: 'unwatch'; readonly ids: readonly number[] }
   | ({ readonly kind: 'digest' } & Digest)
-  | { readonly kind: 'useFormat'; readonly format: number; readonly timeZone?: TimeZone }
+  | {
+      readonly kind: 'useFormat';
+      readonly format: number;
+      readonly timeZone?: TimeZone;
+      readonly keepsStrictness?: true;
+    }
   | { readonly kind: 'prepareVersion'; readonly version: number }
   | { readonly kind: 'releaseStep'; readonly step: ReleaseStep }
   | { readonly kind: 'useVersion'; readonly preparedAt: number; readonly version: number }
@@ -162,9 +167,15 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
       useVersion.wrap(buffer, start, blockLength, header.version());
       return { kind: 'useVersion', preparedAt: useVersion.preparedAt(), version: useVersion.serviceVersion() };
     case UseFormatDecoder.TEMPLATE_ID: {
-      const zone = decoded(bytesOf(useFormat.wrap(buffer, start, blockLength, header.version()), end), format);
+      const payload = decoded(bytesOf(useFormat.wrap(buffer, start, blockLength, header.version()), end), format);
+      const [zone, keeps] = Array.isArray(payload) ? payload : [payload];
       const hasZone = typeof zone === 'string' || typeof zone === 'number';
-      return { kind: 'useFormat', format: useFormat.format(), ...(hasZone && { timeZone: zone }) };
+      return {
+        kind: 'useFormat',
+        format: useFormat.format(),
+        ...(hasZone && { timeZone: zone }),
+        ...(keeps === true && { keepsStrictness: true }),
+      };
     }
     case ExpireDataDecoder.TEMPLATE_ID:
       expireData.wrap(buffer, start, blockLength, header.version());

@@ -147,7 +147,7 @@ export class FollowedTables {
   }
 
   get #isActive(): boolean {
-    return hasRule(this.#state.format, 'followedTables');
+    return hasRule(this.#state.rules.format, 'followedTables');
   }
 
   #note({ field }: TableStore, { before, after }: Change): void {

@@ -1,6 +1,6 @@
 import { AeronError } from '../../../platform/mod.ts';
 import { type Caller, Rejection } from '../../definition/mod.ts';
-import { hashOf, hasRule, parseSlotKey, roughLength, unorderedHashOf } from '../../encoding/mod.ts';
+import { hashOf, parseSlotKey, roughLength, unorderedHashOf } from '../../encoding/mod.ts';
 import type { TrackedState } from '../../state/mod.ts';
 import { refuseDeclarations } from '../../table/mod.ts';
 import { userKey } from './access.ts';
@@ -20,6 +20,7 @@ import type { Releases } from './releases.ts';
 import { placeOf } from './skipped-calls.ts';
 import { isTimerSuspended, resumeTimers, skipRun } from './suspension.ts';
 import type { Timer } from './timers.ts';
+import { warnOfToleratedCalls } from './tolerated-calls.ts';
 
 /** The minimum interval between two measurements of the state's size, which take long if the state is large. */
 const MEASURE_INTERVAL_MS = 10_000;
@@ -50,11 +51,18 @@ export class HandlerRunner {
   runs = 0;
   readonly #machine: Machine;
   readonly #report: (error: AeronError) => void;
+  /** That of the running handler. */
+  #title: string | undefined;
 
   constructor(machine: Machine, report: (error: AeronError) => void) {
     this.#machine = machine;
     this.#report = report;
     machine.releases.onResume = (isNewCode) => resumeTimers(machine, isNewCode);
+    warnOfToleratedCalls(
+      machine.state.rules,
+      () => `${this.#title ?? 'a call'} of service '${machine.service.name}'`,
+      report,
+    );
   }
 
   /** Parks the next due timer if its handler is suspended, which counts as a run. Returns whether it did. */
@@ -104,7 +112,8 @@ export class HandlerRunner {
       outcomes.add(tooManyKeys(machine.service.limits));
       return;
     }
-    const isLimited = machine.isGrowthLimited && machine.format >= 5;
+    this.#title = command.title;
+    const isLimited = this.#countsOutcomes;
     machine.keyReserveEnd = isLimited ? (machine.keyReserveEnd ?? machine.keys.length + KEY_RESERVE) : undefined;
     const isPacked = machine.format >= 5 && slotKey === undefined;
     const keyLength = isPacked ? PACKED_KEY_LENGTH : KEY_OVERHEAD + key.length;
@@ -150,15 +159,15 @@ export class HandlerRunner {
         throw skipRun(machine, handler.title);
       }
       // The result is encoded before the commit: if it cannot be sent, the command must not be applied.
-      const result = handler(machine.state.writable, input, context, machine.format);
+      const result = handler(machine.state.writable, input, context, machine.state.rules);
       if (machine.format > 1) {
         refuseInheritedKeys(inherited);
       }
       addOutcomeOf(result, machine.service.limits.maxResultLength, outcomes);
       // Changes that only remove data are allowed even when the state is full.
-      const isResultCounted = machine.isGrowthLimited && machine.format >= 5 && caller !== undefined;
-      const added =
-        context.length + (isResultCounted ? Math.max(0, outcomes.lengthOf(length) - SHORT_RESULT_LENGTH) : 0);
+      const isResultCounted =
+        caller !== undefined && outcomes.lengthOf(length) > SHORT_RESULT_LENGTH && this.#countsOutcomes;
+      const added = context.length + (isResultCounted ? outcomes.lengthOf(length) - SHORT_RESULT_LENGTH : 0);
       const room = (machine.isGrowthLimited ? freed : this.#room()) - added;
       machine.stateLength += machine.state.commit(added === 0 && freed >= 0 ? Math.max(0, room) : room);
       context.commit();
@@ -239,7 +248,7 @@ export class HandlerRunner {
       // An interrupted attempt may precede this one.
       machine.state.rollback();
       outcomes.removeFrom(length);
-      const result = machine.state.query((state) => run(state, input, context, machine.format));
+      const result = machine.state.query((state) => run(state, input, context, machine.state.rules));
       addOutcomeOf(result, machine.service.limits.maxResultLength, outcomes);
     };
     try {
@@ -267,21 +276,35 @@ export class HandlerRunner {
   }
 
   bounded(outcome: Uint8Array): Uint8Array {
-    const machine = this.#machine;
-    return machine.format >= 5
-      ? bounded(outcome, Math.max(MIN_REJECTION_LIMIT, machine.service.limits.maxResultLength))
-      : outcome;
+    const { service, state } = this.#machine;
+    const limit = Math.max(MIN_REJECTION_LIMIT, service.limits.maxResultLength);
+    const problem = (): string => `its rejection has ${outcome.length} bytes, and the limit is ${limit}`;
+    return outcome.length > limit && state.rules.refuses('longRejections', problem) ? bounded(outcome, limit) : outcome;
+  }
+
+  /** Whether the outcome that a call leaves behind counts as growth. */
+  get #countsOutcomes(): boolean {
+    const { isGrowthLimited, state } = this.#machine;
+    return (
+      isGrowthLimited &&
+      state.rules.refuses(
+        'outcomesInFullMemory',
+        () => 'it stores an idempotency key or a long result while the memory is nearly full',
+      )
+    );
   }
 
   #begin({ title }: Run, input: unknown, { position }: LogEntry, run: number): void {
-    const { format, service } = this.#machine;
-    refuseDeclarations(hasRule(format, 'unreadableDeclarations') ? service.state : undefined);
+    const { service, state } = this.#machine;
+    this.#title = title;
+    refuseDeclarations(service.state, state.rules);
     for (const observer of this.#machine.observers) {
       observer.onBegin?.(title, input, position, run);
     }
   }
 
   #end(error: unknown, isInterrupted = false): void {
+    this.#title = undefined;
     refuseDeclarations(undefined);
     for (const observer of this.#machine.observers) {
       observer.onEnd?.(error, isInterrupted);

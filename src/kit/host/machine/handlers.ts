@@ -2,7 +2,7 @@ import { messageOf } from '../../../agrona/internal.ts';
 import { guardedPart, ignoringRejections, scoped, scopeOf, useClock } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import { type Access, type AnyHandler, type AnyService, type Context, Rejection } from '../../definition/mod.ts';
-import { type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import type { LogFormat, LogRules } from '../../encoding/mod.ts';
 import { declareTables, tablesIn } from '../../table/mod.ts';
 import { AccessDenied, admit, isGranted, ruleOf } from './access.ts';
 import type { HandlerContext } from './handler-context.ts';
@@ -15,7 +15,7 @@ const FROZEN = /read.?only property|not extensible|Cannot delete property/;
 
 /** A handler with its validator, ready to be called. */
 export interface Run {
-  (state: unknown, input: unknown, context: HandlerContext, format: LogFormat): unknown;
+  (state: unknown, input: unknown, context: HandlerContext, rules: LogRules): unknown;
   readonly access: Access | undefined;
   /** A description for messages, such as "command 'deposit'". */
   readonly title: string;
@@ -39,12 +39,12 @@ export function runsOf(
           partOf(
             service,
             `${kind} ${name}`,
-            (state: unknown, input: unknown, context: HandlerContext, format: LogFormat) => {
-              if (format >= LIBRARY_CLOCK_FORMAT || isPortable(service)) {
+            (state: unknown, input: unknown, context: HandlerContext, rules: LogRules) => {
+              if (rules.format >= LIBRARY_CLOCK_FORMAT || isPortable(service)) {
                 useClock(context);
               }
               context.user = context.caller && admit(service, access, context.caller);
-              return run(handler, state, input, context, format);
+              return run(handler, state, input, context, rules);
             },
           ),
           { title: `${kind} '${name}'`, access },
@@ -79,17 +79,11 @@ export function initialStateOf(service: AnyService): unknown {
  * Runs a handler, after validating its input.
  * @throws what the handler throws; Rejection INVALID_INPUT if its validator refuses the input; AeronError ASYNC_CALLBACK
  */
-export function run(
-  handler: AnyHandler,
-  state: unknown,
-  input: unknown,
-  context: Context,
-  format = NEWEST_FORMAT,
-): unknown {
+export function run(handler: AnyHandler, state: unknown, input: unknown, context: Context, rules?: LogRules): unknown {
   const result =
     typeof handler === 'function'
       ? handler(state, input, context)
-      : handler.handle(state, acceptedInput(handler, state, input, context, format), context);
+      : handler.handle(state, acceptedInput(handler, state, input, context, rules), context);
   if (result instanceof Promise) {
     result.catch(() => {}); // The code after its first `await` fails, because its views of the state are stale.
     throw new AeronError('ASYNC_CALLBACK', 'it returned a promise; members need the result itself, and at once');
@@ -103,10 +97,10 @@ function acceptedInput(
   state: unknown,
   given: unknown,
   context: Context,
-  format: LogFormat,
+  rules: LogRules | undefined,
 ): unknown {
   // Zod drops the promise of an asynchronous check, whose rejection would crash the member.
-  const input = handler.input === undefined ? given : ignoringRejections(validated, handler.input, given, format);
+  const input = handler.input === undefined ? given : ignoringRejections(validated, handler.input, given, rules);
   if (handler.access !== undefined && handler.when !== undefined && !isGranted(handler.when(state, input, context))) {
     throw new AccessDenied('FORBIDDEN_CALL', 'its condition (`when`) does not allow this call');
   }

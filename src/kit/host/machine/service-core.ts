@@ -107,6 +107,7 @@ export class ServiceCore implements Machine {
     this.outbox = new Outbox(service.effects, () => this.topics.publish(EFFECTS, WAKE_UP));
     this.state = new TrackedState(state, format, decodedLength !== undefined);
     this.state.tableLimits.maxStateLength = service.limits.maxStateLength;
+    this.state.rules.askedStrictness = service.strictness;
     this.followed = followTables(service, this.state, this.topics);
     this.stateLength = decodedLength ?? roughLength(state);
     this.imports = new Imports(this);
@@ -119,7 +120,7 @@ export class ServiceCore implements Machine {
   }
 
   get format(): LogFormat {
-    return this.state.format;
+    return this.state.rules.format;
   }
 
   /** The approximate length of everything that calls have left behind, in bytes. */
@@ -153,10 +154,10 @@ export class ServiceCore implements Machine {
   }
 
   /** Switches to another log format. A member that does not support it diverges, which the comparison of members detects. */
-  useFormat(format: LogFormat, timeZone?: TimeZone): void {
+  useFormat(format: LogFormat, timeZone?: TimeZone, keepsStrictness = false): void {
     const marks = this.followed?.marks;
     this.timeZone ??= timeZone;
-    this.state.format = format;
+    this.state.rules.adopt(format, keepsStrictness);
     markGaps(this.topics, marks, this.followed);
     this.state.hash = hashOf(format, this.state.hash);
   }

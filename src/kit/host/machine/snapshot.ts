@@ -63,6 +63,8 @@ interface Snapshot {
   /** Set only if the snapshot was taken in the middle of a switch to another version. */
   readonly pausedAt?: number;
   readonly timeZone?: TimeZone;
+  /** Set only if it is not that of the format. */
+  readonly strictness?: number;
   /** The hash of everything since the members last compared their state. */
   readonly hash: number;
   readonly topics: ReadonlyArray<readonly [name: string, newest: number, messages: readonly Uint8Array[]]>;
@@ -75,7 +77,7 @@ export function encodeSnapshot(core: ServiceCore): Uint8Array {
 
 function snapshotOfCore(core: ServiceCore): Snapshot {
   const outbox = core.outbox.snapshot();
-  const { raw, tables } = core.state;
+  const { raw, rules, tables } = core.state;
   const followed = core.followed?.marks ?? [];
   return {
     ...(core.releases.table.lastId > 0 && { releases: core.releases.table }),
@@ -99,6 +101,7 @@ function snapshotOfCore(core: ServiceCore): Snapshot {
     ...(core.topics.marks.length > 0 && { topicMarks: core.topics.marks }),
     ...(core.pausedAt !== 0 && { pausedAt: core.pausedAt }),
     ...(core.timeZone !== undefined && { timeZone: core.timeZone }),
+    ...(rules.keptStrictness !== undefined && { strictness: rules.keptStrictness }),
     hash: core.state.hash,
     topics: [...core.topics].map(([name, { newest, messages }]) => [name, newest, messages]),
   };
@@ -200,7 +203,7 @@ function growthOfTables(before: unknown, after: unknown): number {
 
 /** Gives a new version of a service everything but the state of the old one: its clients, timers, topics and so on. */
 export function continueIn(next: ServiceCore, old: ServiceCore): ServiceCore {
-  next.state.format = old.format;
+  next.state.rules.format = old.format;
   old.state.dropCache();
   return filled(next, { ...snapshotOfCore(old), packedKeys: old.keys.packed.copy().snapshot() });
 }
@@ -228,6 +231,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   core.topics.marks = snapshot.topicMarks ?? [];
   core.pausedAt = snapshot.pausedAt ?? 0;
   core.timeZone = snapshot.timeZone;
+  core.state.rules.keptStrictness = snapshot.strictness;
   core.state.hash = snapshot.hash;
   for (const [name, newest, messages] of snapshot.topics) {
     core.topics.restore(name, new History(newest, messages));

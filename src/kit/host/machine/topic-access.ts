@@ -1,7 +1,7 @@
 import { useClock } from '../../../platform/guard/mod.ts';
 import type { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, type Caller, isPublic, Rejection, type Topic, type User } from '../../definition/mod.ts';
-import { decode, EFFECTS, encodeList, hasRule, parseSubscription, type TopicRefusal } from '../../encoding/mod.ts';
+import { decode, EFFECTS, encodeList, parseSubscription, type TopicRefusal } from '../../encoding/mod.ts';
 import { refuseDeclarations } from '../../table/mod.ts';
 import { AccessDenied, admit, isGranted, mayActAs, ruleOf } from './access.ts';
 import type { Question } from './answers.ts';
@@ -98,7 +98,7 @@ export class TopicView {
     decodedPages.set(page, messages);
     const context = new HandlerContext(core, entry, 0, this.#caller, true);
     context.user = this.#user;
-    refuseDeclarations(hasRule(core.format, 'unreadableDeclarations') ? service.state : undefined);
+    refuseDeclarations(service.state, state.rules);
     try {
       return this.#limited(service, () => {
         useClock(context);

@@ -137,9 +137,11 @@ export class Coordinator {
     // An aeron-ts that cannot run this code leaves no downgrade to wait for.
     const isNeeded =
       isOld &&
-      (this.needsFormats(nowMs) || followed !== undefined || (state.tables.size > 0 && !hasRule(format, 'tables')));
+      (this.needsFormats(nowMs) ||
+        (followed !== undefined && !hasRule(format, 'followedTables')) ||
+        (state.tables.size > 0 && !hasRule(format, 'tables')));
     if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, isNeeded)) {
-      this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
+      this.#offerNewestFormat(nowMs);
     }
   }
 
@@ -162,8 +164,8 @@ export class Coordinator {
     const { format } = upgrade.core;
     const isNewestKnown = (others?.knownFormat ?? NEWEST_FORMAT) >= NEWEST_FORMAT;
     if (stage === 'agreed' && hasRule(format, 'tables') && format < NEWEST_FORMAT && isNewestKnown) {
-      // The next code may use what tables can do only in the newest format.
-      this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
+      // The next code may use what only the newest format can do.
+      this.#offerNewestFormat(nowMs);
       return;
     }
     if (this.#image !== undefined) {
@@ -235,6 +237,11 @@ export class Coordinator {
     } else if (upgrade.awaitsRelease || this.#image?.request.isRecordOnly) {
       this.#image?.begin(entry.nowMs);
     }
+  }
+
+  /** Only a log in which no code has run gets the newest refusals too. */
+  #offerNewestFormat(nowMs: number): void {
+    this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT, !this.#p.upgrade.isNew);
   }
 
   #agreeOnImage(): void {

@@ -316,14 +316,14 @@ export class Switch {
   }
 
   /** @throws AgentTerminationError if this release does not support the format */
-  useFormat(format: number, position: number, timeZone?: TimeZone): void {
+  useFormat(format: number, position: number, timeZone?: TimeZone, keepsStrictness = false): void {
     if (format > NEWEST_FORMAT) {
       throw new AgentTerminationError(
         `the log has format ${format} starting at position ${position}, and this version of aeron-ts supports formats up to ` +
           `${NEWEST_FORMAT}; update aeron-ts on this member`,
       );
     }
-    this.core.useFormat(format as LogFormat, timeZone);
+    this.core.useFormat(format as LogFormat, timeZone, keepsStrictness);
     useTimeZone(this.core.timeZone);
     if (timeZone !== undefined && this.phase === 'new') {
       // The first initial state was created in the zone of this machine. If that made no difference, it stays: `aeron what-if`
