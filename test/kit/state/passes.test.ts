@@ -181,7 +181,7 @@ describe('A state that takes over the objects of another one', () => {
       const old = new TrackedState(stateOf());
       all(old[access]);
       old.rollback();
-      const [shared, copy] = [new TrackedState(old.raw, old.format, true), new TrackedState(stateOf())];
+      const [shared, copy] = [new TrackedState(old.raw, old.rules.format, true), new TrackedState(stateOf())];
       for (const state of [shared, copy]) {
         state.writable.list.unshift({ id: -1, value: 0 });
         state.commit();
