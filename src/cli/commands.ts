@@ -1,7 +1,8 @@
+import { SBE_RULES } from '../sbe/internal.ts';
 import { BACKUP_COMMANDS } from './backup-commands.ts';
 import { type Command, command } from './command.ts';
 import { DEPLOYMENT_COMMANDS } from './deployment-commands.ts';
-import { address, count, credentials, duration, list, modulePath, moment, text, toggle } from './flags.ts';
+import { address, count, credentials, duration, list, modulePath, moment, oneOf, text, toggle } from './flags.ts';
 import { printVersion } from './help.ts';
 import { RELEASE_COMMANDS } from './release-commands.ts';
 import {
@@ -574,7 +575,12 @@ export const COMMANDS: readonly Command[] = [
     names: ['sbe'],
     group: 'other',
     words: '<schema.xml> <folder>',
-    flags: { 'ts-imports': toggle("imports './x.ts', for programs that Node.js runs without a build") },
+    flags: {
+      'ts-imports': toggle("imports './x.ts', for programs that Node.js runs without a build"),
+      rules: oneOf(SBE_RULES)(
+        'what encode and dispatch refuse: 0.4, 0.5 or 0.6; by default, a service follows its cluster',
+      ),
+    },
     summary: 'generates TypeScript codecs from an SBE schema',
     example: 'sbe messages.xml src/codecs',
     run: async (line) => (await import('./sbe.ts')).sbe(line),

@@ -34,6 +34,13 @@ export const count = typed('number', (given, name) => {
   }
   return Number(given);
 });
+export const oneOf = <T extends string>(values: readonly T[]): ((description: string) => Flag<T>) =>
+  typed('value', (given, name) => {
+    if (!values.includes(given as T)) {
+      throw new UsageError(`${name} '${printable(given)}' must be one of ${values.join(', ')}`);
+    }
+    return given as T;
+  });
 
 export const credentials = text(
   'a file from `aeron credentials`; by default AERON_CREDENTIALS, or the key of the target. For a custom authenticator: any other file, or a module whose default export is a CredentialsSupplier',

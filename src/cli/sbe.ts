@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { SbeRules } from '../sbe/internal.ts';
 import { GENERATED_FILE, generateTypeScript } from '../sbe/mod.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { withSchema } from './schema-file.ts';
@@ -9,12 +10,12 @@ import { withSchema } from './schema-file.ts';
  * schemas from the same folder. They import each other as './x.js', which TypeScript and bundlers understand, or as
  * './x.ts' for programs that Node.js runs without a build. If the schema has an error, nothing is written.
  */
-export async function sbe({ flags, words }: CommandLine<{ 'ts-imports': boolean }>): Promise<number> {
+export async function sbe({ flags, words }: CommandLine<{ 'ts-imports': boolean; rules: SbeRules }>): Promise<number> {
   const [schemaPath, folder, ...more] = words;
   if (schemaPath === undefined || folder === undefined || more.length > 0) {
     throw new UsageError('needs <schema.xml> and <folder>');
   }
-  const files = generate(schemaPath, flags['ts-imports'] ? '.ts' : '.js');
+  const files = generate(schemaPath, flags['ts-imports'] ? '.ts' : '.js', flags.rules);
   const foreign = [...files.keys()].map((name) => join(folder, name)).find((path) => !isOurs(path));
   if (foreign !== undefined) {
     throw new UsageError(
@@ -33,8 +34,8 @@ export async function sbe({ flags, words }: CommandLine<{ 'ts-imports': boolean 
   return 0;
 }
 
-function generate(schemaPath: string, importEnding: '.ts' | '.js'): Map<string, string> {
-  return withSchema(schemaPath, (schema) => generateTypeScript(schema, { importEnding }));
+function generate(schemaPath: string, importEnding: '.ts' | '.js', rules: SbeRules | undefined): Map<string, string> {
+  return withSchema(schemaPath, (schema) => generateTypeScript(schema, { importEnding, rules }));
 }
 
 /**

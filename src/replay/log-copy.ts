@@ -71,6 +71,7 @@ export class LogCopy {
     this.#replay = new ServiceReplay(service, platform, {
       role: hooks ? ClusterRole.LEADER : ClusterRole.FOLLOWER,
       outbox,
+      clusterDir,
       platform,
       idleStrategy: this.#idleStrategy,
       errorHandler,

@@ -1,5 +1,6 @@
 import { codeOf, isLong, literal } from './generate-field.ts';
 import type { Names } from './names.ts';
+import type { SbeRules } from './rules.ts';
 import {
   type CompositeType,
   type Field,
@@ -12,6 +13,7 @@ import {
   type Schema,
   type VariableData,
 } from './schema.ts';
+import { DEFAULT_LIMITS } from './values.ts';
 
 /** Constants take no bytes, and are not among the plain values of a message. */
 export const storedFields = (fields: readonly Field[]): Field[] =>
@@ -23,7 +25,7 @@ export const isOptional = ({ presence, type }: Field): boolean =>
 export const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
 /** Generates the constant `layout`, a `Layout`, after a constant for each type that it uses. */
-export function generateLayout(schema: Schema, names: Names): string[] {
+export function generateLayout(schema: Schema, names: Names, rules?: SbeRules): string[] {
   const constants = new Map<string, string>();
   const known = new Map<NamedType, string>();
 
@@ -71,7 +73,7 @@ export function generateLayout(schema: Schema, names: Names): string[] {
     ...[...constants].map(([source, name]) => `const ${name} = ${source} as const;`),
     '',
     'const layout = {',
-    `  id: ${schema.id}, version: ${schema.version}, littleEndian: ${schema.littleEndian},`,
+    `  id: ${schema.id}, version: ${schema.version}, littleEndian: ${schema.littleEndian},${rules ? ` rules: '${rules}',` : ''}`,
     `  ${header(schema.header, ['blockLength', 'templateId', 'schemaId', 'version'])},`,
     ...indent(list('messages', messages)),
     '} as const;',
@@ -92,13 +94,16 @@ function header({ length, fields }: CompositeType, members: readonly string[]): 
 
 function simpleType(type: Exclude<NamedType, CompositeType>): string {
   const code = type.kind === 'primitive' ? type : codeOf(type);
-  const [min, max] = type.kind === 'primitive' ? rangeOf(type) : widthOf(type.primitive);
+  const show = ([min, max]: ReturnType<typeof rangeOf>): string =>
+    `min: ${literal(code, min)}, max: ${literal(code, max)}`;
+  const limits = show(type.kind === 'primitive' ? rangeOf(type) : widthOf(type.primitive));
+  const earlier = type.kind === 'primitive' ? show(earlierRangeOf(type)) : limits;
   const none = literal(codeOf(type), type.kind === 'set' ? 0n : type.nullValue);
   const among =
     type.kind === 'enum' ? `, among: [${type.values.map(({ value }) => literal(code, value)).join(', ')}]` : '';
   const scalar =
     `{ kind: '${type.kind === 'set' ? 'set' : 'number'}', primitive: '${type.primitive}', ` +
-    `min: ${literal(code, min)}, max: ${literal(code, max)}, none: ${none}${among} }`;
+    `${limits}${earlier === limits ? '' : `, earlier: { ${earlier} }`}, none: ${none}${among} }`;
   if (type.kind !== 'primitive' || type.length === 1) {
     return scalar;
   }
@@ -126,6 +131,19 @@ function rangeOf(type: PrimitiveType): [bigint | number, bigint | number] {
   return isLong(primitive) && isSafeInteger
     ? [Math.max(Number(min), Number.MIN_SAFE_INTEGER), Math.min(Number(max), Number.MAX_SAFE_INTEGER)]
     : [min, max];
+}
+
+/** Rules 0.4 ignore the limits of a field, and those that equal the default. */
+function earlierRangeOf({ hasMinValue: _min, hasMaxValue: _max, ...type }: PrimitiveType): ReturnType<typeof rangeOf> {
+  const { minValue, maxValue } = type.typeLimits ?? type;
+  const defaults = DEFAULT_LIMITS[type.primitive];
+  return rangeOf({
+    ...type,
+    minValue,
+    maxValue,
+    ...(minValue !== defaults.minValue && { hasMinValue: true }),
+    ...(maxValue !== defaults.maxValue && { hasMaxValue: true }),
+  });
 }
 
 function widthOf(primitive: PrimitiveName): [bigint, bigint] {

@@ -1,13 +1,20 @@
 import { codeOf, docComment, isLong, literal } from './generate-field.ts';
 import { generateLayout, indent, isOptional, storedFields } from './generate-layout.ts';
 import type { Names } from './names.ts';
+import type { SbeRules } from './rules.ts';
 import type { CompositeType, Field, Group, Message, NamedType, Schema } from './schema.ts';
 
 /**
  * Generates the module with `encode` and `dispatch`. It refers to no type of the schema by its name, so none can clash
  * with its own.
  */
-export function generateMessages(schema: Schema, names: Names, runtimeModule: string, typesModule: string): string[] {
+export function generateMessages(
+  schema: Schema,
+  names: Names,
+  runtimeModule: string,
+  typesModule: string,
+  rules?: SbeRules,
+): string[] {
   return [
     `import { type MessageCodec, messageCodec } from '${runtimeModule}';`,
     '',
@@ -15,7 +22,7 @@ export function generateMessages(schema: Schema, names: Names, runtimeModule: st
     '',
     ...generateValueTypes(schema, names),
     '',
-    ...generateLayout(schema, names),
+    ...generateLayout(schema, names, rules),
     '',
     'type Codec = MessageCodec<Messages<never>, Messages>;',
     'const codec: Codec = messageCodec(layout);',

@@ -3,6 +3,8 @@ import { docComment, docText, isLong, literal, type Output, type Side } from './
 import { generateMessages } from './generate-messages.ts';
 import { generateType } from './generate-type.ts';
 import { nameSchema } from './names.ts';
+import { SBE_RULES, type SbeRules } from './rules.ts';
+import { SbeError } from './sbe-error.ts';
 import type { CompositeType, Field, Message, NamedType, PrimitiveType, Schema } from './schema.ts';
 import { versionedComposites } from './versions.ts';
 import { allTypes, messageFields } from './walk.ts';
@@ -20,6 +22,8 @@ export interface GeneratorOptions {
    * '.ts' for programs that Node.js runs without a build.
    */
   readonly importEnding?: '.ts' | '.js';
+  /** What `encode` and `dispatch` refuse. By default, a service follows its cluster, and other programs have the newest rules. */
+  readonly rules?: SbeRules | undefined;
 }
 
 /**
@@ -28,6 +32,13 @@ export interface GeneratorOptions {
  * `encode` and `dispatch` for plain values; no other file imports it.
  */
 export function generateTypeScript(schema: Schema, options: GeneratorOptions = {}): Map<string, string> {
+  const { rules } = options;
+  if (rules !== undefined && !SBE_RULES.includes(rules)) {
+    throw new SbeError(
+      'SBE_RANGE',
+      `option rules = ${JSON.stringify(rules)} must be one of '${SBE_RULES.join("', '")}', or be omitted`,
+    );
+  }
   const runtime = options.runtimeModule ?? 'aeron-ts/sbe';
   const ending = options.importEnding ?? '.js';
   const headline = `${GENERATED_FILE}\`${options.madeBy ?? 'aeron sbe'}\`; changes belong there.`;
@@ -76,7 +87,7 @@ export function generateTypeScript(schema: Schema, options: GeneratorOptions = {
     entry.push(`export * from './${name}${ending}';`);
   }
   files.set('mod.ts', `${headline}\n${entry.join('\n')}\n`);
-  const messages = generateMessages(schema, common.names, runtime, `./types${ending}`);
+  const messages = generateMessages(schema, common.names, runtime, `./types${ending}`, rules);
   files.set(`${common.names.messagesFile}.ts`, `${headline}\n${messages.join('\n')}\n`);
   return files;
 }

@@ -1,3 +1,4 @@
+import type { SbeRules } from './rules.ts';
 import type { CharacterEncoding, PrimitiveName } from './schema.ts';
 
 /**
@@ -8,6 +9,7 @@ export interface Layout {
   readonly id: number;
   readonly version: number;
   readonly littleEndian: boolean;
+  readonly rules?: SbeRules;
   readonly header: Counts<'blockLength' | 'templateId' | 'schemaId' | 'version'>;
   readonly messages: readonly MessageLayout[];
 }
@@ -25,6 +27,8 @@ export interface ScalarLayout {
   readonly primitive: PrimitiveName;
   readonly min: Scalar;
   readonly max: Scalar;
+  /** The limits by rules 0.4, if they are others. */
+  readonly earlier?: { readonly min: Scalar; readonly max: Scalar };
   /** The null value as it is stored: a bigint for 64-bit integers. */
   readonly none: Scalar;
   /** The values of an enum. */

@@ -70,7 +70,7 @@ export function messageCodec<Sent, Received>(layout: Layout): MessageCodec<Sent,
       const [offset, length, handlers] = rest.length === 1 ? [0, buffer.u8.length, rest[0]] : rest;
       checkCount('offset', offset, buffer.u8.length);
       checkCount('length', length, buffer.u8.length - offset);
-      const reader = new MessageReader(buffer, offset, length, layout.littleEndian);
+      const reader = new MessageReader(buffer, offset, length, layout);
       const read = decode(layout, byId, reader, handlers.acceptNewer === true);
       if ('reason' in read) {
         return handlers.otherwise(read);

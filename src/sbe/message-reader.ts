@@ -5,11 +5,13 @@ import type {
   DataLayout,
   FieldLayout,
   GroupLayout,
+  Layout,
   ScalarLayout,
   TypeLayout,
 } from './layout.ts';
+import { isChecked, type SbeRules } from './rules.ts';
 import { getText, type SbeBuffer } from './runtime.ts';
-import { ACCESSORS, describeAllowed, describeBadByte, describeLength, isAllowed } from './scalars.ts';
+import { ACCESSORS, describeAllowed, describeBadByte, describeLength, isAllowed, limitsFor } from './scalars.ts';
 import { type CharacterEncoding, PRIMITIVE_LENGTH } from './schema.ts';
 import { encodeText } from './text.ts';
 
@@ -32,12 +34,14 @@ export class MessageReader {
   version = 0;
   readonly #buffer: SbeBuffer;
   readonly #littleEndian: boolean;
+  readonly #rules: SbeRules | undefined;
   readonly #start: number;
   readonly #length: number;
   #taken = 0;
   #entries = 0;
 
-  constructor(buffer: SbeBuffer, offset: number, length: number, littleEndian: boolean) {
+  constructor(buffer: SbeBuffer, offset: number, length: number, { littleEndian, rules }: Layout) {
+    this.#rules = rules;
     this.#buffer = buffer;
     this.#start = offset;
     this.#length = length;
@@ -100,9 +104,15 @@ export class MessageReader {
     const length = this.#has(data) ? this.count(this.take(PRIMITIVE_LENGTH[lengthType], path), [0, lengthType]) : 0;
     const start = this.take(length, path);
     if (length > max || (length < min && this.#has(data))) {
-      throw new Unreadable('invalid-value', `${path} must have ${describeLength(data)}, not ${length}`);
+      const hasMin = min > 0 && isChecked(this.#rules, 'limit', path);
+      if (hasMin || length > max) {
+        throw new Unreadable(
+          'invalid-value',
+          `${path} must have ${describeLength(hasMin ? data : { max })}, not ${length}`,
+        );
+      }
     }
-    checkBytes(this.#buffer.u8.subarray(start, start + length), data.range, path);
+    checkBytes(this.#buffer.u8.subarray(start, start + length), data.range, this.#rules, path);
     // `slice` would not copy a Buffer of Node.js.
     return encoding === undefined
       ? new Uint8Array(this.#buffer.u8.subarray(start, start + length))
@@ -129,7 +139,7 @@ export class MessageReader {
         this.#checkInBlock(at + type.length, path);
         const text = this.#text(at, type.length, true, type.encoding, path);
         if (type.range !== undefined) {
-          checkBytes(encodeText(text, type.encoding), type.range, path);
+          checkBytes(encodeText(text, type.encoding), type.range, this.#rules, path);
         }
         return text;
       }
@@ -141,8 +151,9 @@ export class MessageReader {
       default: {
         const stored = this.#scalar(type, at, path);
         const value = typeof type.min === 'number' ? Number(stored) : stored;
-        if (!isAllowed(type, value)) {
-          throw new Unreadable('invalid-value', `${path} must be ${describeAllowed(type)}, not ${stored}`);
+        const limits = limitsFor(type, value, this.#rules, path);
+        if (!isAllowed(limits, value)) {
+          throw new Unreadable('invalid-value', `${path} must be ${describeAllowed(limits)}, not ${stored}`);
         }
         return value;
       }
@@ -188,9 +199,9 @@ export class MessageReader {
   }
 }
 
-function checkBytes(bytes: Uint8Array, range: ByteRange | undefined, path: string): void {
+function checkBytes(bytes: Uint8Array, range: ByteRange | undefined, rules: SbeRules | undefined, path: string): void {
   const problem = describeBadByte(bytes, range);
-  if (problem !== undefined) {
+  if (problem !== undefined && isChecked(rules, 'limit', path)) {
     throw new Unreadable('invalid-value', `${path} ${problem}`);
   }
 }

@@ -10,9 +10,18 @@ import type {
   ScalarLayout,
   TypeLayout,
 } from './layout.ts';
+import { isChecked, type SbeRules } from './rules.ts';
 import { type SbeBuffer, sbeBuffer } from './runtime.ts';
 import { SbeError } from './sbe-error.ts';
-import { ACCESSORS, describeAllowed, describeBadByte, describeLength, describeValue, isAllowed } from './scalars.ts';
+import {
+  ACCESSORS,
+  describeAllowed,
+  describeBadByte,
+  describeLength,
+  describeValue,
+  isAllowed,
+  limitsFor,
+} from './scalars.ts';
 import { type CharacterEncoding, PRIMITIVE_LENGTH } from './schema.ts';
 import { encodeText } from './text.ts';
 
@@ -82,12 +91,17 @@ export class MessageWriter {
   }
 
   #data(data: DataLayout, value: unknown, path: string): void {
-    const { encoding, min = 0, max, lengthType } = data;
-    const bytes = encoding === undefined ? value : textBytes(value, encoding, data, path);
-    if (!(bytes instanceof Uint8Array) || bytes.length < min || bytes.length > max) {
-      throw refusal(path, `a Uint8Array of ${describeLength(data)}`, value);
+    const { min = 0, lengthType } = data;
+    let bytes: Uint8Array;
+    try {
+      bytes = dataBytes(data, value, path);
+    } catch (error) {
+      if (min === 0 || isChecked(this.#layout.rules, 'limit', path)) {
+        throw error;
+      }
+      bytes = dataBytes({ ...data, min: 0 }, value, path);
     }
-    checkBytes(bytes, data.range, path);
+    checkBytes(bytes, data.range, this.#layout.rules, path);
     this.#count(this.#reserve(PRIMITIVE_LENGTH[lengthType]), [0, lengthType], bytes.length);
     const start = this.#reserve(bytes.length);
     this.#buffer.u8.set(bytes, start);
@@ -110,7 +124,7 @@ export class MessageWriter {
   /** Refuses the value of an optional field, already written, if a reader would take it for a missing one. */
   #refuseNull(type: TypeLayout, at: number, value: unknown, path: string): void {
     const reason = this.#whyNull(type, at, value, path);
-    if (reason !== undefined) {
+    if (reason !== undefined && isChecked(this.#layout.rules, type.kind === 'text' ? 'empty-text' : 'null', path)) {
       throw new SbeError(
         'SBE_RANGE',
         `${reason}, so ${path} would be read as absent; leave it out, or use another value`,
@@ -153,7 +167,7 @@ export class MessageWriter {
         if ((value as string).includes('\0')) {
           throw refusal(path, 'a string without U+0000, which would end it', value);
         }
-        checkBytes(bytes, type.range, path);
+        checkBytes(bytes, type.range, this.#layout.rules, path);
         this.#buffer.u8.set(bytes, at);
         break;
       }
@@ -170,8 +184,9 @@ export class MessageWriter {
         // Choices that are combined with `|` are negative if one of them is bit 31.
         const isMask = type.kind === 'set' && typeof value === 'number' && value === (value | 0);
         const scalar = isMask ? value >>> 0 : value;
-        if (!isAllowed(type, scalar)) {
-          throw refusal(path, describeAllowed(type), value);
+        const limits = limitsFor(type, scalar, this.#layout.rules, path);
+        if (!isAllowed(limits, scalar)) {
+          throw refusal(path, describeAllowed(limits), value);
         }
         ACCESSORS[type.primitive].set(this.#buffer.view, at, scalar, this.#layout.littleEndian);
       }
@@ -200,6 +215,15 @@ function asObject(value: unknown, path: string): Record<string, unknown> {
   return value as Record<string, unknown>;
 }
 
+function dataBytes(data: DataLayout, value: unknown, path: string): Uint8Array {
+  const { encoding, min = 0, max } = data;
+  const bytes = encoding === undefined ? value : textBytes(value, encoding, data, path);
+  if (!(bytes instanceof Uint8Array) || bytes.length < min || bytes.length > max) {
+    throw refusal(path, `a Uint8Array of ${describeLength(data)}`, value);
+  }
+  return bytes;
+}
+
 function textBytes(
   value: unknown,
   encoding: CharacterEncoding,
@@ -218,9 +242,9 @@ function textBytes(
   return bytes;
 }
 
-function checkBytes(bytes: Uint8Array, range: ByteRange | undefined, path: string): void {
+function checkBytes(bytes: Uint8Array, range: ByteRange | undefined, rules: SbeRules | undefined, path: string): void {
   const problem = describeBadByte(bytes, range);
-  if (problem !== undefined) {
+  if (problem !== undefined && isChecked(rules, 'limit', path)) {
     throw new SbeError('SBE_RANGE', `${path} ${problem}`);
   }
 }

@@ -1,4 +1,5 @@
 import type { ByteRange, DataLayout, Scalar, ScalarLayout } from './layout.ts';
+import { isChecked, type SbeRules } from './rules.ts';
 import type { PrimitiveName } from './schema.ts';
 
 interface Accessor {
@@ -23,7 +24,11 @@ export const ACCESSORS: Readonly<Record<PrimitiveName, Accessor>> = {
 const isReal = ({ primitive }: ScalarLayout): boolean => primitive === 'float' || primitive === 'double';
 
 /** Whether the schema allows a value. Writer and reader share this rule, so what was read can be written again. */
-export function isAllowed(type: ScalarLayout, value: unknown): value is Scalar {
+export function isAllowed(
+  type: ScalarLayout,
+  value: unknown,
+  { min, max }: Pick<ScalarLayout, 'min' | 'max'> = type,
+): value is Scalar {
   if (type.among !== undefined) {
     return type.among.includes(value as Scalar);
   }
@@ -31,9 +36,16 @@ export function isAllowed(type: ScalarLayout, value: unknown): value is Scalar {
     return false;
   }
   const stored = type.primitive === 'float' ? Math.fround(value as number) : (value as Scalar);
-  return (
-    stored >= type.min && stored <= type.max && (typeof value === 'bigint' || isReal(type) || Number.isInteger(value))
-  );
+  return stored >= min && stored <= max && (typeof value === 'bigint' || isReal(type) || Number.isInteger(value));
+}
+
+/** Returns a type with the limits that apply to this value. */
+export function limitsFor(type: ScalarLayout, value: unknown, rules: SbeRules | undefined, path: string): ScalarLayout {
+  if (type.earlier === undefined) {
+    return type;
+  }
+  const isUndisputed = isAllowed(type, value) && isAllowed(type, value, type.earlier);
+  return isUndisputed || isChecked(rules, 'limit', path) ? type : { ...type, ...type.earlier };
 }
 
 /** Returns what is wrong with the first byte that is out of range, as the rest of a sentence about its field. */

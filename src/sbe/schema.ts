@@ -52,6 +52,8 @@ export interface PrimitiveType {
   /** Set if the schema states that limit, even if it equals the default. */
   readonly hasMinValue?: true;
   readonly hasMaxValue?: true;
+  /** The limits of the type itself, if a field has replaced them. */
+  readonly typeLimits?: Pick<PrimitiveType, 'minValue' | 'maxValue'>;
   /** The value of a constant. */
   readonly constant: Value | undefined;
   /** undefined when the bytes are not text. */

@@ -380,7 +380,10 @@ function withLimits(type: PrimitiveType, element: XmlElement): PrimitiveType {
 /** Upstream's tool ignores limits on a field, so a schema that it accepts may have some that are no values of the type. */
 function withFieldLimits(type: PrimitiveType, field: XmlElement): PrimitiveType {
   try {
-    return withLimits(type, field);
+    const { minValue, maxValue } = type;
+    const limited = withLimits(type, field);
+    const isSame = limited.minValue === minValue && limited.maxValue === maxValue;
+    return isSame ? limited : { ...limited, typeLimits: { minValue, maxValue } };
   } catch {
     return type;
   }

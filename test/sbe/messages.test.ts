@@ -1,21 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { transformSync } from 'esbuild';
-import { generateTypeScript, type MessageProblem, parseSchema, sbeBuffer } from '../../src/sbe/mod.ts';
+import { type MessageProblem, sbeBuffer } from '../../src/sbe/mod.ts';
 import type { Module } from './by-schema.ts';
+import { load } from './load.ts';
 import { schemaText } from './refused-schemas.ts';
-
-/** Generates a module of a schema, and loads it without the compiler. */
-function load(xml: string, entry = 'messages'): Promise<Module> {
-  const runtimeModule = new URL('../../src/sbe/mod.js', import.meta.url).href;
-  const files = generateTypeScript(parseSchema(xml), { runtimeModule });
-  const urlOf = (name: string): string => {
-    const linked = files.get(`${name}.ts`)!.replace(/\.\/(\w+)\.js/g, (_, other) => urlOf(other));
-    return `data:text/javascript;base64,${btoa(transformSync(linked, { loader: 'ts' }).code)}`;
-  };
-  return import(urlOf(entry));
-}
 
 const CAR_XML = readFileSync(new URL('../../../test/sbe/schemas/car.xml', import.meta.url), 'utf8');
 const booster = { kind: 84, horsePower: 255, gauges: 2 };
@@ -138,7 +127,7 @@ describe('generated encode and dispatch', () => {
       [type('primitiveType="int64" nullValue="-1" semanticType="safe-integer"'), -1],
       [type('primitiveType="float" nullValue="0.5"'), 0.5],
       [type('primitiveType="double" nullValue="0"'), 0],
-      [type('primitiveType="char" length="2"'), '', 'M.a is "", which is its null value'],
+      [`<composite name="t">${type('primitiveType="char" length="2"')}</composite>`, { t: '' }, 'M.a.t is "", .*'],
       [type('primitiveType="uint8" length="2"'), Uint8Array.of(255, 255), 'all elements of M.a are 255, .*'],
       [type('primitiveType="int16" length="2" nullValue="0"'), [0, 0], 'all elements of M.a are 0, .*'],
       ['<set name="t" encodingType="uint8"><choice name="A">0</choice></set>', 0],

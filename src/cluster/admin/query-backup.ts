@@ -95,7 +95,9 @@ export function mayShareTimeline(a: IdentityRecord, b: IdentityRecord): boolean 
 
 /** Stores the side files that belong to a copy of the log: its identity, and the skipped calls in addition to known ones. */
 export function storeOffer(directory: MemberDirectory, { lineage, skippedCalls }: BackupOffer): void {
-  if (lineage !== undefined && readIdentity(directory) === undefined) {
+  const own = lineage && readIdentity(directory);
+  const hasNewRules = own?.timeline === lineage?.timeline && own?.sbe === undefined && lineage?.sbe !== undefined;
+  if (lineage !== undefined && (own === undefined || hasNewRules)) {
     writeIdentity(directory, lineage);
   }
   addSkippedCalls(directory, skippedCalls);

@@ -1,4 +1,5 @@
 import { AeronError, PlatformError } from '../../platform/mod.ts';
+import { SBE_RULES, type SbeRules } from '../../sbe/internal.ts';
 import type { MemberDirectory } from './member-directory.ts';
 import { REPLACEMENT_ADVICE } from './replacement-advice.ts';
 
@@ -15,10 +16,12 @@ export interface LogIdentity {
   readonly timeline: string;
   /** The timelines that this one descends from, oldest first, with the log position up to which it equals each. */
   readonly ancestors: readonly { readonly timeline: string; readonly forkPosition: number }[];
+  /** What `encode` and `dispatch` refuse in its services, if that is known. Versions before 0.6.0 ran them until `sinceMs`. */
+  readonly sbe?: { readonly rules: SbeRules; readonly sinceMs: number } | undefined;
 }
 
 /** The content of `identity.json`. It has no timeline until a quorum has accepted one. */
-export interface IdentityRecord extends Pick<LogIdentity, 'ancestors'> {
+export interface IdentityRecord extends Pick<LogIdentity, 'ancestors' | 'sbe'> {
   readonly cluster?: string | undefined;
   readonly timeline?: string | undefined;
   /** The ids that the leader of a term has proposed. */
@@ -35,8 +38,10 @@ export function readIdentity(directory: MemberDirectory): LogIdentity | undefine
   return identityIn(readIdentityRecord(directory));
 }
 
-export function identityIn({ cluster, timeline, ancestors }: IdentityRecord): LogIdentity | undefined {
-  return cluster === undefined || timeline === undefined ? undefined : { cluster, timeline, ancestors };
+export function identityIn({ cluster, timeline, ancestors, sbe }: IdentityRecord): LogIdentity | undefined {
+  return cluster === undefined || timeline === undefined
+    ? undefined
+    : { cluster, timeline, ancestors, ...(sbe && { sbe }) };
 }
 
 /** @throws AeronError INVALID_NODE_STATE when the file is damaged */
@@ -83,11 +88,12 @@ export function mirrorIdentity(directory: MemberDirectory): void {
  * leader, which draws the id of the new timeline. Members of the former timeline are refused from now on.
  */
 export function beginTimeline(source: MemberDirectory, target: MemberDirectory, forkPosition: number): void {
-  const { cluster, timeline, ancestors } = readIdentityRecord(source);
+  const { cluster, timeline, ancestors, sbe } = readIdentityRecord(source);
   const isMarked = timeline === undefined && ancestors.at(-1)?.forkPosition === forkPosition;
   const all = isMarked ? ancestors : [...ancestors, { timeline: timeline ?? UNNAMED, forkPosition }];
   writeIdentity(target, {
     cluster,
+    sbe,
     ancestors: all
       .slice(-MAX_ANCESTORS)
       .map((each) => ({ ...each, forkPosition: Math.min(each.forkPosition, forkPosition) })),
@@ -98,7 +104,7 @@ export function beginTimeline(source: MemberDirectory, target: MemberDirectory, 
 export function parseIdentity(text: string): IdentityRecord | undefined {
   const isId = (id: unknown) => typeof id === 'string' && /^[0-9a-f]{16}$/.test(id);
   try {
-    const { cluster, timeline, ancestors, proposal, generations }: IdentityRecord = JSON.parse(text);
+    const { cluster, timeline, ancestors, proposal, generations, sbe }: IdentityRecord = JSON.parse(text);
     const isValid =
       (cluster === undefined
         ? timeline === undefined
@@ -107,8 +113,9 @@ export function parseIdentity(text: string): IdentityRecord | undefined {
       ancestors.every((each) => isId(each.timeline) && Number.isSafeInteger(each.forkPosition)) &&
       (proposal === undefined ||
         (isId(proposal.cluster) && isId(proposal.timeline) && Number.isSafeInteger(proposal.termId))) &&
+      (sbe === undefined || (SBE_RULES.includes(sbe.rules) && Number.isSafeInteger(sbe.sinceMs))) &&
       Object.values(generations ?? {}).every(Number.isSafeInteger);
-    return isValid ? { cluster, timeline, ancestors, proposal, generations } : undefined;
+    return isValid ? { cluster, timeline, ancestors, proposal, generations, ...(sbe && { sbe }) } : undefined;
   } catch {
     return undefined;
   }

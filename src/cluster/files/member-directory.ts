@@ -15,6 +15,8 @@ const FILES = {
   'service.json': 'root',
   /** The process that uses the directory. */
   'owner.json': 'root',
+  /** Exists once a start has looked for the SBE rules of the version that ran here before. */
+  'origin-checked': 'root',
   /** The description of a backup. */
   'backup.json': 'root',
   /** The digests against which a replay is verified. */
@@ -27,6 +29,8 @@ const FILES = {
   'identity.json': 'clusterDir',
   /** A second copy, from which a member repairs `identity.json`. */
   'identity.copy': 'clusterDir',
+  /** Exists if the service has needed the SBE rules of its cluster while they were unknown. */
+  'guessed-sbe-rules': 'clusterDir',
   /** The latest member list of the log, once the members have changed. Elections go by the log itself. */
   members: 'clusterDir',
   /** The members that a standby follows. */

@@ -32,6 +32,7 @@ import {
 import type { ClusteredService } from './api/clustered-service.ts';
 import { SERVICE_OPTIONS, type ServiceOptions } from './api/container-options.ts';
 import { guardedService } from './guarded-service.ts';
+import { withSbeRules } from './replay/cluster-sbe-rules.ts';
 import { BusySign } from './times/busy-sign.ts';
 import { HandlerCounters } from './times/handler-counters.ts';
 import { HandlerTimes } from './times/handler-times.ts';
@@ -69,7 +70,7 @@ export class ContainerResources {
     this.options = options;
     this.platform = platform;
     const service = checkService(options);
-    this.service = options.determinismGuard ? guardedService(service) : service;
+    this.service = withSbeRules(options.determinismGuard ? guardedService(service) : service);
     const { clusterId, serviceId } = options;
     this.serviceName = options.serviceName ?? `clustered-service-${clusterId}-${serviceId}`;
     this.idleStrategy = options.idleStrategy ?? createIdleStrategy(options.idleStrategyName, platform);

@@ -16,6 +16,7 @@ import { ConsensusModuleProxy } from './consensus-module/consensus-module-proxy.
 import { guardedService } from './guarded-service.ts';
 import { BoundedLogAdapter } from './log/bounded-log-adapter.ts';
 import { ServiceLogHandler } from './log/service-log-handler.ts';
+import { withSbeRules } from './replay/cluster-sbe-rules.ts';
 import { ServiceSnapshotLoader } from './snapshots/service-snapshot-loader.ts';
 import { ContainerClientSession } from './state/container-client-session.ts';
 import { ServiceCluster } from './state/service-cluster.ts';
@@ -26,6 +27,8 @@ export interface ReplaySurroundings {
   readonly role?: ClusterRole;
   /** Receives everything that the service sends: answers, timers, messages to the cluster. */
   readonly outbox: Publication;
+  /** That of the member whose log it is. */
+  readonly clusterDir?: string;
   readonly platform: Platform;
   readonly idleStrategy: IdleStrategy;
   readonly errorHandler: ErrorHandler;
@@ -53,7 +56,10 @@ export class ServiceReplay {
     const options = resolveOptions(SERVICE_OPTIONS, given, sources);
     const service = options.clusteredService!;
     this.#endGuard = options.determinismGuard ? installGuard() : undefined;
-    this.#service = options.determinismGuard ? guardedService(service) : service;
+    this.#service = withSbeRules(
+      options.determinismGuard ? guardedService(service) : service,
+      surroundings.clusterDir ?? options.clusterDir,
+    );
     const proxy = new ConsensusModuleProxy(outbox);
     this.#cluster = new ServiceCluster(options, clientOf(surroundings), proxy, idleStrategy, errorHandler);
     this.#cluster.role = role;

@@ -11,6 +11,7 @@ import { logTargetOf, newLog, warnTo } from '../log.ts';
 import { type MemberAddress, parseMembers } from '../member-addresses.ts';
 import { monitorMember } from '../member-monitor.ts';
 import type { MonitorServer } from '../monitor-server.ts';
+import { recordEarlierRules } from './earlier-rules.ts';
 import { FullDisk } from './full-disk.ts';
 import type { MemberOptions } from './member-options.ts';
 import { holdPorts } from './member-ports.ts';
@@ -107,6 +108,7 @@ export class MemberSite {
       // In a restored directory, this notes the members that the next check counts.
       await fullDisk.retry(() => chooseClusterMembers(files, addresses, member));
       await fullDisk.retry(() => checkMemberCount(files, addresses.length, platform));
+      await fullDisk.retry(() => recordEarlierRules(files, platform));
       const { launch, beforeRelaunch, beforeStop = () => undefined, onClosed } = await prepare();
       monitor = await monitorMember(this.#options.monitor, [files.clusterDir, files.archiveDir], platform, credentials);
       const relaunch = async (signal: AbortSignal): Promise<MemberNode | undefined> => {

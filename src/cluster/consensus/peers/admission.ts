@@ -198,6 +198,7 @@ export class Admission {
     this.#stamps.set(memberId, stamp);
     this.#learnTimeline(stamp);
     if (stamp.timeline !== undefined && stamp.timeline === identity.record.timeline) {
+      identity.learnSbeRules(stamp);
       for (const { id } of roster.peers) {
         identity.raiseGeneration(id, generations?.[id] ?? 0);
       }

@@ -1,5 +1,6 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import type { RandomSource } from '../../../platform/mod.ts';
+import { NEWEST_SBE_RULES } from '../../../sbe/internal.ts';
 import {
   type IdentityRecord,
   type MemberDirectory,
@@ -9,6 +10,8 @@ import {
 } from '../../files/mod.ts';
 
 export type IdSource = Pick<RandomSource, 'nextInt32'>;
+
+const NEW_SBE: IdentityRecord['sbe'] = { rules: NEWEST_SBE_RULES, sinceMs: 0 };
 
 /**
  * The identity file of a member, and its part in agreeing on the ids. That is single-decree Paxos, with the ballot of
@@ -39,9 +42,15 @@ export class MemberIdentity {
   }
 
   /** Takes the identity of a member whose log this one has, or is about to get. */
-  adopt({ cluster, timeline, ancestors }: IdentityRecord): void {
+  adopt({ cluster, timeline, ancestors, sbe = this.record.sbe }: IdentityRecord): void {
     if (this.record.timeline === undefined) {
-      this.#update({ cluster, timeline, ancestors, ...(timeline !== undefined && { proposal: undefined }) });
+      this.#update({
+        cluster,
+        timeline,
+        ancestors,
+        ...(sbe && { sbe }),
+        ...(timeline !== undefined && { proposal: undefined }),
+      });
     }
   }
 
@@ -52,19 +61,22 @@ export class MemberIdentity {
         .flatMap(({ proposal }) => proposal ?? [])
         .sort((a, b) => b.termId - a.termId);
       const ids = newest ?? { cluster: this.record.cluster ?? this.#drawId(), timeline: this.#drawId() };
-      this.#update({ proposal: { ...ids, termId } });
+      // Versions that have `encode` and `dispatch` give their clusters an id.
+      const isNew = newest === undefined && this.record.cluster === undefined;
+      const sbe = [this.record, ...others].find((each) => each.sbe)?.sbe ?? (isNew ? NEW_SBE : undefined);
+      this.#update({ proposal: { ...ids, termId }, ...(sbe && { sbe }) });
     }
   }
 
   /** Stores the proposal of a leader, unless this member has voted in a later term. */
-  accept({ proposal }: IdentityRecord, votedTermId: number): void {
+  accept({ proposal, sbe }: IdentityRecord, votedTermId: number): void {
     const { timeline, proposal: own } = this.record;
     if (
       timeline === undefined &&
       proposal !== undefined &&
       proposal.termId >= Math.max(votedTermId, own?.termId ?? NULL_VALUE)
     ) {
-      this.#update({ proposal });
+      this.#update({ proposal, ...(sbe && { sbe }) });
     }
   }
 
@@ -76,6 +88,13 @@ export class MemberIdentity {
     );
     if (own !== undefined && agreeing.length >= needed) {
       this.adopt({ ...own, ancestors });
+    }
+  }
+
+  /** Takes the SBE rules of a member on the same timeline. If the two were upgraded from different versions, the later one counts. */
+  learnSbeRules({ sbe }: IdentityRecord): void {
+    if (sbe !== undefined && sbe.rules > (this.record.sbe?.rules ?? '')) {
+      this.#update({ sbe });
     }
   }
 

@@ -44,6 +44,11 @@ export class EntryResults {
     this.#messages = mix(this.#messages + 1, this.ignoresLogBytes ? 0 : hashOf(0, buffer, offset, length));
   }
 
+  /** Any results of this entry will match its record. */
+  markUnknown(): void {
+    this.#isUnknown = true;
+  }
+
   /** Called for each attempt to reply. */
   onReply(sessionId: number, buffer: AtomicBuffer, offset: number, length: number): void {
     this.settleClaim();
