@@ -1,9 +1,18 @@
-import { printable } from '../agrona/internal.ts';
-import type { WaitClock, Waiter } from '../operations/internal.ts';
+import { messageOf, printable } from '../agrona/internal.ts';
+import type { LockResult, WaitClock, Waiter } from '../operations/internal.ts';
 import { type History, latestOf, withVersion } from './history.ts';
 import { failure } from './program.ts';
 import type { Deployment, Instance, Inventory, Runtime, Version } from './runtime.ts';
 import { OUTCOME, type TaskOutcome, type TaskRequest, type Tasks } from './tasks/tasks.ts';
+
+/** What the task program of a version says about a step that it does not have. */
+const UNKNOWN_TASK = /\[\w+\] is not a function$/;
+
+interface CallOptions {
+  readonly member?: Instance;
+  readonly variables?: Store['variables'];
+  readonly version?: string;
+}
 
 /** The person or the script that runs the command. */
 export interface Operator {
@@ -49,6 +58,10 @@ export class Operation implements OperationParts {
   history: History;
   /** The version that is deployed, and that runs the tasks. */
   version: string = '';
+  /** The versions that `callRecent` has yet to rule out. */
+  #recentVersions: string[] | undefined;
+  #hasInstalledForTasks: boolean = false;
+  #mayHoldRestartLock: boolean = false;
 
   private constructor({ deployment, runtime, source, operator }: OperationParts, inventory: Inventory) {
     this.deployment = deployment;
@@ -94,7 +107,7 @@ export class Operation implements OperationParts {
   async call<Name extends keyof Tasks>(
     name: Name,
     input?: Parameters<Tasks[Name]>[1],
-    { member, variables }: { readonly member?: Instance; readonly variables?: Store['variables'] } = {},
+    { member, variables, version = this.version }: CallOptions = {},
   ): Promise<Awaited<ReturnType<Tasks[Name]>>> {
     const request: TaskRequest = { name, members: this.deployment.members, input, variables };
     let outcome: TaskOutcome = { error: `the step '${name}' ended without a result` };
@@ -105,15 +118,88 @@ export class Operation implements OperationParts {
         this.operator.report(printable(line));
       }
     };
-    await this.runtime.run({ version: this.version, name, input: `${JSON.stringify(request)}\n`, member, onLine });
+    await this.runtime.run({ version, name, input: `${JSON.stringify(request)}\n`, member, onLine });
     if (outcome.error !== undefined) {
       throw failure(outcome.error);
     }
     return outcome.result as Awaited<ReturnType<Tasks[Name]>>;
   }
 
+  /**
+   * Calls a step that the deployed version may lack, in a rollback or a restore. Then the last version runs it, or else the working
+   * directory. If that cannot be built either, the step is left out with a warning.
+   */
+  async callRecent<Name extends keyof Tasks>(
+    name: Name,
+    input: Parameters<Tasks[Name]>[1],
+    options: CallOptions = {},
+  ): Promise<Awaited<ReturnType<Tasks[Name]>> | undefined> {
+    const last = this.inventory.versions.filter((id) => id === this.history.versions[0]?.id && id !== this.version);
+    this.#recentVersions ??= [this.version, ...last];
+    for (const versions = this.#recentVersions; versions.length > 0; versions.shift()) {
+      try {
+        return await this.call(name, input, { ...options, version: versions[0]! });
+      } catch (error) {
+        if (!UNKNOWN_TASK.test(messageOf(error))) {
+          throw error;
+        }
+      }
+      if (versions.length === 1 && !this.#hasInstalledForTasks) {
+        versions.push(...(await this.#installForTasks()));
+      }
+    }
+    this.operator.report(`WARNING: the step '${name}' is left out, because no installed version of aeron-ts has it.`);
+    return undefined;
+  }
+
+  async #installForTasks(): Promise<string[]> {
+    this.#hasInstalledForTasks = true;
+    this.operator.report('The kept versions have an earlier aeron-ts, so the working directory runs some steps.');
+    try {
+      const version = await this.source.build(this.inventory.architectures, this.inventory.nodeVersions);
+      await this.runtime.install(version);
+      return [version.id];
+    } catch (error) {
+      this.operator.signal.throwIfAborted();
+      this.operator.report(`WARNING: ${messageOf(error)}`);
+      return [];
+    }
+  }
+
+  /** As `RestartedCluster.lock`. */
+  async lockRestarts(): Promise<boolean> {
+    this.#mayHoldRestartLock = true;
+    const { isHeld = true, refusal } = (await this.#claim(this.deployment.timeoutMs)) ?? {};
+    if (refusal !== undefined) {
+      this.#mayHoldRestartLock = false;
+      throw failure(refusal);
+    }
+    return isHeld;
+  }
+
+  async unlockRestarts(): Promise<void> {
+    if (this.#mayHoldRestartLock && !this.operator.signal.aborted) {
+      this.#mayHoldRestartLock = false;
+      await this.#claim(0).catch((error) => {
+        this.operator.report(
+          `WARNING: ${messageOf(error)}\nA rollout may have to wait until the restart lock expires.`,
+        );
+      });
+    }
+  }
+
+  /** The runtime admits one run at a time, so all are one holder. */
+  #claim(durationMs: number): Promise<LockResult | undefined> {
+    const title = `an \`up\` or a restore of ${this.operator.name}`;
+    return this.callRecent('claim', { holder: 'deployment', title, durationMs });
+  }
+
+  get uploadKey(): string {
+    return String(this.source.secrets['backup']!.keys['upload.key']);
+  }
+
   timelinesIn({ url, variables }: Store): ReturnType<Tasks['stored']> {
-    return this.call('stored', { url, key: String(this.source.secrets['backup']!.keys['upload.key']) }, { variables });
+    return this.call('stored', { url, key: this.uploadKey }, { variables });
   }
 
   /** @throws unless the operator agrees */

@@ -15,7 +15,7 @@ export interface RestoreRequest extends Omit<BackupWish, 'from'> {
 /**
  * Replaces a cluster by a backup. No data is deleted, and none is moved before every member has its copy:
  *
- *     check ─▶ stop ─▶ stage each member ─▶ swap each member ─▶ start
+ *     check ─▶ stop ─▶ save ─▶ stage all ─▶ swap each member ─▶ start
  *              └─ a failure starts the old ─┘└─ only a restore ─┘└─ a repeated run continues here
  *                 cluster again                 leads on
  *
@@ -29,7 +29,11 @@ export async function restoreCluster(parts: OperationParts, request: RestoreRequ
         `run: npx aeron target add ${parts.deployment.target} <members>`,
     );
   }
-  await new Restore(operation, request).run();
+  // After a success, the restart lock has ended with the old members.
+  await new Restore(operation, request).run().catch(async (error) => {
+    await operation.unlockRestarts();
+    throw error;
+  });
 }
 
 class Restore {
@@ -110,13 +114,23 @@ class Restore {
   async #check(): Promise<BackupPoint> {
     const operation = this.#operation;
     await this.#useVersion(operation.history.versions[0]?.id);
+    await this.#lockRestarts();
     operation.operator.report(`Checking ${this.#store.url}.`);
     const point = await operation.call('check', this.#wish, this.#store);
     operation.operator.report(`The backup can be restored up to ${describe(point)}.`);
     await this.#checkOwnStore(point);
     await this.#confirmLeftOut();
     await this.#chooseProgram(point);
+    await this.#lockRestarts();
     return point;
+  }
+
+  /** A cluster without a leader cannot be locked, and no rollout stops any of its members. */
+  async #lockRestarts(): Promise<void> {
+    const states = await this.#supervisor.states(this.#operation.members);
+    if ([...states.values()].some(({ runId }) => runId !== undefined)) {
+      await this.#operation.lockRestarts();
+    }
   }
 
   async #confirmLeftOut(): Promise<void> {
@@ -127,8 +141,7 @@ class Restore {
       const states = await this.#supervisor.states(operation.members);
       if ([...states.values()].some(({ isReady }) => isReady)) {
         operation.operator.report(
-          'WARNING: the cluster still serves. Calls that the backup lacks when it stops will be only in data/replaced. That ' +
-            'includes the last ones of any client that is not part of this deployment, so stop those first.',
+          'WARNING: the cluster still serves. It will answer no calls until the restore is complete.',
         );
         await operation.confirm('Replace the serving cluster?', 'the restore was not confirmed');
       }
@@ -187,9 +200,14 @@ class Restore {
     });
     try {
       operator.report(`Stopping ${deployment.name}.`);
-      // The backup outlasts the clients, so that it uploads their last calls.
-      for (const group of groupsOf([...instances, ...inventory.obsolete]).reverse()) {
+      // Only stopping the members ends the calls of all clients, so the backups outlast them.
+      const [, backups, clients] = groupsOf([...instances, ...inventory.obsolete]);
+      for (const group of [clients!, members, backups!]) {
         await runtime.stop(group);
+      }
+      const wasServing = members.some((member) => before.get(member)!.isReady);
+      for (const member of members.filter((each) => before.get(each)!.version !== undefined)) {
+        await this.#save(member, wasServing);
       }
       // The first member finds where the backup ends now. The original of a copy keeps growing.
       let wish = this.#isCopy || this.#wish.beforeMigration ? pinned(checked) : this.#wish;
@@ -209,6 +227,27 @@ class Restore {
         `${messageOf(cause)}\nNo data was replaced. ${deployment.name} ${outcome}. You can delete any data/restoring* that is left.`,
         { cause },
       );
+    }
+  }
+
+  /** A backup may lag or be down, so the last calls come from the members' disks. That includes those of an interrupted run. */
+  async #save(member: Instance, wasServing: boolean): Promise<void> {
+    const operation = this.#operation;
+    const { store } = operation.source;
+    if (store === undefined) {
+      return;
+    }
+    try {
+      const input = { url: store.url, key: operation.uploadKey, id: member.memberId! };
+      await operation.callRecent('save', input, { ...store, member });
+    } catch (cause) {
+      operation.operator.signal.throwIfAborted();
+      const problem = `the last calls of ${titleOf(member)} could not be added to ${store.url}: ${messageOf(cause)}`;
+      if (wasServing) {
+        throw failure(`${problem}\nTo restore without them, stop all members first.`, { cause });
+      }
+      operation.operator.report(`WARNING: ${problem}`);
+      await operation.confirm('Restore without them?', 'the restore was not confirmed');
     }
   }
 

@@ -106,6 +106,7 @@ export class Switches {
     const members = await this.#due(isMember);
     const restarted: number[] = [];
     const cluster: RestartedCluster = {
+      lock: () => operation.lockRestarts(),
       survey: () => operation.call('survey', restarted),
       restart: async (id) => {
         const member = members.filter(({ memberId }) => memberId === id);

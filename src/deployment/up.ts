@@ -48,7 +48,8 @@ export async function up(parts: OperationParts, { rollback, compare = true }: Up
   }
   const code = await ServiceCode.of(operation);
   const before = new Map([...states].filter(([instance]) => instances.includes(instance)));
-  const held = (await new Update(operation, supervisor, code, before).run(compare)).map(titleOf).join(', ');
+  const update = new Update(operation, supervisor, code, before);
+  const held = (await update.run(compare).finally(() => operation.unlockRestarts())).map(titleOf).join(', ');
   const skipped = [
     operation.unreachable && `Skipped, because they cannot be reached: ${operation.unreachable}.`,
     held && `Not restarted, because the quorum needs them: ${held}. They keep their program, keys and variables.`,
@@ -155,9 +156,15 @@ class Update {
     const { deployment, operator, members, version, waiter } = this.#operation;
     const earlier = (): Instance[] =>
       members.filter((it) => this.#due.has(it) && this.#before.get(it)!.version !== version);
+    // Outside the `try`, because a refused run must not take back an interrupted one.
+    const isLocked =
+      members.some((it) => this.#before.get(it)!.runId !== undefined) && (await this.#operation.lockRestarts());
     try {
       await this.#startMissingMembers();
       const survey = await untilHealthy({ survey: () => this.#survey() }, waiter);
+      if (!isLocked) {
+        await this.#operation.lockRestarts();
+      }
       const current = this.#operation.history.versions[0]?.id;
       await this.#code.review(
         earlier().find((it) => this.#before.get(it)!.version === current) ?? earlier()[0],
@@ -244,6 +251,7 @@ class Update {
   async #restartMembers(): Promise<void> {
     const members = [...this.#due].filter(isMember);
     const cluster: RestartedCluster = {
+      lock: () => this.#operation.lockRestarts(),
       survey: () => this.#survey(),
       restart: (id) => this.#start(members.filter(({ memberId }) => memberId === id)),
       verify: () => this.#code.compareMembers(),

@@ -119,6 +119,18 @@ export class ClusterHealth implements AsyncDisposable {
     return answer?.position === NULL_POSITION ? undefined : answer;
   }
 
+  /** Connects to all members. Returns a function that asks each of them, and leaves out those that do not answer. */
+  async reach(): Promise<<T>(question: (member: MemberArchive) => Procedure<T>) => Promise<T[]>> {
+    const reached = await this.#askAll();
+    return async (question) => {
+      const answers = reached.map(({ endpoint }) => {
+        const member = this.#archives.get(endpoint);
+        return member && this.#run(endpoint, question(member));
+      });
+      return (await Promise.all(answers)).filter((answer) => answer !== undefined);
+    };
+  }
+
   /** Whether the process that has answered at the last check still answers. */
   async isSameProcess(endpoint: string): Promise<boolean> {
     const connected = this.#archives.get(endpoint);

@@ -5,6 +5,8 @@ import { type Waiter, waitUntil } from './waiter.ts';
 export const COMPARISON_MS = 1500;
 
 export interface RestartedCluster {
+  /** Takes or renews the restart lock. Returns false if too few members answer, and throws if another command has it. */
+  lock(): Promise<boolean>;
   survey(): Promise<Survey>;
   /** Resolves once the old process has exited. */
   restart(id: number, isLeader: boolean): Promise<void>;
@@ -14,7 +16,7 @@ export interface RestartedCluster {
 
 /**
  * The rolling restart of `aeron rollout` and `aeron up`: one member at a time, and the leader last. A member stops only if a survey
- * just before has found no problem, and the others keep a quorum.
+ * under the restart lock has found no problem, and the others keep a quorum.
  * @returns the members that were not restarted, because the quorum needs them
  */
 export async function restartInTurn(
@@ -24,7 +26,7 @@ export async function restartInTurn(
 ): Promise<readonly number[]> {
   let left = ids;
   while (left.length > 0) {
-    const survey = await untilHealthy(cluster, waiter);
+    const survey = await untilHealthy({ survey: () => lockAndSurvey(cluster) }, waiter);
     left = left.filter((id) => survey.members.some((member) => member.id === id));
     if (left.length === 0 || !canSpareOne(survey)) {
       break;
@@ -46,6 +48,12 @@ export async function untilHealthy(cluster: Pick<RestartedCluster, 'survey'>, wa
     return survey.problem;
   });
   return survey!;
+}
+
+async function lockAndSurvey(cluster: RestartedCluster): Promise<Survey> {
+  const isHeld = await cluster.lock();
+  const survey = await cluster.survey();
+  return isHeld ? survey : { ...survey, problem: survey.problem ?? 'too few members have confirmed the restart lock' };
 }
 
 /** A cluster of one or two members has none to spare even when it is whole, so it pauses for each restart. */

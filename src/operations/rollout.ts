@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AeronError, messageOf, printable } from '../agrona/internal.ts';
 import { callerOf } from '../kit/client/mod.ts';
@@ -13,9 +13,14 @@ import { ClusterHealth } from './cluster-health.ts';
 import { type AdminOptions, parseAddresses } from './connection.ts';
 import { releasesWith } from './deploy.ts';
 import { lockDirectory } from './lock-directory.ts';
+import { type LockResult, setRestartLock } from './restart-lock.ts';
 import { withClient } from './reviewed-deploy.ts';
 import { COMPARISON_MS, type RestartedCluster, restartInTurn, untilHealthy } from './rolling-restart.ts';
 import { systemClock, type Waiter, waitUntil } from './waiter.ts';
+
+/** How long the restart lock outlives a rollout that was killed. */
+const LOCK_MS = 120_000;
+const RENEWAL_INTERVAL_MS = 30_000;
 
 export interface RolloutOptions {
   /** Restarts a member with the new program. The rollout then waits until the old process has exited. */
@@ -44,18 +49,21 @@ export async function rollOut(admin: AdminOptions, options: RolloutOptions): Pro
   const unlock = lock(String(admin.members));
   try {
     await using health = await ClusterHealth.open(admin);
-    await new Rollout(admin, health, options).run(options);
+    await using rollout = new Rollout(admin, health, options);
+    await rollout.run(options);
   } finally {
     unlock();
   }
 }
 
-class Rollout {
+class Rollout implements AsyncDisposable {
   readonly #admin: AdminOptions;
   readonly #health: ClusterHealth;
   readonly #waiter: Waiter;
   readonly #report: (text: string) => void;
   readonly #replaced: number[] = [];
+  #lockRequest: Promise<unknown> | undefined;
+  #renewals: NodeJS.Timeout | undefined;
 
   constructor(admin: AdminOptions, health: ClusterHealth, { timeout = '10m', onProgress = () => {} }: RolloutOptions) {
     this.#admin = admin;
@@ -78,9 +86,11 @@ class Rollout {
     if (release !== undefined && release.name !== initial.service) {
       throw this.#stop(`the cluster runs the service '${initial.service}', and the release has '${release.name}'`);
     }
+    await this.#lock();
     await preflight?.();
     const left = () => [...this.#health.members.keys()].filter((id) => !this.#replaced.includes(id));
     const cluster: RestartedCluster = {
+      lock: () => this.#lock(),
       survey: () => this.#health.survey(),
       restart: (id, isLeader) => this.#replace(id, isLeader, replace),
       verify: (id) => {
@@ -110,6 +120,36 @@ class Rollout {
       await this.#compare();
     }
     this.#report(`Version ${version} of service '${service}' is active.`);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#renewals);
+    if (this.#lockRequest !== undefined) {
+      // The lock expires anyway, so a failure must not hide the result.
+      await this.#setLock(0, undefined).catch(() => {});
+    }
+  }
+
+  async #lock(): Promise<boolean> {
+    const renew = (): Promise<LockResult> => this.#setLock(LOCK_MS, this.#admin.signal);
+    // If the lock is lost, the next turn finds out.
+    this.#renewals ??= setInterval(() => renew().catch(() => {}), RENEWAL_INTERVAL_MS);
+    const { isHeld, refusal } = await renew();
+    if (refusal !== undefined) {
+      throw this.#stop(refusal);
+    }
+    return isHeld;
+  }
+
+  /** Requests take turns, so that no renewal follows the release. */
+  #setLock(durationMs: number, signal: AbortSignal | undefined): Promise<LockResult> {
+    const holder = (hashOf(hostname() + lockDirectoryOf(String(this.#admin.members)), 0) >>> 0).toString(16);
+    const request = { holder, title: `a rollout on ${hostname()} (process ${process.pid})`, durationMs };
+    const result = Promise.resolve(this.#lockRequest).then(() =>
+      setRestartLock({ ...this.#admin, signal }, request, this.#report, this.#health.members),
+    );
+    this.#lockRequest = result.catch(() => {});
+    return result;
   }
 
   async #confirm({ hash, name }: Release): Promise<void> {
@@ -199,9 +239,16 @@ function isDue(wanted: Service, { service, version }: ServiceFacts): boolean {
   return version !== wanted.version;
 }
 
-/** Refuses a second rollout for the same members on this machine. Returns a function that allows the next one. */
+function lockDirectoryOf(members: string): string {
+  return join(tmpdir(), `aeron-rollout-${process.getuid?.()}-${(hashOf(members, 0) >>> 0).toString(16)}`);
+}
+
+/**
+ * Refuses a second rollout for the same members on this machine, so that a repeat may take over the restart lock of one that was
+ * killed. Returns a function that allows the next one.
+ */
 function lock(members: string): () => void {
-  const directory = join(tmpdir(), `aeron-rollout-${process.getuid?.()}-${(hashOf(members, 0) >>> 0).toString(16)}`);
+  const directory = lockDirectoryOf(members);
   try {
     const unlock = lockDirectory(directory);
     return () => {

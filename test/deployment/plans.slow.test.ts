@@ -258,6 +258,36 @@ describe('up', () => {
   });
 });
 
+describe('The restart lock', () => {
+  const commands: Record<string, (machines: TestMachines) => Promise<unknown>> = {
+    up: (machines) => up(machines.parts('newer', NEW)),
+    'a rollback to an earlier aeron-ts': (machines) => up(machines.parts('unused', {}), { rollback: true }),
+    restore: (machines) => restoreCluster(machines.parts('new', NEW, { answer: true }), LATEST),
+  };
+  for (const [title, run] of Object.entries(commands)) {
+    it(`is respected, held and released by ${title}`, async () => {
+      const machines = await deployed(3, { ...OLD, isEarlier: true });
+      await up(machines.parts('new', NEW));
+      machines.holder = 'a rollout';
+      await assert.rejects(run(machines), /locked by a rollout/);
+      assert.doesNotMatch(machines.steps.join(), /start|stop/);
+      machines.holder = undefined;
+      machines.onStep = (name) => assert(!/^(start|stop) member/.test(name) || !machines.isServing || machines.holder);
+      await run(machines);
+      assert.equal(machines.holder, undefined);
+    });
+  }
+
+  it('ends the restarts of an `up` that has lost it', async () => {
+    const machines = await deployed();
+    machines.onStep = (name) => {
+      if (name.startsWith('start member')) machines.holder = 'a rollout';
+    };
+    await assert.rejects(up(machines.parts('new', NEW)), /locked by a rollout/);
+    assert.equal(startsOf(machines).filter((name) => name.startsWith('member')).length, 1);
+  });
+});
+
 describe('restore', () => {
   it('loses no data with a fault in each step and then a crash, and can be repeated', () =>
     withEachFault(
@@ -268,7 +298,7 @@ describe('restore', () => {
         const dataOf = () => [...new Set(machines.disks.map(({ data }) => data))];
         if (
           /was not stopped|is running again/.test(message) ||
-          (/^(stop|stage)/.test(step) && /fails|loses/.test(kind))
+          (/^(stop|save|stage)/.test(step) && /fails|loses/.test(kind))
         ) {
           assert.deepEqual([machines.running(), dataOf()], [['old'], ['original']]);
         }
@@ -286,10 +316,30 @@ describe('restore', () => {
       },
     ));
 
-  it('asks before it replaces a serving cluster, whose last calls the backup may lack', async () => {
+  it('asks before it replaces a serving cluster', async () => {
     const machines = await deployed();
     await assert.rejects(restoreCluster(machines.parts('old', OLD, { answer: false }), LATEST), /was not stopped/);
     assert.match(machines.output.join(), /still serves/);
+  });
+
+  it('keeps a serving cluster whose last calls cannot be saved, and restores it once it is stopped', async () => {
+    const machines = await deployed();
+    const restore = () => restoreCluster(machines.parts('old', OLD, { answer: true }), LATEST);
+    machines.isStoreFull = true;
+    await assert.rejects(restore(), /store is full.*stop all members first.*is running again/s);
+    for (const id of machines.hosts.keys()) machines.stopMember(id);
+    await restore();
+    assert.match(machines.output.join(), /WARNING: the last calls of member-0/);
+  });
+
+  it('saves the last calls of an earlier aeron-ts with the working directory, unless that cannot be built', async () => {
+    const machines = await deployed(3, { ...OLD, isEarlier: true });
+    await restoreCluster(machines.parts('new', NEW, { answer: true }), LATEST);
+    assert.deepEqual([machines.running(), machines.violations], [['old'], []]);
+    const parts = machines.parts('new', NEW, { answer: true });
+    parts.source.build = () => Promise.reject(new Error('a syntax error'));
+    await restoreCluster(parts, LATEST);
+    assert.match(machines.output.join(), /syntax error.*'save' is left out/);
   });
 
   it('starts the version that ran at the restored point', async () => {

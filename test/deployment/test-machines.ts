@@ -17,6 +17,8 @@ export interface Program {
   /** Passes the trial, and fails at the switch. */
   readonly isRefused?: boolean;
   readonly losesData?: boolean;
+  /** Has only the tasks of aeron-ts 0.5.0. */
+  readonly isEarlier?: boolean;
 }
 
 /** What happens at a step. A command is killed, and a machine is cut off from the operator, after the step has taken effect. */
@@ -46,6 +48,12 @@ export class TestMachines {
   pointMs = 0;
   hasBackup = false;
   isStoreDown = false;
+  isStoreFull = false;
+  /** Who has the restart lock. */
+  holder: string | undefined;
+  onStep: (name: string) => void = () => {};
+  /** An outside client calls whenever the cluster serves, and the backup lags. Only the leader knows the last commit. */
+  hasUnsavedCalls = false;
   /** The version with which the service answers no call. */
   hungVersion: string | undefined;
   readonly #programs = new Map<string, Program>();
@@ -139,7 +147,10 @@ export class TestMachines {
       const kind = this.steps.push(name) - 1 === fault?.at ? fault.kind : undefined;
       this.nowMs += name.startsWith('state') ? 10 : 1000;
       if (kind === 'fails' || (cutOff && machines.includes(cutOff))) throw new Error(`planted in ${name}`);
+      this.onStep(name);
+      this.hasUnsavedCalls ||= this.isServing;
       const result = act();
+      if (this.#upFor(0).length === 0) this.holder = undefined;
       this.#switchToImage();
       if (kind === 'kills the command') killed.abort(new Error('planted kill'));
       if (kind === 'cuts off a machine') cutOff = machines[0] ?? hosts[0];
@@ -175,7 +186,14 @@ export class TestMachines {
       readFile: (member) => on('read', member, (key) => Buffer.from(this.#programOf(key)!.release!)),
       run: (task) =>
         step(task.name, [task.member?.machine], () =>
-          task.onLine(OUTCOME + JSON.stringify({ result: this.#answer(task) })),
+          task.onLine(
+            OUTCOME +
+              JSON.stringify(
+                this.#programs.get(task.version)!.isEarlier && /claim|save/.test(task.name)
+                  ? { error: 'TASKS[name] is not a function' }
+                  : { result: this.#answer(task) },
+              ),
+          ),
         ),
       writeRecord: (record) => onEach('record', (host) => this.#records.set(host, record)),
       finish: (_, kept) =>
@@ -264,6 +282,16 @@ export class TestMachines {
     switch (name) {
       case 'manifest':
         return { release, isKit: release !== undefined };
+      case 'claim':
+        if (this.#answering.length === 0) return { isHeld: false };
+        if ((this.holder ?? input.holder) !== input.holder)
+          return { isHeld: false, refusal: `locked by ${this.holder}` };
+        this.holder = input.durationMs > 0 ? input.holder : undefined;
+        return { isHeld: true };
+      case 'save':
+        assert(!this.isStoreFull, 'the store is full');
+        this.hasUnsavedCalls &&= input.id !== this.leader;
+        return undefined;
       case 'survey':
         return this.#survey(input);
       case 'status': {
@@ -292,6 +320,7 @@ export class TestMachines {
       case 'stored':
         return this.hasBackup ? [{ cluster: 'c', id: 't' }] : [];
       case 'swap':
+        if (this.hasUnsavedCalls) this.violations.push('the backup lacks acknowledged calls');
         disk.aside.push(disk.data!);
         [disk.data, disk.staged, this.#isRestored] = [disk.staged!, undefined, true];
         return undefined;

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync } 
 import { join } from 'node:path';
 import {
   BackupStore,
+  completeBackup,
   openStore,
   type RestoreOptions,
   readUploadKey,
@@ -43,6 +44,20 @@ export function check(context: TaskContext, wish: BackupWish): Promise<BackupPoi
     return true;
   };
   return restore(context, { ...wish, ...(wish.beforeMigration && { confirm }) });
+}
+
+/** Uploads the committed log that the store lacks of a stopped member. @param key the contents of the upload key */
+export async function save(
+  { signal, print }: TaskContext,
+  { url, key, id }: { readonly url: string; readonly key: string; readonly id: number },
+): Promise<void> {
+  const store = new BackupStore(openStore(url, { signal, onRetry: print }), await readUploadKey(key));
+  for (const name of readdirSync(DATA).filter((each) => each.endsWith(`-${id}`))) {
+    const problem = await completeBackup(store, join(DATA, name));
+    if (problem !== undefined) {
+      print(`WARNING: calls that only ${name} has cannot be added to the backup, and stay in its old data: ${problem}`);
+    }
+  }
 }
 
 /** Restores a member beside its present data. */

@@ -6,6 +6,6 @@
  */
 export { ArchiveCopy } from './archive-copy.ts';
 export { chooseStart, copyFromCluster } from './copy-from-cluster.ts';
-export { readLog } from './read-log.ts';
+export { readLog, readRecording } from './read-log.ts';
 export { readState, type SavedState, serviceIn, withWholeLog, writeRecordingLog } from './saved-state.ts';
 export { copyState, syncTree, writeMember } from './write-member.ts';

@@ -16,7 +16,7 @@ import type { RangeManifest } from './layout.ts';
 import { LogBuffer, type LogEnd } from './log-buffer.ts';
 
 /** A chunk ends with the block that makes it this long. */
-const CHUNK_LENGTH = 4 * MIB;
+export const CHUNK_LENGTH = 4 * MIB;
 
 /**
  * Reads the committed log from the leader. A follower could lag without anyone noticing. The replay stays open, so that

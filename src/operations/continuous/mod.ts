@@ -16,6 +16,10 @@
 export { BackupStore } from './backup-store.ts';
 export { download } from './download.ts';
 export { type BackupEvents, QUIET } from './events.ts';
+export { randomId } from './layout.ts';
+export { CHUNK_LENGTH } from './leader-log.ts';
+export { LogBuffer, type LogChunk, type LogEnd } from './log-buffer.ts';
 export { findRestorePoint, findSettledPoint, waitForMigration } from './restore-point.ts';
 export type { Retention } from './retention.ts';
+export { TimelineWriter } from './timeline-writer.ts';
 export { Uploader } from './uploader.ts';

@@ -148,14 +148,14 @@ export class TimelineWriter {
   }
 
   /** An empty chunk is stored only if the facts have changed. Returns whether it has stored anything. */
-  async addLog(chunk: LogChunk, leader: LeaderLog, isFollowing: boolean): Promise<boolean> {
+  async addLog(chunk: LogChunk, leader: Pick<LeaderLog, 'describe'>, isFollowing: boolean): Promise<boolean> {
     const isNew = this.queueLog(chunk, leader, isFollowing);
     await this.flush();
     return isNew;
   }
 
   /** As `addLog`, but leaves the upload to `flush`. */
-  queueLog(chunk: LogChunk, leader: LeaderLog, isFollowing: boolean): boolean {
+  queueLog(chunk: LogChunk, leader: Pick<LeaderLog, 'describe'>, isFollowing: boolean): boolean {
     const manifest = { ...leader.describe(), lastEntryPosition: chunk.lastEntryPosition, isFollowing };
     if (chunk.bytes.length === 0 && JSON.stringify(manifest.facts) === this.#facts) {
       return false;

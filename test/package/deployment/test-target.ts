@@ -130,7 +130,11 @@ export class TestTarget {
   }
 
   aeron(words: string): Promise<string> {
-    return outputOf(this.#onLaptop(`aeron ${words} --target ${this.#name}`));
+    return outputOf(this.startAeron(words));
+  }
+
+  startAeron(words: string): Child {
+    return this.#onLaptop(`aeron ${words} --target ${this.#name}`);
   }
 
   /** Sells tickets until the work is done, and one more. No earlier sale may be missing. Returns the build that answered last. */
