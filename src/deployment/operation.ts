@@ -180,12 +180,16 @@ export class Operation implements OperationParts {
   async unlockRestarts(): Promise<void> {
     if (this.#mayHoldRestartLock && !this.operator.signal.aborted) {
       this.#mayHoldRestartLock = false;
-      await this.#claim(0).catch((error) => {
-        this.operator.report(
-          `WARNING: ${messageOf(error)}\nA rollout may have to wait until the restart lock expires.`,
-        );
-      });
+      await this.#claim(0);
     }
+  }
+
+  /** Ends a run that has failed. */
+  async abandon(cause: unknown): Promise<never> {
+    await this.unlockRestarts().catch((error) => {
+      this.operator.report(`WARNING: ${messageOf(error)}\nA rollout may have to wait until the restart lock expires.`);
+    });
+    throw cause;
   }
 
   /** The runtime admits one run at a time, so all are one holder. */

@@ -30,10 +30,7 @@ export async function restoreCluster(parts: OperationParts, request: RestoreRequ
     );
   }
   // After a success, the restart lock has ended with the old members.
-  await new Restore(operation, request).run().catch(async (error) => {
-    await operation.unlockRestarts();
-    throw error;
-  });
+  await new Restore(operation, request).run().catch((error) => operation.abandon(error));
 }
 
 class Restore {

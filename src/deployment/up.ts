@@ -49,18 +49,18 @@ export async function up(parts: OperationParts, { rollback, compare = true }: Up
   const code = await ServiceCode.of(operation);
   const before = new Map([...states].filter(([instance]) => instances.includes(instance)));
   const update = new Update(operation, supervisor, code, before);
-  const held = (await update.run(compare).finally(() => operation.unlockRestarts())).map(titleOf).join(', ');
+  const held = (await update.run(compare).catch((error) => operation.abandon(error))).map(titleOf).join(', ');
   const skipped = [
     operation.unreachable && `Skipped, because they cannot be reached: ${operation.unreachable}.`,
     held && `Not restarted, because the quorum needs them: ${held}. They keep their program, keys and variables.`,
   ].filter(Boolean);
   if (held && !code.isRelease) {
     const advice = 'Run this again when the missing member is back, or replace its machine';
-    throw failure(
-      ['the other processes are updated, but the service runs its earlier code.', ...skipped, advice].join('\n'),
-    );
+    const lines = ['the other processes are updated, but the service runs its earlier code.', ...skipped, advice];
+    return operation.abandon(failure(lines.join('\n')));
   }
   try {
+    await operation.unlockRestarts();
     await operation.runtime.stop(operation.instances.filter((instance) => !instances.includes(instance)));
     await operation.finish(instances);
   } catch (cause) {
