@@ -149,6 +149,25 @@ describe('The report of a migration', () => {
     }
   });
 
+  it('names the same loss at any size if a step keeps few rows', () => {
+    const kinds: Array<(rows: Row[]) => object> = [
+      (rows) => loose().from(rows),
+      (rows) => new Map(rows.map((row) => [row['id'], row])),
+      (rows) => rows,
+    ];
+    for (const size of range(8, (i) => 300 + 3 * i)) {
+      const rows = range(size, (id) => ({ id, owner: `user${id % 7}`, qty: id % 3, status: 'open' }));
+      const kept = rows.filter(({ id }) => id % 37 === 1);
+      for (const collect of kinds) {
+        for (const name of ['orders', 'sales']) {
+          const step = () => ({ [name]: collect(kept) });
+          const losses = lossesOf({ stored: { orders: collect(rows) }, next: { [name]: collect([]) }, step });
+          assert.deepEqual(losses, [`orders[] ${size - kept.length}`]);
+        }
+      }
+    }
+  });
+
   it('shows no hidden value, wherever it was or goes, and no control character', () => {
     const steps: Array<Migration['step']> = [
       () => ({ users: new Map(), card: new Map(), byName: new Map() }),

@@ -28,7 +28,6 @@ export interface Pairing {
 }
 
 interface Sample {
-  readonly rank: number;
   readonly key: unknown;
   readonly cells: Cells;
   readonly tokens: readonly string[];
@@ -36,11 +35,12 @@ interface Sample {
 
 interface Match {
   readonly sample: Sample;
+  readonly key: unknown;
   readonly cells: Cells;
   readonly sharedCount: number;
 }
 
-export function samplesOf(collection: Collection, columns: Columns): Sample[] {
+export function samplesOf(collection: Collection, columns: Columns): Array<Sample & { readonly rank: number }> {
   const length = Math.min(collection.size, SAMPLE_SIZE);
   return Array.from({ length }, (_, i) => {
     // Without the jitter, a filter that keeps every second row could remove all samples.
@@ -57,28 +57,28 @@ export function samplesOf(collection: Collection, columns: Columns): Sample[] {
  * that differ, and so can only overstate a loss.
  */
 export function* pairingOf(old: Collection, target: Collection, columns: Columns): Work<Pairing | undefined> {
-  const samples = samplesOf(old, columns);
+  const spread = samplesOf(old, columns);
+  const survivors = 2 * target.size < old.size ? yield* survivorsOf(old, target, columns) : [];
+  const samples = [...spread, ...survivors];
+  const weight = survivors.length > 0 ? target.size / old.size : 1;
   const isInPlace = old.path === target.path;
-  const matchesBy = (find: (sample: Sample) => Entry | undefined): Match[] =>
-    samples.flatMap((sample) => {
-      const entry = find(sample);
-      return entry === undefined ? [] : [matchOf(sample, columns.cellsOf(target, entry))];
-    });
   const pairingBy = (matches: readonly Match[], run: Pairing['run']): Pairing => {
     const kept = fatesOf(matches, columns).filter(({ keptCount, lostCount }) => keptCount > lostCount);
-    const score = kept.reduce((sum, { keptCount }) => sum + keptCount, 0);
+    const score = weight * kept.reduce((sum, { keptCount }) => sum + keptCount, 0);
     const contents = kept.map(({ from }) => matches.map(({ sample }) => sample.cells.get(from)?.tokens).join());
     return { target, score, columnCount: new Set(contents).size, run };
   };
   const isLossless = (matches: readonly Match[]): boolean =>
     fatesOf(matches, columns).every(({ lostCount }) => lostCount === 0);
 
-  const ofKeys = old.find && target.find ? matchesBy(({ key }) => target.find!(key)) : undefined;
+  const ofKeys =
+    old.find && target.find ? matchesIn(target, samples, columns, ({ key }) => target.find!(key)) : undefined;
   const byKey = ofKeys && pairingBy(ofKeys, (onPair) => pairByKey(old, target, onPair));
   if (ofKeys?.length === samples.length) {
     return byKey;
   }
-  const ofRanks = old.size === target.size ? matchesBy(({ rank }) => target.at(rank)) : undefined;
+  const ofRanks =
+    old.size === target.size ? matchesIn(target, spread, columns, ({ rank }) => target.at(rank)) : undefined;
   const byRank = ofRanks && pairingBy(ofRanks, (onPair) => pairByRank(old, target, onPair));
   if (old.kind === 'fields' || (ofRanks !== undefined && isLossless(ofRanks))) {
     return byRank;
@@ -96,8 +96,38 @@ export function* pairingOf(old: Collection, target: Collection, columns: Columns
   return isInPlace || byRank?.score ? (byRank ?? byKey) : undefined;
 }
 
-function matchOf(sample: Sample, cells: Cells): Match {
-  return { sample, cells, sharedCount: countShared(sample.tokens, tokensOf(cells)) };
+/**
+ * Returns old rows that a sample of the new ones may come from. If a migration keeps few rows, a sample of the old ones can miss
+ * them all, and the verdict would change with each write.
+ */
+function* survivorsOf(old: Collection, target: Collection, columns: Columns): Work<Sample[]> {
+  const samples = samplesOf(target, columns);
+  const originsIn = (matches: readonly Match[]): Sample[] =>
+    matches.flatMap(({ sample, key, cells, sharedCount }) => {
+      const tokens = tokensOf(cells);
+      return 2 * sharedCount >= Math.min(tokens.length, sample.tokens.length) ? [{ key, cells, tokens }] : [];
+    });
+  const ofKeys =
+    old.find && target.find ? originsIn(matchesIn(old, samples, columns, ({ key }) => old.find!(key))) : [];
+  // A search reads all old rows, which dropping a table must not cost.
+  const isSearched = ofKeys.length === 0 && (old.path === target.path || old.kind === 'array');
+  return isSearched ? originsIn(yield* search(samples, old, columns)) : ofKeys;
+}
+
+function matchesIn<Each extends Sample>(
+  collection: Collection,
+  samples: readonly Each[],
+  columns: Columns,
+  find: (sample: Each) => Entry | undefined,
+): Match[] {
+  return samples.flatMap((sample) => {
+    const entry = find(sample);
+    return entry === undefined ? [] : [matchOf(sample, entry, columns.cellsOf(collection, entry))];
+  });
+}
+
+function matchOf(sample: Sample, { key }: Entry, cells: Cells): Match {
+  return { sample, key, cells, sharedCount: countShared(sample.tokens, tokensOf(cells)) };
 }
 
 function missesOf({ sample, sharedCount }: Match): number {
@@ -120,7 +150,7 @@ function fatesOf(matches: readonly Match[], columns: Columns): Fate[] {
   return tally.fates;
 }
 
-/** Returns the most similar new row of each sample that has one. */
+/** Returns the most similar row of `target` for each sample that has one. */
 function* search(samples: readonly Sample[], target: Collection, columns: Columns): Work<Match[]> {
   const holders = new Map<string, number>();
   for (const token of samples.flatMap(({ tokens }) => [...new Set(tokens)])) {
@@ -138,7 +168,7 @@ function* search(samples: readonly Sample[], target: Collection, columns: Column
     const cells = columns.cellsOf(target, entry);
     for (const sample of new Set(tokensOf(cells).flatMap((token) => wanted.get(token) ?? []))) {
       const known = best.get(sample);
-      const match = known !== undefined && isComplete(known) ? known : matchOf(sample, cells);
+      const match = known !== undefined && isComplete(known) ? known : matchOf(sample, entry, cells);
       if (match.sharedCount > (known?.sharedCount ?? 0)) {
         best.set(sample, match);
       }
