@@ -1,4 +1,4 @@
-import { show } from '../../encoding/mod.ts';
+import { hashOf, show } from '../../encoding/mod.ts';
 import type { Collection, Entry } from './collections.ts';
 import { ColumnTally, type Fate } from './column-tally.ts';
 import { type Cells, type Column, type Columns, changedColumns, countShared, tokensOf } from './row-cells.ts';
@@ -48,6 +48,10 @@ export class ChangedRows {
       }
       return;
     }
+    if (this.#isCopy(entry, next)) {
+      this.#columns.addRow(this.#old, entry);
+      return;
+    }
     const [before, after] = [this.#columns.cellsOf(this.#old, entry), this.#columns.cellsOf(this.#target!, next)];
     const differing = changedColumns(before, after);
     if (differing.length === 0) {
@@ -65,8 +69,8 @@ export class ChangedRows {
       }
     }
     if (harmed.length < MAX_EXAMPLES) {
-      const tokens = tokensOf(before);
-      const list = countShared(tokens, tokensOf(after)) < tokens.length ? harmed : changed;
+      const tokens = tokensOf(before, differing);
+      const list = countShared(tokens, tokensOf(after, differing)) < tokens.length ? harmed : changed;
       if (list.length < MAX_EXAMPLES) {
         list.push({ key, before, after });
       }
@@ -85,6 +89,13 @@ export class ChangedRows {
     }
     const chosen = [...lost.slice(0, 1), ...harmed, ...lost.slice(1), ...changed].slice(0, MAX_EXAMPLES);
     return chosen.map((example) => this.#describe(example));
+  }
+
+  /** Tables have already passed over their equal rows. */
+  #isCopy(entry: Entry, next: Entry): boolean {
+    const { kind } = this.#old;
+    const isComparable = kind !== 'table' && kind === this.#target!.kind && entry.key === next.key;
+    return isComparable && hashOf(entry.value, 0) === hashOf(next.value, 0);
   }
 
   #describe({ key, before, after }: Example): string {

@@ -34,6 +34,7 @@ export class ColumnTally {
   }
 
   add(before: Cells, after: Cells): void {
+    const [targets, others] = [[...after.keys()], [...after.values()]];
     for (const [from, cell] of before) {
       let column = this.#columns.get(from);
       if (column === undefined) {
@@ -41,8 +42,8 @@ export class ColumnTally {
         this.#columns.set(from, column);
       }
       column.count += cell.tokens.length;
-      for (const [to, other] of after) {
-        compare(cell, other, column.links, to);
+      for (let i = 0; i < targets.length; i++) {
+        compare(cell, others[i]!, column.links, targets[i]!);
       }
       if (from === this.#key && !after.has(from) && isJoinedFrom(cell, after)) {
         linkTo(column.links, from).equalCount++;
@@ -82,7 +83,9 @@ function compare(cell: Cell, other: Cell, links: Map<Column, Link>, to: Column):
     linkTo(links, to).equalCount += equalCount;
   }
   for (let i = 0; i < cell.values.length && cell.values.length === other.values.length; i++) {
-    const [value, next, token] = [cell.values[i], other.values[i], cell.tokens[i]!];
+    const value = cell.values[i];
+    const next = other.values[i];
+    const token = cell.tokens[i]!;
     if (!isNumeric(value) || !isNumeric(next)) {
       continue;
     }

@@ -47,17 +47,22 @@ export class Columns {
     return kind === 'Map' || kind === 'object' ? [this.key] : [];
   }
 
-  cellsOf({ kind }: Collection, { key, value }: Entry): Cells {
+  cellsOf(collection: Collection, entry: Entry): Cells {
     const cells: Cells = new Map();
+    this.addRow(collection, entry, cells);
+    return cells;
+  }
+
+  /** Without `cells`, it only creates the columns of the row, which decides the names that fall under `*`. */
+  addRow({ kind }: Collection, { key, value }: Entry, cells?: Cells): void {
     if (kind === 'Map' || kind === 'object') {
       this.#addEntry(cells, this.#root, key, value);
     } else {
       this.#add(cells, this.#root, value);
     }
-    return cells;
   }
 
-  #add(cells: Cells, column: Column, value: unknown): void {
+  #add(cells: Cells | undefined, column: Column, value: unknown): void {
     if (value === null || value === undefined) {
       return;
     }
@@ -80,7 +85,7 @@ export class Columns {
       for (const child of value as Iterable<unknown>) {
         this.#add(cells, column, child);
       }
-    } else {
+    } else if (cells !== undefined) {
       const own = column === this.#root ? this.#value : column;
       const cell = cells.get(own);
       if (cell === undefined) {
@@ -92,7 +97,7 @@ export class Columns {
     }
   }
 
-  #addEntry(cells: Cells, column: Column, key: unknown, value: unknown): void {
+  #addEntry(cells: Cells | undefined, column: Column, key: unknown, value: unknown): void {
     this.#add(cells, this.#child(column, '$key'), key);
     this.#add(cells, typeof key === 'string' && this.#hidden.includes(key) ? this.#child(column, key) : column, value);
   }
@@ -130,7 +135,7 @@ function tokenOf(value: unknown): string {
 /** Returns the size of the intersection of two multisets. */
 export function countShared(mine: readonly string[], others: readonly string[]): number {
   if (mine.length === 1) {
-    return others.includes(mine[0]!) ? 1 : 0;
+    return (others.length === 1 ? others[0] === mine[0] : others.includes(mine[0]!)) ? 1 : 0;
   }
   const left = new Map<string, number>();
   for (const token of others) {
@@ -166,6 +171,12 @@ export function changedColumns(before: Cells, after: Cells): Column[] {
   return changed;
 }
 
-export function tokensOf(cells: Cells): string[] {
-  return [...cells.values()].flatMap(({ tokens }) => tokens);
+export function tokensOf(cells: Cells, columns: Iterable<Column> = cells.keys()): string[] {
+  const all: string[] = [];
+  for (const column of columns) {
+    for (const token of cells.get(column)?.tokens ?? []) {
+      all.push(token);
+    }
+  }
+  return all;
 }
