@@ -32,8 +32,11 @@ export interface Comparison {
 
 /** The states must not change until the work is done. */
 export function* compareStates(before: Side, after: Side, hidden: readonly string[]): Work<Comparison> {
+  yield;
   const olds = collectionsOf(before.state, [before.initial, after.initial], hidden);
+  yield;
   const targets = collectionsOf(after.state, [after.initial, before.initial], hidden);
+  yield;
   const columnsOf = new Map(olds.map((old) => [old, new Columns(hidden)]));
   /** The rows of each new collection that no old row has become. */
   const free = new Map(targets.map((target) => [target, target.size]));

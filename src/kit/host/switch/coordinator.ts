@@ -1,5 +1,6 @@
-import { AeronError } from '../../../agrona/internal.ts';
+import { AeronError, MILLISECOND_NS } from '../../../agrona/internal.ts';
 import { addUndoPoint, MemberDirectory, type UndoPoint } from '../../../cluster/files/mod.ts';
+import { answerLater, ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import { hashOfDefinition } from '../../code/definition/mod.ts';
 import { hasRule, type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
@@ -30,6 +31,8 @@ const SWITCH_FORMAT: LogFormat = 4;
 const WANTED_MS = 5000;
 /** The pause from which a migration is announced to clients. */
 const LONG_PAUSE_MS = 100;
+/** The part of a duty cycle that the check in a pause may take, so that heartbeats and reads continue. */
+const CHECK_SLICE_NS = 10 * MILLISECOND_NS;
 const UPLOAD_TIMEOUT_MS = 15_000;
 const MEMBERS_TOO_OLD: DeployFailure = {
   code: 'DEPLOY_REFUSED',
@@ -54,6 +57,10 @@ export class Coordinator {
   /** Undefined unless this member was started with a release. */
   readonly #image: ImageInstall | undefined;
   #trial: Trial | undefined;
+  /** False for a service without background work. */
+  #isPolled: boolean = false;
+  /** While background work continues the check in a pause: the cluster time of the last entry. */
+  #checkingAtMs: number | undefined;
 
   constructor(parts: HostParts, leader: Leader) {
     this.#p = parts;
@@ -92,7 +99,8 @@ export class Coordinator {
   }
 
   poll(nowNs: number): number {
-    const workCount = this.#trial?.poll(nowNs) ?? 0;
+    this.#isPolled = true;
+    const workCount = this.#continueCheck() + (this.#trial?.poll(nowNs) ?? 0);
     const result = this.#trial?.deploy ? undefined : this.#trial?.result;
     if (result?.failure !== undefined) {
       this.endTrial();
@@ -112,6 +120,7 @@ export class Coordinator {
   reset(): void {
     const { role, upgrade } = this.#p;
     this.endTrial();
+    this.#checkingAtMs = undefined;
     if (!role.proposesCode) {
       return;
     }
@@ -227,7 +236,9 @@ export class Coordinator {
     }
     const { role, upgrade } = this.#p;
     const { pending } = upgrade.core.releases;
-    if (upgrade.phase === 'paused') {
+    if (upgrade.phase === 'paused' && this.#checkingAtMs !== undefined) {
+      this.#checkingAtMs = entry.nowMs;
+    } else if (upgrade.phase === 'paused') {
       this.#decide(entry.nowMs);
     } else if (pending !== undefined && role.isMember) {
       const step = this.#nextStep(pending, entry);
@@ -322,12 +333,30 @@ export class Coordinator {
     }
   }
 
+  #continueCheck(): number {
+    const { cluster, upgrade } = this.#p;
+    const nowMs = this.#checkingAtMs;
+    this.#checkingAtMs = undefined;
+    if (nowMs === undefined || upgrade.phase !== 'paused' || cluster.role !== ClusterRole.LEADER) {
+      return 0;
+    }
+    answerLater(cluster, () => this.#decide(nowMs));
+    return 1;
+  }
+
   /** Tells all members whether they continue with the code that they have prepared. */
   #decide(nowMs: number): void {
     const { role, upgrade } = this.#p;
     const { core, prepared } = upgrade;
     const deploy = core.releases.prepared;
-    const failure = role.isMember ? upgrade.judge(this.#trial?.writtenSince) : undefined;
+    const nowNs = (): number => this.#p.cluster.aeron.context.platform.clock.nanoTime();
+    let endNs: number | undefined;
+    const hasTime = (): boolean => !this.#isPolled || (endNs ??= nowNs() + CHECK_SLICE_NS) > nowNs();
+    const failure = role.isMember ? upgrade.judge(this.#trial?.writtenSince, hasTime) : undefined;
+    if (failure === 'pending') {
+      this.#checkingAtMs = nowMs;
+      return;
+    }
     if (failure !== undefined && deploy !== undefined) {
       this.#leader.messages.releaseStep(nowMs, { kind: 'end', id: deploy.id, failure });
       return;

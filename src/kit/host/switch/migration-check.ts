@@ -3,7 +3,7 @@ import type { AnyService } from '../../definition/mod.ts';
 import { decode, hashOf } from '../../encoding/mod.ts';
 import { copyState, loadTables, type Page, type StoredTable } from '../../table/mod.ts';
 import { initialStateOf } from '../machine/handlers.ts';
-import type { Deploy, DeployFailure } from '../machine/releases.ts';
+import { type Deploy, type DeployFailure, INTERRUPTED } from '../machine/releases.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
 import { hasMigration, type SnapshotHeader } from '../machine/snapshot.ts';
 import { type Fields, isFields } from './collections.ts';
@@ -24,8 +24,6 @@ import type { Work } from './row-pairs.ts';
 import { switchFailure } from './state-check.ts';
 
 const ROWS_PER_PAGE = 128;
-/** A larger state is compared only in the trial, so that the pause does not grow. */
-const MAX_RECOMPARED_LENGTH = 64 * 1024;
 const HOW_TO_REFUSE = 'To have such a migration refused, add `drops: {}` to the definition';
 
 /** The state from which a migration starts. */
@@ -79,13 +77,19 @@ export class MigrationCheck {
     return report === undefined ? answer : this.#judge(report, old, deploy);
   }
 
-  /** Like `verdictOn`, for the state in the pause. */
-  verdictInPause(old: ServiceCore, next: ServiceCore, hadTrial: boolean): DeployFailure | undefined {
+  /**
+   * Like `verdictOn`, for the state in the pause. It compares all that the migration has changed, and not only the rows written
+   * since the trial: one write, such as a new cutoff date, can change what a migration does to every other row.
+   */
+  *verdictInPause(old: ServiceCore, next: ServiceCore, hadTrial: boolean): Work<DeployFailure | undefined> {
     const deploy = old.releases.prepared;
-    const isCovered = (hadTrial || deploy !== undefined) && old.stateLength > MAX_RECOMPARED_LENGTH;
-    return isCovered || deploy?.isFirst || next.service.version <= old.service.version
-      ? undefined
-      : this.#judge(migrationReportOf(old, next), old, deploy);
+    if (deploy?.isFirst || next.service.version <= old.service.version) {
+      return undefined;
+    }
+    const report = yield* compare(storedIn(old), next);
+    // Snapshots lack the accepted losses, so a new leader may need the operator to send them again.
+    const mayLackAnswer = !hadTrial && deploy?.operator !== undefined && old.releases.acceptedIn(deploy) === undefined;
+    return mayLackAnswer && undeclaredIn(report).length > 0 ? INTERRUPTED : this.#judge(report, old, deploy);
   }
 
   /** After a switch that no operator has reviewed: returns the lines for the log of the leader. */

@@ -14,6 +14,7 @@ import type { SwitchEvent } from './entries.ts';
 import { checkedStart, MigrationCheck } from './migration-check.ts';
 import { ReleaseCode, sharesState } from './release-code.ts';
 import { hasLargeTable, RowScan, type WrittenRows } from './row-check.ts';
+import type { Work } from './row-pairs.ts';
 import { checkState, switchFailure } from './state-check.ts';
 import {
   answeredByOther,
@@ -37,6 +38,7 @@ export const ACTIVATING = 'loading and activating';
 /** What this member has made of the next code in a pause. */
 interface Prepared {
   readonly next: ServiceCore | DeployFailure;
+  check?: Work<DeployFailure | undefined>;
   verdict?: { readonly failure: DeployFailure | undefined };
 }
 
@@ -297,22 +299,24 @@ export class Switch {
   /**
    * In a pause: returns why the members must not use the next code. The state may have changed since the trial.
    * @param written undefined if this member has run no trial. With large tables, the switch then has to begin again.
+   * @param hasTime asked after each row. If it returns false, the result is 'pending', and the next call continues.
    */
-  judge(written: WrittenRows | undefined): DeployFailure | undefined {
-    const { core, prepared } = this;
+  judge(written: WrittenRows | undefined, hasTime: () => boolean): DeployFailure | 'pending' | undefined {
+    const { prepared } = this;
     if (!(prepared instanceof ServiceCore)) {
       return prepared;
     }
-    const deploy = core.releases.prepared;
-    const isSmall = core.stateLength - lengthOfTables(core.state.tables) <= MAX_RECHECKED_LENGTH;
-    const lacksTrial = written === undefined && !deploy?.isFirst && hasLargeTable(core);
-    this.#prepared!.verdict ??= {
-      failure: lacksTrial
-        ? INTERRUPTED
-        : (checkState(core, prepared, deploy, isSmall, written) ??
-          (this.migration ??= new MigrationCheck()).verdictInPause(core, prepared, written !== undefined)),
-    };
-    return this.#prepared!.verdict.failure;
+    const pause = this.#prepared!;
+    pause.check ??= this.#check(prepared, written);
+    while (pause.verdict === undefined) {
+      const { done, value } = pause.check.next();
+      if (done) {
+        pause.verdict = { failure: value };
+      } else if (!hasTime()) {
+        return 'pending';
+      }
+    }
+    return pause.verdict.failure;
   }
 
   /** @throws AgentTerminationError if this release does not support the format */
@@ -333,6 +337,23 @@ export class Switch {
       if (hashOf(local, 0) !== hashOf(zoned, 0)) {
         this.use(continueIn(new ServiceCore(service, zoned, this.#report), this.core));
       }
+    }
+  }
+
+  *#check(next: ServiceCore, written: WrittenRows | undefined): Work<DeployFailure | undefined> {
+    const { core } = this;
+    const deploy = core.releases.prepared;
+    if (written === undefined && !deploy?.isFirst && hasLargeTable(core)) {
+      return INTERRUPTED;
+    }
+    const isSmall = core.stateLength - lengthOfTables(core.state.tables) <= MAX_RECHECKED_LENGTH;
+    try {
+      return (
+        checkState(core, next, deploy, isSmall, written) ??
+        (yield* (this.migration ??= new MigrationCheck()).verdictInPause(core, next, written !== undefined))
+      );
+    } catch (error) {
+      return switchFailure(error); // After a throw, a generator returns undefined, which would allow the switch.
     }
   }
 
