@@ -9,24 +9,34 @@ import { earlierRelease } from '../../scripts/earlier-release.ts';
 import { ROOT } from '../../scripts/run.ts';
 import { changedTypes, type Declarations } from './changed-types.ts';
 
-/** Types that have changed, and why no program that follows the documentation minds. */
+const ERROR_CODES = 'Its type has the wording of each advice. names.test.ts has the codes.';
+
+/** Types that have changed since each commit, and why no program that follows the documentation minds. */
 const ACCEPTED = {
-  ERROR_CODES: 'Its type has the wording of each advice. names.test.ts has the codes.',
-  ConsensusModuleContext: 'Its `members` have lost internal fields of the consensus core. Their class is not exported.',
+  ab2abc82: {
+    ERROR_CODES,
+    ConsensusModuleContext:
+      'Its `members` have lost internal fields of the consensus core. Their class is not exported.',
+  },
+  '96850643': { ERROR_CODES },
 };
 
 /** The compiler cannot compare two copies of the conditional types of these, so their files must stay as they are. */
 const NOT_COMPARABLE = { definePart: 'kit/definition/parts.d.ts', usePages: 'kit/react/mod.d.ts' };
 
-const dist = earlierRelease('ab2abc82');
-const skip = dist === undefined && 'NOT TESTED: this clone does not have the commit ab2abc82; fetch the whole history';
+for (const commit of ['ab2abc82', '96850643'] as const) {
+  const dist = earlierRelease(commit);
+  const skip =
+    dist === undefined && `NOT TESTED: this clone does not have the commit ${commit}; fetch the whole history`;
+  describe(`The declarations of ${commit}`, { skip }, () => testDeclarations(dist!, ACCEPTED[commit]));
+}
 
-describe('The declarations of ab2abc82', { skip }, () => {
+function testDeclarations(dist: string, accepted: object): void {
   const work = mkdtempSync(join(tmpdir(), 'aeron-types-'));
   let earlier: Declarations;
   const current = join(ROOT, 'build', 'src');
   before(() => {
-    const cwd = join(dist!, '..', '..');
+    const cwd = join(dist, '..', '..');
     const options = ['--emitDeclarationOnly', '--noCheck', '--outDir', work, '--tsBuildInfoFile', join(work, 'info')];
     execFileSync(join(cwd, 'node_modules/.bin/tsc'), options, { cwd });
     const { exports } = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8'));
@@ -37,7 +47,7 @@ describe('The declarations of ab2abc82', { skip }, () => {
 
   function unexpectedChanges(change?: (text: string) => string): Map<string, string> {
     const changes = changedTypes(earlier, current, mkdtempSync(join(work, 'check-')), change);
-    return new Map([...changes].filter(([name]) => !(name in ACCEPTED || name in NOT_COMPARABLE)));
+    return new Map([...changes].filter(([name]) => !(name in accepted || name in NOT_COMPARABLE)));
   }
 
   it('compile against the current ones', () => {
@@ -59,4 +69,4 @@ describe('The declarations of ab2abc82', { skip }, () => {
     );
     assert.deepEqual([...changes.keys()].sort(), ['ClientSession', 'ProjectionOptions', 'ProjectionPage']);
   });
-});
+}
