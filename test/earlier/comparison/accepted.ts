@@ -1,0 +1,32 @@
+import type { Difference } from './upgrade.ts';
+
+export interface Accepted {
+  readonly area: string;
+  readonly as: 'a corrected wrong result' | 'a new ability';
+  readonly reason: string;
+  readonly matches: (difference: Difference) => boolean;
+}
+
+/** In a replay, no entry can excuse more than another code for a call that fails either way. */
+export function leavesReplaysAlone({ was, now }: Difference): boolean {
+  const bothFail = was.verdict !== 'returns' && now.verdict !== 'returns';
+  return was.when !== 'in the replay' || (bothFail && was.stateHash === now.stateHash);
+}
+
+/** The only differences that may exist. Each entry must match within the default seeds. */
+export const ACCEPTED: readonly Accepted[] = [
+  {
+    area: 'tables',
+    as: 'a new ability',
+    reason: 'Tables had no deleteRange, so no working program calls it.',
+    matches: ({ release, step, was }) =>
+      release === 'ab2abc82' && step.name.includes('.deleteRange(') && was.verdict === 'HANDLER_FAILED (TypeError)',
+  },
+  {
+    area: 'tables',
+    as: 'a new ability',
+    reason: 'update() refused every function in place of the changes.',
+    matches: ({ release, step, was }) =>
+      release === 'ab2abc82' && /^s\.t\.update\(.*=>/.test(step.name) && was.verdict === 'HANDLER_FAILED (INVALID_ROW)',
+  },
+];

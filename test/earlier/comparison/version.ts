@@ -1,0 +1,71 @@
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { Worker } from 'node:worker_threads';
+import { build, type PluginBuild } from 'esbuild';
+import { ROOT } from '../../../scripts/run.ts';
+import { codeOf } from './outcomes.ts';
+import type { Answer, Job } from './version-worker.ts';
+
+/** By their sources, which are often the same for several versions. */
+const bundles = new Map<string, Promise<string>>();
+
+/** A project that has one version of the package installed. */
+export class Version {
+  readonly #project = mkdtempSync(join(tmpdir(), 'aeron-comparison-'));
+  readonly #dist: string;
+  readonly #worker: Worker;
+
+  constructor(dist: string) {
+    const project = this.#project;
+    cpSync(join(ROOT, 'test/earlier/comparison/project'), project, { recursive: true });
+    cpSync(join(project, 'library.mjs'), join(project, 'node_modules/library/index.mjs'));
+    symlinkSync(join(dist, '..', '..'), join(project, 'node_modules/aeron-ts'));
+    symlinkSync(join(ROOT, 'node_modules/zod'), join(project, 'node_modules/zod'));
+    this.#dist = dist;
+    this.#worker = new Worker(new URL('./version-worker.js', import.meta.url), { workerData: { dist, project } });
+  }
+
+  async run(job: Job): Promise<Answer> {
+    this.#worker.postMessage(job);
+    return (await once(this.#worker, 'message'))[0];
+  }
+
+  /** Returns source code that declares `codecs`, or that throws what the generator has thrown. */
+  async generate(schema: string): Promise<string> {
+    const { generateTypeScript, parseSchema } = await import(pathToFileURL(join(this.#dist, 'sbe.js')).href);
+    try {
+      const files: Map<string, string> = generateTypeScript(parseSchema(schema), { importEnding: '.ts' });
+      const key = [...files].join();
+      return bundles.get(key) ?? bundles.set(key, bundle(files)).get(key)!;
+    } catch (error) {
+      return `throw Object.assign(new Error(${JSON.stringify(String(error))}), { code: '${codeOf(error)}' });`;
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#worker.terminate();
+    rmSync(this.#project, { recursive: true });
+  }
+}
+
+async function bundle(files: ReadonlyMap<string, string>): Promise<string> {
+  const setup = ({ onResolve, onLoad }: PluginBuild) => {
+    onResolve({ filter: /^\./ }, ({ path }) => ({ path: basename(path), namespace: 'generated' }));
+    onLoad({ filter: /./ }, ({ path }) => ({ contents: files.get(path)!, loader: 'ts' }));
+  };
+  const contents = `import * as flyweights from './mod.ts'; import { encode, dispatch } from './messages.ts';
+    export const codecs = { ...flyweights, encode, dispatch };`;
+  const plugins = [{ name: 'generated', setup }];
+  const { outputFiles } = await build({
+    stdin: { contents },
+    bundle: true,
+    write: false,
+    format: 'esm',
+    external: ['aeron-ts'],
+    plugins,
+  });
+  return outputFiles[0]!.text;
+}
