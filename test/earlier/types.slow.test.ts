@@ -18,7 +18,11 @@ const ACCEPTED = {
     ConsensusModuleContext:
       'Its `members` have lost internal fields of the consensus core. Their class is not exported.',
   },
-  '96850643': { ERROR_CODES },
+  '96850643': {
+    ERROR_CODES,
+    'was/driver/streams/image/gap-tracker.d.ts:9':
+      'This internal class names a private member, which the check removes.',
+  },
 };
 
 /** The compiler cannot compare two copies of the conditional types of these, so their files must stay as they are. */
