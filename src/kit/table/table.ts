@@ -7,6 +7,9 @@ import { emptyIndexes, type IndexSpec, TableStore } from './store.ts';
 import type { Fields, Table, TableIndex, TableRemovals, ValuesOf } from './types.ts';
 import { TableView, viewOf } from './views.ts';
 
+/** An index may hide these, because programs had such names before the methods existed. */
+const LATER_METHODS: readonly string[] = ['deleteRange'];
+
 type Indexes<Row> = Readonly<Record<string, Fields<Row>>>;
 type None = Record<never, never>;
 
@@ -69,7 +72,8 @@ export function table(
   for (const named of [indexes, unique]) {
     check(isRow(named), "needs a name for each index; write { byOwner: ['owner'] }");
     for (const [name, fields] of Object.entries(named)) {
-      const isFree = !(name in TableView.prototype) && specs.every((spec) => spec.name !== name);
+      const isFree =
+        (!(name in TableView.prototype) || LATER_METHODS.includes(name)) && specs.every((spec) => spec.name !== name);
       check(isFree, `cannot have an index '${name}', because that name is taken; rename it`);
       specs.push(specOf(name, fields, named === unique));
     }

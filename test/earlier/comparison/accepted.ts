@@ -16,6 +16,13 @@ export function leavesReplaysAlone({ was, now }: Difference): boolean {
 /** The only differences that may exist. Each entry must match within the default seeds. */
 export const ACCEPTED: readonly Accepted[] = [
   {
+    area: 'declarations',
+    as: 'a corrected wrong result',
+    reason: 'A program of 0.4.0 with an index of this name did not load.',
+    matches: ({ release, step, now }) =>
+      release === '96850643' && step.name.includes(' deleteRange:') && now.verdict === 'returns',
+  },
+  {
     area: 'tables',
     as: 'a new ability',
     reason: 'Tables had no deleteRange, so no working program calls it.',

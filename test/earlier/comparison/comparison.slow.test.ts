@@ -8,7 +8,7 @@ import { buffers } from './areas/buffers.ts';
 import { guard } from './areas/guard.ts';
 import { sbe } from './areas/sbe.ts';
 import { state } from './areas/state.ts';
-import { tables } from './areas/tables.ts';
+import { declarations, tables } from './areas/tables.ts';
 import { Dice, type Program, RELEASES } from './program.ts';
 import { describeDifference, kindOf, type Path, Upgrade } from './upgrade.ts';
 import { Version } from './version.ts';
@@ -19,6 +19,7 @@ const AREAS = {
   buffers: [buffers, 40],
   state: [state, 12],
   tables: [tables, 20],
+  declarations: [declarations, 1],
   guard: [guard, 4],
 } as const;
 const FIRST_SEED = Number(process.env['PROPERTY_SEED'] ?? 1);

@@ -1,7 +1,9 @@
+import { sbeScope } from '../../../src/sbe/internal.ts';
 import type { Release } from './program.ts';
 
-/**
- * Selects the rules of a cluster that `_commit` has created. It is called in the thread of the current code, before each program
- * is loaded. Programs use `build/dist`, which shares no module with `build/src`.
- */
-export async function underRulesOf(_commit: Release): Promise<void> {}
+const SBE_RULES = { ab2abc82: '0.4', '96850643': '0.5' } as const;
+
+/** Gives the codecs in this thread the rules that they have in a service that was upgraded from `commit`. */
+export function underRulesOf(commit: Release): void {
+  sbeScope.choose = () => SBE_RULES[commit];
+}

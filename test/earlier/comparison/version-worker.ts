@@ -85,7 +85,7 @@ async function runService(url: string, { program, data, replaces, takesSnapshot 
 
 async function answer(job: Job): Promise<Answer> {
   if (job.replaces !== undefined) {
-    await underRulesOf(job.replaces);
+    underRulesOf(job.replaces);
   }
   const url = write(sourceOf(job));
   try {

@@ -40,9 +40,15 @@ function methodsOf(value: object): string[] {
   return prototype === Object.prototype ? [] : [...Object.getOwnPropertyNames(prototype), ...methodsOf(prototype)];
 }
 
-const INDEX_NAMES = methodsOf(table((row: { id: number }) => row, { key: 'id' })).map(
+const METHODS = methodsOf(table((row: { id: number }) => row, { key: 'id' }));
+const INDEX_NAMES = METHODS.flatMap((name) => [name, `${name}By`]).map(
   (name) => `typeof kit.table((row) => row, { key: 'id', indexes: { ${name}: 'n' } })`,
 );
+
+/** Programs declare their tables when they load, before any log entry. */
+export function declarations(dice: Dice): Program {
+  return { host: 'module', setup: "import * as kit from 'aeron-ts/kit';", steps: dice.steps(INDEX_NAMES) };
+}
 
 export function tables(dice: Dice, seed: number): Program {
   const width = WIDTHS[seed % WIDTHS.length]!;
@@ -84,7 +90,6 @@ const state = () => ({ t${dice.oneIn(4, ': t.from([row(0), row(1)])')} });`;
     { name: 'many inserts', code: fill },
     ...inHandlers(dice, dice.steps(CALLS, grammar)),
     ...dice.steps([RARE[(seed >> 1) % RARE.length]!], grammar),
-    ...dice.steps(seed === 1 ? INDEX_NAMES : []),
     ...dice.steps(['checksum(#index.range())'], grammar),
   ];
   return { host: 'kit', setup, steps };
