@@ -5,7 +5,7 @@ import { afterEach, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
 import { connectCluster } from '../../src/mod.ts';
 import { ownPorts } from '../ports.ts';
-import { Place } from '../robustness/place.ts';
+import { Place, until } from '../robustness/place.ts';
 
 const SERVICE = `import { AtomicBuffer, readSnapshot, sendReply, writeSnapshot } from 'aeron-ts';
 import { replyOf, fee } from 'rules';
@@ -13,12 +13,17 @@ export default function bank() {
   let cluster, balance = 0;
   return {
     onStart(started, image) {
+      if (process.env.NEEDS_SNAPSHOT && !image) throw new Error('this state is too old');
       readSnapshot((cluster = started), image, (buffer, offset, length) => (balance = Number(buffer.getStringWithoutLength(offset, length))));
     },
+    onNewLeadershipTermEvent: () => console.log('the bank has joined'),
     onSessionMessage(session) {
       sendReply(cluster, session, AtomicBuffer.ofString(replyOf((balance += 100 - fee))));
     },
-    onTakeSnapshot: (publication) => writeSnapshot(cluster, publication, [AtomicBuffer.ofString(String(balance))]),
+    onTakeSnapshot: (publication) => {
+      console.log('the bank takes a snapshot');
+      writeSnapshot(cluster, publication, [AtomicBuffer.ofString(String(balance))]);
+    },
   };
 }`;
 
@@ -41,9 +46,9 @@ describe('serveMember with edited code', () => {
       const options = ${JSON.stringify({ members, dir: `${dir}/data`, ...options })};
       await (await serveMember({ ...options, member: Number(process.argv[2]), service: new URL('./service.mjs', import.meta.url) })).closed;`,
     );
-    const start = (fee: number, replyOf = 'String', environment = {}) => {
+    const start = (fee: number, replyOf = 'String', environment = {}, ids = [...members.keys()]) => {
       writeFileSync(`${dir}/node_modules/rules/index.js`, `export const fee = ${fee}, replyOf = ${replyOf};`);
-      return members.map((_, id) => place.node(relative(`${ROOT}/build`, `${dir}/server.mjs`), [`${id}`], environment));
+      return ids.map((id) => place.node(relative(`${ROOT}/build`, `${dir}/server.mjs`), [`${id}`], environment));
     };
     const deposit = async () => {
       await using client = await connectCluster({ members, giveUpAfter: '100s' });
@@ -64,6 +69,32 @@ describe('serveMember with edited code', () => {
     assert.equal(await deposit(), 189);
     assert.deepEqual(await end(second, 'SIGINT'), [0, 0, 0]);
   });
+
+  for (const environment of [{}, { NEEDS_SNAPSHOT: '1' }]) {
+    it(`takes no snapshot when one member stops, and gives it one when it returns with other code: ${JSON.stringify(environment)}`, async () => {
+      const { start, deposit, end } = newProject(3);
+      const [first, second, third] = start(1);
+      await until(
+        'all members have joined',
+        () => [first, second, third].every((each) => /the bank has joined/.test(each!.output)),
+        60_000,
+      );
+      assert.equal(await deposit(), 99);
+      assert.equal(await first!.kill('SIGTERM'), 0);
+      assert.equal(await deposit(), 198);
+      assert.doesNotMatch(first!.output + second!.output + third!.output, /the bank takes a snapshot/);
+
+      const [edited] = start(1, "(balance) => balance + ' EUR'", environment, [0]);
+      await until('it has copied', () => edited!.output.includes('has copied log and snapshots'), 60_000);
+      assert.match(second!.output, /the bank takes a snapshot/);
+      assert.equal(await second!.kill('SIGTERM'), 0);
+      assert.equal(await deposit(), 297);
+      assert.deepEqual(await end([edited!, third!], 'SIGTERM'), [0, 0]);
+      const dearer = start(10);
+      assert.equal(await deposit(), 387);
+      assert.deepEqual(await end(dearer, 'SIGTERM'), [0, 0, 0]);
+    });
+  }
 
   it('refuses other results after a crash, and each way out that it prints works', async () => {
     const { start, deposit, end } = newProject(1);

@@ -525,6 +525,13 @@ export const CONSENSUS_MODULE_OPTIONS = defineOptions({
       'Have the cluster take a snapshot before this member closes, for at most 15 s, so that its next start replays nothing. ' +
       'Give the same to all members. Upstream has no such option, and a Java leader takes none.',
   }),
+  deferStopSnapshot: Option.boolean({
+    property: 'aeron.cluster.defer.stop.snapshot',
+    default: false,
+    description:
+      'With `snapshotOnStop`, take no snapshot while a quorum keeps running. `serveMember` sets it, and copies a snapshot when a ' +
+      'member returns with other code. With other launchers, that member replays its log unchecked.',
+  }),
   snapshotsInBackground: Option.boolean({
     property: 'aeron.cluster.snapshots.in.background',
     default: false,

@@ -25,6 +25,8 @@ const FILES = {
   'replay-results': 'clusterDir',
   /** Exists if changed code must not apply the log up to the position in it. */
   'needs-snapshot': 'clusterDir',
+  /** The position at which the member has stopped gracefully without a snapshot, because a quorum kept running. */
+  'deferred-snapshot': 'clusterDir',
   /** The cluster id and the timeline. */
   'identity.json': 'clusterDir',
   /** A second copy, from which a member repairs `identity.json`. */

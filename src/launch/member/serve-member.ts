@@ -5,7 +5,7 @@ import { isLoadingService, moduleUrl } from '../../threads/mod.ts';
 import { MEMBER_OPTIONS, type MemberOptions } from './member-options.ts';
 import { MemberSite } from './member-site.ts';
 import { retentionOf } from './retention.ts';
-import type { ServedMember } from './served-member.ts';
+import { hasFallenBehind, type MemberNode, type ServedMember } from './served-member.ts';
 import { deferSignals } from './signals-during-start.ts';
 
 export interface ServeMemberOptions extends MemberOptions {
@@ -15,8 +15,8 @@ export interface ServeMemberOptions extends MemberOptions {
    */
   readonly service: string | URL;
   /**
-   * Whether a graceful stop has the cluster take a snapshot, so that the next start replays nothing and can have other code. true by
-   * default. All members pause for that snapshot.
+   * Whether a graceful stop has the cluster take a snapshot, so that the next start can have other code. All members pause for it.
+   * By default, it is taken when a stop ends the quorum, or when a member returns with other code. true takes one at every stop.
    */
   readonly snapshotOnStop?: boolean;
   /**
@@ -68,11 +68,20 @@ export async function serveMember(options: ServeMemberOptions): Promise<ServedMe
   const serviceModule = moduleUrl(service);
   const site = new MemberSite(options, undefined, serviceModule);
   const { clusterId, appVersion } = options.node?.consensusModule ?? {};
+  const deferStopSnapshot = (options.snapshotOnStop ?? options.node?.consensusModule?.snapshotOnStop) === undefined;
   const hosted = {
     service: { serviceModule, needsSnapshots: true, clusterId, appVersion, replayCheck: { accepted } },
-    consensusModule: { snapshotOnStop, ...retentionOf(options.retention, site.platform)?.consensusModule },
+    consensusModule: {
+      snapshotOnStop,
+      deferStopSnapshot,
+      ...retentionOf(options.retention, site.platform)?.consensusModule,
+    },
   };
-  return deferSignals(() =>
-    site.serve(undefined, async () => ({ launch: async () => ({ node: await site.launch(hosted) }) })),
-  );
+  const launch = async (): Promise<MemberNode> => ({
+    // Changed code that cannot load an outdated snapshot asks for that of the leader.
+    node: await site
+      .launch(hosted)
+      .catch((error) => (hasFallenBehind(error) ? site.launch(hosted) : Promise.reject(error))),
+  });
+  return deferSignals(() => site.serve(undefined, async () => ({ launch })));
 }

@@ -68,6 +68,6 @@ export function endedBySignals(
   return { aeronDirectoryName: first.node.aeronDirectoryName, closed, close, [Symbol.asyncDispose]: close };
 }
 
-function hasFallenBehind(error: unknown): boolean {
+export function hasFallenBehind(error: unknown): boolean {
   return error instanceof Error && (hasFallenBehind(error.cause) || AeronError.hasCode(error, 'FALLEN_BEHIND'));
 }

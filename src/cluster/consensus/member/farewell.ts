@@ -30,6 +30,11 @@ export class Farewell {
   /** Begins to hand over at the first call. Returns whether the member may end now. */
   poll(): boolean {
     this.#hasHandedOver ||= this.#handOver();
+    // The first attempt has failed, or this member has become the successor of another one that stops.
+    const memberId = this.#p.stops?.successorId;
+    if (memberId !== undefined) {
+      this.#p.changes.ask(undefined, { type: 'handOver', memberId });
+    }
     return this.#hasHandedOver && (this.#p.stops?.prepareToClose() ?? true);
   }
 

@@ -40,7 +40,7 @@ import { decodeFailureReport } from '../extension/failure-codec.ts';
 import type { FailureReport } from '../extension/failure-comparison.ts';
 import { readChange } from '../member/change-messages.ts';
 import type { Control } from '../member/control-requests.ts';
-import type { StopNotice } from '../member/stop-snapshot.ts';
+import { decodeStopNotice, type StopNotice } from '../member/stop-notice.ts';
 import { readBytes, readLooseInteger, readSnapshot } from '../member/wire.ts';
 import type { LeaderContext } from './consensus-events.ts';
 import { decodeHealthReport } from './health-codec.ts';
@@ -312,12 +312,7 @@ export class ConsensusAdapter {
       }
       case StopNoticeDecoder.TEMPLATE_ID: {
         const message = new StopNoticeDecoder().wrap(buffer, offset, blockLength, version);
-        const notice: StopNotice = {
-          leadershipTermId: message.leadershipTermId(),
-          logPosition: message.logPosition(),
-          memberId: message.memberId(),
-          isStopping: message.isStopping() === BooleanType.TRUE,
-        };
+        const notice = decodeStopNotice(message, blockLength);
         return () => listener.onStopNotice?.(notice, header);
       }
       case ExtensionFailuresDecoder.TEMPLATE_ID: {

@@ -3,6 +3,7 @@ import {
   type ErrorHandler,
   formatDuration,
   messageOf,
+  NULL_VALUE,
   type Procedure,
   SECOND_NS,
   untilTrue,
@@ -20,6 +21,7 @@ import type { RecoveryPlanner } from '../log/recovery-planner.ts';
 import type { MemberCore } from '../member/member-core.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import type { Roster } from '../member/roster.ts';
+import { encodeStopNotice } from '../member/stop-notice.ts';
 import type { Admission } from '../peers/admission.ts';
 import type { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
@@ -28,6 +30,8 @@ import { type FoundLeader, findLeader } from './find-leader.ts';
 import { readTerms } from './read-terms.ts';
 
 const RETRY_INTERVAL_NS = SECOND_NS;
+/** How long a member waits for a snapshot that it has requested. */
+const SNAPSHOT_TIMEOUT_NS = 60 * SECOND_NS;
 /** A leader that is short of space deletes a snapshot as soon as it has the next one, also while it is being copied. */
 const MAX_OFFERS = 4;
 
@@ -168,7 +172,7 @@ function* tryToCopy(parts: StartFromLeaderParts, leader: FoundLeader | undefined
 
 function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Procedure<void> {
   const { admission, archive, background, context, copier, nodeState, recordingLog } = parts;
-  const offer = yield* askLeader(parts, leader.leaderMemberId);
+  const offer = yield* awaitOffer(parts, leader);
   const { identity, lineage, snapshots, logRecordingId } = offer;
   admission.checkSource(leader.leaderMemberId, identity);
   if (snapshots.length > 0 && snapshots.length !== context.serviceCount + 1) {
@@ -219,6 +223,34 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Proc
       background.addCleanUp(copier.purge(each));
     }
   }
+}
+
+/** Returns the offer of the leader. If changed code needs a later snapshot, it first requests the one that its stop has deferred. */
+function* awaitOffer(
+  parts: StartFromLeaderParts,
+  { leaderMemberId, leadershipTermId }: FoundLeader,
+): Procedure<BackupOffer> {
+  const { context, core, links } = parts;
+  const needed = Number(context.directory.read('needs-snapshot')) || 0;
+  const request = encodeStopNotice({
+    leadershipTermId,
+    logPosition: NULL_VALUE,
+    memberId: core.memberId,
+    isStopping: true,
+    canDefer: true,
+    isReleased: true,
+  });
+  const deadlineNs = core.nowNs + SNAPSHOT_TIMEOUT_NS;
+  while (core.nowNs < deadlineNs) {
+    const offer = yield* askLeader(parts, leaderMemberId);
+    if ((offer.snapshots[0]?.logPosition ?? 0) >= needed) {
+      return offer;
+    }
+    links.offer(leaderMemberId, request, request.capacity);
+    const retryNs = core.nowNs + RETRY_INTERVAL_NS / 4;
+    yield* untilTrue(() => core.nowNs >= retryNs);
+  }
+  throw new ClusterError('SNAPSHOT_FAILED', `the leader has taken no snapshot at or after log position ${needed}`);
 }
 
 function* askLeader(parts: StartFromLeaderParts, leaderMemberId: number): Procedure<BackupOffer> {

@@ -32,6 +32,9 @@ interface Note {
  *     an entry has other results than its record              ─▶ the member refuses to serve
  *     an entry has no record, and a power cut may have lost it ─▶ the same
  *     an entry has no record, and a snapshot follows it        ─▶ the member copies the leader's snapshot, which earlier code took
+ *     an entry precedes a stop that deferred its snapshot      ─▶ the member has the leader take that snapshot, and copies it
+ *
+ * If that last copy finds no leader, the member verifies its replay, and tries the copy again where it would otherwise refuse.
  */
 export class ReplayCheck {
   readonly results = new EntryResults();
@@ -40,6 +43,8 @@ export class ReplayCheck {
   readonly #accepted: string | undefined;
   /** Set if this start has not copied the snapshot that the last one asked for; 'alone' if there is no other member. */
   readonly #copyOutcome: string | undefined;
+  /** The position of the last stop, if it left the snapshot to a quorum of other members. */
+  readonly #deferredAt: number | undefined;
   readonly #directory: MemberDirectory;
   readonly #journal: DigestJournal;
   readonly #bootId: string;
@@ -67,6 +72,8 @@ export class ReplayCheck {
     this.#directory = MemberDirectory.ofCluster(files, clusterDir);
     this.#copyOutcome = this.#directory.read('needs-snapshot');
     this.#directory.replace('needs-snapshot', undefined);
+    this.#deferredAt =
+      this.#copyOutcome === 'alone' ? undefined : Number(this.#directory.read('deferred-snapshot')) || undefined;
     // `invalidate-latest-snapshot` makes a member start from the snapshot before the latest one.
     const neededFrom = (): number => snapshotPositions(cluster).at(-2) ?? 0;
     this.#journal = new DigestJournal(files, `${clusterDir}/results`, neededFrom, RECORDS_PER_SEGMENT);
@@ -74,6 +81,15 @@ export class ReplayCheck {
     this.#startMs = clock.epochTimeMs();
     this.#note = readNote(this.#directory) ?? { code };
     this.#mayHaveLostRecords = (this.#note.bootId ?? this.#bootId) !== this.#bootId;
+  }
+
+  /** @throws AgentTerminationError if the snapshot that changed code cannot load is older than the last stop */
+  onStartFailure(error: unknown): void {
+    if (this.#isDeferred && this.#copyOutcome === undefined) {
+      throw this.#copy(
+        `the code of the service has changed, and cannot start from before its last stop: ${messageOf(error)}`,
+      );
+    }
   }
 
   /** @throws AgentTerminationError if the member must not serve, or cannot write its journal */
@@ -111,13 +127,16 @@ export class ReplayCheck {
           'Start it again when the other members serve. If they cannot without it, start all with the previous code',
         );
       }
-      this.#directory.replace('needs-snapshot', `${logPosition}`);
-      throw new AgentTerminationError(
-        `the code of the service has changed, and ${what}; it copies the latest snapshot`,
-        {
-          cause: new AeronError('FALLEN_BEHIND', 'the missed entries need other code'),
-        },
-      );
+      throw this.#copy(`the code of the service has changed, and ${what}`);
+    }
+    // A changed setting does not count as code, but must not give this member another state than those that have the snapshot.
+    if (
+      this.#hasWarned &&
+      !this.#isLive &&
+      logPosition > (this.#deferredAt ?? logPosition) &&
+      this.#copyOutcome === undefined
+    ) {
+      throw this.#copy('this member has replayed its log to other results');
     }
     this.afterEntry('onTakeSnapshot');
     // What a stopping follower applies after this is no different from what it misses while it is down.
@@ -137,6 +156,12 @@ export class ReplayCheck {
     const timeMs = this.#timeMs;
     const isChanged = this.#note.code !== this.#code;
     const entry = (): string => `${callback} at log position ${logPosition} (${new Date(timeMs).toISOString()})`;
+    if (this.#isDeferred) {
+      if (this.#copyOutcome === undefined) {
+        throw this.#copy('the code of the service has changed since this member stopped');
+      }
+      this.#hasUnverified = true;
+    }
     const recorded = this.#recorded(timeMs);
     if (typeof recorded === 'number') {
       if (recorded !== hash && recorded !== UNKNOWN_RESULTS) {
@@ -152,6 +177,9 @@ export class ReplayCheck {
         this.#refuseUnlessAccepted(`the machine went down before it had stored the results of ${entry()}`);
       }
       return;
+    }
+    if (this.#isLive && !this.#cluster.isClosing) {
+      this.#directory.replace('deferred-snapshot', undefined);
     }
     if (!this.#isNoted && (this.#isLive || !this.#mayHaveLostRecords)) {
       if (this.#acceptedAt !== undefined) {
@@ -194,7 +222,25 @@ export class ReplayCheck {
     }
   }
 
+  /** Whether changed code is at a position that a snapshot at the last stop would have covered. */
+  get #isDeferred(): boolean {
+    return this.#note.code !== this.#code && this.#cluster.logPosition <= (this.#deferredAt ?? -1);
+  }
+
+  #copy(reason: string, advice: string = ''): AgentTerminationError {
+    this.#directory.replace('needs-snapshot', `${Math.max(this.#cluster.logPosition, this.#deferredAt ?? 0)}`);
+    return new AgentTerminationError(`${reason}; it copies the latest snapshot${advice}`, {
+      cause: new AeronError('FALLEN_BEHIND', 'the missed entries need other code'),
+    });
+  }
+
   #refusal(what: string, advice: string): AgentTerminationError {
+    if (this.#deferredAt !== undefined) {
+      return this.#copy(
+        `the code of the service has changed, and ${what}`,
+        ' when the other members serve. Start them. If they cannot serve without this member, start all with the previous code',
+      );
+    }
     const cause = new AeronError(
       'ANSWERS_CHANGED',
       `member ${this.#cluster.memberId} refuses to serve: the code of the service has changed, and ${what}. The log and the ` +

@@ -30,7 +30,12 @@ export function verifiedService(service: ClusteredService, options: ReplayCheckO
       const container = cluster as ServiceCluster;
       check = unguarded(() => new ReplayCheck(container, options));
       container.results = check.results;
-      return service.onStart?.(cluster, snapshotImage);
+      try {
+        return service.onStart?.(cluster, snapshotImage);
+      } catch (error) {
+        unguarded(() => check.onStartFailure(error));
+        throw error;
+      }
     },
     // Does what `apply` does, without allocating a closure.
     onSessionMessage(session, timestamp, buffer, offset, length, header) {

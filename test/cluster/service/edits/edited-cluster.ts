@@ -35,6 +35,7 @@ export class EditedCluster {
   readonly banks: Bank[] = [];
   /** How often a member has copied a snapshot because its code had changed. */
   copyCount = 0;
+  readonly #allBanks: Bank[] = [];
   /** While set, the client sends a deposit at this interval, and does not wait for replies. */
   loadIntervalMs: number | undefined;
   readonly #driver: SimulatedMediaDriver;
@@ -59,6 +60,7 @@ export class EditedCluster {
       },
       newService: (id) => {
         this.banks[id] = new Bank(this.edition);
+        this.#allBanks.push(this.banks[id]);
         return verifiedService(this.banks[id], { code: this.edition.code, accepted: this.accepted });
       },
       onError: (id, _, error) => this.#onError(id, error),
@@ -82,6 +84,11 @@ export class EditedCluster {
 
   get snapshotCounts() {
     return this.banks.map(({ snapshotCount }) => snapshotCount);
+  }
+
+  /** The snapshots that all members have taken, over all their starts. */
+  get totalSnapshotCount() {
+    return this.#allBanks.reduce((sum, { snapshotCount }) => sum + snapshotCount, 0);
   }
 
   /** Runs until the condition holds. Like `serveMember`, it starts a member again that has ended to copy a snapshot. */
