@@ -9,11 +9,12 @@ import { Place, until } from '../robustness/place.ts';
 
 const SERVICE = `import { AtomicBuffer, readSnapshot, sendReply, writeSnapshot } from 'aeron-ts';
 import { replyOf, fee } from 'rules';
+const needsSnapshot = process.env.NEEDS_SNAPSHOT;
 export default function bank() {
   let cluster, balance = 0;
   return {
     onStart(started, image) {
-      if (process.env.NEEDS_SNAPSHOT && !image) throw new Error('this state is too old');
+      if (needsSnapshot && !image) throw new Error('this state is too old');
       readSnapshot((cluster = started), image, (buffer, offset, length) => (balance = Number(buffer.getStringWithoutLength(offset, length))));
     },
     onNewLeadershipTermEvent: () => console.log('the bank has joined'),

@@ -108,6 +108,7 @@ describe('stop, edit and start with deferred snapshots', () => {
     const [crashed, stopped] = bank.followers;
     crashed!.kill();
     await bank.stop([stopped!]);
+    assert.equal(bank.snapshotCounts[stopped!.id], 1);
     await bank.stop();
     crashed!.wipe();
     await assertKeepsPast(bank);
