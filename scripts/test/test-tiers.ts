@@ -32,13 +32,15 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     'Foreign data': ['cluster/consensus/identity.slow', 'kit/wrong-storage.slow'],
     Queries: ['kit/client/query-order.slow', 'kit/reads.slow'],
     Tables: ['kit/table/followed.slow', 'kit/table/small-heap.slow'],
-    Migrations: ['kit/migration/switches.slow', 'kit/releases/undone-migration.slow'],
+    Migrations: ['kit/migration/switches.slow', 'kit/migration/late-writes.slow', 'kit/releases/undone-migration.slow'],
     'Import and export': ['cli/transfer/properties.slow', 'cli/transfer/dumps.slow'],
-    Backups: ['operations/restore.slow', 'operations/continuous/follow.slow'],
+    Backups: ['operations/restore.slow', 'operations/continuous/follow.slow', 'operations/complete-backup.slow'],
+    Restarts: ['operations/restart-lock.slow', 'cluster/service/edits/deferred-snapshot.slow'],
     Limits: ['kit/limits.slow', 'kit/http/limits.slow'],
     'Edited services': ['cluster/service/edits/random-edits.slow', 'launch/edited-service.slow'],
     Releases: ['kit/changed-code.slow', 'kit/releases/images.slow', 'kit/release/fingerprint.slow'],
-    'Earlier programs': ['earlier/programs.slow', 'earlier/types.slow'],
+    'Earlier programs': ['earlier/programs.slow', 'earlier/types.slow', 'earlier/comparison/comparison.slow'],
+    'Earlier rules': ['kit/host/strictness.slow', 'cluster/service/sbe-rules.slow'],
     'Earlier data': ['earlier/data.slow', 'earlier/up.slow', 'operations/continuous/stored-format.slow'],
 
     // Features, end to end
