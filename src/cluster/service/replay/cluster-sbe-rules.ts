@@ -25,6 +25,7 @@ const HOW_TO_STATE =
  *     an earlier version has applied the entry, and its rules are recorded ─▶ those
  *     the generated code states rules                                      ─▶ those
  *     the cluster has recorded rules                                       ─▶ those
+ *     this is a standby, whose members may still record them               ─▶ the service waits for those
  *     the entry is new, or this member has guessed before                  ─▶ a guess, with a warning
  *     otherwise, its confirmed result is unknown                           ─▶ the member refuses to serve
  */
@@ -38,6 +39,7 @@ class RuleChoice {
   readonly #warned = new Set<string>();
   #recorded: IdentityRecord['sbe'];
   #hasGuessed = false;
+  #isWaiting = false;
   #readMs = -Infinity;
 
   constructor(cluster: ServiceCluster, replayedDir: string | undefined) {
@@ -54,7 +56,10 @@ class RuleChoice {
     } catch (cause) {
       this.#cluster.results?.markUnknown();
       const code = AeronError.is(cause) ? `${cause.code}: ` : '';
-      this.refusal = new AgentTerminationError(`${code}${messageOf(cause)}`, { cause });
+      this.refusal =
+        cause instanceof AgentTerminationError
+          ? cause
+          : new AgentTerminationError(`${code}${messageOf(cause)}`, { cause });
       throw this.refusal;
     }
   };
@@ -70,7 +75,13 @@ class RuleChoice {
       if (this.#cluster.logPosition <= 0) {
         return NEWEST_SBE_RULES; // A new member starts its service before it meets the others.
       }
-      return this.#isMember ? this.#guess(what, timeMs) : GUESS;
+      if (!this.#isMember) {
+        return GUESS;
+      }
+      const problem = `${what}. Versions of aeron-ts treat that differently, and the data does not say which one this cluster follows`;
+      return !this.#hasGuessed && this.#directory.has('followed-members')
+        ? this.#awaitRules(problem)
+        : this.#guess(problem, timeMs);
     }
     if (this.#hasGuessed && recorded.rules === '0.4') {
       throw new AeronError(
@@ -88,18 +99,31 @@ class RuleChoice {
     return recorded.rules;
   }
 
-  #guess(what: string, timeMs: number): SbeRules {
+  /** A standby is upgraded before its members. It must not guess, because they may load its snapshots. */
+  #awaitRules(problem: string): SbeRules {
+    const { idleStrategy, logPosition } = this.#cluster;
+    const advice = `${HOW_TO_STATE}, and also this standby`;
+    // Java members have no identity, and never send rules. Background work runs during the wait, and cannot wait again.
+    if (this.#isWaiting || readIdentityRecord(this.#directory).cluster === undefined) {
+      throw new AeronError(
+        'ANSWERS_CHANGED',
+        `this standby stops at log position ${logPosition}: ${problem}. ${advice}`,
+      );
+    }
+    this.#warn(
+      `the service of this standby waits at log position ${logPosition}: ${problem}. The standby still copies the log, and its ` +
+        `service continues when the members run this version of aeron-ts. If they already do: ${advice}`,
+    );
+    this.#isWaiting = true;
+    while (this.#read(true) === undefined) {
+      idleStrategy.idle(0);
+    }
+    return this.#recorded!.rules;
+  }
+
+  #guess(problem: string, timeMs: number): SbeRules {
     const { aeron, logPosition, role } = this.#cluster;
-    const problem = `${what}. Versions of aeron-ts treat that differently, and the data does not say which one this cluster follows`;
     if (!this.#hasGuessed) {
-      if (this.#directory.has('followed-members')) {
-        // Nobody waits for a standby, and members may load its snapshots.
-        throw new AeronError(
-          'ANSWERS_CHANGED',
-          `this standby stops at log position ${logPosition}: ${problem}. Start it again when the members run this version of ` +
-            `aeron-ts. If they already do: ${HOW_TO_STATE}`,
-        );
-      }
       if (timeMs < this.#startMs && role !== ClusterRole.LEADER) {
         throw new AeronError(
           'ANSWERS_CHANGED',
