@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AdminOptions, ClusterAdmin, ClusterHealth } from '../../../src/operations/internal.ts';
 import type { Place } from '../../robustness/place.ts';
 import { eventually } from '../deployment/https.ts';
 import type { Installation } from './installation.ts';
-import { Machine } from './machine.ts';
+import type { Machine } from './machine.ts';
 
 export const AS_OPERATOR = '$MEMBERS --credentials credentials/operator.key';
 const SNAPSHOT_TAKEN = /The standby has taken a snapshot at position (\d+)/;
@@ -14,27 +14,32 @@ const SNAPSHOT_MS = 45_000;
 
 /** Three members of a project and a standby that runs its service, each on its own machine. */
 export class ProjectCluster {
+  /** The arguments with which a command reaches the members. */
+  readonly asOperator: string;
   readonly #place: Place;
   readonly #project: Machine;
   readonly #module: string;
-  readonly #members: readonly Machine[];
-  readonly #standby: Machine;
+  readonly members: readonly Machine[];
+  readonly standby: Machine;
   readonly #options: AdminOptions;
   #health!: ClusterHealth;
 
   /** @param module the built module of the service */
-  constructor(place: Place, project: Machine, addresses: readonly string[], module: string) {
-    const machine = (name: string) => new Machine(place, join(project.folder, '..', name), addresses);
+  constructor(place: Place, project: Machine, addresses: readonly string[], module: string, isSecured = true) {
     this.#place = place;
     this.#project = project;
     this.#module = module;
-    this.#members = addresses.map((_, id) => machine(`member-${id}`));
-    this.#standby = machine('standby');
-    this.#options = { members: addresses.join(), credentials: join(project.folder, 'credentials/operator.key') };
+    this.members = addresses.map((_, id) => project.sibling(`member-${id}`));
+    this.standby = project.sibling('standby');
+    this.#options = {
+      members: addresses.join(),
+      ...(isSecured && { credentials: join(project.folder, 'credentials/operator.key') }),
+    };
+    this.asOperator = isSecured ? AS_OPERATOR : '$MEMBERS';
   }
 
   async start(version: Installation): Promise<void> {
-    await Promise.all(this.#members.map((_, id) => this.#startMember(id, version)));
+    await Promise.all(this.members.map((_, id) => this.#startMember(id, version)));
     this.#health = await ClusterHealth.open(this.#options);
     this.#place.onClear(() => this.#health[Symbol.asyncDispose]());
     await this.leader();
@@ -52,18 +57,34 @@ export class ProjectCluster {
   /** The ids of the members, the leader's last. */
   async followersFirst(): Promise<number[]> {
     const leader = await this.leader();
-    return [...[...this.#members.keys()].filter((id) => id !== leader), leader];
+    return [...[...this.members.keys()].filter((id) => id !== leader), leader];
   }
 
   async replaceMember(id: number, version: Installation): Promise<void> {
     this.#health.disconnect(this.#health.members.get(id)!);
-    await this.#members[id]!.stop();
+    await this.members[id]!.stop();
     await this.#startMember(id, version);
     await this.leader();
   }
 
+  /** Kills members at the same time, so that they take no snapshot, and starts them again. */
+  async crash(ids: readonly number[], version: Installation, disks: 'kept' | 'lost'): Promise<void> {
+    const restart = async (id: number): Promise<void> => {
+      const { program, folder } = this.members[id]!;
+      assert(!program.ended, `${program.name} has ${program.state}`);
+      this.#health.disconnect(this.#health.members.get(id)!);
+      await program.kill('SIGKILL');
+      if (disks === 'lost') {
+        rmSync(join(folder, 'data'), { recursive: true });
+      }
+      await this.#startMember(id, version);
+    };
+    await Promise.all(ids.map(restart));
+    await this.leader();
+  }
+
   async replaceStandby(version: Installation): Promise<void> {
-    await this.#standby.stop();
+    await this.standby.stop();
     await this.#startStandby(version);
   }
 
@@ -86,11 +107,11 @@ export class ProjectCluster {
     return eventually(async () => {
       const id = await this.leader();
       const { position } = (await this.#health.ask(this.#health.members.get(id)!))!;
-      const leader = this.#members[id]!;
+      const leader = this.members[id]!;
       await leader.run(`aeron cluster-tool ${dataOf(leader)}/cluster standby-snapshot`);
       // It also takes the snapshots that the members took earlier.
       for (let index = 0, reached = 0; reached <= position; index++) {
-        const line = await this.#standby.program.nthLine(SNAPSHOT_TAKEN, index, SNAPSHOT_MS);
+        const line = await this.standby.program.nthLine(SNAPSHOT_TAKEN, index, SNAPSHOT_MS);
         reached = Number(SNAPSHOT_TAKEN.exec(line)![1]);
       }
     });
@@ -98,27 +119,27 @@ export class ProjectCluster {
 
   /** Stops everything, and restores the standby as the only member of a new cluster on `site`. */
   async promoteStandby(site: Machine, version: Installation): Promise<void> {
-    await this.#standby.stop();
-    await Promise.all(this.#members.map((member) => member.stop()));
+    await this.standby.stop();
+    await Promise.all(this.members.map((member) => member.stop()));
     site.install(version, this.#project);
-    await site.run(`aeron restore ../standby/standby --to ${dataOf(this.#members[0]!)} --members 1`);
+    await site.run(`aeron restore ../standby/standby --to ${dataOf(this.members[0]!)} --members 1`);
     await site.start('node build/server.js 0', /has started/);
   }
 
   #startMember(id: number, version: Installation): Promise<void> {
-    this.#members[id]!.install(version, this.#project);
-    return this.#members[id]!.start(`node build/server.js ${id}`, /has started/);
+    this.members[id]!.install(version, this.#project);
+    return this.members[id]!.start(`node build/server.js ${id}`, /has started/);
   }
 
   #startStandby(version: Installation): Promise<void> {
-    this.#standby.install(version, this.#project);
-    const command = `aeron standby ${AS_OPERATOR} --dir standby --service ${this.#module}`;
-    return this.#standby.start(command, /The standby follows member/);
+    this.standby.install(version, this.#project);
+    const command = `aeron standby ${this.asOperator} --dir standby --service ${this.#module}`;
+    return this.standby.start(command, /The standby follows member/);
   }
 }
 
 /** The directory of a member, whose name depends on the template. */
-function dataOf(member: Machine): string {
+export function dataOf(member: Machine): string {
   const [name, ...others] = readdirSync(join(member.folder, 'data'), { withFileTypes: true }).filter((entry) =>
     entry.isDirectory(),
   );

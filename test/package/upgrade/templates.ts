@@ -130,14 +130,14 @@ export const TEMPLATES = {
   },
 } as const satisfies Readonly<Record<string, Template>>;
 
-function load<Module>(file: string): Promise<Module> {
+export function load<Module>(file: string): Promise<Module> {
   return import(pathToFileURL(file).href);
 }
 
-function kitIn(folder: string): Promise<typeof Kit> {
+export function kitIn(folder: string): Promise<typeof Kit> {
   return load(createRequire(join(folder, 'package.json')).resolve('aeron-ts/kit'));
 }
 
-function keyIn(folder: string, role: string): string {
+export function keyIn(folder: string, role: string): string {
   return join(folder, 'credentials', `${role}.key`);
 }

@@ -12,6 +12,7 @@ import { eventually } from '../deployment/https.ts';
 import { Installation, installOthers } from './installation.ts';
 import { Machine } from './machine.ts';
 import { AS_OPERATOR, ProjectCluster } from './project-cluster.ts';
+import { repeatDuring, runStep } from './steps.ts';
 import { type Client, TEMPLATES, type Template } from './templates.ts';
 
 export interface Upgrade {
@@ -162,29 +163,13 @@ class UpgradeRun {
     });
   }
 
-  /** Runs a subtest. Its failure ends the test, because each step needs the ones before. */
-  async #step(name: string, action: () => Promise<void>): Promise<void> {
-    let hasPassed = false;
-    await this.#test.test(name, async () => {
-      await action();
-      hasPassed = true;
-    });
-    assert(hasPassed, `stopped at: ${name}`);
+  #step(name: string, action: () => Promise<void>): Promise<void> {
+    return runStep(this.#test, name, action);
   }
 
   /** Makes calls during an action and after it, and then checks the state. */
   async #underLoad(action: () => Promise<unknown>): Promise<void> {
-    let isDone = false;
-    const load = async () => {
-      while (!isDone) {
-        await this.#call(1);
-      }
-    };
-    const acting = action().finally(() => {
-      isDone = true;
-    });
-    // The action must have ended before the clean-up, or it could start a process after that.
-    await Promise.all([acting, load().finally(() => acting)]);
+    await repeatDuring(action, () => this.#call(1));
     await this.#call(CALLS_AFTER_A_STEP);
     await this.#client.verify();
   }
