@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { readMemberCount } from '../../../../src/cluster/protocol/mod.ts';
+import type { AnyService } from '../../../../src/kit/definition/mod.ts';
 import { NEWEST_FORMAT } from '../../../../src/kit/encoding/mod.ts';
 import { nativePlatform } from '../../../../src/platform/native/mod.ts';
 import { eventually } from '../../deployment/https.ts';
@@ -25,7 +26,11 @@ export const shop = defineService({
     },
     readRange: (state) => (state.total += state.documents.range({}).length),
     readDeclaration: (state) => (state.total += documents.size + 7),
-    insertPrice: (state) => (state.total += state.prices.insert({ id: state.prices.size, cents: 2 }).cents),
+    insertPrice(state) {
+      state.total += state.prices.insert({ id: 0, cents: 2 }).cents;
+      state.prices.delete(0); // A deploy refuses a stored row that its schema would change.
+      return state.total;
+    },
     schedule(state, _, ctx) {
       state.report = null;
       ctx.after(1, 'report', 0);
@@ -55,8 +60,8 @@ export const KIT_PROGRAM: Program = {
   module: 'build/shop.release',
   build: (project) => project.run('aeron build shop.js --out build/shop.release'),
   async connect(folder, options, expected) {
-    const shop = await (await kitIn(folder)).connect({ ...options, giveUpAfter: '2m' });
-    const call = (name: string): Promise<unknown> => Reflect.get(shop, name)();
+    const shop = await (await kitIn(folder)).connect<AnyService>({ ...options, giveUpAfter: '2m' });
+    const call = (name: string): Promise<unknown> => (Reflect.get(shop, name) as () => Promise<unknown>)();
     const check = async (result: Promise<unknown>, amount: number, refusal: string): Promise<void> => {
       expected.total += expected.isStrict ? 0 : amount;
       assert.equal(await result.catch(({ code }) => code), expected.isStrict ? refusal : expected.total);

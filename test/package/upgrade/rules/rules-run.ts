@@ -52,7 +52,7 @@ export const VERSION_0_4: Origin = { commit: 'ab2abc82', isStrict: false, isSecu
 export const VERSION_0_5: Origin = { commit: '96850643', isStrict: true, isSecured: false };
 
 /** Sets the rate of the load. */
-const ROUND_INTERVAL_MS = 500;
+const ROUND_INTERVAL_MS = 2000;
 
 /** The clocks of all threads jump by 61 minutes at the same moment, a second after the file `later` was written. */
 const CLOCK = `const [now, { statSync }] = [Date.now, require('node:fs')];
@@ -197,7 +197,14 @@ export class RulesRun {
 
   underLoad(name: string, action: () => Promise<unknown>): Promise<void> {
     return this.step(name, async () => {
-      await repeatDuring(action, () => this.client.callAll().then(() => setTimeout(ROUND_INTERVAL_MS)));
+      const acting = action();
+      await repeatDuring(
+        () => acting,
+        async () => {
+          await this.client.callAll();
+          await Promise.race([acting, setTimeout(ROUND_INTERVAL_MS)]);
+        },
+      );
       await this.client.callAll();
     });
   }
