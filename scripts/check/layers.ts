@@ -11,7 +11,7 @@ interface Module {
   readonly libraries?: readonly string[];
 }
 
-const BASE = ['sbe', 'platform', 'agrona', 'protocol', 'events'];
+const BASE = ['sbe', 'sbe/rules', 'platform', 'agrona', 'protocol', 'events'];
 const ARCHIVE_CLIENT = [...BASE, 'client', 'archive/codecs'];
 const CLUSTER_FILES = [...BASE, 'cluster/codecs', 'cluster/mark-codecs', 'cluster/node-state-codecs'];
 const CLUSTER_PROTOCOL = [...CLUSTER_FILES, 'cluster/files', 'client'];
@@ -34,7 +34,8 @@ const KIT = [
 
 /** The modules of src/. '' is the package's entry point. */
 const MODULES: Readonly<Record<string, Module>> = {
-  sbe: { imports: [] },
+  'sbe/rules': { imports: [] },
+  sbe: { imports: ['sbe/rules'] },
   platform: { imports: ['platform/timers'] },
   'platform/timers': { imports: [], access: 'globals' },
   'platform/paths': { imports: [], access: 'globals' },

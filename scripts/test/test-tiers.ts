@@ -63,6 +63,8 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
       'kit/upgrade/upgrade.slow',
       'interop/earlier-rules',
       'package/upgrade/ab2abc82-clustered-service.slow',
+      'package/upgrade/rules/ab2abc82-kit.slow',
+      'package/upgrade/rules/ab2abc82-sbe.slow',
     ],
     'Deploys and rollbacks': ['kit/releases/deploys.slow'],
     Deployments: ['deployment/plans.slow', 'package/deployment/failed-updates'],

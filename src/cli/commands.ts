@@ -1,4 +1,4 @@
-import { SBE_RULES } from '../sbe/internal.ts';
+import { SBE_RULES } from '../sbe/rules/mod.ts';
 import { BACKUP_COMMANDS } from './backup-commands.ts';
 import { type Command, command } from './command.ts';
 import { DEPLOYMENT_COMMANDS } from './deployment-commands.ts';

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SbeRules } from '../sbe/internal.ts';
 import { GENERATED_FILE, generateTypeScript } from '../sbe/mod.ts';
+import type { SbeRules } from '../sbe/rules/mod.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
 import { withSchema } from './schema-file.ts';
 

@@ -1,6 +1,6 @@
 import { codeOf, isLong, literal } from './generate-field.ts';
 import type { Names } from './names.ts';
-import type { SbeRules } from './rules.ts';
+import type { SbeRules } from './rules/mod.ts';
 import {
   type CompositeType,
   type Field,

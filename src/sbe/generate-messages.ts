@@ -1,7 +1,7 @@
 import { codeOf, docComment, isLong, literal } from './generate-field.ts';
 import { generateLayout, indent, isOptional, storedFields } from './generate-layout.ts';
 import type { Names } from './names.ts';
-import type { SbeRules } from './rules.ts';
+import type { SbeRules } from './rules/mod.ts';
 import type { CompositeType, Field, Group, Message, NamedType, Schema } from './schema.ts';
 
 /**

@@ -3,7 +3,7 @@ import { docComment, docText, isLong, literal, type Output, type Side } from './
 import { generateMessages } from './generate-messages.ts';
 import { generateType } from './generate-type.ts';
 import { nameSchema } from './names.ts';
-import { SBE_RULES, type SbeRules } from './rules.ts';
+import { SBE_RULES, type SbeRules } from './rules/mod.ts';
 import { SbeError } from './sbe-error.ts';
 import type { CompositeType, Field, Message, NamedType, PrimitiveType, Schema } from './schema.ts';
 import { versionedComposites } from './versions.ts';

@@ -1,4 +1,4 @@
-import type { SbeRules } from './rules.ts';
+import type { SbeRules } from './rules/mod.ts';
 import type { CharacterEncoding, PrimitiveName } from './schema.ts';
 
 /**

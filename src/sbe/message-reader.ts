@@ -9,7 +9,7 @@ import type {
   ScalarLayout,
   TypeLayout,
 } from './layout.ts';
-import { isChecked, type SbeRules } from './rules.ts';
+import { isChecked, type SbeRules } from './rules/mod.ts';
 import { getText, type SbeBuffer } from './runtime.ts';
 import { ACCESSORS, describeAllowed, describeBadByte, describeLength, isAllowed, limitsFor } from './scalars.ts';
 import { type CharacterEncoding, PRIMITIVE_LENGTH } from './schema.ts';

@@ -10,7 +10,7 @@ import type {
   ScalarLayout,
   TypeLayout,
 } from './layout.ts';
-import { isChecked, type SbeRules } from './rules.ts';
+import { isChecked, type SbeRules } from './rules/mod.ts';
 import { type SbeBuffer, sbeBuffer } from './runtime.ts';
 import { SbeError } from './sbe-error.ts';
 import {

@@ -1,5 +1,5 @@
 import type { ByteRange, DataLayout, Scalar, ScalarLayout } from './layout.ts';
-import { isChecked, type SbeRules } from './rules.ts';
+import { isChecked, type SbeRules } from './rules/mod.ts';
 import type { PrimitiveName } from './schema.ts';
 
 interface Accessor {

@@ -52,7 +52,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   history: 'from to limit before call service members credentials messages schema session json',
   'what-if': 'from to limit service json',
   'verify-determinism': 'service',
-  sbe: 'ts-imports',
+  sbe: 'ts-imports rules',
 };
 
 const WITH_TARGET =

@@ -1,5 +1,5 @@
 import { AeronError, PlatformError } from '../../platform/mod.ts';
-import { SBE_RULES, type SbeRules } from '../../sbe/internal.ts';
+import { SBE_RULES, type SbeRules } from '../../sbe/rules/mod.ts';
 import type { MemberDirectory } from './member-directory.ts';
 import { REPLACEMENT_ADVICE } from './replacement-advice.ts';
 

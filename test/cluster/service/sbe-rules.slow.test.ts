@@ -5,7 +5,7 @@ import { beginTimeline, MemberDirectory, readIdentityRecord, writeIdentity } fro
 import { ClusterClient } from '../../../src/cluster/mod.ts';
 import { verifiedService } from '../../../src/cluster/service/mod.ts';
 import { recordEarlierRules } from '../../../src/launch/member/earlier-rules.ts';
-import type { SbeRules } from '../../../src/sbe/internal.ts';
+import type { SbeRules } from '../../../src/sbe/rules/mod.ts';
 import { restart } from '../../../src/simulation/disturb.ts';
 import { CLUSTER_DIRECTORY } from '../../../src/simulation/member-components.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../../src/simulation/mod.ts';
@@ -177,6 +177,7 @@ describe('the SBE rules of a cluster', () => {
     await site.start('0.6');
     await site.depositRound();
     assert.deepEqual(site.balances, [111 + 11]);
+    assert.match(site.errors, /changed from SBE rules 0.4 to 0.6 right after its upgrade/);
     await site.stop();
     await site.start('0.5');
     assert.match(site.errors, /ANSWERS_CHANGED.*the code of the service has changed/);

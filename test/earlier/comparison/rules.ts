@@ -1,4 +1,4 @@
-import { sbeScope } from '../../../src/sbe/internal.ts';
+import { sbeScope } from '../../../src/sbe/rules/mod.ts';
 import type { Release } from './program.ts';
 
 const SBE_RULES = { ab2abc82: '0.4', '96850643': '0.5' } as const;

@@ -1,6 +1,6 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import type { RandomSource } from '../../../platform/mod.ts';
-import { NEWEST_SBE_RULES } from '../../../sbe/internal.ts';
+import { NEWEST_SBE_RULES } from '../../../sbe/rules/mod.ts';
 import {
   type IdentityRecord,
   type MemberDirectory,

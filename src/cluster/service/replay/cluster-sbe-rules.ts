@@ -6,7 +6,7 @@ import {
   NEWEST_SBE_RULES,
   type SbeRules,
   sbeScope,
-} from '../../../sbe/internal.ts';
+} from '../../../sbe/rules/mod.ts';
 import { type IdentityRecord, MemberDirectory, readIdentityRecord, timestampMs } from '../../files/mod.ts';
 import { ClusterRole } from '../../protocol/mod.ts';
 import type { ClusteredService } from '../api/clustered-service.ts';
@@ -15,9 +15,11 @@ import type { ServiceCluster } from '../state/service-cluster.ts';
 /** Those of the previous version, which is the one that may run in the same cluster. */
 const GUESS: SbeRules = '0.5';
 const READ_INTERVAL_MS = 1000;
+/** How long after this member's upgrade the others may still run the earlier version. */
+const UPGRADE_MS = 3_600_000;
 const HOW_TO_STATE =
-  'Generate the codecs with `aeron sbe --rules 0.4` if the service last ran on aeron-ts 0.4.0, or else with `--rules 0.5`, and ' +
-  'restart all members with them';
+  'In the build, give `aeron sbe` the flag `--rules 0.4` if aeron-ts 0.4.0 wrote this data, or `--rules 0.5` if a later version ' +
+  'did, and restart all members. Choose carefully: the wrong rules change the state without an error';
 
 /**
  * Chooses the rules for a value that versions of `encode` and `dispatch` treat differently. The first line that fits decides:
@@ -68,6 +70,12 @@ class RuleChoice {
     const timeMs = timestampMs(this.#cluster.time);
     const recorded = this.#read(stated !== undefined || this.#hasGuessed || !this.#isMember);
     if (stated !== undefined && (recorded === undefined || timeMs >= recorded.sinceMs)) {
+      if (recorded !== undefined && recorded.rules !== stated && timeMs < recorded.sinceMs + UPGRADE_MS) {
+        this.#warn(
+          `this member has changed from SBE rules ${recorded.rules} to ${stated} right after its upgrade. Members diverge unless ` +
+            'all were stopped for that change. In a rolling upgrade, remove `--rules`, upgrade the others, and then start this member with an empty directory',
+        );
+      }
       return stated;
     }
     const what = `${path.replace(/\[\d+\]/g, '[]')} ${kind === 'limit' ? 'is outside a limit of the schema' : 'has its null value'}`;
@@ -92,8 +100,8 @@ class RuleChoice {
     }
     if (recorded.rules === '0.4' && kind !== 'empty-text' && stated === undefined) {
       this.#warn(
-        `${what}, which a new cluster would refuse. This one keeps the SBE rules of aeron-ts 0.4.0. To change them, generate the ` +
-          'codecs with `aeron sbe --rules 0.6`, stop all members and start them. `--rules 0.4` keeps them without this warning',
+        `${what}, which a new cluster would refuse. This one keeps the SBE rules of aeron-ts 0.4.0. To change them, give ` +
+          '`aeron sbe` the flag `--rules 0.6`, stop all members and start them. `--rules 0.4` keeps them without this warning',
       );
     }
     return recorded.rules;
