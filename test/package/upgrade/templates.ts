@@ -73,12 +73,15 @@ export const TEMPLATES = {
         const worker = await runEffects({ members, service: 'shop', credentials: keyIn(folder, 'worker'), effects });
         const stored = async () => {
           const rows: Order[] = [];
+          // From 0.5.0, only the pages of a user exist, newest first.
+          const allOrders = Reflect.get(reader, 'orderPage');
+          const pageOf = allOrders ?? ((input = {}) => gateway.myOrders(input, { user }));
           // The input was a number before the orders were in a table.
           for (let input: unknown; ; ) {
-            const page: { rows: Order[]; next?: number | string } = await Reflect.get(reader, 'orderPage')(input);
+            const page: { rows: Order[]; next?: number | string } = await pageOf(input);
             rows.push(...page.rows);
             if (!page.next) {
-              return rows;
+              return allOrders ? rows : rows.reverse();
             }
             input = typeof page.next === 'number' ? page.next : { after: page.next };
           }
