@@ -45,9 +45,9 @@ const OWN_PROCESS: Readonly<Record<string, string>> = {
   sbe: 'generated-code',
 };
 
-/** A slow test that has any of this, or whose helpers have, is not a pure simulation. */
+/** A slow test that has any of this, or whose helpers have, is not a pure simulation, or measures its whole process. */
 const REAL =
-  /'node:(child_process|worker_threads|dgram|net|https?)'|\/ports\.ts'|\/native\/|process\.env\[.+\] = |^(before|after)(Each)?\(/m;
+  /'node:(child_process|worker_threads|dgram|net|https?)'|\/ports\.ts'|\/native\/|\.rss\b|process\.env\[.+\] = |^(before|after)(Each)?\(/m;
 
 /** These helpers import the native platform, but start nothing with it. */
 const HARMLESS = /^test\/(security\/(keys|capture)|cluster\/consensus\/core\/core-peers)\.ts$/;
