@@ -772,8 +772,6 @@
     <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
     <field name="logPosition" id="2" type="logPosition_t" description="From a leader: where the receiver needs a snapshot, or -1. From a follower: its last one"/>
     <field name="memberId" id="3" type="int32" description="Member id of the sender"/>
-    <field name="isStopping" id="4" type="BooleanType" description="Whether the sender stops. From a leader: whether any member does"/>
-    <field name="canDefer" id="5" type="BooleanType" description="Whether the sender can stop without a snapshot. Earlier releases send a block that ends before it"/>
-    <field name="isReleased" id="6" type="BooleanType" description="From a leader: whether the other members no longer need the receiver. From a starting member: it requests its deferred snapshot"/>
+    <field name="isStopping" id="4" type="BooleanType" description="Whether the sender stops"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -4,7 +4,7 @@ import * as T from './types.ts';
 
 /** Arranges the snapshot before a member stops; repeated until it has */
 export class StopNoticeEncoder {
-  static readonly BLOCK_LENGTH = 32;
+  static readonly BLOCK_LENGTH = 24;
   static readonly TEMPLATE_ID = 30020;
   static readonly SCHEMA_ID = 111;
   static readonly SCHEMA_VERSION = 17;
@@ -15,13 +15,13 @@ export class StopNoticeEncoder {
   wrap(buffer: SbeBuffer, offset: number): StopNoticeEncoder {
     this.buffer = buffer;
     this.offset = offset;
-    this.limit = offset + 32;
+    this.limit = offset + 24;
     return this;
   }
 
   /** Writes the message header at `offset`, and wraps the message after it. */
   wrapAndApplyHeader(buffer: SbeBuffer, offset: number, header: T.MessageHeaderEncoder): StopNoticeEncoder {
-    header.wrap(buffer, offset).blockLength(32).templateId(30020).schemaId(111).version(17);
+    header.wrap(buffer, offset).blockLength(24).templateId(30020).schemaId(111).version(17);
     return this.wrap(buffer, offset + T.MessageHeaderEncoder.ENCODED_LENGTH);
   }
 
@@ -48,28 +48,16 @@ export class StopNoticeEncoder {
     return this;
   }
 
-  /** Whether the sender stops. From a leader: whether any member does */
+  /** Whether the sender stops */
   isStopping(value: T.BooleanType): StopNoticeEncoder {
     this.buffer.view.setInt32(this.offset + 20, value, true);
-    return this;
-  }
-
-  /** Whether the sender can stop without a snapshot. Earlier releases send a block that ends before it */
-  canDefer(value: T.BooleanType): StopNoticeEncoder {
-    this.buffer.view.setInt32(this.offset + 24, value, true);
-    return this;
-  }
-
-  /** From a leader: whether the other members no longer need the receiver. From a starting member: it requests its deferred snapshot */
-  isReleased(value: T.BooleanType): StopNoticeEncoder {
-    this.buffer.view.setInt32(this.offset + 28, value, true);
     return this;
   }
 }
 
 /** Arranges the snapshot before a member stops; repeated until it has */
 export class StopNoticeDecoder {
-  static readonly BLOCK_LENGTH = 32;
+  static readonly BLOCK_LENGTH = 24;
   static readonly TEMPLATE_ID = 30020;
   static readonly SCHEMA_ID = 111;
   static readonly SCHEMA_VERSION = 17;
@@ -115,18 +103,8 @@ export class StopNoticeDecoder {
     return this.buffer.view.getInt32(this.offset + 16, true);
   }
 
-  /** Whether the sender stops. From a leader: whether any member does */
+  /** Whether the sender stops */
   isStopping(): T.BooleanType {
     return this.buffer.view.getInt32(this.offset + 20, true) as T.BooleanType;
-  }
-
-  /** Whether the sender can stop without a snapshot. Earlier releases send a block that ends before it */
-  canDefer(): T.BooleanType {
-    return this.buffer.view.getInt32(this.offset + 24, true) as T.BooleanType;
-  }
-
-  /** From a leader: whether the other members no longer need the receiver. From a starting member: it requests its deferred snapshot */
-  isReleased(): T.BooleanType {
-    return this.buffer.view.getInt32(this.offset + 28, true) as T.BooleanType;
   }
 }
