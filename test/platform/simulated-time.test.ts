@@ -354,3 +354,56 @@ describe('simulated processes', () => {
     assert.equal(environment.hostName, 'a');
   });
 });
+
+describe('a simulated computation', () => {
+  it('advances the clock and holds the thread, while other threads run or compute', () => {
+    const { world, start } = oneHost();
+    const [first, second] = [start('first'), start('second')];
+    const measured = [first, second, first].map((running, index) => {
+      const { clock } = running.platform;
+      const durationsMs: number[] = [];
+      running.run(() => {
+        const startNs = clock.nanoTime();
+        world.compute([40, 25, 10][index]! * ONE_MS_NS);
+        durationsMs.push((clock.nanoTime() - startNs) / ONE_MS_NS);
+        return 1;
+      });
+      return durationsMs;
+    });
+    world.run(99 * ONE_MS_NS);
+    assert.deepEqual(measured, [Array(3).fill(40), Array(4).fill(25), Array(10).fill(10)]);
+  });
+
+  it('delays the datagrams that follow it, which are lost if the process dies first', () => {
+    const { world, a, b } = twoHosts(1);
+    a.running.run(() => {
+      for (const value of [1, 2, 3]) {
+        sendNumber(a.platform, a.socket, b.address, value);
+        world.compute(10 * ONE_MS_NS);
+      }
+      return 1;
+    });
+    const receivedWithin = (durationMs: number): number[] => {
+      world.run(durationMs * ONE_MS_NS);
+      return receiveNumbers(b.platform, b.socket);
+    };
+    assert.deepEqual(receivedWithin(9), [1]);
+    assert.deepEqual(receivedWithin(2), [2]);
+    a.running.kill();
+    assert.deepEqual(receivedWithin(100), []);
+  });
+
+  it('ends before a wait that follows it begins', () => {
+    const { world, start } = oneHost();
+    const running = start();
+    let endNs = 0;
+    running.run(() => {
+      world.compute(10 * ONE_MS_NS);
+      running.platform.park(5 * ONE_MS_NS);
+      endNs = world.now;
+      return 1;
+    });
+    world.step();
+    assert.equal(endNs, 15 * ONE_MS_NS);
+  });
+});

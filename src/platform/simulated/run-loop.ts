@@ -29,6 +29,8 @@ export class Strand {
   isActive = false;
   /** The rest of the syncs that have ended early in this turn. See `RunLoop.sync`. */
   owedNs = 0;
+  /** The end of its latest computation. See `RunLoop.compute`. */
+  busyUntilNs: number = 0;
 
   constructor(runner: Runner) {
     this.runner = runner;
@@ -77,6 +79,8 @@ export class RunLoop {
   readonly #stack: Strand[] = [];
   /** The syncs on the call stack. */
   readonly #syncs: { readonly durationNs: number; readonly latestEndNs: number }[] = [];
+  /** The duty cycle of each process that computed last. */
+  readonly #computing: Map<Runner, DutyCycle> = new Map();
   #dutyCycles: DutyCycle[] = [];
   #now = 0;
   #readsWithoutProgress = 0;
@@ -93,7 +97,7 @@ export class RunLoop {
   }
 
   /** Reads the time for the clock of a process. Detects loops that wait for the time without letting it pass. */
-  readClock(): number {
+  readClock(runner: Runner): number {
     if (++this.#readsWithoutProgress > MAX_READS_WITHOUT_PROGRESS) {
       this.#readsWithoutProgress = 0;
       throw new AeronError(
@@ -101,7 +105,33 @@ export class RunLoop {
         `a clock was read ${MAX_READS_WITHOUT_PROGRESS} times at ${this.#now} ns: use an idle strategy that parks`,
       );
     }
-    return this.#now + (this.#stack.at(-1)?.owedNs ?? 0);
+    return this.timeOf(runner) + (this.#stack.at(-1)?.owedNs ?? 0);
+  }
+
+  /**
+   * Charges the running duty cycle for a computation. Waiting here would stop all code below it on the one call stack, so it
+   * runs ahead of the world instead: its clock jumps, its datagrams leave when the world has caught up, and so long it gets no
+   * other turn. Only its writes to memory and files are visible early. Code outside of duty cycles computes for free.
+   */
+  compute(durationNs: number): void {
+    const current = this.#stack.at(-1);
+    if (current instanceof DutyCycle) {
+      current.busyUntilNs = Math.max(this.#now, current.busyUntilNs) + durationNs;
+      this.#computing.set(current.runner, current);
+    }
+  }
+
+  /**
+   * The time that the running code of a process has reached. Each duty cycle is a thread with its own time. Callbacks and calls
+   * from outside follow the computation, because they share its state and must not see its clock go back.
+   */
+  timeOf(runner: Runner): number {
+    if (this.#computing.size === 0) {
+      return this.#now;
+    }
+    const current = this.#stack.at(-1);
+    const thread = current instanceof DutyCycle && current.runner === runner ? current : this.#computing.get(runner);
+    return Math.max(this.#now, thread?.busyUntilNs ?? 0);
   }
 
   schedule(event: WorldEvent): void {
@@ -122,6 +152,7 @@ export class RunLoop {
   }
 
   removeRunner(runner: Runner): void {
+    this.#computing.delete(runner);
     this.#dutyCycles = this.#dutyCycles.filter((dutyCycle) => dutyCycle.runner !== runner);
   }
 
@@ -162,6 +193,11 @@ export class RunLoop {
     // The code may have changed shared memory before it waits, and will do so after it.
     host.hasNews = true;
     this.#enter(strand, () => {
+      const startNs = this.timeOf(strand.runner);
+      while (this.#now < startNs) {
+        this.#roundAndAdvance(startNs, undefined);
+        strand.runner.checkAlive();
+      }
       const deadlineNs = this.#now + Math.max(this.#cycleNs, durationNs);
       do {
         this.#roundAndAdvance(deadlineNs, until);
@@ -254,7 +290,7 @@ export class RunLoop {
       dutyCycle.runner.host.hasNews = true;
     }
     dutyCycle.nextTurnNs = this.#now + Math.max(this.#idleNs, dutyCycle.sleepNs);
-    if (dutyCycle.owedNs > 0) {
+    if (dutyCycle.owedNs > 0 || dutyCycle.busyUntilNs > this.#now) {
       this.#standStill(dutyCycle);
     }
     return work;
@@ -267,7 +303,7 @@ export class RunLoop {
       dutyCycle.owedNs = 0;
       dutyCycle.runner.host.hasNews = true;
     };
-    this.schedule({ timeNs: this.#now + dutyCycle.owedNs, run });
+    this.schedule({ timeNs: Math.max(this.#now, dutyCycle.busyUntilNs) + dutyCycle.owedNs, run });
   }
 
   #nextRoundNs(): number {

@@ -58,7 +58,7 @@ export class SimulatedProcess implements Runner {
         world.loop.sync(this.#eventLoop, durationNs);
         this.#runDeferred();
       },
-      after: (durationNs, run) => world.loop.schedule({ timeNs: world.loop.now + durationNs, run }),
+      after: (durationNs, run) => world.loop.schedule({ timeNs: world.loop.timeOf(this) + durationNs, run }),
       onSyncEnd: () => {
         this.#endedSyncs++;
         host.hasNews = true;
@@ -167,7 +167,7 @@ export class SimulatedProcess implements Runner {
     const startNs = this.host.elapsedNs(loop.now);
     const elapsedNs = (): number => {
       this.#check('clock');
-      return this.host.elapsedNs(loop.readClock());
+      return this.host.elapsedNs(loop.readClock(this));
     };
     return {
       nanoTime: () => originNs + elapsedNs() - startNs,
@@ -220,9 +220,22 @@ export class SimulatedProcess implements Runner {
     while (this.#sockets.has(descriptor)) {
       descriptor++;
     }
-    const socket = new SimulatedSocket(gate, this.host.fabric, this.host.network, options, descriptor, forget);
+    const socket = new SimulatedSocket(gate, this.host.fabric, this.host.network, options, descriptor, forget, (send) =>
+      this.#depart(send),
+    );
     this.#sockets.set(descriptor, socket);
     return socket;
+  }
+
+  /** A datagram that follows a computation leaves at its end, unless the process dies first. */
+  #depart(send: () => boolean): boolean {
+    const { loop } = this.#world;
+    const timeNs = loop.timeOf(this);
+    if (timeNs === loop.now) {
+      return send();
+    }
+    loop.schedule({ timeNs, run: () => this.#isAlive && send() });
+    return true;
   }
 
   #createProcesses(): Processes {
@@ -270,7 +283,7 @@ export class SimulatedProcess implements Runner {
       }
     };
     const { loop, turnNs } = this.#world;
-    loop.schedule({ timeNs: loop.now + Math.max(turnNs, delayNs), run: call });
+    loop.schedule({ timeNs: loop.timeOf(this) + Math.max(turnNs, delayNs), run: call });
     return {
       cancel: () => {
         isCancelled = true;

@@ -21,6 +21,9 @@ const COMPACT_AT = 1024;
 /** Called before each operation of a process. Throws when the process is dead. */
 export type Gate = (operation: string) => void;
 
+/** Calls `send` now or later. Returns false when the system does not accept the datagram. */
+type Depart = (send: () => boolean) => boolean;
+
 export class SimulatedSocket implements UdpSocket, BoundSocket {
   readonly descriptor: number;
   readonly localAddress: SocketAddress;
@@ -29,6 +32,7 @@ export class SimulatedSocket implements UdpSocket, BoundSocket {
   readonly reusesAddress: boolean;
   readonly #gate: Gate;
   readonly #onClose: (socket: SimulatedSocket) => void;
+  readonly #depart: Depart;
   readonly #fabric: NetworkFabric;
   readonly #host: HostNetwork;
   readonly #multicastInterface: NetworkInterface;
@@ -52,7 +56,9 @@ export class SimulatedSocket implements UdpSocket, BoundSocket {
     options: UdpSocketOptions,
     descriptor: number,
     onClose: (socket: SimulatedSocket) => void,
+    depart: Depart,
   ) {
+    this.#depart = depart;
     this.descriptor = descriptor;
     this.#gate = gate;
     this.#onClose = onClose;
@@ -186,9 +192,11 @@ export class SimulatedSocket implements UdpSocket, BoundSocket {
     const source = this.#sourceTowards(to);
     const bytes = this.#fabric.payloads.copy(memory, offset, length);
     const datagram = { bytes, source, to, text: `${source.key} > ${to.key} length ${length}` };
-    return to.isMulticast
-      ? this.#fabric.sendMulticast(this.#host, this.#multicastInterface, this.#multicastLoopback, datagram)
-      : this.#fabric.sendUnicast(this.#host, datagram);
+    return this.#depart(() =>
+      to.isMulticast
+        ? this.#fabric.sendMulticast(this.#host, this.#multicastInterface, this.#multicastLoopback, datagram)
+        : this.#fabric.sendUnicast(this.#host, datagram),
+    );
   }
 
   #sourceTowards(to: SocketAddress): SocketAddress {

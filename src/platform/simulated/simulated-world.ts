@@ -181,6 +181,14 @@ export class SimulatedWorld {
     };
   }
 
+  /**
+   * @internal Call it in a handler, or other code of a duty cycle, to let that take virtual time. Its thread is held and its
+   * clock advances, while all other threads run, or compute as well.
+   */
+  compute(durationNs: number): void {
+    this.#loop.compute(Math.round(durationNs));
+  }
+
   /** Lets time pass: datagrams arrive and callbacks are called, but no duty cycle is invoked. */
   advance(durationNs: number): void {
     this.#loop.advance(durationNs);
