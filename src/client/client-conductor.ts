@@ -20,6 +20,9 @@ import { DriverProxy } from './driver-proxy.ts';
 import { ClientTimeoutError, ConductorServiceTimeoutError } from './errors.ts';
 import { PendingCommands } from './pending-commands.ts';
 
+/** The maximum number of events in one duty cycle. Most of them are for other clients, and cost little. */
+const EVENT_LIMIT = 256;
+
 /**
  * The agent of the client. Its duty cycle receives the events of the driver, and checks all timeouts:
  *
@@ -126,23 +129,36 @@ export class ClientConductor implements Agent, AnswersAgent {
     }
     this.#isServicing = true;
     try {
-      let workCount = this.#checkTimeouts(this.#context.platform.clock.nanoTime());
-      if (!this.isTerminating) {
-        workCount += this.#receive();
-      }
-      return workCount;
+      return this.#checkTimeouts(this.#context.platform.clock.nanoTime()) + this.#receive();
     } finally {
       this.#isServicing = false;
     }
   }
 
+  /**
+   * Reads the driver's events. It stops after an answer that the program must see before the next event: the handler
+   * of an image, for example, may use the variable to which its subscription is assigned.
+   */
   #receive(): number {
+    const awaitedCount = this.#awaitedCount;
+    let count = 0;
     try {
-      return this.#events.receive();
+      while (
+        count < EVENT_LIMIT &&
+        !this.isTerminating &&
+        this.#awaitedCount === awaitedCount &&
+        this.#events.receive() > 0
+      ) {
+        count++;
+      }
     } catch (error) {
       this.#terminate(error);
-      return 0;
     }
+    return count;
+  }
+
+  get #awaitedCount(): number {
+    return this.pending.waiterCount + this.#resources.pendingSubscriptions.size;
   }
 
   #checkTimeouts(nowNs: number): number {

@@ -25,6 +25,10 @@ export class PendingCommands {
     return this.#waiters.size > 0;
   }
 
+  get waiterCount(): number {
+    return this.#waiters.size;
+  }
+
   isActive(correlationId: number): boolean {
     return this.#active.has(correlationId);
   }

@@ -327,7 +327,35 @@ describe('The duty cycle of a client', () => {
     aeron.addAvailableCounterHandler((counters, _, id) => seen.push([id, counters === aeron.countersReader, cycle()]));
     driver.counterReady(98, 1);
     driver.counterReady(99, 2);
-    assert.deepEqual([cycle(), seen], [1, [[1, true, 0]]]);
+    assert.deepEqual(
+      [cycle(), seen],
+      [
+        2,
+        [
+          [1, true, 0],
+          [2, true, 0],
+        ],
+      ],
+    );
+  });
+
+  it('reads a burst of events in batches', () => {
+    const { driver, cycle } = connected();
+    for (let id = 0; id < 300; id++) {
+      driver.counterReady(1000 + id, id);
+    }
+    assert.deepEqual([cycle(), cycle(), cycle()], [256, 44, 0]);
+  });
+
+  it('hands over a subscription before it calls the handler of its first image', () => {
+    const { aeron, driver, cycle, publish } = connected();
+    publish();
+    let imageCount = 0;
+    const id = aeron.asyncAddSubscription(IPC, 7, () => imageCount++);
+    driver.doWork();
+    assert.deepEqual([aeron.getSubscription(id)?.registrationId, imageCount], [id, 0]);
+    cycle();
+    assert.equal(imageCount, 1);
   });
 
   it('reports its open counters as unavailable when it closes, and no errors after that', async () => {

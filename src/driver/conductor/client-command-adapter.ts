@@ -32,11 +32,6 @@ import type { Rejections } from './rejections.ts';
 import type { SubscriptionCommands } from './subscription-commands.ts';
 import { WaitingCommands } from './waiting-commands.ts';
 
-/**
- * The maximum number of commands read in one duty cycle: like upstream only one, so that many commands do not delay the
- * streams.
- */
-const COMMAND_DRAIN_LIMIT = 1;
 /** The number of commands waiting for name lookups at which no further commands are read. Upstream's limit is 1. */
 const WAITING_COMMANDS_MAX = 1024;
 /**
@@ -81,14 +76,14 @@ export class ClientCommandAdapter {
     return this.#waiting.length > 0;
   }
 
-  /**
-   * Reads the next command and resumes waiting ones; called in each duty cycle. Returns the number of commands read or
-   * completed.
-   */
+  /** Resumes the commands that wait. Returns the number of those completed. */
+  resume(): number {
+    return this.#waiting.resume((correlationId, error) => this.#onError(correlationId, error));
+  }
+
+  /** Reads the next command. Returns 1 if there was one, otherwise 0. */
   receive(): number {
-    const doneCount = this.#waiting.resume((correlationId, error) => this.#onError(correlationId, error));
-    const limit = this.#waiting.length < WAITING_COMMANDS_MAX ? COMMAND_DRAIN_LIMIT : 0;
-    return doneCount + this.#ctx.toDriverCommands.read(this.#messageHandler, limit);
+    return this.#waiting.length < WAITING_COMMANDS_MAX ? this.#ctx.toDriverCommands.read(this.#messageHandler, 1) : 0;
   }
 
   #onMessage(msgTypeId: number, buffer: AtomicBuffer, index: number, length: number): void {

@@ -19,6 +19,7 @@ import {
   SubscriptionReadyFlyweight,
 } from '../../protocol/internal.ts';
 import { logCommand } from './command-events.ts';
+import { UnreadEvents } from './unread-events.ts';
 
 /**
  * The maximum length of an error message for clients; longer ones are truncated. Messages must fit into an eighth of
@@ -37,12 +38,14 @@ type Encode<T> = (buffer: AtomicBuffer, offset: number, message: T) => number;
 export class ClientProxy {
   /** The number of messages so far. */
   sentCount = 0;
+  readonly unread: UnreadEvents;
   readonly #transmitter: BroadcastTransmitter;
   readonly #buffer: AtomicBuffer;
   readonly #eventLog: DriverEventLog | undefined;
 
   constructor(transmitter: BroadcastTransmitter, eventLog?: DriverEventLog) {
     this.#transmitter = transmitter;
+    this.unread = new UnreadEvents(transmitter.capacity);
     this.#eventLog = eventLog;
     this.#buffer = AtomicBuffer.allocate(transmitter.maxMsgLength);
   }
@@ -131,6 +134,7 @@ export class ClientProxy {
       logCommand(this.#eventLog, msgTypeId, this.#buffer, 0, length);
     }
     this.sentCount++;
+    this.unread.add(length);
     this.#transmitter.transmit(msgTypeId, this.#buffer, 0, length);
   }
 }

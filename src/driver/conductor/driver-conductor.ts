@@ -34,6 +34,10 @@ const QUIET_PARK_NS = 25 * MILLISECOND_NS;
 const LONGEST_MISSED_MS = 500;
 /** The heartbeat value that tells clients that the driver has closed. */
 const NO_HEARTBEAT = -1;
+/** The maximum number of commands, and of new images, in one duty cycle. Clients read more events than that in theirs. */
+const DRAIN_LIMIT = 32;
+/** How long commands and new images may delay the streams. Mapping a long log takes a while. */
+const DRAIN_LIMIT_NS = 2 * MILLISECOND_NS;
 
 /**
  * The agent that owns all resources: clients, publications, subscriptions, images and counters. It executes the
@@ -182,10 +186,9 @@ export class DriverConductor implements Agent, ConductorRequests {
     this.#trackTime(nowNs);
     let workCount = this.#processTimers(nowNs);
     workCount += this.#drainRequests();
-    workCount += this.#clientCommandAdapter.receive();
-    workCount += this.#drainRequests();
+    workCount += this.#clientCommandAdapter.resume();
+    workCount += this.#drainCommandsAndImages(nowNs);
     workCount += this.#reResolutions.poll();
-    workCount += this.#createNextImage();
     workCount += this.#trackStreamPositions(nowNs);
     return workCount + this.#logFreer.freeSome() + this.#ctx.logFactory.takeSpace();
   }
@@ -338,6 +341,28 @@ export class DriverConductor implements Agent, ConductorRequests {
         systemCounters.get(SystemCounterDescriptor.UNBLOCKED_COMMANDS).incrementRelease();
       }
     }
+  }
+
+  /** Takes one of each, like upstream, and more while there is time and the events cannot lap a slow client. */
+  #drainCommandsAndImages(nowNs: number): number {
+    const { clientProxy, platform } = this.#ctx;
+    clientProxy.unread.advance(nowNs);
+    let workCount = 0;
+    let deadlineNs = Number.POSITIVE_INFINITY;
+    for (let i = 0; i < DRAIN_LIMIT; i++) {
+      const count = this.#clientCommandAdapter.receive() + this.#drainRequests() + this.#createNextImage();
+      workCount += count;
+      if (count === 0 || !clientProxy.unread.hasRoom) {
+        break;
+      }
+      // Not from `nowNs`, because a busy sender and receiver would use up the time.
+      const doneNs = platform.clock.nanoTime();
+      deadlineNs = Math.min(deadlineNs, doneNs + DRAIN_LIMIT_NS);
+      if (doneNs >= deadlineNs) {
+        break;
+      }
+    }
+    return workCount;
   }
 
   #drainRequests(): number {

@@ -32,7 +32,7 @@ import { makeOrClose } from './make-or-close.ts';
 import type { SubscriptionLinker } from './subscription-linker.ts';
 
 const NAK_DELAY_MIN_NS = 1000;
-/** The maximum number of pending requests for images. One image is created in each duty cycle. */
+/** The maximum number of pending requests for images. */
 const MAX_REQUESTS = 1024;
 
 /** Creates images of remote publications. Upstream: `DriverConductor.CreatePublicationImageCommand`. */
@@ -73,8 +73,7 @@ export class ImageCreator {
   }
 
   /**
-   * Creates the next image. Called in each duty cycle; it creates one at a time, because mapping a long log takes a
-   * while. Requests without a subscription are dropped. Returns the number of requests processed.
+   * Creates the next image. Requests without a subscription are dropped. Returns the number of requests processed.
    * @throws AeronError CONFIGURATION, INVALID_TERM_LENGTH, STORAGE_SPACE, COUNTERS_EXHAUSTED, ...; the receiver sends a
    *   new request at the next setup frame
    */

@@ -45,7 +45,8 @@ import { readBytes, readLooseInteger, readSnapshot } from '../member/wire.ts';
 import type { LeaderContext } from './consensus-events.ts';
 import { decodeHealthReport } from './health-codec.ts';
 
-const FRAGMENT_LIMIT = 10;
+/** Enough for the positions that all other members send during a long duty cycle, so that none of them is read late. */
+const FRAGMENT_LIMIT = 256;
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 const SCHEMA_ID = CanvassPositionDecoder.SCHEMA_ID;
 /** A flag of `AppendPosition`. */
