@@ -774,4 +774,12 @@
     <field name="memberId" id="3" type="int32" description="Member id of the sender"/>
     <field name="isStopping" id="4" type="BooleanType" description="Whether the sender stops"/>
   </sbe:message>
+
+  <sbe:message name="LimitIngress" id="30021" description="Tells a client how far it may write while the leader is busy">
+    <field name="leadershipTermId" id="1" type="leadershipTermId_t"/>
+    <field name="clusterSessionId" id="2" type="clusterSessionId_t"/>
+    <field name="position" id="3" type="logPosition_t" description="The last position of the ingress at which a message may begin"/>
+    <field name="publicationSessionId" id="4" type="int32" description="Session id of the ingress publication"/>
+    <field name="durationMs" id="5" type="int32" description="Time after which the limit ends, unless it is renewed"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -67,7 +67,7 @@ export class AgentLoop {
 
   /**
    * @param threadIdleStrategy idles the thread when no component has work
-   * @param endCycle runs after the agents in each duty cycle, and returns its work count
+   * @param endCycle sends, and returns its work count. It runs after the agents, and before a service that has much to do.
    */
   constructor(threadIdleStrategy: IdleStrategy, endCycle?: () => number) {
     this.#endCycle = endCycle;
@@ -135,6 +135,9 @@ export class AgentLoop {
     this.#isFinished = isByEvent;
     for (let i = 1; i < members.length; i++) {
       const member = members[i]!;
+      if (!member.isBusy && member.invoker.isRunning && (member.invoker.agent as DispatchedAgent).mayRunLong === true) {
+        workCount += this.#endCycle?.() ?? 0;
+      }
       if (isByEvent && member.dispatched !== undefined && !member.isBusy && member.invoker.isRunning) {
         workCount += this.#dispatch(member, member.dispatched, driver.nowNs);
       } else {

@@ -30,6 +30,8 @@ export interface DispatchedAgent extends Agent {
   readonly inputs: AgentInputs;
   /** Whether it has to run for something that gives no hint, such as a counter or a file. */
   hasInput(nowNs: number): boolean;
+  /** Whether its next duty cycle may be long, so that the output of the agents before it should be sent first. */
+  readonly mayRunLong?: boolean;
 }
 
 /** An agent throws this in `doWork` to terminate. Unless `isExpected` is true, it counts as an error. */

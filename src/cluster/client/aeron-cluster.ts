@@ -32,6 +32,7 @@ import { type AeronClusterContext, type AeronClusterOptions, aeronOptions, creat
 import { EgressDecoder, type SessionHooks } from './egress-decoder.ts';
 import type { ControlledEgressListenerExtension, EgressListenerExtension } from './egress-listener.ts';
 import { memberChannel, parseIngressEndpoints } from './ingress-endpoints.ts';
+import { IngressLimit } from './ingress-limit.ts';
 import { IngressPause } from './ingress-pause.ts';
 import { IngressPublication } from './ingress-publication.ts';
 
@@ -134,6 +135,7 @@ export class AeronCluster {
   #ingress: IngressPublication;
   #egressImage: Image;
   readonly #pause: IngressPause;
+  readonly #limit: IngressLimit;
   readonly #ownsAeron: boolean;
   readonly #header = new SessionHeader();
   readonly #bufferClaim = new BufferClaim();
@@ -153,6 +155,7 @@ export class AeronCluster {
     this.clusterSessionId = session.clusterSessionId;
     this.newLeaderTimeoutNs = session.newLeaderTimeoutNs;
     this.#pause = new IngressPause(context.platform.clock, session.newLeaderTimeoutNs);
+    this.#limit = new IngressLimit(context.platform.clock);
     this.egressSubscription = session.egress;
     this.#egressImage = session.egressImage;
     this.#ingress = session.ingress;
@@ -174,6 +177,7 @@ export class AeronCluster {
         this.#ingressEndpoints &&= ingressEndpoints;
       },
       onUnavailable: (reason) => this.onUnavailable?.(reason),
+      onLimit: (limit) => this.#limit.onAnnounced(limit),
       onPause: (durationMs) => this.#pause.onAnnounced(durationMs * MILLISECOND_NS),
       onNewLeader: (leadershipTermId, leaderMemberId, ingressEndpoints, header) =>
         this.onNewLeader(leadershipTermId, leaderMemberId, ingressEndpoints, header),
@@ -312,7 +316,7 @@ export class AeronCluster {
       return this.offer(staged(buffer, offset, length), 0, length);
     }
     const publication = this.#ingress.publication;
-    return publication === undefined || this.isPaused
+    return publication === undefined || this.isPaused || this.#limit.refuses(publication)
       ? this.#withoutIngress()
       : this.#tracked(publication.offerTwo(this.#header.buffer, 0, SESSION_HEADER_LENGTH, buffer, offset, length));
   }
@@ -320,7 +324,7 @@ export class AeronCluster {
   /** Sends a message that consists of several parts. Returns and throws the same as `offer`. */
   offerVector(vectors: readonly DirectBufferVector[]): number {
     const publication = this.#ingress.publication;
-    if (publication === undefined || this.isPaused) {
+    if (publication === undefined || this.isPaused || this.#limit.refuses(publication)) {
       return this.#withoutIngress();
     }
     return this.#tracked(publication.offerVector(this.#header.before(vectors)));
@@ -337,7 +341,7 @@ export class AeronCluster {
    */
   tryClaim(length: number, bufferClaim: BufferClaim): number {
     const publication = this.#ingress.publication;
-    if (publication === undefined || this.isPaused) {
+    if (publication === undefined || this.isPaused || this.#limit.refuses(publication)) {
       return this.#withoutIngress();
     }
     const position = this.#tracked(publication.tryClaim(claimLengthOf(length), bufferClaim));
@@ -520,7 +524,7 @@ export class AeronCluster {
     if (this.#state === S.CLOSED) {
       return CLOSED;
     }
-    return this.isPaused ? BACK_PRESSURED : NOT_CONNECTED;
+    return this.isPaused || this.#ingress.publication !== undefined ? BACK_PRESSURED : NOT_CONNECTED;
   }
 
   #tracked(result: number): number {
@@ -531,6 +535,7 @@ export class AeronCluster {
   #afterPoll(fragments: number): number {
     const { CONNECTED, AWAIT_NEW_LEADER_CONNECTION } = S;
     let workCount = fragments;
+    this.#limit.onPoll();
     const isLost = this.#egressImage.isClosed && (!this.#pause.isOnTime || this.#usesResponses);
     if (isLost && (this.#state === CONNECTED || this.#state === AWAIT_NEW_LEADER_CONNECTION)) {
       this.#onDisconnected();

@@ -4,6 +4,7 @@ import { isMalformed, type SbeBuffer, sbeBuffer } from '../../sbe/mod.ts';
 import {
   AdminResponseDecoder,
   type EventCode,
+  LimitIngressDecoder,
   MembersEventDecoder,
   MessageHeaderDecoder,
   NewLeaderEventDecoder,
@@ -20,6 +21,7 @@ import type {
   EgressListenerExtension,
 } from './egress-listener.ts';
 import { parseIngressEndpoints } from './ingress-endpoints.ts';
+import type { AnnouncedLimit } from './ingress-limit.ts';
 
 const { CONTINUE } = ControlledFragmentAction;
 const HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
@@ -35,6 +37,7 @@ export interface SessionHooks {
   onSessionEvent(code: EventCode): void;
   /** Called when the leader hands over, and with a duration of 0 when it continues after all. */
   onPause(durationMs: number): void;
+  onLimit(limit: AnnouncedLimit): void;
   /** Called when the members of the cluster have changed. */
   onMembers(ingressEndpoints: string): void;
   /** Called repeatedly while the leader cannot serve. */
@@ -98,6 +101,8 @@ export class EgressDecoder {
         return this.onMembers(new MembersEventDecoder().wrap(message, HEADER_LENGTH, blockLength, version));
       case UnavailableEventDecoder.TEMPLATE_ID:
         return this.onUnavailable(new UnavailableEventDecoder().wrap(message, HEADER_LENGTH, blockLength, version));
+      case LimitIngressDecoder.TEMPLATE_ID:
+        return this.onLimit(new LimitIngressDecoder().wrap(message, HEADER_LENGTH, blockLength, version));
       case PauseIngressDecoder.TEMPLATE_ID:
         return this.onPause(new PauseIngressDecoder().wrap(message, HEADER_LENGTH, blockLength, version));
       case AdminResponseDecoder.TEMPLATE_ID:
@@ -217,6 +222,23 @@ export class EgressDecoder {
     }
     if (this.isForSession(event)) {
       this.hooks?.onPause(event.durationMs);
+    }
+    return CONTINUE;
+  }
+
+  private onLimit(decoder: LimitIngressDecoder): ControlledFragmentAction {
+    const event = whole(decoder, () => ({
+      clusterSessionId: decoder.clusterSessionId(),
+      leadershipTermId: decoder.leadershipTermId(),
+      position: decoder.position(),
+      publicationSessionId: decoder.publicationSessionId(),
+      durationMs: decoder.durationMs(),
+    }));
+    if (event === undefined) {
+      return this.refuse();
+    }
+    if (this.isForSession(event)) {
+      this.hooks?.onLimit(event);
     }
     return CONTINUE;
   }

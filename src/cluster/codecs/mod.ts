@@ -75,3 +75,4 @@ export * from './service-health.ts';
 export * from './unavailable-event.ts';
 export * from './extension-failures.ts';
 export * from './stop-notice.ts';
+export * from './limit-ingress.ts';

@@ -14,6 +14,7 @@ import {
   type RecordingSignalEvent,
 } from '../../archive/client/mod.ts';
 import { ClusterEvent, ConsensusModuleState } from '../protocol/mod.ts';
+import type { LeaderProgress } from './clients/leader-progress.ts';
 import type { Tick } from './core/events.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
 import type { ControlToggles } from './handlers/control-toggles.ts';
@@ -43,6 +44,7 @@ export interface MemberRoundsParts extends MemberBase {
   readonly liveness: Liveness;
   readonly disk: DiskRoom;
   readonly health: HealthMonitor;
+  readonly progress: LeaderProgress;
   readonly purger: Purger;
   readonly archive: AeronArchive;
   readonly clients: ClientSide;
@@ -102,11 +104,11 @@ export class MemberRounds {
       workCount += logSide.pollServices() + this.#p.changes.poll();
       messageCount += logSide.work(nowNs);
       if (!core.isInElection && !core.isLeader) {
-        messageCount += this.#ingressWork();
+        messageCount += this.#ingressWork(nowNs);
       } else if (!core.isInElection && this.#p.state.is(ConsensusModuleState.ACTIVE)) {
         // Until the log is back-pressured. When the disk is full, timers and services wait, and clients are refused.
         workCount += logSide.lead();
-        messageCount += this.#ingressWork();
+        messageCount += this.#ingressWork(nowNs);
       }
       workCount += this.#procedureWork();
       // Reads and their checks bypass the core.
@@ -253,6 +255,7 @@ export class MemberRounds {
       core.isInElection ||
       core.isHandingOver ||
       changes.isDue ||
+      clients.admission.isHolding ||
       !state.is(ConsensusModuleState.ACTIVE) ||
       !procedures.isEmpty ||
       !background.isEmpty ||
@@ -309,9 +312,9 @@ export class MemberRounds {
   }
 
   /** Handles an error that a client has caused here, so that the rest of the duty cycle still runs. */
-  #ingressWork(): number {
+  #ingressWork(nowNs: number): number {
     try {
-      return this.#p.clients.poll();
+      return this.#p.clients.poll(nowNs, this.#p.progress.read());
     } catch (error) {
       this.#onError(error);
       return 1;

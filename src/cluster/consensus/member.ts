@@ -3,6 +3,7 @@ import type { RecordingSignalEvent } from '../../archive/client/mod.ts';
 import { openClusterEventLog } from '../../events/mod.ts';
 import { ActionPerformer } from './actions/action-performer.ts';
 import { LogActions } from './actions/log-actions.ts';
+import { LeaderProgress } from './clients/leader-progress.ts';
 import { ReadIndex } from './clients/read-index.ts';
 import type { ConsensusModuleContext } from './context.ts';
 import { ExtensionHost } from './extension/extension-host.ts';
@@ -25,6 +26,7 @@ import { Roster } from './member/roster.ts';
 import { StopSnapshot } from './member/stop-snapshot.ts';
 import { MemberRounds } from './member-rounds.ts';
 import type { Resources } from './resources.ts';
+import { ServicePositions } from './services/service-positions.ts';
 import { ClientSide } from './sides/client-side.ts';
 import { LogSide } from './sides/log-side.ts';
 import { PeerSide } from './sides/peer-side.ts';
@@ -224,6 +226,13 @@ export class Member {
       core,
       liveness,
       disk,
+      progress: new LeaderProgress({
+        ...base,
+        log: publisher,
+        commitPosition: counters.commitPosition,
+        backlog: logSide.backlog,
+        positions: new ServicePositions(aeron.countersReader, services, context.logStreamId),
+      }),
       health: new HealthMonitor({ ...base, aeron, core, clients, logSide, peers }),
       purger: new Purger({ ...files, core, snapshotCount: counters.snapshotCount, disk, background, failures }),
       archive,

@@ -1,7 +1,14 @@
 import { type AtomicCounter, type CountersReader, formatDuration } from '../../agrona/internal.ts';
 import type { Aeron, Counter } from '../../client/internal.ts';
 import { AeronCounters } from '../../protocol/internal.ts';
-import { asyncAddClusterCounter, CLOCK_DIFFERENCE_TYPE_ID, ClusterError, findClusterCounter } from '../protocol/mod.ts';
+import {
+  asyncAddClusterCounter,
+  BACKLOG_TYPE_ID,
+  CLOCK_DIFFERENCE_TYPE_ID,
+  ClusterError,
+  findClusterCounter,
+  HELD_TIME_TYPE_ID,
+} from '../protocol/mod.ts';
 import type { ConsensusModuleContext } from './context.ts';
 
 /** The counters of a consensus module, for services, tools and operators, with upstream's types and labels. */
@@ -29,6 +36,10 @@ export interface ModuleCounters {
   readonly standbySnapshotCount: AtomicCounter | undefined;
   /** See `CLOCK_DIFFERENCE_TYPE_ID`; undefined unless `agreedClusterTime` is set. */
   readonly clockDifference: AtomicCounter | undefined;
+  /** See `BACKLOG_TYPE_ID`. */
+  readonly backlog: AtomicCounter;
+  /** See `HELD_TIME_TYPE_ID`. */
+  readonly heldTime: AtomicCounter;
 }
 
 /**
@@ -72,6 +83,8 @@ export function addModuleCounters(
       T.CLUSTER_TOTAL_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED_TYPE_ID,
       `Total max snapshot duration exceeded count: threshold=${formatDuration(totalSnapshotDurationThresholdNs)}`,
     ),
+    backlog: add(BACKLOG_TYPE_ID, 'Cluster backlog in ms'),
+    heldTime: add(HELD_TIME_TYPE_ID, 'Cluster ingress held time in ms'),
   };
 }
 

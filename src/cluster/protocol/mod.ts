@@ -12,6 +12,7 @@
  *     clock-difference.ts    the difference of a member's clock from the others: counter and message
  *     slow-handlers.ts       slow handlers of a service: counters and messages
  *     member-health.ts       the counter that says why a member is unhealthy
+ *     load.ts                the counters of a member's backlog
  *     recovery-state.ts      the counter from which services learn how to start
  *     snapshot-marks.ts      the markers at the beginning and at the end of a snapshot
  *     later-snapshots.ts     how a service answers when a copy of it takes the snapshot
@@ -32,6 +33,14 @@ export { discardRecording, type RecordingRemover } from './discard-recording.ts'
 export { ElectionState, electionStateName } from './election-state.ts';
 export { ClusterError, ClusterEvent } from './errors.ts';
 export { LATER_ACK_ID, SNAPSHOT_FOLLOWS } from './later-snapshots.ts';
+export {
+  BACKLOG_TYPE_ID,
+  framedLength,
+  HELD_TIME_TYPE_ID,
+  PICOSECONDS_PER_NS,
+  SERVICE_COST_TYPE_ID,
+  SERVICE_READS_TYPE_ID,
+} from './load.ts';
 export { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
 export { HEALTH_REASONS, REASON_LABEL, UNHEALTHY_TYPE_ID } from './member-health.ts';
 export { invalidMembers, type MemberEndpoints, Members, parseMemberEndpoints } from './members.ts';

@@ -31,11 +31,9 @@ import { ServiceSnapshots } from './snapshots/service-snapshots.ts';
 import { PendingReads } from './state/pending-reads.ts';
 import { ServiceCluster } from './state/service-cluster.ts';
 import type { HandlerTimes } from './times/handler-times.ts';
+import { ServiceTurns } from './times/service-turns.ts';
 
-/**
- * Maximum number of polls of the log in one duty cycle. While the service catches up, several are worthwhile, because
- * the rest of the cycle costs more than reading the fragments of a poll.
- */
+/** A turn also ends after this many times `logFragmentLimit`, so that the replies of quick handlers leave early. */
 const POLLS_WHEN_BEHIND = 20;
 /** The interval at which a service without messages does its background work. */
 const BACKGROUND_WORK_INTERVAL_NS = 4 * MILLISECOND_NS;
@@ -47,7 +45,7 @@ const TERMINATION_ACK_ATTEMPTS = 5;
  * Feeds the log to a service. One duty cycle:
  *
  *     every millisecond:  Aeron client, mark file, requests of the consensus module
- *     log up to the commit position  ─▶ service
+ *     log up to the commit position  ─▶ service, for about 5 ms
  *     background work of the service
  *
  * The agent never waits for the consensus module, which may run in the same loop and wait for the agent. There are two
@@ -72,6 +70,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
   private readonly logHandler: ServiceLogHandler;
   private readonly logAdapter: BoundedLogAdapter;
   private readonly handlerTimes: HandlerTimes | undefined;
+  private readonly turns: ServiceTurns;
   private activeLog: ActiveLog | undefined;
   private join: LogJoin | undefined;
   private commitPosition: CommitPosition | undefined;
@@ -93,6 +92,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
   constructor(resources: ContainerResources) {
     const { options, aeron, service } = resources;
     this.handlerTimes = resources.handlerTimes;
+    this.turns = new ServiceTurns(resources.costCounter);
     const idleStrategy = this.newIdleStrategy(resources.idleStrategy);
     this.resources = resources;
     this.roleName = resources.serviceName;
@@ -116,7 +116,12 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       resources.errorHandler,
       this.handlerTimes,
     );
-    this.reads = new PendingReads(this.cluster, this.consensusModuleProxy, resources.errorHandler);
+    this.reads = new PendingReads(
+      this.cluster,
+      this.consensusModuleProxy,
+      resources.errorHandler,
+      resources.readsCounter,
+    );
     this.cluster.reads = this.reads;
     this.acks = new ServiceAcks(this.cluster, this.consensusModuleProxy, resources.errorHandler);
     this.snapshots = new ServiceSnapshots(this.cluster, service, resources.archiveOptions);
@@ -148,6 +153,10 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
 
   hasInput(): boolean {
     return !this.inputs.isFinished || this.aeron.isClosed || this.commitPosition!.get() !== this.reachedPosition;
+  }
+
+  get mayRunLong(): boolean {
+    return this.turns.isSlow && !this.aeron.isClosed && this.commitPosition!.get() !== this.reachedPosition;
   }
 
   nextDeadlineNs(): number {
@@ -211,7 +220,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       this.handlerTimes?.tick();
     }
     this.reachedPosition = NULL_POSITION;
-    const logCount = this.join === undefined ? this.pollLog() : this.pollJoin(this.join);
+    const logCount = this.join === undefined ? this.pollLog(nowNs) : this.pollJoin(this.join);
     if (this.laterSnapshot !== undefined) {
       workCount += this.pollLaterSnapshot(this.laterSnapshot, nowNs);
     }
@@ -355,9 +364,10 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     return 1;
   }
 
-  private pollLog(): number {
-    const { logAdapter } = this;
-    if (logAdapter.image === undefined) {
+  private pollLog(nowNs: number): number {
+    const { logAdapter, reads, turns } = this;
+    const { image } = logAdapter;
+    if (image === undefined) {
       return 0;
     }
     if (this.logHandler.isAwaitingSession) {
@@ -367,24 +377,37 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     const limit = this.commitPosition!.get();
     // After the limit was read, so that no entry below it can overtake a read.
     const received = this.reads.isAccepting ? this.serviceAdapter.drain() : 0;
-    let polled = 0;
-    for (let polls = 0; polls < POLLS_WHEN_BEHIND && polled === polls * logFragmentLimit; polls++) {
-      try {
-        polled += logAdapter.poll(limit);
-      } finally {
-        this.handlerTimes?.end();
+    const start = image.position + reads.finishedLength;
+    let count = 0;
+    let isOver = false;
+    turns.begin(nowNs);
+    while (!isOver) {
+      const stepLimit = Math.min(turns.stepLimit, logFragmentLimit);
+      const handled = this.takeStep(limit, stepLimit);
+      count += handled;
+      isOver =
+        handled > 0 && (!turns.onStep(this.nanoTime(), handled) || count >= POLLS_WHEN_BEHIND * logFragmentLimit);
+      if (handled < stepLimit) {
+        this.reachedPosition = image.position >= limit ? limit : NULL_POSITION;
+        isOver = true;
       }
     }
-    const { position } = logAdapter.image;
-    this.reachedPosition = position >= limit ? limit : NULL_POSITION;
-    const answered = this.reads.runConfirmed(position);
-    if (answered > 0) {
-      this.handlerTimes?.end();
-    }
-    if (polled === 0 && logAdapter.isDone) {
+    turns.end(count > 0 ? image.position + reads.finishedLength - start : 0);
+    if (count === 0 && logAdapter.isDone) {
       this.closeLog();
     }
-    return polled + received + answered;
+    return count + received;
+  }
+
+  /** Handles up to `stepLimit` fragments and reads. Returns their number. */
+  private takeStep(limit: number, stepLimit: number): number {
+    const { logAdapter, reads } = this;
+    try {
+      const polled = logAdapter.poll(limit, stepLimit);
+      return polled + reads.runConfirmed(logAdapter.image!.position, stepLimit - polled);
+    } finally {
+      this.handlerTimes?.end();
+    }
   }
 
   private closeLog(): void {
@@ -526,6 +549,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     const nowNs = this.nanoTime();
     this.checkForClockTick(nowNs);
     if (this.isServiceActive) {
+      this.turns.onIdle(nowNs);
       this.snapshots.onIdle();
       this.invokeBackgroundWork(nowNs);
     }

@@ -27,6 +27,8 @@ import {
   BUSY_SERVICE_TYPE_ID,
   checkAeron,
   connectAeron,
+  SERVICE_COST_TYPE_ID,
+  SERVICE_READS_TYPE_ID,
   SnapshotDuration,
 } from '../protocol/mod.ts';
 import type { ClusteredService } from './api/clustered-service.ts';
@@ -62,6 +64,8 @@ export class ContainerResources {
   readonly snapshotDuration: SnapshotDuration;
   /** Undefined when `handlerBudgetNs` is 0. */
   readonly handlerTimes: HandlerTimes | undefined;
+  readonly costCounter: AtomicCounter;
+  readonly readsCounter: AtomicCounter;
   private readonly counters: AtomicCounter[] = [];
   private readonly endGuard: (() => void) | undefined;
 
@@ -95,6 +99,8 @@ export class ContainerResources {
       this.dutyCycleTracker = this.newDutyCycleTracker();
       this.snapshotDuration = this.newSnapshotDuration();
       this.handlerTimes = options.handlerBudgetNs > 0 ? this.newHandlerTimes() : undefined;
+      this.costCounter = this.addCounter(SERVICE_COST_TYPE_ID, 'Cluster service cost in ps per byte');
+      this.readsCounter = this.addCounter(SERVICE_READS_TYPE_ID, 'Cluster service finished reads in bytes');
       this.archiveOptions = this.concludeArchiveOptions(sources);
       this.concludeMarkFile(aeronDirectoryName);
       this.endGuard = options.determinismGuard ? installGuard() : undefined;

@@ -31,6 +31,7 @@ export class FakeView implements MemberView {
   readonly ingressEndpoints = '';
   readonly intake = 'take';
   readonly isSnapshotDue = false;
+  readonly rateShare = 1;
   readonly offersCopies = true;
   readonly time = 0n;
   readonly #state: ModuleState | undefined;

@@ -31,6 +31,11 @@ export class ClientPause {
     this.#p = parts;
   }
 
+  /** Whether the leader is collecting the last messages of its clients. */
+  get isUnderWay(): boolean {
+    return this.#awaited !== undefined;
+  }
+
   begin(): void {
     const { context, table, view } = this.#p;
     const { nowNs } = view;

@@ -1,6 +1,7 @@
 import { encodePrincipal, enumName, identityOf, NULL_POSITION } from '../../../agrona/internal.ts';
 import { CloseReason, type EventCode } from '../../codecs/mod.ts';
 import { ClusterError } from '../../protocol/mod.ts';
+import { SessionTurn } from './ingress-admission.ts';
 import { SessionIngress } from './session-ingress.ts';
 import type { SessionResponse } from './session-response.ts';
 
@@ -54,6 +55,7 @@ export class ClusterSession {
   readonly responseChannel: string;
   readonly response: SessionResponse;
   readonly ingress: SessionIngress;
+  readonly turn: SessionTurn = new SessionTurn();
   /** The correlation id of the client's last request. */
   correlationId = -1n;
   /** The position of the log after the entry that opens the session; -1 before it is open. */

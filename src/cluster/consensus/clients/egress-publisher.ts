@@ -6,6 +6,7 @@ import {
   AdminResponseEncoder,
   ChallengeEncoder,
   EventCode,
+  LimitIngressEncoder,
   MembersEventEncoder,
   MessageHeaderEncoder,
   NewLeaderEventEncoder,
@@ -99,6 +100,23 @@ export class EgressPublisher {
       .wrapAndApplyHeader(this.#buffer, 0, this.#header)
       .leadershipTermId(leadershipTermId)
       .clusterSessionId(session.id)
+      .durationMs(Math.ceil(durationNs / MILLISECOND_NS));
+    return this.#offered(session, encoder.encodedLength());
+  }
+
+  limit(
+    session: ClusterSession,
+    leadershipTermId: number,
+    publicationSessionId: number,
+    position: number,
+    durationNs: number,
+  ): boolean {
+    const encoder = new LimitIngressEncoder()
+      .wrapAndApplyHeader(this.#buffer, 0, this.#header)
+      .leadershipTermId(leadershipTermId)
+      .clusterSessionId(session.id)
+      .position(position)
+      .publicationSessionId(publicationSessionId)
       .durationMs(Math.ceil(durationNs / MILLISECOND_NS));
     return this.#offered(session, encoder.encodedLength());
   }

@@ -6,6 +6,7 @@ import {
   ReadHeaderEncoder,
   ReadsConfirmedEncoder,
 } from '../../codecs/mod.ts';
+import { framedLength } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { type LeaderCheck, ReadQuorum } from '../core/read-quorum.ts';
 import type { MemberView } from '../member/member-view.ts';
@@ -39,6 +40,10 @@ export interface ReadIndexParts {
  * One round runs at a time, for all reads that arrived before it began. Time only decides when to resend and when to use the log.
  */
 export class ReadIndex {
+  /** The total `framedLength` of the reads that were passed to the service, and of those whose round is confirmed. */
+  passedLength: number = 0;
+  confirmedLength: number = 0;
+  #begunLength = 0;
   readonly #p: ReadIndexParts;
   readonly #buffer = AtomicBuffer.allocate(HEADER_LENGTH + ReadHeaderEncoder.BLOCK_LENGTH);
   readonly #header = new MessageHeaderEncoder();
@@ -59,6 +64,10 @@ export class ReadIndex {
   constructor(parts: ReadIndexParts) {
     this.#p = parts;
     this.#quorum = new ReadQuorum(parts.view);
+  }
+
+  get isOverdue(): boolean {
+    return this.#isRunning && this.#p.view.nowNs - this.#begunNs > OVERDUE_NS;
   }
 
   onAcceptReads(leadershipTermId: number, kind: number): void {
@@ -87,7 +96,7 @@ export class ReadIndex {
     }
     const { toService, view } = this.#p;
     const total = this.#buffer.capacity + length;
-    const isOverdue = this.#isRunning && view.nowNs - this.#begunNs > OVERDUE_NS && view.intake === 'take';
+    const isOverdue = this.isOverdue && view.intake === 'take';
     // At the end of a term buffer, padding can take as much space as the message.
     const fits = total <= toService.maxMessageLength && 2 * total + RESERVED_LENGTH <= toService.availableWindow;
     if (!this.#isLeading || isOverdue || !fits || this.#waitingLength + total > MAX_WAITING_LENGTH) {
@@ -103,6 +112,7 @@ export class ReadIndex {
     for (let attempt = 0; attempt < 2; attempt++) {
       if (toService.offerTwo(this.#buffer, 0, limit, buffer, offset, length) > 0) {
         this.#waitingLength += total;
+        this.passedLength += framedLength(length);
         return true;
       }
     }
@@ -127,6 +137,7 @@ export class ReadIndex {
       this.#isRunning = true;
       this.#waitingLength = 0;
       this.#begunNs = view.nowNs;
+      this.#begunLength = this.passedLength;
     } else if (!this.#isRunning || view.nowNs - this.#sentNs < context.leaderHeartbeatIntervalNs) {
       return workCount;
     }
@@ -156,6 +167,7 @@ export class ReadIndex {
     const { toService } = this.#p;
     const { limit } = this.#confirmation.wrapAndApplyHeader(this.#buffer, 0, this.#header).round(this.#quorum.round);
     this.#isSupported = true;
+    this.confirmedLength = this.#begunLength;
     this.#isRunning = toService.offer(this.#buffer, 0, limit) < 0 && toService.offer(this.#buffer, 0, limit) < 0;
     return this.#isRunning ? 0 : 1;
   }

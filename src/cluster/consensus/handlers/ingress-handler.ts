@@ -11,12 +11,14 @@ import {
 } from '../../../agrona/internal.ts';
 import { ControlledFragmentAction, type Header, type Image } from '../../../client/internal.ts';
 import { AdminRequestDecoder, AdminRequestType } from '../../codecs/mod.ts';
-import { ClusterControlToggle, ClusterEvent, ConsensusModuleState, NO_ROOM } from '../../protocol/mod.ts';
+import { ClusterControlToggle, ClusterEvent, ConsensusModuleState, framedLength, NO_ROOM } from '../../protocol/mod.ts';
 import type { ClientPause } from '../clients/client-pause.ts';
 import type { ClientSessions, ConnectRequest } from '../clients/client-sessions.ts';
 import type { ClusterSession } from '../clients/cluster-session.ts';
 import type { EgressPublisher } from '../clients/egress-publisher.ts';
 import type { IngressListener } from '../clients/ingress-adapter.ts';
+import type { IngressAdmission } from '../clients/ingress-admission.ts';
+import type { IngressLimits } from '../clients/ingress-limits.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { Intake } from '../core/consensus-core.ts';
@@ -32,6 +34,8 @@ export interface IngressHandlerParts {
   readonly view: MemberView;
   readonly context: ConsensusModuleContext;
   readonly sessions: ClientSessions;
+  readonly admission: IngressAdmission;
+  readonly limits: IngressLimits;
   readonly pause: ClientPause;
   readonly changes: ChangeRequests;
   readonly log: LogPublisher;
@@ -87,7 +91,7 @@ export class IngressHandler implements IngressListener {
     length: number,
     header: Header,
   ): ControlledFragmentAction {
-    const { log, view } = this.#p;
+    const { admission, log, view } = this.#p;
     const session = this.#sessionOf(leadershipTermId, clusterSessionId, header);
     if (session === undefined) {
       return CONTINUE;
@@ -97,17 +101,20 @@ export class IngressHandler implements IngressListener {
       this.#nowNs = view.nowNs;
       this.#intake = view.intake;
     }
+    // Also if the message has to wait: the keep-alives of the client come after it, and cannot be read.
+    session.timeOfLastActivityNs = this.#nowNs;
     if (this.#intake === 'hold') {
-      // The keep-alives of the client come after this message, and cannot be read.
-      session.timeOfLastActivityNs = this.#nowNs;
+      return ABORT;
+    }
+    if (!admission.admits(session.turn)) {
+      this.#p.limits.onHeld(session, header.image!);
       return ABORT;
     }
     if (this.#p.reads?.offer(clusterSessionId, log, this.#time, buffer, offset, length)) {
-      session.timeOfLastActivityNs = this.#nowNs;
+      admission.onTaken(session.turn, framedLength(length));
       return CONTINUE;
     }
     if (this.#intake === 'refuse') {
-      session.timeOfLastActivityNs = this.#nowNs;
       this.#p.egress.refusal(session, header.position, NO_ROOM, buffer, offset, length);
       return CONTINUE;
     }
@@ -121,7 +128,7 @@ export class IngressHandler implements IngressListener {
     if (position <= 0) {
       return ABORT;
     }
-    session.timeOfLastActivityNs = this.#nowNs;
+    admission.onTaken(session.turn, framedLength(length));
     return CONTINUE;
   }
 

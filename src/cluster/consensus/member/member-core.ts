@@ -18,6 +18,7 @@ import type { Roster } from './roster.ts';
  */
 export class MemberCore implements MemberView {
   readonly memberId: number;
+  readonly rateShare: number = 1;
 
   /** Receives the events that arrive before the core has started. */
   onEarlyEvent: ((event: ConsensusEvent) => void) | undefined;

@@ -19,6 +19,8 @@ export interface MemberView {
   readonly changeProgress: string;
   /** How this member treats new work when it is the leader. */
   readonly intake: Intake;
+  /** The share of its service's time that a leader may use, above 0 and up to 1. The rest lets followers catch up. */
+  readonly rateShare: number;
   /** Whether this member has to take a snapshot by itself when it is the leader. */
   readonly isSnapshotDue: boolean;
   /** Whether backups and other members may copy from this one now. */

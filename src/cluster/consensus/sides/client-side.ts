@@ -1,3 +1,4 @@
+import { type AtomicCounter, MILLISECOND_NS } from '../../../agrona/internal.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import { NameLimit } from '../../../protocol/internal.ts';
 import { ConsensusModuleState } from '../../protocol/mod.ts';
@@ -7,7 +8,10 @@ import { ClientSessions, type ResponseRequest } from '../clients/client-sessions
 import type { ClusterSession } from '../clients/cluster-session.ts';
 import { EgressPublisher } from '../clients/egress-publisher.ts';
 import { IngressAdapter } from '../clients/ingress-adapter.ts';
+import { IngressAdmission } from '../clients/ingress-admission.ts';
 import { IngressChannels } from '../clients/ingress-channels.ts';
+import { IngressLimits } from '../clients/ingress-limits.ts';
+import type { Progress } from '../clients/ingress-window.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
 import { SessionEvents } from '../clients/session-events.ts';
 import { PublishedSessionResponse, type SessionResponse } from '../clients/session-response.ts';
@@ -28,10 +32,13 @@ export class ClientSide {
   readonly sessions: ClientSessions;
   readonly ingress: IngressChannels;
   readonly pause: ClientPause;
+  readonly admission: IngressAdmission = new IngressAdmission();
   /** Answers requests for a session, including those of backups. */
   readonly requests: ReturnType<typeof requestsOf>;
   readonly #base: MemberBase;
   readonly #reads: ReadIndex;
+  readonly #limits: IngressLimits;
+  readonly #heldTime: AtomicCounter;
   readonly #adapter: IngressAdapter;
 
   constructor(base: MemberBase & { readonly reads: ReadIndex }, { aeron, counters }: Resources, log: LogPublisher) {
@@ -47,10 +54,14 @@ export class ClientSide {
       time: () => context.clock.time(),
     });
     this.pause = new ClientPause({ ...base, table: this.sessions.table, egress: this.requests.egress });
+    this.#limits = new IngressLimits(this.admission, this.requests.egress);
+    this.#heldTime = counters.heldTime;
     const handler = new IngressHandler({
       ...base,
       sessions: this.sessions,
       pause: this.pause,
+      admission: this.admission,
+      limits: this.#limits,
       log,
       egress: this.requests.egress,
       authorisation: this.requests.authorisationService,
@@ -60,12 +71,16 @@ export class ClientSide {
     this.ingress = new IngressChannels(aeron, context, this.#adapter, (image) => handler.onUnavailableImage(image));
   }
 
-  /** Reads the messages of clients. Polls again while there are many. */
-  poll(): number {
+  /** Reads the messages of clients. Polls again while there are many, or while sessions wait for the next round. */
+  poll(nowNs: number, progress: Progress | undefined): number {
     const { ingressFragmentLimit } = this.#base.context;
+    // What a leader has not taken when it hands over would be lost.
+    this.admission.begin(nowNs, this.pause.isUnderWay ? undefined : progress);
     let fragments = 0;
-    for (let polls = 0; polls < POLLS_WHEN_BEHIND && fragments >= polls * ingressFragmentLimit; polls++) {
-      fragments += this.#adapter.poll();
+    for (let polls = 0, hasMore = true; polls < POLLS_WHEN_BEHIND && hasMore; polls++) {
+      const polled = this.#adapter.poll();
+      fragments += polled;
+      hasMore = polled >= ingressFragmentLimit || this.admission.nextRound();
     }
     this.pause.poll();
     return fragments + this.#reads.poll();
@@ -77,9 +92,13 @@ export class ClientSide {
     let workCount = this.ingress.poll(nowNs) + sessions.processTurnedAway(nowNs, view);
     if (!view.isInElection && view.isLeader && state.is(ConsensusModuleState.ACTIVE)) {
       workCount += sessions.processPending(nowNs, view.leadershipTermId) + sessions.check(nowNs, view);
+      this.#limits.poll(nowNs, view.leadershipTermId);
+      this.#heldTime.setRelease(Math.floor(this.admission.heldNs / MILLISECOND_NS));
       if (this.#base.roster.hasChanged) {
         this.#tellMembers();
       }
+    } else {
+      this.admission.begin(nowNs, undefined);
     }
     return workCount;
   }

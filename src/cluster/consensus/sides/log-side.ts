@@ -14,6 +14,7 @@ import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import { type MissingOffers, watchOffers } from '../replicated/missing-offers.ts';
 import { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { Resources } from '../resources.ts';
+import { Backlog } from '../services/backlog.ts';
 import { ConsensusModuleAdapter } from '../services/consensus-module-adapter.ts';
 import { LateServices } from '../services/late-services.ts';
 import { replayProgress } from '../services/replay-progress.ts';
@@ -52,6 +53,7 @@ export class LogSide {
   readonly failures: MemberFailures;
   readonly replicated: ReplicatedState;
   readonly services: Services;
+  readonly backlog: Backlog;
   readonly offers: MissingOffers | undefined;
   readonly snapshotRecording: SnapshotRecording;
   readonly snapshots: SnapshotTaker;
@@ -87,6 +89,7 @@ export class LogSide {
       state,
     });
     this.replicated = new ReplicatedState(clients.sessions.table, serviceCount);
+    this.backlog = new Backlog(aeron.countersReader, context.clusterId);
     const lateServices = new LateServices(core, context, report, base.roster);
     this.services = new Services({
       serviceCount,

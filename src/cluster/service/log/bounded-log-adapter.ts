@@ -77,8 +77,8 @@ export class BoundedLogAdapter {
   }
 
   /** Reads fragments that begin before `limit`. Returns their number. */
-  poll(limit: number): number {
-    const polled = this.image!.boundedControlledPoll(this.assembler.onFragment, limit, this.fragmentLimit);
+  poll(limit: number, fragmentLimit: number = this.fragmentLimit): number {
+    const polled = this.image!.boundedControlledPoll(this.assembler.onFragment, limit, fragmentLimit);
     if (this.handler.isAwaitingSession) {
       this.lookAhead(limit);
     }

@@ -1,6 +1,7 @@
-import { AgentTerminationError, type ErrorHandler, MIB } from '../../../agrona/internal.ts';
+import { AgentTerminationError, type AtomicCounter, type ErrorHandler, MIB } from '../../../agrona/internal.ts';
 import { type SbeBuffer, sbeBuffer } from '../../../sbe/mod.ts';
 import type { ReadHeaderDecoder } from '../../codecs/mod.ts';
+import { framedLength } from '../../protocol/mod.ts';
 import type { ClientSession } from '../api/client-session.ts';
 import type { ConsensusModuleProxy } from '../consensus-module/consensus-module-proxy.ts';
 import type { HandlerTimes } from '../times/handler-times.ts';
@@ -36,6 +37,9 @@ interface Container {
  * place among the messages of its client.
  */
 export class PendingReads {
+  /** See `SERVICE_READS_TYPE_ID`. */
+  finishedLength: number = 0;
+  readonly #finished: AtomicCounter;
   readonly #container: Container;
   readonly #proxy: ConsensusModuleProxy;
   readonly #report: ErrorHandler;
@@ -45,7 +49,8 @@ export class PendingReads {
   #length = 0;
   #confirmedRound = 0;
 
-  constructor(container: Container, proxy: ConsensusModuleProxy, report: ErrorHandler) {
+  constructor(container: Container, proxy: ConsensusModuleProxy, report: ErrorHandler, finished: AtomicCounter) {
+    this.#finished = finished;
     this.#container = container;
     this.#proxy = proxy;
     this.#report = report;
@@ -75,6 +80,8 @@ export class PendingReads {
         timestamp: header.timestamp(),
         bytes: new Uint8Array(bytes),
       });
+    } else {
+      this.#finish(bytes);
     }
   }
 
@@ -88,28 +95,41 @@ export class PendingReads {
 
   /** An entry that was appended after a read and is committed proves the leadership too, so the log never waits for a round. */
   runBeforeEntry(endPosition: number): void {
-    this.#run(endPosition - 1, Infinity);
+    this.#run(endPosition - 1, Infinity, Infinity);
   }
 
   /** Returns the number of reads that were run. */
-  runConfirmed(appliedPosition: number): number {
-    return this.#run(appliedPosition, this.#confirmedRound);
+  runConfirmed(appliedPosition: number, limit: number): number {
+    return this.#run(appliedPosition, this.#confirmedRound, limit);
   }
 
   /** Called when the term has ended. Clients resend their reads to the next leader. */
   clear(): void {
     this.#reader = undefined;
+    for (const { bytes } of this.#reads) {
+      this.#finish(bytes);
+    }
     this.#reads = [];
     this.#length = 0;
   }
 
-  #run(position: number, round: number): number {
+  #finish(bytes: Uint8Array): void {
+    this.finishedLength += framedLength(bytes.length);
+    this.#finished.setRelease(this.finishedLength);
+  }
+
+  #run(position: number, round: number, limit: number): number {
     const reads = this.#reads;
     let count = 0;
-    for (; reads.length > 0 && reads[0]!.logPosition <= position && reads[0]!.round <= round; count++) {
+    for (
+      ;
+      count < limit && reads.length > 0 && reads[0]!.logPosition <= position && reads[0]!.round <= round;
+      count++
+    ) {
       const { bytes, sessionId, timestamp } = reads.shift()!;
       const session = this.#container.getClientSession(sessionId);
       this.#length -= OVERHEAD + bytes.length;
+      this.#finish(bytes);
       try {
         if (session !== undefined) {
           this.#container.handlerTimes?.call('onSessionMessage', bytes.length);

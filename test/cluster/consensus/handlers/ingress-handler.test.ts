@@ -3,6 +3,7 @@ import { it } from 'node:test';
 import { AtomicBuffer } from '../../../../src/agrona/mod.ts';
 import type { Header } from '../../../../src/client/mod.ts';
 import { AdminRequestType } from '../../../../src/cluster/codecs/mod.ts';
+import { IngressAdmission, SessionTurn } from '../../../../src/cluster/consensus/clients/ingress-admission.ts';
 import { SessionIngress } from '../../../../src/cluster/consensus/clients/session-ingress.ts';
 import {
   IngressHandler,
@@ -26,9 +27,10 @@ it('the leader never gives a message an earlier time than the close of a session
       },
     },
     sessions: {
-      get: () => ({ isOpen: true, ingress: { isOwn: () => true } }),
+      get: () => ({ isOpen: true, turn: new SessionTurn(), ingress: { isOwn: () => true } }),
       onClose: () => times.push(++now),
     },
+    admission: new IngressAdmission(),
     log: { appendMessage: (_term: number, _session: unknown, time: bigint) => times.push(time) },
   };
   const handler = new IngressHandler(parts as unknown as IngressHandlerParts);

@@ -1,0 +1,21 @@
+/** Type of the counter with the time in ms that a member's services need for the committed log that they have not applied. */
+export const BACKLOG_TYPE_ID = 1240;
+
+/** Type of the counter with the total time in ms for which a leader has held back messages because the cluster was busy. */
+export const HELD_TIME_TYPE_ID = 1241;
+
+/** Type of the counter with the picoseconds that a service has recently needed for a byte of messages; -1 while it is blocked. */
+export const SERVICE_COST_TYPE_ID = 1242;
+
+/** Type of the counter with the total `framedLength` of the reads that a service has answered or dropped. */
+export const SERVICE_READS_TYPE_ID = 1243;
+
+export const PICOSECONDS_PER_NS = 1000;
+
+/** About what the headers and the alignment add to a message in the log. */
+const FRAMING_LENGTH = 80;
+
+/** The approximate length that a message has in the log, or would have if it is a read. */
+export function framedLength(messageLength: number): number {
+  return FRAMING_LENGTH + messageLength;
+}

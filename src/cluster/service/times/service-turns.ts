@@ -1,0 +1,81 @@
+import { type AtomicCounter, MILLISECOND_NS, NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
+import { PICOSECONDS_PER_NS } from '../../protocol/mod.ts';
+
+/** Long enough that the rest of a duty cycle costs a few percent, and short beside every timeout. */
+const TURN_NS = 5 * MILLISECOND_NS;
+/** A step that took less than this is followed by a larger one. A turn that short delays nobody. */
+const QUICK_NS = MILLISECOND_NS / 4;
+/** Reading the clock costs a twentieth of a short message, so it is read once for up to this many fragments. */
+const MAX_STEP = 32;
+const REMEMBERED_TURNS = 16;
+/** A service that waits this long may be waiting for a client that first wants to send more. */
+const BLOCKED_NS = SECOND_NS;
+
+/**
+ * Ends the turn of a service in its thread after about 5 ms, and measures what its messages cost. A turn consists of steps, and
+ * a handler is never interrupted.
+ *
+ * The cost is the average of the last turns without the longest, so that one snapshot or garbage collection does not count.
+ */
+export class ServiceTurns {
+  /** The number of fragments for the next step. */
+  stepLimit: number = 1;
+  /** Whether a recent turn has taken long enough to delay what the thread has to send. */
+  isSlow: boolean = false;
+  readonly #cost: Pick<AtomicCounter, 'setRelease'>;
+  readonly #durationsNs = new Float64Array(REMEMBERED_TURNS);
+  readonly #lengths = new Float64Array(REMEMBERED_TURNS);
+  #index = 0;
+  #beginNs = Number.POSITIVE_INFINITY;
+  #stepNs = 0;
+
+  /** @param cost see `SERVICE_COST_TYPE_ID` */
+  constructor(cost: Pick<AtomicCounter, 'setRelease'>) {
+    this.#cost = cost;
+  }
+
+  begin(nowNs: number): void {
+    this.#beginNs = nowNs;
+    this.#stepNs = nowNs;
+  }
+
+  /** Called after a step that has handled `count` fragments. Returns whether the turn continues. */
+  onStep(nowNs: number, count: number): boolean {
+    this.stepLimit = nowNs - this.#stepNs < QUICK_NS ? Math.min(2 * count, MAX_STEP) : 1;
+    this.#stepNs = nowNs;
+    return nowNs - this.#beginNs < TURN_NS;
+  }
+
+  /** Called while the service waits in its idle strategy. */
+  onIdle(nowNs: number): void {
+    if (nowNs - this.#beginNs >= BLOCKED_NS) {
+      this.#cost.setRelease(NULL_VALUE);
+    }
+  }
+
+  /** @param length the bytes that the turn has handled */
+  end(length: number): void {
+    if (length > 0) {
+      this.#durationsNs[this.#index] = this.#stepNs - this.#beginNs;
+      this.#lengths[this.#index] = length;
+      this.#index = (this.#index + 1) % REMEMBERED_TURNS;
+      this.#publish();
+    }
+    this.#beginNs = Number.POSITIVE_INFINITY;
+  }
+
+  #publish(): void {
+    const durationsNs = this.#durationsNs;
+    let totalNs = 0;
+    let totalLength = 0;
+    let longest = 0;
+    for (let i = 0; i < REMEMBERED_TURNS; i++) {
+      totalNs += durationsNs[i]!;
+      totalLength += this.#lengths[i]!;
+      longest = durationsNs[i]! > durationsNs[longest]! ? i : longest;
+    }
+    const nsPerByte = (totalNs - durationsNs[longest]!) / Math.max(1, totalLength - this.#lengths[longest]!);
+    this.isSlow = durationsNs[longest]! >= QUICK_NS;
+    this.#cost.setRelease(Math.round(PICOSECONDS_PER_NS * nsPerByte));
+  }
+}
