@@ -123,6 +123,7 @@ export class IpcPublication implements Stream {
 
   removeSubscriber(subscriber: Subscriber, position: ReadablePosition): void {
     this.hint.give();
+    this.readConsumerPosition();
     this.subscribers.remove(subscriber, position);
     if (this.subscribers.isEmpty) {
       this.log.setConnected(false);
