@@ -173,7 +173,7 @@ export class TableStore implements TableSummary {
       throw invalidRow(title, 'a getter in it writes to the table');
     }
     const after = this.versionOf(bytes, shape, before);
-    if (mayChange && !isStrict) {
+    if (mayChange && !isStrict && rules.askedStrictness === undefined) {
       sampleRow(this.schema!, after.row, title, rules);
     }
     if (before !== undefined && before.keys[0] !== after.keys[0]) {

@@ -162,6 +162,22 @@ describe('the SBE rules of a cluster', () => {
     });
   }
 
+  it('do not change a replay when one member has others, and the advice ends the difference', async () => {
+    const site = await storedBy('0.4', { memberCount: 3 });
+    site.upgrade();
+    const { platform, directory } = site.files(2);
+    writeIdentity(directory, { ...readIdentityRecord(directory), sbe: { rules: '0.5', sinceMs: 0 } });
+    await site.start();
+    assert.deepEqual(site.balances, [111, 111, 1]);
+    assert.match(site.errors, /member 2 has SBE rules 0.5, and this one has 0.4.*minority.*empty directory/);
+    await site.stop([site.cluster.members[2]!]);
+    platform.files.removeTree(directory.clusterDir);
+    platform.files.removeTree(directory.archiveDir);
+    await site.start();
+    await site.depositRound();
+    assert.deepEqual(site.balances, [222, 222, 222]);
+  });
+
   it('survive a restore', async () => {
     const site = await storedBy('0.4');
     site.upgrade();

@@ -198,7 +198,7 @@ export class Admission {
     this.#stamps.set(memberId, stamp);
     this.#learnTimeline(stamp);
     if (stamp.timeline !== undefined && stamp.timeline === identity.record.timeline) {
-      identity.learnSbeRules(stamp);
+      this.#compareSbeRules(stamp);
       for (const { id } of roster.peers) {
         identity.raiseGeneration(id, generations?.[id] ?? 0);
       }
@@ -364,6 +364,18 @@ export class Admission {
       'they ignore each other. Stop the one with the wrong data, and start it with the right directory, or move its ' +
         'directory aside so that it copies from the leader',
     );
+  }
+
+  #compareSbeRules(stamp: MemberStamp): void {
+    this.identity.learnSbeRules(stamp);
+    const own = this.identity.record.sbe?.rules;
+    if (stamp.sbe !== undefined && stamp.sbe.rules !== own) {
+      const text =
+        `member ${stamp.memberId} has SBE rules ${stamp.sbe.rules}, and this one has ${own}, because they were upgraded from ` +
+        'different versions of aeron-ts. If the service uses `encode` or `dispatch`, their states can differ. Stop the members ' +
+        'whose rules are in the minority, and start them with an empty directory';
+      this.#refuse(stamp.memberId, new ClusterEvent(text));
+    }
   }
 
   #refuse(memberId: number, error: Error): void {

@@ -91,9 +91,9 @@ export class MemberIdentity {
     }
   }
 
-  /** Takes the SBE rules of a member on the same timeline. If the two were upgraded from different versions, the later one counts. */
+  /** Takes the SBE rules of a member on the same timeline. Recorded rules never change, because replays depend on them. */
   learnSbeRules({ sbe }: IdentityRecord): void {
-    if (sbe !== undefined && sbe.rules > (this.record.sbe?.rules ?? '')) {
+    if (sbe !== undefined && this.record.sbe === undefined) {
       this.#update({ sbe });
     }
   }
