@@ -37,6 +37,8 @@ export class IngressWindow {
   #rateShare = 1;
   #roomNs = QUEUE_NS;
   #pacedUntilNs = 0;
+  #admitted = 0;
+  #admittedNs = 0;
   #applied = 0;
   #unappliedCount = 0;
   #provenCount = 0;
@@ -89,6 +91,11 @@ export class IngressWindow {
 
   /** The shorter of the last two delays counts, so that the end of a stall does not open the window. */
   #measureCommitDelay(nowNs: number, { admitted, committed }: Progress): number {
+    if (admitted !== this.#admitted) {
+      // It has grown in the previous duty cycle, if there was one.
+      this.#admittedNs = this.#admitted === 0 ? nowNs : this.#nowNs;
+      this.#admitted = admitted;
+    }
     if (this.#probe !== undefined && committed >= this.#probe) {
       this.#previousDelayNs = this.#lastDelayNs;
       this.#lastDelayNs = nowNs - this.#probeNs;
@@ -96,7 +103,7 @@ export class IngressWindow {
     }
     if (this.#probe === undefined) {
       this.#probe = admitted > committed ? admitted : undefined;
-      this.#probeNs = nowNs;
+      this.#probeNs = admitted > committed ? this.#admittedNs : nowNs;
     }
     const usualNs = Math.min(this.#lastDelayNs, this.#previousDelayNs);
     return Math.min(Math.max(usualNs, nowNs - this.#probeNs), MAX_COMMIT_DELAY_NS);
