@@ -19,6 +19,8 @@
  *   was not on disk; meanwhile, snapshots are taken. A term has one leader; committed logs are equal, and services at
  *   the same position are in the same state; timers and messages of services arrive once; what was answered is in the
  *   log, once; a connected quorum answers; and what clients see is linearizable.
+ * - `overload`: such a cluster with handlers that take time, saturated by bulk jobs. Other clients are answered in time,
+ *   and snapshots, failovers and catch-ups finish.
  * - `archive`: an archive and a client, on one machine or two. While streams are recorded, the archive is killed in the
  *   middle of its code, its machine loses power, or its disk is full or fails. Acknowledged data is kept; replays
  *   return what was sent; the catalog has every recording with its stop position; and clients get an error when a

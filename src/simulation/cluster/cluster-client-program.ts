@@ -3,6 +3,7 @@ import { AeronCluster } from '../../cluster/mod.ts';
 import type { SimulatedProcess } from '../../platform/simulated/mod.ts';
 import type { Draw } from '../draw.ts';
 import { SimulatedMediaDriver } from '../simulated-media-driver.ts';
+import { BULK_MARK, BulkJob } from './bulk-job.ts';
 import type { ClusterStage } from './cluster-stage.ts';
 import { EMPTY, type RegisterInput, type RegisterOperation } from './register-model.ts';
 import { toInput } from './register-service.ts';
@@ -42,6 +43,11 @@ export class ClusterClientProgram {
   lostSessions = 0;
   /** Whether the client should ask the cluster for a snapshot. */
   wantsSnapshot = false;
+  thinkNs: number;
+  /** The longest time from the end of a pause to the next answer, including lost requests and connects. */
+  longestWaitNs: number = 0;
+  /** While it runs, the client sends no other requests. */
+  readonly bulkJob: BulkJob | undefined;
   readonly #stage: ClusterStage;
   readonly #draw: Draw;
   readonly #driver: SimulatedMediaDriver;
@@ -58,11 +64,14 @@ export class ClusterClientProgram {
   #nextId = 1;
   #nextAtNs = 0;
   #nextKeepAliveNs = 0;
+  #waitingSinceNs: number = 0;
 
   constructor(stage: ClusterStage, scenario: ClusterClientScenario, draw: Draw) {
     this.#stage = stage;
     this.scenario = scenario;
     this.#draw = draw;
+    this.thinkNs = scenario.thinkNs;
+    this.bulkJob = scenario.bulk && new BulkJob(scenario.name, scenario.bulk);
     const host = stage.world.host(scenario.name, { addresses: [scenario.address] });
     this.#timeouts = stage.scenario.timeouts === undefined ? 'local-network' : 'upstream';
     this.#driver = SimulatedMediaDriver.launch(host, { timeouts: this.#timeouts });
@@ -117,6 +126,9 @@ export class ClusterClientProgram {
   #nextDeadlineNs(): number {
     const { now } = this.#stage.world;
     const question = this.#question;
+    if (this.#cluster !== undefined && this.bulkJob?.isRunning) {
+      return now + LONGEST_SLEEP_NS;
+    }
     if (this.#cluster === undefined || question?.isSent === false) {
       return now;
     }
@@ -148,7 +160,7 @@ export class ClusterClientProgram {
       this.#nextKeepAliveNs = now + KEEP_ALIVE_NS;
       work++;
     }
-    return work + this.#ask(cluster, now);
+    return work + (this.bulkJob?.isRunning ? this.bulkJob.send(cluster, now) : this.#ask(cluster, now));
   }
 
   #connect(client: SimulatedProcess, now: number): number {
@@ -164,6 +176,7 @@ export class ClusterClientProgram {
         egressListener: {
           onMessage: (_sessionId, _timestamp, buffer, offset, length) =>
             this.#onAnswer(buffer.getStringWithoutLength(offset, length)),
+          onNewLeader: () => this.#onNewLeader(),
         },
         errorHandler: (error) => this.#stage.story.tell(`${this.scenario.name}: ${error}`),
       });
@@ -247,8 +260,20 @@ export class ClusterClientProgram {
     return draw.chance(0.5) ? ['put', key, value] : ['swap', key, this.#lastValue, value];
   }
 
+  /** Where failovers are timed, the client must not wait for a request that was lost with the old leader. */
+  #onNewLeader(): void {
+    if (this.#stage.scenario.overload !== undefined) {
+      this.#giveUp();
+    }
+  }
+
   #onAnswer(text: string): void {
     const [id, output] = text.split(' ') as [string, string];
+    if (id.includes(BULK_MARK)) {
+      this.bulkJob!.onAnswer(id);
+      this.acknowledged.push(id);
+      return;
+    }
     const question = this.#question;
     if (question?.id !== id) {
       this.#checkLateAnswer(id);
@@ -257,7 +282,10 @@ export class ClusterClientProgram {
     this.#answers = 1;
     this.#isLeaving = question.words[0] === 'leave';
     this.#question = undefined;
-    this.#nextAtNs = this.#stage.world.now + this.scenario.thinkNs;
+    const { now } = this.#stage.world;
+    this.longestWaitNs = Math.max(this.longestWaitNs, now - this.#waitingSinceNs);
+    this.#nextAtNs = now + this.thinkNs;
+    this.#waitingSinceNs = this.#nextAtNs;
     this.acknowledged.push(id);
     if (output !== 'ok') {
       this.#lastValue = output;

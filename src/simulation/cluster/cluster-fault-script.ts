@@ -114,6 +114,11 @@ export class ClusterFaultScript {
     this.#stage.world.heal();
   }
 
+  /** @param successor -1 for any member */
+  handOver(successor: number): void {
+    this.#leader?.askForChange(++this.#changeId, { type: 'handOver', memberId: successor });
+  }
+
   #strike(fault: ClusterFault, atEdge: number | undefined): void {
     this.#stage.story.tell(
       describeClusterFault(fault) + (atEdge === undefined ? '' : ` (${fault.edge} of m${atEdge})`),
@@ -159,7 +164,7 @@ export class ClusterFaultScript {
         this.#leader?.request(fault.hasSnapshot ? 'SHUTDOWN' : 'ABORT');
         break;
       case 'hand-over':
-        this.#leader?.askForChange(++this.#changeId, { type: 'handOver', memberId: fault.successor });
+        this.handOver(fault.successor);
         break;
       case 'replace':
         this.#replace(this.#member(fault.member, atEdge), fault.restartAfterNs);

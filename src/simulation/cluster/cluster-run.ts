@@ -13,6 +13,7 @@ import { GrayFailures } from './gray-failures.ts';
 import { LogJournal } from './log-journal.ts';
 import { onMemberEvent } from './member-events.ts';
 import { OperatedMember, USUAL_CAPACITY } from './operated-member.ts';
+import { Overload } from './overload.ts';
 import { checkRegisterHistory } from './register-model.ts';
 import type { ClusterScenario, Edge } from './scenario.ts';
 import { slowDown } from './slowness.ts';
@@ -26,6 +27,8 @@ const AFTER_WORK_NS = 5 * SECOND_NS;
 const PROGRESS_ANSWERS = 3;
 /** The time after which the last snapshot is requested again: a member that was catching up has passed it without taking one. */
 const SNAPSHOT_AGAIN_NS = 30 * SECOND_NS;
+/** Like the default log, it has room for many seconds of work. Killed clients keep their sessions for a while. */
+const OVERLOAD_OPTIONS = { logChannel: 'aeron:udp?term-length=1m', maxConcurrentSessions: 100 };
 const PURGING = { purgeLog: true, purgeUnlistedRecordings: true };
 const PURGE_OPTIONS = {
   never: {},
@@ -50,6 +53,7 @@ export class ClusterRun implements ClusterStage {
   readonly clients: readonly ClusterClientProgram[];
   isEnding = false;
   readonly #script: ClusterFaultScript;
+  readonly #overload: Overload | undefined;
   #nextSnapshotNs: number;
   #snapshots = 0;
   #isSlow = false;
@@ -74,6 +78,7 @@ export class ClusterRun implements ClusterStage {
       ...timeouts,
       ...ownSnapshots,
       ...PURGE_OPTIONS[scenario.purge],
+      ...(scenario.overload && OVERLOAD_OPTIONS),
       authorisationServiceName: 'ALLOW_ALL',
     } as const;
     const settings: ClusterSettings = { addresses, fileSyncLevel, serviceCount, consensusModule };
@@ -82,6 +87,9 @@ export class ClusterRun implements ClusterStage {
       (client) => new ClusterClientProgram(this, client, Draw.seeded(seed, `client ${client.name}`)),
     );
     this.#script = new ClusterFaultScript(this, this.members, this.clients);
+    const { members, clients } = this;
+    const parts = { stage: this, members, clients, script: this.#script, runUntil: this.#runUntil.bind(this) };
+    this.#overload = scenario.overload && new Overload(parts, scenario.overload);
     this.#nextSnapshotNs = scenario.snapshotIntervalNs;
     this.world.setLinks(scenario.links);
   }
@@ -106,6 +114,10 @@ export class ClusterRun implements ClusterStage {
 
   onEdge(edge: Edge, memberId: number): void {
     this.#script.onEdge(edge, memberId);
+  }
+
+  onApplied(memberId: number, logPosition: number, what: string): void {
+    this.#overload?.onApplied(memberId, logPosition, what);
   }
 
   fail(message: string): never {
@@ -147,6 +159,9 @@ export class ClusterRun implements ClusterStage {
       client.start();
     }
     this.#script.begin();
+    if (this.scenario.faults.length > 0) {
+      this.#overload?.setBulkJobs(true);
+    }
     const areFaultsOver = () => this.world.now >= this.scenario.faultsNs && this.#script.isOver;
     if (!this.#runUntil(areFaultsOver, this.scenario.faultsNs + RECOVERY_NS)) {
       this.fail(
@@ -157,6 +172,7 @@ export class ClusterRun implements ClusterStage {
     this.#awaitProgress();
     this.#failOverSlowly();
     this.#sufferGrayFailures();
+    this.#overload?.play();
     this.#awaitOneEnd();
     this.#awaitLastSnapshot();
     this.#stayIdle();

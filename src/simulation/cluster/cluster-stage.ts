@@ -18,6 +18,8 @@ export interface ClusterStage {
   readonly pausesFloods: boolean;
   /** Called when a member has reached a state for which faults may wait. */
   onEdge(edge: Edge, memberId: number): void;
+  /** Called in each handler of a service. */
+  onApplied(memberId: number, logPosition: number, what: string): void;
   /**
    * Ends the run.
    * @throws InvariantError

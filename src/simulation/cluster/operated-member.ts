@@ -6,8 +6,9 @@ import type { ClusterSettings } from '../member-components.ts';
 import { SimulatedMember } from '../simulated-member.ts';
 import type { ClusterStage } from './cluster-stage.ts';
 import { copyMember } from './copy-member.ts';
+import type { LogJournal } from './log-journal.ts';
 import { MEMBER_EVENTS } from './member-events.ts';
-import { RegisterService } from './register-service.ts';
+import { RegisterService, type ServiceObserver } from './register-service.ts';
 import type { MemberScenario } from './scenario.ts';
 
 export const COPIED_SNAPSHOT = 'purge: a member has copied a snapshot';
@@ -119,6 +120,11 @@ export class OperatedMember {
     return this.#services.flatMap(({ pending }) => pending);
   }
 
+  /** Whether it has finished the election of this leader, and so has the live log. */
+  isInTermOf(leader: OperatedMember | undefined): boolean {
+    return this.isRunning && !this.#member.isInElection && this.leadershipTermId === leader?.leadershipTermId;
+  }
+
   /** Checks whether the member is running, and restarts it when it is time. */
   check(): void {
     const member = this.#member;
@@ -155,7 +161,7 @@ export class OperatedMember {
   start(): void {
     const { journals, scenario, story } = this.#stage;
     const services = journals.map(
-      (journal) => new RegisterService(journal.observerOf(this.scenario.name), journals.length, scenario.stateLength),
+      (journal) => new RegisterService(this.#observerOf(journal), journals.length, scenario.stateLength),
     );
     try {
       if (this.#stage.scenario.removesMarkFiles) {
@@ -302,6 +308,17 @@ export class OperatedMember {
 
   describe(): string {
     return `${this.scenario.name}: ${this.#member.describe()}, service at ${this.logPosition}`;
+  }
+
+  #observerOf(journal: LogJournal): ServiceObserver {
+    const observer = journal.observerOf(this.scenario.name);
+    return {
+      ...observer,
+      onApplied: (logPosition, what, digest) => {
+        observer.onApplied(logPosition, what, digest);
+        this.#stage.onApplied(this.#member.id, logPosition, what);
+      },
+    };
   }
 
   #end(how: () => void, restartAfterNs: number): void {

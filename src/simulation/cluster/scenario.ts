@@ -21,6 +21,8 @@ export interface ClusterScenario {
   readonly slowness?: Slowness | undefined;
   /** Failures that begin when the cluster answers again, each on another member. */
   readonly grayFailures?: readonly GrayFailure[];
+  /** Without it, handlers take no time. */
+  readonly overload?: OverloadScenario;
   /** undefined for the default timeouts of a local network, which drivers and clients then also use. */
   readonly timeouts: ClusterTimeouts | undefined;
   /** Interval between snapshots that the operator asks for; Infinity for none. */
@@ -73,6 +75,40 @@ export interface ClusterClientScenario {
   readonly address: string;
   /** The pause between an answer and the next request. */
   readonly thinkNs: number;
+  readonly bulk?: BulkScenario;
+}
+
+export interface BulkScenario {
+  /** The length of each request, in bytes. */
+  readonly length: number;
+  /** The time between two requests without back pressure; 0 for a loop that sends until it is refused. */
+  readonly intervalNs: number;
+  /** Whether only full buffers stop it, like a client of Java or of an earlier version. */
+  readonly ignoresLimits: boolean;
+}
+
+/** What can happen to a saturated cluster, each with its own time limit. */
+export const INCIDENTS = [
+  'connect',
+  'snapshot',
+  'transfer',
+  'follower restarts',
+  'follower loses its disk',
+  'follower is cut off',
+  'leader crashes',
+  'leader is cut off',
+  'leader dies while a follower lags',
+] as const;
+export type Incident = (typeof INCIDENTS)[number];
+
+export interface OverloadScenario {
+  /** The cost of a request of a bulk job. */
+  readonly handlerNs: number;
+  /** The cost of any other entry, as a fraction of that. */
+  readonly otherHandlersShare: number;
+  /** How many times as long the handlers take on each member. */
+  readonly costFactors: readonly number[];
+  readonly incidents: readonly Incident[];
 }
 
 export interface ClusterTimeouts {

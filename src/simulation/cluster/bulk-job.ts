@@ -1,0 +1,59 @@
+import { AtomicBuffer, MILLISECOND_NS } from '../../agrona/internal.ts';
+import { MessageHeaderEncoder, SessionMessageHeaderEncoder } from '../../cluster/codecs/mod.ts';
+import type { AeronCluster } from '../../cluster/mod.ts';
+import type { BulkScenario } from './scenario.ts';
+
+/** Part of the id of each request of a bulk job. */
+export const BULK_MARK = '/bulk#';
+/** Requests that could not be sent for this long are dropped. */
+const MAX_OVERDUE_NS = 20 * MILLISECOND_NS;
+const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + SessionMessageHeaderEncoder.BLOCK_LENGTH;
+
+/** Sends requests at a fixed rate, as far as the session takes them, without waiting for answers. */
+export class BulkJob {
+  isRunning: boolean = false;
+  readonly #name: string;
+  readonly #scenario: BulkScenario;
+  #dueNs: number = 0;
+  #sent: number = 0;
+  #answered: number = 0;
+
+  constructor(name: string, scenario: BulkScenario) {
+    this.#name = name;
+    this.#scenario = scenario;
+  }
+
+  /** Whether its last request was answered. */
+  get isDrained(): boolean {
+    return this.#answered === this.#sent;
+  }
+
+  /** Returns the number of requests that were sent. */
+  send(cluster: AeronCluster, nowNs: number): number {
+    const { intervalNs, length } = this.#scenario;
+    const before = this.#sent;
+    const next = (): string => `${this.#name}${BULK_MARK}${this.#sent + 1} get bulk `.padEnd(length, 'x');
+    this.#dueNs = Math.max(this.#dueNs, nowNs - MAX_OVERDUE_NS);
+    while (this.#dueNs <= nowNs && this.#offer(cluster, next())) {
+      this.#dueNs += intervalNs;
+      this.#sent++;
+    }
+    return this.#sent - before;
+  }
+
+  onAnswer(id: string): void {
+    this.#answered = Math.max(this.#answered, Number(id.split(BULK_MARK)[1]));
+  }
+
+  #offer(cluster: AeronCluster, text: string): boolean {
+    if (!this.#scenario.ignoresLimits) {
+      return cluster.offer(AtomicBuffer.ofString(text)) > 0;
+    }
+    const message = AtomicBuffer.ofString('\0'.repeat(HEADER_LENGTH) + text);
+    new SessionMessageHeaderEncoder()
+      .wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
+      .leadershipTermId(cluster.leadershipTermId)
+      .clusterSessionId(BigInt(cluster.clusterSessionId));
+    return cluster.state === 'CONNECTED' && cluster.ingressPublication!.offer(message) > 0;
+  }
+}
