@@ -1,5 +1,5 @@
 import { type AeronError, SECOND_NS } from '../../agrona/internal.ts';
-import { type ClusterClient, SessionState } from '../../cluster/client/mod.ts';
+import type { ClusterClient } from '../../cluster/client/mod.ts';
 import type { Platform, ScheduledCall } from '../../platform/mod.ts';
 import {
   CallError,
@@ -8,7 +8,6 @@ import {
   type ClientEvents,
   type FollowOptions,
   type LightCallOptions,
-  Rejection,
   type WatchOptions,
 } from '../definition/mod.ts';
 import {
@@ -18,12 +17,14 @@ import {
   type ServiceFacts,
   withStampRequest,
 } from '../encoding/mod.ts';
+import { cancelled, closedError, explainingFormat, overdueError, tracing } from './call-errors.ts';
 import { type Call, Calls, type Outcome } from './calls.ts';
 import { ClusterWatches } from './cluster-watches.ts';
 import { FollowedTopics, type TopicMessages } from './followed-topics.ts';
 import * as Messages from './messages.ts';
 import { PeerCheck } from './peer-check.ts';
 import type { CallKind } from './query-order.ts';
+import { ServiceConnection } from './service-connection.ts';
 import { type SessionOwner, Sessions, type SessionsOptions } from './sessions.ts';
 import { TopicReader } from './topic-reader.ts';
 
@@ -58,7 +59,7 @@ export interface ServiceCallerOptions extends SessionsOptions {
 /**
  * A client of one service. Each call is answered exactly once, even if leaders, sessions or the whole cluster fail.
  *
- *     program ── call ───▶ Calls ───────────┐                   ┌──▶ ClusterClient ──▶ service
+ *     program ── call ───▶ Calls ───────────┐                   ┌──▶ ServiceConnection ──▶ service
  *             ── follow ─▶ FollowedTopics ──┴─ one message each ┘
  */
 export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
@@ -70,20 +71,16 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   readonly #watches: ClusterWatches;
   readonly #sessions: Sessions;
   readonly #peer = new PeerCheck();
-  /** Whether the service of this session has identified itself. Until then, the client only asks it to. */
-  #isPeerChecked = false;
-  #hasProbed = false;
-  #session: ClusterClient | undefined;
+  readonly #connection = new ServiceConnection({
+    hasClientId: () => this.#calls.clientId !== undefined,
+    onOpening: () => {
+      this.#lastSentNs = this.#nowNs;
+    },
+    nextMessage: () => this.#nextMessage(),
+  });
   /** The limit for messages to the service, because longer ones would be lost every time. */
   #maxMessageLength: number;
   #isClosed = false;
-  #isPumpDue = false;
-  #isSending = false;
-  /** Whether messages wait because the leader hands over. */
-  #isPaused = false;
-  /** The correlation id of the last `OpenClient`; `#isOpening` tells whether it has not been answered yet. */
-  #correlationId = 0;
-  #isOpening = false;
   /** The time of the last message from the service while responses are pending. */
   #quietSinceNs = 0;
   #patienceNs = FIRST_PATIENCE_NS;
@@ -115,7 +112,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
         if (call !== undefined) {
           this.#calls.add(call);
         }
-        this.#pumpSoon();
+        this.#connection.sendSoon();
       },
     });
     this.#sessions = new Sessions(options, this);
@@ -148,7 +145,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   /** Asks the service for its description. */
   askForFacts(): void {
     this.#isHeartbeatDue = true;
-    this.#pumpSoon();
+    this.#connection.sendSoon();
   }
 
   /** Resolves when the client is closed: with undefined after `close()`, otherwise with the reason. Never rejects. */
@@ -184,18 +181,18 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
         reject: key === undefined && !user ? fail : explainingFormat(fail, Boolean(user)),
       };
       this.#calls.add(signal === undefined ? call : this.#cancellable(call, signal));
-      this.#pumpSoon();
+      this.#connection.sendSoon();
     });
   }
 
   /** @throws AeronError CONFIGURATION */
   follow(topic: string, options: FollowOptions = {}): TopicReader {
     const reader: TopicReader = new TopicReader(options, {
-      wantMore: () => this.#pumpSoon(),
+      wantMore: () => this.#connection.sendSoon(),
       end: () => {
         this.#readers.delete(reader);
         this.#topics.unfollow(topic, reader);
-        this.#pumpSoon();
+        this.#connection.sendSoon();
       },
     });
     if (this.#isClosed) {
@@ -203,7 +200,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     } else {
       this.#readers.add(reader);
       this.#topics.follow(topic, reader);
-      this.#pumpSoon();
+      this.#connection.sendSoon();
     }
     return reader;
   }
@@ -228,11 +225,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   }
 
   onSession(session: ClusterClient): void {
-    this.#session = session;
-    this.#isPeerChecked = false;
-    this.#hasProbed = false;
+    this.#connection.use(session);
     session.on('newLeader', () => this.#onLeader());
-    session.on('stateChange', () => this.#pumpSoon());
     session.on('refused', ({ reason, head }) =>
       this.onRefused('STORAGE_SPACE', reason, Messages.firstSequenceOf(head)),
     );
@@ -242,19 +236,19 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   onMessage(data: Uint8Array): boolean {
     const isOfKit = Messages.receive(data, this);
-    this.#pumpSoon();
+    this.#connection.sendSoon();
     return isOfKit;
   }
 
   onRefused(code: string, reason: string, refusedFrom = Infinity): void {
     this.#answered();
     this.#calls.onRefused(refusedFrom, new CallError(code, reason, { outcome: 'not applied' }));
-    this.#pumpSoon();
+    this.#connection.sendSoon();
   }
 
   onSessionEnd(): void {
     this.#tick?.cancel();
-    this.#session = undefined;
+    this.#connection.use(undefined);
   }
 
   onOverdue(reason: unknown): 'close' | 'keep trying' {
@@ -278,20 +272,18 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   }
 
   onOpened(correlationId: number, clientId: number, facts: ServiceFacts): void {
-    const isAnswer = correlationId === this.#correlationId;
+    const isAnswer = this.#connection.isAnswer(correlationId);
     if (!isAnswer && correlationId !== Messages.UNASKED) {
       return;
     }
-    const wasChecked = this.#isPeerChecked;
-    this.#isPeerChecked = false;
-    const otherTimeline = this.#peer.accept(facts);
-    this.#isPeerChecked = true;
+    const wasChecked = this.#connection.isPeerChecked;
+    const otherTimeline = this.#connection.checkPeer(() => this.#peer.accept(facts));
     if (otherTimeline !== undefined) {
       this.#calls.onOtherTimeline(otherTimeline);
     }
     this.#learn(facts);
     if (isAnswer || !wasChecked) {
-      this.#isOpening = false;
+      this.#connection.endOpening();
       // The service has not seen an existing client id in this session yet.
       this.#isHeartbeatDue = !wasChecked && this.#calls.clientId !== undefined;
       this.#answered();
@@ -355,7 +347,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     const { resolve, reject } = call;
     const abort = () => {
       reject(cancelled(!this.#calls.remove(call), signal));
-      this.#pumpSoon();
+      this.#connection.sendSoon();
     };
     const settled =
       <T>(settle: (value: T) => void) =>
@@ -419,61 +411,14 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   }
 
   #sendAgain(): void {
-    this.#isOpening = false;
+    this.#connection.endOpening();
     this.#calls.rewind();
     this.#topics.rewind();
     this.#quietSinceNs = this.#nowNs;
-    this.#pumpSoon();
-  }
-
-  /** Sends pending messages at the end of this turn of the event loop, so that all calls of the turn share messages. */
-  #pumpSoon(): void {
-    if (!this.#isPumpDue && !this.#isSending) {
-      this.#isPumpDue = true;
-      void Promise.resolve().then(() => this.#pump());
-    }
-  }
-
-  async #pump(): Promise<void> {
-    this.#isPumpDue = false;
-    this.#isSending = true;
-    const session = this.#session;
-    try {
-      while (session !== undefined && session === this.#session && session.state === SessionState.CONNECTED) {
-        // A message that waited in the session would reach the next leader twice: it gets all open calls.
-        this.#isPaused = session.session.isPaused;
-        const message = this.#isPaused ? undefined : this.#nextMessage();
-        if (message === undefined) {
-          break;
-        }
-        await session.send(message);
-      }
-    } catch (error) {
-      // Anything that a closed session has not sent is resent in the next one.
-      if (session?.isClosed !== true) {
-        throw error;
-      }
-    } finally {
-      this.#isSending = false;
-      if (session !== this.#session) {
-        this.#pumpSoon();
-      }
-    }
+    this.#connection.sendSoon();
   }
 
   #nextMessage(): Uint8Array | undefined {
-    const hasId = this.#calls.clientId !== undefined;
-    if (!(hasId && this.#isPeerChecked) && !this.#isOpening) {
-      // The oldest releases describe themselves only to new clients, so a probe is not repeated.
-      const isProbe = hasId && !this.#hasProbed;
-      this.#isOpening = true;
-      this.#hasProbed = true;
-      this.#lastSentNs = this.#nowNs;
-      return isProbe ? Messages.calls(Messages.PROBE) : Messages.openClient(++this.#correlationId);
-    }
-    if (!this.#isPeerChecked) {
-      return undefined;
-    }
     const follow = this.#topics.takeFollow();
     if (follow !== undefined) {
       return Messages.follow(follow);
@@ -499,12 +444,12 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   readonly #onTick = (): void => {
     this.#tick = this.#platform.scheduler.after(TICK_MS, this.#onTick);
     const nowNs = this.#nowNs;
-    if (!this.#isOpening && !this.#calls.hasOpen) {
+    if (!this.#connection.isOpening && !this.#calls.hasOpen) {
       this.#quietSinceNs = nowNs;
     }
     if (nowNs - this.#quietSinceNs >= this.#patienceNs) {
       this.#patienceNs = Math.min(2 * this.#patienceNs, LAST_PATIENCE_NS);
-      if (this.#isOpening) {
+      if (this.#connection.isOpening) {
         this.#sessions.report(
           'there is a leader, but its service does not answer; it may still be loading. Otherwise check that it is a service of aeron-ts/kit',
         );
@@ -518,10 +463,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#calls.repeatOvertaken();
       // The description that the leader sends after a switch may get lost.
       this.#isHeartbeatDue ||= this.#awaitedVersion !== undefined;
-      this.#pumpSoon();
+      this.#connection.sendSoon();
     }
-    if (this.#calls.order.onTick() || this.#isPaused) {
-      this.#pumpSoon();
+    if (this.#calls.order.onTick() || this.#connection.isPaused) {
+      this.#connection.sendSoon();
     }
     if (nowNs - this.#lastSentNs >= HEARTBEAT_NS) {
       this.askForFacts();
@@ -532,28 +477,6 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     this.#quietSinceNs = this.#nowNs;
     this.#patienceNs = FIRST_PATIENCE_NS;
   }
-}
-
-/**
- * Rejects a call. A Rejection gets the stack of the functions that await the call, which V8 finds by following the promise chain
- * to `resolve`. Capturing a stack when the call is made would slow down every call.
- */
-function rejectWithCaller(error: unknown, resolve: (result: unknown) => void, reject: (error: unknown) => void): void {
-  if (!Rejection.is(error)) {
-    reject(error);
-    return;
-  }
-  void Promise.resolve()
-    .then(function rejectCall() {
-      Error.captureStackTrace?.(error);
-      reject(error);
-    })
-    .then(resolve);
-}
-
-/** A closure inside `call` would retain the input, which can be many times larger than its encoding. */
-function tracing(resolve: (result: unknown) => void, reject: (error: unknown) => void): (error: unknown) => void {
-  return (error) => rejectWithCaller(error, resolve, reject);
 }
 
 function encodedCall(name: string, input: unknown, key: string | undefined, user: CallOptions['user']): Uint8Array {
@@ -571,49 +494,4 @@ function encodedCall(name: string, input: unknown, key: string | undefined, user
     const { code = 'NOT_PLAIN_DATA', message } = cause as AeronError;
     throw new CallError(code, `'${name}' was not called: ${message}`, { outcome: 'not applied', cause });
   }
-}
-
-/** Explains the failure with which a log of an older format answers a call with a key or a user. */
-function explainingFormat(reject: (error: unknown) => void, hasUser: boolean): (error: unknown) => void {
-  return (error) =>
-    reject(
-      error instanceof CallError && error.code === 'MALFORMED_MESSAGE'
-        ? new CallError(
-            hasUser ? 'USERS_UNAVAILABLE' : 'KEYS_UNAVAILABLE',
-            `the cluster does not take ${hasUser ? 'users' : 'idempotency keys'} yet; it does an hour after aeron-ts was updated on its last member`,
-            { outcome: 'not applied', cause: error },
-          )
-        : error,
-    );
-}
-
-function closedError(wasSent: boolean, cause?: unknown): CallError {
-  const why = cause === undefined ? '' : `: ${(cause as Error).message}`;
-  const outcome = wasSent ? 'unknown' : 'not applied';
-  return new CallError('CLOSED', `the client was closed${why}; the outcome of the call is: ${outcome}`, {
-    outcome,
-    cause,
-  });
-}
-
-function overdueError(wasSent: boolean, limitMs: number, cause: unknown): CallError {
-  const outcome = wasSent ? 'unknown' : 'not applied';
-  return new CallError(
-    'CLUSTER_UNAVAILABLE',
-    `the cluster has not served for giveUpAfter = ${limitMs} ms: ${(cause as Error).message}; the client stays open for its ` +
-      `live queries, and the outcome of the call is: ${outcome}`,
-    { outcome, cause },
-  );
-}
-
-function cancelled(wasSent: boolean, { reason }: CallSignal): CallError {
-  return wasSent
-    ? new CallError('CANCELLED', 'the signal of the call was aborted after it was sent: it may still be applied', {
-        outcome: 'unknown',
-        cause: reason,
-      })
-    : new CallError('CANCELLED', 'the signal of the call was aborted before it was sent: it is not applied', {
-        outcome: 'not applied',
-        cause: reason,
-      });
 }

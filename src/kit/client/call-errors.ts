@@ -1,0 +1,71 @@
+import { CallError, type CallSignal, Rejection } from '../definition/mod.ts';
+
+/**
+ * Rejects a call. A Rejection gets the stack of the functions that await the call, which V8 finds by following the promise chain
+ * to `resolve`. Capturing a stack when the call is made would slow down every call.
+ */
+function rejectWithCaller(error: unknown, resolve: (result: unknown) => void, reject: (error: unknown) => void): void {
+  if (!Rejection.is(error)) {
+    reject(error);
+    return;
+  }
+  void Promise.resolve()
+    .then(function rejectCall() {
+      Error.captureStackTrace?.(error);
+      reject(error);
+    })
+    .then(resolve);
+}
+
+/** A closure inside `call` would retain the input, which can be many times larger than its encoding. */
+export function tracing(
+  resolve: (result: unknown) => void,
+  reject: (error: unknown) => void,
+): (error: unknown) => void {
+  return (error) => rejectWithCaller(error, resolve, reject);
+}
+
+/** Explains the failure with which a log of an older format answers a call with a key or a user. */
+export function explainingFormat(reject: (error: unknown) => void, hasUser: boolean): (error: unknown) => void {
+  return (error) =>
+    reject(
+      error instanceof CallError && error.code === 'MALFORMED_MESSAGE'
+        ? new CallError(
+            hasUser ? 'USERS_UNAVAILABLE' : 'KEYS_UNAVAILABLE',
+            `the cluster does not take ${hasUser ? 'users' : 'idempotency keys'} yet; it does an hour after aeron-ts was updated on its last member`,
+            { outcome: 'not applied', cause: error },
+          )
+        : error,
+    );
+}
+
+export function closedError(wasSent: boolean, cause?: unknown): CallError {
+  const why = cause === undefined ? '' : `: ${(cause as Error).message}`;
+  const outcome = wasSent ? 'unknown' : 'not applied';
+  return new CallError('CLOSED', `the client was closed${why}; the outcome of the call is: ${outcome}`, {
+    outcome,
+    cause,
+  });
+}
+
+export function overdueError(wasSent: boolean, limitMs: number, cause: unknown): CallError {
+  const outcome = wasSent ? 'unknown' : 'not applied';
+  return new CallError(
+    'CLUSTER_UNAVAILABLE',
+    `the cluster has not served for giveUpAfter = ${limitMs} ms: ${(cause as Error).message}; the client stays open for its ` +
+      `live queries, and the outcome of the call is: ${outcome}`,
+    { outcome, cause },
+  );
+}
+
+export function cancelled(wasSent: boolean, { reason }: CallSignal): CallError {
+  return wasSent
+    ? new CallError('CANCELLED', 'the signal of the call was aborted after it was sent: it may still be applied', {
+        outcome: 'unknown',
+        cause: reason,
+      })
+    : new CallError('CANCELLED', 'the signal of the call was aborted before it was sent: it is not applied', {
+        outcome: 'not applied',
+        cause: reason,
+      });
+}
