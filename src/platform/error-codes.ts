@@ -107,7 +107,7 @@ export const ERROR_CODES = {
     'Correct the handler, and call again.',
   ],
   CALL_TIMEOUT: [
-    'A gateway has had no answer to a call within its `deadline`, usually because the cluster has no leader. `outcome` says whether it may still be applied.',
+    'A call has had no answer within its `deadline` or that of the gateway, usually because the cluster has no leader. `outcome` says whether it may still be applied.',
     'Repeat the call with the same idempotency key. If it happens again, run `aeron explain`.',
   ],
   CANCELLED: [
@@ -737,6 +737,10 @@ export const ERROR_CODES = {
     'Correct the offset or the length. The message has the capacity.',
   ],
   OUT_OF_RANGE: ['A number is beyond its limits.', 'The message has the limits.'],
+  OVERLOADED: [
+    'The cluster gets more calls than it can answer in time. This call or message was not sent, because it would miss its `deadline`, or because it has a signal and others of the same client are timing out.',
+    'Call again after a random pause, or with a longer `deadline`. If it persists, reduce the load or make the handlers faster.',
+  ],
   PEER_REFUSED: [
     'A secured driver has dropped a datagram that was not encrypted, not authentic or not permitted.',
     'If the sender that the message names is yours, give it current credentials of this cluster.',

@@ -16,6 +16,8 @@ import { AeronCluster, type ConnectHints, FRAGMENT_LIMIT, SessionState } from '.
 import type { AeronClusterOptions } from './context.ts';
 import type { EgressListener } from './egress-listener.ts';
 import { type ClusterClientEvents, type ClusterMessage, Inbox } from './inbox.ts';
+import { withoutStack } from './load-shedder.ts';
+import { SendShedder } from './send-shedder.ts';
 
 /** The maximum number of polls in one turn of the event loop. While there is more to read, another poll costs less than another turn. */
 const POLLS_PER_TURN = 10;
@@ -92,6 +94,8 @@ export class ClusterClient {
   #polledImages: readonly unknown[] = [];
   #next: ScheduledCall | undefined;
   readonly #sendQueue: SendQueue;
+  /** Exists once a message with a signal has had to wait. */
+  #shedder: SendShedder | undefined;
   readonly #claim = new BufferClaim();
   #scratch = AtomicBuffer.allocate(0);
 
@@ -194,7 +198,7 @@ export class ClusterClient {
    *
    * @returns the number of the message: 1 for the first of this client, and so on
    * @throws ClusterError CLOSED, or the reason why the client was closed; AeronError MESSAGE_TOO_LONG; the reason of the
-   *   signal, in which case the message is not sent
+   *   signal, or ClusterError OVERLOADED while messages with signals are timing out. In both cases, the message is not sent.
    */
   async send(message: MessageBytes | string, { signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
     signal?.throwIfAborted();
@@ -202,13 +206,31 @@ export class ClusterClient {
     if (this.#sendQueue.isEmpty && this.#tryOffer(bytes) >= 0) {
       return this.#sentCount;
     }
+    if (signal !== undefined) {
+      this.#shedder ??= new SendShedder();
+    }
+    const shedder = this.#shedder;
+    const queuedNs = shedder === undefined ? 0 : this.#nowNs;
     let number = 0;
     const offer = () => {
+      if (signal !== undefined && this.#sheds(shedder!, queuedNs)) {
+        throw withoutStack(overloadedError);
+      }
       const position = this.#tryOffer(bytes);
       number = this.#sentCount;
+      if (position >= 0) {
+        shedder?.onSent(signal, queuedNs, this.#lastSentNs);
+      }
       return position;
     };
-    await this.#sendQueue.send(offer, signal);
+    try {
+      await this.#sendQueue.send(offer, signal);
+    } catch (error) {
+      if (signal?.aborted && this.#isServing) {
+        shedder?.onAborted(this.#nowNs);
+      }
+      throw error;
+    }
     return number;
   }
 
@@ -326,6 +348,7 @@ export class ClusterClient {
       }
       workCount = this.#poll();
       this.#keepAlive();
+      this.#shedder?.poll(this.#nowNs);
     } catch (error) {
       this.#finish(error);
     }
@@ -340,7 +363,7 @@ export class ClusterClient {
       // There was a backlog, so the leader may be waiting for a status message.
       this.#driverBell?.ring();
     }
-    this.#idle.isAtRest = this.#driverBell !== undefined && this.#isSteady && !this.session.isPaused;
+    this.#idle.isAtRest = this.#driverBell !== undefined && this.#isServing;
     const egress = this.session.egressSubscription;
     const bell = egress.doorbell;
     this.#polledImages = egress.images;
@@ -373,6 +396,18 @@ export class ClusterClient {
     return this.state === SessionState.CONNECTED && this.#state === SessionState.CONNECTED;
   }
 
+  get #isServing(): boolean {
+    return this.#isSteady && !this.session.isPaused;
+  }
+
+  #sheds(shedder: SendShedder, queuedNs: number): boolean {
+    const nowNs = this.#nowNs;
+    if (!this.#isServing) {
+      shedder.onInterruption(nowNs);
+    }
+    return shedder.sheds(queuedNs, nowNs);
+  }
+
   #keepAlive(): void {
     const nowNs = this.#nowNs;
     const { state } = this.session;
@@ -391,6 +426,7 @@ export class ClusterClient {
       return;
     }
     this.#state = state;
+    this.#shedder?.onInterruption(this.#nowNs);
     this.#emit('stateChange', { state, previous });
     if (state === SessionState.AWAIT_NEW_LEADER) {
       this.#onLeaderLost();
@@ -557,6 +593,13 @@ export class ClusterClient {
       }
     }
   }
+}
+
+function overloadedError(): ClusterError {
+  return new ClusterError(
+    'OVERLOADED',
+    'the message was not sent: the cluster is overloaded, and other messages of this client have timed out; send it again after a pause',
+  );
 }
 
 function closedError(): ClusterError {

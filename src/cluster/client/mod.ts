@@ -38,3 +38,4 @@ export { EgressPoller } from './egress-poller.ts';
 export { AuthenticationError, ConnectTimeoutError } from './errors.ts';
 export type { ClusterClientEvents, ClusterMessage } from './inbox.ts';
 export { IngressSessionDecorator } from './ingress-session-decorator.ts';
+export { LoadShedder, withoutStack } from './load-shedder.ts';

@@ -1,3 +1,4 @@
+import { withoutStack } from '../../cluster/client/mod.ts';
 import { CallError, type CallSignal, Rejection } from '../definition/mod.ts';
 
 /**
@@ -68,4 +69,20 @@ export function cancelled(wasSent: boolean, { reason }: CallSignal): CallError {
         outcome: 'not applied',
         cause: reason,
       });
+}
+
+export function overloaded(name: string, reason: 'deadline' | 'timeouts'): CallError {
+  const why =
+    reason === 'deadline' ? 'would not answer before the deadline' : 'other calls of this client have timed out';
+  const text = `'${name}' was not called: the cluster is overloaded, and ${why}; call again after a pause, or with a longer deadline`;
+  return withoutStack(() => new CallError('OVERLOADED', text, { outcome: 'not applied' }));
+}
+
+export function timedOut(name: string, wasSent: boolean, deadlineMs: number): CallError {
+  const rest = wasSent
+    ? 'may still be applied; query the state, or repeat the call with its idempotency key'
+    : 'was not sent, because the cluster does not answer; call again later';
+  return new CallError('CALL_TIMEOUT', `'${name}' has passed its deadline of ${deadlineMs} ms, and ${rest}`, {
+    outcome: wasSent ? 'unknown' : 'not applied',
+  });
 }

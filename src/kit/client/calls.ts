@@ -1,5 +1,6 @@
 import { CallError, Rejection } from '../definition/mod.ts';
 import { type CallBatch, encodeCall, OutcomeCode } from '../encoding/mod.ts';
+import { CallQueue } from './call-queue.ts';
 import { type OrderedCall, QueryOrder } from './query-order.ts';
 
 /** The outcome of one call, as sent by the service: see `Results` in schemas/aeron-kit-codecs.xml. */
@@ -10,6 +11,9 @@ export const UNREADABLE_OUTCOME = -1;
 
 /** A call made by the program. Only the first `resolve` or `reject` has an effect. */
 export interface Call extends OrderedCall {
+  readonly name?: string;
+  /** Set if the caller may give up. */
+  readonly patience?: Patience | undefined;
   /** The encoded `[name, input]`. */
   readonly bytes: Uint8Array;
   /** Whether the call only reads, so that it is safe to repeat. */
@@ -18,6 +22,28 @@ export interface Call extends OrderedCall {
   readonly isRaw?: boolean;
   /** For an ordered query, set by `Calls`: the sequence number of the first ordered command that was sent after it. */
   nextCommand?: number | undefined;
+}
+
+/** What is known about how long a caller waits. */
+export interface Patience {
+  readonly madeNs: number;
+  /** Infinity if there is none. */
+  readonly deadlineNs: number;
+  /** Whether a signal may hide an earlier deadline. */
+  readonly isOpaque: boolean;
+  sentNs: number | undefined;
+  hasEnded: boolean;
+}
+
+/** Controls which calls leave the queue. */
+export interface CallGate {
+  /** The maximum number of calls in one message. */
+  readonly maxBatchCount: number;
+  /** Returns the error for the first waiting call, if that is not to be sent at all. */
+  refusalOf(call: Call): Error | undefined;
+  /** Returns whether the call joins the current message. */
+  admit(call: Call, sequence: number): boolean;
+  onAnswered(call: Call): void;
 }
 
 /**
@@ -62,7 +88,7 @@ export class Calls {
   readonly order: QueryOrder<Call> = new QueryOrder((call) => this.#waiting.push(call));
   readonly #maxInFlight: number;
   /** Calls that have no sequence number yet, in the order in which they were made. */
-  #waiting: Call[] = [];
+  readonly #waiting = new CallQueue<Call>();
   /**
    * A ring buffer of the calls in flight, indexed by sequence number. A Map would reallocate its table again and again,
    * and the old tables would keep completed calls alive until the next major garbage collection.
@@ -117,6 +143,11 @@ export class Calls {
     return this.#answeredCount + 1 < this.#next && this.#allOpen().some(([, call]) => call !== REFUSED);
   }
 
+  /** The number of calls that wait for their turn to be sent. */
+  get waitingCount(): number {
+    return this.#waiting.length;
+  }
+
   /** Stores the new client id assigned by the service. */
   onOpened(clientId: number): void {
     this.#clientId ??= clientId;
@@ -128,21 +159,14 @@ export class Calls {
 
   /** Removes a call that has not been sent. Returns false if it has been sent: such a call is resent until it is answered. */
   remove(call: Call): boolean {
-    if (this.order.cancel(call)) {
-      return true;
-    }
-    const index = this.#waiting.indexOf(call);
-    if (index >= 0) {
-      this.#waiting.splice(index, 1);
-    }
-    return index >= 0;
+    return this.order.cancel(call) || this.#waiting.remove(call);
   }
 
   /**
    * Returns the next calls to send; undefined if there are none, if too many are in flight, or if there is no client id.
    * @param maxLength the maximum total length of the calls; a single one may be longer
    */
-  take(maxLength: number): CallBatch<Uint8Array> | undefined {
+  take(maxLength: number, gate?: CallGate): CallBatch<Uint8Array> | undefined {
     const { clientId } = this;
     if (clientId === undefined) {
       return undefined;
@@ -166,8 +190,9 @@ export class Calls {
     const isResent = firstSequence < this.#next;
     const after = this.#loggedBefore(firstSequence);
     let isRead = isResent ? this.#isRead(firstSequence) : this.usesReads;
-    for (;;) {
-      const call = this.#cursor < this.#next ? this.#openAt(this.#cursor) : this.#waitingAt(numbered);
+    const maxCount = gate?.maxBatchCount ?? Infinity;
+    while (calls.length < maxCount) {
+      const call = this.#cursor < this.#next ? this.#openAt(this.#cursor) : this.#nextWaiting(gate);
       if (call === undefined || (calls.length > 0 && length + call.bytes.length > maxLength)) {
         break;
       }
@@ -175,6 +200,10 @@ export class Calls {
         if (isRead && (isResent || (this.#hasRefusedQueries && numbered > 0 && !call.isQuery))) {
           break;
         }
+        if (gate?.admit(call, this.#next) === false) {
+          break;
+        }
+        this.#waiting.remove(call);
         isRead &&= call.isQuery === true;
         this.#noteOrder(call);
         this.#open[this.#next++ % this.#maxInFlight] = call;
@@ -186,12 +215,11 @@ export class Calls {
       length += call.bytes.length;
       this.#cursor++;
     }
-    this.#waiting.splice(0, numbered);
     for (let sequence = this.#next - numbered; sequence < this.#next; sequence++) {
       this.#after[sequence % this.#maxInFlight] = this.#lastLogged;
       this.#lastLogged = isRead ? this.#lastLogged : sequence;
     }
-    this.#hasRefusedQueries &&= this.#waiting[0]?.isQuery === true;
+    this.#hasRefusedQueries &&= this.#waiting.first?.isQuery === true;
     if (calls.length === 0) {
       return undefined;
     }
@@ -224,16 +252,20 @@ export class Calls {
   }
 
   /** Handles results. Returns whether they acknowledge more calls than before, or answer an overtaken query. */
-  onResults(clientId: number, firstSequence: number, outcomes: readonly Outcome[]): boolean {
+  onResults(clientId: number, firstSequence: number, outcomes: readonly Outcome[], gate?: CallGate): boolean {
     if (clientId !== this.#clientId) {
       return false;
     }
     const before = this.#answeredCount;
     outcomes.forEach((outcome, index) => {
       const call = this.#removeOpen(firstSequence + index);
-      if (call?.isRaw === true) {
+      if (call === undefined) {
+        return;
+      }
+      gate?.onAnswered(call);
+      if (call.isRaw === true) {
         call.resolve(outcome);
-      } else if (call !== undefined) {
+      } else {
         settle(call, isTooLate(call, outcome) ? TOO_LATE : outcome);
       }
     });
@@ -289,8 +321,7 @@ export class Calls {
       this.#refuseCommands(refusedFrom, error);
       return;
     }
-    const refused = [...this.#waiting, ...this.order.takeHeld()];
-    this.#waiting = [];
+    const refused = [...this.#waiting.takeAll(), ...this.order.takeHeld()];
     // A refusal of a message from before the last rewind does not apply to what was sent since.
     const first = refusedFrom >= this.#doubtfulBefore ? refusedFrom : Infinity;
     for (const [sequence, call] of this.#allOpen()) {
@@ -310,11 +341,10 @@ export class Calls {
    */
   rejectAll(errorOf: (wasSent: boolean) => unknown): void {
     const open = this.#allOpen();
-    const waiting = [...this.#waiting, ...this.order.takeHeld()];
+    const waiting = [...this.#waiting.takeAll(), ...this.order.takeHeld()];
     this.#open.fill(undefined);
     this.#overtaken.clear();
     this.#acknowledged = this.#next - 1;
-    this.#waiting = [];
     for (const [, call] of open) {
       call.reject(errorOf(true));
     }
@@ -386,8 +416,8 @@ export class Calls {
       }
     }
     this.#acknowledge();
-    const unsent = [...calls, ...this.#waiting, ...this.order.takeHeld((call) => !call.isQuery)];
-    this.#waiting = unsent.filter((call) => call.isQuery);
+    const unsent = [...calls, ...this.#waiting.takeAll(), ...this.order.takeHeld((call) => !call.isQuery)];
+    this.#waiting.pushAll(unsent.filter((call) => call.isQuery));
     this.#hasRefusedQueries = true;
     for (const call of unsent.filter((each) => !each.isQuery)) {
       call.reject(error);
@@ -456,8 +486,17 @@ export class Calls {
     return all;
   }
 
-  #waitingAt(index: number): Call | undefined {
-    return this.#next <= this.#answeredCount + this.#maxInFlight ? this.#waiting[index] : undefined;
+  #nextWaiting(gate: CallGate | undefined): Call | undefined {
+    for (let call = this.#waiting.first; call !== undefined; call = this.#waiting.first) {
+      const refusal = gate?.refusalOf(call);
+      if (refusal === undefined) {
+        return this.#next <= this.#answeredCount + this.#maxInFlight ? call : undefined;
+      }
+      this.#waiting.remove(call);
+      call.reject(refusal);
+      this.order.release();
+    }
+    return undefined;
   }
 
   #rewindTo(sequence: number): void {
@@ -483,7 +522,11 @@ export class Calls {
     }
     this.#overtaken.clear();
     this.#open.fill(undefined);
-    this.#waiting = [...again, ...this.#waiting];
+    // The placeholder is shared, so it cannot be linked into a queue.
+    this.#waiting.pushAll([
+      ...again.map((call) => (call === REFUSED ? { ...call } : call)),
+      ...this.#waiting.takeAll(),
+    ]);
     this.#clientId = undefined;
     this.#acknowledged = 0;
     this.#next = 1;

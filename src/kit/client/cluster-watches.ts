@@ -46,6 +46,7 @@ export class ClusterWatches implements QuerySource {
       return;
     }
     this.#connection.send({
+      name,
       bytes: withElement(call, id),
       isQuery: true,
       isRaw: true,

@@ -8,6 +8,7 @@
  *
  * `Calls` and `FollowedTopics` do no I/O and have no clock: they take events, and return messages to send. They resend whatever
  * has not been answered, and the service detects duplicates. `LiveQueries` repeats queries through `Calls` when they are stale.
+ * `CallFlow` decides when a call is sent or refused, and `ServiceConnection` sends the messages.
  */
 export { Calls, type Outcome, settle } from './calls.ts';
 export { callerOf, clientObject } from './client-object.ts';

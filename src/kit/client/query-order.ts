@@ -1,10 +1,12 @@
+import { CallQueue, type QueuedCall } from './call-queue.ts';
+
 /** With more held calls than this, waiting would limit the throughput of the client. */
 const MAX_HELD = 8;
 
 /** What a call does. It is 'unknown' if its name may belong to a version of the service that the client has not seen yet. */
 export type CallKind = 'command' | 'query' | 'unknown';
 
-export interface OrderedCall {
+export interface OrderedCall extends QueuedCall {
   /** Without it, the call neither waits for queries nor makes commands wait. */
   readonly orderAs?: CallKind | undefined;
   /** Set by `QueryOrder`: the round in which commands wait for this call. */
@@ -26,7 +28,7 @@ export class QueryOrder<Call extends OrderedCall> {
   mayOvertake = false;
   readonly #send: (call: Call) => void;
   /** The first command that has to wait, and all later calls. */
-  #held: Call[] = [];
+  readonly #held = new CallQueue<Call>();
   #awaitedCount = 0;
   /** Increases whenever the open queries are no longer awaited. */
   #round = 0;
@@ -39,8 +41,10 @@ export class QueryOrder<Call extends OrderedCall> {
   add(call: Call): void {
     if (call.orderAs === undefined) {
       this.#send(call);
-    } else if (this.#held.length > 0 || !this.#trySend(call)) {
+    } else if (this.#held.length > 0 || this.#mustWait(call)) {
       this.#held.push(call);
+    } else {
+      this.#sendInOrder(call);
     }
   }
 
@@ -49,39 +53,32 @@ export class QueryOrder<Call extends OrderedCall> {
     if (this.#held.length > MAX_HELD) {
       this.#overtake();
     }
-    let count = 0;
-    while (count < this.#held.length && this.#trySend(this.#held[count]!)) {
-      count++;
-    }
-    if (count > 0) {
-      this.#held.splice(0, count);
+    for (let call = this.#held.first; call !== undefined && !this.#mustWait(call); call = this.#held.first) {
+      this.#held.remove(call);
+      this.#sendInOrder(call);
     }
   }
 
   /** Ends the wait if a call has been held since the previous tick. Returns whether there may be calls to send. */
   onTick(): boolean {
-    const isLate = this.#newestAtTick !== undefined && this.#held.includes(this.#newestAtTick);
+    const isLate = this.#newestAtTick !== undefined && this.#held.has(this.#newestAtTick);
     if (isLate) {
       this.#overtake();
     }
-    this.#newestAtTick = this.#held.at(-1);
+    this.#newestAtTick = this.#held.last;
     return isLate;
   }
 
   /** Forgets a call whose result nobody will see. Returns whether it was held. */
   cancel(call: Call): boolean {
     this.#stopAwaiting(call);
-    const index = this.#held.indexOf(call);
-    if (index >= 0) {
-      this.#held.splice(index, 1);
-    }
-    return index >= 0;
+    return this.#held.remove(call);
   }
 
   /** Removes and returns the held calls that match; by default, all. */
   takeHeld(matches: (call: Call) => boolean = () => true): Call[] {
-    const held = this.#held;
-    this.#held = held.filter((call) => !matches(call));
+    const held = this.#held.takeAll();
+    this.#held.pushAll(held.filter((call) => !matches(call)));
     return held.filter(matches);
   }
 
@@ -89,21 +86,21 @@ export class QueryOrder<Call extends OrderedCall> {
     if (this.mayOvertake) {
       this.#round++;
       this.#awaitedCount = 0;
-      for (const call of this.#held.splice(0)) {
+      for (const call of this.#held.takeAll()) {
         this.#send(call);
       }
     }
   }
 
-  #trySend(call: Call): boolean {
-    if (call.orderAs !== 'query' && this.#awaitedCount > 0) {
-      return false;
-    }
+  #mustWait(call: Call): boolean {
+    return call.orderAs !== 'query' && this.#awaitedCount > 0;
+  }
+
+  #sendInOrder(call: Call): void {
     if (call.orderAs !== 'command') {
       this.#await(call);
     }
     this.#send(call);
-    return true;
   }
 
   #await(call: Call): void {

@@ -1,4 +1,4 @@
-import { type AeronError, SECOND_NS } from '../../agrona/internal.ts';
+import { type AeronError, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import type { ClusterClient } from '../../cluster/client/mod.ts';
 import type { Platform, ScheduledCall } from '../../platform/mod.ts';
 import {
@@ -6,6 +6,7 @@ import {
   type CallOptions,
   type CallSignal,
   type ClientEvents,
+  durationMs,
   type FollowOptions,
   type LightCallOptions,
   type WatchOptions,
@@ -17,8 +18,17 @@ import {
   type ServiceFacts,
   withStampRequest,
 } from '../encoding/mod.ts';
-import { cancelled, closedError, explainingFormat, overdueError, tracing } from './call-errors.ts';
-import { type Call, Calls, type Outcome } from './calls.ts';
+import {
+  cancelled,
+  closedError,
+  explainingFormat,
+  overdueError,
+  overloaded,
+  timedOut,
+  tracing,
+} from './call-errors.ts';
+import { CallFlow } from './call-flow.ts';
+import { type Call, Calls, type Outcome, type Patience } from './calls.ts';
 import { ClusterWatches } from './cluster-watches.ts';
 import { FollowedTopics, type TopicMessages } from './followed-topics.ts';
 import * as Messages from './messages.ts';
@@ -29,11 +39,13 @@ import { type SessionOwner, Sessions, type SessionsOptions } from './sessions.ts
 import { TopicReader } from './topic-reader.ts';
 
 const TICK_MS = 100;
+/** The longest delay of a timer. */
+const MAX_DELAY_MS = 2 ** 31 - 1;
 /** The prefix of the calls for effects and releases, which need no order among queries. */
 const BUILT_IN = 'aeron:';
 /** The initial timeout for a response of the service, after which the client resends. It doubles each time. */
-const FIRST_PATIENCE_NS = SECOND_NS;
-const LAST_PATIENCE_NS = 8 * SECOND_NS;
+const FIRST_RESEND_NS = SECOND_NS;
+const LAST_RESEND_NS = 8 * SECOND_NS;
 /**
  * The interval at which the client asks again for what may have been lost unnoticed: the last message of a topic, and the
  * result of a query that was answered after later calls.
@@ -66,6 +78,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   readonly #platform: Platform;
   readonly #options: ServiceCallerOptions;
   readonly #calls: Calls;
+  readonly #flow: CallFlow;
   readonly #topics = new FollowedTopics();
   readonly #readers = new Set<TopicReader>();
   readonly #watches: ClusterWatches;
@@ -75,6 +88,9 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     hasClientId: () => this.#calls.clientId !== undefined,
     onOpening: () => {
       this.#lastSentNs = this.#nowNs;
+      if (this.#calls.clientId === undefined) {
+        this.#flow.inFlight.clear();
+      }
     },
     nextMessage: () => this.#nextMessage(),
   });
@@ -83,7 +99,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   #isClosed = false;
   /** The time of the last message from the service while responses are pending. */
   #quietSinceNs = 0;
-  #patienceNs = FIRST_PATIENCE_NS;
+  #resendAfterNs = FIRST_RESEND_NS;
   /** The time of the last message that keeps this client alive in the service. Reads do not. */
   #lastSentNs = 0;
   #isHeartbeatDue = false;
@@ -106,11 +122,12 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     this.#maxMessageLength = options.maxMessageLength;
     this.#platform = options.platform;
     this.#calls = new Calls(options.maxInFlight);
+    this.#flow = new CallFlow(this.#calls);
     this.#watches = new ClusterWatches(options.platform, {
       facts: () => ({ commands: this.#commands, queries: this.#queries, awaitedVersion: this.#awaitedVersion }),
       send: (call) => {
         if (call !== undefined) {
-          this.#calls.add(call);
+          this.#flow.add(call);
         }
         this.#connection.sendSoon();
       },
@@ -155,7 +172,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   /**
    * Calls a command or a query.
-   * @throws Rejection; CallError
+   * @throws Rejection; CallError; AeronError INVALID_DURATION
    */
   call(name: string, input: unknown, options?: LightCallOptions): Promise<unknown> {
     return new Promise((resolve, reject) => {
@@ -166,6 +183,12 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       if (signal?.aborted) {
         throw cancelled(false, signal);
       }
+      const deadlineMs = options?.deadline === undefined ? undefined : durationMs(options.deadline);
+      const patience = options && this.#patienceOf(name, deadlineMs, options);
+      if (patience !== undefined && this.#flow.wouldMiss(patience.deadlineNs, patience.madeNs)) {
+        this.#refuseSoon(name, reject);
+        return;
+      }
       const isQuery = this.#queries.includes(name);
       const key = isQuery ? undefined : options?.idempotencyKey;
       const user = options?.user;
@@ -173,14 +196,22 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       const traced = tracing(resolve, reject);
       const fail = this.#awaitedVersion === undefined ? traced : this.#explainingVersion(name, traced);
       const orderAs = options?.isUnordered ? undefined : this.#kindOf(name, isQuery);
-      const call = {
+      const call: Call = {
+        name,
+        patience,
+        queue: undefined,
+        previous: undefined,
+        next: undefined,
         bytes: orderAs === 'query' || orderAs === 'unknown' ? withStampRequest(bytes) : bytes,
         isQuery,
         orderAs,
         resolve,
         reject: key === undefined && !user ? fail : explainingFormat(fail, Boolean(user)),
       };
-      this.#calls.add(signal === undefined ? call : this.#cancellable(call, signal));
+      if (patience !== undefined) {
+        this.#limitWait(call, patience, signal, deadlineMs);
+      }
+      this.#flow.add(call);
       this.#connection.sendSoon();
     });
   }
@@ -226,6 +257,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   onSession(session: ClusterClient): void {
     this.#connection.use(session);
+    session.on('stateChange', () => this.#flow.onInterruption(this.#nowNs));
     session.on('newLeader', () => this.#onLeader());
     session.on('refused', ({ reason, head }) =>
       this.onRefused('STORAGE_SPACE', reason, Messages.firstSequenceOf(head)),
@@ -242,7 +274,14 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   onRefused(code: string, reason: string, refusedFrom = Infinity): void {
     this.#answered();
-    this.#calls.onRefused(refusedFrom, new CallError(code, reason, { outcome: 'not applied' }));
+    const { inFlight } = this.#flow;
+    if (refusedFrom === Infinity && inFlight.isProbing) {
+      // A cluster with full disks refuses the probe, but still answers queries.
+      inFlight.onProbeAnswered(this.#nowNs);
+    } else {
+      inFlight.clear();
+      this.#calls.onRefused(refusedFrom, new CallError(code, reason, { outcome: 'not applied' }));
+    }
     this.#connection.sendSoon();
   }
 
@@ -289,12 +328,18 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#answered();
     }
     if (isAnswer) {
+      this.#flow.inFlight.window.onRoundTrip(this.#nowNs - this.#lastSentNs);
       this.#calls.onOpened(clientId);
+    } else {
+      this.#flow.inFlight.onProbeAnswered(this.#nowNs);
     }
   }
 
   onResults(clientId: number, firstSequence: number, outcomes: readonly Outcome[]): void {
-    if (this.#calls.onResults(clientId, firstSequence, outcomes)) {
+    if (clientId === this.#calls.clientId) {
+      this.#flow.onResults(firstSequence + outcomes.length - 1, this.#nowNs);
+    }
+    if (this.#calls.onResults(clientId, firstSequence, outcomes, this.#flow)) {
       this.#answered();
     }
   }
@@ -342,22 +387,60 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     return bytes;
   }
 
-  /** Makes a call reject when the signal is aborted. If it has been sent, the service still has to answer it. */
-  #cancellable(call: Call, signal: CallSignal): Call {
-    const { resolve, reject } = call;
-    const abort = () => {
-      reject(cancelled(!this.#calls.remove(call), signal));
+  #patienceOf(name: string, deadlineMs: number | undefined, options: LightCallOptions): Patience | undefined {
+    const { signal, timeLeftMs = Infinity, isPatient = false } = options;
+    if (signal === undefined && deadlineMs === undefined) {
+      return undefined;
+    }
+    const madeNs = this.#nowNs;
+    return {
+      madeNs,
+      deadlineNs: madeNs + Math.min(deadlineMs ?? Infinity, timeLeftMs) * MILLISECOND_NS,
+      isOpaque: deadlineMs === undefined && !isPatient && !name.startsWith(BUILT_IN),
+      sentNs: undefined,
+      hasEnded: false,
+    };
+  }
+
+  /** Rejects in the next turn, so that a caller who retries at once cannot block the event loop. */
+  #refuseSoon(name: string, reject: (error: unknown) => void): void {
+    this.#platform.scheduler.soon(() => reject(overloaded(name, 'deadline')));
+  }
+
+  /** Makes a call reject at its signal or its deadline. If it has been sent, the service still has to answer it. */
+  #limitWait(call: Call, patience: Patience, signal: CallSignal | undefined, deadlineMs: number | undefined): void {
+    const { name = '', resolve, reject } = call;
+    const abort = (): void => {
+      const wasSent = !this.#calls.remove(call);
+      if (patience.isOpaque && patience.sentNs !== undefined) {
+        this.#flow.onAbandoned(patience.madeNs, patience.sentNs, this.#nowNs);
+      }
+      call.reject(cancelled(wasSent, signal!));
       this.#connection.sendSoon();
     };
+    const expire = (): void => {
+      const wasSent = !this.#calls.remove(call);
+      const isOverload = !wasSent && this.#flow.isServing(this.#nowNs);
+      call.reject(isOverload ? overloaded(name, 'deadline') : timedOut(name, wasSent, deadlineMs!));
+      this.#connection.sendSoon();
+    };
+    const timer =
+      deadlineMs === undefined || deadlineMs > MAX_DELAY_MS
+        ? undefined
+        : this.#platform.scheduler.after(deadlineMs, expire);
     const settled =
-      <T>(settle: (value: T) => void) =>
-      (value: T) => {
-        signal.removeEventListener('abort', abort);
-        settle(value);
+      (settle: (value: unknown) => void) =>
+      (value: unknown): void => {
+        if (!patience.hasEnded) {
+          patience.hasEnded = true;
+          timer?.cancel();
+          signal?.removeEventListener('abort', abort);
+          settle(value);
+        }
       };
-    Object.assign(call, { resolve: settled(resolve), reject: settled(reject) });
-    signal.addEventListener('abort', abort, { once: true });
-    return call;
+    call.resolve = settled(resolve);
+    call.reject = settled(reject);
+    signal?.addEventListener('abort', abort, { once: true });
   }
 
   /** Explains the failure with which the present version answers a call of the next one. */
@@ -387,6 +470,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     this.#awaitedVersion = wanted > version ? wanted : undefined;
     this.#latestFacts = facts;
     if (upgrade?.stage === 'pausing') {
+      this.#flow.onInterruption(this.#nowNs);
       this.#sessions.announce(upgrade.reason);
     }
     this.#maxMessageLength = Math.min(this.#options.maxMessageLength, facts.maxMessageLength ?? Infinity);
@@ -404,6 +488,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
    * heartbeat with its description.
    */
   #onLeader(): void {
+    this.#flow.onInterruption(this.#nowNs);
     this.#watches.onLeader();
     this.#areNamesComplete = false;
     this.#isHeartbeatDue = true;
@@ -434,7 +519,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     const maxLength = Math.min(MAX_BATCH_LENGTH, this.#maxMessageLength - Messages.OVERHEAD);
     const heartbeat = this.#isHeartbeatDue ? this.#calls.heartbeat() : undefined;
     this.#isHeartbeatDue = false;
-    const message = heartbeat ?? (this.#topics.isSettling ? undefined : this.#calls.take(maxLength));
+    const message = heartbeat ?? (this.#topics.isSettling ? undefined : this.#flow.take(maxLength, this.#nowNs));
     if (message !== undefined && !message.isRead) {
       this.#lastSentNs = this.#nowNs;
     }
@@ -447,8 +532,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     if (!this.#connection.isOpening && !this.#calls.hasOpen) {
       this.#quietSinceNs = nowNs;
     }
-    if (nowNs - this.#quietSinceNs >= this.#patienceNs) {
-      this.#patienceNs = Math.min(2 * this.#patienceNs, LAST_PATIENCE_NS);
+    if (nowNs - this.#quietSinceNs >= this.#resendAfterNs) {
+      this.#resendAfterNs = Math.min(2 * this.#resendAfterNs, LAST_RESEND_NS);
       if (this.#connection.isOpening) {
         this.#sessions.report(
           'there is a leader, but its service does not answer; it may still be loading. Otherwise check that it is a service of aeron-ts/kit',
@@ -465,7 +550,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#isHeartbeatDue ||= this.#awaitedVersion !== undefined;
       this.#connection.sendSoon();
     }
-    if (this.#calls.order.onTick() || this.#connection.isPaused) {
+    if (this.#connection.isPaused) {
+      this.#flow.onInterruption(nowNs);
+    }
+    if (this.#calls.order.onTick() || this.#connection.isPaused || this.#calls.waitingCount > 0) {
       this.#connection.sendSoon();
     }
     if (nowNs - this.#lastSentNs >= HEARTBEAT_NS) {
@@ -475,7 +563,9 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   #answered(): void {
     this.#quietSinceNs = this.#nowNs;
-    this.#patienceNs = FIRST_PATIENCE_NS;
+    // Resending what is merely slow would add to the load: a query runs again.
+    const usualNs = this.#flow.inFlight.window.latencyNs;
+    this.#resendAfterNs = Math.min(Math.max(FIRST_RESEND_NS, 2 * usualNs), LAST_RESEND_NS);
   }
 }
 

@@ -16,6 +16,10 @@ export type LightCallOptions = Omit<CallOptions, 'signal'> & {
    * commands instead of delaying them or failing. Among themselves, such calls are sent in the order in which they were made.
    */
   readonly isUnordered?: boolean;
+  /** Like `deadline`, for a caller that has a signal and its own timer. */
+  readonly timeLeftMs?: number | undefined;
+  /** Whether the signal hides no deadline, so that the call is not shed when others time out. */
+  readonly isPatient?: boolean;
 };
 type LightMethod = (input: unknown, options?: LightCallOptions) => Promise<unknown>;
 

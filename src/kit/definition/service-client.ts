@@ -1,3 +1,4 @@
+import type { Duration } from '../../platform/options/mod.ts';
 import type { AnyUser } from './access.ts';
 import type { Service } from './service.ts';
 import type { Topic } from './topic.ts';
@@ -60,6 +61,11 @@ export interface CallOptions<Who = AnyUser> {
   readonly user?: Who | null | undefined;
   /** Cancels the call, which then rejects with a CallError. Its `outcome` says whether the call may still be applied. */
   readonly signal?: AbortSignal;
+  /**
+   * How long the caller waits for the answer, such as '500ms'; unlimited by default. If the cluster is too busy to meet it, the
+   * call fails early with OVERLOADED, and is not applied. Otherwise it fails with CALL_TIMEOUT when the time has passed.
+   */
+  readonly deadline?: Duration | undefined;
   /**
    * Makes a command safe to repeat, even from another process: for `limits.keyTimeoutMs`, the service answers calls with this
    * key with the result or rejection of the first one. It has 1 to 255 characters; use a new UUID for each new call. Queries

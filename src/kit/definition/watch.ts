@@ -26,7 +26,9 @@ type LiveQuery<Method> = Method extends (...parameters: infer Given) => infer Re
 
 /** The options of the call, such as its typed `user`. */
 type OptionsOf<Options> = Pick<WatchOptions, 'signal'> &
-  ([Extract<Options, object>] extends [never] ? unknown : Omit<Extract<Options, object>, 'signal' | 'idempotencyKey'>);
+  ([Extract<Options, object>] extends [never]
+    ? unknown
+    : Omit<Extract<Options, object>, 'signal' | 'deadline' | 'idempotencyKey'>);
 
 /**
  * Returns the queries of a client as live queries. Each yields its current result, and then the latest one after every change:

@@ -6,7 +6,7 @@ import type { GatewayOptions } from './gateway-options.ts';
 import { type Client, callFor, GuardedService, MAX_NAME_LENGTH, type Method, type Pending } from './guarded-service.ts';
 import { openApi } from './open-api.ts';
 import type { JsonForm } from './plain-json.ts';
-import { bodyOf, inputOf } from './request-input.ts';
+import { bodyOf, deadlineOf, inputOf } from './request-input.ts';
 import { errorReply, jsonReply, NO_CONTENT, resultReply } from './responses.ts';
 
 const READING = ['GET', 'HEAD'];
@@ -69,10 +69,15 @@ export class Gateway {
           `GET ${basePath}/topics/<topic>`,
       );
     }
+    const statedMs = deadlineOf(/;\s*deadline="?([^\s",;]*)/.exec(request.header('accept') ?? '')?.[1]);
     return (
       wrongMethod(request, CALLING) ??
       this.service
-        .limited(request, (pending) => this.#call(request, first, method, pending, expected))
+        .limited(
+          request,
+          (pending) => this.#call(request, first, method, pending, expected, statedMs !== undefined),
+          statedMs,
+        )
         .then((result) => (result instanceof ExpectedUser ? result.refusal : resultReply(result, form)))
     );
   }
@@ -119,6 +124,7 @@ export class Gateway {
     method: Method,
     pending: Pending,
     expected: ExpectedUser | undefined,
+    isPatient: boolean,
   ): Promise<unknown> {
     const { slot, signal } = pending;
     const { user } = this.service.settings.authenticate ? await this.service.logIn(request, signal) : { user: null };
@@ -134,7 +140,10 @@ export class Gateway {
     // The draft of the IETF puts the key in quotes, and most clients do not.
     const idempotencyKey = request.header('idempotency-key')?.replace(/^"(.*)"$/, '$1');
     // An `await` here would retain the parsed input, which is many times larger than the bytes that the client keeps.
-    return callFor(pending, method, input, idempotencyKey, user);
+    return callFor(pending, method, input, idempotencyKey, user, {
+      timeLeftMs: pending.endMs - performance.now(),
+      isPatient,
+    });
   }
 }
 

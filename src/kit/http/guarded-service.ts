@@ -5,6 +5,7 @@ import {
   type ClientMembers,
   isLightMethod,
   isNameOfClient,
+  type LightCallOptions,
   type Watchable,
   type WithCallNames,
 } from '../definition/mod.ts';
@@ -31,6 +32,8 @@ export interface Pending {
   readonly slot: Slot;
   /** Aborted at the deadline, and when the client disconnects. */
   readonly signal: RequestSignal;
+  /** The deadline, by `performance.now()`. */
+  readonly endMs: number;
   isCalled: boolean;
 }
 
@@ -161,12 +164,15 @@ export class GuardedService {
     }
   }
 
-  /** Does the work of a request within the deadline and the limits of calls. */
-  async limited<T>(request: Requester, work: (pending: Pending) => Promise<T>): Promise<T> {
+  /**
+   * Does the work of a request within the deadline and the limits of calls.
+   * @param statedMs the request's own deadline, which can only shorten that of the gateway
+   */
+  async limited<T>(request: Requester, work: (pending: Pending) => Promise<T>, statedMs = Infinity): Promise<T> {
     this.checkOpen();
-    const { deadline } = this.settings;
+    const deadline = Math.min(this.settings.deadline, statedMs);
     const signal = new RequestSignal();
-    const pending = { slot: this.#calls.enter(), signal, isCalled: false };
+    const pending = { slot: this.#calls.enter(), signal, endMs: performance.now() + deadline, isCalled: false };
     const timer = setTimeout(() => signal.abort('deadline'), deadline);
     const unwatch = request.onAbort(() => signal.abort('disconnect'));
     try {
@@ -204,10 +210,11 @@ export function callFor(
   input: unknown,
   idempotencyKey: string | undefined,
   user: CallOptions['user'],
+  { timeLeftMs, isPatient }: Pick<LightCallOptions, 'timeLeftMs' | 'isPatient'>,
 ): Promise<unknown> {
   const { signal } = pending;
   pending.isCalled = true;
-  const options = { signal, idempotencyKey, user, isUnordered: true };
+  const options = { signal, idempotencyKey, user, isUnordered: true, timeLeftMs, isPatient };
   return isLightMethod(method) ? method(input, options) : method(input, { ...options, signal: signal.toAbortSignal() });
 }
 

@@ -183,3 +183,17 @@ function checkKeys(keys: readonly unknown[]): void {
     throw AeronError.is(error) ? notApplied('INVALID_JSON', error.message) : error;
   }
 }
+
+/**
+ * Returns the deadline that a request or a frame states, in milliseconds.
+ * @throws CallError INVALID_REQUEST
+ */
+export function deadlineOf(stated: unknown): number | undefined {
+  if (stated === undefined) {
+    return undefined;
+  }
+  if (typeof stated === 'object' || !/^\d{1,16}$/.test(String(stated))) {
+    throw notApplied('INVALID_REQUEST', 'the deadline is invalid; use a whole number of milliseconds, such as 500');
+  }
+  return Number(stated);
+}

@@ -15,7 +15,7 @@ import type { Login } from './authentication.ts';
 import { frameOf } from './client-frames.ts';
 import { callFor, type GuardedService, type Pending, type Requester } from './guarded-service.ts';
 import { frameText, isAnswer, relay } from './relay.ts';
-import { checkedInput } from './request-input.ts';
+import { checkedInput, deadlineOf } from './request-input.ts';
 
 /** With more unsent bytes than this, a connection reads no frames and its subscriptions wait. */
 export const HIGH_WATER_LENGTH = 16 * 1024;
@@ -67,6 +67,7 @@ interface Subscription {
 /**
  * The gateway's side of a WebSocket. Frames are authorized and forwarded one at a time, in order. A call is never skipped for a
  * transient reason, because a later one would overtake it: the connection waits, or closes so that the client resends everything.
+ * So only a call that states a deadline can be refused as overload, and that answer is final.
  */
 export class SocketConnection implements Requester {
   readonly #owner: ConnectionOwner;
@@ -296,12 +297,16 @@ export class SocketConnection implements Requester {
   async #call(frame: CallFrame, text: string, pending: Pending, pass: () => void): Promise<unknown> {
     const { name, key } = frame;
     const { signal, slot } = pending;
+    const endMs = performance.now() + (deadlineOf(frame.deadline) ?? Infinity);
     const method = this.#service.requireMethod(name);
     const input = checkedInput(text, frame.input, slot.hold);
     if (this.#service.settings.authorize !== undefined) {
       await this.#service.admit(this, { kind: 'call', name, input }, signal);
     }
-    const result = callFor(pending, method, input, key, this.#login!.user);
+    const result = callFor(pending, method, input, key, this.#login!.user, {
+      timeLeftMs: endMs - performance.now(),
+      isPatient: true,
+    });
     pass();
     return result;
   }

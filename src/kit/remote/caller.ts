@@ -1,5 +1,5 @@
 import { CallError, type CallOptions, type Duration, durationMs, Rejection } from '../definition/mod.ts';
-import { toJson } from '../wire/mod.ts';
+import { notApplied, toJson } from '../wire/mod.ts';
 import { type CallKey, callKeys } from './call-keys.ts';
 import { nextId } from './client-subscriptions.ts';
 import { Login, type TokenSource, tokenTimeout } from './login.ts';
@@ -34,7 +34,7 @@ export class Caller {
 
   /**
    * @param timeout returns the error for a call that gives up without a `failure`
-   * @throws CallError CANCELLED, INVALID_IDEMPOTENCY_KEY, NOT_PLAIN_DATA
+   * @throws CallError CANCELLED, INVALID_IDEMPOTENCY_KEY, NOT_PLAIN_DATA; AeronError INVALID_DURATION
    */
   start(name: string, input: unknown, options: CallOptions, timeout: () => CallError): Call {
     if (options.signal?.aborted) {
@@ -61,6 +61,7 @@ export class Call {
   readonly #ending = new AbortController();
   /** By the wall clock, which unlike timers continues while the device sleeps. */
   readonly #endMs: number;
+  readonly #hasDeadline: boolean;
   readonly #giveUp: () => void;
   #key: CallKey | undefined;
   #settle!: (isResult: boolean, value: unknown) => void;
@@ -69,10 +70,16 @@ export class Call {
     caller: Caller,
     name: string,
     input: unknown,
-    { signal, idempotencyKey }: CallOptions,
+    { signal, deadline, idempotencyKey }: CallOptions,
     timeout: () => CallError,
   ) {
-    const { giveUpAfterMs } = caller;
+    const deadlineMs = deadline === undefined ? Infinity : durationMs(deadline);
+    const giveUpAfterMs = Math.min(caller.giveUpAfterMs, deadlineMs);
+    const expired =
+      deadlineMs > giveUpAfterMs
+        ? timeout
+        : () => notApplied('CALL_TIMEOUT', `'${name}' had no answer within its deadline of ${deadlineMs} ms`);
+    this.#hasDeadline = deadline !== undefined;
     this.#caller = caller;
     this.name = name;
     this.input = input === undefined ? undefined : toJson(input);
@@ -80,7 +87,7 @@ export class Call {
     this.#endMs = Date.now() + giveUpAfterMs;
     this.#giveUp = () =>
       this.reject(
-        this.failure ?? (this.owner.isAsking ? (this.owner.failure ?? tokenTimeout(giveUpAfterMs)) : timeout()),
+        this.failure ?? (this.owner.isAsking ? (this.owner.failure ?? tokenTimeout(giveUpAfterMs)) : expired()),
       );
     this.result = new Promise((resolve, reject) => {
       const abort = () => this.reject(cancelled(signal!));
@@ -102,6 +109,11 @@ export class Call {
   /** Aborted when the call has failed. */
   get signal(): AbortSignal {
     return this.#ending.signal;
+  }
+
+  /** Undefined unless the call has stated a deadline. */
+  get timeLeftMs(): number | undefined {
+    return this.#hasDeadline ? Math.max(0, this.#endMs - Date.now()) : undefined;
   }
 
   /** An automatic key is taken when the call is first sent, so that queued calls need no slots. */

@@ -112,7 +112,7 @@ export class EventStreamClient implements Carrier {
     const retries = new Retries(this.#login);
     while (!signal.aborted && this.#members.size > 0) {
       const response = await this.#stream(retries, signal).catch(() => undefined);
-      await retries.pause(signal, response);
+      await retries.pause(signal, retries.nextMs(response));
     }
   }
 

@@ -94,7 +94,12 @@ async function deliver(call: Call, login: Login, send: Send): Promise<void> {
     }
     isIntroduced = isFirst && answer?.otherUser !== undefined;
     if (call.checkDeadline() && !isIntroduced) {
-      await retries.pause(call.signal, answer?.response);
+      const pauseMs = retries.nextMs(answer?.response);
+      if (call.failure !== undefined && pauseMs >= (call.timeLeftMs ?? Infinity)) {
+        call.reject(call.failure);
+        return;
+      }
+      await retries.pause(call.signal, pauseMs);
     }
     isFirst = false;
   } while (call.checkDeadline());
@@ -116,8 +121,9 @@ interface Answer {
 }
 
 async function post(call: Call, token: Token, user: string, send: Send): Promise<Answer> {
+  const { timeLeftMs } = call;
   const headers = {
-    Accept: `application/json; json=tagged; user=${user}`,
+    Accept: `application/json; json=tagged; user=${user}${timeLeftMs === undefined ? '' : `; deadline=${timeLeftMs}`}`,
     'Content-Type': 'application/json',
     'Idempotency-Key': call.key,
   };

@@ -37,7 +37,7 @@ export class OpenConnection {
 
   sendCall(call: Call): void {
     const { id, name, key, input = toJson(undefined) } = call;
-    const refusal = this.#send(name, withInput({ type: 'call', id, name, key }, input));
+    const refusal = this.#send(name, withInput({ type: 'call', id, name, key, deadline: call.timeLeftMs }, input));
     if (refusal === undefined) {
       call.unansweredAttempts++;
       this.calls.add(id);

@@ -76,7 +76,7 @@ export class Retries extends Backoff {
     return canRenew;
   }
 
-  async pause(signal: AbortSignal, response?: Response): Promise<void> {
-    await untilAborted(watchdog(signal, this.nextMs(response)).signal);
+  async pause(signal: AbortSignal, pauseMs: number = this.nextMs()): Promise<void> {
+    await untilAborted(watchdog(signal, pauseMs).signal);
   }
 }

@@ -68,7 +68,7 @@ export class SocketLink implements Carrier {
   }
 
   async call(name: string, input: unknown, options: CallOptions): Promise<unknown> {
-    checkNames('the options of a call', options, { signal: true, idempotencyKey: true });
+    checkNames('the options of a call', options, { signal: true, deadline: true, idempotencyKey: true });
     if (this.#state.name === 'closed' && !options.signal?.aborted) {
       throw closed();
     }

@@ -13,7 +13,7 @@ export const UNAVAILABLE_CODES: readonly string[] = [
     'WRONG_CLUSTER',
     'WRONG_SERVICE',
   ],
-  ...['MEMORY_FULL', 'OUTBOX_FULL', 'STORAGE_SPACE', 'TOO_MANY_KEYS'],
+  ...['MEMORY_FULL', 'OUTBOX_FULL', 'OVERLOADED', 'STORAGE_SPACE', 'TOO_MANY_KEYS'],
 ];
 
 export function isTransient(error: unknown): boolean {

@@ -24,6 +24,8 @@ export interface CallFrame {
   readonly name: string;
   readonly input?: unknown;
   readonly key?: string;
+  /** How much longer the caller waits, in milliseconds. */
+  readonly deadline?: number;
 }
 
 export type ClientFrame =
