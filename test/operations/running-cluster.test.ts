@@ -5,6 +5,7 @@ import { Aeron, Wait } from '../../src/client/internal.ts';
 import { type ChangeRequest, createAdminContext, findSource, requestChange } from '../../src/cluster/admin/mod.ts';
 import { isValidSnapshot, RecordingLog } from '../../src/cluster/files/mod.ts';
 import { asyncAddClusterCounter } from '../../src/cluster/protocol/mod.ts';
+import { type Cluster, writeSnapshot } from '../../src/cluster/service/mod.ts';
 import { CommitBound } from '../../src/cluster/standby/mod.ts';
 import { runClusterTool } from '../../src/cluster/tool/mod.ts';
 import { watchStandby } from '../../src/launch/internal.ts';
@@ -39,9 +40,14 @@ function running(snapshotCount: number) {
 }
 
 /** The machine of an operator. */
-function operatorIn(world: SimulatedWorld, machine = world.host('operator', { addresses: ['10.0.0.9'] })) {
+function operatorIn(
+  world: SimulatedWorld,
+  machine = world.host('operator', { addresses: ['10.0.0.9'] }),
+  driverOptions = {},
+) {
   const { host, aeronDirectoryName } = SimulatedMediaDriver.launch(machine, {
     aeronDirectoryName: '/dev/shm/embedded',
+    ...driverOptions,
   });
   const { platform } = host.process('command');
   const aeron = Aeron.connectBlocking({
@@ -168,6 +174,50 @@ describe('An operator of a running cluster', () => {
     const restored = readState(host.process('restore').platform, '/backup');
     assert.deepEqual([restored.log.position, restored.snapshots.length], [log.position, 2]);
   });
+
+  for (const returns of [true, false]) {
+    it(
+      returns
+        ? 'resumes the replays of a backup on a link that keeps failing'
+        : 'is told where a replay ended if its member is gone',
+      () => {
+        const world = new SimulatedWorld({ seed: 1, idleNs: IDLE_NS });
+        const parts = Array.from({ length: 150 }, (_, index) => new Uint8Array(4000).fill(index));
+        let container: Cluster;
+        const cluster = SimulatedCluster.launch(world, {
+          memberCount: 1,
+          newService: () => ({
+            onStart: (started) => void (container = started),
+            onSessionMessage() {},
+            onTakeSnapshot: (publication) => writeSnapshot(container, publication, parts),
+          }),
+          variables: { AERON_TIMEOUTS: 'local-network' },
+        });
+        assert(world.runUntil(() => cluster.leader?.takeSnapshot() === true, 10 * SECOND));
+        world.run(SECOND);
+        const { platform, run, asking } = operatorIn(world, undefined, {
+          imageLivenessTimeoutNs: SECOND,
+          timerIntervalNs: SECOND / 50,
+        });
+        // The copy takes 6 s, and the link never lasts that long.
+        world.link('member-0', 'operator').set({ bandwidth: 100_000 });
+        const cut = (): void => {
+          world.partition(['operator'], ['member-0']);
+          if (returns) {
+            world.after(3 * SECOND, () => world.heal());
+            world.after(8 * SECOND, cut);
+          }
+        };
+        world.after(4 * SECOND, cut);
+        const backUp = () => run(copyFromCluster(asking, '/backup'));
+        if (returns) {
+          assert.equal(backUp().log.position, readState(platform, '/backup').log.position);
+        } else {
+          assert.throws(backUp, { code: 'BACKUP_FAILED', message: /has ended at position/ });
+        }
+      },
+    );
+  }
 
   it('may neither change nor stop the cluster from another host', () => {
     const { run, asking } = operatorIn(running(0).world);

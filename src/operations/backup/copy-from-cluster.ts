@@ -94,10 +94,10 @@ function* copyOffer(
   since?: number,
 ): Procedure<ClusterCopy> {
   const { archive, offer } = member;
-  const { commitPositionCounterId: limitCounterId, logRecordingId } = offer;
+  const { logRecordingId } = offer;
   const { snapshots, startPosition } = yield* chooseStart(member, since);
   const to = Math.max(positionOf(offer.snapshots), yield* archive.getMaxRecordedPosition(logRecordingId));
-  const ranges: RecordingRange[] = [{ recordingId: logRecordingId, from: startPosition, to, limitCounterId }];
+  const ranges: RecordingRange[] = [{ recordingId: logRecordingId, from: startPosition, to, isLog: true }];
   for (const { recordingId } of snapshots) {
     ranges.push({ recordingId, from: 0, to: yield* archive.getStopPosition(recordingId) });
   }

@@ -1,5 +1,6 @@
 import type { Procedure } from '../../agrona/internal.ts';
 import { ArchiveError, ArchiveErrorCode } from '../../archive/client/mod.ts';
+import type { RecordingWriter } from '../../archive/server/mod.ts';
 import type { BlockHandler } from '../../client/internal.ts';
 import { describeRecording, type MemberArchive } from '../../cluster/admin/mod.ts';
 import type { ArchiveCopy } from './archive-copy.ts';
@@ -12,20 +13,46 @@ export interface RecordingRange {
   readonly recordingId: number;
   readonly from: number;
   readonly to: number;
-  /** The counter of the member's driver beyond whose value the replay does not go. */
-  readonly limitCounterId?: number;
+  /** The replay of the log does not go beyond the member's commit position. */
+  readonly isLog?: boolean;
+}
+
+interface RangeCopy extends RecordingRange {
+  writer?: RecordingWriter;
+  isComplete?: boolean;
 }
 
 /**
  * Copies recordings at the same time, because a member purges whatever no replay is reading. Returns the ids of the copies.
- * The replays start one after the other: a connection to an archive has one request at a time.
+ * When a replay breaks off, each copy continues from its position.
  */
 export function* copyRecordings(
   member: MemberArchive,
   copy: ArchiveCopy,
   ranges: readonly RecordingRange[],
 ): Procedure<number[]> {
-  const ids: number[] = [];
+  const copies = ranges.map((range): RangeCopy => ({ ...range }));
+  try {
+    yield* member.resuming(
+      () =>
+        copyRest(
+          member,
+          copy,
+          copies.filter(({ isComplete }) => !isComplete),
+        ),
+      () => copies.reduce((sum, { writer, from }) => sum + (writer?.position ?? from), 0),
+    );
+    return copies.map(({ writer }) => writer!.recordingId);
+  } finally {
+    for (const { writer } of copies) {
+      writer?.close();
+    }
+  }
+}
+
+/** The replays start one after the other: a connection to an archive has one request at a time. */
+function* copyRest(member: MemberArchive, copy: ArchiveCopy, ranges: readonly RangeCopy[]): Procedure {
+  let startedCount = 0;
   const running = new Set<Procedure>();
   function* runWhile(condition: () => boolean): Procedure {
     while (condition()) {
@@ -42,11 +69,10 @@ export function* copyRecordings(
   }
   try {
     for (const [index, range] of ranges.entries()) {
-      running.add(copyRange(member, copy, range, running, (id) => ids.push(id)));
-      yield* runWhile(() => ids.length === index || running.size >= MAX_REPLAYS);
+      running.add(copyRange(member, copy, range, running, () => startedCount++));
+      yield* runWhile(() => startedCount === index || running.size >= MAX_REPLAYS);
     }
     yield* runWhile(() => running.size > 0);
-    return ids;
   } finally {
     for (const procedure of running) {
       procedure.return();
@@ -54,33 +80,33 @@ export function* copyRecordings(
   }
 }
 
-/** @param onStarted gets the id of the copy, once the connection to the archive is free again */
+/** @param onStarted called once the connection to the archive is free again */
 function* copyRange(
   member: MemberArchive,
   copy: ArchiveCopy,
-  { recordingId, from, to, limitCounterId }: RecordingRange,
+  range: RangeCopy,
   running: ReadonlySet<Procedure>,
-  onStarted: (copyId: number) => void,
+  onStarted: () => void,
 ): Procedure {
+  const { recordingId, to, isLog } = range;
   const recording = yield* describeRecording(member.archive, recordingId);
-  const writer = copy.begin({ ...recording, startPosition: from });
-  const limit = limitCounterId === undefined ? {} : { boundingLimitCounterId: limitCounterId };
+  range.writer ??= copy.begin({ ...recording, startPosition: range.from });
+  const { writer } = range;
+  const from = writer.position;
+  const limit = isLog ? { boundingLimitCounterId: member.offer.commitPositionCounterId } : {};
   const onBlock: BlockHandler = (buffer, offset, length) => writer.onBlock(buffer, offset, length);
   const replay = (): Procedure =>
     member.replay(recording, { position: from, length: to - from, ...limit }, (image) => {
-      onStarted(writer.recordingId);
+      onStarted();
       return member.read(image, to, () => image.blockPoll(onBlock, BLOCK_LENGTH));
     });
-  try {
-    if (from < to) {
-      yield* whenAllowed(replay, running);
-    } else {
-      onStarted(writer.recordingId);
-    }
-    copy.end(writer);
-  } finally {
-    writer.close();
+  if (from < to) {
+    yield* whenAllowed(replay, running);
+  } else {
+    onStarted();
   }
+  copy.end(writer);
+  range.isComplete = true;
 }
 
 /** At the archive's limit of replays, waits until another of this backup has ended. */

@@ -33,14 +33,30 @@ export class LogUploader {
     this.#job = job;
   }
 
-  async once(cluster: Cluster): Promise<Session> {
+  /**
+   * Stores the log that the leader has now. A replay that breaks off is resumed, as long as each one brings more of it.
+   * @param limit the position that the first attempt set out to reach
+   */
+  async once(cluster: Cluster, limit: number = Infinity): Promise<Session> {
     using leader = await cluster.run(LeaderLog.connect(cluster));
     const session = await this.#resume(cluster, leader, false);
     const { end } = session.writer;
     const buffer = new LogBuffer(end);
-    const position = await cluster.run(leader.recordedPosition());
+    const position = Math.min(limit, await cluster.run(leader.recordedPosition()));
     for (let isDone = false; !isDone; ) {
-      isDone = await cluster.run(leader.read(buffer, position));
+      try {
+        isDone = await cluster.run(leader.read(buffer, position));
+      } catch (error) {
+        if (
+          !AeronError.hasCode(error, 'BACKUP_FAILED') ||
+          this.#job.signal.aborted ||
+          session.writer.end.to + buffer.length === end.to
+        ) {
+          throw error;
+        }
+        await session.writer.addLog(buffer.take(), leader, false);
+        return this.once(cluster, position);
+      }
       await session.writer.addLog(buffer.take(), leader, false);
       this.#job.events.progress('Uploading the log', session.writer.end.to - end.to, position - end.to);
     }

@@ -35,7 +35,7 @@ export class SnapshotSpool implements Disposable {
   /** Copies the snapshots that a member has offered. @throws AeronError INVALID_SNAPSHOT, BACKUP_FAILED; ArchiveError */
   *fill(member: MemberArchive): Procedure {
     const { snapshots } = member.offer;
-    const expected = yield* checksumsIn(member, snapshots.at(-1)!);
+    const expected = yield* member.resuming(() => checksumsIn(member, snapshots.at(-1)!));
     for (const snapshot of snapshots.toReversed()) {
       const { length, checksum } = yield* this.#copy(member, snapshot);
       const wanted = expected?.find(({ serviceId }) => serviceId === snapshot.serviceId);
@@ -81,9 +81,11 @@ export class SnapshotSpool implements Disposable {
       done += blockLength;
       this.#events.progress('Copying the snapshot', done, length);
     };
-    yield* member.replay(recording, { position: 0, length }, (image) =>
-      member.read(image, length, () => image.blockPoll(onBlock, MIB)),
-    );
+    const copyRest = (): Procedure =>
+      member.replay(recording, { position: done, length: length - done }, (image) =>
+        member.read(image, length, () => image.blockPoll(onBlock, MIB)),
+      );
+    yield* member.resuming(copyRest, () => done);
     const timestamp = `${snapshot.timestamp}`;
     this.parts.push({ snapshot: { ...snapshot, timestamp }, recording: storedRecording(recording), length });
     return { length, checksum };
