@@ -62,6 +62,9 @@ export function suiteOf({ files, name, simulated }: Mutant): string | undefined 
   if (simulated?.startsWith(HARMLESS)) {
     return undefined;
   }
+  if (name.startsWith('overload-')) {
+    return 'overload';
+  }
   return name.startsWith('consensus-') && files[0]!.includes('/core/') ? 'explorer' : suite;
 }
 
