@@ -88,9 +88,6 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     hasClientId: () => this.#calls.clientId !== undefined,
     onOpening: () => {
       this.#lastSentNs = this.#nowNs;
-      if (this.#calls.clientId === undefined) {
-        this.#flow.inFlight.clear();
-      }
     },
     nextMessage: () => this.#nextMessage(),
   });
@@ -327,7 +324,9 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#isHeartbeatDue = !wasChecked && this.#calls.clientId !== undefined;
       this.#answered();
     }
-    if (isAnswer) {
+    if (isAnswer && this.#calls.clientId === undefined) {
+      // Sequence numbers begin again with each id.
+      this.#flow.inFlight.clear();
       this.#flow.inFlight.window.onRoundTrip(this.#nowNs - this.#lastSentNs);
       this.#calls.onOpened(clientId);
     } else {

@@ -26,7 +26,7 @@ export interface ConnectOptions extends SessionOptions {
    * closes; while it has live queries, it stays open and its calls fail. Unlimited by default.
    */
   readonly giveUpAfter?: Duration;
-  /** The maximum number of calls in flight, up to 4096; 1024 by default. Further calls are queued. */
+  /** The maximum number of calls in flight, up to 4096; 1024 by default. The client sends fewer if they would wait in the cluster for over 100 ms. Further calls are queued. */
   readonly maxInFlight?: number;
 }
 
