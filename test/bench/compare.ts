@@ -30,8 +30,10 @@ export interface Benchmark {
   readonly rows: (result: Result) => string;
   /** If given, the report takes these sides from a single run, with at least the default rounds and seconds. */
   readonly reportedSides?: readonly string[];
-  /** An SVG file for the report. */
-  readonly picture?: (result: Result) => string;
+  /** With `reportedSides`: the report shows the rows that have results, instead of waiting for all. */
+  readonly allowsMissingRows?: boolean;
+  /** An SVG file for the report, from the results of its rows. */
+  readonly picture?: (...results: Result[]) => string;
 }
 
 /** A benchmark that measures all sides in turn, `rounds` times, with fresh processes each time. */

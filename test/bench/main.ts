@@ -14,12 +14,14 @@ import { kit, security } from './kit.ts';
 import { latency } from './latency.ts';
 import type { Side } from './measurement.ts';
 import { network } from './network.ts';
+import { overload } from './overload.ts';
 import { overview } from './overview.ts';
 import { commits, peers, reads } from './peers.ts';
 import { beginProfiles, takeProfile } from './profile.ts';
 import { rates } from './rates.ts';
 import { report } from './report.ts';
 import { keeper } from './results.ts';
+import { saturation } from './saturation.ts';
 import { prepareBaseline } from './start-program.ts';
 import { summary } from './summary.ts';
 import { ipc, udp } from './transport.ts';
@@ -42,20 +44,24 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   latency,
   rates,
   network,
+  overload,
+  saturation,
   console: watching,
 };
 
 const USAGE = `usage: npm run bench -- [benchmark ...] [options]
        npm run bench -- report    fills docs/reference/benchmarks.md with the latest results, which may come from several runs,
-                                  and draws docs/pictures/rates.svg
+                                  and draws its plots in docs/pictures
 benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which takes about a minute
   --only <text>     only rows whose names contain this text; given several times, all of them
                     in counts and latency: the floor, and the systems whose names contain any of the texts
                     in network: a link, such as '30 ms, 1 %' or 'no loss', or a system, such as kit or TCP
-  --rounds <count>  how often each side has its turn; 3 by default, 5 in latency, 1 in overview, counts, network, peers, commits and reads
+  --rounds <count>  how often each side has its turn; 3 by default, 5 in latency, 1 in overview, counts, network, peers, commits,
+                    reads, overload and saturation
   --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default, 1 in the overview, 2 in latency,
-                    3 in rates, 12 in commits and reads; latency warms up with a fixed number of calls
-  --side <side>     one side alone: typescript, java or baseline
+                    3 in rates, 12 in commits and reads; latency warms up with a fixed number of calls, and overload for 2 s;
+                    in saturation: the load before each operation, 2 by default
+  --side <side>     one side alone: typescript, java or baseline; in overload, java includes etcd
   --profile         our side alone, in one round, with the share of each component in its time
 AERONMD=<path> names upstream's C driver
 BENCH_BASELINE=<folder> compares with another clone of this project, which must be built, instead of Java's Aeron;

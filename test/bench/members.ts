@@ -16,6 +16,8 @@ export interface MemberOptions {
   readonly isLedger?: boolean;
   /** Records the results of the echo service, as `serveMember` does. Not on the other side, which may be unable to. */
   readonly isVerified?: boolean;
+  /** The main class of Java's members, for another service than the echo service. */
+  readonly javaClass?: string;
   /** More of upstream's properties, for both sides. */
   readonly properties?: Options;
 }
@@ -32,6 +34,7 @@ export class Members {
   readonly ingressEndpoints: string;
   readonly #stage: Stage;
   readonly #side: Side;
+  readonly #javaClass: string;
   readonly #options: Options;
   readonly #properties: Options[];
 
@@ -39,6 +42,7 @@ export class Members {
     const { count, syncLevel = 0, threads, isLedger, isVerified, properties } = options;
     this.#stage = stage;
     this.#side = side;
+    this.#javaClass = options.javaClass ?? 'ClusterBenchNode';
     const ports = Array.from({ length: count }, () => Array.from({ length: 5 }, () => freePort()));
     const members = ports.map((own, id) => [id, ...own.map((port) => `localhost:${port}`)].join(',')).join('|');
     this.ingressEndpoints = ports.map(([ingress], id) => `${id}=localhost:${ingress}`).join(',');
@@ -82,7 +86,7 @@ export class Members {
     this.#properties.forEach((properties, id) => {
       this.nodes[id] =
         this.#side === 'java'
-          ? startClass(this.#stage, 'ClusterBenchNode', {}, properties)
+          ? startClass(this.#stage, this.#javaClass, {}, properties)
           : startScript(this.#stage, this.#side, 'cluster-node-main', { ...this.#options, ...properties });
     });
   }

@@ -1,3 +1,5 @@
+import { line, svg, text, WIDTH } from './svg.ts';
+
 export interface Curve {
   readonly name: string;
   readonly points: readonly { readonly percentile: number; readonly timeNs: number }[];
@@ -9,29 +11,12 @@ interface Panel {
   readonly curves: readonly Curve[];
 }
 
-const WIDTH = 720;
 const HEIGHT = 360;
 const LEFT = 68;
 const TOP = 76;
 const BOTTOM = 304;
 const GAP = 24;
 const TICKS = [50, 90, 99, 99.9];
-const STYLE = `<style>
-    svg { --page: #fff; --box: #f3f5f8; --ink: #1b2530; --soft: #566472; --main: #1459b8; }
-    @media (prefers-color-scheme: dark) {
-      svg { --page: #11171e; --box: #1c2530; --ink: #dfe6ec; --soft: #9eabb7; --main: #6aaeff; }
-    }
-    text { font: 600 14px Helvetica, Arial, sans-serif; fill: var(--ink); text-anchor: middle; }
-    rect { fill: var(--box); }
-    path { fill: none; stroke: var(--soft); stroke-width: 2; stroke-linejoin: round; }
-    .page { fill: var(--page); }
-    .grid { stroke-width: 1; opacity: 0.25; }
-    .main { stroke: var(--main); stroke-width: 2.5; }
-    .dashed { stroke-dasharray: 5 4; }
-    .note { font-size: 13px; font-weight: 400; fill: var(--soft); }
-    .left { text-anchor: start; }
-    .right { text-anchor: end; }
-  </style>`;
 
 /** Panels side by side as SVG, with one logarithmic time axis. Each further nine of a percentile takes the same width. */
 export function percentilePlot(title: string, panels: readonly Panel[]): string {
@@ -66,9 +51,6 @@ export function percentilePlot(title: string, panels: readonly Panel[]): string 
     return [line(index, `${x} 26h24`), text('note left', x + 30, 30, name)];
   });
   const elements = [
-    `<title>${title}</title>`,
-    STYLE,
-    `<rect class="page" width="${WIDTH}" height="${HEIGHT}" rx="8"/>`,
     text('left', LEFT, 30, title),
     ...legend,
     ...levelsNs.map((level) =>
@@ -77,18 +59,9 @@ export function percentilePlot(title: string, panels: readonly Panel[]): string 
     ...panels.flatMap((panel, index) => drawPanel(panel, LEFT + index * (width + GAP))),
     text('note', (LEFT + WIDTH - GAP) / 2, HEIGHT - 14, 'Percentile'),
   ];
-  const size = `width="${WIDTH}" height="${HEIGHT}" viewBox="0 0 ${WIDTH} ${HEIGHT}"`;
-  return `<svg xmlns="http://www.w3.org/2000/svg" ${size} role="img">\n  ${elements.join('\n  ')}\n</svg>\n`;
+  return svg(title, HEIGHT, elements);
 }
 
 function ninesOf(percentile: number): number {
   return -Math.log10(1 - percentile / 100);
-}
-
-function line(curveIndex: number, path: string): string {
-  return `<path class="${curveIndex === 0 ? 'main' : 'dashed'}" d="M${path}"/>`;
-}
-
-function text(classes: string, x: number, y: number, content: string): string {
-  return `<text class="${classes}" x="${x}" y="${y}">${content}</text>`;
 }

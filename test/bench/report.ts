@@ -17,7 +17,7 @@ export function report(benchmarks: Readonly<Record<string, Benchmark>>): string[
     if (results.length > 0) {
       sections.set(name, [sourceOf(results), tableOf(benchmark, results)].join('\n\n'));
       if (benchmark.picture !== undefined) {
-        writeFileSync(join(ROOT, 'docs/pictures', `${name}.svg`), benchmark.picture(results[0]!));
+        writeFileSync(join(ROOT, 'docs/pictures', `${name}.svg`), benchmark.picture(...results));
       }
     }
   }
@@ -64,11 +64,11 @@ function latestResults(all: readonly KeptResult[], benchmark: string, names: rea
   return latest.every((each) => each !== undefined) ? latest : [];
 }
 
-/** The latest complete run of each row, without the sides of a baseline; none while a row lacks one. */
+/** The latest complete run of each row, without the sides of a baseline; by default none while a row lacks one. */
 function latestRun(
   all: readonly KeptResult[],
   name: string,
-  { names, reportedSides, defaults }: Benchmark,
+  { names, reportedSides, defaults, allowsMissingRows }: Benchmark,
 ): KeptResult[] {
   const complete = all
     .filter(({ benchmark, seconds }) => benchmark === name && seconds >= defaults!.seconds)
@@ -77,8 +77,8 @@ function latestRun(
       sides: Object.fromEntries(reportedSides!.map((side) => [side, result.sides[side] ?? []])),
     }))
     .filter(({ sides }) => Object.values(sides).every((rounds) => rounds.length >= defaults!.rounds));
-  const latest = names.map((row) => complete.findLast((result) => result.name === row));
-  return latest.every((each) => each !== undefined) ? latest : [];
+  const latest = names.flatMap((row) => complete.findLast((result) => result.name === row) ?? []);
+  return allowsMissingRows || latest.length === names.length ? latest : [];
 }
 
 /** The rounds of two runs, for the sides of the second one. */

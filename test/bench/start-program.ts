@@ -24,10 +24,13 @@ export function prepareBaseline(clone: string): void {
   const manifest = readFileSync(resolve(clone, 'package.json'), 'utf8');
   const { exports } = JSON.parse(manifest) as { readonly exports: { readonly '.': { readonly default: string } } };
   const build = resolve(clone, 'build');
-  if (!existsSync(join(build, 'src')) || !existsSync(resolve(clone, exports['.'].default))) {
+  if (!existsSync(resolve(clone, exports['.'].default))) {
     throw new Error(
       `BENCH_BASELINE is ${clone}, which has no ${exports['.'].default}: run \`npm ci\` there, and \`npm run bundle\` if it has that, else \`npm run build\``,
     );
+  }
+  if (!existsSync(join(build, 'src'))) {
+    console.error(`${clone} has only its bundle. Benchmarks that import its modules need \`npm run build\` there.`);
   }
   rmSync(BASELINE, { recursive: true, force: true });
   mkdirSync(BASELINE, { recursive: true });

@@ -1,4 +1,6 @@
 import { dirname } from 'node:path';
+import type { Child } from '../../interop/child.ts';
+import type { Stage } from '../../interop/stage.ts';
 import { freePort } from '../../ports.ts';
 import { DISK } from '../start-program.ts';
 import { loadClient, type Peer, type ReadableCluster, until } from './peer.ts';
@@ -26,23 +28,8 @@ export const etcd: Peer<ReadableCluster> = {
   window: 16,
   program: 'etcd',
   start: async (stage, program) => {
-    const ports = Array.from({ length: 3 }, () => [freePort(), freePort()] as const);
-    const urls = ports.map(([client]) => `http://127.0.0.1:${client}`);
-    const peers = ports.map(([, peer]) => `http://127.0.0.1:${peer}`);
-    const members = urls.map((url, id) =>
-      stage.program(`etcd ${id}`, program, [
-        ...['--name', `m${id}`, '--data-dir', `${dirname(stage.directory(DISK))}/data`],
-        ...['--listen-client-urls', url, '--advertise-client-urls', url],
-        ...['--listen-peer-urls', peers[id]!, '--initial-advertise-peer-urls', peers[id]!],
-        ...['--initial-cluster', peers.map((peer, each) => `m${each}=${peer}`).join(','), '--log-level', 'error'],
-      ]),
-    );
+    const { members, urls, leader } = await startEtcd(stage, program);
     const { Etcd3 } = loadClient('etcd3', '1.1.2') as { Etcd3: new (options: { hosts: string }) => Client };
-    const leader = await until('the election in etcd', async () => {
-      const states = await Promise.all(urls.map(statusOf));
-      const id = states.findIndex((state) => state.header.member_id === state.leader);
-      return id < 0 ? undefined : id;
-    });
     const clients = [leader, (leader + 1) % urls.length].map((id) => new Etcd3({ hosts: urls[id]! }));
     const kv = () => clients[members[leader]!.ended ? 1 : 0]!.kv;
     for (let first = 0; first < KEYS.length; first += PUTS_PER_TRANSACTION) {
@@ -65,6 +52,30 @@ export const etcd: Peer<ReadableCluster> = {
     };
   },
 };
+
+/** Starts three members, and waits for their leader. */
+export async function startEtcd(
+  stage: Stage,
+  program: string,
+): Promise<{ members: Child[]; urls: string[]; leader: number }> {
+  const ports = Array.from({ length: 3 }, () => [freePort(), freePort()] as const);
+  const urls = ports.map(([client]) => `http://127.0.0.1:${client}`);
+  const peers = ports.map(([, peer]) => `http://127.0.0.1:${peer}`);
+  const members = urls.map((url, id) =>
+    stage.program(`etcd ${id}`, program, [
+      ...['--name', `m${id}`, '--data-dir', `${dirname(stage.directory(DISK))}/data`],
+      ...['--listen-client-urls', url, '--advertise-client-urls', url],
+      ...['--listen-peer-urls', peers[id]!, '--initial-advertise-peer-urls', peers[id]!],
+      ...['--initial-cluster', peers.map((peer, each) => `m${each}=${peer}`).join(','), '--log-level', 'error'],
+    ]),
+  );
+  const leader = await until('the election in etcd', async () => {
+    const states = await Promise.all(urls.map(statusOf));
+    const id = states.findIndex((state) => state.header.member_id === state.leader);
+    return id < 0 ? undefined : id;
+  });
+  return { members, urls, leader };
+}
 
 /** The first read needs no quorum, because the write checks its revisions. A conflict returns the values for the retry. */
 async function compareAndSwap(kv: Client['kv'], { from, to, amount }: Transfer): Promise<void> {
