@@ -782,4 +782,10 @@
     <field name="publicationSessionId" id="4" type="int32" description="Session id of the ingress publication"/>
     <field name="durationMs" id="5" type="int32" description="Time after which the limit ends, unless it is renewed"/>
   </sbe:message>
+
+  <sbe:message name="MemberBacklog" id="30022" description="Tells another member how far the services of this one lag">
+    <field name="servicePosition" id="1" type="logPosition_t" description="Position of its slowest service"/>
+    <field name="memberId" id="2" type="int32" description="Member id of the sender"/>
+    <field name="backlogMs" id="3" type="int32" description="Time that its services need for the committed log"/>
+  </sbe:message>
 </sbe:messageSchema>

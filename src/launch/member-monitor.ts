@@ -1,4 +1,5 @@
 import { AeronError, listenAddressOf, MILLISECOND_NS } from '../agrona/internal.ts';
+import { MAX_READY_BACKLOG_MS } from '../cluster/protocol/mod.ts';
 import type { MemberView, Observation } from '../observe/mod.ts';
 import type { Platform } from '../platform/mod.ts';
 import { loadKeyring } from '../protocol/internal.ts';
@@ -116,6 +117,9 @@ function readinessOf(member: MemberView | undefined): string {
   }
   if (member.electionState !== 'CLOSED') {
     return 'in election';
+  }
+  if (member.role !== 'LEADER' && (member.backlogMs ?? 0) > MAX_READY_BACKLOG_MS) {
+    return 'catching up';
   }
   return RUNNING_STATES.includes(member.state ?? '') ? 'ok' : 'not running';
 }

@@ -7,6 +7,7 @@ import {
   readClockJump,
 } from '../cluster/files/mod.ts';
 import {
+  BACKLOG_TYPE_ID,
   BUSY_SERVICE_TYPE_ID,
   busyForMs,
   CLOCK_DIFFERENCE_TYPE_ID,
@@ -78,6 +79,7 @@ export class MemberReader {
       logRecordingId,
       elections: counters.valueOf(Type.CLUSTER_ELECTION_COUNT_TYPE_ID),
       snapshots: counters.valueOf(Type.CLUSTER_SNAPSHOT_COUNTER_TYPE_ID),
+      backlogMs: counters.valueOf(BACKLOG_TYPE_ID),
       clockDifferenceMs: counters.valueOf(CLOCK_DIFFERENCE_TYPE_ID),
       ...(jump !== undefined && { clockJumpMs: jump.lengthMs }),
       ...(unhealthyReason !== undefined && { unhealthyReason }),

@@ -217,6 +217,8 @@ export interface MemberView extends ProcessView {
    * Missing if the members do not compare their clocks.
    */
   readonly clockDifferenceMs?: number;
+  /** The time that the services need for the committed log that they have not applied. */
+  readonly backlogMs?: number;
   /** The length of a jump of the clocks that waits for confirmation, in milliseconds. */
   readonly clockJumpMs?: number;
   /** Why the member is unhealthy, in about 300 characters at most; missing if it is not. */

@@ -76,3 +76,4 @@ export * from './unavailable-event.ts';
 export * from './extension-failures.ts';
 export * from './stop-notice.ts';
 export * from './limit-ingress.ts';
+export * from './member-backlog.ts';

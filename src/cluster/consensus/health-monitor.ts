@@ -1,4 +1,12 @@
-import { AtomicBuffer, CountersDescriptor, machineClock, NULL_VALUE, SECOND_NS } from '../../agrona/internal.ts';
+import {
+  AtomicBuffer,
+  type AtomicCounter,
+  CountersDescriptor,
+  MILLISECOND_NS,
+  machineClock,
+  NULL_VALUE,
+  SECOND_NS,
+} from '../../agrona/internal.ts';
 import type { Aeron } from '../../client/internal.ts';
 import type { Clock } from '../../platform/mod.ts';
 import {
@@ -8,13 +16,18 @@ import {
   REASON_LABEL,
   UNHEALTHY_TYPE_ID,
 } from '../protocol/mod.ts';
+import { type BacklogCheck, NORMAL_BACKLOG_NS } from './core/backlogs.ts';
 import type { Ailment, HealthCheck } from './core/health.ts';
 import { REPORTS_PER_UNIT } from './core/health-reports.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
 import type { MemberBase } from './member/member-base.ts';
 import type { MemberCore } from './member/member-core.ts';
-import { encodeHealthReport, HEALTH_REPORT_LENGTH } from './peers/health-codec.ts';
-import { ServicePositions } from './services/service-positions.ts';
+import {
+  BACKLOG_REPORT_LENGTH,
+  encodeBacklogReport,
+  encodeHealthReport,
+  HEALTH_REPORT_LENGTH,
+} from './peers/health-codec.ts';
 import type { ClientSide } from './sides/client-side.ts';
 import type { LogSide } from './sides/log-side.ts';
 import type { PeerSide } from './sides/peer-side.ts';
@@ -24,6 +37,7 @@ const MAX_LABEL_REASON_LENGTH = CountersDescriptor.MAX_LABEL_LENGTH - 64;
 
 interface HealthMonitorParts extends MemberBase {
   readonly aeron: Aeron;
+  readonly backlogCounter: AtomicCounter;
   readonly core: MemberCore;
   readonly extension: ExtensionHost | undefined;
   readonly clients: ClientSide;
@@ -35,8 +49,7 @@ interface HealthMonitorParts extends MemberBase {
 export class HealthMonitor {
   readonly #p: HealthMonitorParts;
   readonly #clock: Clock;
-  readonly #positions: ServicePositions;
-  readonly #buffer = AtomicBuffer.allocate(HEALTH_REPORT_LENGTH);
+  readonly #buffer = AtomicBuffer.allocate(Math.max(HEALTH_REPORT_LENGTH, BACKLOG_REPORT_LENGTH));
   readonly #check: HealthCheck = {
     type: 'healthCheck',
     elapsedNs: 0,
@@ -44,6 +57,8 @@ export class HealthMonitor {
     isServiceUnavailable: false,
     canVote: false,
   };
+  readonly #backlog: BacklogCheck = { type: 'backlogCheck', backlogNs: 0, nsPerByte: 0 };
+  #reportedBacklogNs = 0;
   #checkedNs: number | undefined;
   #nextReportNs = Number.NEGATIVE_INFINITY;
   #nextNoticeNs = Number.NEGATIVE_INFINITY;
@@ -51,10 +66,9 @@ export class HealthMonitor {
   #counterRegistrationId: number | undefined;
 
   constructor(parts: HealthMonitorParts) {
-    const { aeron, context, logSide } = parts;
+    const { context } = parts;
     this.#p = parts;
     this.#clock = machineClock(context.platform.clock);
-    this.#positions = new ServicePositions(aeron.countersReader, logSide.services, context.logStreamId);
   }
 
   /** Call this about every 10 ms. */
@@ -64,11 +78,13 @@ export class HealthMonitor {
     const nowNs = this.#clock.nanoTime();
     const serviceReason = logSide.services.unavailableReason ?? this.#p.extension?.health.reason;
     this.#check.elapsedNs = nowNs - (this.#checkedNs ?? nowNs);
-    this.#check.servicePosition = this.#positions.slowest(this.#logSessionId);
+    this.#check.servicePosition =
+      core.isInElection || logSide.services.joinedLog === undefined ? NULL_VALUE : logSide.serviceLog.position;
     this.#check.isServiceUnavailable = serviceReason !== undefined;
     this.#check.canVote = peers.admission.right.obstacle === undefined;
     this.#checkedNs = nowNs;
     core.step(this.#check);
+    this.#checkBacklog();
 
     const { ailment } = health;
     const reason = ailment === 'unavailable service' ? serviceReason : ailment && HEALTH_REASONS[ailment];
@@ -96,19 +112,31 @@ export class HealthMonitor {
     }
   }
 
-  get #logSessionId(): number | undefined {
-    const { adapter, publisher } = this.#p.logSide.log;
-    if (this.#p.core.isInElection) {
-      return undefined;
-    }
-    return publisher.isConnected ? publisher.sessionId : adapter.image?.sessionId;
+  #checkBacklog(): void {
+    const { backlogCounter, core, logSide } = this.#p;
+    this.#backlog.backlogNs = logSide.serviceLog.backlogNs;
+    this.#backlog.nsPerByte = logSide.backlog.nsOf(1);
+    backlogCounter.setRelease(Math.round(this.#backlog.backlogNs / MILLISECOND_NS));
+    core.step(this.#backlog);
   }
 
   #tellPeers(): void {
-    const { core, peers, roster } = this.#p;
+    const { core, logSide } = this.#p;
     encodeHealthReport(this.#buffer, core.health.report);
+    this.#offer(HEALTH_REPORT_LENGTH);
+    const { backlogNs } = this.#backlog;
+    if (Math.max(backlogNs, this.#reportedBacklogNs) > NORMAL_BACKLOG_NS) {
+      this.#reportedBacklogNs = backlogNs;
+      const servicePosition = logSide.serviceLog.position;
+      encodeBacklogReport(this.#buffer, { memberId: core.memberId, servicePosition, backlogNs });
+      this.#offer(BACKLOG_REPORT_LENGTH);
+    }
+  }
+
+  #offer(length: number): void {
+    const { peers, roster } = this.#p;
     for (const { id } of roster.peers) {
-      peers.links.offer(id, this.#buffer, HEALTH_REPORT_LENGTH);
+      peers.links.offer(id, this.#buffer, length);
     }
   }
 

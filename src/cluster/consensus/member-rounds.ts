@@ -255,6 +255,7 @@ export class MemberRounds {
       core.isInElection ||
       core.isHandingOver ||
       changes.isDue ||
+      this.#p.logSide.serviceLog.isDetached ||
       clients.admission.isHolding ||
       !state.is(ConsensusModuleState.ACTIVE) ||
       !procedures.isEmpty ||

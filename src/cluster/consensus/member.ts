@@ -233,7 +233,7 @@ export class Member {
         backlog: logSide.backlog,
         positions: new ServicePositions(aeron.countersReader, services, context.logStreamId),
       }),
-      health: new HealthMonitor({ ...base, aeron, core, clients, logSide, peers }),
+      health: new HealthMonitor({ ...base, aeron, backlogCounter: counters.backlog, core, clients, logSide, peers }),
       purger: new Purger({ ...files, core, snapshotCount: counters.snapshotCount, disk, background, failures }),
       archive,
       clients,

@@ -1,6 +1,9 @@
 /** Type of the counter with the time in ms that a member's services need for the committed log that they have not applied. */
 export const BACKLOG_TYPE_ID = 1240;
 
+/** A follower with a longer backlog is not ready, because it could not take over soon. */
+export const MAX_READY_BACKLOG_MS = 2000;
+
 /** Type of the counter with the total time in ms for which a leader has held back messages because the cluster was busy. */
 export const HELD_TIME_TYPE_ID = 1241;
 

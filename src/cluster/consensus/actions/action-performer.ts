@@ -239,11 +239,11 @@ export class ActionPerformer implements ActionExecutor {
   }
 
   #setCommitPosition(position: number): void {
-    const { counters, nodeState, replicated, view } = this.#p;
+    const { log, nodeState, replicated, view } = this.#p;
     if (position > nodeState.commitPosition()) {
       nodeState.setCommitPosition(position);
     }
-    counters.commitPosition.setRelease(position);
+    log.serviceLog.onCommitted(position);
     if (view.isLeader) {
       replicated.onCommitted(position);
     }

@@ -85,7 +85,7 @@ export class Ballot {
     return this.#successorId === this.#record.core.thisMember.id;
   }
 
-  /** Whether this member is unhealthy or starved, and a fitter one can win, or may be able to once all that are running have canvassed. */
+  /** Whether this member is unhealthy, lagging or starved, and a fitter one can win, or may be able to once all that are running have canvassed. */
   get #defersToFitter(): boolean {
     const { config, health, members } = this.#record.core;
     const fitter = members.filter((other) => health.isPreferable(other) && !other.isNonVoter);

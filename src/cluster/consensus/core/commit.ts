@@ -41,6 +41,11 @@ export class Commit {
     return this.#position;
   }
 
+  /** The position up to which the log is known to be committed. This member may not have that much. */
+  get provenPosition(): number {
+    return this.#provenPosition;
+  }
+
   /**
    * On a leader: the position that a quorum has recorded in its term; 0 before one has entered that.
    *

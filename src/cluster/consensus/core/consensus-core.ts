@@ -2,6 +2,7 @@ import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ClusterRole, ConsensusModuleState, ElectionState } from '../../protocol/mod.ts';
 import type { ActionExecutor } from './action-queue.ts';
 import type { ConsensusAction } from './actions.ts';
+import { AppendLimit } from './append-limit.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { type ConsensusConfig, CoreState, type RecoveredState } from './core-state.ts';
 import { Election } from './election.ts';
@@ -106,6 +107,8 @@ export class ConsensusCore {
   readonly #resignation: Resignation;
   readonly #memberChange: MemberChange;
   readonly #introductions: Introductions;
+  readonly #appendLimit: AppendLimit;
+  #rateShare = 1;
   /** Whether this leader was elected as the only member. Only then does its log advance without a receiver. */
   #wasElectedAlone = false;
   /** The last message of a leader that steps down, until this follower has applied its log. */
@@ -127,6 +130,7 @@ export class ConsensusCore {
     this.#resignation = new Resignation(this.#state);
     this.#memberChange = new MemberChange(this.#state, this.#leadership);
     this.#introductions = new Introductions(this.#state);
+    this.#appendLimit = new AppendLimit(this.#state);
     this.#snapshots = new SnapshotSchedule(this.#state, recovered.commitPosition);
   }
 
@@ -160,6 +164,21 @@ export class ConsensusCore {
 
   get commitPosition(): number {
     return this.#state.commitPosition;
+  }
+
+  /** See `Commit.provenPosition`. */
+  get provenPosition(): number {
+    return this.#state.commit.provenPosition;
+  }
+
+  /** See `rateShare`. */
+  get rateShare(): number {
+    return this.#rateShare;
+  }
+
+  /** See `AppendLimit.update`. */
+  updateAppendLimit(termBufferLength: number): number {
+    return this.#appendLimit.update(termBufferLength);
   }
 
   /** The recording of the log in the archive of this member; -1 when there is none yet. */
@@ -483,6 +502,13 @@ export class ConsensusCore {
         return;
       case 'healthReport':
         this.health.reports.add(event);
+        return;
+      case 'backlogCheck':
+        this.health.backlogs.onCheck(event);
+        this.#rateShare = this.#state.isLeading ? this.#leadership.rateShare() : 1;
+        return;
+      case 'backlogReport':
+        this.health.backlogs.add(event);
         return;
       case 'termReplayed':
         this.#state.setLeadershipTermId(event.leadershipTermId);

@@ -1,4 +1,5 @@
 import type { ConsensusModuleState } from '../../protocol/mod.ts';
+import type { BacklogCheck, BacklogReport } from './backlogs.ts';
 import type { HealthCheck } from './health.ts';
 import type { HealthReport } from './health-reports.ts';
 import type { MemberList } from './member-list.ts';
@@ -226,6 +227,8 @@ export type LocalEvent =
   | Tick
   | HealthCheck
   | HealthReport
+  | BacklogCheck
+  | BacklogReport
   | Started
   | SnapshotEnded
   | Prepared

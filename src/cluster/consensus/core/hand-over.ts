@@ -1,6 +1,7 @@
 import { formatDuration, NULL_VALUE } from '../../../agrona/internal.ts';
 import { ConsensusModuleState } from '../../protocol/mod.ts';
 import type { ChangeEnded } from './actions.ts';
+import { MAX_SUCCESSOR_LAG_NS, NORMAL_BACKLOG_NS } from './backlogs.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import type { CoreState } from './core-state.ts';
 import { Fitness } from './health-reports.ts';
@@ -135,7 +136,7 @@ export class HandOver {
 
   /**
    * A member that may take over, and has the log up to a position. Static members count only when there is no other: they
-   * elect one of them when the log ends, which takes longer.
+   * elect one of them when the log ends, which takes longer. A successor answers nobody until it has applied its backlog.
    */
   #successorAt(position: number): ClusterMember | undefined {
     const { health, isLive, members, thisMember } = this.#state;
@@ -143,7 +144,10 @@ export class HandOver {
       (member) => member !== thisMember && isLive(member) && member.hasRoom,
     );
     const bestFitness = Math.max(...ready.map((member) => health.fitnessOf(member)));
-    const fittest = ready.filter((member) => health.fitnessOf(member) === bestFitness);
+    const fit = ready.filter((member) => health.fitnessOf(member) === bestFitness);
+    const leastLagNs = Math.min(...fit.map(({ id }) => health.backlogs.lagNs(id)));
+    const maxLagNs = this.#named === undefined ? leastLagNs + NORMAL_BACKLOG_NS : MAX_SUCCESSOR_LAG_NS;
+    const fittest = fit.filter(({ id }) => health.backlogs.lagNs(id) <= maxLagNs);
     const preferred = fittest.filter(({ isStatic }) => isStatic !== true);
     return (preferred.length > 0 ? preferred : fittest).find((each) => this.#state.logPositionOf(each) >= position);
   }

@@ -1,5 +1,6 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ConsensusModuleState } from '../../protocol/mod.ts';
+import { Backlogs, NORMAL_BACKLOG_NS } from './backlogs.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { DelayMeter } from './delay-meter.ts';
 import { Fitness, type HealthReport, HealthReports } from './health-reports.ts';
@@ -64,6 +65,7 @@ interface MemberState {
 /** The health of this member, and what it knows about that of the others. */
 export class Health {
   readonly reports: HealthReports;
+  readonly backlogs: Backlogs;
   /** Whether a quorum of the others is much faster than this member right now, and could serve in its place. */
   isOutpaced = false;
   readonly #state: MemberState;
@@ -79,6 +81,7 @@ export class Health {
   constructor(state: MemberState, unitNs: number) {
     this.#state = state;
     this.reports = new HealthReports(unitNs);
+    this.backlogs = new Backlogs(this.reports);
     this.#suspicion = new LeaderSuspicion(this.reports);
     this.#disk = new DelayMeter(MEMORY * unitNs);
     this.#service = new DelayMeter(MEMORY * unitNs);
@@ -130,9 +133,11 @@ export class Health {
     return (this.reports.of(id)?.fitness ?? Fitness.UNABLE) > this.fitness;
   }
 
-  /** Whether another member should stand before this one: it is fitter, or as fit while this one is starved. */
+  /** Whether another member should stand before this one: it is fitter, or as fit while this one lags or is starved. */
   isPreferable(member: ClusterMember): boolean {
-    return this.isFitter(member) || (this.reports.outruns(member.id) && this.fitnessOf(member) === this.fitness);
+    const lagNs = this.backlogs.lagNs(member.id);
+    const isQuicker = Math.abs(lagNs) > NORMAL_BACKLOG_NS ? lagNs < 0 : this.reports.outruns(member.id);
+    return this.isFitter(member) || (isQuicker && this.reports.of(member.id)?.fitness === this.fitness);
   }
 
   /** Whether this member belongs to a quorum that finds a leader unresponsive, and that could serve without it. */

@@ -1,5 +1,6 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ElectionState } from '../../protocol/mod.ts';
+import { MAX_SUCCESSOR_LAG_NS } from './backlogs.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { type ElectionRecord, enter, fail, type Transition } from './election-record.ts';
 import type { LocalEvent } from './events.ts';
@@ -40,7 +41,7 @@ export class LeaderElection {
     }
     switch (this.#record.state) {
       case ElectionState.LEADER_LOG_REPLICATION:
-        return this.#logReplication();
+        return this.#passOnLog();
       case ElectionState.LEADER_REPLAY:
         return this.#replay();
       case ElectionState.LEADER_INIT:
@@ -106,6 +107,26 @@ export class LeaderElection {
       // The log continues after the end that this leader knows for the term: the member would drop those entries.
       logPosition > (end === NULL_VALUE ? appendPosition : end)
     );
+  }
+
+  /**
+   * A member with a long backlog wins if only it has the whole log. It lets a quicker one copy that, and then starts over, so
+   * that the other can win. It does so only in the first turn, and only if the copy is done in time.
+   */
+  #passOnLog(): Transition | undefined {
+    const { core, tenure, turns } = this.#record;
+    const { config, health, members } = core;
+    const quicker = members.filter(
+      (other) =>
+        health.backlogs.lagNs(other.id) < -MAX_SUCCESSOR_LAG_NS && other.vote === true && health.isPreferable(other),
+    );
+    const isFree = turns === 1 && config.appointedLeaderId === NULL_VALUE;
+    if (quicker.length === 0 || !isFree || this.#record.isStateOlderThan(MAX_SUCCESSOR_LAG_NS)) {
+      return this.#logReplication();
+    }
+    return quicker.some((other) => tenure.follower(other).matchPosition !== NULL_VALUE)
+      ? { ...fail('a member with a shorter backlog has the log now'), isExpected: true }
+      : undefined;
   }
 
   /** Waits until the entries of earlier leaders are committed. */

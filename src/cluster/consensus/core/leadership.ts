@@ -4,7 +4,8 @@ import type { ClusterMember } from './cluster-member.ts';
 import type { CoreState } from './core-state.ts';
 import type { AppendPosition, CanvassPosition, CatchupPosition, CommitPosition } from './messages.ts';
 import { Patience } from './patience.ts';
-import { isQuorum } from './quorum.ts';
+import { isQuorum, quorumThreshold } from './quorum.ts';
+import { rateShare } from './rate-share.ts';
 import type { Follower, Tenure } from './tenure.ts';
 import { adviceForDiverged } from './truncation.ts';
 
@@ -235,6 +236,17 @@ export class Leadership {
       leaderMemberId: thisMember.id,
     });
     return true;
+  }
+
+  /** See `rateShare`. */
+  rateShare(): number {
+    const { health, isActive, members, membership } = this.#state;
+    const followers = membership.peers.map((member) => ({
+      lagNs: health.backlogs.lagNs(member.id),
+      pace: health.backlogs.paceOf(member.id),
+      countsForQuorum: isActive(member) && members.includes(member),
+    }));
+    return rateShare(followers, quorumThreshold(members.length) - 1);
   }
 
   /** Whether a member was told to copy a snapshot from this one since the last election was completed. */

@@ -3,6 +3,7 @@ import type { Header, Image } from '../../../client/internal.ts';
 import { ClusterError, ClusterEvent, ConsensusModuleState } from '../../protocol/mod.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
 import type { ConsensusModuleContext } from '../context.ts';
+import type { BacklogReport } from '../core/backlogs.ts';
 import type { Change, ConsensusEvent } from '../core/events.ts';
 import type { HealthReport } from '../core/health-reports.ts';
 import { type MemberStamp, parseStamp } from '../core/member-stamp.ts';
@@ -161,7 +162,7 @@ export class ConsensusHandler implements ConsensusListener {
     }
   }
 
-  onHealthReport(report: HealthReport, header: Header): void {
+  onHealthReport(report: HealthReport | BacklogReport, header: Header): void {
     if (this.#isFromPeer(report.memberId, header)) {
       this.#p.step(report);
     }

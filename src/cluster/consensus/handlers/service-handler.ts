@@ -12,6 +12,7 @@ import type { Roster } from '../member/roster.ts';
 import type { MissingOffers } from '../replicated/missing-offers.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { ServiceListener } from '../services/consensus-module-adapter.ts';
+import type { ServiceLog } from '../services/service-log.ts';
 import type { ServiceProxy } from '../services/service-proxy.ts';
 import type { Services } from '../services/services.ts';
 import type { SnapshotTaker } from '../snapshots/snapshot-taker.ts';
@@ -20,6 +21,7 @@ export interface ServiceHandlerParts {
   readonly view: MemberView;
   readonly context: ConsensusModuleContext;
   readonly services: Services;
+  readonly serviceLog?: ServiceLog;
   readonly proxy: Pick<ServiceProxy, 'clusterMembersResponse' | 'clusterMembersExtendedResponse' | 'changeResponse'>;
   readonly changes: ChangeRequests;
   readonly roster: Roster;
@@ -98,6 +100,9 @@ export class ServiceHandler implements ServiceListener {
       return;
     }
     this.#p.offers?.onAck(serviceId, logPosition);
+    if (this.#p.serviceLog?.isAckOfReplay(logPosition) === true) {
+      return;
+    }
     if (view.state === ConsensusModuleState.SNAPSHOT) {
       snapshots.onServiceAck(logPosition, timestamp);
     } else if (view.state === ConsensusModuleState.TERMINATING && services.takeAcks(logPosition) !== undefined) {

@@ -1,5 +1,5 @@
 import { AtomicBuffer } from '../../../agrona/internal.ts';
-import { BufferClaim, type ExclusivePublication, SendAttempts } from '../../../client/internal.ts';
+import { BufferClaim, type ExclusivePublication, Publication, SendAttempts } from '../../../client/internal.ts';
 import { ChannelUri } from '../../../protocol/internal.ts';
 import {
   type CloseReason,
@@ -43,6 +43,8 @@ interface LoggedSession {
  * when it could not be appended now; some return whether it was appended. Upstream: `io.aeron.cluster.LogPublisher`.
  */
 export class LogPublisher {
+  /** The position from which messages of clients and services are back-pressured. See `AppendLimit`. */
+  messageLimit: number = Number.POSITIVE_INFINITY;
   readonly #destinationChannel: string;
   readonly #claim = new BufferClaim();
   readonly #messageHeader = new MessageHeaderEncoder();
@@ -83,7 +85,12 @@ export class LogPublisher {
     return this.#open().sessionId;
   }
 
+  get termBufferLength(): number {
+    return this.#open().termBufferLength;
+  }
+
   disconnect(): void {
+    this.messageLimit = Number.POSITIVE_INFINITY;
     this.#publication?.close();
     this.#publication = undefined;
   }
@@ -131,6 +138,9 @@ export class LogPublisher {
     length: number,
   ): number {
     const publication = this.#open();
+    if (publication.position >= this.messageLimit) {
+      return Publication.BACK_PRESSURED;
+    }
     this.#sessionHeader.leadershipTermId(leadershipTermId).clusterSessionId(clusterSessionId).timestamp(timestamp);
     return attempts.offerTwo(publication, this.#sessionHeaderBuffer, 0, SESSION_HEADER_LENGTH, buffer, offset, length);
   }

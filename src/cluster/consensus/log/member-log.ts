@@ -15,7 +15,7 @@ import { MAX_PATIENCE_NS } from '../core/patience.ts';
 import { putControlEndpoint } from '../member/channels.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import type { Roster } from '../member/roster.ts';
-import type { Services } from '../services/services.ts';
+import type { ServiceLog } from '../services/service-log.ts';
 import { LogAdapter, type LogListener } from './log-adapter.ts';
 import type { LogPublisher } from './log-publisher.ts';
 import type { LogRecording } from './log-recording.ts';
@@ -38,7 +38,7 @@ export interface MemberLogParameters {
   readonly publisher: LogPublisher;
   readonly recording: LogRecording;
   readonly planner: RecoveryPlanner;
-  readonly services: Services;
+  readonly serviceLog: ServiceLog;
   readonly listener: LogListener;
   readonly extension?: { readonly log: LogReader } | undefined;
   readonly roster: Roster;
@@ -60,6 +60,7 @@ export class MemberLog {
   readonly publisher: LogPublisher;
   readonly adapter: LogAdapter;
   readonly recording: LogRecording;
+  readonly serviceLog: ServiceLog;
   readonly lists: MemberListSearch;
   readonly #p: MemberLogParameters;
   readonly #subscription: LogSubscription;
@@ -75,6 +76,7 @@ export class MemberLog {
     this.publisher = parameters.publisher;
     this.adapter = new LogAdapter(listener, context.logFragmentLimit, parameters.extension?.log.onFragment);
     this.recording = parameters.recording;
+    this.serviceLog = parameters.serviceLog;
     this.#subscription = new LogSubscription(aeron, context);
     this.lists = new MemberListSearch(parameters);
     parameters.roster.watch(() => this.#sendToFollowers());
@@ -129,7 +131,7 @@ export class MemberLog {
    */
   *leave(): Procedure<number> {
     this.stopAwaiting();
-    yield* this.#p.services.settle();
+    yield* this.serviceLog.leave();
     if (this.adapter.image !== undefined) {
       this.lists.peek(this.adapter.image);
     }
@@ -175,7 +177,7 @@ export class MemberLog {
 
   /** Makes the archive record the publication of this leader, and the services join it. */
   *joinAsLeader(logSessionId: number, logPosition: number, isStartup: boolean): Procedure<void> {
-    const { context, services } = this.#p;
+    const { context, serviceLog } = this.#p;
     const isIpc = ChannelUri.parse(context.logChannel).isIpc;
     const channel = `aeron:${isIpc ? 'ipc' : 'udp'}?tags=${this.#channelTag}|session-id=${logSessionId}|alias=log`;
     yield* this.recording.start(channel, context.logStreamId, logSessionId, SourceLocation.LOCAL);
@@ -189,7 +191,7 @@ export class MemberLog {
       role: ClusterRole.LEADER,
       logChannel: isIpc ? channel : `aeron-spy:${channel}`,
     };
-    yield* services.join(join, () => !this.publisher.isConnected);
+    yield* serviceLog.lead(join, () => !this.publisher.isConnected);
     if (this.#p.extension !== undefined) {
       yield* this.#p.extension.log.joinAsLeader(join.logChannel, context.logStreamId, logPosition);
     }
@@ -220,11 +222,11 @@ export class MemberLog {
   }
 
   /**
-   * Makes the archive record the log of the leader, and the services join it; then this member reads it as well.
+   * Makes the archive record the log of the leader, and the services join it unless they lag; then this member reads it as well.
    * @throws ClusterEvent when the log has gone
    */
   *joinAsFollower(joinPosition: number, isStartup: boolean): Procedure<void> {
-    const { context, report, services } = this.#p;
+    const { context, report, serviceLog } = this.#p;
     const image = this.#subscription.image;
     if (image === undefined) {
       throw new ClusterEvent('the leader has ended its log before this member could join it');
@@ -260,13 +262,13 @@ export class MemberLog {
       role: ClusterRole.FOLLOWER,
       logChannel: channel,
     };
-    yield* services.join(join, () => image.isClosed);
+    yield* serviceLog.follow(join, image);
     this.adapter.image = image;
   }
 
   /** Replays the recording of this node to this member and its services. */
   *startReplay(position: number, stopPosition: number): Procedure<void> {
-    const { aeron, archive, context, services } = this.#p;
+    const { aeron, archive, context, serviceLog } = this.#p;
     const source = new LocalReplay(archive);
     const replay = { source, stopPosition, isRunning: false };
     this.#replay = replay;
@@ -287,7 +289,7 @@ export class MemberLog {
       role: ClusterRole.FOLLOWER,
       logChannel: image.subscription.channel,
     };
-    yield* services.join(join, () => image.isClosed);
+    yield* serviceLog.follow(join, image);
     this.adapter.image = image;
     replay.isRunning = true;
   }
@@ -340,7 +342,7 @@ export class MemberLog {
 
   /** Removes the entries after a position from the recording. They were never committed. */
   *truncate(position: number): Procedure<void> {
-    yield* this.recording.truncate(position);
+    yield* this.serviceLog.withoutReplay(this.recording.truncate(position));
     this.adapter.disconnect(position);
   }
 
@@ -349,6 +351,7 @@ export class MemberLog {
     this.publisher.disconnect();
     this.adapter.disconnect();
     this.#subscription.disconnect();
+    this.serviceLog.close();
     this.#replay?.source.closeSubscription();
   }
 

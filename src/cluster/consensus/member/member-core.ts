@@ -18,7 +18,6 @@ import type { Roster } from './roster.ts';
  */
 export class MemberCore implements MemberView {
   readonly memberId: number;
-  readonly rateShare: number = 1;
 
   /** Receives the events that arrive before the core has started. */
   onEarlyEvent: ((event: ConsensusEvent) => void) | undefined;
@@ -66,6 +65,20 @@ export class MemberCore implements MemberView {
    */
   logLimit(appendPosition: number): number {
     return this.#core!.logLimit(appendPosition);
+  }
+
+  /** See `AppendLimit.update`. */
+  updateAppendLimit(termBufferLength: number): number {
+    return this.#core!.updateAppendLimit(termBufferLength);
+  }
+
+  get rateShare(): number {
+    return this.#core?.rateShare ?? 1;
+  }
+
+  /** See `Commit.provenPosition`. */
+  get provenPosition(): number {
+    return this.#core?.provenPosition ?? 0;
   }
 
   reportOf(member: ClusterMember): LogReport {

@@ -16,6 +16,7 @@ import {
   HelloKind,
   LeaderCheckDecoder,
   LogPurgedDecoder,
+  MemberBacklogDecoder,
   MemberClockDecoder,
   MemberHealthDecoder,
   MessageHeaderDecoder,
@@ -31,6 +32,7 @@ import {
 } from '../../codecs/mod.ts';
 import type { Snapshot } from '../../files/mod.ts';
 import { ClusterError, readTrailer } from '../../protocol/mod.ts';
+import type { BacklogReport } from '../core/backlogs.ts';
 import { parseClusterMembers, parseMemberEndpoints } from '../core/cluster-members.ts';
 import type { Change } from '../core/events.ts';
 import type { HealthReport } from '../core/health-reports.ts';
@@ -43,7 +45,7 @@ import type { Control } from '../member/control-requests.ts';
 import { decodeStopNotice, type StopNotice } from '../member/stop-notice.ts';
 import { readBytes, readLooseInteger, readSnapshot } from '../member/wire.ts';
 import type { LeaderContext } from './consensus-events.ts';
-import { decodeHealthReport } from './health-codec.ts';
+import { decodeBacklogReport, decodeHealthReport } from './health-codec.ts';
 
 /** Enough for the positions that all other members send during a long duty cycle, so that none of them is read late. */
 const FRAGMENT_LIMIT = 256;
@@ -88,7 +90,7 @@ export interface ConsensusListener {
   onConsensusChallengeResponse(correlationId: bigint, encodedCredentials: Uint8Array, header: Header): void;
   /** Called with the clock of a member, in milliseconds since 1970. */
   onMemberClock(memberId: number, epochMs: number, header: Header, trustedMs?: number): void;
-  onHealthReport?(report: HealthReport, header: Header): void;
+  onHealthReport?(report: HealthReport | BacklogReport, header: Header): void;
   onExtensionFailures?(report: FailureReport, header: Header): void;
   onStopNotice?(notice: StopNotice, header: Header): void;
   onLeaderCheck?(check: LeaderCheck, header: Header): void;
@@ -309,6 +311,10 @@ export class ConsensusAdapter {
       }
       case MemberHealthDecoder.TEMPLATE_ID: {
         const report = decodeHealthReport(new MemberHealthDecoder().wrap(buffer, offset, blockLength, version));
+        return () => listener.onHealthReport?.(report, header);
+      }
+      case MemberBacklogDecoder.TEMPLATE_ID: {
+        const report = decodeBacklogReport(new MemberBacklogDecoder().wrap(buffer, offset, blockLength, version));
         return () => listener.onHealthReport?.(report, header);
       }
       case StopNoticeDecoder.TEMPLATE_ID: {

@@ -1,8 +1,16 @@
 import { type AtomicBuffer, MILLISECOND_NS } from '../../../agrona/internal.ts';
-import { type MemberHealthDecoder, MemberHealthEncoder, MessageHeaderEncoder } from '../../codecs/mod.ts';
+import {
+  type MemberBacklogDecoder,
+  MemberBacklogEncoder,
+  type MemberHealthDecoder,
+  MemberHealthEncoder,
+  MessageHeaderEncoder,
+} from '../../codecs/mod.ts';
+import type { BacklogReport } from '../core/backlogs.ts';
 import type { HealthReport } from '../core/health-reports.ts';
 
 export const HEALTH_REPORT_LENGTH: number = MessageHeaderEncoder.ENCODED_LENGTH + MemberHealthEncoder.BLOCK_LENGTH;
+export const BACKLOG_REPORT_LENGTH: number = MessageHeaderEncoder.ENCODED_LENGTH + MemberBacklogEncoder.BLOCK_LENGTH;
 
 export function encodeHealthReport(buffer: AtomicBuffer, report: HealthReport): void {
   new MemberHealthEncoder()
@@ -24,6 +32,23 @@ export function decodeHealthReport(message: MemberHealthDecoder): HealthReport {
     suspectId: message.suspectId(),
     diskDelayNs: message.diskDelayMs() * MILLISECOND_NS,
     serviceDelayNs: message.serviceDelayMs() * MILLISECOND_NS,
+  };
+}
+
+export function encodeBacklogReport(buffer: AtomicBuffer, report: Omit<BacklogReport, 'type'>): void {
+  new MemberBacklogEncoder()
+    .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+    .servicePosition(report.servicePosition)
+    .memberId(report.memberId)
+    .backlogMs(toInt32Ms(report.backlogNs));
+}
+
+export function decodeBacklogReport(message: MemberBacklogDecoder): BacklogReport {
+  return {
+    type: 'backlogReport',
+    servicePosition: message.servicePosition(),
+    memberId: message.memberId(),
+    backlogNs: message.backlogMs() * MILLISECOND_NS,
   };
 }
 

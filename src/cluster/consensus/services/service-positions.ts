@@ -1,13 +1,14 @@
-import { type CountersReader, NULL_VALUE } from '../../../agrona/internal.ts';
+import { CountersDescriptor, type CountersReader, NULL_VALUE } from '../../../agrona/internal.ts';
 import { AeronCounters, StreamCounter } from '../../../protocol/internal.ts';
 import type { Services } from './services.ts';
 
-/** Reads how far the services have applied the live log. It uses the driver's counters, so it works for Java services too. */
+/** Reads how far the services have applied a log. It uses the driver's counters, so it works for Java services too. */
 export class ServicePositions {
   readonly #counters: CountersReader;
   readonly #services: Services;
   readonly #logStreamId: number;
   #counterIds: readonly number[] | undefined;
+  #registrationIds: readonly number[] | undefined;
 
   constructor(counters: CountersReader, services: Services, logStreamId: number) {
     this.#counters = counters;
@@ -22,6 +23,7 @@ export class ServicePositions {
   slowest(logSessionId: number | undefined): number {
     if (logSessionId === undefined) {
       this.#counterIds = undefined;
+      this.#registrationIds = undefined;
       return NULL_VALUE;
     }
     this.#counterIds ??= this.#find(logSessionId);
@@ -30,6 +32,25 @@ export class ServicePositions {
       slowest = Math.min(slowest, this.#counters.getCounterValue(id));
     }
     return this.#counterIds.length === 0 ? NULL_VALUE : slowest;
+  }
+
+  /** Like `slowest`, for a log that services may have left. Returns Infinity when all have. */
+  slowestRemaining(logSessionId: number): number {
+    const counters = this.#counters;
+    this.#counterIds ??= this.#find(logSessionId);
+    this.#registrationIds ??= this.#counterIds.map((id) => counters.getCounterRegistrationId(id));
+    let slowest = Number.POSITIVE_INFINITY;
+    for (let i = 0; i < this.#counterIds.length; i++) {
+      const id = this.#counterIds[i]!;
+      const position = counters.getCounterValue(id);
+      if (
+        counters.getCounterState(id) === CountersDescriptor.RECORD_ALLOCATED &&
+        counters.getCounterRegistrationId(id) === this.#registrationIds[i]
+      ) {
+        slowest = Math.min(slowest, position);
+      }
+    }
+    return slowest;
   }
 
   #find(logSessionId: number): number[] {

@@ -26,6 +26,7 @@ export interface ServicesParameters {
 }
 
 interface Joining {
+  readonly log: JoinLog;
   readonly logPosition: number;
   readonly hasGone: () => boolean;
   /** The time at which the services count as late; Infinity after that was reported. */
@@ -40,6 +41,8 @@ interface Joining {
 export class Services {
   /** The position that `terminate` was called with. */
   terminationPosition: number | undefined;
+  /** The last log that all services have joined. */
+  joinedLog: JoinLog | undefined;
   readonly #p: ServicesParameters;
   readonly #acks: ServiceAcks;
   readonly #clientIds: number[];
@@ -115,9 +118,10 @@ export class Services {
   /**
    * Tells the services to join a log, and waits until they have. When this is cancelled, `settle` continues to wait.
    * @param hasGone returns whether the log has ended, so that services can no longer join it
+   * @param lateAfterNs replaces that of the parameters
    * @throws ClusterError SERVICE_UNREACHABLE; ClusterEvent when the log has gone before all had joined
    */
-  *join(join: JoinLog, hasGone: () => boolean): Procedure<void> {
+  *join(join: JoinLog, hasGone: () => boolean, lateAfterNs?: number): Procedure<void> {
     if (this.#p.serviceCount === 0) {
       return;
     }
@@ -128,7 +132,7 @@ export class Services {
     }
     this.#p.proxy.joinLog(join);
     const progress = this.#p.replayProgress?.(this.#clientIds);
-    this.#joining = { logPosition: join.logPosition, hasGone, lateNs: this.#lateNs(), progress };
+    this.#joining = { log: join, logPosition: join.logPosition, hasGone, lateNs: this.#lateNs(lateAfterNs), progress };
     yield* this.settle();
     if (this.#joining !== undefined) {
       throw new ClusterEvent(`the log has ended before all services joined it: logPosition=${join.logPosition}`);
@@ -145,6 +149,7 @@ export class Services {
     while (this.#joining !== undefined) {
       const { logPosition, hasGone } = this.#joining;
       if (this.takeAcks(logPosition) !== undefined) {
+        this.joinedLog = this.#joining.log;
         this.#joining = undefined;
         return;
       }
@@ -160,11 +165,20 @@ export class Services {
     }
   }
 
-  #checkLate(joining: Joining): void {
+  /** Waits until the services can be told to join a log. They are late for it as soon as `progressOf` stands still. */
+  *awaitProgress(logPosition: number, isDone: () => boolean, progressOf: () => number): Procedure<void> {
+    const wait = { logPosition, lateNs: this.#lateNs(), progress: progressOf() };
+    while (!isDone()) {
+      this.#checkLate(wait, progressOf);
+      yield;
+    }
+  }
+
+  #checkLate(joining: Omit<Joining, 'log' | 'hasGone'>, progressOf?: () => number): void {
     if (!this.#isPast(joining.lateNs)) {
       return;
     }
-    const progress = this.#p.replayProgress?.(this.#clientIds);
+    const progress = progressOf?.() ?? this.#p.replayProgress?.(this.#clientIds);
     if (progress !== joining.progress) {
       joining.progress = progress;
       joining.lateNs = this.#lateNs();
@@ -174,8 +188,8 @@ export class Services {
     }
   }
 
-  #lateNs(): number {
-    return this.#p.clock.nanoTime() + this.#p.lateAfterNs;
+  #lateNs(afterNs: number = this.#p.lateAfterNs): number {
+    return this.#p.clock.nanoTime() + afterNs;
   }
 
   #isPast(deadlineNs: number): boolean {

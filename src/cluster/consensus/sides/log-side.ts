@@ -18,6 +18,7 @@ import { Backlog } from '../services/backlog.ts';
 import { ConsensusModuleAdapter } from '../services/consensus-module-adapter.ts';
 import { LateServices } from '../services/late-services.ts';
 import { replayProgress } from '../services/replay-progress.ts';
+import { ServiceLog } from '../services/service-log.ts';
 import { ServiceProxy } from '../services/service-proxy.ts';
 import { Services } from '../services/services.ts';
 import { discardSnapshots, recordSnapshot } from '../snapshots/record-snapshot.ts';
@@ -54,6 +55,7 @@ export class LogSide {
   readonly replicated: ReplicatedState;
   readonly services: Services;
   readonly backlog: Backlog;
+  readonly serviceLog: ServiceLog;
   readonly offers: MissingOffers | undefined;
   readonly snapshotRecording: SnapshotRecording;
   readonly snapshots: SnapshotTaker;
@@ -102,6 +104,17 @@ export class LogSide {
       onLateJoin: (serviceIds, logPosition) => lateServices.onLateJoin(serviceIds, logPosition),
     });
     const { failures, planner, replicated, services } = this;
+    const serviceLog = new ServiceLog({
+      ...base,
+      aeron,
+      archive,
+      core,
+      services,
+      backlog: this.backlog,
+      recording: this.recording,
+      commitPosition: counters.commitPosition,
+    });
+    this.serviceLog = serviceLog;
     const { sessions } = clients;
     const recording = new SnapshotRecording(aeron, archive, context);
     const { snapshotCount } = counters;
@@ -128,7 +141,16 @@ export class LogSide {
     const { offers, snapshots } = this;
     this.#consensusModuleAdapter = new ConsensusModuleAdapter(
       connections.serviceSubscription,
-      new ServiceHandler({ ...base, services, proxy: this.#proxy, replicated, offers, sessions, snapshots }),
+      new ServiceHandler({
+        ...base,
+        services,
+        serviceLog,
+        proxy: this.#proxy,
+        replicated,
+        offers,
+        sessions,
+        snapshots,
+      }),
     );
     this.handler = new LogHandler({ ...base, replicated, offers, sessions, snapshots, compatibility, failures });
     this.log = new MemberLog({
@@ -138,7 +160,7 @@ export class LogSide {
       publisher,
       recording: this.recording,
       planner,
-      services,
+      serviceLog,
       listener: this.handler,
       procedures,
     });
@@ -153,9 +175,9 @@ export class LogSide {
   work(nowNs: number): number {
     const { state, step } = this.#base;
     const { log } = this;
-    let workCount = log.observe(nowNs, state.is(ConsensusModuleState.SNAPSHOT));
+    let workCount = log.observe(nowNs, state.is(ConsensusModuleState.SNAPSHOT)) + this.serviceLog.poll(nowNs);
     this.isBehind = false;
-    if (log.adapter.image !== undefined && state.isActiveOrSuspended) {
+    if (log.adapter.image !== undefined && state.isActiveOrSuspended && !this.serviceLog.holdsModule) {
       // Data in the log is no news before it is recorded and committed.
       this.#inputs.remove(log.adapter.image);
       const fragments = this.#pollLog();
@@ -170,7 +192,9 @@ export class LogSide {
   /** Appends timers and messages of services to the log, on the leader, until the log is back-pressured. */
   lead(): number {
     const { context, view } = this.#base;
-    return view.intake === 'take' ? this.replicated.lead(this.log.publisher, view.leadershipTermId, context.clock) : 0;
+    const { publisher } = this.log;
+    publisher.messageLimit = this.#core.updateAppendLimit(publisher.termBufferLength);
+    return view.intake === 'take' ? this.replicated.lead(publisher, view.leadershipTermId, context.clock) : 0;
   }
 
   /** Called when the member could not start. Terminates its services as well. */

@@ -1,0 +1,192 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { AtomicBuffer } from '../../../src/agrona/mod.ts';
+import { Observer } from '../../../src/observe/mod.ts';
+import type { SimulatedMember } from '../../../src/simulation/mod.ts';
+import { TextService } from '../text-service.ts';
+import { ThreeMembers } from './three-members.ts';
+
+const MS = 1_000_000;
+const SECOND_NS = 1000 * MS;
+const COST_NS = 20 * MS;
+const CAPACITY = SECOND_NS / COST_NS;
+const CALL = AtomicBuffer.ofString('add 1');
+
+/** Three members with the kit's timeouts, and a client that offers twice what they can do. */
+class BusyCluster extends ThreeMembers {
+  /** The factor by which the handler of each member is slower. */
+  readonly slowness = [1, 1, 1];
+  readonly services: TextService[];
+  isLoaded = true;
+
+  private constructor(termLength: string) {
+    const services: TextService[] = [];
+    const compute = (id: number) => this.world.compute(COST_NS * this.slowness[id]!);
+    super({
+      idleNs: 5 * MS,
+      variables: { AERON_TIMEOUTS: 'local-network' },
+      consensusModule: {
+        leaderHeartbeatTimeoutNs: SECOND_NS,
+        electionTimeoutNs: 100 * MS,
+        logChannel: `aeron:udp?term-length=${termLength}`,
+      },
+      newService: (id, log) => {
+        services[id] = new (class extends TextService {
+          override onSessionMessage(...message: Parameters<TextService['onSessionMessage']>) {
+            compute(id);
+            super.onSessionMessage(...message);
+          }
+        })(log);
+        return services[id];
+      },
+    });
+    this.services = services;
+  }
+
+  static async start(termLength = '256k') {
+    const busy = new BusyCluster(termLength);
+    await busy.connect('', undefined, { newLeaderTimeoutNs: 30 * SECOND_NS });
+    const leader = await busy.leader();
+    await busy.until(() => busy.cluster.members.every(({ isInElection }) => !isInElection));
+    const [first, second] = busy.cluster.members.filter((member) => member !== leader);
+    busy.#offer();
+    return { busy, leader, first: first!, second: second! };
+  }
+
+  #offer(): void {
+    if (this.isLoaded) {
+      this.client.session.offer(CALL);
+      this.world.after(COST_NS / 2, () => this.#offer());
+    }
+  }
+
+  /** The work that a member's service has done less than the furthest, in seconds of its own time. */
+  lagOf({ id }: SimulatedMember): number {
+    return (
+      ((Math.max(...this.services.map(({ sum }) => sum)) - this.services[id]!.sum) * this.slowness[id]!) / CAPACITY
+    );
+  }
+
+  async fallBehind(member: SimulatedMember, seconds: number): Promise<void> {
+    this.slowness[member.id] = 4;
+    await this.until(() => this.lagOf(member) > seconds);
+  }
+
+  /** The share of the capacity that is answered in the next seconds. */
+  async shareFor(seconds: number): Promise<number> {
+    const before = this.messages.length;
+    await this.settle(seconds * SECOND_NS);
+    return (this.messages.length - before) / seconds / CAPACITY;
+  }
+
+  /** Returns the seconds until another leader answers. */
+  async failOver(leader: SimulatedMember): Promise<number> {
+    const startNs = this.world.now;
+    leader.kill();
+    await this.leader();
+    const before = this.messages.length;
+    await this.until(() => this.messages.length > before);
+    return (this.world.now - startNs) / SECOND_NS;
+  }
+
+  /** Ends the load, and waits until the services have the same state and read the live log. */
+  async converge(...members: SimulatedMember[]): Promise<void> {
+    this.isLoaded = false;
+    this.slowness.fill(0.1);
+    await this.settle();
+    await this.until(() => members.every((member) => this.lagOf(member) === 0));
+    await this.settle();
+    for (const member of members) {
+      assert.equal(viewOf(member).services[0]!.position, this.cluster.leader!.commitPosition);
+      assert.equal(this.lagOf(member), 0);
+    }
+  }
+}
+
+function viewOf({ host }: SimulatedMember) {
+  return new Observer(host.process('tool').platform, { directories: ['/cluster'] }).observe().members[0]!;
+}
+
+function assertWithin(value: number, min: number, max: number): void {
+  assert(value >= min && value <= max, `${value} is from ${min} to ${max}`);
+}
+
+describe('A follower whose service lags', () => {
+  it('acknowledges a new term at once, sets the pace, and takes a snapshot when it gets there', async () => {
+    const { busy, leader, first, second } = await BusyCluster.start();
+    await busy.fallBehind(first, 12);
+    assertWithin(viewOf(first).backlogMs!, 11_000, 13_000);
+    assertWithin(await busy.failOver(leader), 0, 3);
+    assert(second.isLeader);
+    assertWithin(await busy.shareFor(4), 0.1, 0.3);
+    assertWithin(busy.lagOf(first), 5, 13);
+    assert(second.takeSnapshot());
+    await busy.converge(first, second);
+    const snapshotsOf = (member: SimulatedMember) => viewOf(member).log.filter(({ type }) => type === 'snapshot');
+    assert.equal(snapshotsOf(first)[0]!.logPosition, snapshotsOf(second)[0]!.logPosition);
+  });
+
+  it('passes its log on if only it has all of it', async () => {
+    const { busy, leader, first, second } = await BusyCluster.start();
+    await busy.fallBehind(first, 12);
+    busy.world.partition([leader.host.name], [second.host.name]);
+    await busy.until(() => first.recordedLogPosition! > second.recordedLogPosition! + 500);
+    assertWithin(await busy.failOver(leader), 0, 7);
+    assert(second.isLeader);
+    await busy.converge(first, second);
+  });
+
+  it('is not chosen as the successor, and can lead later', async () => {
+    const { busy, leader, first, second } = await BusyCluster.start();
+    await busy.fallBehind(first, 6);
+    await busy.until(() => leader.askForChange(1n, { type: 'handOver', memberId: -1 })?.status === 'DONE');
+    assert(second.isLeader);
+    assert.equal(second.leadershipTermId, 1);
+    await busy.converge(first);
+    await busy.until(() => second.askForChange(2n, { type: 'handOver', memberId: first.id })?.status === 'DONE');
+  });
+
+  it('is kept close if it is a little slower, and left behind if it is much slower', async () => {
+    const { busy, first } = await BusyCluster.start();
+    busy.slowness[first.id] = 1.25;
+    assertWithin(await busy.shareFor(8), 0.7, 0.9);
+    assertWithin(busy.lagOf(first), 0, 1);
+    await busy.fallBehind(first, 8);
+    assertWithin(await busy.shareFor(2), 0.9, 1.05);
+  });
+});
+
+it('An empty follower reaches the live log of a saturated leader over a long link', async () => {
+  const { busy, first } = await BusyCluster.start();
+  busy.world.setLinks({ latencyNs: 30 * MS });
+  first.kill();
+  first.wipe();
+  await busy.settle(3 * SECOND_NS);
+  busy.cluster.start(first.id);
+  assertWithin(await busy.shareFor(6), 0.5, 0.9);
+  await busy.until(() => !first.isInElection && busy.lagOf(first) < 0.5);
+  await busy.settle(2 * SECOND_NS);
+  assertWithin(await busy.shareFor(2), 0.85, 1.05);
+});
+
+it('A burst does not cut a follower off that pauses briefly, and does not wait for one that pauses for good', async () => {
+  const three = new ThreeMembers({ variables: { AERON_TIMEOUTS: 'local-network' } });
+  await three.connect();
+  await three.settle();
+  const leader = await three.leader();
+  const follower = three.cluster.members.find((member) => member !== leader)!;
+  const burst = async () => {
+    follower.pause();
+    for (let i = 0; i < 100; i++) {
+      three.send(`echo ${'x'.repeat(4000)}`);
+    }
+    await three.settle(100 * MS);
+  };
+  await burst();
+  follower.resume();
+  await three.settle();
+  assert.equal(follower.commitPosition, leader.commitPosition);
+  await burst();
+  await three.settle();
+  assert.equal(three.messages.length, 200);
+});
