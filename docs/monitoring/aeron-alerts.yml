@@ -78,6 +78,29 @@ groups:
           summary: The clock of member {{ $labels.member }} of cluster {{ $labels.cluster }} is wrong by {{ $value | humanizeDuration }}
           description: The cluster goes by the clocks of most members. Have the machine synchronise its clock.
 
+      # The average and the sum keep a short pause or a change of the leader from restarting the five minutes.
+      - alert: AeronClusterOverloaded
+        expr: sum by (job, cluster, exported_cluster) (avg_over_time(aeron_cluster_overloaded[2m])) > 0.5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Cluster {{ or $labels.exported_cluster $labels.cluster }} is overloaded
+          description: >-
+            It is at capacity, so further calls have to wait. Send fewer calls, or make the handlers faster.
+            {{- $own := printf "{job=%q, cluster=%q, exported_cluster=%q}" $labels.job $labels.cluster $labels.exported_cluster }}
+            {{- range printf "topk(1, rate(aeron_kit_call_seconds_total%s[2m]))" $own | query }}
+            The {{ .Labels.kind }} '{{ .Labels.name }}' uses {{ .Value | humanizePercentage }} of the time.{{ end }}
+            {{- range printf "topk(1, rate(aeron_kit_client_seconds_total%s[2m]))" $own | query }}
+            The client '{{ .Labels.client }}' uses {{ .Value | humanizePercentage }}.{{ end }}
+
+      - alert: AeronMemberBacklog
+        expr: aeron_cluster_backlog_seconds > 2
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.member }} of cluster {{ or $labels.exported_cluster $labels.cluster }} needs {{ $value | humanizeDuration }} to apply its backlog
+          description: It cannot take over quickly. `aeron doctor` on its machine says whether it lacks CPU time or waits for the log.
+
       - alert: AeronServiceBehind
         expr: aeron_service_lag_bytes > 16e6
         for: 1m

@@ -1,4 +1,13 @@
-import { BUSY_SERVICE_TYPE_ID, CLOCK_DIFFERENCE_TYPE_ID, SLOW_HANDLER_TYPE_ID } from '../cluster/protocol/mod.ts';
+import {
+  BACKLOG_TYPE_ID,
+  BUSY_SERVICE_TYPE_ID,
+  CLOCK_DIFFERENCE_TYPE_ID,
+  HELD_TIME_TYPE_ID,
+  OVERLOADED_TYPE_ID,
+  SERVICE_COST_TYPE_ID,
+  SERVICE_READS_TYPE_ID,
+  SLOW_HANDLER_TYPE_ID,
+} from '../cluster/protocol/mod.ts';
 import { SystemCounterDescriptor as System, AeronCounters as Type } from '../protocol/internal.ts';
 
 /** Explanations of the system counters of a driver, by counter id. */
@@ -176,6 +185,14 @@ const BY_TYPE: Readonly<Record<number, string>> = {
     'The time since which the service has been running the handler in the label, in milliseconds since 1970; 0 when it is idle.',
   [SLOW_HANDLER_TYPE_ID]:
     'How often the handler in the label has exceeded its time budget, while everything else in its thread had to wait.',
+  [BACKLOG_TYPE_ID]:
+    'The time that the services need for the committed log that they have not applied, in milliseconds.',
+  [HELD_TIME_TYPE_ID]:
+    'The total time for which the member has held back calls as the leader of a busy cluster, in milliseconds.',
+  [OVERLOADED_TYPE_ID]: '1 if the member was a leader at capacity in 8 of the last 10 seconds.',
+  [SERVICE_COST_TYPE_ID]:
+    'The time that the service has recently needed for a byte of the log, in picoseconds; -1 while it is blocked.',
+  [SERVICE_READS_TYPE_ID]: 'Bytes of the queries outside the log that the service has answered or dropped.',
   [Type.SKIP_REQUESTS_TYPE_ID]: 'Requests of `aeron skip` that the driver has received.',
   [Type.TRANSPORT_SECURITY_TYPE_ID]:
     'Unencrypted datagrams that the driver has accepted while its credentials allowed plain text.',

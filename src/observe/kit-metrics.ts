@@ -57,6 +57,12 @@ export const KIT_METRICS: readonly MetricGroup[] = [
         'The median time in the handler, of the last 512 runs that were timed.',
       ],
       ['gauge', 'call_p99_seconds', ({ p99Ns }) => seconds(p99Ns), 'The 99th percentile of the same times.'],
+      [
+        'counter',
+        'call_seconds',
+        ({ timeNs }) => seconds(timeNs),
+        'The time in the handler. Its rate is the share of the thread of the service that the handler uses.',
+      ],
     ],
   ),
   ofReports(
@@ -133,6 +139,12 @@ export const KIT_METRICS: readonly MetricGroup[] = [
         'Connected clients with this name. After 100 names, further ones are counted as (others).',
       ],
       ['counter', 'client_calls', ({ count }) => count, 'Calls that these clients have sent, including repeated ones.'],
+      [
+        'counter',
+        'client_seconds',
+        ({ timeNs }) => seconds(timeNs),
+        'The time in handlers for the calls of these clients.',
+      ],
     ],
   ),
 ];

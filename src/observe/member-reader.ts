@@ -11,10 +11,15 @@ import {
   BUSY_SERVICE_TYPE_ID,
   busyForMs,
   CLOCK_DIFFERENCE_TYPE_ID,
+  ClusterRole,
   clusterRoleName,
   consensusModuleStateName,
   electionStateName,
+  HELD_TIME_TYPE_ID,
   handlerIn,
+  OVERLOADED_TYPE_ID,
+  PICOSECONDS_PER_NS,
+  SERVICE_COST_TYPE_ID,
   SLOW_HANDLER_TYPE_ID,
   serviceReportPath,
   slowHandlerIn,
@@ -79,10 +84,10 @@ export class MemberReader {
       logRecordingId,
       elections: counters.valueOf(Type.CLUSTER_ELECTION_COUNT_TYPE_ID),
       snapshots: counters.valueOf(Type.CLUSTER_SNAPSHOT_COUNTER_TYPE_ID),
-      backlogMs: counters.valueOf(BACKLOG_TYPE_ID),
       clockDifferenceMs: counters.valueOf(CLOCK_DIFFERENCE_TYPE_ID),
       ...(jump !== undefined && { clockJumpMs: jump.lengthMs }),
       ...(unhealthyReason !== undefined && { unhealthyReason }),
+      ...(component.isAlive && loadOf(counters)),
       services: this.#readServices(header.servicesClusterDir || this.#directory, countersOf, counters, logRecording),
       sessions: counters.sessions(),
       log,
@@ -99,6 +104,7 @@ export class MemberReader {
       const { header, component } = this.#readMarkFile(path, countersOf);
       const driverDirectory = absolutePath(this.#platform, header.aeronDirectory);
       const reportPath = serviceReportPath(driverDirectory, header.clusterId, header.serviceId);
+      const cost = counters.ofService(SERVICE_COST_TYPE_ID, header.serviceId)[0]?.value ?? 0;
       const report = readServiceReport(this.#platform, reportPath, header.pid);
       return {
         ...component,
@@ -106,6 +112,7 @@ export class MemberReader {
         serviceId: header.serviceId,
         position: counters.servicePosition(header.serviceId, logRecording),
         ...(component.isAlive && this.#readHandlers(header.serviceId, counters)),
+        ...(cost > 0 && { nsPerByte: cost / PICOSECONDS_PER_NS }),
         ...(report !== undefined && { report }),
       };
     });
@@ -143,6 +150,17 @@ export class MemberReader {
       return { header, component };
     });
   }
+}
+
+function loadOf(counters: ClusterCounters): Pick<MemberView, 'isOverloaded' | 'heldMs' | 'backlogMs'> {
+  const overloaded = counters.valueOf(OVERLOADED_TYPE_ID);
+  return overloaded === undefined
+    ? {}
+    : {
+        isOverloaded: overloaded === 1 && counters.valueOf(Type.CLUSTER_NODE_ROLE_TYPE_ID) === ClusterRole.LEADER,
+        heldMs: counters.valueOf(HELD_TIME_TYPE_ID),
+        backlogMs: counters.valueOf(BACKLOG_TYPE_ID),
+      };
 }
 
 function standbyOf(isAlive: boolean, counters: ClusterCounters): MemberView['standby'] {

@@ -15,6 +15,8 @@ import { findStreamLags, lag, type StreamLag } from './stream-lags.ts';
 
 const explain = (typeId: number) => explainCounter(-1, typeId);
 
+const seconds = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1000);
+
 const DRIVERS = defineMetrics<DriverView>(
   {
     title: 'Media driver',
@@ -177,6 +179,24 @@ const MEMBERS = defineMetrics<MemberView>(
       'unhealthy',
       ({ isAlive, unhealthyReason }) => (isAlive ? Number(unhealthyReason !== undefined) : undefined),
       '1 while the member has a slow or full disk, a stuck service or a disputed state.',
+    ],
+    [
+      'gauge',
+      'overloaded',
+      ({ isOverloaded }) => isOverloaded,
+      '1 while the member leads, and was at capacity in 8 of the last 10 seconds.',
+    ],
+    [
+      'counter',
+      'held_seconds',
+      ({ heldMs }) => seconds(heldMs),
+      'The time for which the member has held back calls as the leader, because the cluster was busy.',
+    ],
+    [
+      'gauge',
+      'backlog_seconds',
+      ({ backlogMs }) => seconds(backlogMs),
+      'The time that the services of the member need for the committed log that they have not applied.',
     ],
     [
       'gauge',

@@ -27,6 +27,7 @@ export { BACKUP_METRICS, renderBackupMetrics } from './backup-metrics.ts';
 export { diagnose } from './explain/diagnose.ts';
 export type { Evidence } from './explain/event-log.ts';
 export { type Explanation, explain } from './explain/explain.ts';
+export { isApplyingCalls } from './explain/load-rules.ts';
 export { type Material, readMaterial } from './explain/material.ts';
 export type { Metric, MetricGroup, Sample } from './metric-group.ts';
 export { METRICS } from './metrics.ts';

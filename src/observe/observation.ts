@@ -217,12 +217,19 @@ export interface MemberView extends ProcessView {
    * Missing if the members do not compare their clocks.
    */
   readonly clockDifferenceMs?: number;
-  /** The time that the services need for the committed log that they have not applied. */
-  readonly backlogMs?: number;
   /** The length of a jump of the clocks that waits for confirmation, in milliseconds. */
   readonly clockJumpMs?: number;
   /** Why the member is unhealthy, in about 300 characters at most; missing if it is not. */
   readonly unhealthyReason?: string;
+  /**
+   * Whether the member leads, and was at capacity in 8 of the last 10 seconds. Like the next two properties, it is missing if
+   * the member is dead, or runs Java or an earlier version.
+   */
+  readonly isOverloaded?: boolean;
+  /** The total time for which it has held back calls as the leader. */
+  readonly heldMs?: number;
+  /** The time that its services need for the committed log that they have not applied. */
+  readonly backlogMs?: number;
   readonly services: readonly ServiceView[];
   /** The connected clients of the cluster, if this version shows them in counters. Followers have none. */
   readonly sessions: readonly SessionView[];
@@ -241,6 +248,8 @@ export interface ServiceView extends ProcessView {
    * missing if there is none.
    */
   readonly busyWith?: { readonly handler: string; readonly forMs: number };
+  /** The time that the service has recently needed for a byte of the log; missing if it is unknown. */
+  readonly nsPerByte?: number;
   /** The first ten handlers that have exceeded their time budget since the service started. */
   readonly slowHandlers?: readonly SlowHandlerView[];
   /** What a service of `aeron-ts/kit` has last reported (src/cluster/protocol/service-report.ts); missing for others. */

@@ -5,6 +5,7 @@ import type { Platform } from '../platform/mod.ts';
 const MAX_LENGTH = 4 * 1024 * 1024;
 
 const COUNTED = { count: 0, perSecond: 0 };
+const TIME_USE = { timeNs: 0, timeShare: 0 };
 /** A report with a value of the right type in each place, and undefined where a number may be missing. */
 const SHAPE: ServiceReport = {
   pid: 0,
@@ -14,10 +15,18 @@ const SHAPE: ServiceReport = {
   stateLength: 0,
   timers: 0,
   handlers: [
-    { kind: '', name: '', ...COUNTED, p50Ns: undefined, p99Ns: undefined, rejections: [{ code: '', ...COUNTED }] },
+    {
+      kind: '',
+      name: '',
+      ...COUNTED,
+      ...TIME_USE,
+      p50Ns: undefined,
+      p99Ns: undefined,
+      rejections: [{ code: '', ...COUNTED }],
+    },
   ],
   topics: [{ name: '', followers: 0, ...COUNTED }],
-  clients: [{ name: '', connections: 0, ...COUNTED }],
+  clients: [{ name: '', connections: 0, ...COUNTED, ...TIME_USE }],
   suspended: [''],
   effects: {
     pausedBy: '',
@@ -25,7 +34,7 @@ const SHAPE: ServiceReport = {
     listed: [{ key: '', name: '', status: '', attempts: 0, position: 0, error: '', isKept: false }],
   },
 };
-const OPTIONAL = new Set(['suspended', 'effects', 'pausedBy', 'kept', 'isKept']);
+const OPTIONAL = new Set(['suspended', 'effects', 'pausedBy', 'kept', 'isKept', 'timeNs', 'timeShare']);
 
 /** Reads the report of the service in a process. Returns undefined if there is none, or if the file is damaged. */
 export function readServiceReport({ files }: Platform, path: string, pid: number): ServiceReport | undefined {

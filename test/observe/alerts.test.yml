@@ -210,3 +210,40 @@ tests:
             exp_annotations:
               summary: Snapshots do not reach s3://b/failing
               description: Restores replay more log, and --keep frees no space. The output of `aeron backup` has the reason.
+
+  - name: overload and a backlog last through a change of the leader, while another cluster has a burst of three minutes
+    interval: 15s
+    input_series:
+      - { series: 'aeron_cluster_overloaded{job="a", cluster="0", member="0"}', values: "0x8 1x12 0x60" }
+      - { series: 'aeron_cluster_overloaded{job="a", cluster="0", member="1"}', values: "0x22 1x20 0x40" }
+      - { series: 'aeron_cluster_overloaded{job="a", cluster="1", member="0"}', values: "0x20 1x12 0x50" }
+      - { series: 'aeron_cluster_overloaded{job="plain", cluster="0", member="0"}', values: "0x8 1x34 0x40" }
+      - { series: 'aeron_cluster_backlog_seconds{job="a", cluster="0", member="2"}', values: "0x8 4x40" }
+      - { series: 'aeron_cluster_backlog_seconds{job="a", cluster="1", member="2"}', values: "0.05x24 9x12 0.05x20" }
+      - { series: 'aeron_kit_call_seconds_total{job="a", cluster="0", kind="command", name="order"}', values: "0+12x80" }
+      - { series: 'aeron_kit_call_seconds_total{job="a", cluster="0", kind="query", name="count"}', values: "0+1x80" }
+      - { series: 'aeron_kit_call_seconds_total{job="a", cluster="1", kind="query", name="other"}', values: "0+14x80" }
+      - { series: 'aeron_kit_client_seconds_total{job="a", cluster="0", client="{{ import }}"}', values: "0+9x80" }
+    alert_rule_test:
+      - { eval_time: 7m, alertname: AeronClusterOverloaded, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: AeronClusterOverloaded
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, cluster: 0 }
+            exp_annotations:
+              summary: Cluster 0 is overloaded
+              description: >-
+                It is at capacity, so further calls have to wait. Send fewer calls, or make the handlers faster.
+                The command 'order' uses 80% of the time. The client '{{ import }}' uses 60%.
+          - exp_labels: { severity: warning, job: plain, cluster: 0 }
+            exp_annotations:
+              summary: Cluster 0 is overloaded
+              description: It is at capacity, so further calls have to wait. Send fewer calls, or make the handlers faster.
+      - { eval_time: 13m, alertname: AeronClusterOverloaded, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: AeronMemberBacklog
+        exp_alerts:
+          - exp_labels: { severity: warning, job: a, cluster: 0, member: 2 }
+            exp_annotations:
+              summary: Member 2 of cluster 0 needs 4s to apply its backlog
+              description: It cannot take over quickly. `aeron doctor` on its machine says whether it lacks CPU time or waits for the log.

@@ -23,7 +23,13 @@ const EMPTY: Observation = { host: 'a', timeMs: 1, drivers: [], archives: [], me
 const KINDS = [
   { name: 'charge', waiting: 3, running: 2, gaveUp: 1, kept: 4, maxPending: 9, oldestMs: 1500, lacksWorker: true },
 ];
-const REPORT = { ...report(), effects: { kinds: KINDS, listed: [] } };
+const timed = <T extends object>(all: readonly T[]): T[] => all.map((each) => ({ ...each, timeNs: 25e8 }));
+const REPORT = {
+  ...report(),
+  handlers: timed(report().handlers),
+  clients: timed(report().clients),
+  effects: { kinds: KINDS, listed: [] },
+};
 const STANDBY = madeUpMember(-1, { directory: '/standby/cluster', standby: { isFollowing: true, sourceMemberId: 2 } });
 
 describe('the metrics of a member', () => {
@@ -154,7 +160,7 @@ describe('the files for Prometheus and Grafana', () => {
         names.filter((name) => !known.has(name)),
         [],
       );
-      const labels = new Set(['instance', ...[...known.values()].flat()]);
+      const labels = new Set(['instance', 'job', ...[...known.values()].flat()]);
       for (const [, label] of text.matchAll(/(?:\{\{|\$labels\.)(?:exported_)?(\w+)/g)) {
         assert(labels.has(label!), label);
       }
@@ -206,7 +212,14 @@ describe('the samples of an observation', () => {
         electionState: undefined,
         clockDifferenceMs: 5,
       }),
-      madeUpMember(0, { clusterId: 1, services, clockDifferenceMs: -250 }),
+      madeUpMember(0, {
+        clusterId: 1,
+        services,
+        clockDifferenceMs: -250,
+        isOverloaded: true,
+        heldMs: 9500,
+        backlogMs: 50,
+      }),
       madeUpMember(1, { clusterId: 1, electionState: 'CANVASS' }),
       STANDBY,
       { ...STANDBY, directory: '/ended', isAlive: false },
@@ -223,6 +236,10 @@ describe('the samples of an observation', () => {
     ['cluster_electing', 'member', { 0: 0, 1: 1, 2: 0 }],
     ['cluster_elections', 'member', { 0: 4 }],
     ['cluster_clock_difference_seconds', 'member', { 0: -0.25 }],
+    ['cluster_overloaded', 'member', { 0: 1 }],
+    ['cluster_held_seconds', 'member', { 0: 9.5 }],
+    ['cluster_backlog_seconds', 'member', { 0: 0.05 }],
+    ['kit_client_seconds', 'service_name', { shop: 2.5 }],
     ['standby_up', 'standby', { '/standby/cluster': 1, '/ended': 0 }],
     ['standby_following', 'standby', { '/standby/cluster': 1 }],
     ['standby_append_position_bytes', 'standby', { '/standby/cluster': 1_000 }],

@@ -1,4 +1,4 @@
-import { diagnose } from '../../observe/mod.ts';
+import { diagnose, isApplyingCalls } from '../../observe/mod.ts';
 import type { Facts, Finding } from './facts.ts';
 
 /** The minimum number of lost datagrams to report. Fewer can be lost in a single pause, and are resent. */
@@ -25,7 +25,7 @@ export function checkFilesOfProcesses({ running: { processes } }: Facts): Findin
 }
 
 /** Checks whether spinning threads leave a core for anything else. */
-export function checkRunningThreads({ machine: { cores }, running: { processes } }: Facts): Finding[] {
+export function checkRunningThreads({ machine: { cores }, running: { observation, processes } }: Facts): Finding[] {
   const busy = processes.filter(({ busyThreads }) => busyThreads > 0);
   const count = busy.reduce((sum, { busyThreads }) => sum + busyThreads, 0);
   if (count < cores) {
@@ -33,6 +33,19 @@ export function checkRunningThreads({ machine: { cores }, running: { processes }
   }
   const places = busy.map(({ busyThreads, pid }) => `${busyThreads} in process ${pid}`);
   const pids = busy.map(({ pid }) => pid).join(',');
+  const working = observation.members
+    .filter(isApplyingCalls)
+    .flatMap(({ services }) => services)
+    .filter((service) => busy.some(({ pid }) => pid === service.pid));
+  if (count - working.length < cores) {
+    return [
+      {
+        severity: 'note',
+        what: `calls keep threads busy (${places.join(', ')}) that take a core each, and this machine has ${cores} for everything`,
+        advice: 'Send fewer calls, or give the members more cores.',
+      },
+    ];
+  }
   return [
     {
       severity: 'warning',

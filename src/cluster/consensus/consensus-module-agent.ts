@@ -14,8 +14,10 @@ import type { ConsensusModuleContext } from './context.ts';
 import type { Change } from './core/events.ts';
 import type { ChangeAnswer } from './member/change-requests.ts';
 import { Liveness } from './member/liveness.ts';
+import { OverloadMonitor } from './member/overload-monitor.ts';
 import { Member } from './member.ts';
 import type { Resources } from './resources.ts';
+import { Backlog } from './services/backlog.ts';
 import { type ConnectionListener, connectMember } from './start/member-connections.ts';
 
 /**
@@ -29,6 +31,7 @@ export class ConsensusModuleAgent implements DispatchedAgent, ConnectionListener
   readonly #resources: Resources;
   readonly #liveness: Liveness;
   readonly #dutyCycle: DutyCycleTracker;
+  readonly #overload: OverloadMonitor;
   readonly #clusterTimeConsumer: ((clusterTime: bigint) => void) | undefined;
   /** undefined as soon as the member has started. */
   #starting: Procedure<void> | undefined;
@@ -47,6 +50,10 @@ export class ConsensusModuleAgent implements DispatchedAgent, ConnectionListener
     this.#resources = resources;
     this.#liveness = new Liveness(context, resources);
     this.#dutyCycle = new DutyCycleTracker(maxCycleTime, cycleTimeExceededCount, context.cycleThresholdNs);
+    this.#overload = new OverloadMonitor(
+      resources.counters,
+      new Backlog(resources.aeron.countersReader, context.clusterId),
+    );
     this.#clusterTimeConsumer = context.clusterTimeConsumerSupplier?.(context.clock.timeUnit);
   }
 
@@ -71,6 +78,7 @@ export class ConsensusModuleAgent implements DispatchedAgent, ConnectionListener
         return this.#startWork();
       }
       const workCount = this.#member!.rounds.work(nowNs);
+      this.#overload.poll(nowNs);
       this.inputs.isFinished = this.#member?.rounds.isFinished === true;
       this.#clusterTimeConsumer?.(this.#context.clock.time());
       return workCount;

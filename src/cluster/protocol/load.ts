@@ -13,6 +13,9 @@ export const SERVICE_COST_TYPE_ID = 1242;
 /** Type of the counter with the total `framedLength` of the reads that a service has answered or dropped. */
 export const SERVICE_READS_TYPE_ID = 1243;
 
+/** Type of the counter that is 1 while a leader stays at capacity; see `OverloadMonitor`. */
+export const OVERLOADED_TYPE_ID = 1249;
+
 export const PICOSECONDS_PER_NS = 1000;
 
 /** About what the headers and the alignment add to a message in the log. */

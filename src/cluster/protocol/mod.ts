@@ -38,6 +38,7 @@ export {
   framedLength,
   HELD_TIME_TYPE_ID,
   MAX_READY_BACKLOG_MS,
+  OVERLOADED_TYPE_ID,
   PICOSECONDS_PER_NS,
   SERVICE_COST_TYPE_ID,
   SERVICE_READS_TYPE_ID,
@@ -64,6 +65,7 @@ export {
   type PendingEffectReport,
   type ServiceReport,
   serviceReportPath,
+  type TimeUse,
   type TopicReport,
 } from './service-report.ts';
 export { claimLengthOf, SESSION_HEADER_LENGTH, SESSION_ID_OFFSET, SessionHeader } from './session-header.ts';

@@ -65,8 +65,16 @@ export interface Counted {
   readonly perSecond: number;
 }
 
+/** The time that handlers have used in the thread of the service. The reports of earlier versions lack it. */
+export interface TimeUse {
+  /** The total, which is estimated from samples for handlers below 20 µs. */
+  readonly timeNs?: number;
+  /** Its share of the last five seconds, from 0 to 1. */
+  readonly timeShare?: number;
+}
+
 /** The runs of a handler since the member started. Only the leader runs queries. */
-export interface HandlerReport extends Counted {
+export interface HandlerReport extends Counted, TimeUse {
   /** 'command', 'query', 'timer' or 'outcome'. */
   readonly kind: string;
   readonly name: string;
@@ -85,7 +93,7 @@ export interface TopicReport extends Counted {
 }
 
 /** The calls of the clients with one name, since the first of them connected or the member started. */
-export interface ClientReport extends Counted {
+export interface ClientReport extends Counted, TimeUse {
   readonly name: string;
   readonly connections: number;
 }

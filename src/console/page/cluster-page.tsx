@@ -151,7 +151,7 @@ function Member({ member, cluster }: { readonly member: MemberState; readonly cl
       <div class="lane" aria-hidden="true">
         <i style={{ width: `${100 * (1 - (lag ?? span) / span)}%` }} />
       </div>
-      <p class="lag">{isLeader ? 'writes the log' : lagText}</p>
+      <p class="lag">{isLeader ? (view.isOverloaded ? 'overloaded' : 'writes the log') : lagText}</p>
       <dl>
         <Fact name="Term" value={view.leadershipTermId} />
         <Fact name="Recorded" value={view.appendPosition} />
@@ -162,6 +162,7 @@ function Member({ member, cluster }: { readonly member: MemberState; readonly cl
             <dd>{isAlive ? (position === undefined ? 'running' : countText(position)) : 'is down'}</dd>
           </div>
         ))}
+        {view.backlogMs !== undefined && <Fact name="Backlog, ms" value={view.backlogMs} />}
         <Fact name="Elections" value={view.elections} />
         <Fact name="Snapshots" value={view.snapshots} />
         <div>

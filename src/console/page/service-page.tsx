@@ -7,6 +7,7 @@ import {
   rateText,
   type ServiceState,
   servicesOf,
+  shareText,
 } from '../view/mod.ts';
 import { Effects } from './effects.tsx';
 import type { Live } from './live.ts';
@@ -66,8 +67,8 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
       <div class="beside">
         <Table
           caption="Handlers"
-          heads={['Name', '#Per second', '#p50', '#p99']}
-          rows={report.handlers.map(({ kind, name, perSecond, p50Ns, p99Ns }) => ({
+          heads={['Name', '#Per second', '#p50', '#p99', '#Time']}
+          rows={report.handlers.map(({ kind, name, perSecond, p50Ns, p99Ns, timeShare }) => ({
             key: `${kind} ${name}`,
             cells: [
               <>
@@ -76,6 +77,7 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
               rateText(perSecond),
               durationText(p50Ns),
               durationText(p99Ns),
+              shareText(timeShare),
             ],
           }))}
         />
@@ -120,17 +122,18 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
         />
         <Table
           caption="Clients"
-          heads={['Name', '#Calls per second']}
+          heads={['Name', '#Calls per second', '#Time']}
           nothing="None is connected."
           rows={report.clients
             .toSorted((a, b) => a.name.localeCompare(b.name))
-            .map(({ name, perSecond, connections }) => ({
+            .map(({ name, perSecond, connections, timeShare }) => ({
               key: name,
               cells: [
                 <>
                   {name} {connections > 1 && <span class="kind">× {connections}</span>}
                 </>,
                 rateText(perSecond),
+                shareText(timeShare),
               ],
             }))}
         />

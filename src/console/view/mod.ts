@@ -19,4 +19,4 @@ export { difference, patched } from './patch.ts';
 export { type Purgeable, purgeableIn } from './purgeable.ts';
 export { membersText, type ServiceState, servicesOf } from './services.ts';
 export { storedBytes, storedIn } from './stored.ts';
-export { ageText, bytesText, countText, durationText, rateText } from './text.ts';
+export { ageText, bytesText, countText, durationText, rateText, shareText } from './text.ts';

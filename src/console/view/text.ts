@@ -37,3 +37,8 @@ export function durationText(ns: number | undefined): string {
   const [unit, length] = ns < 999_500 ? ['µs', 1e3] : ns < 999_500_000 ? ['ms', 1e6] : ['s', 1e9];
   return `${(ns / length).toFixed(ns / length < 9.95 ? 1 : 0)} ${unit}`;
 }
+
+/** Formats a share from 0 to 1: '45%'. */
+export function shareText(share: number | undefined): string {
+  return share === undefined ? '–' : `${Math.round(100 * share)}%`;
+}

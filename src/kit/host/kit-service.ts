@@ -189,6 +189,7 @@ export class KitService implements ClusteredService {
     const entry = this.#entry(timestamp);
     if (correlationId === timerIdOf(this.#cluster, TIMER_ID)) {
       this.#timerMs = undefined;
+      this.#statistics?.clients.endCalls();
       this.#checks.beforeEntry(entry).expireTimers(entry);
       this.#conclude(entry);
     } else if (correlationId === timerIdOf(this.#cluster, CHECK_TIMER_ID)) {
@@ -437,6 +438,7 @@ export class KitService implements ClusteredService {
 
   /** Called after each entry that can change the state. */
   #conclude(entry: LogEntry): void {
+    this.#statistics?.clients.endCalls();
     this.#checks.afterEntry(entry);
     this.#coordinator.chooseFormat(entry, this.#checks.watch);
     this.#leader.afterEntry(entry);

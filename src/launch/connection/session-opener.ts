@@ -121,12 +121,12 @@ function explained(error: ConnectTimeoutError, members: readonly string[], addre
     'CLUSTER_CONNECT_TIMEOUT',
     hasAsked
       ? `a member of ${members.join(', ')} has received the request of this client, but no leader has answered. ${refused}Check that a ` +
-          `majority of the members is running. \`aeron doctor\` on a member says if the cluster is suspended. If they cannot reach this client at ${address}, as behind NAT, they need ` +
+          `majority of the members is running. \`aeron doctor\` on a member says if the cluster is suspended or overloaded. If they cannot reach this client at ${address}, as behind NAT, they need ` +
           'a version of aeron-ts with response channels, and the option nat must not be false; or use socketClient with a gateway'
       : `no member answers at ${members.join(', ')}. ${refused}Check that a majority of the members is running, that all have the same ` +
           'list of members, and that this machine can reach them over UDP. If these members were removed, list one that is left. ' +
           'Members are also silent if the option credentials (AERON_CREDENTIALS) is missing here, or does not match theirs, ' +
-          'and while a handler blocks them, which their logs show',
+          'and while a handler blocks them or they lack CPU time, which their logs and `aeron doctor` on a member show',
     { cause: error },
   );
 }

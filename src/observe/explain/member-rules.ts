@@ -3,6 +3,7 @@ import { HEALTH_REASONS } from '../../cluster/protocol/mod.ts';
 import { AeronCounters } from '../../protocol/internal.ts';
 import type { Evidence } from './event-log.ts';
 import type { Facts, MemberFacts } from './facts.ts';
+import { hasBacklog } from './load-rules.ts';
 import { type Finding, serviceName } from './rule.ts';
 
 /**
@@ -158,8 +159,9 @@ function findSlowDisk({ id, driver, view }: MemberFacts): Finding[] {
 export function findLags({ leader, members }: Facts): Finding[] {
   const committed = leader?.view?.commitPosition ?? 0;
   const due = (now: number, earlier: number | undefined): number => Math.min(now, earlier ?? now - LAG_LENGTH);
-  return members.flatMap(({ earlier, id, isBusy, view }): Finding[] => {
-    if (!view?.isAlive || isBusy) {
+  return members.flatMap((member): Finding[] => {
+    const { earlier, id, isBusy, view } = member;
+    if (!view?.isAlive || isBusy || hasBacklog(member)) {
       return [];
     }
     const source = `${view.driverDirectory}/cnc.dat`;

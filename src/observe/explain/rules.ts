@@ -9,6 +9,7 @@ import {
   findUnfinishedElection,
 } from './election-rules.ts';
 import { findUnhealthyMembers } from './health-rule.ts';
+import { findBacklogs, findOverload } from './load-rules.ts';
 import {
   findDetachedStandbys,
   findEndedComponents,
@@ -50,6 +51,8 @@ export const RULES: readonly Rule[] = [
   { cause: 'unreachable member', severity: 'warning', isNote: true, inCluster: findUnreachableMembers },
   { cause: 'slow disk', severity: 'error', topic: 'archive', inCluster: findSlowDisks },
   { cause: 'unhealthy member', severity: 'error', inCluster: findUnhealthyMembers },
+  { cause: 'overloaded cluster', severity: 'warning', isNote: true, inCluster: findOverload },
+  { cause: 'member backlog', severity: 'warning', isNote: true, inCluster: findBacklogs },
   { cause: 'lagging member', severity: 'warning', isNote: true, inCluster: findLags },
   { cause: 'quorum lost', severity: 'error', inCluster: findLostQuorum },
   { cause: 'split vote', severity: 'error', inCluster: findSplitVote },

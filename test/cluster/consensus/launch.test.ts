@@ -78,6 +78,9 @@ describe('a consensus module that is launched', () => {
     });
     assert(platform.files.exists('/cluster/cluster-mark.lnk'));
     assert.deepEqual(labels(), [
+      '1240 Cluster backlog in ms',
+      '1241 Cluster ingress held time in ms',
+      '1249 Cluster overloaded',
       '200 Consensus Module state',
       '201 Cluster node role',
       '202 Cluster control toggle',

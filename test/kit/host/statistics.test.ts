@@ -136,6 +136,8 @@ describe('the report of a service', () => {
     for (const change of [{ pid: -5 }, { handlers: [null] }, { topics: 'many' }, { timers: '1' }]) {
       assert.equal(observed(JSON.stringify({ ...report, ...change })), undefined);
     }
+    const clients = [{ name: 'of an earlier version', connections: 1, count: 2, perSecond: 3 }];
+    assert.deepEqual(observed(JSON.stringify({ ...report, clients }))?.clients, clients);
     assert.equal(observed('{"pid":'), undefined);
   });
 
@@ -149,7 +151,9 @@ describe('the report of a service', () => {
     const { rejections } = handler.report(0);
     assert.deepEqual([rejections.length, rejections[0]!.code.length], [21, 100]);
     assert.deepEqual(rejections.at(-1), { code: '(others)', count: 980, perSecond: 0 });
-    assert.deepEqual(clients.report(0).slice(100), [{ name: '(others)', connections: 900, count: 0, perSecond: 0 }]);
+    assert.deepEqual(clients.report(0).slice(100), [
+      { name: '(others)', connections: 900, count: 0, perSecond: 0, timeNs: 0, timeShare: 0 },
+    ]);
   });
 
   it('has the percentiles and the rate of a busy handler, of whose runs few are timed', () => {
@@ -259,10 +263,22 @@ describe('the file with the report of a service', () => {
           perSecond: 1.5,
           p50Ns: 200,
           p99Ns: 300,
+          timeNs: 600,
+          timeShare: 0,
           rejections: [{ code: 'NO', count: 1, perSecond: 0 }],
         },
-        { kind: 'command', name: 'say', count: 3, perSecond: 1, p50Ns: 0, p99Ns: 0, rejections: [] },
-        { kind: 'query', name: 'text', count: 0, perSecond: 0, rejections: [] },
+        {
+          kind: 'command',
+          name: 'say',
+          count: 3,
+          perSecond: 1,
+          p50Ns: 0,
+          p99Ns: 0,
+          timeNs: 0,
+          timeShare: 0,
+          rejections: [],
+        },
+        { kind: 'query', name: 'text', count: 0, perSecond: 0, timeNs: 0, timeShare: 0, rejections: [] },
         {
           kind: 'timer',
           name: 'fail',
@@ -270,6 +286,8 @@ describe('the file with the report of a service', () => {
           perSecond: 0.5,
           p50Ns: 0,
           p99Ns: 0,
+          timeNs: 0,
+          timeShare: 0,
           rejections: [{ code: 'HANDLER_FAILED', count: 1, perSecond: 0 }],
         },
       ],
@@ -278,8 +296,8 @@ describe('the file with the report of a service', () => {
         { name: 'quiet', followers: 0, count: 1, perSecond: 0 },
       ],
       clients: [
-        { name: 'till', connections: 1, count: 0, perSecond: 0 },
-        { name: '(no name)', connections: 1, count: 6, perSecond: 2.5 },
+        { name: 'till', connections: 1, count: 0, perSecond: 0, timeNs: 0, timeShare: 0 },
+        { name: '(no name)', connections: 1, count: 6, perSecond: 2.5, timeNs: 600, timeShare: 0 },
       ],
     });
   });
@@ -340,6 +358,60 @@ describe('the file with the report of a service', () => {
     const growthAt = (nowNs: number) =>
       member.call(['work', 1]) && reportAt(nowNs).stateLength - roughLength({ text: '' });
     assert.deepEqual([1e9, 2e9, 3e9, 11e9, 12e9].map(growthAt), [1, 2, 2, 2, 5]);
+  });
+});
+
+describe('the time in the report of a service', () => {
+  /** Runs a command 5,000 times in each of four seconds. Returns the time of the last second, and how often the clock was read. */
+  function measure(costOf: (run: number, second: number) => number) {
+    const service = defineService({
+      name: 'desk',
+      state: () => ({}),
+      commands: { work: (_state, ns: number) => void (member.nowNs += ns) },
+    });
+    const member: HostedService = new HostedService(service, ['a:1'], undefined, true);
+    member.begin();
+    let reads = 0;
+    member.cluster.aeron.context.platform.clock.nanoTime = () => ++reads && member.nowNs;
+    const totals = range(4).map((second): number => {
+      reads = 0;
+      for (const batch of range(50)) {
+        member.call(...range(100).map((run) => ['work', costOf(100 * batch + run, second)]));
+      }
+      member.work(1e9);
+      return JSON.parse(new TextDecoder().decode(member.platform.files.readWhole(PATH))).handlers[0].timeNs;
+    });
+    return { usedMs: (totals[3]! - totals[2]!) / 1e6, reads };
+  }
+
+  it('comes from few samples for a tiny handler', () => {
+    const { usedMs, reads } = measure(() => 1000);
+    assert(Math.abs(usedMs - 5) < 0.1 && reads < 400, `${usedMs} ms, ${reads} reads`);
+  });
+
+  it('includes a few expensive runs among many cheap ones', () => {
+    assert.equal(measure((run) => (run % 250 === 7 ? 40e6 : 0)).usedMs, 800);
+  });
+
+  it('does not multiply a sample that took much longer than the runs before it', () => {
+    assert.equal(measure((run, second) => (second === 3 && run >= 4900 ? 1e6 : 0)).usedMs, 100);
+  });
+
+  it('counts a timer for no client', () => {
+    const service = defineService({
+      name: 'desk',
+      state: () => ({}),
+      commands: { plan: (_state, _input: undefined, context) => void context.after(1, 'sweep') },
+      timers: { sweep: () => void (member.nowNs += 5e8) },
+    });
+    const member: HostedService = new HostedService(service, ['a:1'], undefined, true);
+    member.begin();
+    member.work();
+    member.call(['plan']);
+    member.expire('handlers');
+    member.work(5e8);
+    const report: ServiceReport = JSON.parse(new TextDecoder().decode(member.platform.files.readWhole(PATH)));
+    assert.deepEqual([report.handlers[1]!.timeShare, report.clients[0]!.timeNs], [0.5, 0]);
   });
 });
 

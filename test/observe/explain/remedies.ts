@@ -306,6 +306,32 @@ export const REMEDIES: readonly Remedy[] = [
     },
   ],
   [
+    'overloaded cluster',
+    healthy(),
+    async ({ cluster, stage }) => {
+      const client = await stage.client();
+      stage.costsNs.fill(20e6);
+      for (let i = 0; i < 5000; i++) {
+        client.send('add 1').catch(() => {});
+      }
+      await cluster.shows(/is overloaded.* Service 0 can apply about 4.8 kB of the log/, /make the service faster/);
+      stage.costsNs.fill(0);
+    },
+  ],
+  [
+    'member backlog',
+    healthy(),
+    async ({ cluster, stage, members: [, follower] }) => {
+      const client = await stage.client();
+      stage.costsNs[follower.id] = 50e6;
+      for (let i = 0; i < 200; i++) {
+        client.send('add 1').catch(() => {});
+      }
+      await cluster.shows(new RegExp(`^Member ${follower.id} has a backlog`), /as much CPU time as the others/);
+      stage.costsNs.fill(0);
+    },
+  ],
+  [
     'quorum lost',
     SITUATIONS['quorum lost'],
     async ({ cluster, stage }) => {

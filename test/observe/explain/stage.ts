@@ -29,6 +29,8 @@ export class Stage {
   readonly messages: string[] = [];
   /** Addresses and options of the consensus module can be changed for the next start. */
   options: StageOptions;
+  /** The time that the service of each member needs for a message. */
+  readonly costsNs: number[] = [0, 0, 0];
   #clients = 0;
 
   constructor(options: StageOptions = {}) {
@@ -63,7 +65,15 @@ export class Stage {
   }
 
   start(memberId: number): void {
-    this.members[memberId]!.start([new TextService()]);
+    const service = new TextService();
+    const onMessage = service.onSessionMessage.bind(service);
+    service.onSessionMessage = (...message) => {
+      if (this.costsNs[memberId]! > 0) {
+        this.world.compute(this.costsNs[memberId]!);
+      }
+      onMessage(...message);
+    };
+    this.members[memberId]!.start([service]);
   }
 
   async until(condition: () => boolean, what: string): Promise<void> {

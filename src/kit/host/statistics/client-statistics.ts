@@ -1,7 +1,7 @@
 import type { ClientReport } from '../../../cluster/protocol/mod.ts';
 import type { ClientSession } from '../../../cluster/service/mod.ts';
 import { clientNameIn } from '../../encoding/mod.ts';
-import { entryOf, Tally } from './tally.ts';
+import { entryOf, Tally, timeUseOf } from './tally.ts';
 
 const MAX_NAMES = 100;
 const NO_NAME = '(no name)';
@@ -11,6 +11,7 @@ type Session = Pick<ClientSession, 'id' | 'responseChannel'>;
 interface Named {
   readonly name: string;
   readonly calls: Tally;
+  readonly usedNs: Tally;
   connections: number;
 }
 
@@ -18,6 +19,7 @@ interface Named {
 export class ClientStatistics {
   readonly #byName = new Map<string, Named>();
   readonly #bySession = new Map<number, Named>();
+  #caller: Named | undefined;
 
   /** A session without a name counts from its first call, because the members open such sessions to compare their states. */
   open(session: Session): void {
@@ -27,8 +29,20 @@ export class ClientStatistics {
     }
   }
 
+  /** The handlers that run until `endCalls` count for this client. */
   addCalls(session: Session, count: number): void {
-    (this.#bySession.get(session.id) ?? this.#add(session, NO_NAME)).calls.count += count;
+    this.#caller = this.#bySession.get(session.id) ?? this.#add(session, NO_NAME);
+    this.#caller.calls.count += count;
+  }
+
+  addTime(usedNs: number): void {
+    if (this.#caller !== undefined) {
+      this.#caller.usedNs.count += usedNs;
+    }
+  }
+
+  endCalls(): void {
+    this.#caller = undefined;
   }
 
   close({ id }: Session): void {
@@ -40,15 +54,21 @@ export class ClientStatistics {
   }
 
   report(nowNs: number): ClientReport[] {
-    return [...this.#byName.values()].map(({ name, connections, calls }) => ({
+    return [...this.#byName.values()].map(({ name, connections, calls, usedNs }) => ({
       name,
       connections,
       ...calls.report(nowNs),
+      ...timeUseOf(usedNs, nowNs),
     }));
   }
 
   #add({ id }: Session, given: string): Named {
-    const named = entryOf(this.#byName, given, MAX_NAMES, (name) => ({ name, calls: new Tally(), connections: 0 }));
+    const named = entryOf(this.#byName, given, MAX_NAMES, (name) => ({
+      name,
+      calls: new Tally(),
+      usedNs: new Tally(),
+      connections: 0,
+    }));
     named.connections++;
     this.#bySession.set(id, named);
     return named;

@@ -1,5 +1,6 @@
 import type { HandlerReport } from '../../../cluster/protocol/mod.ts';
-import { entryOf, Tally } from './tally.ts';
+import { HandlerTime } from './handler-time.ts';
+import { entryOf, Tally, timeUseOf } from './tally.ts';
 
 /** The number of times from which the percentiles are taken. */
 const KEPT_TIMES = 512;
@@ -13,6 +14,8 @@ const newTally = () => new Tally();
 /** The runs of one handler: how many, how long, and how they were rejected. */
 export class HandlerStatistics {
   readonly runs = new Tally();
+  readonly time: HandlerTime = new HandlerTime();
+  readonly usedNs: Tally = new Tally();
   /** The number of runs up to the next one that is timed. */
   untilTimed = 1;
   readonly #kind: string;
@@ -59,6 +62,7 @@ export class HandlerStatistics {
       name: this.#name,
       ...this.runs.report(nowNs),
       ...this.#percentiles,
+      ...timeUseOf(this.usedNs, nowNs),
       rejections: [...this.#rejections].map(([code, tally]) => ({ code, ...tally.report(nowNs) })),
     };
   }

@@ -61,7 +61,7 @@ export class Statistics implements CallObserver {
 
   onBegin(title: string): void {
     this.#running = this.#handlers.get(title);
-    if (this.#running !== undefined && --this.#running.untilTimed <= 0) {
+    if (this.#running !== undefined && (--this.#running.untilTimed <= 0 || this.#running.time.credit > 0)) {
       this.#startNs = this.#clock.nanoTime();
     }
   }
@@ -69,16 +69,31 @@ export class Statistics implements CallObserver {
   /** An interrupted query is counted when the copy has answered it. */
   onEnd(error: unknown, isInterrupted: boolean): void {
     const statistics = this.#running;
-    if (statistics === undefined || isInterrupted) {
+    if (statistics === undefined) {
+      return;
+    }
+    if (statistics.untilTimed <= 0 || statistics.time.credit > 0) {
+      this.#addTime(statistics, isInterrupted);
+    } else {
+      statistics.time.untimed++;
+    }
+    if (isInterrupted) {
       return;
     }
     statistics.runs.count++;
-    if (statistics.untilTimed <= 0) {
-      statistics.addTime(this.#clock.nanoTime() - this.#startNs);
-    }
     if (error !== undefined) {
       const code: unknown = Rejection.is(error) || AeronError.is(error) ? error.code : 'HANDLER_FAILED';
       statistics.addRejection(typeof code === 'string' ? code : typeof code);
+    }
+  }
+
+  #addTime(statistics: HandlerStatistics, isInterrupted: boolean): void {
+    const endNs = this.#clock.nanoTime();
+    const usedNs = statistics.time.add(this.#startNs, endNs);
+    statistics.usedNs.count += usedNs;
+    this.clients.addTime(usedNs);
+    if (statistics.untilTimed <= 0 && !isInterrupted) {
+      statistics.addTime(endNs - this.#startNs);
     }
   }
 
@@ -97,6 +112,7 @@ export class Statistics implements CallObserver {
 
   /** Writes the report if it is due. */
   poll(nowNs: number, core: ServiceCore, followers: Followers): void {
+    this.clients.endCalls();
     if (nowNs >= this.#nextReportNs) {
       this.#nextReportNs = nowNs + SECOND_NS;
       this.#write(this.#report(this.#clock.nanoTime(), core, followers));

@@ -1,4 +1,4 @@
-import type { Counted } from '../../../cluster/protocol/mod.ts';
+import type { Counted, TimeUse } from '../../../cluster/protocol/mod.ts';
 
 /** The number of reports over which a rate is averaged. */
 const WINDOW = 5;
@@ -18,6 +18,12 @@ export class Tally {
     const perSecond = oldest === undefined ? 0 : ((count - oldest.count) * 1e9) / (timeNs - oldest.timeNs);
     return { count, perSecond: Math.round(perSecond * 10) / 10 };
   }
+}
+
+/** Reports a tally of nanoseconds. */
+export function timeUseOf(usedNs: Tally, nowNs: number): TimeUse {
+  const { count, perSecond } = usedNs.report(nowNs);
+  return { timeNs: Math.round(count), timeShare: Math.min(1, Math.round(perSecond / 1e6) / 1000) };
 }
 
 /** The name under which everything beyond a limit of names is counted. */
