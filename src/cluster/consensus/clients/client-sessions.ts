@@ -98,8 +98,10 @@ export class ClientSessions {
   readonly #turnedAway: WaitingSessions<ClusterSession>;
   /** The time at which this leader last checked for sessions that have timed out. */
   #timeOfLastCheckNs = 0;
-  /** False when no session has an event pending, which saves a search before each sleep. */
+  /** False when no session has an event pending. */
   #mayHaveEvents: boolean = true;
+  /** No session has been silent since before this time, so none needs a check until the timeout after it. */
+  #oldestActivityNs: number = Number.NEGATIVE_INFINITY;
 
   constructor(parameters: SessionsParameters) {
     this.#p = parameters;
@@ -119,11 +121,6 @@ export class ClientSessions {
    * leader notifies clients about their sessions.
    */
   haveNews(isLeader: boolean): boolean {
-    if (isLeader) {
-      this.#mayHaveEvents &&= this.table.sessions.some(
-        (session) => session.hasOpenEventPending || session.hasNewLeaderEventPending,
-      );
-    }
     return this.areWaiting || (isLeader && this.#mayHaveEvents);
   }
 
@@ -178,7 +175,7 @@ export class ClientSessions {
   onClose(sessionId: number, leadershipTermId: number): void {
     const session = this.table.get(sessionId);
     if (session?.isOpen) {
-      session.closing(CloseReason.CLIENT_ACTION);
+      this.#markClosing(session, CloseReason.CLIENT_ACTION);
       session.response.close();
       this.#appendClose(session, leadershipTermId);
     }
@@ -190,7 +187,7 @@ export class ClientSessions {
     if (session === undefined) {
       return;
     }
-    session.closing(CloseReason.SERVICE_ACTION);
+    this.#markClosing(session, CloseReason.SERVICE_ACTION);
     if (isActiveLeader) {
       this.#appendCloseAndTell(session, leadershipTermId);
     }
@@ -275,7 +272,6 @@ export class ClientSessions {
    * closes all sessions then. Returns the amount of work done.
    */
   check(nowNs: number, leadership: Leadership): number {
-    let workCount = 0;
     const pausedNs = nowNs - this.#timeOfLastCheckNs - MOST_NS_BETWEEN_CHECKS;
     this.#timeOfLastCheckNs = nowNs;
     if (pausedNs > 0) {
@@ -283,15 +279,27 @@ export class ClientSessions {
         session.timeOfLastActivityNs += pausedNs;
       }
     }
-    for (const session of [...this.table.sessions].reverse()) {
+    const isDue = this.#mayHaveEvents || nowNs - this.#oldestActivityNs > this.#p.sessionTimeoutNs;
+    return isDue ? this.#checkAll(nowNs, leadership) : 0;
+  }
+
+  #checkAll(nowNs: number, leadership: Leadership): number {
+    let workCount = 0;
+    let hasEvents = false;
+    let oldestActivityNs = nowNs;
+    for (const session of this.table.sessions.toReversed()) {
       if (session.hasTimedOut(nowNs, this.#p.sessionTimeoutNs)) {
         workCount += this.#closeTimedOut(session, leadership.leadershipTermId);
       } else if (session.hasOpenEventPending) {
         workCount += this.#tellOpen(session, leadership.leadershipTermId);
       } else if (session.hasNewLeaderEventPending) {
-        workCount += this.#tellNewLeader(session, leadership);
+        workCount += this.#tellNewLeader(session, leadership, nowNs);
       }
+      hasEvents ||= session.hasOpenEventPending || session.hasNewLeaderEventPending;
+      oldestActivityNs = Math.min(oldestActivityNs, session.timeOfLastActivityNs);
     }
+    this.#mayHaveEvents = hasEvents;
+    this.#oldestActivityNs = oldestActivityNs;
     return workCount;
   }
 
@@ -299,7 +307,7 @@ export class ClientSessions {
   onUnavailableIngressImage(imageCorrelationId: number): void {
     for (const session of this.table.sessions) {
       if (session.ingress.endsWith(imageCorrelationId) && session.isOpen) {
-        session.closing(CloseReason.TIMEOUT);
+        this.#markClosing(session, CloseReason.TIMEOUT);
       }
     }
   }
@@ -314,7 +322,7 @@ export class ClientSessions {
     this.#timeOfLastCheckNs = nowNs;
     for (const session of this.table.sessions) {
       if (session.isOpen && (isStartup || isResponseEgress(session.responseChannel))) {
-        session.closing(CloseReason.TIMEOUT);
+        this.#markClosing(session, CloseReason.TIMEOUT);
       } else if (session.isOpen) {
         session.response.connect();
         session.timeOfLastActivityNs = nowNs;
@@ -449,9 +457,14 @@ export class ClientSessions {
     return true;
   }
 
+  #markClosing(session: ClusterSession, reason: CloseReason): void {
+    session.closing(reason);
+    this.#oldestActivityNs = session.timeOfLastActivityNs;
+  }
+
   #closeTimedOut(session: ClusterSession, leadershipTermId: number): number {
     if (session.isOpen) {
-      session.closing(CloseReason.TIMEOUT);
+      this.#markClosing(session, CloseReason.TIMEOUT);
       this.#appendCloseAndTell(session, leadershipTermId);
       return 1;
     }
@@ -512,7 +525,7 @@ export class ClientSessions {
     return 1;
   }
 
-  #tellNewLeader(session: ClusterSession, leadership: Leadership): number {
+  #tellNewLeader(session: ClusterSession, leadership: Leadership, nowNs: number): number {
     if (session.response.poll() === 'failed') {
       session.hasNewLeaderEventPending = false;
       this.#p.report(unanswerable(session));
@@ -524,6 +537,8 @@ export class ClientSessions {
     }
     session.hasNewLeaderEventPending = false;
     session.toldEndpoints = ingressEndpoints;
+    // The client could not send to this leader before, however long it took to reach all of them.
+    session.timeOfLastActivityNs = nowNs;
     return 1;
   }
 

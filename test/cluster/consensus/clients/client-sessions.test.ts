@@ -410,6 +410,21 @@ describe('client sessions in the consensus module', () => {
     assert.deepEqual(test.log, ['close 7 TIMEOUT']);
   });
 
+  it('have their whole timeout after a new leader has reached their client', () => {
+    const test = new SessionsUnderTest();
+    const response = test.connect();
+    test.round();
+    test.sessions.prepareForNewTerm(false);
+    response.isConnected = false;
+    const logs = [0, 900, 900, 200].map((ns) => {
+      test.nowNs += ns;
+      test.round();
+      response.isConnected = true;
+      return test.log.at(-1);
+    });
+    assert.deepEqual(logs, ['open 1', 'open 1', 'open 1', 'close 1 TIMEOUT']);
+  });
+
   it('do not time out because their leader was paused', () => {
     const test = new SessionsUnderTest({ sessionTimeoutNs: 3 * SECOND_NS });
     test.open();
