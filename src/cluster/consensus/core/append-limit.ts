@@ -10,6 +10,8 @@ const MAX_WAIT_NS = 500 * MILLISECOND_NS;
 const WAIT_SHARE = 0.2;
 /** A follower that has not reported for so long may be down, and is not waited for. */
 const SILENCE_NS = 250 * MILLISECOND_NS;
+/** A receiver also drops what is half a term beyond its last status message. This allows for its age, and for one more message. */
+const MAX_MARGIN_LENGTH = 128 * 1024;
 
 /**
  * Makes a leader wait briefly for followers that would otherwise miss the live log:
@@ -60,10 +62,11 @@ export class AppendLimit {
       this.#roundPosition = publicationPosition;
     }
     this.#joining = joining;
-    const limit = joining === undefined ? slowest + termBufferLength / 2 : publicationPosition;
+    const distance = termBufferLength / 2 - Math.min(termBufferLength / 4, MAX_MARGIN_LENGTH);
+    const limit = joining === undefined ? slowest + distance : publicationPosition;
     // While the quorum is about as far behind, the wait is not for a minority.
     this.#isWaiting =
-      joining !== undefined || (publicationPosition >= limit && commitPosition - slowest > termBufferLength / 4);
+      joining !== undefined || (publicationPosition >= limit && commitPosition - slowest > distance / 2);
     return limit;
   }
 
