@@ -12,39 +12,40 @@ const COST_NS = 20 * MS;
 const CAPACITY = SECOND_NS / COST_NS;
 const CALL = AtomicBuffer.ofString('add 1');
 
-/** Three members with the kit's timeouts, and a client that offers twice what they can do. */
+/** Members with the kit's timeouts, and a client that offers twice what they can do. */
 class BusyCluster extends ThreeMembers {
   /** The factor by which the handler of each member is slower. */
-  readonly slowness = [1, 1, 1];
+  readonly slowness = [1, 1, 1, 1, 1];
   readonly services: TextService[];
   isLoaded = true;
 
-  private constructor(termLength: string) {
+  private constructor(memberCount: number) {
     const services: TextService[] = [];
     const compute = (id: number) => this.world.compute(COST_NS * this.slowness[id]!);
     super({
+      memberCount,
       idleNs: 5 * MS,
       variables: { AERON_TIMEOUTS: 'local-network' },
       consensusModule: {
         leaderHeartbeatTimeoutNs: SECOND_NS,
         electionTimeoutNs: 100 * MS,
-        logChannel: `aeron:udp?term-length=${termLength}`,
+        logChannel: 'aeron:udp?term-length=256k',
       },
-      newService: (id, log) => {
+      newService: (id) => {
         services[id] = new (class extends TextService {
           override onSessionMessage(...message: Parameters<TextService['onSessionMessage']>) {
             compute(id);
             super.onSessionMessage(...message);
           }
-        })(log);
+        })();
         return services[id];
       },
     });
     this.services = services;
   }
 
-  static async start(termLength = '256k') {
-    const busy = new BusyCluster(termLength);
+  static async start(memberCount = 3) {
+    const busy = new BusyCluster(memberCount);
     await busy.connect('', undefined, { newLeaderTimeoutNs: 30 * SECOND_NS });
     const leader = await busy.leader();
     await busy.until(() => busy.cluster.members.every(({ isInElection }) => !isInElection));
@@ -134,6 +135,31 @@ describe('A follower whose service lags', () => {
     assertWithin(await busy.failOver(leader), 0, 7);
     assert(second.isLeader);
     await busy.converge(first, second);
+  });
+
+  it('stays the winner while it applies its backlog, if the other lags as well', async () => {
+    const { busy, leader, first, second } = await BusyCluster.start();
+    busy.slowness[first.id] = 8;
+    busy.slowness[second.id] = 8;
+    await busy.settle(2 * SECOND_NS);
+    await busy.failOver(leader);
+    assert.doesNotMatch(busy.componentErrors.join(), /has not joined/);
+  });
+
+  it('does not apply the uncommitted end of the old log, which it reaches after the new term has begun', async () => {
+    const { busy, leader, first } = await BusyCluster.start(5);
+    await busy.fallBehind(first, 10);
+    const others = busy.cluster.members.filter((member) => member !== leader && member !== first);
+    busy.world.partition(
+      [leader.host.name, first.host.name],
+      others.map(({ host }) => host.name),
+    );
+    await busy.settle(500 * MS);
+    await busy.failOver(leader);
+    busy.world.heal();
+    await busy.until(() => first.leadershipTermId === busy.cluster.leader!.leadershipTermId);
+    assert.match(busy.componentErrors.join(), /truncating the log/);
+    await busy.converge(first, ...others);
   });
 
   it('is not chosen as the successor, and can lead later', async () => {

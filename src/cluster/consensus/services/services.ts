@@ -14,7 +14,7 @@ export interface ServicesParameters {
   readonly report: ErrorHandler;
   /** The time after which services that have not started, or not joined a log, count as late. */
   readonly lateAfterNs: number;
-  /** Changes while the services with these clients apply a replay. They are not late for the next log as long as it does. */
+  /** Changes while the services with these clients apply a replay or a backlog. They are not late for the next log as long as it does. */
   readonly replayProgress?: (clientIds: readonly number[]) => number;
   /** Called once, when services have not started in time. */
   readonly onLateStart: (serviceIds: readonly number[]) => void;

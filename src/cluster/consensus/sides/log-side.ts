@@ -99,7 +99,10 @@ export class LogSide {
       clock: context.platform.clock,
       report,
       lateAfterNs: context.joinTimeoutNs,
-      replayProgress: (clientIds) => replayProgress(aeron.countersReader, clientIds, context.replayStreamId),
+      // The election has already weighed a backlog that is measured, so another one would find no quicker leader.
+      replayProgress: (clientIds) =>
+        replayProgress(aeron.countersReader, clientIds, context.replayStreamId) +
+        (this.backlog.nsPerByte > 0 ? this.serviceLog.position : 0),
       onLateStart: (serviceIds) => lateServices.onLateStart(serviceIds),
       onLateJoin: (serviceIds, logPosition) => lateServices.onLateJoin(serviceIds, logPosition),
     });
