@@ -50,9 +50,11 @@ describe('simulated clusters', () => {
     await passes(clusterSuite, 7141, 'fault: slowness', 'election: FOLLOWER_LOG_REPLICATION');
   });
 
-  it('add a new member that floods have cut off from the live log, once they pause', async () => {
+  it('add a new member without floods cutting it off from the live log', async () => {
     const { story } = await passes(clusterSuite, 13070, 'request: flood');
-    assert.match(story.map(({ text }) => text).join('\n'), /records the log too slowly.*member 1 is added/s);
+    const told = story.map(({ text }) => text).join('\n');
+    assert.match(told, /member 1 is added/);
+    assert.doesNotMatch(told, /records the log too slowly/);
   });
 
   it('can be resumed when they lose their leader while suspended', () => {
