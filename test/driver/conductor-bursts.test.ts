@@ -16,7 +16,7 @@ function answersOfOneCycle(driver: SteppedDriver): number {
 
 describe('a burst of commands', () => {
   it('is answered in batches', () => {
-    assert.equal(answersOfOneCycle(new SteppedDriver()), 32);
+    assert.equal(answersOfOneCycle(new SteppedDriver()), 64);
   });
 
   it('does not lap a client that reads one event per millisecond', () => {
@@ -38,6 +38,6 @@ describe('a burst of commands', () => {
     }
     assert(readLength > cncFile.toClientsBuffer.capacity, `${readLength} bytes`);
     driver.pass(0, 6000 * MS);
-    assert.equal(answersOfOneCycle(driver), 32);
+    assert.equal(answersOfOneCycle(driver), 64);
   });
 });

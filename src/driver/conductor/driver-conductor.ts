@@ -35,9 +35,13 @@ const LONGEST_MISSED_MS = 500;
 /** The heartbeat value that tells clients that the driver has closed. */
 const NO_HEARTBEAT = -1;
 /** The maximum number of commands, and of new images, in one duty cycle. Clients read more events than that in theirs. */
-const DRAIN_LIMIT = 32;
-/** How long commands and new images may delay the streams. Mapping a long log takes a while. */
-const DRAIN_LIMIT_NS = 2 * MILLISECOND_NS;
+const DRAIN_LIMIT = 64;
+/**
+ * Commands and new images get as much time as the rest of the last duty cycle took, within these bounds. With a fixed
+ * time, a busy thread would hardly get to them. Mapping a log takes a while.
+ */
+const MIN_DRAIN_NS = 2 * MILLISECOND_NS;
+const MAX_DRAIN_NS = 50 * MILLISECOND_NS;
 
 /**
  * The agent that owns all resources: clients, publications, subscriptions, images and counters. It executes the
@@ -65,6 +69,8 @@ export class DriverConductor implements Agent, ConductorRequests {
   readonly #clientCommandAdapter: ClientCommandAdapter;
   readonly #damagedStreams = new WeakSet<Stream>();
   #isSpaceScarce: boolean = false;
+  /** When the last duty cycle reached its limit for commands and images; undefined if it did not. */
+  #drainStoppedNs: number | undefined;
   #timerCheckDeadlineNs = 0;
   #clockUpdateDeadlineNs = 0;
   #timeOfLastToDriverPositionChangeNs = 0;
@@ -348,7 +354,9 @@ export class DriverConductor implements Agent, ConductorRequests {
     const { clientProxy, platform } = this.#ctx;
     clientProxy.unread.advance(nowNs);
     let workCount = 0;
-    let deadlineNs = Number.POSITIVE_INFINITY;
+    let deadlineNs: number | undefined;
+    const stoppedNs = this.#drainStoppedNs;
+    this.#drainStoppedNs = undefined;
     for (let i = 0; i < DRAIN_LIMIT; i++) {
       const count = this.#clientCommandAdapter.receive() + this.#drainRequests() + this.#createNextImage();
       workCount += count;
@@ -357,8 +365,9 @@ export class DriverConductor implements Agent, ConductorRequests {
       }
       // Not from `nowNs`, because a busy sender and receiver would use up the time.
       const doneNs = platform.clock.nanoTime();
-      deadlineNs = Math.min(deadlineNs, doneNs + DRAIN_LIMIT_NS);
-      if (doneNs >= deadlineNs) {
+      deadlineNs ??= doneNs + Math.min(Math.max(doneNs - (stoppedNs ?? doneNs), MIN_DRAIN_NS), MAX_DRAIN_NS);
+      if (doneNs >= deadlineNs || i === DRAIN_LIMIT - 1) {
+        this.#drainStoppedNs = doneNs;
         break;
       }
     }
