@@ -430,7 +430,8 @@ export const DRIVER_OPTIONS = defineOptions({
       reason: 'Ten heartbeats of a publication. So long a client takes at most to notice that its leader is silent.',
     },
     description:
-      'An image without data or heartbeats for this long is closed. Publications send a heartbeat every 100 ms.',
+      'An image without data or heartbeats for this long is closed. Publications send a heartbeat every 100 ms. ' +
+      'With 50 publications or more, the interval is a fifth of this value, from 100 to 200 ms.',
   }),
   publicationUnblockTimeoutNs: Option.duration({
     property: 'aeron.publication.unblock.timeout',

@@ -51,6 +51,18 @@ describe('a driver that sends a stream', () => {
     );
   });
 
+  it('repeats heartbeats half as often among many publications', () => {
+    const driver = new SteppedDriver();
+    const publisher = driver.connect();
+    for (let streamId = 1; streamId < 50; streamId++) {
+      driver.publish(OUTGOING, 5000 + streamId);
+    }
+    publisher.offer(512);
+    driver.sent();
+    const count = (): number => driver.sent(heartbeat(0).type).length;
+    assert.deepEqual([...driver.around(100 * MS, count), ...driver.around(200 * MS, count)], [0, 1, 0, 1]);
+  });
+
   it('sends a heartbeat when it is connected and 100 ms after the last frame, and counts what it sends', () => {
     const driver = new SteppedDriver();
     const publisher = driver.publish(OUTGOING);

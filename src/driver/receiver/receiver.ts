@@ -3,7 +3,6 @@ import {
   type AtomicCounter,
   type CachedNanoClock,
   type DutyCycleTracker,
-  MILLISECOND_NS,
   ReadySet,
   SECOND_NS,
 } from '../../agrona/internal.ts';
@@ -14,7 +13,7 @@ import { DataTransportPoller } from '../media/data-transport-poller.ts';
 import type { ControlResolver, ReceiveChannelEndpoint } from '../media/receive-channel-endpoint.ts';
 import type { ReceiveDestinationTransport } from '../media/receive-destination-transport.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
-import { alignedIntervalNs, MANY_STREAMS } from '../streams/aligned-interval.ts';
+import { alignedIntervalNs, MANY_STREAMS, rareIntervalNs } from '../streams/aligned-interval.ts';
 import type { PublicationImage } from '../streams/image/publication-image.ts';
 import {
   DataPacketDispatcher,
@@ -30,14 +29,6 @@ const PENDING_SETUPS_LIMIT = 1024;
 
 /** Requests from the receiver to the conductor. */
 export interface ReceiverRequests extends ControlResolver, ImageRequests {}
-
-/**
- * The interval of status messages without news with many images, which is the default of upstream. For a thousand silent
- * clients, they would otherwise be most of what a leader sends.
- */
-const RARE_INTERVAL_NS = 200 * MILLISECOND_NS;
-/** The number of status messages within the connection timeout, of which all but one may be lost. */
-const MIN_MESSAGES = 5;
 
 /** Parameters for creating a receiver. */
 export interface ReceiverOptions {
@@ -288,7 +279,7 @@ export class Receiver implements Agent, PendingSetups {
     this.statusMessageIntervalNs =
       this.images.length < MANY_STREAMS
         ? statusMessageTimeoutNs
-        : Math.max(statusMessageTimeoutNs, Math.min(RARE_INTERVAL_NS, publicationConnectionTimeoutNs / MIN_MESSAGES));
+        : rareIntervalNs(statusMessageTimeoutNs, publicationConnectionTimeoutNs);
   }
 
   private serveImage(image: PublicationImage, nowNs: number): number {

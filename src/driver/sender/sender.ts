@@ -10,8 +10,8 @@ import { type ChannelUri, SystemCounterDescriptor } from '../../protocol/interna
 import type { DriverContext } from '../driver-context.ts';
 import { ControlTransportPoller } from '../media/control-transport-poller.ts';
 import type { EndpointResolver, SendChannelEndpoint } from '../media/send-channel-endpoint.ts';
-import { MANY_STREAMS } from '../streams/aligned-interval.ts';
-import type { StreamSender } from '../streams/network/stream-sender.ts';
+import { MANY_STREAMS, rareIntervalNs } from '../streams/aligned-interval.ts';
+import { HEARTBEAT_INTERVAL_NS, type StreamSender } from '../streams/network/stream-sender.ts';
 
 /** Parameters for creating a sender. */
 export interface SenderOptions {
@@ -177,11 +177,15 @@ export class Sender implements Agent {
     if (this.roundRobinIndex >= length) {
       this.roundRobinIndex = 0;
     }
+    const areFew = this.publications.length < MANY_STREAMS;
+    const intervalNs = areFew
+      ? HEARTBEAT_INTERVAL_NS
+      : rareIntervalNs(HEARTBEAT_INTERVAL_NS, this.context.imageLivenessTimeoutNs);
     let index = this.roundRobinIndex++;
     let bytesSent = 0;
     for (let i = 0; i < length; i++) {
       const entry = ready[index]!;
-      const sent = entry.item.send(nowNs, this.publications.length < MANY_STREAMS);
+      const sent = entry.item.send(nowNs, areFew, intervalNs);
       this.readySet.rest(entry, nowNs, entry.item.idleUntilNs);
       bytesSent += sent;
       index = index + 1 === length ? 0 : index + 1;

@@ -55,7 +55,7 @@ const NOTE_INTERVAL_OF_TERM = 1 / 4;
 /** How often a resting publication lets a flow control with several receivers check its timeouts. */
 const FLOW_CONTROL_INTERVAL_NS = 10 * MILLISECOND_NS;
 /** The time without data after which a heartbeat is sent. */
-const HEARTBEAT_INTERVAL_NS = 100 * MILLISECOND_NS;
+export const HEARTBEAT_INTERVAL_NS: number = 100 * MILLISECOND_NS;
 
 /** Receives the feedback of a publication's receivers that concerns other components than the sender. */
 export interface PublicationEvents {
@@ -261,8 +261,9 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
    * Sends the data and frames that are due; called in each duty cycle. Returns the number of bytes of the stream that
    * were sent.
    * @param isAligned whether heartbeats are sent together with those of other streams
+   * @param intervalNs the time between two heartbeats. The first one after data, which reveals a loss, is not delayed.
    */
-  send(nowNs: number, isAligned: boolean = false): number {
+  send(nowNs: number, isAligned: boolean = false, intervalNs: number = HEARTBEAT_INTERVAL_NS): number {
     // A stream that has ended before it was connected does not look for receivers any more.
     if (this.isSetupElicited || (!this.hasInitialConnection && !this.isEndOfStream)) {
       this.sendSetupIfDue(nowNs);
@@ -273,7 +274,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     }
     const bytesSent = this.sendData(nowNs);
     if (bytesSent === 0) {
-      this.sendHeartbeatIfDue(nowNs, isAligned);
+      this.sendHeartbeatIfDue(nowNs, isAligned, intervalNs);
       this.onIdle(nowNs);
     }
     this.retransmitHandler.processTimeouts(nowNs, this);
@@ -544,12 +545,11 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     }
   }
 
-  private sendHeartbeatIfDue(nowNs: number, isAligned: boolean): void {
+  private sendHeartbeatIfDue(nowNs: number, isAligned: boolean, intervalNs: number): void {
     if (!this.hasInitialConnection || this.heartbeatDeadlineNs >= nowNs) {
       return;
     }
-    this.heartbeatDeadlineNs =
-      nowNs + (isAligned ? alignedIntervalNs(nowNs, HEARTBEAT_INTERVAL_NS) : HEARTBEAT_INTERVAL_NS);
+    this.heartbeatDeadlineNs = nowNs + (isAligned ? alignedIntervalNs(nowNs, intervalNs) : intervalNs);
     this.isTailUnannounced = false;
     this.heartbeatsSent.incrementRelease();
     this.totalBytesSent.getAndAddRelease(this.transmitter.sendHeartbeat(this.position, this.heartbeatFlags()));
