@@ -51,13 +51,13 @@ describe('Overload', () => {
   const repeat = (count: number, ms: number): number[] => new Array(count).fill(ms);
 
   it('begins after eight seconds, and ends after three', () => {
-    assert.equal(verdicts([...repeat(10, 500), ...repeat(4, 0)]), '00000001111100');
+    assert.equal(verdicts([...repeat(10, 250), ...repeat(4, 0)]), '00000001111100');
     assert.equal(verdicts(repeat(5, 2000), 'held', 2e9), '00011');
   });
 
   it('is neither one burst, nor a short one in each second', () => {
     assert.doesNotMatch(verdicts([...repeat(7, 1000), ...repeat(10, 0)]), /1/);
-    assert.doesNotMatch(verdicts(repeat(20, 490)), /1/);
+    assert.doesNotMatch(verdicts(repeat(20, 240)), /1/);
   });
 
   it('includes a service that is full while nothing is held back', () => {

@@ -122,7 +122,7 @@ function Service({ service, history }: { readonly service: ServiceState; readonl
         />
         <Table
           caption="Clients"
-          heads={['Name', '#Calls per second', '#Time']}
+          heads={['Name', '#Per second', '#Time']}
           nothing="None is connected."
           rows={report.clients
             .toSorted((a, b) => a.name.localeCompare(b.name))

@@ -2,7 +2,8 @@ import { type AtomicCounter, MILLISECOND_NS, SECOND_NS } from '../../../agrona/i
 import { ClusterRole } from '../../protocol/mod.ts';
 import type { Backlog } from '../services/backlog.ts';
 
-const HELD_SHARE = 0.5;
+/** Far below 1, because clients of the kit queue little at the leader, and even less when members lack CPU time. */
+const HELD_SHARE = 0.25;
 const WORK_SHARE = 0.9;
 /** Work is committed in lumps, so this much of an excess counts for the next second. */
 const MAX_CARRIED_NS = SECOND_NS / 2;
@@ -18,7 +19,7 @@ type Costs = Pick<Backlog, 'nsOf' | 'finishedReadsLength'>;
  * Defines "overloaded" for all tools: the leader was at capacity in 8 of the last 10 seconds. The member decides, because a tool
  * that looks once cannot tell a burst from lasting load. Nothing in the cluster acts on the result.
  *
- * A second counts if the leader has held back messages for half of it, or has given its service work for 90 % of it. The latter
+ * A second counts if the leader has held back messages for 25 % of it, or has given its service work for 90 % of it. The latter
  * covers a few clients of the kit with slow handlers: they keep their queue at home, and leave the leader nothing to hold.
  */
 export class OverloadMonitor {
