@@ -9,6 +9,8 @@ export const INITIAL_LIMIT = 64;
 /** A longer round trip is more likely a queue, and is believed only after `LONE_SAMPLES`. */
 const INITIAL_BASE_NS = 300 * MILLISECOND_NS;
 const LONE_SAMPLES = 3;
+/** How fast a silence is forgotten, as a part of the time that passes. */
+const SILENCE_DECAY = 0.1;
 /** Latencies up to this multiple of the round trip may be jitter of the network. */
 const JITTER = 1.1;
 
@@ -19,6 +21,10 @@ const JITTER = 1.1;
  * law) and `n / (latency - base)`, where `base` is the round trip without load. The limit is that rate times the target
  * latency. After a late answer, it takes the lower bound. Otherwise it moves only as far as the bounds require, so that a
  * distant client keeps its window between two bursts.
+ *
+ * The shortest round trip is not the usual one if members get little CPU time, or their disks stall. A service that is busy
+ * with this client's calls answers a message every 10 ms, so a longer silence is not this client's queue. The target allows
+ * for it, or the window would shrink without lowering the latency.
  */
 export class CallWindow {
   #limit = INITIAL_LIMIT;
@@ -26,6 +32,9 @@ export class CallWindow {
   #lastNs = 0;
   #latencyNs = 0;
   #loneCount = 0;
+  #silenceNs = 0;
+  /** Silence may also be the queue of other clients, who would otherwise outbid each other without end. */
+  #maxSilenceNs = INITIAL_BASE_NS;
   /** The last latency with few calls in flight. */
   #lightNs = Infinity;
 
@@ -35,7 +44,7 @@ export class CallWindow {
   }
 
   get targetNs(): number {
-    return this.#baseNs + QUEUEING_NS;
+    return Math.max(this.#baseNs, this.#silenceNs) + QUEUEING_NS;
   }
 
   /** The part of the limit that one message may take. */
@@ -56,8 +65,12 @@ export class CallWindow {
   /**
    * @param inFlight the number of calls in flight when the message was sent, including its own
    * @param isLimiting whether calls are waiting for the window
+   * @param elapsedNs the time since the previous answer
    */
-  onAnswer(latencyNs: number, inFlight: number, isLimiting: boolean): void {
+  onAnswer(latencyNs: number, inFlight: number, isLimiting: boolean, elapsedNs: number): void {
+    // A call can meet two stalls: one of the leader, and one of a follower.
+    const silenceNs = Math.min(2 * (elapsedNs - BATCH_NS), latencyNs - BATCH_NS, this.#maxSilenceNs);
+    this.#silenceNs = Math.max(silenceNs, this.#silenceNs - SILENCE_DECAY * elapsedNs);
     this.#latencyNs = Math.min(this.#lastNs, latencyNs);
     this.#lastNs = latencyNs;
     this.onRoundTrip(latencyNs);
@@ -65,6 +78,7 @@ export class CallWindow {
     this.#loneCount = isLimiting && inFlight === 1 && latencyNs > this.targetNs ? this.#loneCount + 1 : 0;
     if (this.#loneCount === LONE_SAMPLES) {
       this.#baseNs = this.#latencyNs;
+      this.#maxSilenceNs = Math.max(INITIAL_BASE_NS, this.#latencyNs);
       this.#loneCount = 0;
     }
     const { targetNs } = this;

@@ -34,6 +34,7 @@ export class CallsInFlight {
   #draft = emptyMessage();
   #count = 0;
   #share = 0;
+  #answeredNs = -Infinity;
   #probe: { readonly sentNs: number; readonly lastSequence: number } | undefined;
   #nextProbeNs = -Infinity;
   #hasProbeOvertaken = false;
@@ -87,7 +88,8 @@ export class CallsInFlight {
   onResults(lastSequence: number, isLimiting: boolean, nowNs: number): void {
     const message = this.#removeUpTo(lastSequence);
     if (message?.sentNs !== undefined) {
-      this.window.onAnswer(nowNs - message.sentNs, message.inFlight, isLimiting);
+      this.window.onAnswer(nowNs - message.sentNs, message.inFlight, isLimiting, nowNs - this.#answeredNs);
+      this.#answeredNs = nowNs;
       if (this.#limits.size > MAX_NAMES) {
         this.#limits.clear();
       }
@@ -118,7 +120,7 @@ export class CallsInFlight {
     this.#probe = undefined;
     this.#hasProbeOvertaken = overtaken !== undefined;
     if (probe !== undefined && overtaken !== undefined) {
-      this.window.onAnswer(nowNs - probe.sentNs, overtaken.inFlight, true);
+      this.window.onAnswer(nowNs - probe.sentNs, overtaken.inFlight, true, 0);
       this.#nextProbeNs = nowNs;
     }
   }

@@ -60,6 +60,16 @@ describe('the window of a client', () => {
     within(model.run(2000).length, 4500, 5000);
   });
 
+  it('stays open if the usual round trip is far longer than the shortest', () => {
+    const [model, client] = connected();
+    const stall = (): void => {
+      model.roundTripMs = 50 + ((Math.floor(model.nowMs / 50) * 137) % 300);
+    };
+    client.loop(1000, () => ({ costMs: 5 }));
+    model.run(3000, stall);
+    within(model.run(5000, stall).length, 800, 1100);
+  });
+
   it('does not trust a handler because another one was cheap', () => {
     const [model, client] = connected();
     offering([client], 3000, TINY)();
@@ -72,6 +82,8 @@ describe('the window of a client', () => {
     const [model, client] = connected();
     client.loop(1000, () => ({ costMs: model.nowMs < 20 ? 0.002 : 1 }));
     model.run(1500);
+    within(model.backlogMs, 70, 400);
+    model.run(3500);
     within(model.backlogMs, 70, 120);
   });
 

@@ -29,6 +29,7 @@ export class LoadModel {
   readonly endings: Ending[] = [];
   readonly #events = new Map<number, Array<() => void>>();
   #busyUntilMs = 0;
+  #lastAnswerMs = 0;
 
   constructor(roundTripMs = 1) {
     this.roundTripMs = roundTripMs;
@@ -46,7 +47,8 @@ export class LoadModel {
   serve(costMs: number, answer: () => void): void {
     this.longestMessageMs = Math.max(this.longestMessageMs, costMs);
     this.#busyUntilMs = this.nowMs + this.backlogMs + costMs;
-    this.after(this.backlogMs + this.roundTripMs, answer);
+    this.#lastAnswerMs = Math.max(this.#lastAnswerMs, this.#busyUntilMs + this.roundTripMs);
+    this.after(this.#lastAnswerMs - this.nowMs, answer);
   }
 
   /** Returns the calls that have ended meanwhile. */
