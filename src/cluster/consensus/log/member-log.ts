@@ -15,7 +15,6 @@ import { MAX_PATIENCE_NS } from '../core/patience.ts';
 import { putControlEndpoint } from '../member/channels.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import type { Roster } from '../member/roster.ts';
-import type { ServiceLog } from '../services/service-log.ts';
 import { LogAdapter, type LogListener } from './log-adapter.ts';
 import type { LogPublisher } from './log-publisher.ts';
 import type { LogRecording } from './log-recording.ts';
@@ -24,6 +23,7 @@ import { RecordingReplication } from './log-replication.ts';
 import { LogSubscription } from './log-subscription.ts';
 import { MemberListSearch } from './member-list-search.ts';
 import type { RecoveryPlanner } from './recovery-planner.ts';
+import type { ServiceLog } from './service-log.ts';
 
 /** Reads the log inside the consensus module. */
 interface LogReader {

@@ -11,14 +11,14 @@ import {
 import type { Image } from '../../../client/internal.ts';
 import { ClusterEvent, ClusterRole } from '../../protocol/mod.ts';
 import { NORMAL_BACKLOG_NS } from '../core/backlogs.ts';
-import type { LogRecording } from '../log/log-recording.ts';
-import { LocalReplay, type ReadingParts } from '../log/log-replay.ts';
 import type { MemberCore } from '../member/member-core.ts';
 import type { ModuleState } from '../member/module-state.ts';
-import type { Backlog } from './backlog.ts';
-import { ServicePositions } from './service-positions.ts';
-import type { JoinLog } from './service-proxy.ts';
-import type { Services } from './services.ts';
+import type { Backlog } from '../services/backlog.ts';
+import { ServicePositions } from '../services/service-positions.ts';
+import type { JoinLog } from '../services/service-proxy.ts';
+import type { Services } from '../services/services.ts';
+import type { LogRecording } from './log-recording.ts';
+import { LocalReplay, type ReadingParts } from './log-replay.ts';
 
 /** The delay before the next replay, after one that has delivered nothing. */
 const RETRY_NS = SECOND_NS;
