@@ -4,9 +4,9 @@ import { NORMAL_BACKLOG_NS } from './backlogs.ts';
 const HEADROOM = 1 / 3;
 const LONG_LAG_NS = 4 * NORMAL_BACKLOG_NS;
 /** The share that a leader keeps whatever a minority needs. */
-const MIN_SHARE_FOR_MINORITY = 0.6;
-/** A slower follower would fall behind anyway. It is a little below that share, because the measurement varies. */
-const MIN_PACE_OF_MINORITY = 0.5;
+const MIN_SHARE_FOR_MINORITY = 0.5;
+/** A slower follower is left behind. This exceeds that share, so a follower that gets help also catches up. */
+const MIN_PACE_OF_MINORITY = 0.55;
 /** Some calls pass even while the services of a quorum stand still. */
 const MIN_SHARE = 0.05;
 
@@ -23,7 +23,7 @@ export interface FollowerLag {
  * each asks for its pace, less a headroom that grows with its lag. The headroom is limited: a long lag takes longer to go away,
  * but does not slow the cluster further.
  *
- * The leader follows the fastest quorum, so that some member can always succeed it. It helps the others down to 60 %, unless
+ * The leader follows the fastest quorum, so that some member can always succeed it. It helps the others with up to half, unless
  * that would be in vain.
  *
  * @param neededCount the number of followers that form a quorum with the leader

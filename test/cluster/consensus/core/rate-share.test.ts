@@ -11,9 +11,11 @@ describe('The rate share of a leader', () => {
     assert.equal(rateShare([WELL, follower(0.2, 0.1)], 1), 1);
   });
 
-  it('is at least 60 % whatever a minority does, and whole if less would not help', () => {
+  it('is at least half whatever a minority does, and is reduced only if that lets it catch up', () => {
     for (let pace = 0; pace < 2; pace += 0.05) {
-      assert(rateShare([WELL, follower(100, pace), follower(1, pace), WELL], 2) >= 0.6);
+      assert(rateShare([WELL, follower(100, pace), follower(1, pace), WELL], 2) >= 0.5);
+      const share = rateShare([WELL, follower(100, pace)], 1);
+      assert(share === 1 || share < pace);
     }
     assert.equal(rateShare([WELL, follower(100, 0.3)], 1), 1);
   });
