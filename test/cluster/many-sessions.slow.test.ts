@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { MILLISECOND_NS, SECOND_NS } from '../../src/agrona/internal.ts';
+import { Aeron } from '../../src/client/internal.ts';
+import { ClusterClient, SessionState } from '../../src/cluster/client/mod.ts';
+import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
+
+const COUNT = 300;
+
+it(`A failover keeps ${COUNT} idle sessions, although each duty cycle takes 5 ms`, async (test) => {
+  const world = new SimulatedWorld({ seed: 1, cycleNs: 5 * MILLISECOND_NS, idleNs: 5 * MILLISECOND_NS });
+  const timeouts = 'local-network';
+  let closedCount = 0;
+  const cluster = SimulatedCluster.launch(world, {
+    newService: () => ({ onSessionMessage() {}, onSessionClose: () => void closedCount++ }),
+    consensusModule: { maxConcurrentSessions: COUNT },
+    variables: { AERON_TIMEOUTS: timeouts },
+  });
+  assert(world.runUntil(() => cluster.leader !== undefined, 30 * SECOND_NS));
+  const leader = cluster.leader!;
+  const { host } = SimulatedMediaDriver.launch(world.host('clients', { addresses: ['10.0.0.9'] }), { timeouts });
+  const { platform } = host.process('clients');
+  const aeron = Aeron.connectBlocking({ platform });
+  const clients: ClusterClient[] = [];
+  for (let i = 0; i < COUNT; i++) {
+    void ClusterClient.connect({
+      aeron,
+      platform,
+      ingressChannel: 'aeron:udp?term-length=64k',
+      ingressEndpoints: cluster.ingressEndpoints.split(',')[leader.id]!,
+      egressChannel: 'aeron:udp?endpoint=10.0.0.9:0|term-length=64k',
+    }).then((client) => clients.push(client));
+  }
+  assert(await world.settleUntil(() => clients.length === COUNT, 10 * SECOND_NS));
+  leader.kill();
+  const killedNs = world.now;
+  const hasMoved = ({ state, leaderMemberId }: ClusterClient): boolean =>
+    state === SessionState.CONNECTED && leaderMemberId !== leader.id;
+  await world.settleUntil(() => clients.every(hasMoved), 3 * SECOND_NS);
+  test.diagnostic(`${(world.now - killedNs) / MILLISECOND_NS} ms`);
+  assert.deepEqual([clients.filter(hasMoved).length, closedCount], [COUNT, 0]);
+});
