@@ -251,7 +251,7 @@ export class ClusterClientProgram {
     const key = draw.pick(this.#stage.keys);
     const value = id.replace('#', '_');
     const request = REQUEST_KINDS.find((kind) => draw.chance(this.#stage.scenario.requests[kind]));
-    if (request !== undefined && !(request === 'flood' && this.#stage.pausesFloods)) {
+    if (request !== undefined) {
       return request === 'later' ? [request, String(draw.magnitude(1, MAX_DELAY_MS))] : [request];
     }
     if (draw.chance(0.4)) {

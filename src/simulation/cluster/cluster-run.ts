@@ -103,11 +103,6 @@ export class ClusterRun implements ClusterStage {
     return Math.max(...this.journals.map(({ endPosition }) => endPosition));
   }
 
-  /** A new member is added when it has caught up, which frequent floods can prevent for good. */
-  get pausesFloods(): boolean {
-    return this.world.now > this.scenario.faultsNs + RECOVERY_NS / 3 && !this.#script.isOver;
-  }
-
   get #answers(): number {
     return this.clients.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0);
   }

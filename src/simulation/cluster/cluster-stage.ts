@@ -14,8 +14,6 @@ export interface ClusterStage {
   readonly keys: readonly string[];
   /** Whether clients must stop sending requests. */
   readonly isEnding: boolean;
-  /** Whether clients must not ask for floods, which cut the slower followers off from the live log. */
-  readonly pausesFloods: boolean;
   /** Called when a member has reached a state for which faults may wait. */
   onEdge(edge: Edge, memberId: number): void;
   /** Called in each handler of a service. */
