@@ -23,7 +23,10 @@ const OBSERVED_NS = 2 * SECOND_NS;
 const ABSENCE_NS = 2 * SECOND_NS;
 /** A member has caught up when it has less than this much work left. */
 const LIVE_NS = SECOND_NS;
-/** A member catches up within a fixed time, plus a multiple of the work that it lacks. */
+/**
+ * A member catches up within a fixed time, plus a multiple of the work that it lacks. The slowest one has 80 % of the leader's
+ * capacity, and the leader keeps using 60 %.
+ */
 const REJOIN_NS = 15 * SECOND_NS;
 const CATCH_UP_FACTOR = 5;
 /** A sick service falls behind by more than a failover may take. */
@@ -169,7 +172,8 @@ export class Overload {
     const { members } = this.#p;
     const isLive = (member: OperatedMember): boolean =>
       member.isInTermOf(this.#leader) && this.#workNs - (this.#appliedNs.get(member) ?? 0) < LIVE_NS;
-    // A member without a snapshot applies the whole log.
+    this.#await('the start of all members', () => members.every(({ isRunning }) => isRunning), REJOIN_NS);
+    // A member without a snapshot applies the whole log, including what was added while it was down.
     this.#await('the catch-up of all members', () => members.every(isLive), REJOIN_NS + CATCH_UP_FACTOR * this.#workNs);
   }
 
