@@ -224,6 +224,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     if (this.laterSnapshot !== undefined) {
       workCount += this.pollLaterSnapshot(this.laterSnapshot, nowNs);
     }
+    workCount += this.cluster.sessions.replies.poll(nowNs, this.resources.errorHandler);
     const backgroundCount = this.invokeBackgroundWork(nowNs);
     if (backgroundCount > 0) {
       this.handlerTimes?.finish('doBackgroundWork');
@@ -551,6 +552,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     if (this.isServiceActive) {
       this.turns.onIdle(nowNs);
       this.snapshots.onIdle();
+      this.cluster.sessions.replies.poll(nowNs, this.resources.errorHandler);
       this.invokeBackgroundWork(nowNs);
     }
   }

@@ -55,7 +55,7 @@ export { snapshotPositions } from './replay/snapshot-positions.ts';
 export { verifiedService } from './replay/verified-service.ts';
 export { reportUnhealthy } from './report-unhealthy.ts';
 export { restWhen } from './rest-when.ts';
-export { sendReply } from './send-reply.ts';
+export { queueReply, sendReply } from './send-reply.ts';
 export { ServiceContainerEngine } from './service-container-engine.ts';
 export { loadContainerState, type ReplayStart, type ReplaySurroundings, ServiceReplay } from './service-replay.ts';
 export { readSnapshot, writeSnapshot } from './snapshots/snapshot-messages.ts';

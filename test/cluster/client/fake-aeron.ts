@@ -40,6 +40,7 @@ export class FakePublication {
   isConnected = true;
   isClosed = false;
   readonly maxPayloadLength = 1376;
+  maxMessageLength = 16 * 1024 * 1024;
   readonly sessionId = 77;
   readonly position = 64;
   /** The results of the next attempts, which then send nothing. */

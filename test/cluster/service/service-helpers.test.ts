@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AeronError } from '../../../src/agrona/mod.ts';
-import { Publication } from '../../../src/client/mod.ts';
+import { BufferClaim, Publication } from '../../../src/client/mod.ts';
+import { SessionOpenEventEncoder } from '../../../src/cluster/codecs/mod.ts';
 import { readSnapshot, SESSION_HEADER_LENGTH, sendReply, writeSnapshot } from '../../../src/cluster/service/mod.ts';
 import { MemoryStream } from '../../../src/replay/memory-stream.ts';
 import { sbeBuffer } from '../../../src/sbe/mod.ts';
 import { MS } from '../../client/manual-platform.ts';
-import type { FakePublication } from '../client/fake-aeron.ts';
-import { CLIENT, Container, fail, ID, opening, term } from './scripted-container.ts';
+import { encoded, type FakePublication } from '../client/fake-aeron.ts';
+import { CLIENT, Container, fail, ID, opening, PRINCIPAL, term } from './scripted-container.ts';
 
 /** A leader with one client. Each wait takes 1 ms. */
 function leader() {
@@ -58,41 +59,108 @@ describe('offer', () => {
 });
 
 describe('sendReply', () => {
-  it('retries under back pressure', () => {
+  const MIB = 1024 * 1024;
+
+  it('keeps replies in order until there is room, without blocking', () => {
     const { container, reply, egress } = leader();
-    egress.refusals = pressure(20);
-    reply(1);
-    assert.deepEqual([sent(egress), container.errors], [['1'], []]);
+    const bytes = Array.from({ length: 250 }, (_, index) => index);
+    egress.refusals = pressure(900);
+    bytes.forEach(reply);
+    container.cycle();
+    egress.refusals = [];
+    container.cycle(9000 * MS);
+    assert.deepEqual([sent(egress), container.idles, container.errors], [bytes.map(String), 0, []]);
   });
 
-  it('waits and warns once for a client that does not read, until it catches up', () => {
+  it('keeps a reply until a new leader has reached the client, with the header that it had', () => {
+    const { container, reply, egress } = leader();
+    reply(1);
+    const expected = egress.take();
+    egress.isConnected = false;
+    reply(1);
+    container.apply(opening(ID + 1), term);
+    egress.isConnected = true;
+    container.cycle();
+    assert.deepEqual(egress.take(), expected);
+  });
+
+  it('is not overtaken by an offer or a claim', () => {
+    const { session, reply, egress } = leader();
+    egress.refusals = pressure(4);
+    reply(1);
+    const results = [session.offer(Uint8Array.of(2)), session.offerVector([]), session.tryClaim(1, new BufferClaim())];
+    session.offer(Uint8Array.of(3));
+    assert.deepEqual([results, sent(egress)], [pressure(3), ['1', '3']]);
+  });
+
+  for (const reads of [true, false]) {
+    it(`delays the close of its session ${reads ? 'until it is sent' : 'by at most half a second'}`, () => {
+      const { container, session, reply, egress } = leader();
+      container.toModule.take();
+      egress.refusals = pressure(900);
+      reply(1);
+      session.close();
+      container.cycle();
+      assert.deepEqual([session.isClosing, container.toModule.take()], [true, []]);
+      egress.refusals = pressure(reads ? 0 : 900);
+      container.cycle(reads ? MS : 500 * MS);
+      assert.deepEqual([sent(egress), container.toModule.take().length], [reads ? ['1'] : [], 1]);
+    });
+  }
+
+  it('warns once, and drops the replies of a client that reads nothing for 10 s', () => {
     const { container, reply, egress } = leader();
     egress.refusals = pressure(900);
     reply(1);
-    container.cycle(2000 * MS);
     reply(2);
-    assert.deepEqual([container.idles, container.errors.length], [100, 1]);
-    assert.match(container.errors[0]!.message, /does not read its replies/);
+    container.cycle();
+    container.cycle(10_000 * MS);
     egress.refusals = [];
     reply(3);
-    egress.refusals = pressure(20);
-    reply(4);
-    assert.deepEqual(sent(egress), ['3', '4']);
+    assert.deepEqual([sent(egress), container.errors.length], [['3'], 1]);
+    assert.match(container.errors[0]!.message, /does not read its replies/);
   });
 
-  it('limits the sum of many short waits', () => {
-    const { container, reply, egress } = leader();
-    for (let i = 0; i < 50; i++) {
-      egress.refusals = pressure(10);
-      reply(i);
-    }
-    assert.equal(container.idles, 100);
-  });
+  for (const [offered, expected] of [
+    [[40], [32]],
+    [
+      [20, 30, 20],
+      [20, 0, 20],
+    ],
+  ] as const) {
+    it(`keeps ${expected.join(' + ')} MiB of ${offered.join(' + ')} for its clients, and warns`, () => {
+      const { container, cluster } = leader();
+      const clients = offered.map((count, index) => {
+        const id = ID + 1 + index;
+        const responseChannel = `aeron:ipc?alias=client-${index}`;
+        container.apply(
+          encoded(SessionOpenEventEncoder, {
+            clusterSessionId: id,
+            responseStreamId: 1,
+            responseChannel,
+            putEncodedPrincipal: PRINCIPAL,
+          }),
+        );
+        const egress = container.aeron.publication(responseChannel);
+        egress.refusals = pressure(900);
+        for (let i = 0; i < count; i++) {
+          sendReply(cluster, cluster.getClientSession(id), new Uint8Array(MIB));
+        }
+        return egress;
+      });
+      for (const egress of clients) {
+        egress.refusals = [];
+      }
+      container.cycle();
+      assert.deepEqual([clients.map((egress) => egress.take().length), container.errors.length], [expected, 1]);
+    });
+  }
 
   it('neither waits nor throws for what only the leader sees', () => {
     const { container, reply, egress } = leader();
     egress.isConnected = false;
     reply(1);
+    egress.maxMessageLength = 0;
     egress.offerTwo = () => {
       throw new AeronError('MESSAGE_TOO_LONG', '9000 bytes');
     };

@@ -91,15 +91,14 @@ describe('answers of a service', () => {
     assert.deepEqual(received, ['1: 2NO', '2: 2BAD', `3: 2${long.slice(0, 100)}`]);
   });
 
-  it('wait 2 ms for a client under back pressure, and then not at all for a while', () => {
+  it('do not make the service wait for a client under back pressure', () => {
     let isSlow = true;
     const { answer, egress, received, session, waited } = connected({ isSlow: () => isSlow });
     egress.sendResumeFrom(7, 1, session);
-    assert.equal(waited.ns, 2 * MILLISECOND_NS);
     for (let i = 0; i < 1000; i++) {
       answer(resultOf('a'));
     }
-    assert.equal(waited.ns, 2 * MILLISECOND_NS);
+    assert.equal(waited.ns, 0);
     isSlow = false;
     answer(resultOf('a'));
     assert.deepEqual(received, ['1: 0a']);
@@ -164,10 +163,10 @@ describe('a message to a client', () => {
     return { egress, offer, offers, send };
   }
 
-  it('is offered again unchanged, and is followed by the next one only if it was taken', () => {
+  it('is followed by the next one only if it was taken', () => {
     const [first, second] = sending().send(65_535, 1, 1);
-    assert.deepEqual(sending(2).send(65_535, 1, 1), [first, first, first, second]);
-    assert.deepEqual(sending(3).send(65_535, 1, 1), [first, first, first]);
+    assert.notEqual(second, undefined);
+    assert.deepEqual(sending(1).send(65_535, 1, 1), [first]);
     assert.equal(sending().send(65_535, 1).length, 1);
   });
 

@@ -21,6 +21,7 @@ import {
 import { type ClientSession, MOCKED_OFFER } from '../api/client-session.ts';
 import type { Cluster } from '../api/cluster.ts';
 import type { EntryResults } from './entry-results.ts';
+import type { SessionReplies } from './session-replies.ts';
 
 const TWO_32 = 2 ** 32;
 const FRAME_HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
@@ -42,6 +43,7 @@ export interface SessionParameters {
 /** The parts of the cluster that a session uses. */
 export interface SessionCluster extends Pick<Cluster, 'role' | 'getClientSession' | 'closeClientSession'> {
   readonly sessionHeader: SessionHeader;
+  readonly sessions: { readonly replies: SessionReplies };
   readonly results?: EntryResults | undefined;
   /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED in a callback in which a service may not send */
   checkForValidInvocation(): void;
@@ -88,8 +90,7 @@ export class ContainerClientSession implements ClientSession {
     if (this.publication === undefined) {
       return Publication.NOT_CONNECTED;
     }
-    const header = this.stampHeader();
-    return this.publication.offerTwo(header, 0, SESSION_HEADER_LENGTH, buffer, offset, length);
+    return this.cluster.sessions.replies.offer(this.publication, this.stampHeader(), buffer, offset, length);
   }
 
   offerVector(vectors: readonly DirectBufferVector[]): number {
@@ -102,7 +103,7 @@ export class ContainerClientSession implements ClientSession {
       return Publication.NOT_CONNECTED;
     }
     this.stampHeader();
-    return this.publication.offerVector(this.cluster.sessionHeader.before(vectors));
+    return this.makeWay() ?? this.publication.offerVector(this.cluster.sessionHeader.before(vectors));
   }
 
   /** @throws AeronError MESSAGE_TOO_LONG */
@@ -122,7 +123,7 @@ export class ContainerClientSession implements ClientSession {
     if (this.publication === undefined) {
       return Publication.NOT_CONNECTED;
     }
-    const position = this.publication.tryClaim(claimLengthOf(length), bufferClaim);
+    const position = this.makeWay() ?? this.publication.tryClaim(claimLengthOf(length), bufferClaim);
     if (position > 0) {
       bufferClaim.putBytes(0, this.stampHeader(), 0, SESSION_HEADER_LENGTH);
     }
@@ -158,12 +159,25 @@ export class ContainerClientSession implements ClientSession {
     return this.publication !== undefined;
   }
 
+  /** See `SessionReplies.closeAfter`. */
+  closeAfterReplies(tryClose: () => boolean): boolean {
+    return this.publication !== undefined && this.cluster.sessions.replies.closeAfter(this.publication, tryClose);
+  }
+
   disconnect(aeron: Aeron): void {
+    if (this.publication !== undefined) {
+      this.makeWay();
+      this.cluster.sessions.replies.forget(this.publication);
+    }
     if (this.registrationId !== undefined && !aeron.isClosed) {
       aeron.asyncRemovePublication(this.registrationId);
     }
     this.registrationId = undefined;
     this.publication = undefined;
+  }
+
+  private makeWay(): number | undefined {
+    return this.publication && this.cluster.sessions.replies.makeWay(this.publication);
   }
 
   private stampHeader(): AtomicBuffer {

@@ -1,11 +1,13 @@
 import type { ErrorHandler } from '../../../agrona/internal.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import type { ContainerClientSession } from './container-client-session.ts';
+import { SessionReplies } from './session-replies.ts';
 
 /** The open sessions of a cluster, in ascending order of their ids. */
 export class OpenSessions {
   /** The sessions. Only this class may change the list. */
   readonly list: ContainerClientSession[] = [];
+  readonly replies: SessionReplies = new SessionReplies();
   private readonly byId = new Map<number, ContainerClientSession>();
   /** The result of the last `get`: the next message is often of the same session. */
   private last: ContainerClientSession | undefined;

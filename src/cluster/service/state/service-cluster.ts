@@ -111,6 +111,7 @@ export class ServiceCluster implements Cluster {
     if (session === undefined) {
       throw new AeronError('UNKNOWN_SESSION', `unknown clusterSessionId: ${clusterSessionId}`);
     }
+    session.isClosing ||= session.closeAfterReplies(() => this.consensusModuleProxy.closeSession(clusterSessionId));
     for (let attempt = 0; attempt < CLOSE_SESSION_ATTEMPTS && !session.isClosing; attempt++) {
       if (this.consensusModuleProxy.closeSession(clusterSessionId)) {
         session.isClosing = true;

@@ -1,5 +1,5 @@
 import { AeronError, AtomicBuffer } from '../../../agrona/internal.ts';
-import { type ClientSession, type Cluster, ClusterRole } from '../../../cluster/service/mod.ts';
+import { type ClientSession, type Cluster, ClusterRole, queueReply } from '../../../cluster/service/mod.ts';
 import {
   ClientOpenedEncoder,
   ClientUnknownEncoder,
@@ -16,19 +16,16 @@ import { shortened } from '../machine/outcome-encoding.ts';
 import { OutcomeList } from '../machine/outcome-list.ts';
 import type { GuardedPage } from '../machine/topic-access.ts';
 import type { TopicPage } from '../machine/topics.ts';
-import { UnsentOutcomes } from './unsent-outcomes.ts';
 
 /** The maximum length of a message that combines several outcomes, or several messages of a topic. */
 export const MAX_BATCH_LENGTH = 64 * 1024;
 /** The maximum length of a message without its payload. */
 const MAX_OVERHEAD = 64;
-/** How long the service waits for a client under back pressure, or one to which a new leader is not connected yet. */
-const PATIENCE_NS = 2_000_000;
 /**
- * How long the service does not wait for any client after a wait has timed out. Slow clients therefore take at
- * most a fiftieth of its time.
+ * Topic messages are dropped when so many bytes wait for their client. It can fetch them from the history, and its
+ * results must not wait behind a topic that it cannot keep up with.
  */
-const IMPATIENCE_NS = 100_000_000;
+const MAX_TOPIC_QUEUE_LENGTH = 1024 * 1024;
 
 /**
  * The interval at which the calls of one message yield to the rest of the member, which would otherwise lose its
@@ -53,8 +50,8 @@ const opened = new ClientOpenedEncoder();
 const topicMessages = new TopicMessagesEncoder();
 
 /**
- * Sends messages to clients, on the leader. If a client remains under back pressure, the message is dropped, and the
- * client requests it again.
+ * Sends messages to clients, on the leader. Under back pressure they wait for room. A client requests again what was
+ * dropped at the limits of `SessionReplies`.
  */
 export class Egress implements Answers<ClientSession> {
   query?: Answers<ClientSession>['query'];
@@ -67,12 +64,10 @@ export class Egress implements Answers<ClientSession> {
   /** Leaves the timeline out of the cursors that queries return. */
   hasPlainCursors = false;
   stampsQueries = true;
-  readonly #unsent = new UnsentOutcomes();
   readonly #cluster: Cluster;
   readonly #readIdentity: () => ServiceFacts['identity'];
   #knownIdentity: ServiceFacts['identity'];
   #buffer = AtomicBuffer.allocate(4096);
-  #patientFromNs = 0;
   #callCount = 0;
   #lastPauseNs = 0;
 
@@ -136,19 +131,10 @@ export class Egress implements Answers<ClientSession> {
         end++;
       }
       if (!this.#sendPart(clientId, firstSequence + start, outcomes, start, end, to)) {
-        for (let index = start; index < outcomes.length; index++) {
-          if (outcomes.isExtended(index)) {
-            this.#unsent.keep(clientId, firstSequence + index, outcomes.at(index));
-          }
-        }
         return;
       }
       start = end;
     }
-  }
-
-  takeUnsent(clientId: number, sequence: number): Uint8Array | undefined {
-    return this.#unsent.take(clientId, sequence);
   }
 
   sendResumeFrom(clientId: number, sequence: number, to: ClientSession): void {
@@ -161,12 +147,12 @@ export class Egress implements Answers<ClientSession> {
     this.#send(unknown.limit, to);
   }
 
-  /** Returns whether the message was sent. It does not wait under back pressure. */
+  /** Returns whether the message was sent or queued. */
   sendStaleWatches(number: number, ids: readonly number[], to: ClientSession): boolean {
     const payload = encode(ids);
     this.#reserve(payload.length);
     staleWatches.wrapAndApplyHeader(this.#buffer, 0, header).number(number).putPayload(payload);
-    return to.offer(this.#buffer, 0, staleWatches.limit) > 0;
+    return queueReply(this.#cluster, to, this.#buffer, staleWatches.limit);
   }
 
   pause(): void {
@@ -199,7 +185,7 @@ export class Egress implements Answers<ClientSession> {
       .putPayload(payload);
     const withShortTerms: ClientSession[] = [];
     for (const session of sessions) {
-      if (this.#send(topicMessages.limit, session) === 'too long') {
+      if (this.#send(topicMessages.limit, session, MAX_TOPIC_QUEUE_LENGTH) === 'too long') {
         withShortTerms.push(session);
       }
     }
@@ -237,35 +223,16 @@ export class Egress implements Answers<ClientSession> {
     );
   }
 
-  /** Returns whether the message was sent, or 'too long' if it exceeds the term buffers of the client. */
-  #send(length: number, to: ClientSession): boolean | 'too long' {
+  /** Returns whether the message was sent or queued, or 'too long' if it exceeds the term buffers of the client. */
+  #send(length: number, to: ClientSession, queueLimit?: number): boolean | 'too long' {
     try {
-      return this.#offer(length, to);
+      return this.#isLeader && queueReply(this.#cluster, to, this.#buffer, length, queueLimit);
     } catch (error) {
       if (AeronError.is(error) && error.code === 'MESSAGE_TOO_LONG') {
         return 'too long';
       }
       throw error;
     }
-  }
-
-  #offer(length: number, to: ClientSession): boolean {
-    if (!this.#isLeader) {
-      return false;
-    }
-    if (to.offer(this.#buffer, 0, length) > 0) {
-      return true;
-    }
-    const { clock } = this.#cluster.aeron.context.platform;
-    const startNs = clock.nanoTime();
-    while (startNs >= this.#patientFromNs && clock.nanoTime() - startNs < PATIENCE_NS) {
-      this.#cluster.idleStrategy.idle(0);
-      if (to.offer(this.#buffer, 0, length) > 0) {
-        return true;
-      }
-    }
-    this.#patientFromNs = Math.max(this.#patientFromNs, startNs + IMPATIENCE_NS);
-    return false;
   }
 
   get #isLeader(): boolean {

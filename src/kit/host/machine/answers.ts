@@ -31,8 +31,6 @@ export interface Answers<S extends Sender = Sender> {
   ): Uint8Array | undefined;
   /** Whether queries get the stamps that they request: see `query-stamp.ts`. */
   readonly stampsQueries?: boolean;
-  /** Returns the outcome of an earlier run of a query, if it could not be sent. */
-  takeUnsent?(clientId: number, sequence: number): Uint8Array | undefined;
   /** The timeline for the topic cursors that queries return. */
   readonly timeline?: string | undefined;
 }

@@ -3,7 +3,6 @@ import { encodeJoined, hashOfBytes } from '../../encoding/mod.ts';
 /** The usual maximum length of an outcome, used for the initial capacity of a list. */
 const USUAL_LENGTH = 32;
 const MAX_INITIAL_LENGTH = 4096;
-const ARRAY_OF_THREE = 0x83;
 
 /**
  * The encoded outcomes of the calls of one message, concatenated. Creating an array for each outcome would take
@@ -53,11 +52,6 @@ export class OutcomeList implements Iterable<Uint8Array> {
     this.#bytes[this.#startOf(last)]!++; // The first byte of a short array contains its length.
     this.add(element);
     this.#ends[last] = this.#ends.pop()!;
-  }
-
-  /** Whether an outcome has an element after its code and its value. */
-  isExtended(index: number): boolean {
-    return this.#bytes[this.#startOf(index)] === ARRAY_OF_THREE;
   }
 
   /** Removes an outcome and all later ones, and releases their memory. */

@@ -326,11 +326,6 @@ export class ServiceCore implements Machine {
     }
     if (query !== undefined && entry.isLeader) {
       const isStamped = isCall && answers.stampsQueries === true && requestsStamp(call);
-      const unsent = isStamped ? answers.takeUnsent?.(client.id, sequence) : undefined;
-      if (unsent !== undefined) {
-        outcomes.add(unsent);
-        return true;
-      }
       const question = {
         name,
         input,
