@@ -24,6 +24,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     'Consensus suites': ['cluster/consensus/core/elections.slow', 'cluster/consensus/explorer/explorer.slow'],
     'Cluster suites': ['simulation/cluster.slow', 'simulation/gray.slow', 'simulation/standby.slow'],
     'Kit suites': ['kit/simulation/kit-suite.slow', 'kit/simulation/changes-suite.slow'],
+    Overload: ['simulation/overload.slow', 'kit/client/overload.slow', 'cluster/consensus/lagging-follower.slow'],
     'Operation suites': ['kit/mistakes/operator-suite.slow', 'kit/releases/deploy-suite.slow'],
 
     // Guarantees

@@ -84,7 +84,7 @@ describe('a plain client of a busy leader', () => {
             cluster.aeron.context.platform.clock.nanoTime() < endNs
           ) {
             cluster.idleStrategy.idle(0);
-            isReleased ||= site.cluster.leader!.commitPosition > 300 * 96;
+            isReleased ||= site.cluster.leader!.commitPosition! > 300 * 96;
           }
         },
       };
