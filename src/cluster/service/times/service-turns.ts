@@ -1,8 +1,10 @@
 import { type AtomicCounter, MILLISECOND_NS, NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import { PICOSECONDS_PER_NS } from '../../protocol/mod.ts';
 
-/** Long enough that the rest of a duty cycle costs a few percent, and short beside every timeout. */
 const TURN_NS = 5 * MILLISECOND_NS;
+/** On a slow machine, a service with a backlog gets this many times as long as the rest of the duty cycle, up to a limit. */
+const TURN_FACTOR = 10;
+const MAX_TURN_NS = 20 * MILLISECOND_NS;
 /** A step that took less than this is followed by a larger one. A turn that short delays nobody. */
 const QUICK_NS = MILLISECOND_NS / 4;
 /** Reading the clock costs a twentieth of a short message, so it is read once for up to this many fragments. */
@@ -28,6 +30,8 @@ export class ServiceTurns {
   #index = 0;
   #beginNs = Number.POSITIVE_INFINITY;
   #stepNs = 0;
+  #turnNs = TURN_NS;
+  #wasCutShort = false;
 
   /** @param cost see `SERVICE_COST_TYPE_ID` */
   constructor(cost: Pick<AtomicCounter, 'setRelease'>) {
@@ -35,6 +39,9 @@ export class ServiceTurns {
   }
 
   begin(nowNs: number): void {
+    const restNs = this.#wasCutShort ? nowNs - this.#stepNs : 0;
+    this.#turnNs = Math.min(Math.max(TURN_NS, TURN_FACTOR * restNs), MAX_TURN_NS);
+    this.#wasCutShort = false;
     this.#beginNs = nowNs;
     this.#stepNs = nowNs;
   }
@@ -43,7 +50,8 @@ export class ServiceTurns {
   onStep(nowNs: number, count: number): boolean {
     this.stepLimit = nowNs - this.#stepNs < QUICK_NS ? Math.min(2 * count, MAX_STEP) : 1;
     this.#stepNs = nowNs;
-    return nowNs - this.#beginNs < TURN_NS;
+    this.#wasCutShort = nowNs - this.#beginNs >= this.#turnNs;
+    return !this.#wasCutShort;
   }
 
   /** Called while the service waits in its idle strategy. */
