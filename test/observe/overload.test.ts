@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { examine } from '../../src/cli/doctor/examine.ts';
-import { OverloadMonitor } from '../../src/cluster/consensus/member/overload-monitor.ts';
+import { OverloadMonitor } from '../../src/cluster/consensus/services/overload-monitor.ts';
 import { ClusterRole } from '../../src/cluster/protocol/mod.ts';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';

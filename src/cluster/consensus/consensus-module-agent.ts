@@ -14,10 +14,10 @@ import type { ConsensusModuleContext } from './context.ts';
 import type { Change } from './core/events.ts';
 import type { ChangeAnswer } from './member/change-requests.ts';
 import { Liveness } from './member/liveness.ts';
-import { OverloadMonitor } from './member/overload-monitor.ts';
 import { Member } from './member.ts';
 import type { Resources } from './resources.ts';
 import { Backlog } from './services/backlog.ts';
+import { OverloadMonitor } from './services/overload-monitor.ts';
 import { type ConnectionListener, connectMember } from './start/member-connections.ts';
 
 /**

@@ -381,13 +381,13 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     const start = image.position + reads.finishedLength;
     let count = 0;
     let isOver = false;
+    const maxCount = POLLS_WHEN_BEHIND * logFragmentLimit;
     turns.begin(nowNs);
     while (!isOver) {
-      const stepLimit = Math.min(turns.stepLimit, logFragmentLimit);
+      const stepLimit = Math.min(turns.stepLimit, logFragmentLimit, maxCount - count);
       const handled = this.takeStep(limit, stepLimit);
       count += handled;
-      isOver =
-        handled > 0 && (!turns.onStep(this.nanoTime(), handled) || count >= POLLS_WHEN_BEHIND * logFragmentLimit);
+      isOver = handled > 0 && (!turns.onStep(this.nanoTime(), handled) || count >= maxCount);
       if (handled < stepLimit) {
         this.reachedPosition = image.position >= limit ? limit : NULL_POSITION;
         isOver = true;

@@ -177,7 +177,8 @@ export class SimulatedClient {
 function hasNumber(error: unknown): boolean {
   return (
     error instanceof CallError &&
-    (error.outcome === 'unknown' || (error.code !== 'CANCELLED' && error.code !== 'MESSAGE_TOO_LONG'))
+    (error.outcome === 'unknown' ||
+      !['CANCELLED', 'MESSAGE_TOO_LONG', 'OVERLOADED', 'CALL_TIMEOUT'].includes(error.code))
   );
 }
 

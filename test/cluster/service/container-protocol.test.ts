@@ -57,7 +57,7 @@ describe('A service container', () => {
         servicesClusterDir: '',
       }),
     );
-    assert.deepEqual([c.engine.invoker.agent.roleName, c.counters().length], ['clustered-service-2-1', 6]);
+    assert.deepEqual([c.engine.invoker.agent.roleName, c.counters().length], ['clustered-service-2-1', 8]);
     assert.deepEqual(
       ...partOf(c.engine.options, {
         cycleThresholdNs: 100 * MS,

@@ -183,10 +183,10 @@ describe('a message to another member', () => {
     assert.deepEqual(heard(ofEarlierRelease), ['onMemberClock', 2, 1234, HEADER, undefined]);
   });
 
-  it('is read with at most nine others in a duty cycle, until the channel is closed', (t) => {
+  it('is read with at most 255 others in a duty cycle, until the channel is closed', (t) => {
     const subscription = { poll: (_: unknown, limit: number) => limit, close: t.mock.fn() };
     const adapter = new ConsensusAdapter(subscription as unknown as Subscription, {} as ConsensusListener);
-    assert.equal(adapter.poll(), 10);
+    assert.equal(adapter.poll(), 256);
     adapter.close();
     assert.equal(subscription.close.mock.callCount(), 1);
   });

@@ -1,6 +1,6 @@
 import { type AtomicCounter, MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
 import { ClusterRole } from '../../protocol/mod.ts';
-import type { Backlog } from '../services/backlog.ts';
+import type { Backlog } from './backlog.ts';
 
 /** Far below 1, because clients of the kit queue little at the leader, and even less when members lack CPU time. */
 const HELD_SHARE = 0.25;
