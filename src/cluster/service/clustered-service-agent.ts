@@ -11,7 +11,7 @@ import {
   NULL_POSITION,
   NULL_VALUE,
 } from '../../agrona/internal.ts';
-import { Adding, type Aeron, unexpectedClose } from '../../client/internal.ts';
+import { Adding, type Aeron, type Image, unexpectedClose } from '../../client/internal.ts';
 import { unguarded } from '../../platform/guard/mod.ts';
 import { FrameDescriptor } from '../../protocol/internal.ts';
 import { ClusterEvent, ClusterRole, SESSION_HEADER_LENGTH, SNAPSHOT_FOLLOWS } from '../protocol/mod.ts';
@@ -374,41 +374,42 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     if (this.logHandler.isAwaitingSession) {
       this.aeronInvoker.invoke();
     }
-    const { logFragmentLimit } = this.resources.options;
     const limit = this.commitPosition!.get();
     // After the limit was read, so that no entry below it can overtake a read.
     const received = this.reads.isAccepting ? this.serviceAdapter.drain() : 0;
     const start = image.position + reads.finishedLength;
     let count = 0;
-    let isOver = false;
-    const maxCount = POLLS_WHEN_BEHIND * logFragmentLimit;
     turns.begin(nowNs);
-    while (!isOver) {
-      const stepLimit = Math.min(turns.stepLimit, logFragmentLimit, maxCount - count);
-      const handled = this.takeStep(limit, stepLimit);
-      count += handled;
-      isOver = handled > 0 && (!turns.onStep(this.nanoTime(), handled) || count >= maxCount);
-      if (handled < stepLimit) {
-        this.reachedPosition = image.position >= limit ? limit : NULL_POSITION;
-        isOver = true;
-      }
+    try {
+      count = this.takeTurn(image, limit);
+    } finally {
+      this.handlerTimes?.end();
+      turns.end(count > 0 ? image.position + reads.finishedLength - start : 0);
     }
-    turns.end(count > 0 ? image.position + reads.finishedLength - start : 0);
     if (count === 0 && logAdapter.isDone) {
       this.closeLog();
     }
     return count + received;
   }
 
-  /** Handles up to `stepLimit` fragments and reads. Returns their number. */
-  private takeStep(limit: number, stepLimit: number): number {
-    const { logAdapter, reads } = this;
-    try {
+  /** Handles fragments and reads until none is left or the turn is over. Returns their number. */
+  private takeTurn(image: Image, limit: number): number {
+    const { logAdapter, reads, turns } = this;
+    const { logFragmentLimit } = this.resources.options;
+    const maxCount = POLLS_WHEN_BEHIND * logFragmentLimit;
+    let count = 0;
+    for (let hasTime = true; hasTime && count < maxCount; ) {
+      const stepLimit = Math.min(turns.stepLimit, logFragmentLimit, maxCount - count);
       const polled = logAdapter.poll(limit, stepLimit);
-      return polled + reads.runConfirmed(logAdapter.image!.position, stepLimit - polled);
-    } finally {
-      this.handlerTimes?.end();
+      const handled = polled + reads.runConfirmed(image.position, stepLimit - polled);
+      count += handled;
+      hasTime = handled > 0 && turns.onStep(this.nanoTime(), handled);
+      if (handled < stepLimit) {
+        this.reachedPosition = image.position >= limit ? limit : NULL_POSITION;
+        break;
+      }
     }
+    return count;
   }
 
   private closeLog(): void {

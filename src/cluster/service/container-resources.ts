@@ -98,9 +98,9 @@ export class ContainerResources {
       this.errorHandler = countedErrorHandler(this.logErrorHandler, this.errorCounter);
       this.dutyCycleTracker = this.newDutyCycleTracker();
       this.snapshotDuration = this.newSnapshotDuration();
-      this.handlerTimes = options.handlerBudgetNs > 0 ? this.newHandlerTimes() : undefined;
       this.costCounter = this.addCounter(SERVICE_COST_TYPE_ID, 'Cluster service cost in ps per byte');
       this.readsCounter = this.addCounter(SERVICE_READS_TYPE_ID, 'Cluster service finished reads in bytes');
+      this.handlerTimes = options.handlerBudgetNs > 0 ? this.newHandlerTimes() : undefined;
       this.archiveOptions = this.concludeArchiveOptions(sources);
       this.concludeMarkFile(aeronDirectoryName);
       this.endGuard = options.determinismGuard ? installGuard() : undefined;
