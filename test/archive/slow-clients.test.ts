@@ -27,7 +27,7 @@ function plainClient(options: GivenArchiveOptions = {}, version = CURRENT_VERSIO
   const { controlSessionId } = next();
   const ask = (count: number) => {
     for (let n = 0; n < count; n++) {
-      world.until(() => proxy.archiveId(100 + n, controlSessionId));
+      world.until(() => sessions() === 0 || proxy.archiveId(100 + n, controlSessionId));
     }
   };
   const wait = (seconds: number) => {

@@ -166,7 +166,7 @@ describe('the thread of a driver', () => {
     assert.deepEqual([sleepMs(driver), sleepMs(driver, 1, never)], [0.5, 25]);
   });
 
-  it('reads one command in each duty cycle, and wakes its clients when it has done something', () => {
+  it('reads the waiting commands in one duty cycle, and wakes its clients when it has done something', () => {
     let rings = 0;
     const driver = new SteppedDriver(
       {},
@@ -174,7 +174,7 @@ describe('the thread of a driver', () => {
     );
     driver.client.addSubscription(IPC);
     driver.client.addSubscription(IPC);
-    assert.deepEqual([driver.cycle(), driver.cycle(), driver.cycle(), rings], [1, 1, 0, 2]);
+    assert.deepEqual([driver.cycle(), driver.cycle(), driver.cycle(), rings], [2, 0, 0, 1]);
   });
 
   it('does not rest while it allocates or removes a log', () => {

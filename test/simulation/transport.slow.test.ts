@@ -14,12 +14,15 @@ describe('simulated publications and subscriptions', () => {
   });
 
   it('let a receiver that fell too far behind time out and join again', async () => {
-    const { story } = await passes(transportSuite, 472, 'fault: partition');
-    assert(story.some(({ text }) => /^subscriber \d+ loses session/.test(text)));
+    const { story } = await passes(transportSuite, 674, 'fault: partition');
+    assert.match(
+      story.map(({ text }) => text).join('\n'),
+      /(subscriber \d+) loses (session -?\d+):.*waits for[\s\S]*\1 gets \2/,
+    );
   });
 
   it('pass other seeds that have found bugs', async () => {
-    for (const seed of [164, 100_214, 300_336]) {
+    for (const seed of [164, 472, 100_214, 300_336]) {
       await passes(transportSuite, seed);
     }
   });

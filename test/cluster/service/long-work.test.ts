@@ -39,10 +39,14 @@ describe('Slow handlers', () => {
   function named() {
     let handler = '';
     let durationNs = 0;
+    let runs = 1;
     const c = new Container({
       onTimerEvent() {
-        begin(handler, 'input');
-        c.time.nowNs += durationNs;
+        // One entry, like a batch of calls: a slow entry ends the turn of the service.
+        for (let i = 0; i < runs; i++) {
+          begin(handler, 'input');
+          c.time.nowNs += durationNs;
+        }
       },
     })
       .start()
@@ -54,8 +58,8 @@ describe('Slow handlers', () => {
     })!;
     /** Runs a handler, and returns what is reported. */
     const run = (name: string, ms: number, times = 1) => {
-      [handler, durationNs] = [name, ms * MS];
-      c.apply(...new Array(times).fill(timer));
+      [handler, durationNs, runs] = [name, ms * MS, times];
+      c.apply(timer);
       return c.errors
         .splice(0)
         .map(({ message }) => message)
