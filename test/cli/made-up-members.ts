@@ -103,6 +103,7 @@ export class MadeUpMembers {
       ...this.#resource(),
       offer,
       query: () => done(Object.assign(offer, ask())),
+      resuming: (attempt: () => Procedure) => attempt(),
       archive: {
         getRecordingPosition: () => done(position()),
         getMaxRecordedPosition: () => done(log.position),

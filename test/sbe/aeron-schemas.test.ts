@@ -43,6 +43,7 @@ const OURS: readonly string[] = [
   ...['ChangeRequest', 'ChangeResponse', 'MemberList', 'Hello', 'MembersEvent', 'StampCarrier'],
   ...['AcceptReads', 'ReadHeader', 'LeaderCheck', 'ReadsConfirmed'],
   ...['MemberHealth', 'ServiceHealth', 'UnavailableEvent', 'ExtensionFailures', 'StopNotice'],
+  ...['MemberBacklog', 'LimitIngress'],
 ];
 
 const present = (of: { sinceVersion: number }, version: number) => of.sinceVersion <= version;
