@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { NULL_POSITION, type Procedure, SECOND_NS } from '../agrona/internal.ts';
 import { type BackupOffer, findSource, MemberArchive } from '../cluster/admin/mod.ts';
+import { MAX_READY_BACKLOG_MS } from '../cluster/protocol/mod.ts';
 import { callerOf } from '../kit/client/mod.ts';
 import { connect, type Service } from '../kit/mod.ts';
 import { AeronError } from '../platform/mod.ts';
@@ -106,7 +107,7 @@ export class ClusterHealth implements AsyncDisposable {
       if (leader === undefined || [...before, ...after].some((answer) => answer.leaderMemberId !== leaderMemberId)) {
         return 'the members are electing a leader';
       }
-      const late = after.find(({ position }) => position < leader.position);
+      const late = after.find((answer) => !hasCaughtUp(answer, leader));
       if (late === undefined || round === MAX_ROUNDS) {
         return late && `member ${late.memberId} has not caught up with the log of the leader`;
       }
@@ -198,6 +199,12 @@ export class ClusterHealth implements AsyncDisposable {
       return undefined;
     }
   }
+}
+
+/** Whether a member has recorded what the leader had earlier, and is about as far with applying it. */
+export function hasCaughtUp(member: Answer, leader: Answer): boolean {
+  const lagMs = (member.backlogMs ?? 0) - (leader.backlogMs ?? 0);
+  return member.position >= leader.position && lagMs <= MAX_READY_BACKLOG_MS;
 }
 
 function silenceAt(endpoint: string): string {

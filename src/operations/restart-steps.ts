@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { AeronError, printable } from '../agrona/internal.ts';
 import { encodeClusterMembers, parseClusterMembers } from '../cluster/consensus/mod.ts';
-import { ClusterHealth } from './cluster-health.ts';
+import { ClusterHealth, hasCaughtUp } from './cluster-health.ts';
 import type { AdminOptions } from './connection.ts';
 
 /** A member has caught up if it has what the leader had this long ago, in milliseconds. */
@@ -60,9 +60,13 @@ export class RestartSteps {
     for (const earlier of before) {
       const answer = earlier && (await health.ask(earlier.endpoint));
       if (answer !== undefined) {
-        const { memberId, clusterMembers: members, leaderMemberId: leaderId, position } = answer;
+        const { memberId, clusterMembers: members, leaderMemberId: leaderId } = answer;
         const ofLeader = before.find((each) => each?.memberId === leaderId);
-        sightings.set(memberId, { members, leaderId, hasCaughtUp: position >= (ofLeader?.position ?? Infinity) });
+        sightings.set(memberId, {
+          members,
+          leaderId,
+          hasCaughtUp: ofLeader !== undefined && hasCaughtUp(answer, ofLeader),
+        });
       }
     }
     return this.next(sightings);

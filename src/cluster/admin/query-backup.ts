@@ -45,6 +45,8 @@ export interface BackupOffer {
   readonly skippedCalls: string | undefined;
   /** The cluster time of the answer, in milliseconds since 1970; undefined from Java or an earlier release. */
   readonly timeMs?: number | undefined;
+  /** The time that its services need for the committed log; undefined from Java or an earlier release. */
+  readonly backlogMs?: number | undefined;
   /** The moments before migrations that the member still keeps. */
   readonly undoPoints?: readonly UndoPoint[];
   /** The name of the kit service; undefined for another service, and from an earlier version. */
@@ -129,14 +131,14 @@ function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | und
   const clusterMembers = response.clusterMembers();
   const trailer = readTrailer(message, 0, message.u8.length) ?? '';
   const record = parseIdentity(trailer);
-  const skipped: unknown = record && JSON.parse(trailer).skippedCalls;
-  const timeMs: unknown = record && JSON.parse(trailer).timeMs;
-  const service: unknown = record && JSON.parse(trailer).service;
+  const fields: Record<string, unknown> = record ? JSON.parse(trailer) : {};
+  const { backlogMs, service, skippedCalls: skipped, timeMs, undoPoints } = fields;
   return {
+    backlogMs: typeof backlogMs === 'number' ? backlogMs : undefined,
     service: typeof service === 'string' ? service : undefined,
     leadershipTermId: response.lastLeadershipTermId(),
     timeMs: typeof timeMs === 'number' ? timeMs : undefined,
-    undoPoints: parseUndoPoints(`${record && JSON.parse(trailer).undoPoints}`),
+    undoPoints: parseUndoPoints(`${undoPoints}`),
     logRecordingId: response.logRecordingId(),
     commitPositionCounterId: response.commitPositionCounterId(),
     leaderMemberId: response.leaderMemberId(),

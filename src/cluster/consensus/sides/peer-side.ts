@@ -62,6 +62,7 @@ export class PeerSide {
           generations: undefined,
           timeMs: Math.floor(Number(clock.time()) / (MILLISECOND_NS / unitNs(clock.timeUnit))),
           undoPoints: formatUndoPoints(keptUndoPoints(context, timestampMs(clock.time()))),
+          backlogMs: counters.backlog.getPlain(),
           skippedCalls: context.directory.read('skipped-calls'),
           service: /"name": "([^"]+)"/.exec(context.directory.read('service.json') ?? '')?.[1],
         }),
