@@ -15,13 +15,15 @@ const TOGETHER_MS = 200;
 const GRACE_NS = 400 * MILLISECOND_NS;
 /** The time after which a member stops without a snapshot if commands keep arriving. */
 const BUSY_NS = 1000 * MILLISECOND_NS;
+/** The same while it expects a snapshot that shortens its replay. */
+const AWAITED_NS = 10 * BUSY_NS;
 
 /**
  * Gets a snapshot taken before a member stops, so that its next start replays no call, and can have other code.
  *
  *     all members are stopping             ─▶ the leader shuts the cluster down with a snapshot
  *     some are, and no commands arrive     ─▶ the leader requests a snapshot: the others may be stopped next
- *     some are, and commands keep arriving ─▶ nothing, because a snapshot would be out of date at once
+ *     some are, and commands keep arriving ─▶ a snapshot only if it saves a long replay, because it is out of date at once
  */
 export class GracefulStop {
   readonly #p: HostParts;
@@ -33,6 +35,11 @@ export class GracefulStop {
   #isAnnounced = false;
   #nextNs = -Infinity;
   #stoppingNs = Infinity;
+  /** The position of the log when this member began to stop. */
+  #stoppingAt = Infinity;
+  /** The first and the last time at which some member was stopping, in the latest series of announcements. */
+  #firstStopNs = 0;
+  #lastStopNs = -Infinity;
   /** The last change that this has seen, and when. */
   #changedAt = 0;
   #changedNs = 0;
@@ -70,23 +77,31 @@ export class GracefulStop {
       this.#changedAt = changedAt;
       this.#changedNs = nowNs;
     }
-    const hasBegun = this.#snapshots.begunAt >= changedAt;
+    this.#firstStopNs = nowNs - this.#lastStopNs > BUSY_NS ? nowNs : this.#firstStopNs;
+    this.#lastStopNs = nowNs;
+    const { begunAt, isCheaperThanReplay } = this.#snapshots;
+    const hasBegun = begunAt >= changedAt;
     if (isStopping) {
       this.#stoppingNs = Math.min(this.#stoppingNs, nowNs);
       this.#snapshots.isUrgent =
         cluster.role !== ClusterRole.LEADER || this.#p.upgrade.core.stateLength < SMALL_STATE_LENGTH;
-      const isBusy = !hasBegun && this.#changedNs - this.#stoppingNs >= BUSY_NS;
-      if (isBusy || isInDoubt || (snapshotPositions(cluster).at(-1) ?? 0) >= changedAt) {
+      this.#stoppingAt = Math.min(this.#stoppingAt, cluster.logPosition);
+      const takenAt = snapshotPositions(cluster).at(-1) ?? 0;
+      const isWriting = begunAt > Math.max(takenAt, this.#stoppingAt);
+      const isAwaited = isCheaperThanReplay || isWriting;
+      const isBusy = !hasBegun && this.#changedNs - this.#stoppingNs >= (isAwaited ? AWAITED_NS : BUSY_NS);
+      if (isBusy || isInDoubt || takenAt >= changedAt) {
         Atomics.store(this.#signal, 0, StopPhase.READY);
         return;
       }
-      Atomics.store(this.#signal, 0, hasBegun ? StopPhase.SNAPSHOT_BEGUN : StopPhase.REQUESTED);
+      Atomics.store(this.#signal, 0, hasBegun || isWriting ? StopPhase.SNAPSHOT_BEGUN : StopPhase.REQUESTED);
     }
     if (isStopping && !hasBegun) {
       watch?.announceStop();
       this.#shutDownIfAllStop((id) => id === cluster.memberId);
     }
-    if (!hasBegun && cluster.role === ClusterRole.LEADER && nowNs - this.#changedNs >= GRACE_NS) {
+    const sinceNs = isCheaperThanReplay ? Math.min(this.#firstStopNs, this.#changedNs) : this.#changedNs;
+    if (!hasBegun && cluster.role === ClusterRole.LEADER && nowNs - sinceNs >= GRACE_NS) {
       this.#snapshots.request();
     }
   }

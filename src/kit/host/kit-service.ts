@@ -324,7 +324,7 @@ export class KitService implements ClusteredService {
       this.#snapshots.isDue = true;
     });
     this.#leader.egress.isSilenced = () => this.#checks.isSilenced;
-    this.#snapshots = new Snapshots(parts, this.#checks, () => this.answer(WHOLE_STATE));
+    this.#snapshots = new Snapshots(parts, this.#checks, () => this.answer(WHOLE_STATE), this.#statistics);
     const { retentionMs, stopSignal } = this.#options;
     this.#expiry = retentionMs === undefined ? undefined : new Expiry(parts, this.#leader.messages, retentionMs);
     this.#stop = stopSignal && new GracefulStop(parts, this.#checks, this.#snapshots, stopSignal);

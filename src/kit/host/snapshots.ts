@@ -1,4 +1,4 @@
-import { AeronError, AtomicCounter, block, messageOf } from '../../agrona/internal.ts';
+import { AeronError, AtomicCounter, block, messageOf, SECOND_NS } from '../../agrona/internal.ts';
 import type { ExclusivePublication } from '../../client/internal.ts';
 import { ClusterControlToggle, findClusterCounter } from '../../cluster/protocol/mod.ts';
 import { ClusterRole, type CopiedState, continueDuringSnapshots } from '../../cluster/service/mod.ts';
@@ -11,6 +11,7 @@ import type { Copy } from './leader/slow-queries.ts';
 import type { ServiceCore } from './machine/service-core.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
 import type { HostParts } from './parts.ts';
+import type { Statistics } from './statistics/statistics.ts';
 
 /**
  * The data besides tables that a member encodes itself while calls wait, at about 30 ms per MiB. A copy would load all tables
@@ -20,6 +21,8 @@ const MAX_OWN_LENGTH = 512 * 1024;
 const MAX_OWN_SHARE = 1 / 256;
 /** Packed keys are only copied, which costs this share of encoding. */
 const PACKED_COST = 1 / 32;
+/** A copy and a restarted member run all handlers since the last snapshot again. On a busy day, that can take hours. */
+const LONG_REPLAY_NS = 3 * SECOND_NS;
 
 /** Takes the snapshots of a member, or lets a copy take them. */
 export class Snapshots {
@@ -33,16 +36,32 @@ export class Snapshots {
   readonly #p: HostParts;
   readonly #checks: Checks;
   readonly #encode: () => EncodedState;
+  readonly #statistics: Statistics | undefined;
+  /** `Statistics.replayableNs` when the last snapshot was begun. */
+  #coveredNs = 0;
   /** False while a copy is at work, and after one has failed. */
   #canCopy = true;
   /** Whether the snapshot of a copy that differed still has to be replaced. */
   #mustRepeat = false;
 
-  constructor(parts: HostParts, checks: Checks, encode: () => EncodedState) {
+  constructor(parts: HostParts, checks: Checks, encode: () => EncodedState, statistics: Statistics | undefined) {
     this.#p = parts;
+    this.#statistics = statistics;
     this.#checks = checks;
     this.#encode = encode;
     continueDuringSnapshots(parts.cluster, () => this.#copy());
+  }
+
+  /** Whether a snapshot would save a long replay, and this member can take it without a noticeable pause. */
+  get isCheaperThanReplay(): boolean {
+    return (this.#statistics?.replayableNs ?? 0) - this.#coveredNs >= LONG_REPLAY_NS && this.#isSmall;
+  }
+
+  get #isSmall(): boolean {
+    const { state, dataLength, keys } = this.#p.upgrade.core;
+    const tablesLength = lengthOfTables(state.tables);
+    const ownLength = dataLength - tablesLength - (1 - PACKED_COST) * keys.packed.length;
+    return ownLength <= Math.max(MAX_OWN_LENGTH, MAX_OWN_SHARE * tablesLength);
   }
 
   /** Asks the consensus module of this member for a snapshot, as `cluster-tool` does. Returns false unless it leads and is free. */
@@ -77,12 +96,9 @@ export class Snapshots {
     upgrade.follow();
     // A copy could not prove that its migration had the same result.
     const isFreshlyMigrated = upgrade.isOrigin && upgrade.phase !== 'new';
-    const { state, dataLength, keys } = upgrade.core;
+    const { state } = upgrade.core;
     const hasCopy = this.#canCopy && !this.isUrgent && !isFreshlyMigrated && thread?.hasRoomForCopy === true;
-    const tablesLength = lengthOfTables(state.tables);
-    const ownLength = dataLength - tablesLength - (1 - PACKED_COST) * keys.packed.length;
-    const isSmall = ownLength <= Math.max(MAX_OWN_LENGTH, MAX_OWN_SHARE * tablesLength);
-    if (state.tables.size > 0 && (isSmall || !hasCopy)) {
+    if (this.isCheaperThanReplay || (state.tables.size > 0 && (this.#isSmall || !hasCopy))) {
       this.#begin();
       return this.#byItself(cluster.logPosition, this.#encode(), this.#holdPages());
     }
@@ -154,6 +170,7 @@ export class Snapshots {
     }
     this.#checkDoubt();
     this.begunAt = this.#p.cluster.logPosition;
+    this.#coveredNs = this.#statistics?.replayableNs ?? 0;
     this.onBegin?.();
   }
 

@@ -18,7 +18,7 @@ export class HandlerStatistics {
   readonly usedNs: Tally = new Tally();
   /** The number of runs up to the next one that is timed. */
   untilTimed = 1;
-  readonly #kind: string;
+  readonly kind: string;
   readonly #name: string;
   readonly #rejections = new Map<string, Tally>();
   readonly #timesNs = new Float32Array(KEPT_TIMES);
@@ -30,7 +30,7 @@ export class HandlerStatistics {
   #percentiles: Pick<HandlerReport, 'p50Ns' | 'p99Ns'> = {};
 
   constructor(kind: string, name: string) {
-    this.#kind = kind;
+    this.kind = kind;
     this.#name = name;
   }
 
@@ -58,7 +58,7 @@ export class HandlerStatistics {
     this.#timedAtReport = this.#timed;
     this.#runsAtReport = this.runs.count;
     return {
-      kind: this.#kind,
+      kind: this.kind,
       name: this.#name,
       ...this.runs.report(nowNs),
       ...this.#percentiles,

@@ -25,6 +25,8 @@ const ESTIMATE_SHARE = 2000;
  */
 export class Statistics implements CallObserver {
   readonly clients = new ClientStatistics();
+  /** The total time of the handlers that a replay runs again. */
+  replayableNs: number = 0;
   readonly #members: KnownMembers;
   readonly #handlers = new Map<string, HandlerStatistics>();
   readonly #topics = new Map<string, Tally>();
@@ -91,6 +93,7 @@ export class Statistics implements CallObserver {
     const endNs = this.#clock.nanoTime();
     const usedNs = statistics.time.add(this.#startNs, endNs);
     statistics.usedNs.count += usedNs;
+    this.replayableNs += statistics.kind === 'query' ? 0 : usedNs;
     this.clients.addTime(usedNs);
     if (statistics.untilTimed <= 0 && !isInterrupted) {
       statistics.addTime(endNs - this.#startNs);
