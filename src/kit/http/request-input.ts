@@ -1,6 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import { type CallSignal, parseCursor } from '../definition/mod.ts';
-import { Collisions } from '../encoding/mod.ts';
+import { Collisions, show } from '../encoding/mod.ts';
 import { isOrdinary, notApplied, untagged } from '../wire/mod.ts';
 import type { Incoming } from './exchange.ts';
 import type { Slot } from './waiting-calls.ts';
@@ -193,7 +193,10 @@ export function deadlineOf(stated: unknown): number | undefined {
     return undefined;
   }
   if (typeof stated === 'object' || !/^\d{1,16}$/.test(String(stated))) {
-    throw notApplied('INVALID_REQUEST', 'the deadline is invalid; use a whole number of milliseconds, such as 500');
+    throw notApplied(
+      'INVALID_REQUEST',
+      `the deadline ${show(stated)} is invalid; use a whole number of milliseconds, such as 500`,
+    );
   }
   return Number(stated);
 }
