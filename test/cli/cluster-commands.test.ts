@@ -43,6 +43,7 @@ describe('aeron rollout --check', () => {
       /no member answers at h2:2/,
     ],
     ['a follower that lags', { positionOf: (id) => (id === 1 ? 0 : 96) }, /member 1 has not caught up/],
+    ['a follower whose service lags', { backlogMsOf: (id) => (id === 1 ? 5000 : 50) }, /member 1 has not caught up/],
     ['members without a leader', { leaderOf: () => -1 }, /electing a leader/],
     ['members with different leaders', { leaderOf: (id) => id }, /electing a leader/],
   ];

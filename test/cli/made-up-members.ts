@@ -52,6 +52,7 @@ export class MadeUpMembers {
   leaderOf = (_memberId: number) => 0;
   /** Returns how far a member has recorded the log; undefined if it does not answer. */
   positionOf = (_memberId: number): number | undefined => 0;
+  backlogMsOf = (_memberId: number): number | undefined => undefined;
   /** The number of drivers, clients and connections that were not closed. */
   open = 0;
 
@@ -93,6 +94,7 @@ export class MadeUpMembers {
       lineage: this.identity,
       skippedCalls: this.skippedCalls,
       timeMs: this.timeMs(),
+      backlogMs: this.backlogMsOf(memberId),
       logRecordingId: 0,
       snapshots: [],
     });

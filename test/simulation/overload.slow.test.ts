@@ -6,21 +6,24 @@ import type { Incident } from '../../src/simulation/cluster/scenario.ts';
 import { itPassesSeeds } from './suite-seeds.ts';
 
 /** Runs the checks of the suite on three equal members, with three jobs that each offer twice the capacity. */
-function play(...incidents: Incident[]): void {
+function play(incidents: Incident[], { handlerMs = 10, ignoresLimits = false } = {}): void {
   const base = drawOverloadScenario(7);
-  const handlerNs = 10 * MILLISECOND_NS;
-  const bulk = { length: 32, intervalNs: handlerNs / 2, ignoresLimits: false };
+  const handlerNs = handlerMs * MILLISECOND_NS;
+  const bulk = { length: 32, intervalNs: handlerNs / 2, ignoresLimits };
   const clients = base.clients.map((client) => ({ ...client, bulk: client.bulk && bulk }));
   const overload = { handlerNs, otherHandlersShare: 1, costFactors: [1, 1, 1], incidents };
   new ClusterRun({ ...base, clients, overload }, {}).play();
 }
 
 describe('A simulated cluster that is offered more than it can do', () => {
-  it('answers a modest client, connects and takes a snapshot in time', () => play('connect', 'snapshot'));
+  it('answers a modest client, connects and takes a snapshot in time', () => play(['connect', 'snapshot']));
 
-  it('lets an empty follower catch up', () => play('follower loses its disk'));
+  it('lets an empty follower catch up', () => play(['follower loses its disk']));
 
-  it('fails over in time while a follower lags', () => play('leader dies while a follower lags'));
+  it('fails over in time while a follower lags', () => play(['leader dies while a follower lags'], { handlerMs: 20 }));
 
-  itPassesSeeds(overloadSuite, 1, ['fault: follower restarts']);
+  it('transfers the leadership in time although Java clients have full buffers', () =>
+    play(['transfer'], { ignoresLimits: true }));
+
+  itPassesSeeds(overloadSuite, 3, ['fault: follower restarts']);
 });

@@ -43,7 +43,7 @@ const PAUSED_LENGTH = HEADER_LENGTH + IngressPausedEncoder.BLOCK_LENGTH;
 const CLOSE_REQUEST_LENGTH = HEADER_LENGTH + SessionCloseRequestEncoder.BLOCK_LENGTH;
 /** The length of a request includes the length field of its empty payload. */
 const ADMIN_REQUEST_LENGTH = HEADER_LENGTH + AdminRequestEncoder.BLOCK_LENGTH + 4;
-/** The timestamp of a client's message, which the cluster replaces. */
+/** The timestamp of a client's message, which the cluster replaces. `ClientPause` recognizes our clients by it. */
 const NO_TIMESTAMP = -1n;
 const { BACK_PRESSURED, CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } = Publication;
 
@@ -468,6 +468,7 @@ export class AeronCluster {
       this.#ingressEndpoints === undefined ? ingressChannel : this.#leaderChannel(leaderMemberId, ingressEndpoints);
     this.#egressImage = header.image ?? this.#egressImage;
     this.#pause.end();
+    this.#limit.onNewLeader();
     this.#state = S.AWAIT_NEW_LEADER_CONNECTION;
     this.#deadlineNs = this.#nowNs + messageTimeoutNs;
     this.#leadershipTermId = leadershipTermId;

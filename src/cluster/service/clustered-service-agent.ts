@@ -371,6 +371,9 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     if (image === undefined) {
       return 0;
     }
+    if (turns.yields()) {
+      return 1;
+    }
     if (this.logHandler.isAwaitingSession) {
       this.aeronInvoker.invoke();
     }

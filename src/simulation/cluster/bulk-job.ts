@@ -1,4 +1,4 @@
-import { AtomicBuffer, MILLISECOND_NS } from '../../agrona/internal.ts';
+import { AtomicBuffer, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import { MessageHeaderEncoder, SessionMessageHeaderEncoder } from '../../cluster/codecs/mod.ts';
 import type { AeronCluster } from '../../cluster/mod.ts';
 import type { BulkScenario } from './scenario.ts';
@@ -7,6 +7,8 @@ import type { BulkScenario } from './scenario.ts';
 export const BULK_MARK = '/bulk#';
 /** Requests that could not be sent for this long are dropped. */
 const MAX_OVERDUE_NS = 20 * MILLISECOND_NS;
+/** A leader announces its first limit within this time. */
+const BURST_NS = 200 * MILLISECOND_NS;
 const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + SessionMessageHeaderEncoder.BLOCK_LENGTH;
 
 /** Sends requests at a fixed rate, as far as the session takes them, without waiting for answers. */
@@ -17,6 +19,7 @@ export class BulkJob {
   #dueNs: number = 0;
   #sent: number = 0;
   #answered: number = 0;
+  #burst: { readonly cluster: AeronCluster; readonly endNs: number; lastSent: number } | undefined;
 
   constructor(name: string, scenario: BulkScenario) {
     this.#name = name;
@@ -28,15 +31,27 @@ export class BulkJob {
     return this.#answered === this.#sent;
   }
 
+  /** The unanswered requests that a tight loop has sent before its session could get a limit. */
+  get burstCount(): number {
+    const { ignoresLimits, intervalNs } = this.#scenario;
+    return ignoresLimits || intervalNs > 0 ? 0 : Math.max(0, (this.#burst?.lastSent ?? 0) - this.#answered);
+  }
+
   /** Returns the number of requests that were sent. */
   send(cluster: AeronCluster, nowNs: number): number {
     const { intervalNs, length } = this.#scenario;
     const before = this.#sent;
     const next = (): string => `${this.#name}${BULK_MARK}${this.#sent + 1} get bulk `.padEnd(length, 'x');
+    if (this.#burst?.cluster !== cluster || nowNs - this.#dueNs > SECOND_NS) {
+      this.#burst = { cluster, endNs: nowNs + BURST_NS, lastSent: before };
+    }
     this.#dueNs = Math.max(this.#dueNs, nowNs - MAX_OVERDUE_NS);
     while (this.#dueNs <= nowNs && this.#offer(cluster, next())) {
       this.#dueNs += intervalNs;
       this.#sent++;
+    }
+    if (nowNs < this.#burst.endNs) {
+      this.#burst.lastSent = this.#sent;
     }
     return this.#sent - before;
   }

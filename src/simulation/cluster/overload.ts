@@ -55,18 +55,20 @@ export class Overload {
   readonly #appliedNs: Map<OperatedMember, number> = new Map();
   #workNs: number = 0;
   #otherHandlersNs: number;
+  #costFactors: readonly number[];
   #sick: OperatedMember | undefined;
 
   constructor(parts: OverloadParts, scenario: OverloadScenario) {
     this.#p = parts;
     this.#scenario = scenario;
+    this.#costFactors = scenario.costFactors;
     this.#modest = parts.clients[0]!;
     this.#otherHandlersNs = scenario.handlerNs * scenario.otherHandlersShare;
   }
 
   /** Charges the service of a member for an entry. */
   onApplied(memberId: number, logPosition: number, what: string): void {
-    const { costFactors, handlerNs } = this.#scenario;
+    const { handlerNs } = this.#scenario;
     const member = this.#p.members[memberId]!;
     const costNs = what.includes(BULK_MARK) ? handlerNs : this.#otherHandlersNs;
     if (!this.#workNsAt.has(logPosition)) {
@@ -74,7 +76,7 @@ export class Overload {
       this.#workNsAt.set(logPosition, this.#workNs);
     }
     this.#appliedNs.set(member, this.#workNsAt.get(logPosition)!);
-    this.#p.stage.world.compute(costNs * (member === this.#sick ? SICK_FACTOR : costFactors[memberId]!));
+    this.#p.stage.world.compute(costNs * (member === this.#sick ? SICK_FACTOR : this.#costFactors[memberId]!));
   }
 
   setBulkJobs(isRunning: boolean): void {
@@ -135,7 +137,7 @@ export class Overload {
         cutOff(follower, () => observe(ANSWER_NS, () => this.#run(ABSENCE_NS)));
         return;
       case 'transfer':
-        this.#replaceLeader(incident, TRANSFER_NS, () => script.handOver(-1));
+        this.#replaceLeader(incident, TRANSFER_NS + this.#burstsNs, () => script.handOver(-1));
         return;
       case 'leader is cut off':
         cutOff(leader, () => this.#replaceLeader(incident, FAILOVER_NS, () => {}));
@@ -183,12 +185,20 @@ export class Overload {
     this.setBulkJobs(false);
     const isDrained = ({ bulkJob }: ClusterClientProgram): boolean => bulkJob!.isDrained;
     const limited = clients.filter(({ scenario }) => !scenario.bulk!.ignoresLimits);
-    this.#await('answering the rest of the bulk jobs', () => limited.every(isDrained), DRAIN_NS);
+    this.#await(
+      'answering the rest of the bulk jobs',
+      () => limited.every(isDrained),
+      DRAIN_NS + clients.length * this.#burstsNs,
+    );
     this.#await('answering the jobs without limits', () => clients.every(isDrained), DRAIN_BUFFERS_NS);
   }
 
   /** If members applied an entry one after the other, each of a series of requests would take two handlers. */
   #checkParallelHandlers(): void {
+    // The leader would slow down for a member that lags.
+    this.#costFactors = this.#costFactors.map(() => 1);
+    this.#otherHandlersNs = 0;
+    this.#run(2 * LIVE_NS);
     this.#otherHandlersNs = LONG_HANDLER_NS;
     for (const client of this.#p.clients) {
       client.thinkNs = client === this.#modest ? 0 : Number.POSITIVE_INFINITY;
@@ -231,8 +241,7 @@ export class Overload {
     const { stage } = this.#p;
     const [startNs, startWorkNs] = [stage.world.now, this.#workNs];
     action();
-    const share =
-      ((this.#workNs - startWorkNs) * Math.max(...this.#scenario.costFactors)) / (stage.world.now - startNs);
+    const share = ((this.#workNs - startWorkNs) * Math.max(...this.#costFactors)) / (stage.world.now - startNs);
     const text = `${what} used ${Math.round(100 * share)} % of the capacity`;
     if (share < minShare) {
       stage.fail(`${text}; the minimum is ${Math.round(100 * minShare)} %`);
@@ -259,6 +268,12 @@ export class Overload {
 
   #run(durationNs: number): void {
     this.#p.runUntil(() => false, durationNs);
+  }
+
+  /** The work of the bursts that clients have buffered. A transfer loses none of it, and so takes that much longer. */
+  get #burstsNs(): number {
+    const count = this.#p.clients.reduce((sum, { bulkJob }) => sum + (bulkJob?.burstCount ?? 0), 0);
+    return count * this.#scenario.handlerNs * Math.max(...this.#costFactors);
   }
 
   /** The leader of the latest term. One that is cut off may not know yet that it was replaced. */

@@ -68,6 +68,24 @@ describe('a plain client of a busy leader', () => {
     assert.deepEqual(applied, [sent, sent, sent]);
   });
 
+  it('does not fill its buffer under the next leader', async () => {
+    const { site, applied, sent, offer } = await busyCluster();
+    const { id } = await site.leader();
+    await site.connect();
+    const keepOffering = async (count: number) => {
+      for (let ms = 0; ms < 1500; ms += 10) {
+        offer(count);
+        await site.settle(10 * MS);
+      }
+    };
+    await keepOffering(10);
+    const transfer = site.client.transferLeadership();
+    await keepOffering(Infinity);
+    assert.notEqual(await transfer, id);
+    assert(applied[0]!.length > 450, `${applied[0]!.length} of 600 applied`);
+    assert(sent.length - applied[0]!.length < 100, `${sent.length} sent`);
+  });
+
   it('can send everything while the service waits for it', async () => {
     let isReleased = false;
     const newService = () => {
@@ -104,7 +122,7 @@ describe('a plain client of a busy leader', () => {
     const waitedMs = (isPolling: boolean) => {
       const startNs = nowNs;
       limit.onAnnounced({ publicationSessionId: 1, position: 0, durationMs: 1000 });
-      for (; limit.refuses({ sessionId: 1, position: 96 }); nowNs += MS) {
+      for (; limit.refuses({ isConnected: true, sessionId: 1, position: 96 }); nowNs += MS) {
         if (isPolling) {
           limit.onPoll();
         }

@@ -1,3 +1,4 @@
+import { type AtomicBuffer, NULL_VALUE } from '../../../agrona/internal.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { MemberView } from '../member/member-view.ts';
@@ -31,9 +32,15 @@ export class ClientPause {
     this.#p = parts;
   }
 
-  /** Whether the leader is collecting the last messages of its clients. */
-  get isUnderWay(): boolean {
-    return this.#awaited !== undefined;
+  /**
+   * Whether a message must be logged however busy the leader is, because its client relies on losing none in a transfer. Clients
+   * that never pause lose their last messages anyway, and their full buffers would delay everybody. Ours are recognized by the
+   * unused timestamp of the session header, which Java's leave at 0.
+   *
+   * @param offset the start of the payload, which follows that timestamp
+   */
+  collects(buffer: AtomicBuffer, offset: number): boolean {
+    return this.#awaited !== undefined && buffer.getInt32(offset - Int32Array.BYTES_PER_ELEMENT) === NULL_VALUE;
   }
 
   begin(): void {

@@ -5,10 +5,12 @@ const QUEUE_NS = 50 * MILLISECOND_NS;
 /** A longer commit delay is a stall, or a queue at the followers, and more work would only add to it. */
 const MAX_COMMIT_DELAY_NS = SECOND_NS;
 /** The messages that an idle leader takes on trust, and one more for each `TRUST_INTERVAL_NS` of commit delay. */
-const TRUSTED_COUNT = 64;
+const TRUSTED_COUNT = 16;
 const TRUST_INTERVAL_NS = MILLISECOND_NS / 10;
 /** The time for which an applied message counts as proof that the service can take another. */
 const PROOF_NS = 250 * MILLISECOND_NS;
+/** The longest pause for the pace. A long message may be far cheaper than its length suggests. */
+const MAX_PAUSE_NS = 400 * MILLISECOND_NS;
 
 /** The progress of a leader. Each position is that of the log plus the length of the reads that have come equally far. */
 export interface Progress {
@@ -68,7 +70,7 @@ export class IngressWindow {
     this.#unappliedCount -= appliedCount;
     this.#provenCount =
       (this.#provenCount + appliedCount) / (1 + Math.abs(nowNs - this.#nowNs) / (PROOF_NS + 2 * delayNs));
-    this.#maxCount = TRUSTED_COUNT + delayNs / TRUST_INTERVAL_NS + this.#provenCount;
+    this.#maxCount = TRUSTED_COUNT + this.#usualDelayNs / TRUST_INTERVAL_NS + this.#provenCount;
     this.#roomNs = QUEUE_NS + delayNs - (admitted - applied) * nsPerByte;
     this.#pacedUntilNs = Math.max(progress.rateShare < 1 ? this.#pacedUntilNs : -Infinity, nowNs - QUEUE_NS);
     this.#applied = applied;
@@ -83,13 +85,16 @@ export class IngressWindow {
     this.#roomNs -= costNs;
     this.#unappliedCount++;
     if (this.#rateShare < 1) {
-      // The limit keeps a wrong estimate for a long message from stopping the cluster.
-      this.#pacedUntilNs = Math.min(this.#pacedUntilNs + costNs / this.#rateShare, this.#nowNs + SECOND_NS);
+      this.#pacedUntilNs = Math.min(this.#pacedUntilNs + costNs / this.#rateShare, this.#nowNs + MAX_PAUSE_NS);
     }
     return costNs;
   }
 
   /** The shorter of the last two delays counts, so that the end of a stall does not open the window. */
+  get #usualDelayNs(): number {
+    return Math.min(this.#lastDelayNs, this.#previousDelayNs, MAX_COMMIT_DELAY_NS);
+  }
+
   #measureCommitDelay(nowNs: number, { admitted, committed }: Progress): number {
     if (admitted !== this.#admitted) {
       // It has grown in the previous duty cycle, if there was one.
@@ -105,7 +110,6 @@ export class IngressWindow {
       this.#probe = admitted > committed ? admitted : undefined;
       this.#probeNs = admitted > committed ? this.#admittedNs : nowNs;
     }
-    const usualNs = Math.min(this.#lastDelayNs, this.#previousDelayNs);
-    return Math.min(Math.max(usualNs, nowNs - this.#probeNs), MAX_COMMIT_DELAY_NS);
+    return Math.min(Math.max(this.#usualDelayNs, nowNs - this.#probeNs), MAX_COMMIT_DELAY_NS);
   }
 }

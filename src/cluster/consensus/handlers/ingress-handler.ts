@@ -106,7 +106,7 @@ export class IngressHandler implements IngressListener {
     if (this.#intake === 'hold') {
       return ABORT;
     }
-    if (!admission.admits(session.turn)) {
+    if (!admission.admits(session.turn) && !this.#p.pause.collects(buffer, offset)) {
       this.#p.limits.onHeld(session, header.image!);
       return ABORT;
     }

@@ -74,8 +74,7 @@ export class ClientSide {
   /** Reads the messages of clients. Polls again while there are many, or while sessions wait for the next round. */
   poll(nowNs: number, progress: Progress | undefined): number {
     const { ingressFragmentLimit } = this.#base.context;
-    // What a leader has not taken when it hands over would be lost.
-    this.admission.begin(nowNs, this.pause.isUnderWay ? undefined : progress);
+    this.admission.begin(nowNs, progress);
     let fragments = 0;
     for (let polls = 0, hasMore = true; polls < POLLS_WHEN_BEHIND && hasMore; polls++) {
       const polled = this.#adapter.poll();

@@ -9,6 +9,8 @@ const MAX_TURN_NS = 20 * MILLISECOND_NS;
 const QUICK_NS = MILLISECOND_NS / 4;
 /** Reading the clock costs a twentieth of a short message, so it is read once for up to this many fragments. */
 const MAX_STEP = 32;
+/** The duty cycles that the other agents get after a very long turn. An election or a connect takes a few dozen. */
+const MAX_YIELDED_CYCLES = 16;
 const REMEMBERED_TURNS = 16;
 /** A service that waits this long may be waiting for a client that first wants to send more. */
 const BLOCKED_NS = SECOND_NS;
@@ -32,10 +34,16 @@ export class ServiceTurns {
   #stepNs = 0;
   #turnNs = TURN_NS;
   #wasCutShort = false;
+  #cyclesToYield = 0;
 
   /** @param cost see `SERVICE_COST_TYPE_ID` */
   constructor(cost: Pick<AtomicCounter, 'setRelease'>) {
     this.#cost = cost;
+  }
+
+  /** Whether the service skips this duty cycle. It skips one for each 5 ms by which a handler has overrun the longest turn. */
+  yields(): boolean {
+    return this.#cyclesToYield > 0 && this.#cyclesToYield-- > 0;
   }
 
   begin(nowNs: number): void {
@@ -64,7 +72,9 @@ export class ServiceTurns {
   /** @param length the bytes that the turn has handled */
   end(length: number): void {
     if (length > 0) {
-      this.#durationsNs[this.#index] = this.#stepNs - this.#beginNs;
+      const durationNs = this.#stepNs - this.#beginNs;
+      this.#cyclesToYield = Math.min(Math.floor((durationNs - MAX_TURN_NS) / TURN_NS), MAX_YIELDED_CYCLES);
+      this.#durationsNs[this.#index] = durationNs;
       this.#lengths[this.#index] = length;
       this.#index = (this.#index + 1) % REMEMBERED_TURNS;
       this.#publish();
