@@ -315,7 +315,7 @@ export class MemberRounds {
   /** Handles an error that a client has caused here, so that the rest of the duty cycle still runs. */
   #ingressWork(nowNs: number): number {
     try {
-      return this.#p.clients.poll(nowNs, this.#p.progress.read());
+      return this.#p.clients.poll(nowNs, this.#p.progress);
     } catch (error) {
       this.#onError(error);
       return 1;

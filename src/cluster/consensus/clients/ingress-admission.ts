@@ -33,6 +33,11 @@ export class IngressAdmission {
     return this.isHolding && this.#window?.isSaturated === true;
   }
 
+  /** Whether a duty cycle may leave out `begin`. Old measurements understate the progress, which matters only to a held message. */
+  isCurrent(nowNs: number): boolean {
+    return !this.isHolding && this.#window !== undefined && nowNs - this.#nowNs < MILLISECOND_NS;
+  }
+
   /** Begins a duty cycle. Without `progress`, everything is admitted. */
   begin(nowNs: number, progress: Progress | undefined): void {
     this.heldNs += this.isOverloaded ? nowNs - this.#nowNs : 0;

@@ -11,7 +11,7 @@ import { IngressAdapter } from '../clients/ingress-adapter.ts';
 import { IngressAdmission } from '../clients/ingress-admission.ts';
 import { IngressChannels } from '../clients/ingress-channels.ts';
 import { IngressLimits } from '../clients/ingress-limits.ts';
-import type { Progress } from '../clients/ingress-window.ts';
+import type { LeaderProgress } from '../clients/leader-progress.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
 import { SessionEvents } from '../clients/session-events.ts';
 import { PublishedSessionResponse, type SessionResponse } from '../clients/session-response.ts';
@@ -72,9 +72,11 @@ export class ClientSide {
   }
 
   /** Reads the messages of clients. Polls again while there are many, or while sessions wait for the next round. */
-  poll(nowNs: number, progress: Progress | undefined): number {
+  poll(nowNs: number, progress: LeaderProgress): number {
     const { ingressFragmentLimit } = this.#base.context;
-    this.admission.begin(nowNs, progress);
+    if (!this.admission.isCurrent(nowNs)) {
+      this.admission.begin(nowNs, progress.read());
+    }
     let fragments = 0;
     for (let polls = 0, hasMore = true; polls < POLLS_WHEN_BEHIND && hasMore; polls++) {
       const polled = this.#adapter.poll();

@@ -5,8 +5,10 @@ const TURN_NS = 5 * MILLISECOND_NS;
 /** On a slow machine, a service with a backlog gets this many times as long as the rest of the duty cycle, up to a limit. */
 const TURN_FACTOR = 10;
 const MAX_TURN_NS = 20 * MILLISECOND_NS;
-/** A step that took less than this is followed by a larger one. A turn that short delays nobody. */
+/** A step that took less than this is followed by a larger one. */
 const QUICK_NS = MILLISECOND_NS / 4;
+/** For shorter turns, sending before them as well costs more than it saves. */
+const SLOW_NS = MILLISECOND_NS / 2;
 /** Reading the clock costs a twentieth of a short message, so it is read once for up to this many fragments. */
 const MAX_STEP = 32;
 /** The duty cycles that the other agents get after a very long turn. An election or a connect takes a few dozen. */
@@ -24,7 +26,7 @@ const BLOCKED_NS = SECOND_NS;
 export class ServiceTurns {
   /** The number of fragments for the next step. */
   stepLimit: number = 1;
-  /** Whether a recent turn has taken long enough to delay what the thread has to send. */
+  /** Whether recent turns have taken long enough to delay what the thread has to send. */
   isSlow: boolean = false;
   readonly #cost: Pick<AtomicCounter, 'setRelease'>;
   readonly #durationsNs = new Float64Array(REMEMBERED_TURNS);
@@ -92,8 +94,9 @@ export class ServiceTurns {
       totalLength += this.#lengths[i]!;
       longest = durationsNs[i]! > durationsNs[longest]! ? i : longest;
     }
-    const nsPerByte = (totalNs - durationsNs[longest]!) / Math.max(1, totalLength - this.#lengths[longest]!);
-    this.isSlow = durationsNs[longest]! >= QUICK_NS;
+    const usualNs = totalNs - durationsNs[longest]!;
+    const nsPerByte = usualNs / Math.max(1, totalLength - this.#lengths[longest]!);
+    this.isSlow = usualNs >= REMEMBERED_TURNS * SLOW_NS || durationsNs[longest]! >= MAX_TURN_NS;
     this.#cost.setRelease(Math.round(PICOSECONDS_PER_NS * nsPerByte));
   }
 }
