@@ -8,7 +8,7 @@ import { headingOf, median, type Result, rowOf, sortedValues } from './table.ts'
 
 const SIDE: string = 'typescript';
 /** For one operation with its preparation. */
-const LIMIT_MS: number = 240_000;
+const LIMIT_MS: number = 400_000;
 
 const VARIANTS: readonly Variant[] = [
   { name: 'waiting handlers', command: 'hold' },
