@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { type Procedure, rethrowingErrorHandler } from '../../src/agrona/internal.ts';
 import { Aeron, Wait } from '../../src/client/internal.ts';
-import { type ChangeRequest, createAdminContext, findSource, requestChange } from '../../src/cluster/admin/mod.ts';
+import { type ChangeRequest, findSource, requestChange } from '../../src/cluster/admin/mod.ts';
 import { isValidSnapshot, RecordingLog } from '../../src/cluster/files/mod.ts';
 import { asyncAddClusterCounter } from '../../src/cluster/protocol/mod.ts';
 import { type Cluster, writeSnapshot } from '../../src/cluster/service/mod.ts';
@@ -14,12 +13,11 @@ import { checkSnapshots } from '../../src/operations/backup/check-snapshots.ts';
 import { copyFromCluster, readState, syncTree } from '../../src/operations/backup/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
 import { MemberFiles } from '../../src/replay/mod.ts';
-import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
+import { SimulatedCluster, SimulatedWorld } from '../../src/simulation/mod.ts';
 import { outcomeOf, SECOND } from '../client/manual-platform.ts';
 import { FakeAeron } from '../cluster/client/fake-aeron.ts';
 import { IDLE_NS } from '../idle-time.ts';
-
-const ENDPOINTS = ['10.0.0.1:9003'];
+import { ENDPOINTS, operatorIn } from './simulated-operator.ts';
 
 /** A cluster of one member. Its log has a term and some snapshots, each an entry of 96 bytes. */
 function running(snapshotCount: number) {
@@ -37,36 +35,6 @@ function running(snapshotCount: number) {
   }
   const snapshots = () => RecordingLog.read(platform, '/cluster').filter(isValidSnapshot);
   return { world, tool, snapshots, files: new MemberFiles(platform, '/') };
-}
-
-/** The machine of an operator. */
-function operatorIn(
-  world: SimulatedWorld,
-  machine = world.host('operator', { addresses: ['10.0.0.9'] }),
-  driverOptions = {},
-) {
-  const { host, aeronDirectoryName } = SimulatedMediaDriver.launch(machine, {
-    aeronDirectoryName: '/dev/shm/embedded',
-    ...driverOptions,
-  });
-  const { platform } = host.process('command');
-  const aeron = Aeron.connectBlocking({
-    platform,
-    aeronDirectoryName,
-    useConductorAgentInvoker: true,
-    subscriberErrorHandler: rethrowingErrorHandler,
-  });
-  const run = <T>(procedure: Procedure<T>): T => {
-    for (;;) {
-      aeron.conductorAgentInvoker!.invoke();
-      const step = procedure.next();
-      if (step.done) {
-        return step.value;
-      }
-      platform.park(SECOND / 1000);
-    }
-  };
-  return { platform, run, asking: { aeron, context: createAdminContext(platform, ENDPOINTS) } };
 }
 
 describe('An operator of a running cluster', () => {

@@ -1,4 +1,5 @@
 import { AeronError, formatDuration, type Procedure, SECOND_NS } from '../../agrona/internal.ts';
+import { MAX_READY_BACKLOG_MS } from '../protocol/mod.ts';
 import { type Asking, askMember, type MemberAnswer } from './ask-member.ts';
 import { Questions } from './questions.ts';
 
@@ -11,7 +12,8 @@ const KEY_ADVICE =
 
 /**
  * Asks all members what a backup needs, and chooses the one to copy from: among those of `sourceType`, the one that has
- * failed least often, and a follower rather than the leader.
+ * failed least often, and a follower rather than the leader. A member with a backlog comes last, because it replays its
+ * log only as far as its services have applied it.
  * @param failures how often copying has failed, by the consensus endpoint of the member
  * @param graceNs how long to wait for a better source when a member has answered
  * @throws AeronError BACKUP_FAILED when no such member answers within `clusterBackupResponseTimeoutNs`
@@ -23,7 +25,10 @@ export function* findSource(
 ): Procedure<MemberAnswer> {
   const { clusterBackupResponseTimeoutNs: timeoutNs, endpoints, platform, sourceType } = asking.context;
   const startNs = platform.clock.nanoTime();
-  const rankOf = (answer: MemberAnswer) => 2 * (failures.get(answer.endpoint) ?? 0) + (isLeader(answer) ? 1 : 0);
+  const rankOf = (answer: MemberAnswer) =>
+    3 * (failures.get(answer.endpoint) ?? 0) + (isLeader(answer) ? 1 : isLagging(answer) ? 2 : 0);
+  const patienceWith = (answer: MemberAnswer): number =>
+    isLagging(answer) ? GRACE_NS : Math.min(rankOf(answer), 1) * graceNs;
   const questions = new Questions(endpoints, (endpoint) => askMember(asking, endpoint));
   const best = () =>
     questions.answers.filter((answer) => isOfType(answer, sourceType)).sort((a, b) => rankOf(a) - rankOf(b))[0];
@@ -34,7 +39,7 @@ export function* findSource(
       platform.environment.warn(`still waiting for a member to answer. ${KEY_ADVICE}`);
     }
     const source = best();
-    const patienceNs = source === undefined ? timeoutNs : Math.min(rankOf(source), 1) * graceNs;
+    const patienceNs = source === undefined ? timeoutNs : patienceWith(source);
     return platform.clock.nanoTime() - startNs >= patienceNs;
   });
   const source = best();
@@ -59,6 +64,10 @@ export function* findSource(
 
 export function isOfType(answer: MemberAnswer, sourceType: Asking['context']['sourceType']): boolean {
   return sourceType === 'ANY' || isLeader(answer) === (sourceType === 'LEADER');
+}
+
+function isLagging({ offer }: MemberAnswer): boolean {
+  return (offer.backlogMs ?? 0) > MAX_READY_BACKLOG_MS;
 }
 
 function isLeader({ offer }: MemberAnswer): boolean {

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../../src/agrona/mod.ts';
+import { findSource } from '../../../src/cluster/admin/mod.ts';
 import { Observer } from '../../../src/observe/mod.ts';
 import type { SimulatedMember } from '../../../src/simulation/mod.ts';
+import { operatorIn } from '../../operations/simulated-operator.ts';
 import { TextService } from '../text-service.ts';
 import { ThreeMembers } from './three-members.ts';
 
@@ -215,4 +217,14 @@ it('A burst does not cut a follower off that pauses briefly, and does not wait f
   await burst();
   await three.settle();
   assert.equal(three.messages.length, 200);
+});
+
+it('A backup copies from the leader rather than from a follower with a backlog', async () => {
+  const { busy, leader, first } = await BusyCluster.start();
+  const { run, asking } = operatorIn(busy.world);
+  const endpoints = [first, leader].map(({ id }) => `10.0.0.${id + 1}:9003`);
+  const source = () => run(findSource({ ...asking, context: { ...asking.context, endpoints } })).offer.memberId;
+  assert.equal(source(), first.id);
+  await busy.fallBehind(first, 5);
+  assert.equal(source(), leader.id);
 });
