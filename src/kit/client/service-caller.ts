@@ -6,7 +6,7 @@ import {
   type CallOptions,
   type CallSignal,
   type ClientEvents,
-  durationMs,
+  callDeadlineMs,
   type FollowOptions,
   type LightCallOptions,
   type WatchOptions,
@@ -180,7 +180,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       if (signal?.aborted) {
         throw cancelled(false, signal);
       }
-      const deadlineMs = options?.deadline === undefined ? undefined : durationMs(options.deadline);
+      const deadlineMs = options?.deadline === undefined ? undefined : callDeadlineMs(options.deadline);
       const patience = options && this.#patienceOf(name, deadlineMs, options);
       if (patience !== undefined && this.#flow.wouldMiss(patience.deadlineNs, patience.madeNs)) {
         this.#refuseSoon(name, reject);

@@ -236,7 +236,7 @@ function interruption(error: unknown, { signal, isCalled }: Pending, deadlineMs:
     return new CallError('CANCELLED', 'the client has disconnected', { outcome });
   }
   const cause = isCalled
-    ? 'the cluster has not answered, and may have no leader'
+    ? 'the cluster has not answered, and may be overloaded or have no leader'
     : 'the request was not read and authorized';
   const message = `${cause} after ${deadlineMs} ms (deadline); call again, with the same Idempotency-Key`;
   return new CallError('CALL_TIMEOUT', message, { outcome });

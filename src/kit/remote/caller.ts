@@ -1,4 +1,11 @@
-import { CallError, type CallOptions, type Duration, durationMs, Rejection } from '../definition/mod.ts';
+import {
+  CallError,
+  type CallOptions,
+  callDeadlineMs,
+  type Duration,
+  durationMs,
+  Rejection,
+} from '../definition/mod.ts';
 import { notApplied, toJson } from '../wire/mod.ts';
 import { type CallKey, callKeys } from './call-keys.ts';
 import { nextId } from './client-subscriptions.ts';
@@ -73,7 +80,7 @@ export class Call {
     { signal, deadline, idempotencyKey }: CallOptions,
     timeout: () => CallError,
   ) {
-    const deadlineMs = deadline === undefined ? Infinity : durationMs(deadline);
+    const deadlineMs = deadline === undefined ? Infinity : callDeadlineMs(deadline);
     const giveUpAfterMs = Math.min(caller.giveUpAfterMs, deadlineMs);
     const expired =
       deadlineMs > giveUpAfterMs

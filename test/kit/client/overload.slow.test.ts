@@ -150,6 +150,9 @@ describe('a call with a deadline', () => {
       await assert.rejects(httpClient<typeof shop>(url, { fetch }).order(undefined, { deadline: '10s' }), OVERLOADED);
       assert.match(await (await handler(client)(post('*/*'))).text(), /OVERLOADED/);
       assert.equal((await handle(post('application/json; deadline=soon'))).status, 400);
+      for (const each of clients) {
+        await assert.rejects(each.order(undefined, { deadline: Date.now() + 500 }), /looks like a timestamp/);
+      }
       const patient = clients.map((each) => each.order(undefined, { deadline: '1h' }));
       job.abort();
       await Promise.all(patient);
