@@ -423,6 +423,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       call.reject(isOverload ? overloaded(name, 'deadline') : timedOut(name, wasSent, deadlineMs!));
       this.#connection.sendSoon();
     };
+    signal?.addEventListener('abort', abort, { once: true });
     const timer =
       deadlineMs === undefined || deadlineMs > MAX_DELAY_MS
         ? undefined
@@ -439,7 +440,6 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       };
     call.resolve = settled(resolve);
     call.reject = settled(reject);
-    signal?.addEventListener('abort', abort, { once: true });
   }
 
   /** Explains the failure with which the present version answers a call of the next one. */

@@ -96,10 +96,11 @@ export class Call {
       this.reject(
         this.failure ?? (this.owner.isAsking ? (this.owner.failure ?? tokenTimeout(giveUpAfterMs)) : expired()),
       );
+    const abort = () => this.reject(cancelled(signal!));
+    // Outside of the promise, so that an invalid signal ends the call before it is sent.
+    signal?.addEventListener('abort', abort);
     this.result = new Promise((resolve, reject) => {
-      const abort = () => this.reject(cancelled(signal!));
       const timer = setTimeout(this.#giveUp, Math.min(giveUpAfterMs, MAX_DELAY_MS));
-      signal?.addEventListener('abort', abort);
       this.#settle = (isResult, value) => {
         if (!this.isSettled) {
           this.isSettled = true;

@@ -175,3 +175,19 @@ describe('a call with a deadline', () => {
     );
   });
 });
+
+it('A call with a controller in place of its signal is not applied, through any client', async (test) => {
+  const { shop, service, client } = await busyShop();
+  const { url } = await listen(test, client, { service: shop });
+  const socket = socketClient<typeof shop>(url, { webSocket: (address, protocol) => new WebSocket(address, protocol) });
+  const stop = keepRunning(service);
+  try {
+    for (const each of [client, httpClient<typeof shop>(url), socket]) {
+      await assert.rejects(each.order(undefined, { signal: new AbortController() as never, deadline: 5 }), TypeError);
+      assert.equal(await each.count(), 1);
+    }
+  } finally {
+    await socket.close();
+    await stop();
+  }
+});
