@@ -88,13 +88,13 @@ export class GracefulStop {
       this.#stoppingAt = Math.min(this.#stoppingAt, cluster.logPosition);
       const takenAt = snapshotPositions(cluster).at(-1) ?? 0;
       const isWriting = begunAt > Math.max(takenAt, this.#stoppingAt);
-      const isAwaited = isCheaperThanReplay || isWriting;
+      const isAwaited = isWriting || (isCheaperThanReplay && nowNs - this.#changedNs < BUSY_NS);
       const isBusy = !hasBegun && this.#changedNs - this.#stoppingNs >= (isAwaited ? AWAITED_NS : BUSY_NS);
       if (isBusy || isInDoubt || takenAt >= changedAt) {
         Atomics.store(this.#signal, 0, StopPhase.READY);
         return;
       }
-      Atomics.store(this.#signal, 0, hasBegun || isWriting ? StopPhase.SNAPSHOT_BEGUN : StopPhase.REQUESTED);
+      Atomics.store(this.#signal, 0, hasBegun || isAwaited ? StopPhase.SNAPSHOT_BEGUN : StopPhase.REQUESTED);
     }
     if (isStopping && !hasBegun) {
       watch?.announceStop();
