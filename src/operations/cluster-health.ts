@@ -31,6 +31,8 @@ export interface Survey {
 export class ClusterHealth implements AsyncDisposable {
   /** The consensus endpoints of all members by id, once one has answered. Those that the user has given are preferred. */
   members = new Map<number, string>();
+  /** Whether a member has said that it runs a `ClusteredService`, which would apply the questions of a kit client as messages. */
+  isPlain: boolean = false;
   readonly #connection: Connection;
   readonly #signal: AbortSignal | undefined;
   readonly #archives = new Map<string, MemberArchive>();
@@ -167,6 +169,7 @@ export class ClusterHealth implements AsyncDisposable {
       this.members = new Map(listed.map(({ id, endpoints }) => [id, known(id) ?? endpoints.consensus]));
       answers.push(...(await askEach([...this.members.values()].filter((each) => !asked.includes(each)))));
     }
+    this.isPlain ||= answers.some(({ isPlain }) => isPlain);
     return [...this.members.keys()].flatMap((id) => answerOf(id) ?? []);
   }
 

@@ -77,6 +77,13 @@ class Rollout implements AsyncDisposable {
   async run({ service: wanted, release: file, preflight, replace }: RolloutOptions): Promise<void> {
     const release = file === undefined ? undefined : readRelease(file, nativePlatform().files);
     const { leaderMemberId } = await untilHealthy(this.#health, this.#waiter);
+    if (this.#health.isPlain) {
+      throw new AeronError(
+        'ROLLOUT_STOPPED',
+        'the cluster runs a ClusteredService, and a rollout needs a service of the kit. Use `up`, or restart the members ' +
+          'one at a time, and wait for `aeron rollout --check` to pass between restarts',
+      );
+    }
     this.#report(`All members have the log, and member ${leaderMemberId} leads.`);
     const initial = await this.#facts(() => undefined);
     if (wanted !== undefined && !isDue(wanted, initial)) {

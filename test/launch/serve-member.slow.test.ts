@@ -72,6 +72,18 @@ describe('serveMember and connectCluster', () => {
     assert.equal(await ask(later, 'sum'), '3');
   });
 
+  it('get no message from `aeron rollout`, which checks them but restarts only the kit', async () => {
+    const { members, start } = newSite();
+    await start();
+    await using client = await connectCluster({ members });
+    const rollout = place.aeron(['rollout', members[0]!, '--replace', 'false']);
+    assert.equal(await rollout.exit(), 1);
+    assert.match(rollout.output, /runs a ClusteredService.*`aeron rollout --check`/);
+    const check = place.aeron(['rollout', members[0]!, '--check']);
+    assert.equal(await check.exit(), 0, check.output);
+    assert.equal(await ask(client, 'sum'), '1');
+  });
+
   it('apply the guard, AERON_MONITOR and AERON_RETENTION, and report variables without effect', async () => {
     const { members, dir, lines, start } = newSite();
     setVariable('AERON_MONITOR', `127.0.0.1:${port}`);

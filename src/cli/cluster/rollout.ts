@@ -3,7 +3,13 @@ import { once } from 'node:events';
 import { messageOf, printable } from '../../agrona/internal.ts';
 import { isReleaseFile } from '../../kit/code/release/mod.ts';
 import { type When, whatIf } from '../../kit/history/mod.ts';
-import { ClusterAdmin, ClusterHealth, kitServiceIn, type RolloutOptions } from '../../operations/internal.ts';
+import {
+  type AdminOptions,
+  ClusterAdmin,
+  ClusterHealth,
+  kitServiceIn,
+  type RolloutOptions,
+} from '../../operations/internal.ts';
 import { MAX_TIMER_MS } from '../../platform/native/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
@@ -41,24 +47,10 @@ export async function rollout(line: Line): Promise<number> {
     throw new UsageError('`aeron dev` restarts its own members; name another cluster with --target, or by its members');
   }
   const options = await adminOptionsOf(line);
-  const admin = new ClusterAdmin(options);
   if (check) {
-    const health = await admin.health();
-    if (health.problem !== undefined) {
-      throw new UsageError(health.problem);
-    }
-    const divergence = await ClusterHealth.divergence(options).catch((error) => {
-      options.signal.throwIfAborted();
-      note(`Divergence was not checked, because no kit service answered: ${messageOf(error)}`);
-      return undefined;
-    });
-    if (divergence !== undefined) {
-      throw new UsageError(`the members have diverged (see docs/operate/divergence.md): ${printable(divergence)}`);
-    }
-    console.log(`All members have the log, and member ${health.leaderMemberId} leads.`);
-    return 0;
+    return checkMembers(options);
   }
-  await admin.rollout({
+  await new ClusterAdmin(options).rollout({
     replace: replaceWith(replace, Math.min(timeout, MAX_TIMER_MS), options.signal),
     ...(service !== undefined &&
       (isReleaseFile(service) ? { release: service } : { service: await kitServiceIn(service) })),
@@ -68,6 +60,25 @@ export async function rollout(line: Line): Promise<number> {
     timeout,
     onProgress: console.log,
   });
+  return 0;
+}
+
+/** `--check`. @throws UsageError unless a member may be restarted now */
+async function checkMembers(options: AdminOptions): Promise<number> {
+  await using members = await ClusterHealth.open(options);
+  const health = await members.check();
+  if (health.problem !== undefined) {
+    throw new UsageError(health.problem);
+  }
+  const skip = (error: unknown): undefined => {
+    options.signal?.throwIfAborted();
+    note(`Divergence was not checked, because no kit service answered: ${messageOf(error)}`);
+  };
+  const divergence = members.isPlain ? undefined : await ClusterHealth.divergence(options).catch(skip);
+  if (divergence !== undefined) {
+    throw new UsageError(`the members have diverged (see docs/operate/divergence.md): ${printable(divergence)}`);
+  }
+  console.log(`All members have the log, and member ${health.leaderMemberId} leads.`);
   return 0;
 }
 

@@ -51,6 +51,8 @@ export interface BackupOffer {
   readonly undoPoints?: readonly UndoPoint[];
   /** The name of the kit service; undefined for another service, and from an earlier version. */
   readonly service?: string | undefined;
+  /** Whether the member is known to run a `ClusteredService` instead, as one of `serveMember` is since 0.6.0. */
+  readonly isPlain?: boolean;
 }
 
 interface BackupQueryOptions extends MemberLink {
@@ -132,10 +134,11 @@ function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | und
   const trailer = readTrailer(message, 0, message.u8.length) ?? '';
   const record = parseIdentity(trailer);
   const fields: Record<string, unknown> = record ? JSON.parse(trailer) : {};
-  const { backlogMs, service, skippedCalls: skipped, timeMs, undoPoints } = fields;
+  const { backlogMs, isPlain, service, skippedCalls: skipped, timeMs, undoPoints } = fields;
   return {
     backlogMs: typeof backlogMs === 'number' ? backlogMs : undefined,
     service: typeof service === 'string' ? service : undefined,
+    isPlain: isPlain === true && service === undefined,
     leadershipTermId: response.lastLeadershipTermId(),
     timeMs: typeof timeMs === 'number' ? timeMs : undefined,
     undoPoints: parseUndoPoints(`${undoPoints}`),

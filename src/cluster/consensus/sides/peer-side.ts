@@ -65,6 +65,7 @@ export class PeerSide {
           backlogMs: counters.backlog.getPlain(),
           skippedCalls: context.directory.read('skipped-calls'),
           service: /"name": "([^"]+)"/.exec(context.directory.read('service.json') ?? '')?.[1],
+          isPlain: context.directory.has('replay-results') || undefined,
         }),
     });
     this.#stamping = new StampingPublisher(publisher, admission, base.view);
