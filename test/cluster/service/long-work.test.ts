@@ -40,10 +40,11 @@ describe('Slow handlers', () => {
     let handler = '';
     let durationNs = 0;
     let runs = 1;
+    let skipped = 0;
     const c = new Container({
       onTimerEvent() {
         // One entry, like a batch of calls: a slow entry ends the turn of the service.
-        for (let i = 0; i < runs; i++) {
+        for (; runs > 0; runs--) {
           begin(handler, 'input');
           c.time.nowNs += durationNs;
         }
@@ -60,13 +61,27 @@ describe('Slow handlers', () => {
     const run = (name: string, ms: number, times = 1) => {
       [handler, durationNs, runs] = [name, ms * MS, times];
       c.apply(timer);
+      for (skipped = 0; runs > 0; skipped++) {
+        assert(skipped < 100, 'the handler runs');
+        c.cycle(0);
+      }
       return c.errors
         .splice(0)
         .map(({ message }) => message)
         .join();
     };
-    return { c, run };
+    return { c, run, skippedCycles: () => skipped };
   }
+
+  it('leave up to 16 of the next duty cycles to the other agents of their thread', () => {
+    const { run, skippedCycles } = named();
+    const skippedAfter = (ms: number) => {
+      run('buy', ms);
+      run('buy', 1);
+      return skippedCycles();
+    };
+    assert.deepEqual([20, 40, 5000].map(skippedAfter), [0, 4, 16]);
+  });
 
   it('are reported above the budget, and runs in a row above ten budgets', () => {
     assert.deepEqual([named().run('buy', 100), named().run('buy', 500, 2)], ['', '']);
