@@ -97,7 +97,7 @@ export class RunLoop {
   }
 
   /** Reads the time for the clock of a process. Detects loops that wait for the time without letting it pass. */
-  readClock(runner: Runner): number {
+  readClock(): number {
     if (++this.#readsWithoutProgress > MAX_READS_WITHOUT_PROGRESS) {
       this.#readsWithoutProgress = 0;
       throw new AeronError(
@@ -105,7 +105,7 @@ export class RunLoop {
         `a clock was read ${MAX_READS_WITHOUT_PROGRESS} times at ${this.#now} ns: use an idle strategy that parks`,
       );
     }
-    return this.timeOf(runner) + (this.#stack.at(-1)?.owedNs ?? 0);
+    return this.#now + (this.#stack.at(-1)?.owedNs ?? 0);
   }
 
   /**

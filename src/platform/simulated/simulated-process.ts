@@ -167,7 +167,7 @@ export class SimulatedProcess implements Runner {
     const startNs = this.host.elapsedNs(loop.now);
     const elapsedNs = (): number => {
       this.#check('clock');
-      return this.host.elapsedNs(loop.readClock(this));
+      return this.host.elapsedNs(loop.readClock() + (loop.timeOf(this) - loop.now));
     };
     return {
       nanoTime: () => originNs + elapsedNs() - startNs,
