@@ -134,7 +134,7 @@ export class Member {
 
     const { failures, log, planner, recording, replicated, services, snapshotRecording, snapshots } = logSide;
     const { admission, catchups, clocks, links } = peers;
-    this.farewell = new Farewell({ ...base, links, stops });
+    this.farewell = new Farewell({ ...base, core, links, snapshots, stops });
     const copier = new RecordingCopier({
       ...base,
       aeron,

@@ -39,9 +39,9 @@ export type FromThread =
  * How long the components may take to shut down, in milliseconds. Beyond that, one of them is stuck, perhaps in an
  * endless loop of a service.
  */
-const END_MS = 20_000;
-/** How long to wait for a thread that prepares for its end, in milliseconds. A leader takes a second at most. */
-const PREPARE_MS = 2000;
+const END_MS = 25_000;
+/** How long to wait for a thread that prepares for its end, in milliseconds. A leader takes seven seconds at most. */
+const PREPARE_MS = 8000;
 
 export const ControlWord = {
   /** Nonzero when the node has to end. */

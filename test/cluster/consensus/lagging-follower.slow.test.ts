@@ -174,6 +174,23 @@ describe('A follower whose service lags', () => {
     await busy.until(() => second.askForChange(2n, { type: 'handOver', memberId: first.id })?.status === 'DONE');
   });
 
+  it('is waited for by a leader that stops, for a few seconds, if it has yet to reach a snapshot', async () => {
+    const stop = async (lagSeconds: number) => {
+      const { busy, leader, first } = await BusyCluster.start();
+      await busy.fallBehind(first, lagSeconds);
+      busy.slowness[first.id] = 1;
+      assert(leader.takeSnapshot());
+      await busy.settle(500 * MS);
+      const startNs = busy.world.now;
+      await busy.until(() => leader.prepareToClose());
+      return { stopSeconds: (busy.world.now - startNs) / SECOND_NS, pauseSeconds: await busy.failOver(leader) };
+    };
+    const { stopSeconds, pauseSeconds } = await stop(16);
+    assertWithin(stopSeconds, 2, 5);
+    assertWithin(pauseSeconds, 0, 1);
+    assertWithin((await stop(40)).stopSeconds, 6, 7);
+  });
+
   it('is kept close if it is a little slower, and left behind if it is much slower', async () => {
     const { busy, first } = await BusyCluster.start();
     busy.slowness[first.id] = 1.25;

@@ -66,6 +66,12 @@ export class Backlogs {
     return (this.#current(memberId)?.report.backlogNs ?? 0) - this.ownNs;
   }
 
+  /** Whether a peer lags, and has yet to pass a position of the log. */
+  includes(memberId: number, position: number): boolean {
+    const report = this.#current(memberId)?.report;
+    return report !== undefined && report.backlogNs > NORMAL_BACKLOG_NS && report.servicePosition <= position;
+  }
+
   /** The seconds of this member's work that a lagging peer does in a second. */
   paceOf(memberId: number): number {
     return this.#current(memberId)?.pace ?? 1;
