@@ -1,10 +1,10 @@
 import { NORMAL_BACKLOG_NS } from './backlogs.ts';
 
 /** The part of its pace that a follower gets for catching up, and the lag from which it gets all of that. */
-const HEADROOM = 1 / 3;
-const LONG_LAG_NS = 4 * NORMAL_BACKLOG_NS;
+const HEADROOM = 1 / 2;
+const LONG_LAG_NS = 6 * NORMAL_BACKLOG_NS;
 /** The share that a leader keeps whatever a minority needs. */
-const MIN_SHARE_FOR_MINORITY = 0.5;
+const MIN_SHARE_FOR_MINORITY = 0.4;
 /** A slower follower is left behind. This exceeds that share, so a follower that gets help also catches up. */
 const MIN_PACE_OF_MINORITY = 0.55;
 /** Some calls pass even while the services of a quorum stand still. */
@@ -23,8 +23,8 @@ export interface FollowerLag {
  * each asks for its pace, less a headroom that grows with its lag. The headroom is limited: a long lag takes longer to go away,
  * but does not slow the cluster further.
  *
- * The leader follows the fastest quorum, so that some member can always succeed it. It helps the others with up to half, unless
- * that would be in vain.
+ * The leader follows the fastest quorum, so that some member can always succeed it. It helps the others with up to 60 %,
+ * unless that would be in vain.
  *
  * @param neededCount the number of followers that form a quorum with the leader
  */
