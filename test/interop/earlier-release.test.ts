@@ -23,7 +23,9 @@ for (const commit of ['b98a5020', 'cd6ada45', 'ab2abc82'] as const) {
     const members = MEMBERS.map((id) => `localhost:${ownPorts() + 5 * id}`);
     const processes: Child[] = [];
     const drivers = new Set<string>();
-    after(() => {
+    after(async () => {
+      // After a failure, the members would block the ports of the next version.
+      await Promise.all(processes.map((child) => child.kill()));
       for (const directory of [dir, ...drivers]) {
         rmSync(directory, { recursive: true, force: true });
       }
@@ -63,10 +65,11 @@ for (const commit of ['b98a5020', 'cd6ada45', 'ab2abc82'] as const) {
 
     it('can be replaced one by one and back, without a lost call or a wrong accusation', {
       timeout: 300_000,
-    }, async () => {
+    }, async (test) => {
       const current = join(ROOT, 'build', 'dist');
       await Promise.all(MEMBERS.map((id) => start(id, earlier)));
       const client = (await connect({ members })) as unknown as Record<string, (input?: unknown) => Promise<number>>;
+      test.after(() => (client as unknown as AsyncDisposable)[Symbol.asyncDispose]());
       let isStopped = false;
       let written = 0;
       const write = async () => {
